@@ -64,12 +64,18 @@ bio_st* session::open_wire(wire& of) {
 int session::write_wire(bio_st* of, const char* data, int size) {
   auto& to = *static_cast<wire*>(BIO_get_data(of));
   BIO_clear_retry_flags(of);
+  if (to.holds_back) {
+    to.held.append(data, static_cast<size_t>(size));
+    return size;
+  }
   for (;;) {
-    const auto n =
-      ::send(to.descriptor, data, static_cast<size_t>(size), MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (n >= 0)
+    const auto next = to.held.empty() ? std::string_view{data, static_cast<size_t>(size)} : to.held;
+    const auto n = ::send(to.descriptor, next.data(), next.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (n >= 0 && to.held.empty())
       return static_cast<int>(n);
-    if (errno == EINTR)
+    if (n >= 0)
+      to.held.erase(0, static_cast<size_t>(n));
+    if (n >= 0 || errno == EINTR)
       continue;
     if (errno == EAGAIN || errno == EWOULDBLOCK || errno == ENOBUFS)
       BIO_set_retry_write(of);
@@ -101,7 +107,7 @@ int session::read_wire(bio_st* of, char* into, int size) {
 long session::control_wire(bio_st* of, int command, long /*number*/, void* /*pointer*/) {
   if (command == BIO_CTRL_EOF)
     return static_cast<wire*>(BIO_get_data(of))->has_ended ? 1 : 0;
-  return command == BIO_CTRL_FLUSH ? 1 : 0; // Nothing is kept back here.
+  return command == BIO_CTRL_FLUSH ? 1 : 0; // What is held needs no hurry.
 }
 
 session::status session::shake_hands() {
@@ -208,13 +214,22 @@ ssize_t session::send(std::span<const iovec> parts) {
     return -1;
   }
   if (++records_ % records_per_key == 0)
-    SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED);
+    change_key();
   return static_cast<ssize_t>(written);
 }
 
 void session::renew_key() {
   const std::lock_guard guard{mutex_};
-  SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED);
+  change_key();
+}
+
+/// Holding the lock. OpenSSL reads nothing until it has written the update: two sides with full
+/// sockets would wait for each other. So the update waits here, in front of the next record.
+void session::change_key() {
+  wire_.holds_back = true;
+  if (SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED) == 1)
+    SSL_do_handshake(ssl_.get());
+  wire_.holds_back = false;
 }
 
 void session::end() {

@@ -80,6 +80,8 @@ private:
     int descriptor;
     bool has_ended = false;
     int failed_errno = 0;
+    bool holds_back = false;
+    std::string held{}; ///< A key update, which precedes the next record.
   };
 
   session(identity_ptr own, int descriptor, std::optional<expected_node> whom);
@@ -89,6 +91,7 @@ private:
   static bio_st* open_wire(wire& of);
 
   progress take(std::span<std::byte> into);
+  void change_key();
   status judge();
   status explain(int returned);
 

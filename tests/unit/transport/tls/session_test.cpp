@@ -129,6 +129,26 @@ TEST_SUITE("transport/tls/session") {
     CHECK(got_near == back);
   }
 
+  TEST_CASE("two sides that change their keys while both sockets are full still read") {
+    sample_authority authority;
+    pair_of_sessions x{load(authority.make())};
+    REQUIRE(x.shake_hands() == status::done);
+    const std::array sides{x.near.get(), x.far.get()};
+    const auto text = sample_text(30'000, 1);
+    for (const size_t i : {0U, 1U}) {
+      send_all(*sides[i], x.ends[i], text);
+      const int least = 1; // Less than what waits there.
+      REQUIRE(::setsockopt(x.ends[i], SOL_SOCKET, SO_SNDBUF, &least, sizeof least) == 0);
+      sides[i]->renew_key();
+    }
+    for (const size_t i : {0U, 1U})
+      CHECK(receive(*sides[i], x.ends[i], text.size()) == text);
+    for (const size_t i : {0U, 1U}) {
+      send_all(*sides[i], x.ends[i], "new");
+      CHECK(receive(*sides[1 - i], x.ends[1 - i], 3) == "new");
+    }
+  }
+
   TEST_CASE("what was looked at stays, and what was read ahead is told of") {
     sample_authority authority;
     pair_of_sessions x{load(authority.make())};
