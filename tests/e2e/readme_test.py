@@ -12,8 +12,8 @@ class Readme(ProcessTest):
         section = (ROOT / "docs" / "operating.md").read_text().split("\n## Three nodes by hand\n")[1].split("\n## ")[0]
         text = "\0\n".join(re.findall(r"```sh\n(.*?)```", section, re.DOTALL))
         ports = sorted(set(re.findall(r"127\.0\.0\.1:(\d+)", text)))
-        for port, free in zip(ports, free_ports(len(ports))):
-            text = text.replace(port, str(free))
+        free = dict(zip(ports, free_ports(len(ports))))
+        text = re.sub(r"(?<=127\.0\.0\.1:)\d+", lambda port: str(free[port[0]]), text)  # At once: 27201 contains 7201.
         # What is built and where, the test knows better; nobody is there for Ctrl-C.
         text = re.sub(r"(?m)^(scripts/build .*|PATH=.*)$", "", text)
         return text.replace("caucus-counter watch", "timeout 2 caucus-counter watch").split("\0")
