@@ -1,5 +1,6 @@
 #include "group_commands.hpp"
 
+#include "apps/serving/patient_change.hpp"
 #include "ask_once.hpp"
 #include "count_payloads.hpp"
 #include "members_answer.hpp"
@@ -103,7 +104,8 @@ int run_members(const client_options& options, bool as_json) {
 }
 
 int run_change(const client_options& options, caucus::change_members what) {
-  auto told = ask(options, std::move(what));
+  caucus::outcome told;
+  serving::change_patiently(options.timeout, [&] { return (told = ask(options, what)).reason; });
   if (told.kind != caucus::outcome_kind::committed)
     return fail(told);
   std::cout << "configuration " << told.index << '\n';

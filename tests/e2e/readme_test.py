@@ -7,6 +7,13 @@ import unittest
 from e2e import PROGRAM, ROOT, ProcessTest, free_ports
 
 
+def until_up(block):
+    """Waits for the nodes that the block starts, as a person does who types it."""
+    ask = "caucus-counter get --consistency stale --nodes"
+    return "".join(f"timeout 60 sh -c 'until {ask} {address}; do :; done' > /dev/null 2>&1\n"
+                   for address in re.findall(r"--client (\S+)", block))
+
+
 class Readme(ProcessTest):
     def blocks(self):
         section = (ROOT / "docs" / "operating.md").read_text().split("\n## Three nodes by hand\n")[1].split("\n## ")[0]
@@ -21,13 +28,9 @@ class Readme(ProcessTest):
     def test_three_nodes_by_hand(self):
         serve, ask, change = self.blocks()
         self.assertEqual(serve.count(" serve "), 3)
-        joining = re.findall(r"--client (\S+)", change)[0]
-        # Else the script may end, and all its nodes with it, before the new one has said that it's up.
-        ask_it = f"caucus-counter get --consistency stale --nodes {joining}"
-        until_it_is_up = f"timeout 60 sh -c 'until {ask_it}; do :; done' > /dev/null 2>&1\n"
         script = (f"PATH={PROGRAM.parent}:$PATH\n"
                   "trap 'kill -9 $(jobs -p); wait 2>/dev/null' EXIT\n"
-                  + serve + ask + change + until_it_is_up)
+                  + serve + until_up(serve) + ask + change + until_up(change))
         done = subprocess.run(["bash", "-c", script], cwd=self.directory, capture_output=True,
                               text=True, timeout=120, stdin=subprocess.DEVNULL)
         output = done.stdout + done.stderr

@@ -2,6 +2,7 @@
 #include "apps/caucus/nodes/named_member.hpp"
 #include "apps/caucus/text/page_table.hpp"
 #include "apps/caucus/text/printable.hpp"
+#include "apps/serving/patient_change.hpp"
 
 #include <iostream>
 
@@ -73,7 +74,12 @@ int run_change(const cluster_line& x, const char* kind) {
   if (x.expected_configuration)
     body["expected_configuration"] = *x.expected_configuration;
   auto nodes = x.open();
-  const auto told = or_fail(nodes.post(x.group_path() + "/members", body));
+  caucus::result<node_answer> last{caucus::error{}};
+  serving::change_patiently(std::chrono::milliseconds{x.timeout_ms}, [&] {
+    last = nodes.post(x.group_path() + "/members", body);
+    return last ? caucus::errc::none : last.reason().code;
+  });
+  const auto told = or_fail(std::move(last));
   if (x.as_json)
     std::cout << printable_json(told.text) << '\n';
   else
