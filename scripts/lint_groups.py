@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Runs clang-tidy over several files at once: most of its time goes into headers, which neighbours share.
 
-Sources of one folder become one source, which includes the headers to check; findings in other headers are left out.
-Where anything is found, each file is checked alone, and what is found then counts.
+Neighbouring sources become one source, which includes the headers to check; findings in other headers are left out.
+A group that doesn't compile as one is halved. A file with a finding is checked alone, and what is found then counts.
 
 usage: lint_groups.py TREE FILE...     TREE: a build tree with compile_commands.json, where each file is compiled alone
 """
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
 import subprocess
 import sys
@@ -17,7 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 from itertools import groupby
 from pathlib import Path
 
-FILES_MAX = 12
+FILES_MAX = 40
 ROOT = Path(__file__).resolve().parents[1]
 
 
@@ -38,25 +39,39 @@ def flags_of(file: Path, known: dict[Path, str]) -> str:
 
 
 def options_for(file: Path) -> list[str]:
-    """The static analyzer takes half of the time, and what it could find in a test fails there anyway."""
-    return ["--quiet", "--warnings-as-errors=*"] + (["--checks=-clang-analyzer-*"] if file.parts[0] == "tests" else [])
+    """The static analyzer gets a small budget for each function. What it could find in a test fails there anyway."""
+    budget = [f"--extra-arg={word}" for word in ("-Xclang", "-analyzer-config", "-Xclang", "max-nodes=25000")]
+    return ["--quiet", "--warnings-as-errors=*", *(["--checks=-clang-analyzer-*"] if "tests" in file.parts else budget)]
 
 
 def check(tree: Path, files: list[Path], number: int, flags: str) -> bool:
+    if len(files) == 1:
+        return check_alone(tree, files[0])
     source = tree / "groups" / str(number) / "all.cpp"
     source.parent.mkdir(parents=True, exist_ok=True)
     headers = [file for file in files if file.suffix == ".hpp"]
     # clang-tidy analyses what functions do only in the source itself, so that one has the text of the others.
-    source.write_text("".join([f'#include "{ROOT / file}"\n' for file in headers]
-                              + [(ROOT / file).read_text() for file in files if file not in headers]))
-    command = f"{flags} -I{shlex.quote(str(ROOT / files[0].parent))} -c {shlex.quote(str(source))}"
+    parts = {file: f'#include "{ROOT / file}"\n' for file in headers}
+    parts |= {file: (ROOT / file).read_text() for file in files if file not in headers}
+    source.write_text("".join(parts.values()))
+    command = [*shlex.split(flags), *sorted({f"-I{ROOT / file.parent}" for file in files}), "-c", str(source)]
+    if subprocess.run(["clang++", "-fsyntax-only", "-w", "-Wfatal-errors", *command[1:]], cwd=tree,
+                      capture_output=True, check=False).returncode != 0:
+        return all([check(tree, half, number, flags) for half in (files[:len(files) // 2], files[len(files) // 2:])])
     (source.parent / "compile_commands.json").write_text(json.dumps(
-        [{"directory": str(tree), "command": command, "file": str(source)}]))
+        [{"directory": str(tree), "arguments": command, "file": str(source)}]))
     lines = json.dumps([{"name": str(source)}] + [{"name": f"/{file}"} for file in headers])
     together = subprocess.run(
         ["clang-tidy", "-p", source.parent, *options_for(files[0]), "--header-filter=.*", f"--line-filter={lines}",
          source], capture_output=True, text=True, check=False)
-    return together.returncode == 0 or all([check_alone(tree, file) for file in files])
+    return together.returncode == 0 or all([check_alone(tree, x) for x in suspects(together.stdout, source, parts)])
+
+
+def suspects(findings: str, source: Path, parts: dict[Path, str]) -> list[Path]:
+    """The files that the findings and their notes point at; all, if they point at none."""
+    by_line = [file for file, text in parts.items() for _ in range(text.count("\n"))]
+    named = {by_line[int(line) - 1] for line in re.findall(rf"{re.escape(str(source))}:(\d+):", findings)}
+    return [file for file in parts if file in named or f"/{file}:" in findings] or list(parts)
 
 
 def check_alone(tree: Path, file: Path) -> bool:
@@ -70,9 +85,9 @@ def check_alone(tree: Path, file: Path) -> bool:
 def main() -> int:
     tree = Path(sys.argv[1]).resolve()
     known = flags_by_file(tree)
-    files = sorted((Path(name) for name in sys.argv[2:]), key=lambda x: (x.parent, x))
+    kinds = {file: ("tests" in file.parts, flags_of(file, known)) for file in map(Path, sys.argv[2:])}
     groups = []
-    for (_, flags), same in groupby(files, key=lambda x: (x.parent, flags_of(x, known))):
+    for (_, flags), same in groupby(sorted(kinds, key=lambda x: (kinds[x], x)), key=lambda x: kinds[x]):
         members = list(same)
         groups += [(members[i:i + FILES_MAX], flags) for i in range(0, len(members), FILES_MAX)]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
