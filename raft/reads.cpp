@@ -160,6 +160,9 @@ void core::on(node_id from, const read_index& x) {
 
 // -- follower -------------------------------------------------------------------
 
+/// The upper bits of a question's number say which life of the replica asked it.
+constexpr int boot_bits = 24;
+
 bool core::wants_to_ask() const noexcept {
   const auto* following = as<follower_role>();
   return following != nullptr && (following->reads.has_new() || following->is_ask_due);
@@ -168,7 +171,6 @@ bool core::wants_to_ask() const noexcept {
 /// One question for all reads that wait. A repeated one has a number of its own, which differs from
 /// those of earlier lives too: an answer that got lost for long must not serve a newer read.
 void core::ask_leader() {
-  constexpr int boot_bits = 24;
   auto& following = std::get<follower_role>(role_);
   ++asked_;
   const read_context number{options_.boot << (64 - boot_bits) | asked_};
@@ -180,8 +182,11 @@ void core::ask_leader() {
 
 void core::on(node_id from, const read_index_reply& x) {
   auto* following = as<follower_role>();
-  auto next = following != nullptr && from == leader_ ? following->reads.pop_confirmed(x.context)
-                                                      : std::nullopt;
+  const bool is_ours =
+    (x.context.value() ^ options_.boot << (64 - boot_bits)) >> (64 - boot_bits) == 0;
+  auto next = following != nullptr && from == leader_ && is_ours
+                ? following->reads.pop_confirmed(x.context)
+                : std::nullopt;
   if (!next)
     ++noise_.stale_reply; // Asked in an earlier life, or answered already.
   for (; next; next = following->reads.pop_confirmed(x.context))
