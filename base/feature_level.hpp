@@ -11,6 +11,8 @@ inline constexpr uint16_t first = 1;
 /// disk or on the wire, so that an older node may come back at any time.
 inline constexpr uint16_t healing = 2;
 
-inline constexpr uint16_t newest = healing;
+/// The cluster has a directory of its nodes and groups (actors/cluster).
+inline constexpr uint16_t directory = 3;
+inline constexpr uint16_t newest = directory;
 
 } // namespace caucus::feature_level

@@ -56,8 +56,9 @@ ROOMS = {
         "replicated": {"messages", "workers"},
         "clients": {"replicated", "messages", "workers"},
         "group": {"storage", "messages", "workers"},
-        "admin": {"clients", "replicated", "messages", "workers"},
-        "node": {"admin", "group", "links", "storage", "clients", "replicated", "messages", "workers"},
+        "cluster": {"storage", "replicated", "messages", "workers"},
+        "admin": {"cluster", "clients", "replicated", "messages", "workers"},
+        "node": {"admin", "cluster", "group", "links", "storage", "clients", "replicated", "messages", "workers"},
     },
 }
 

@@ -1,5 +1,6 @@
 #include "testing/virtual_nodes.hpp"
 
+#include "actors/cluster/service.hpp"
 #include "base/assert.hpp"
 #include "caucus/node_connector.hpp"
 #include "raft/core_status.hpp"
@@ -65,15 +66,18 @@ virtual_nodes::virtual_nodes(options how)
     network_{transport::memory_network::make(how_.seed)},
     system_(make_test_system(config_)),
     scheduler_{dynamic_cast<test_scheduler&>(system_.scheduler())} {
-  for (uint64_t id = 1; id <= how_.nodes; ++id) {
-    disks_.emplace(id, std::make_unique<memory_disk>("disk" + std::to_string(id)));
-    logs_.emplace(id, std::make_shared<recording_logger>([this, id](auto x) { note(id, x); }));
-  }
+  for (uint64_t id = 1; id <= how_.nodes; ++id)
+    add_machine(id);
+}
+
+void virtual_nodes::add_machine(uint64_t id) {
+  disks_.emplace(id, std::make_unique<memory_disk>("disk" + std::to_string(id)));
+  logs_.emplace(id, std::make_shared<recording_logger>([this, id](auto x) { note(id, x); }));
 }
 
 virtual_nodes::~virtual_nodes() {
   for (auto& [id, running] : nodes_) // Whatever they still told each other, nobody wants to know.
-    network_->crash(node_id{id});
+    network_->crash(running->context().options.id);
   while (!nodes_.empty())
     stop(nodes_.begin()->first);
   published_.clear();
@@ -118,6 +122,9 @@ std::shared_ptr<node_environment> virtual_nodes::make_environment(uint64_t id) {
   environment->spawn_connector = [this](caf::actor_system& system) {
     return system.spawn(finding, &published_);
   };
+  environment->ask_to_join = [this](const endpoint& at, const shared_bytes& request) {
+    return ask_to_join(at.port, request);
+  };
   environment->log = logs_.at(id);
   environment->seed = how_.seed;
   environment->new_directory = directory_id{how_.seed * 1000 + directories_[id] * 10 + id};
@@ -132,9 +139,34 @@ std::shared_ptr<node_environment> virtual_nodes::make_environment(uint64_t id) {
 result<void> virtual_nodes::start(uint64_t id) {
   node_options with;
   with.id = node_id{id};
-  with.data_directory = "memory";
+
   for (uint64_t other = 1; other <= how_.nodes; ++other)
     with.members.emplace(node_id{other}, endpoint{"memory", static_cast<uint16_t>(other)});
+  return start_with(id, std::move(with));
+}
+
+result<void> virtual_nodes::join(uint64_t key, uint64_t at) {
+  add_machine(key);
+  node_options with;
+  with.join_at = {{"memory", static_cast<uint16_t>(at)}};
+  with.advertise = {"memory", static_cast<uint16_t>(key)};
+  return start_with(key, std::move(with));
+}
+
+result<shared_bytes> virtual_nodes::ask_to_join(uint64_t at, const shared_bytes& request) {
+  const auto answer = std::make_shared<std::optional<result<shared_bytes>>>();
+  if (is_running(at)) {
+    (*node_of(at).cluster_service())->welcome(request.view(), [answer](const auto& x) {
+      *answer = x;
+    });
+    run_until([&] { return answer->has_value(); }, std::chrono::seconds{1});
+  }
+  return answer->value_or(error{errc::unreachable, "no answer"});
+}
+
+result<void> virtual_nodes::start_with(uint64_t id, node_options with) {
+  with.data_directory = "memory";
+  with.feature_level = how_.has_directory ? feature_level::newest : feature_level::healing;
   with.segment_bytes = 1 << 20;
   if (how_.adjust)
     how_.adjust(with);
@@ -147,7 +179,7 @@ result<void> virtual_nodes::start(uint64_t id) {
 
 void virtual_nodes::crash(uint64_t id) {
   // Once disk and network are gone nothing that the node still does can be seen.
-  network_->crash(node_id{id});
+  network_->crash(nodes_.at(id)->context().options.id);
   disks_.at(id)->crash(random_.next());
   nodes_.at(id)->give_nothing_away();
   stop(id);

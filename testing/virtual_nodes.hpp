@@ -26,6 +26,8 @@ public:
     bool is_one_cluster = true;
     /// Hears how long threads that only do slow work would be blocked; else they aren't.
     std::function<void(std::chrono::nanoseconds)> on_pause;
+    /// Off: the nodes stay below the directory's feature level, and have only the owner's groups.
+    bool has_directory = false;
   };
 
   explicit virtual_nodes(options how);
@@ -33,6 +35,10 @@ public:
 
   /// Starts the node on its disk, whatever state that is in.
   result<void> start(uint64_t id);
+  /// Starts a node as with `--join-at` of the node `at`. `key` stands for it here, and is its port;
+  /// the
+  /// cluster chooses its id.
+  result<void> join(uint64_t key, uint64_t at);
   /// The power fails: the node is gone at once, and of what it hadn't synced a subset is kept.
   void crash(uint64_t id);
   /// An orderly stop.
@@ -86,6 +92,9 @@ private:
     config();
   };
 
+  void add_machine(uint64_t id);
+  result<void> start_with(uint64_t id, node_options with);
+  result<shared_bytes> ask_to_join(uint64_t at, const shared_bytes& request);
   std::shared_ptr<node_environment> make_environment(uint64_t id);
   /// That has passed, as other machines have it.
   [[nodiscard]] int64_t now_ns() const;

@@ -127,6 +127,11 @@ caucus_unit_tests(actors LINK caucus_virtual_cluster LABELS actors SOURCES ${CMA
                    <caf/actor_system_config.hpp> <caf/event_based_actor.hpp> <caf/scoped_actor.hpp> <caf/send.hpp>
                    <caf/typed_event_based_actor.hpp>)
 
+caucus_unit_tests(cluster LINK caucus::testing LABELS actors)
+add_test(NAME "cluster: 1000 groups for 30 minutes" COMMAND test_cluster --test-suite=cluster/churn)
+set_tests_properties("cluster: 1000 groups for 30 minutes" PROPERTIES LABELS slow TIMEOUT 3600
+                     ENVIRONMENT "CAUCUS_SEEDS=1;CAUCUS_GROUPS=1000;CAUCUS_SECONDS=1800")
+
 # The tests that users write, and that what they write them with keeps its word.
 caucus_unit_tests(examples LINK caucus::testing LABELS actors)
 caucus_unit_tests(testing LINK caucus::testing LABELS actors)

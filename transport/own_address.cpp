@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/asio/ip/udp.hpp>
 
 namespace caucus::transport {
 
@@ -63,6 +64,22 @@ locality locate(const endpoint& where) {
       nearest = std::min(nearest, address.is_loopback() ? locality::loopback : locality::here);
   }
   return nearest;
+}
+
+result<std::string> own_host_towards(const endpoint& other) {
+  asio::io_context io;
+  error_code status;
+  asio::ip::udp::resolver resolver{io};
+  std::string host;
+  for (const auto& x : resolver.resolve(other.host, std::to_string(other.port), status)) {
+    asio::ip::udp::socket socket{io};
+    socket.connect(x.endpoint(), status); // Only chooses the route (udp(7)).
+    if (!status && (host.empty() || x.endpoint().address().is_v4()))
+      host = socket.local_endpoint(status).address().to_string();
+  }
+  if (host.empty())
+    return error{errc::unreachable, to_string(other) + ": " + status.message()};
+  return host;
 }
 
 bool has_public_address() {

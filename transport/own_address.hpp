@@ -16,6 +16,9 @@ enum class locality {
 /// wait for a name server.
 locality locate(const endpoint& where);
 
+/// This machine's address on the way to another one. Sends nothing; may wait for a name server.
+result<std::string> own_host_towards(const endpoint& other);
+
 /// Whether this machine has an address that isn't private: what listens on all addresses may be
 /// reached from the internet.
 bool has_public_address();

@@ -47,13 +47,6 @@ node_report::group_counts count_groups(const node_context& node) {
 
 } // namespace
 
-endpoint own_address(const node_context& node) {
-  auto address = node.options.members.at(node.options.id);
-  if (address.port == 0)
-    address.port = node.links->local_endpoint().port;
-  return address;
-}
-
 node_report node_report::of(const node_context& node, const node_checks& checks, int64_t started_ms,
                             const std::map<node_id, condition>& said) {
   const auto now_ns = node.environment->wall_clock_ns();
@@ -61,7 +54,7 @@ node_report node_report::of(const node_context& node, const node_checks& checks,
   node_report x{.cluster = node.options.cluster,
                 .node = node.options.id,
                 .version = CAUCUS_VERSION,
-                .address = to_string(own_address(node)),
+                .address = to_string(node.own_address()),
                 .time_ms = now_ns / ms,
                 .started_ms = started_ms,
                 .is = {std::string{own.state}, std::move(own.faults)},

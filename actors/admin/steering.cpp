@@ -2,6 +2,7 @@
 
 #include "actors/admin/other_sites.hpp"
 #include "actors/admin/refused_request.hpp"
+#include "actors/cluster/service.hpp"
 #include "base/ascii_case.hpp"
 
 #include <caf/send.hpp>
@@ -26,8 +27,9 @@ bool is_json(std::string_view type) {
   return equal_without_case(type, json);
 }
 
-/// Answers what mustn't be done, whatever the request says.
-bool is_refused(const http::exchange_ptr& x, std::string_view method, const node_options& node) {
+} // namespace
+
+bool steering::is_refused(const http::exchange_ptr& x, std::string_view method) const {
   const auto refuse = [&](unsigned status, const error& why) {
     auto told = refused_request(status, why);
     if (status == 405)
@@ -38,7 +40,7 @@ bool is_refused(const http::exchange_ptr& x, std::string_view method, const node
   if (x->asked().method != method)
     return refuse(
       405, {errc::invalid_argument, "this path takes " + std::string{method} + " requests only"});
-  if (const auto why = why_from_other_site(*x, node); !why.empty())
+  if (const auto why = why_from_other_site(*x, how_.node->options); !why.empty())
     return refuse(403, {errc::identity_mismatch, why});
   if (method == "POST" && !is_json(x->header("Content-Type")))
     return refuse(400, {errc::invalid_argument,
@@ -47,12 +49,12 @@ bool is_refused(const http::exchange_ptr& x, std::string_view method, const node
   return false;
 }
 
-} // namespace
-
 bool steering::serve(const http::exchange_ptr& x) const {
   const std::string_view path = x->asked().path;
+  if (serve_cluster(x))
+    return true;
   if (path == level_path) {
-    if (!is_refused(x, "POST", how_.node->options))
+    if (!is_refused(x, "POST"))
       change_level(x);
     return true;
   }
@@ -63,7 +65,7 @@ bool steering::serve(const http::exchange_ptr& x) const {
   const auto verb = rest.substr(std::min(slash + 1, rest.size()));
   if (std::find(group_verbs.begin(), group_verbs.end(), verb) == group_verbs.end())
     return false;
-  if (!is_refused(x, verb == backup_verb ? "GET" : "POST", how_.node->options))
+  if (!is_refused(x, verb == backup_verb ? "GET" : "POST"))
     change_group(x, rest.substr(0, slash), verb);
   return true;
 }
@@ -84,6 +86,11 @@ void steering::change_group(const http::exchange_ptr& x, std::string_view name,
   if (!decoded)
     return x->answer(
       refused_request(400, {errc::malformed, "the group's name isn't percent-encoded"}));
+  const auto known = how_.cluster ? (*how_.cluster)->copy().find(*decoded) : nullptr;
+  if (what == "members" && known && is_placed(known->generation))
+    return x->answer(refused_request(
+      409, {errc::invalid_change,
+            "the cluster chooses the members of this group: use drain, leave or remove"}));
   const auto group = how_.find(*decoded);
   if (!group) {
     const auto& why = group.reason();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/admin/steering_desk.hpp"
+#include "actors/cluster/commands.hpp"
 
 #include <functional>
 #include <string>
@@ -8,9 +9,16 @@
 
 namespace caucus {
 
+namespace cluster {
+class service;
+}
+
 /// What changes something over HTTP, and backups:
 ///
 ///     POST /v1/groups/NAME/transfer, step-down, snapshot, members
+///   POST /v1/groups/NAME/begin, close, delete, hold, release
+///   POST /v1/nodes/ID/drain, leave, remove, keep
+///   GET  /v1/cluster, /v1/cluster/groups
 ///     POST /v1/log-level
 ///     GET  /v1/groups/NAME/backup
 ///
@@ -24,6 +32,8 @@ public:
     std::function<result<log_level>(std::string_view body)> read_level;
     node_context_ptr node;
     steering_actor desk;
+    result<caucus::cluster::service*> cluster;
+    std::function<result<caucus::cluster::group_command>(std::string_view body)> read_begin;
   };
 
   explicit steering(setup how) : how_{std::move(how)} {}
@@ -32,6 +42,11 @@ public:
   bool serve(const http::exchange_ptr& x) const;
 
 private:
+  /// Answers what mustn't be done, whatever the request says.
+  bool is_refused(const http::exchange_ptr& x, std::string_view method) const;
+  /// What concerns the directory (steering_cluster.cpp).
+  bool serve_cluster(const http::exchange_ptr& x) const;
+  void show_cluster(const http::exchange_ptr& x) const;
   void change_level(const http::exchange_ptr& x) const;
   void change_group(const http::exchange_ptr& x, std::string_view name,
                     std::string_view what) const;

@@ -189,7 +189,13 @@ void read_values(body_reader& in, client_answer& x, answer_tag tag, size_t value
       in.require(told.code != errc::none);
       return;
     }
-    case answer_tag::handlers: has(6); return read(in, x.what.emplace<served_group>());
+    case answer_tag::handlers: {
+      in.require(values == 6 || values == 7);
+      auto& told = x.what.emplace<served_group>();
+      read(in, told);
+      told.handlers.generation = values == 7 ? in.number() : 0;
+      return;
+    }
     case answer_tag::members: has(9); return read(in, x.what.emplace<group_members>());
     case answer_tag::outcome: has(1); return read(in, x.what.emplace<outcome>());
     case answer_tag::outcomes: {

@@ -182,13 +182,13 @@ frame encode(uint64_t number, const client_refusal& what) {
 }
 
 frame encode(uint64_t number, const served_group& what) {
-  const auto& [commands, queries, request_bytes_max, results, founding] = what.handlers;
+  const auto& [commands, queries, request_bytes_max, results, founding, generation] = what.handlers;
   const auto size =
     std::accumulate(results.begin(), results.end(),
-                    4 * head_size + (5 + commands.size() + queries.size()) * number_size,
+                    4 * head_size + (6 + commands.size() + queries.size()) * number_size,
                     [](size_t sum, const std::string& x) { return sum + head_size + x.size(); });
   body_packer out{size};
-  out.begin(number, answer_tag::handlers, 6);
+  out.begin(number, answer_tag::handlers, generation == 0 ? 6 : 7);
   for (const auto* ids : {&commands, &queries}) {
     out.array(ids->size());
     for (const auto id : *ids)
@@ -197,7 +197,10 @@ frame encode(uint64_t number, const served_group& what) {
   out.number(request_bytes_max).number(what.frame_bytes_max).array(results.size());
   for (const auto& x : results)
     out.whole_text(x); // Cut ones would differ from the client's.
-  return out.number(founding).finish(frame_kind::client_answer);
+  out.number(founding);
+  if (generation != 0)
+    out.number(generation);
+  return out.finish(frame_kind::client_answer);
 }
 
 frame encode(uint64_t number, const group_members& what) {

@@ -6,6 +6,16 @@
 
 namespace caucus {
 
+namespace {
+
+/// Each generation counts its terms anew.
+std::string with_generation(const persistence::group_descriptor& x) {
+  return is_placed(x.generation) ? x.name + "@" + std::to_string(revision_of(x.generation))
+                                 : x.name;
+}
+
+} // namespace
+
 /// What was stepped since the last ready is flushed behind all that is queued already, and at once
 /// if nothing is: with thousands of groups, of which each has one message at a time, the way
 /// through the mailbox was a good part of the work.
@@ -103,7 +113,7 @@ void group_replica::heed_notices(const std::vector<raft::entry_ptr>& appended) {
 void group_replica::note_vote() {
   was_newcomer_ = false;
   node_->past->note_vote();
-  if (!node_->past->is_first())
+  if (!node_->past->is_first() && is_shown())
     node_->log().info("group=" + how_.descriptor.name + " event=votes_again");
 }
 
@@ -112,16 +122,28 @@ void group_replica::announce_members() {
   members_ = core.members;
   gauge_->tell_members(members_);
   note_lack();
-  send(node_->supervisor, node_members{how_.descriptor.group, std::move(core.members),
-                                       std::move(core.committed_members)});
+  const auto generation = how_.descriptor.generation;
+  report_members();
+  if (!is_placed(generation)) // The members of those are the directory's, too.
+    send(node_->supervisor,
+         node_members{how_.descriptor.group, std::move(core.members),
+                      std::move(core.committed_members), is_directory(generation)});
+}
+
+void group_replica::report_members() {
+  const auto core = how_.core.describe();
+  if (is_shown() && core.configuration_id <= core.commit && !core.members->is_joint()
+      && !core.members->voters.empty())
+    node_->news.tell(how_.descriptor.name,
+                     {how_.descriptor.generation, {core.configuration_id, core.members}});
 }
 
 void group_replica::announce(const raft::soft_state& changed) {
-  if (changed.role != soft_.role || changed.term != soft_.term)
-    node_->events->role_changed(how_.descriptor.name, changed);
+  if (is_shown() && (changed.role != soft_.role || changed.term != soft_.term))
+    node_->events->role_changed(with_generation(how_.descriptor), changed);
   if (changed.leader != soft_.leader)
     is_leader_lost_ = false;
-  node_->board.count_led(*gauge_, changed.role == raft::role::leader && !fault_);
+  board().count_led(*gauge_, changed.role == raft::role::leader && !fault_);
   soft_ = changed;
   gauge_->role = changed.role;
   gauge_->term = changed.term.value();
@@ -129,7 +151,7 @@ void group_replica::announce(const raft::soft_state& changed) {
   if (changed.leader != node_id{} && changed.leader.value() != gauge_->leader
       && std::exchange(has_known_leader_, true)) {
     ++gauge_->leader_changes;
-    ++node_->metrics->leader_changes;
+    ++how_.metrics->leader_changes;
   }
   gauge_->leader = changed.leader.value();
   search_.follow(changed, waited_ns_);
@@ -179,7 +201,7 @@ void group_replica::apply(std::vector<raft::entry_ptr> committed) {
   handed_out_ = committed.back()->id.index;
   gauge_->committed = handed_out_.value();
   gauge_->executed += committed.size();
-  node_->board.count_executed(committed.size());
+  board().count_executed(committed.size());
   work->entries = std::move(committed);
   send(machine(), machine_apply{std::move(work)});
 }

@@ -25,14 +25,13 @@ group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, 
   : on_worker{cfg, home},
     how_{std::move(how)},
     node_{std::move(node)},
-    pending_{how_.boot, node_->metrics->outcomes},
+    pending_{how_.boot, how_.metrics->outcomes},
     snapshots_{.kept = std::move(how_.snapshots),
-               .schedule = snapshot_schedule{limits_of(node_->options), how_.backlog}},
-    sessions_{std::make_shared<session_room>(node_->options.sessions_max)},
-    search_{static_cast<int64_t>(node_->options.election_ticks * node_->options.tick_ms)
-            * 1'000'000} {
+               .schedule = snapshot_schedule{limits_of(*how_.options), how_.backlog}},
+    sessions_{std::make_shared<session_room>(how_.options->sessions_max)},
+    search_{node_->election_timeout_ns()} {
   published_.group = how_.descriptor.name;
-  gauge_ = node_->board.add(how_.descriptor.name);
+  gauge_ = board().add(how_.descriptor.name);
   gauge_->tell_last(how_.recovered_last);
   if (how_.loaded)
     handed_out_ = how_.loaded->at.last.index;
@@ -65,7 +64,8 @@ replica_actor::behavior_type group_replica::make_behavior() {
   guarded([this] {
     look_for_room();
     look_at_node();
-    if (members_->voters == std::set{node_->options.id} && members_->outgoing.empty())
+    if (how_.leads_first
+        || (members_->voters == std::set{node_->options.id} && members_->outgoing.empty()))
       step(raft::campaign{}); // There is nobody to wait for.
     flush();
   });
@@ -167,7 +167,12 @@ replica_actor::behavior_type group_replica::make_behavior() {
     [this](group_log_read& x) { guarded([&] { step(std::move(x.done)); }); },
     [this](const group_peer_down& x) { guarded([&] { on_peer_down(x.peer); }); },
     [this](const group_peer_up& x) { guarded([&] { on_peer_up(x.peer); }); },
-    [this](group_node_news) { guarded([&] { look_at_node(); }); },
+    [this](group_node_news) {
+      guarded([&] {
+        look_at_node();
+        report_members();
+      });
+    },
     [this](const group_view& x) { guarded([&] { on_view(x); }); },
     [this](const group_snapshot_made& x) { guarded([&] { on_snapshot_made(x); }); },
     [this](const group_snapshot_received& x) { guarded([&] { on_snapshot_received(x); }); },
@@ -196,7 +201,7 @@ void group_replica::on_exit() {
   queries_.answer_all(refusal(errc::stopping));
   end_snapshot(refusal(errc::stopping));
   how_.room->close();
-  node_->board.remove(how_.descriptor.name, gauge_);
+  board().remove(how_.descriptor.name, gauge_);
   if (node_->led.has_begun())
     node_->led.tell(how_.descriptor.group, led_groups::standing::free);
   if (!fault_ || fault_->code != errc::node_stopped)
@@ -238,7 +243,7 @@ std::optional<request_id> group_replica::admit(pending_proposals::proposal who) 
   if (!fault_)
     return pending_.add(std::move(who));
   auto refused = refusal_of_quarantined(fault_->what);
-  node_->metrics->outcomes.count(refused);
+  how_.metrics->outcomes.count(refused);
   who.who.answer(std::move(refused));
   return std::nullopt;
 }
@@ -326,7 +331,10 @@ void group_replica::look_at_node() {
     knew_level_ = level;
     step(raft::known_level{level});
   }
-  if (how_.core.is_newcomer() && node_->past->is_first())
+  // A replica that the cluster has moved here may have been here before, and was emptied.
+  const bool has_moved_in =
+    is_managed(how_.descriptor.generation) && how_.descriptor.members.voters.empty();
+  if (how_.core.is_newcomer() && node_->past->is_first() && !has_moved_in)
     step(raft::original{});
   note_stop();
 }
@@ -339,6 +347,10 @@ void group_replica::on_tick(bool counts) {
     step(std::move(asked));
   if (counts)
     step(raft::tick{});
+  if (how_.leads_first && soft_.term == term_t{} && eager_ticks_ < node_->options.election_ticks) {
+    ++eager_ticks_;
+    step(raft::campaign{}); // The others may not have opened the group at the last attempt.
+  }
   refresh_now();
   pending_.expire(waited_ns_);
   queries_.expire(waited_ns_);
@@ -359,42 +371,6 @@ void group_replica::ask_awake(raft::input change) {
   }
   step(raft::peer_unreachable{node_->options.id}); // Of itself: it wakes, and nothing else.
   asked_asleep_.push_back(std::move(change));
-}
-
-/// Of a group that sleeps nobody would notice that its leader is gone: the node's links work. Any
-/// word wakes them, and their timers do the rest. It is said once; if it is lost, whoever wants
-/// something of the group wakes it.
-void group_replica::wake_others() {
-  std::vector<raft::envelope> messages;
-  if (soft_.role == raft::role::leader)
-    for (auto id : members_->members())
-      if (id != node_->options.id)
-        messages.push_back({id, raft::request_vote{.term = soft_.term + 1, .is_pre_vote = true}});
-  if (!messages.empty())
-    send(node_->sender, transport_send{how_.descriptor.group, std::move(messages)});
-}
-
-void group_replica::quarantine(error reason) {
-  if (fault_)
-    return;
-  fault_ = std::move(reason);
-  gauge_->has_failed = true;
-  node_->board.count_led(*gauge_, false);
-  pending_.answer_all(refusal(errc::node_stopped, fault_->what));
-  queries_.answer_all(refusal(errc::stopping, fault_->what));
-  end_snapshot(refusal(errc::stopping, fault_->what));
-  note_stop();
-  if (fault_->code != errc::node_stopped) {
-    node_->log().error("group=" + how_.descriptor.name + " event=quarantined reason=\""
-                       + to_string(*fault_) + "\"");
-    publish(soft_.term, node_id{}); // It hears of no leader any more.
-    wake_others();
-    tell_events();
-    if (node_->supervisor)
-      send(node_->supervisor, node_group_failed{how_.descriptor.group, *fault_});
-  }
-  if (machine_)
-    send(machine_, machine_stop{});
 }
 
 } // namespace caucus

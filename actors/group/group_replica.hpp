@@ -37,6 +37,10 @@ public:
     std::shared_ptr<group_time> time;
     caf::strong_actor_ptr handle; ///< Whom outsiders know.
     std::function<machine_actor(const replica_actor&, index_t replay_until)> spawn_machine;
+    const node_options* options =
+      nullptr; ///< With the group's own settings; read at construction only.
+    std::shared_ptr<node_metrics> metrics;
+    bool leads_first = false; ///< Of a new group: it doesn't wait for an election timeout.
   };
 
   group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how,
@@ -152,6 +156,8 @@ private:
   void flush();
   void execute(raft::ready& todo);
   void announce_members();
+  /// For the cluster's directory.
+  void report_members();
   void announce(const raft::soft_state& changed);
   void settle(const raft::ready& todo);
   void apply(std::vector<raft::entry_ptr> committed);
@@ -162,6 +168,9 @@ private:
   void heed_notices(const std::vector<raft::entry_ptr>& appended);
   void note_vote();
   machine_actor& machine();
+  [[nodiscard]] group_board& board() const { return node_->board_for(how_.descriptor.generation); }
+  /// The directory is in no list, count or log line about the program's groups.
+  [[nodiscard]] bool is_shown() const { return !is_directory(how_.descriptor.generation); }
 
   /// Stops this group on this node, visibly; the node and its other groups live on.
   void quarantine(error reason);
@@ -200,6 +209,7 @@ private:
   bool is_armed_ = false;
   bool knew_room_ = true; ///< On the disk, as the core knows it.
   uint16_t knew_level_ = 1;
+  uint16_t eager_ticks_ = 0; ///< At which it has campaigned to be the first leader.
   bool was_newcomer_ = false;
   instant now_; ///< Read once a batch of inputs.
   /// The same moment for those who wait: after a suspension they have as much patience as before.

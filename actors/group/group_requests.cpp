@@ -74,7 +74,7 @@ void group_replica::on_open_session(const open_session& asked) {
   propose_session_command(
     {},
     raft::open_session{.timeout_ns = timeout_ns,
-                       .sessions_max = static_cast<uint32_t>(options.sessions_max)},
+                       .sessions_max = static_cast<uint32_t>(sessions_->max())},
     std::move(who));
 }
 

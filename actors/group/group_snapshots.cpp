@@ -150,9 +150,10 @@ void group_replica::on_marked(raft::entry_id last) {
   auto made = *std::exchange(marking, std::nullopt);
   if (made.at.last.index <= snapshots_.newest().index)
     return end_snapshot(refusal(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
-  node_->log().info("group=" + how_.descriptor.name
-                    + " node=" + std::to_string(node_->options.id.value())
-                    + " event=snapshot_made index=" + std::to_string(last.index.value()));
+  if (is_shown())
+    node_->log().info("group=" + how_.descriptor.name
+                      + " node=" + std::to_string(node_->options.id.value())
+                      + " event=snapshot_made index=" + std::to_string(last.index.value()));
   keep(std::move(made));
   end_snapshot(newest_snapshot());
   // What the disk has forgotten, whatever became of the snapshot before since: who needs of it, is

@@ -16,6 +16,8 @@ void group_replica::on_listener(const leader_listener& listener) {
 
 void group_replica::note_lack() {
   using enum unready_groups::lack;
+  if (!is_shown())
+    return;
   const auto has_majority = [this] {
     return membership::tally_votes(*members_,
                                    [this](node_id id) {
@@ -25,8 +27,10 @@ void group_replica::note_lack() {
            == membership::vote_result::won;
   };
   const bool leads = soft_.role == raft::role::leader;
+  // A placed replica is an outsider only while it moves, and its callers go to other nodes.
+  const auto outside = is_placed(how_.descriptor.generation) ? nothing : membership;
   node_->unready.tell(how_.descriptor.name, fault_                             ? service
-                                            : how_.core.describe().is_outsider ? membership
+                                            : how_.core.describe().is_outsider ? outside
                                             : soft_.leader == node_id{}        ? leader
                                             : leads && !has_majority()         ? majority
                                                                                : nothing);
@@ -56,11 +60,12 @@ void group_replica::publish(term_t term, node_id leader) {
     return;
   published_.term = term.value();
   published_.leader = leader.value();
-  node_->on_leaders.tell("group=" + published_.group
-                           + " node=" + std::to_string(node_->options.id.value())
-                           + " event=leader_changed term=" + std::to_string(published_.term)
-                           + " leader=" + std::to_string(published_.leader),
-                         waited_ns_, node_->log());
+  if (is_shown())
+    node_->on_leaders.tell("group=" + published_.group
+                             + " node=" + std::to_string(node_->options.id.value())
+                             + " event=leader_changed term=" + std::to_string(published_.term)
+                             + " leader=" + std::to_string(published_.leader),
+                           waited_ns_, node_->log());
   for (auto& listener : listeners_)
     spelling::post(listener, how_.handle, published_);
 }

@@ -80,7 +80,7 @@ std::string group_replica::describe_wait() const {
 }
 
 void group_replica::look_for_silent_peers() {
-  if (!search_.is_on() || fault_)
+  if (!search_.is_on() || fault_ || !is_shown())
     return;
   std::set<node_id> asked;
   for (const auto id : members_->members())

@@ -16,6 +16,8 @@ public:
   /// `sessions_max`: of the sessions that are opened through this replica.
   explicit session_room(uint64_t sessions_max) : sessions_max_{sessions_max} {}
 
+  [[nodiscard]] uint64_t max() const noexcept { return sessions_max_; }
+
   /// Of a request to open a session: remembers that there was no room, and says so for people.
   void heed(outcome& told);
   /// An entry that goes to the machine: it may make room.

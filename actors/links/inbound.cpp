@@ -151,7 +151,7 @@ void inbound::on_messages(node_id from, std::vector<transport::routed_message> m
 
 void inbound::deliver(node_id from, group_id group, std::vector<raft::message> messages) {
   auto replica = node_.routes.find(group);
-  if (!replica) {
+  if (!replica && !(group == calls_group && node_.on_call)) {
     drop(messages.size());
     return;
   }
@@ -170,7 +170,11 @@ void inbound::deliver(node_id from, group_id group, std::vector<raft::message> m
     drop(messages.size());
     return;
   }
-  caf::anon_send(replica, group_received{from, std::move(messages), credit_of(bytes, waiting)});
+  group_received all{from, std::move(messages), credit_of(bytes, waiting)};
+  if (replica)
+    caf::anon_send(replica, std::move(all));
+  else
+    node_.on_call(std::move(all));
 }
 
 const inbound::waiting_ptr& inbound::waiting_of(group_id group) {

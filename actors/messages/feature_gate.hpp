@@ -29,6 +29,12 @@ public:
     const std::lock_guard guard{mutex_};
     heard_.insert_or_assign(peer, speaks);
   }
+  /// 0: it isn't connected.
+  [[nodiscard]] uint16_t spoken_by(node_id peer) const {
+    const std::lock_guard guard{mutex_};
+    const auto heard = heard_.find(peer);
+    return heard == heard_.end() ? uint16_t{0} : heard->second;
+  }
   void lose(node_id peer) {
     const std::lock_guard guard{mutex_};
     heard_.erase(peer);

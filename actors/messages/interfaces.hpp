@@ -246,6 +246,7 @@ struct node_members {
   group_id group;
   membership::configuration_ptr in_force;
   membership::configuration_ptr committed;
+  bool is_directory = false;
 };
 /// A peer has said which feature level it speaks.
 struct node_level_heard {};
@@ -260,12 +261,16 @@ struct node_find_unneeded {};
 struct node_let_in {
   node_id peer;
 };
+/// The cluster has removed this peer for good.
+struct node_ban {
+  node_id peer;
+};
 /// The node is stopping on purpose: deaths from now on are expected.
 struct node_stopping {};
 
-using node_actor =
-  one_way_actor<node_wal_failed, node_watch, node_watch_replica, node_group_failed, node_members,
-                node_level_heard, node_drop_peer, node_find_unneeded, node_let_in, node_stopping>;
+using node_actor = one_way_actor<node_wal_failed, node_watch, node_watch_replica, node_group_failed,
+                                 node_members, node_level_heard, node_drop_peer, node_find_unneeded,
+                                 node_let_in, node_ban, node_stopping>;
 
 } // namespace caucus
 
@@ -313,4 +318,5 @@ CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_drop_peer)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_find_unneeded)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_let_in)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_stopping)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_ban)
 CAUCUS_END_LOCAL_MESSAGES(caucus_actors)

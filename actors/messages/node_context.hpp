@@ -9,6 +9,7 @@
 #include "actors/messages/led_groups.hpp"
 #include "actors/messages/leveled_log.hpp"
 #include "actors/messages/lost_peers.hpp"
+#include "actors/messages/member_news.hpp"
 #include "actors/messages/node_metrics.hpp"
 #include "actors/messages/own_past.hpp"
 #include "actors/messages/peer_counts.hpp"
@@ -19,6 +20,7 @@
 #include "actors/messages/storage_room.hpp"
 #include "actors/messages/tick_roster.hpp"
 #include "actors/messages/unready_groups.hpp"
+#include "base/generation.hpp"
 #include "caucus/node_environment.hpp"
 
 #include <atomic>
@@ -27,6 +29,9 @@
 namespace caucus {
 
 class snapshot_store;
+
+/// In place of a group's id, which is odd: the message is a part of a call between two nodes.
+inline constexpr group_id calls_group{2};
 
 /// What the actors of one node share. Set up before any of them runs; immutable or thread-safe
 /// after.
@@ -49,6 +54,10 @@ struct node_context {
   tick_roster ticks;
   unready_groups unready;
   group_board board;
+  group_board own_board; ///< The directory's replica, which isn't shown among the groups.
+  member_news news;
+  /// Takes the messages for `calls_group`, on the transport's thread. Null: they are dropped.
+  std::function<void(group_received)> on_call;
   /// Shared with machines, which may outlive the node.
   std::shared_ptr<node_metrics> metrics = std::make_shared<node_metrics>();
   leader_lines on_leaders;             ///< In the log.
@@ -75,6 +84,19 @@ struct node_context {
 
   [[nodiscard]] logger& log() const {
     return lines ? static_cast<logger&>(*lines) : *environment->log;
+  }
+  [[nodiscard]] group_board& board_for(uint64_t generation) {
+    return is_directory(generation) ? own_board : board;
+  }
+  /// Where the others reach this node.
+  [[nodiscard]] endpoint own_address() const {
+    auto address = options.members.at(options.id);
+    if (address.port == 0)
+      address.port = links->local_endpoint().port;
+    return address;
+  }
+  [[nodiscard]] int64_t election_timeout_ns() const {
+    return static_cast<int64_t>(options.election_ticks * options.tick_ms) * 1'000'000;
   }
   /// `by_system`: the same moment by the actor system's clock.
   [[nodiscard]] instant now(caf::actor_clock::time_point by_system) const {

@@ -52,6 +52,10 @@ public:
                      + founding_.members
                      + ": stop the node that should have joined the other's cluster, wipe its "
                        "directory and start it with --join"};
+    if (banned_.contains(x.node))
+      return error{errc::identity_mismatch,
+                   "node " + peer + " was removed from the cluster for good, says node " + self
+                     + ": stop it, or wipe its directory and start it with --join-at"};
     if (!members_.contains(x.node) && !is_perhaps_new(x))
       return error{errc::identity_mismatch, "node " + peer + " isn't a member according to node "
                                               + self + ": it wasn't added yet, or was removed"};
@@ -137,6 +141,20 @@ public:
     removed_.insert(node);
   }
 
+  /// The cluster has removed it for good.
+  void ban(node_id node) {
+    std::lock_guard guard{mutex_};
+    banned_.insert(node);
+  }
+  [[nodiscard]] bool is_banned(node_id node) const {
+    std::lock_guard guard{mutex_};
+    return banned_.contains(node);
+  }
+  /// Of all nodes that this one has ever met, and its own.
+  [[nodiscard]] node_id highest_id() const {
+    std::lock_guard guard{mutex_};
+    return directories_.empty() ? self_ : std::max(self_, directories_.rbegin()->first);
+  }
   /// Whoever was removed may have come back while we were away, and be needed for a majority.
   void let_in(node_id node) {
     std::lock_guard guard{mutex_};
@@ -245,6 +263,7 @@ private:
   mutable std::mutex mutex_;
   node_id self_;
   std::set<node_id> members_;
+  std::set<node_id> banned_;
   std::set<node_id> accepted_; ///< May come with another directory, as an operator says.
   std::map<node_id, directory_id> connected_;
   /// Of whom another directory came while one was connected, and until when it must wait.

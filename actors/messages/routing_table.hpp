@@ -2,9 +2,9 @@
 
 #include "actors/messages/interfaces.hpp"
 
-#include <map>
 #include <mutex>
 #include <shared_mutex>
+#include <unordered_map>
 
 namespace caucus {
 
@@ -43,7 +43,7 @@ public:
 
 private:
   mutable std::shared_mutex mutex_;
-  std::map<group_id, replica_actor> replicas_;
+  std::unordered_map<group_id, replica_actor> replicas_;
 };
 
 } // namespace caucus

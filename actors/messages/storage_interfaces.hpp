@@ -3,6 +3,7 @@
 #include "actors/messages/interfaces.hpp"
 #include "persistence/disk/file.hpp"
 #include "persistence/log/log_usage.hpp"
+#include "persistence/log/wal_recovery.hpp"
 #include "persistence/records/carried.hpp"
 
 namespace caucus {
@@ -63,6 +64,18 @@ struct wal_pin_peer {
   membership::founding founding;
   std::function<void()> done;
 };
+/// A replica has ended, and appends nothing more. `done` runs on the writer once all is durable,
+/// with what the log has of the group then (`wal::recall`).
+struct wal_release {
+  enum class fate : uint8_t {
+    kept,
+    emptied, ///< `group` takes its place. Unlike a deleted one, it can come back to this node.
+    deleted,
+  };
+  persistence::group_descriptor group;
+  fate becomes = fate::kept;
+  std::function<void(persistence::recovered_group)> done;
+};
 /// Answered with gc_usage.
 struct wal_usage {
   gc_actor asker;
@@ -84,8 +97,9 @@ struct wal_confirm {};
 /// Writes and syncs what is staged, then ends the writer.
 struct wal_close {};
 
-using wal_writer_actor = one_way_actor<wal_append, wal_describe, wal_mark, wal_pin_peer, wal_usage,
-                                       wal_collect, wal_flush, wal_reserve, wal_confirm, wal_close>;
+using wal_writer_actor =
+  one_way_actor<wal_append, wal_describe, wal_mark, wal_pin_peer, wal_release, wal_usage,
+                wal_collect, wal_flush, wal_reserve, wal_confirm, wal_close>;
 
 // -- to the log reader
 // ------------------------------------------------------------------------------
@@ -126,6 +140,10 @@ struct snapshot_forget {
   group_id group;
   raft::entry_id last;
 };
+/// None of the group's snapshots is.
+struct snapshot_forget_all {
+  group_id group;
+};
 /// One message of a peer. `credit` is given back when it is done.
 struct snapshot_bulk {
   node_id from;
@@ -147,8 +165,9 @@ struct snapshot_go_on {};
 struct snapshot_drop_unused {};
 
 using snapshotter_actor =
-  one_way_actor<snapshot_make, snapshot_send, snapshot_read, snapshot_forget, snapshot_bulk,
-                snapshot_peer_ready, snapshot_peer_down, snapshot_go_on, snapshot_drop_unused>;
+  one_way_actor<snapshot_make, snapshot_send, snapshot_read, snapshot_forget, snapshot_forget_all,
+                snapshot_bulk, snapshot_peer_ready, snapshot_peer_down, snapshot_go_on,
+                snapshot_drop_unused>;
 
 } // namespace caucus
 
@@ -176,4 +195,6 @@ CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_peer_ready)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_peer_down)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_go_on)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_drop_unused)
+CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::wal_release)
+CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_forget_all)
 CAUCUS_END_LOCAL_MESSAGES(caucus_storage)

@@ -27,8 +27,10 @@ public:
 
   result<std::optional<uint64_t>> number(std::string_view name, const std::string& meaning) const {
     const auto* part = find(name);
-    if (part == nullptr)
-      return std::optional<uint64_t>{};
+    return part == nullptr ? std::optional<uint64_t>{} : number_in(part, name, meaning);
+  }
+  result<std::optional<uint64_t>> number_in(const json_part* part, std::string_view name,
+                                            const std::string& meaning) const {
     uint64_t value = 0;
     const auto* end = part->text.data() + part->text.size();
     const auto [read, status] = std::from_chars(part->text.data(), end, value);
@@ -168,6 +170,37 @@ result<group_change> read_change_body(std::string_view what, std::string_view bo
       return group_change{step_down{}};
     return group_change{take_snapshot{}};
   });
+}
+
+result<cluster::group_command> read_begin_body(std::string_view body) {
+  const std::string form = R"({"replicas":3,"nodes":[1,2],"settings":{"snapshot-entries":1000}})";
+  return read_object<cluster::group_command>(
+    body, form, [&](const body_fields& fields) -> result<cluster::group_command> {
+      if (const auto known = fields.allow_only({"replicas", "nodes", "settings"}); !known)
+        return known.reason();
+      const auto replicas = fields.number("replicas", "a number, such as 3");
+      if (!replicas)
+        return replicas.reason();
+      cluster::group_command asked{.replicas = replicas->value_or(0)};
+      for (const auto& [name, type] :
+           {std::pair{"nodes", json_type::list}, std::pair{"settings", json_type::object}}) {
+        const auto* all = fields.find(name);
+        if (all == nullptr)
+          continue;
+        if (all->is != type)
+          return fields.refuse(*all, "expected " + form);
+        for (const auto& part : all->parts) {
+          const auto value = fields.number_in(&part, name, "numbers");
+          if (!value)
+            return value.reason();
+          if (type == json_type::list)
+            asked.nodes.insert(**value);
+          else
+            asked.settings[part.name] = **value;
+        }
+      }
+      return asked;
+    });
 }
 
 result<log_level> read_level_body(std::string_view body) {

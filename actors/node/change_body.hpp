@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/admin/steering_desk.hpp"
+#include "actors/cluster/commands.hpp"
 
 #include <string_view>
 
@@ -9,6 +10,9 @@ namespace caucus {
 /// What the JSON of a request asks of a group; `what` is `transfer`, `step-down`, `snapshot` or
 /// `members`. Numbers may be written as texts. The error says what is expected, and where.
 result<group_change> read_change_body(std::string_view what, std::string_view body);
+
+/// `{"replicas":3,"nodes":[1,2],"settings":{"snapshot-entries":1000}}`, all optional.
+result<cluster::group_command> read_begin_body(std::string_view body);
 
 /// `{"level":"debug"}`
 result<log_level> read_level_body(std::string_view body);

@@ -98,6 +98,10 @@ config::config() {
          "JSON file with cluster, members and options, shared by all nodes")
     .add(join_, name("join"),
          "this is a new node of a running cluster; add it to the members afterwards")
+    .add(join_at_, name("join-at"),
+         "join the cluster of the node at HOST:PORT; needs no --id and no --members")
+    .add(advertise_, name("advertise"),
+         "with --join-at: where others reach this node, if not where it listens")
     .add(listen_, name("listen"), "where to listen for peers, if not at this member's address")
     .add(accept_directory_, name("accept-directory"),
          "accept a new data directory of the node with this id; for one start only")
@@ -241,12 +245,14 @@ result<node_options> config::node() const {
   if (auto done = check_file(); !done)
     return done.reason();
   node_options x;
-  x.id = node_id{id_};
+  x.id = node_id{join_at_.empty() || content.contains("id") ? id_ : 0};
   x.data_directory = data_;
   x.join = join_;
   if (!cluster_file_.empty())
     if (auto read = read_cluster_file(x, cluster_file_); !read)
       return in_own_words(read.reason());
+  if (!join_at_.empty())
+    x.members.clear();
   if (!cluster_.empty())
     x.cluster = cluster_;
   if (!members_.empty()) {
@@ -275,7 +281,8 @@ result<node_options> config::node() const {
   if (tls_optional_ || content.contains("tls-optional")) // The cluster's file may say it, too.
     x.tls_optional = tls_optional_;
   for (const auto& [option, told] :
-       {std::pair{"admin", &admin_}, std::pair{"log-level", &log_level_}})
+       {std::pair{"admin", &admin_}, std::pair{"log-level", &log_level_},
+        std::pair{"join-at", &join_at_}, std::pair{"advertise", &advertise_}})
     if (!told->empty())
       if (auto done = set_option(x, option, *told); !done)
         return done.reason();
@@ -283,10 +290,11 @@ result<node_options> config::node() const {
     x.begin_anew.insert(begin_anew_);
   if (accept_directory_ != 0)
     x.accept_directories.insert(node_id{accept_directory_});
-  if (x.members.empty() && content.find("id") != content.end())
+  const bool is_alone = x.members.empty() && x.join_at.empty();
+  if (is_alone && content.find("id") != content.end())
     return error{errc::invalid_option, "--id needs --members, which lists all nodes of the "
                                        "cluster; without both, this node is a cluster of its own"};
-  if (x.members.empty()) // Alone: nobody has to find it.
+  if (is_alone) // Nobody has to find it.
     x.members.emplace(x.id, endpoint{"127.0.0.1", 0});
   take_numbers(own_part(content), x);
   if (auto sound = validate(x); !sound)

@@ -14,6 +14,9 @@ namespace caucus {
 /// Its log here is whole and names voters.
 bool can_go_on(const persistence::recovered_group& x);
 
+/// That holds for a group of the program's.
+bool has_group_to_go_on(const persistence::wal_recovery& found);
+
 /// The start at which this node began a cluster with what it had; 0: it never did. A directory that
 /// it has lost since counts as well: whoever joined its cluster again is no survivor.
 uint64_t start_that_forced(const membership::founding& found, node_id self);

@@ -1,5 +1,7 @@
 #include "actors/node/new_cluster.hpp"
 
+#include "actors/node/backup_index.hpp"
+#include "actors/node/cluster_restore.hpp"
 #include "actors/node/group_founding.hpp"
 #include "actors/node/lone_survivor.hpp"
 #include "actors/node/required_state.hpp"
@@ -49,17 +51,6 @@ std::vector<std::string> split_names(const std::string& names) {
   return found;
 }
 
-/// Of all the files, in whatever order they were named: every founder has to come to the same.
-membership::founding_origin origin_of(const std::vector<persistence::snapshot_reader>& files) {
-  std::vector<uint64_t> ids(files.size());
-  std::transform(files.begin(), files.end(), ids.begin(), backup_identity);
-  std::sort(ids.begin(), ids.end());
-  auto id = ids.front(); // On disk and on the wire: never to change.
-  for (size_t i = 1; i < ids.size(); ++i)
-    id = rng::mix(rng::mix(id) ^ ids[i]);
-  return {id, std::string{files.size() == 1 ? backup_word : backups_word} + hex(id)};
-}
-
 std::string group_name_of(const persistence::snapshot_reader& backup, const node_options& options) {
   const auto& name = backup.header().group_name;
   return name.empty() ? options.restore_group : name;
@@ -107,6 +98,12 @@ result<persistence::snapshot_reader> open_backup(const std::string& path,
                    + ": the file doesn't say which replicated actor it is a backup of: add "
                      "--restore-group=NAME"};
   const bool has_other_name = !header.group_name.empty() && header.group_name != group;
+  if (!has_other_name && header.group_name.find('/') != std::string::npos
+      && generation_of(header.group, group) == 0)
+    return error{
+      errc::invalid_option,
+      "--restore " + path
+        + ": the cluster placed this group; restore the folder that 'caucus backup-cluster' wrote"};
   if (has_other_name || generation_of(header.group, group) == 0)
     return error{errc::identity_mismatch,
                  "--restore " + path + ": it is a backup of the group "
@@ -115,41 +112,9 @@ result<persistence::snapshot_reader> open_backup(const std::string& path,
   return opened;
 }
 
-/// As whom a group begins that is restored.
-struct restored_as {
-  std::string name;
-  cluster_id cluster;
-  membership::configuration members;
-};
-
-/// Durable with the log's next commit.
-result<void> restore_group(persistence::directory& dir, persistence::snapshot_reader& backup,
-                           const restored_as& self, persistence::opened_wal& into) {
-  auto header = backup.header();
-  header.cluster = self.cluster;
-  header.group_name = self.name;
-  const auto last = header.at.last;
-  // As if the last entry had brought them: a configuration of its own, not one that the old members
-  // had a number for.
-  header.at.members = {last.index, std::make_shared<const membership::configuration>(self.members)};
-  auto snapshot = copy(dir, backup, header);
-  if (!snapshot)
-    return std::move(snapshot).reason();
-  into.log->add(persistence::group_descriptor{.group = header.group,
-                                              .generation = generation_of(header.group, self.name),
-                                              .name = self.name,
-                                              .uid = replica_uid{into.recovery.boot.value()},
-                                              .members = self.members});
-  raft::persist_batch begin;
-  begin.snapshot = last;
-  begin.hard = raft::hard_state{last.term, {}, last.index};
-  into.log->add(header.group, begin, &*snapshot);
-  return {};
-}
-
 result<void> check_forced(const wal_recovery& found, const node_options& options,
                           const std::string& path) {
-  if (std::none_of(found.groups.begin(), found.groups.end(), can_go_on))
+  if (!has_group_to_go_on(found))
     return nothing_to_go_on_with(path);
   const auto self = "node " + std::to_string(options.id.value());
   if (options.members.size() != 1)
@@ -181,6 +146,14 @@ error nothing_to_go_on_with(const std::string& directory) {
 
 result<backups> open_backups(const node_options& options) {
   backups opened;
+  std::error_code ignored;
+  opened.is_folder = std::filesystem::is_directory(options.restore_file, ignored);
+  if (opened.is_folder) {
+    const auto index = read_backup_index(options.restore_file);
+    if (!index)
+      return error{index.reason().code, "--restore: " + index.reason().what};
+    return opened;
+  }
   std::map<std::string, std::string> paths;
   for (const auto& path : split_names(options.restore_file)) {
     auto file = open_backup(path, options.restore_group);
@@ -200,21 +173,53 @@ result<backups> open_backups(const node_options& options) {
   return opened;
 }
 
-result<bool> restore_backups(persistence::directory& dir, backups& from,
-                             const node_options& options, const persistence::wal_options& how,
-                             logger& log) {
-  const bool is_missing = from.missing.code != errc::none;
-  const auto origin = is_missing ? membership::founding_origin{} : origin_of(from.files);
+membership::founding_origin origin_of(std::vector<uint64_t> ids) {
+  std::sort(ids.begin(), ids.end());
+  auto id = ids.front(); // On disk and on the wire: never to change.
+  for (size_t i = 1; i < ids.size(); ++i)
+    id = rng::mix(rng::mix(id) ^ ids[i]);
+  return {id, std::string{ids.size() == 1 ? backup_word : backups_word} + hex(id)};
+}
+
+result<void> restore_group(persistence::directory& dir, persistence::snapshot_reader& backup,
+                           cluster_id cluster, const persistence::group_descriptor& self,
+                           persistence::wal& into) {
+  auto header = backup.header();
+  header.cluster = cluster;
+  header.group = self.group;
+  header.group_name = self.name;
+  const auto last = header.at.last;
+  // As if the last entry had brought them: a configuration of its own, not one that the old members
+  // had a number for.
+  header.at.members = {last.index, std::make_shared<const membership::configuration>(self.members)};
+  auto snapshot = copy(dir, backup, header);
+  if (!snapshot)
+    return std::move(snapshot).reason();
+  into.add(self);
+  raft::persist_batch begin;
+  begin.snapshot = last;
+  begin.hard = raft::hard_state{last.term, {}, last.index};
+  into.add(header.group, begin, &*snapshot);
+  return {};
+}
+
+result<bool> begin_restored(persistence::directory& dir,
+                            const result<membership::founding_origin>& origin,
+                            const node_options& options, const persistence::wal_options& how,
+                            logger& log, const restore_step& write) {
+  const bool is_missing = !origin;
   bool was_done = false;
   const auto accept = [&](const wal_recovery& found) -> result<void> {
     if (auto met = check_required_state(found, options, dir.path()); !met)
       return met;
+    if (auto whole = check_not_half_restored(found, dir.path()); !whole)
+      return whole;
     const auto known = membership::origin_name(found.founding);
     was_done = is_missing ? known.starts_with(backup_word) || known.starts_with(backups_word)
-                          : known == origin.name;
+                          : known == origin->name;
     if (was_done)
       return was_done_before();
-    return is_missing ? from.missing : check_empty(found, dir.path());
+    return is_missing ? origin.reason() : check_empty(found, dir.path());
   };
   const auto cluster = hash_cluster_name(options.cluster);
   auto opened = persistence::wal::open(dir, {cluster, options.id}, how, {}, accept);
@@ -227,19 +232,43 @@ result<bool> restore_backups(persistence::directory& dir, backups& from,
   }
   if (!opened)
     return std::move(opened).reason();
-  const auto members = founding_members(options);
-  const auto founding = membership::founded_by(members.voters, origin);
+  const auto founding = membership::founded_by(ids_of(options.members), *origin);
+  if (auto done = write(*opened, founding); !done)
+    return std::move(done).reason();
   opened->log->add(founding);
-  for (auto& file : from.files) {
-    const auto name = group_name_of(file, options);
-    if (auto done = restore_group(dir, file, {name, cluster, members}, *opened); !done)
-      return std::move(done).reason();
-  }
   if (auto done = opened->log->commit(true); !done)
     return std::move(done).reason();
+  return true;
+}
+
+result<bool> restore_backups(persistence::directory& dir, backups& from,
+                             const node_options& options, const persistence::wal_options& how,
+                             logger& log) {
+  std::vector<uint64_t> ids(from.files.size());
+  std::transform(from.files.begin(), from.files.end(), ids.begin(), backup_identity);
+  std::string founders;
+  const auto write = [&](persistence::opened_wal& into, const membership::founding& founding) {
+    founders = founding.members;
+    for (auto& file : from.files) {
+      const auto name = group_name_of(file, options);
+      const auto group = file.header().group;
+      const persistence::group_descriptor self{group, generation_of(group, name), name,
+                                               replica_uid{into.recovery.boot.value()},
+                                               founding_members(options)};
+      if (auto done = restore_group(dir, file, hash_cluster_name(options.cluster), self, *into.log);
+          !done)
+        return done;
+    }
+    return result<void>{};
+  };
+  auto begun =
+    begin_restored(dir, from.missing.code == errc::none ? result{origin_of(ids)} : from.missing,
+                   options, how, log, write);
+  if (!begun || !*begun)
+    return begun;
   for (const auto& file : from.files)
     log.info("event=cluster_restored group=" + group_name_of(file, options) + " founders=\""
-             + founding.members + "\" index=" + std::to_string(file.header().at.last.index.value())
+             + founders + "\" index=" + std::to_string(file.header().at.last.index.value())
              + " of_cluster=" + to_string(file.header().cluster));
   return true;
 }

@@ -2,6 +2,7 @@
 
 #include "base/log.hpp"
 #include "caucus/options.hpp"
+#include "persistence/log/wal.hpp"
 #include "persistence/log/wal_options.hpp"
 #include "persistence/snapshots/snapshot_reader.hpp"
 
@@ -21,6 +22,7 @@ struct backups {
   std::vector<persistence::snapshot_reader> files;
   /// Set if one of them isn't there any more. A node that has begun with a backup needs none.
   error missing;
+  bool is_folder = false; ///< Of a whole cluster (cluster_restore.hpp); `files` is empty.
 };
 
 /// Those that the options name, if any.
@@ -33,6 +35,20 @@ result<backups> open_backups(const node_options& options);
 result<bool> restore_backups(persistence::directory& dir, backups& from,
                              const node_options& options, const persistence::wal_options& how,
                              logger& log);
+
+/// What `restore_backups` is made of. `write` stages the groups, and may commit some.
+using restore_step =
+  std::function<result<void>(persistence::opened_wal&, const membership::founding&)>;
+result<bool> begin_restored(persistence::directory& dir,
+                            const result<membership::founding_origin>& origin,
+                            const node_options& options, const persistence::wal_options& how,
+                            logger& log, const restore_step& write);
+/// Of backups with these ids, in any order.
+membership::founding_origin origin_of(std::vector<uint64_t> ids);
+/// Durable with the log's next commit.
+result<void> restore_group(persistence::directory& dir, persistence::snapshot_reader& backup,
+                           cluster_id cluster, const persistence::group_descriptor& self,
+                           persistence::wal& into);
 
 /// All groups go on with what their logs have here and this node as their only member, by an entry
 /// with that configuration behind all that is there: what the others never committed is committed,

@@ -80,6 +80,8 @@ node_counters node::counters() const {
 
 node_id node::id() const { return runtime_->context().options.id; }
 
+endpoint node::address() const { return runtime_->context().own_address(); }
+
 endpoint node::peer_endpoint() const { return runtime_->context().links->local_endpoint(); }
 
 } // namespace caucus

@@ -14,9 +14,9 @@ namespace caucus {
 
 namespace {
 
-raft::core_options core_options(const node_context& node, group_id group, boot_count boot,
-                                directory_id directory, replica_uid replica) {
-  auto& from = node.options;
+raft::core_options core_options(const node_context& node, const node_options& from, group_id group,
+                                boot_count boot, directory_id directory, replica_uid replica) {
+
   return {.group = group,
           .self = from.id,
           .boot = boot.value(),
@@ -46,9 +46,10 @@ raft::core_options core_options(const node_context& node, group_id group, boot_c
           .seed = node.environment->seed};
 }
 
-/// The application's part of making a group.
-result<node_runtime::new_machine> make_machine(const std::string& name,
-                                               const machine_factory& factory) {
+} // namespace
+
+result<node_runtime::new_machine> node_runtime::run_factory(const std::string& name,
+                                                            const machine_factory& factory) {
   auto failed = [&](const std::string& why) {
     return error{errc::machine_failed, "group '" + name + "': " + why};
   };
@@ -63,8 +64,6 @@ result<node_runtime::new_machine> make_machine(const std::string& name,
   }
 }
 
-} // namespace
-
 result<std::optional<group_actor>> node_runtime::claim(const std::string& name) {
   std::unique_lock guard{mutex_};
   auto made_by = being_made_.find(name);
@@ -74,8 +73,12 @@ result<std::optional<group_actor>> node_runtime::claim(const std::string& name) 
   group_was_made_.wait(guard, [&] { return is_stopped_ || !being_made_.contains(name); });
   if (is_stopped_)
     return error{errc::stopping, "the node is stopped"};
-  if (auto found = groups_.find(name); found != groups_.end())
+  if (auto found = groups_.find(name); found != groups_.end()) {
+    if (is_managed(found->second.generation))
+      return error{errc::already_exists,
+                   "the cluster has placed a group '" + name + "': use find_group"};
     return std::optional{found->second.handle};
+  }
   context_->unready.tell(name, unready_groups::lack::start);
   if (auto* known = recall(name); known && known->damaged && !begins_anew(name, *known->damaged))
     return error{known->damaged->code, "group '" + name
@@ -170,7 +173,7 @@ result<group_actor> node_runtime::create_group(const std::string& name,
     return **there;
   std::shared_ptr<void> claimed{nullptr, [&](void*) { give_up_claim(name); }};
   // The application's code: it may take long, fail, or use this node, so no lock is held.
-  auto machine = make_machine(name, factory);
+  auto machine = run_factory(name, factory);
   if (!machine)
     return machine.reason();
   auto begin = choose_beginning_of(name); // Reads it as a whole.
@@ -179,15 +182,32 @@ result<group_actor> node_runtime::create_group(const std::string& name,
   std::lock_guard guard{mutex_};
   if (is_stopped_)
     return error{errc::stopping, "the node is stopped"};
+  auto* known = recall(name);
+  // A copy: whatever fails, the next try finds all that is known. It shares the entries.
+  auto stored = known ? *known : persistence::recovered_group{.descriptor = describe_new(name)};
+  const bool is_new = stored.descriptor.uid.value() == recovery_.boot.value();
+  const auto opened =
+    add_group({std::move(stored), *std::move(begin), *machine, machine_home(has_own_thread),
+               context_->options, recovery_.boot, is_new});
+  if (!opened)
+    return opened.reason();
+  if (known) { // The replica has it now.
+    known->runs = {};
+    known->tail = {};
+  }
+  return (*opened)->handle;
+}
+
+result<node_runtime::open_group*> node_runtime::add_group(group_parts parts) {
+  const auto name = parts.stored.descriptor.name;
   if (!health_.healthy)
     return error{errc::stopping, "group '" + name + "' can't be opened because the node is out of "
                                    + "service: " + health_.reason};
   try {
-    auto opened =
-      spawn_group(recall(name), name, *machine, machine_home(has_own_thread), *std::move(begin));
+    auto opened = spawn_group(std::move(parts));
     context_->routes.add(opened.group, opened.replica);
     caf::anon_send(context_->supervisor, node_watch_replica{opened.replica, opened.group});
-    return groups_.emplace(name, std::move(opened)).first->second.handle;
+    return &groups_.emplace(name, std::move(opened)).first->second;
   } catch (const std::exception& broken) {
     return error{errc::invariant_violated, "group '" + name + "': " + broken.what()};
   }
@@ -235,30 +255,33 @@ result<group_beginning> node_runtime::choose_beginning_of(const std::string& nam
   return begin;
 }
 
-node_runtime::open_group node_runtime::spawn_group(persistence::recovered_group* known,
-                                                   const std::string& name,
-                                                   const new_machine& machine,
-                                                   spelling::run_queue* machine_home,
-                                                   group_beginning begin) {
-  auto& options = context_->options;
+node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
+  const auto& options = parts.options;
+  auto& from_disk = parts.stored;
+  auto& begin = parts.begin;
+  const auto name = from_disk.descriptor.name;
+  const auto generation = from_disk.descriptor.generation;
+  const auto metrics =
+    is_directory(generation) ? std::make_shared<node_metrics>() : context_->metrics;
   auto room = std::make_shared<admission>(options.waiting_commands_max,
                                           options.uncommitted_bytes_max, context_->uncommitted);
   caf::actor_config handle_config;
   auto handle = caf::make_actor<group_handle, caf::strong_actor_ptr>(
     system_.next_actor_id(), system_.node(), &system_, handle_config,
-    group_handle::limits{options.proposal_bytes_max, room, context_->metrics});
+    group_handle::limits{options.proposal_bytes_max, room, metrics});
   auto* handle_actor = static_cast<group_handle*>(handle->get());
 
-  // A copy: whatever fails below, the next try finds all that is known. It shares the entries.
-  auto from_disk = known ? *known : persistence::recovered_group{.descriptor = describe_new(name)};
   auto group = from_disk.descriptor.group;
   auto state = core_state(from_disk);
   state.applied = begin.loaded ? begin.loaded->at.last.index : index_t{};
   state.lacks_state = begin.lost.code != errc::none;
-  state.is_newcomer = !context_->past->is_first();
-  auto spawn_machine = [home = machine_home, system = &system_, all = machines_, machine, name,
-                        skipped = skipped_[group], metrics = context_->metrics](
-                         const replica_actor& replica, index_t replay_until) {
+  state.is_newcomer = !context_->past->is_first()
+                      || (is_managed(generation) && from_disk.descriptor.members.voters.empty());
+  const auto skipped =
+    skipped_.contains(group) ? skipped_[group] : decltype(skipped_)::mapped_type{};
+  auto spawn_machine = [home = parts.machine_home, system = &system_, all = machines_,
+                        machine = parts.machine, name, skipped,
+                        metrics](const replica_actor& replica, index_t replay_until) {
     caf::actor_config config{home};
     auto place = all->enter(name);
     auto who = system->spawn_class<machine_host, caf::no_spawn_options>(
@@ -268,20 +291,20 @@ node_runtime::open_group node_runtime::spawn_group(persistence::recovered_group*
     who->attach_functor([place] { place->has_left.store(true, std::memory_order_release); });
     return who;
   };
-  for (const auto& entry : skipped_[group])
+  for (const auto& entry : skipped)
     context_->log().warning(
       "group=" + name + " event=skips_command index=" + std::to_string(entry.index.value())
       + " term=" + std::to_string(entry.term.value()) + " reason=\"skipped by an operator\"");
-  auto core_of_group =
-    core_options(*context_, group, recovery_.boot, recovery_.directory, from_disk.descriptor.uid);
-  const auto share = share_of_tails(std::max(groups_.size() + 1, recovery_.groups.size()));
+  auto core_of_group = core_options(*context_, options, group, parts.life, recovery_.directory,
+                                    from_disk.descriptor.uid);
+  const auto share = share_of_tails(std::max(context_->board.size() + 1, stored_groups_));
   core_of_group.tail_bytes_kept = share.bytes_kept;
   core_of_group.tail_bytes_max = std::min(core_of_group.tail_bytes_max, share.bytes_max);
   const auto time = std::make_shared<group_time>();
   group_replica::setup how{.descriptor = std::move(from_disk.descriptor),
                            .core = raft::core{core_of_group, std::move(state)},
-                           .boot = recovery_.boot,
-                           .is_new = from_disk.descriptor.uid.value() == recovery_.boot.value(),
+                           .boot = parts.life,
+                           .is_new = parts.is_new,
                            .recovered_last = from_disk.last_entry(),
                            .snapshots = std::move(begin.snapshots),
                            .loaded = std::move(begin.loaded),
@@ -290,7 +313,10 @@ node_runtime::open_group node_runtime::spawn_group(persistence::recovered_group*
                            .room = room,
                            .time = time,
                            .handle = handle,
-                           .spawn_machine = std::move(spawn_machine)};
+                           .spawn_machine = std::move(spawn_machine),
+                           .options = &options,
+                           .metrics = metrics,
+                           .leads_first = parts.leads_first};
   auto* home = consensus_home(group.value());
   caf::actor_config config{home};
   auto replica =
@@ -298,11 +324,9 @@ node_runtime::open_group node_runtime::spawn_group(persistence::recovered_group*
       config, home, std::move(how), context_));
   census_.add(replica);
   handle_actor->attach(replica);
-  if (known) { // The replica has it now.
-    known->runs = {};
-    known->tail = {};
-  }
-  return {group, caf::actor_cast<group_actor>(handle), std::move(room), time, std::move(replica)};
+  return {
+    group,     caf::actor_cast<group_actor>(handle), std::move(room), time, std::move(replica),
+    generation};
 }
 
 } // namespace caucus

@@ -35,8 +35,8 @@ bool are_alike(const handler_table& one, const handler_table& other) {
 
 } // namespace
 
-client_actor node_runtime::spawn_client(const group_actor& group) {
-  const auto patience = std::chrono::milliseconds{context_->options.proposal_timeout_ms};
+client_actor node_runtime::spawn_client(const group_actor& group, const node_options& options) {
+  const auto patience = std::chrono::milliseconds{options.proposal_timeout_ms};
   auto* home = consensus_home(group->id());
   caf::actor_config config{home};
   auto client =
@@ -73,15 +73,38 @@ std::shared_ptr<runner_line> node_runtime::line_to_runner(const std::string& nam
   return line;
 }
 
-caf::strong_actor_ptr node_runtime::open_replicated(const std::string& name,
-                                                    const handler_table& table) {
+machine_factory node_runtime::replicated_factory(const std::string& name,
+                                                 const handler_table& table,
+                                                 const node_options& options) {
   const auto line = line_to_runner(name);
-  auto machine = make_machine(
+  return make_machine(
     table,
     {.on_effects = [line](const auto& cancelled) { line->tell(effects_changed{cancelled}); },
      .on_digest = [line](const auto& found) { line->tell(found); },
-     .compare_entries = compare_entries(context_->options, table.state)},
+     .compare_entries = compare_entries(options, table.state)},
     name);
+}
+
+void node_runtime::add_typed(const std::string& name, const handler_table& table,
+                             const node_options& options) {
+  const auto& group = groups_.at(name);
+  auto& opened = typed_[name];
+  opened.room = std::make_shared<admission>(options.waiting_commands_max,
+                                            options.uncommitted_bytes_max, waiting_);
+  opened.table = table;
+  opened.handle = make_typed_handle(
+    {.table = table,
+     .client = is_placed(group.generation) ? client_actor{} : spawn_client(group.handle, options),
+     .room = opened.room,
+     .request_bytes_max = options.proposal_bytes_max,
+     .group = group.handle});
+  opened.runner = spawn_runner(group, name);
+  lines_.at(name)->attach(opened.runner);
+}
+
+caf::strong_actor_ptr node_runtime::open_replicated(const std::string& name,
+                                                    const handler_table& table) {
+  const auto machine = replicated_factory(name, table, context_->options);
   auto group = has_clear_names(table) ? create_group(name, machine, table.has_own_thread)
                                       : error{errc::invalid_argument,
                                               "two messages of its interface have names with the "
@@ -106,20 +129,8 @@ caf::strong_actor_ptr node_runtime::open_replicated(const std::string& name,
                           + "\"");
     return make_typed_handle({.table = table, .fault = taken});
   }
-  if (!opened.handle) {
-    const auto& options = context_->options;
-    auto room = std::make_shared<admission>(options.waiting_commands_max,
-                                            options.uncommitted_bytes_max, waiting_);
-    opened.room = room;
-    opened.table = table;
-    opened.handle = make_typed_handle({.table = table,
-                                       .client = spawn_client(*group),
-                                       .room = std::move(room),
-                                       .request_bytes_max = options.proposal_bytes_max,
-                                       .group = *group});
-    opened.runner = spawn_runner(groups_.at(name), name);
-    line->attach(opened.runner);
-  }
+  if (!opened.handle)
+    add_typed(name, table, context_->options);
   return opened.handle;
 }
 

@@ -1,5 +1,6 @@
 #include "actors/node/node_runtime.hpp"
 
+#include "actors/cluster/service.hpp"
 #include "actors/group/group_replica.hpp"
 #include "actors/group/machine_host.hpp"
 #include "actors/links/peer_link.hpp"
@@ -81,103 +82,45 @@ node_runtime::start(caf::actor_system& system, const node_options& options,
   context->lines->set_least(options.log_level);
   context->uncommitted = std::make_shared<budget>(options.node_uncommitted_bytes_max);
   context->inbound = std::make_shared<budget>(options.inbound_bytes_max);
-  // The address first: if it is taken, nothing has been written.
-  auto links = context->environment->make_transport(options);
-  if (!links)
-    return links.reason();
-  context->links = *std::move(links);
   auto runtime = std::make_shared<node_runtime>(system, std::move(context));
-  if (auto opened = runtime->open_admin_port(); !opened)
-    return opened.reason();
-  if (auto opened = runtime->open_storage(*from); !opened)
+  // The address first: if it is taken, nothing has been written.
+  auto opened = options.join_at.empty() ? runtime->open_peer_port() : runtime->join();
+  if (opened && options.join_at.empty())
+    opened = runtime->open_storage(*from);
+  if (!opened)
     return opened.reason();
   if (auto started = runtime->start_actors(); !started)
     return started.reason();
   return runtime;
 }
 
-result<void> node_runtime::open_storage(backups& from) {
-  auto& options = context_->options;
-  auto& log = context_->log();
-  // Without its backup only a node that has begun before can start: nothing is made for another.
-  const bool is_missing = from.missing.code != errc::none;
-  auto wanted = options;
-  wanted.require_state |= is_missing;
-  auto directory = context_->environment->open_directory(wanted);
-  if (!directory)
-    return is_missing && directory.reason().code == errc::not_found ? from.missing
-                                                                    : directory.reason();
-  directory_ = *std::move(directory);
-  persistence::wal_options wal_options;
-  wal_options.segment_bytes = options.segment_bytes;
-  wal_options.spare_segments_max = options.spare_segments;
-  wal_options.recovered_tail_bytes = options.tail_bytes_max;
-  wal_options.new_directory = context_->environment->new_directory;
-  result<bool> has_just_begun{false};
-  if (!options.restore_file.empty())
-    has_just_begun = restore_backups(*directory_, from, options, wal_options, log);
-  else if (options.force_new_cluster)
-    has_just_begun = force_new_cluster(*directory_, options, wal_options, log);
-  if (!has_just_begun)
-    return has_just_begun.reason();
-  if (auto opened = open_log(wal_options, *has_just_begun); !opened)
-    return opened;
-  if (auto tidied = remove_unknown_snapshots(*directory_, recovery_); !tidied)
-    return tidied.reason();
-  auto events = context_->environment->open_event_log(options);
-  if (!events)
-    return events.reason();
-  context_->events = *std::move(events);
-  return {};
+result<void> node_runtime::open_peer_port() {
+  auto links = context_->environment->make_transport(context_->options);
+  if (!links)
+    return links.reason();
+  context_->links = *std::move(links);
+  return open_admin_port();
 }
 
-result<void> node_runtime::open_log(const persistence::wal_options& how, bool has_just_begun) {
-  auto& options = context_->options;
-  auto& log = context_->log();
-  auto opened = persistence::wal::open(
-    *directory_, {hash_cluster_name(options.cluster), options.id}, how,
-    [&](uint64_t done, uint64_t total) {
-      if (done < total) // The end is told by what comes next.
-        log.info("event=recovering bytes=" + std::to_string(done) + " of=" + std::to_string(total));
-    },
-    [&](const persistence::wal_recovery& found) {
-      return has_just_begun ? result<void>{}
-                            : check_required_state(found, options, directory_->path());
-    });
-  if (!opened)
-    return opened.reason();
-  auto skipped = persistence::read_skipped_commands(*directory_);
-  if (!skipped)
-    return skipped.reason();
-  skipped_ = *std::move(skipped);
-  log_ = std::move(opened->log);
-  reader_ = log_->reader();
-  recovery_ = std::move(opened->recovery);
-  for (size_t i = 0; i < recovery_.groups.size(); ++i) // As many are opened, one by one.
-    recovered_.emplace(recovery_.groups[i].descriptor.name, i);
-  for (auto& warning : recovery_.warnings)
-    log.warning("event=recovery_warning " + warning);
-  warn_of_strangers(recovery_, options, log);
-  const bool begins_empty = !has_state(recovery_);
-  own_ = take_own_records(recovery_, options.id);
-  const bool may_heal = options.feature_level != feature_level::first;
-  if (begins_empty && may_heal && options.members.size() > 1) { // The others may know better.
-    own_.before = recovery_.directory;
-    log_->add(persistence::peer_identity{options.id, recovery_.directory});
+void node_runtime::spawn_cluster() {
+  if (context_->gate->speaks() < feature_level::directory)
+    return;
+  const auto spawn_runner_on = [this](spelling::run_queue* home) {
+    caf::actor_config config{home};
+    const auto who =
+      system_.spawn_class<cluster::errand_runner, caf::no_spawn_options>(config, home);
+    census_.add(who);
+    caf::anon_send(context_->supervisor,
+                   node_watch{caf::actor_cast<caf::strong_actor_ptr>(who), "cluster"});
+    return cluster::runner_ptr{caf::actor_cast<caf::strong_actor_ptr>(who)};
+  };
+  spelling::run_queue* own = nullptr; // It reads snapshots, and runs the program's constructors.
+  if (!context_->environment->is_cooperative) {
+    own_threads_.emplace_back(std::make_unique<worker>(system_, "caucus.cluster"))->start();
+    own = own_threads_.back()->home();
   }
-  if (auto founding = find_founding(recovery_, options); founding != recovery_.founding) {
-    log_->add(founding);
-    recovery_.founding = std::move(founding);
-  }
-  if (log_->staged_bytes() > 0) // Before anybody hears of it.
-    if (auto written = log_->commit(true); !written)
-      return written.reason();
-  if (begins_empty)
-    log.info("event=begins_empty data=" + directory_->path()
-             + (!recovery_.founding.id
-                  ? " founds=nothing"
-                  : " founds=\"a cluster of " + recovery_.founding.members + "\""));
-  return {};
+  cluster_ = std::make_shared<cluster::service>(cluster::service::setup{
+    *context_, *this, spawn_runner_on(own), spawn_runner_on(consensus_home(0))});
 }
 
 void node_runtime::start_workers() {
@@ -209,6 +152,11 @@ spelling::run_queue* node_runtime::machine_home(bool is_own) {
     return nullptr;
   if (!is_own)
     return machine_worker_->home();
+  if (!spare_threads_.empty()) {
+    auto* spare = spare_threads_.back();
+    spare_threads_.pop_back();
+    return spare;
+  }
   own_threads_.push_back(std::make_unique<worker>(system_, "caucus.machine"));
   own_threads_.back()->start();
   return own_threads_.back()->home();
@@ -217,7 +165,7 @@ spelling::run_queue* node_runtime::machine_home(bool is_own) {
 result<void> node_runtime::start_actors() {
   auto& options = context_->options;
   start_workers();
-  const auto peers = recorded_places(options, recovery_.groups);
+  const auto peers = first_peers();
   auto members = ids_of(options.members);
   for (const auto& [id, places] : peers)
     members.insert(id);
@@ -253,6 +201,7 @@ result<void> node_runtime::start_actors() {
                                                     recovery_.boot.value(), context_);
   context_->pulse = spawn_on<pulse>(consensus_home(0), context_);
   steering_ = spawn_on<steering_desk>(consensus_home(0), context_);
+  spawn_cluster();
   serve_steering();
   auto watch = [this](const auto& who, std::string name) {
     caf::anon_send(context_->supervisor,
@@ -269,19 +218,21 @@ result<void> node_runtime::start_actors() {
     add_link(id);
   transport::node_identity self{hash_cluster_name(options.cluster), options.id, recovery_.directory,
                                 recovery_.boot, recovery_.founding};
+  const auto places = places_to_dial(peers, options);
+  context_->cluster.set_places(places, context_->lasting_ns());
+  if (cluster_) // Before a peer can ask whether this node has a directory.
+    cluster_->start(std::move(managed_));
   context_->links->serve(visitors());
   if (auto started = context_->links->start(self, inbound_); !started)
     return started.reason();
   if (!health().healthy) // It has failed meanwhile.
     context_->links->serve_only_http();
-  const auto places = places_to_dial(peers, options);
-  context_->cluster.set_places(places, context_->lasting_ns());
   context_->links->set_places(places);
   has_started_ = true;
   context_->log().info("event=node_started node=" + std::to_string(options.id.value())
                        + " boot=" + std::to_string(recovery_.boot.value())
-                       + " peer_address=" + to_string(context_->links->local_endpoint()) + " data="
-                       + directory_->path() + " groups=" + std::to_string(recovery_.groups.size())
+                       + " peer_address=" + to_string(context_->links->local_endpoint())
+                       + " data=" + directory_->path() + " groups=" + std::to_string(stored_groups_)
                        + " founders=\"" + recovery_.founding.members + "\"");
   return {};
 }
@@ -356,6 +307,9 @@ node_health node_runtime::health() const {
   auto told = health_;
   if (told.healthy)
     told.trouble = context_->room.why_not();
+  if (told.healthy && cluster_
+      && cluster_->copy().all()->removed.contains(context_->options.id.value()))
+    told.trouble = "this node was removed from the cluster: stop it and delete its data directory";
   if (told.healthy && told.trouble.empty() && machine_worker_ && machine_worker_->is_exhausted())
     told.trouble = "handlers of " + std::to_string(worker::threads_max)
                    + " actors haven't returned, and other actors wait for a thread";

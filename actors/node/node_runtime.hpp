@@ -2,6 +2,7 @@
 
 #include "actors/admin/node_pages.hpp"
 #include "actors/admin/steering.hpp"
+#include "actors/cluster/replica_host.hpp"
 #include "actors/group/group_handle.hpp"
 #include "actors/group/machine_roster.hpp"
 #include "actors/links/inbound.hpp"
@@ -10,6 +11,7 @@
 #include "actors/node/group_beginning.hpp"
 #include "actors/node/new_cluster.hpp"
 #include "actors/node/own_records.hpp"
+#include "actors/node/peer_places.hpp"
 #include "actors/node/runner_line.hpp"
 #include "actors/node/stop_deadline.hpp"
 #include "actors/replicated/typed_handle.hpp"
@@ -29,15 +31,21 @@
 
 namespace caucus {
 
+namespace cluster {
+class service;
+struct join_answer;
+} // namespace cluster
+
 /// Everything one node owns, in the order in which it comes up and goes down. The only place that
 /// decides on which thread an actor lives.
-class node_runtime : public std::enable_shared_from_this<node_runtime> {
+class node_runtime : public std::enable_shared_from_this<node_runtime>,
+                     public cluster::replica_host {
 public:
   static result<std::shared_ptr<node_runtime>> start(caf::actor_system& system,
                                                      const node_options& options,
                                                      std::shared_ptr<node_environment> environment);
   node_runtime(caf::actor_system& system, node_context_ptr context);
-  ~node_runtime();
+  ~node_runtime() override;
 
   result<group_actor> create_group(const std::string& name, const machine_factory& machine,
                                    bool has_own_thread = false);
@@ -47,6 +55,14 @@ public:
   caf::strong_actor_ptr open_replicated(const std::string& name, const handler_table& table);
   /// See `node::snapshot`.
   shared_bytes read_state(const std::string& name, uint32_t version);
+
+  // For the cluster (node_cluster.cpp).
+  /// An error if the options keep the node below the directory's feature level.
+  [[nodiscard]] result<cluster::service*> cluster_service() const;
+  result<void> open_replica(persistence::recovered_group& stored, const opening& how) override;
+  void close_replica(const std::string& name, std::function<void()> done) override;
+  [[nodiscard]] handles find_replica(const std::string& name, uint64_t generation) const override;
+
   /// See `node::stop`.
   void stop();
   result<void> stop(std::chrono::milliseconds limit);
@@ -67,6 +83,20 @@ private:
     std::shared_ptr<admission> room;
     std::shared_ptr<const group_time> time;
     replica_actor replica;
+    uint64_t generation = 0;
+    spelling::run_queue* own_thread = nullptr; ///< Of its machine, if the group can be closed.
+  };
+
+  /// What a replica is made of.
+  struct group_parts {
+    persistence::recovered_group stored;
+    group_beginning begin;
+    new_machine machine;
+    spelling::run_queue* machine_home = nullptr;
+    const node_options& options;
+    boot_count life; ///< Tells its requests from those of earlier replicas of the group here.
+    bool is_new = false;
+    bool leads_first = false;
   };
   struct open_actor {
     caf::strong_actor_ptr handle; ///< A `typed_handle`.
@@ -78,7 +108,17 @@ private:
   /// `from`: what the cluster begins with, if anything.
   result<void> open_storage(backups& from);
   result<void> open_log(const persistence::wal_options& how, bool has_just_begun);
+  result<void> open_peer_port();
+  // With `join_at`, in place of `open_peer_port` and `open_storage` (node_joining.cpp).
+  result<void> join();
+  result<void> join_again(node_id self);
+  result<void> listen_as_joined(const endpoint& before);
+  result<void> take_answer(const cluster::join_answer& told);
   result<void> start_actors();
+  /// Sets the directory and the placed groups apart from those that the program opens.
+  void sort_recovered();
+  [[nodiscard]] peer_places first_peers() const;
+  void spawn_cluster();
   void start_workers();
   /// The node can't go on: all its groups are out of service, loudly. Any thread.
   void fail(const error& reason);
@@ -107,10 +147,11 @@ private:
   void warn_of_founders(const std::string& name, const std::set<node_id>& founders) const;
   /// Of a group that the log doesn't know: nothing. Warns of damaged snapshots.
   result<group_beginning> choose_beginning_of(const std::string& name);
-  /// `known`: as of `recall`; untouched if this throws.
-  open_group spawn_group(persistence::recovered_group* known, const std::string& name,
-                         const new_machine& machine, spelling::run_queue* machine_home,
-                         group_beginning begin);
+  /// The application's part of making a group.
+  static result<new_machine> run_factory(const std::string& name, const machine_factory& factory);
+  /// Holding the lock.
+  result<open_group*> add_group(group_parts parts);
+  open_group spawn_group(group_parts parts);
 
   /// Spawns on a worker (`home`), or wherever the system puts it.
   template <class Actor, class... Ts>
@@ -123,7 +164,11 @@ private:
   [[nodiscard]] spelling::run_queue* machine_home(bool is_own);
 
   /// In front of a group's handle, for the senders of typed messages.
-  client_actor spawn_client(const group_actor& group);
+  client_actor spawn_client(const group_actor& group, const node_options& options);
+  machine_factory replicated_factory(const std::string& name, const handler_table& table,
+                                     const node_options& options);
+  /// Holding the lock. A placed group needs no client here: each of its handles has one.
+  void add_typed(const std::string& name, const handler_table& table, const node_options& options);
   std::shared_ptr<runner_line> line_to_runner(const std::string& name);
   runner_actor spawn_runner(const open_group& group, const std::string& name);
   caf::strong_actor_ptr make_typed_handle(typed_handle::setup how);
@@ -150,6 +195,8 @@ private:
   std::unique_ptr<persistence::wal> log_;             ///< Until the writer takes it.
   std::shared_ptr<persistence::log_reader> reader_;
   persistence::wal_recovery recovery_;
+  std::vector<persistence::recovered_group> managed_; ///< Until the cluster takes them.
+  size_t stored_groups_ = 0;                          ///< Of both sorts.
   own_records own_;
   persistence::skipped_commands skipped_;
   std::unordered_map<std::string, size_t> recovered_; ///< Which of its groups has a name.
@@ -159,6 +206,7 @@ private:
   std::vector<std::unique_ptr<worker>> own_threads_; ///< Of one actor that blocks, each.
   inbound inbound_;
   actor_census census_;
+  std::shared_ptr<cluster::service> cluster_;
   std::map<node_id, peer_link_actor> links_;
 
   mutable std::mutex mutex_; ///< Guards what follows.
@@ -171,6 +219,8 @@ private:
   std::map<std::string, std::thread::id> being_made_; ///< And by whom.
   std::condition_variable group_was_made_;            ///< Or not: its claim was given up.
   std::shared_ptr<machine_roster> machines_ = std::make_shared<machine_roster>();
+  std::vector<spelling::run_queue*> spare_threads_; ///< That closed groups had for themselves.
+  uint64_t lives_ = 0;                              ///< Replicas that the cluster has opened.
   node_health health_;
   bool is_stopped_ = false;
   node_pages pages_{*context_, [this] { return health(); },

@@ -1,5 +1,6 @@
 // The last part of node_runtime: everything goes.
 
+#include "actors/cluster/service.hpp"
 #include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/workers/caf_spelling.hpp"
@@ -78,7 +79,10 @@ void node_runtime::stop_groups(const stop_deadline& until) {
     for (auto& [name, group] : groups_)
       group.room->close();
   };
-  const auto is_idle = [](auto& x) { return x.second.room->commands() == 0; };
+  // Nobody waits for what the node has told the directory: it may have no majority any more.
+  const auto is_idle = [](auto& x) {
+    return x.second.room->commands() == 0 || x.first == directory_name;
+  };
   environment.wait_until(
     [&] { // What replicated actors have accepted their clients still have to ask the groups for.
       if (!std::all_of(typed_.begin(), typed_.end(), is_idle))
@@ -104,6 +108,8 @@ void node_runtime::stop_services() {
   if (!context_->supervisor)
     return;
   context_->is_stopping = true;
+  if (cluster_)
+    cluster_->stop();
   context_->on_leaders.finish(context_->board.size(), context_->unready, context_->log());
   // Nothing may come in while actors disappear; after this the transport's thread is gone. An HTTP
   // handler may still run.
@@ -128,7 +134,8 @@ bool node_runtime::have_all_ended() const {
 }
 
 bool node_runtime::is_answering() const {
-  return context_->links->has_busy_visitors() || (admin_port_ && !admin_port_->has_ended());
+  return (context_->links && context_->links->has_busy_visitors())
+         || (admin_port_ && !admin_port_->has_ended());
 }
 
 std::string node_runtime::what_still_runs() const {

@@ -57,6 +57,10 @@ node_actor::behavior_type node_supervisor::make_behavior() {
       begin_to_leave();
     },
     [this](const node_let_in& x) { node_->peers->let_in(x.peer); },
+    [this](const node_ban& x) {
+      node_->peers->ban(x.peer);
+      begin_to_leave();
+    },
     [this](node_stopping) { is_stopping_ = true; },
   };
 }
@@ -69,7 +73,9 @@ void node_supervisor::on_death(const caf::down_msg& down) {
   if (auto service = watched_.extract(down.source))
     runtime_.on_failed({errc::invariant_violated, "the node's " + service.mapped()
                                                     + " actor died: " + to_string(down.reason)});
-  else if (auto replica = replicas_.extract(down.source))
+  else if (auto replica = replicas_.extract(down.source);
+           replica && down.reason) // Else it was closed.
+
     runtime_.on_replica_died(
       replica.mapped(),
       {errc::invariant_violated, "the replica's actor died: " + to_string(down.reason)});
@@ -82,7 +88,9 @@ void node_supervisor::learn(const node_members& x) {
   bool is_news = false;
   for (auto* members : {&x.committed, &x.in_force})
     for (auto& [id, address] : (*members)->addresses)
-      is_news |= id != node_->options.id && learn_place(id, address);
+      if (id != node_->options.id && !node_->peers->is_banned(id))
+        is_news |=
+          learn_place(id, x.is_directory ? listed_or(address, id, node_->options) : address);
   if (is_news)
     dial();
   choose_level();
@@ -146,7 +154,7 @@ void node_supervisor::forget_old_places() {
 
 void node_supervisor::warn_of_address(node_id peer, const endpoint& now) {
   const auto told = node_->options.members.find(peer);
-  if (told != node_->options.members.end() && told->second != now)
+  if (told != node_->options.members.end() && told->second != now && node_->options.join_at.empty())
     node_->log().warning("event=address_differs peer=" + std::to_string(peer.value())
                          + " members=" + to_string(told->second) + " group=" + to_string(now)
                          + " action=\"both are tried: if the peer has moved, change its address in "
@@ -154,6 +162,8 @@ void node_supervisor::warn_of_address(node_id peer, const endpoint& now) {
 }
 
 bool node_supervisor::is_needed(node_id peer) const {
+  if (node_->peers->is_banned(peer))
+    return false;
   auto self = node_->options.id;
   bool is_waiting = groups_.empty(); // For somebody to tell us of a group's members.
   for (auto& [id, group] : groups_) {

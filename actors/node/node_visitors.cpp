@@ -1,6 +1,7 @@
 // Another part of node_runtime: who comes to the node's port without being a member.
 
 #include "actors/clients/visiting_client.hpp"
+#include "actors/cluster/service.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/node_runtime.hpp"
 
@@ -12,10 +13,13 @@ transport::visitors node_runtime::visitors() {
   // The transport calls none of them once it has stopped, which this waits for.
   const auto find = [this](const std::string& name) -> result<caf::strong_actor_ptr> {
     const auto self = "node " + std::to_string(context_->options.id.value());
+    if (auto front = cluster_ ? cluster_->front_for_visitor(name) : nullptr)
+      return front;
     const std::lock_guard guard{mutex_};
     if (is_stopped_)
       return error{errc::no_such_group, self + " is stopping"};
-    if (const auto found = typed_.find(name); found != typed_.end())
+    if (const auto found = typed_.find(name);
+        found != typed_.end() && !is_managed(groups_.at(name).generation))
       return found->second.handle;
     if (const auto found = not_opened_.find(name); found != not_opened_.end())
       return error{errc::stopping, found->second.what};
@@ -61,7 +65,9 @@ void node_runtime::serve_steering() {
                     .read_change = read_change_body,
                     .read_level = read_level_body,
                     .node = context_,
-                    .desk = steering_});
+                    .desk = steering_,
+                    .cluster = cluster_service(),
+                    .read_begin = read_begin_body});
   pages_.steer_by([made](const http::exchange_ptr& x) { return made->serve(x); });
 }
 

@@ -1,5 +1,6 @@
 #include "caucus/options.hpp"
 
+#include "actors/node/join_options.hpp"
 #include "actors/node/member_address.hpp"
 #include "actors/node/saved_text.hpp"
 #include "actors/replicated/proposal_limit.hpp"
@@ -89,10 +90,12 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 2},
+   &o::feature_level, 0, feature_level::newest},
+  {"moves-per-second", "replicas that begin to move away from draining nodes each second",
+   &o::moves_per_second, 1, 10000},
+  {"remove-dead-after-ms", "a node that is silent for so long is removed; 0: never",
+   &o::remove_dead_after_ms, 0, uint64_t{366} * 24 * 3600 * 1000},
 });
-
-static_assert(feature_level::newest == 2, "so says the table");
 
 /// No numbers, and given as `data` is.
 constexpr auto tls_files = std::to_array<std::pair<std::string_view, std::string o::*>>(
@@ -276,6 +279,8 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
     }
   if (name == tls_optional.name)
     return set_switch(options, tls_optional, &o::tls_optional, text);
+  if (name == "join-at" || name == "advertise")
+    return set_join_option(options, name, text);
   if (name == "admin")
     return set_admin(options, text);
   if (name == "log-level")
@@ -319,9 +324,12 @@ result<void> validate(const node_options& options) {
     if (number && (options.*(*number) < option.min || options.*(*number) > option.max))
       return out_of_range(option, std::to_string(options.*(*number)));
   }
-  if (!options.id)
+  const bool has_list = options.join_at.empty();
+  if (auto sound = check_join_options(options); !sound)
+    return sound;
+  if (has_list && !options.id)
     return error{errc::invalid_option, "--id is missing: which of the members is this node?"};
-  if (!options.members.contains(options.id))
+  if (has_list && !options.members.contains(options.id))
     return error{
       errc::invalid_option,
       "--id " + std::to_string(options.id.value())

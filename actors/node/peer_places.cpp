@@ -1,4 +1,5 @@
 #include "actors/node/peer_places.hpp"
+#include "base/generation.hpp"
 
 #include <algorithm>
 
@@ -15,6 +16,11 @@ void add_place(std::vector<endpoint>& places, const endpoint& x) {
 }
 
 } // namespace
+
+endpoint listed_or(const endpoint& in_directory, node_id peer, const node_options& options) {
+  const auto listed = options.members.find(peer);
+  return listed != options.members.end() && options.join_at.empty() ? listed->second : in_directory;
+}
 
 peer_places recorded_places(const node_options& options,
                             const std::vector<persistence::recovered_group>& groups) {

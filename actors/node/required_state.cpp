@@ -1,4 +1,5 @@
 #include "actors/node/required_state.hpp"
+#include "base/generation.hpp"
 
 #include <algorithm>
 
@@ -16,7 +17,8 @@ bool has_state(const persistence::wal_recovery& found) {
 std::string describe_state(const persistence::wal_recovery& found) {
   std::string groups;
   for (const auto& x : found.groups)
-    groups += (groups.empty() ? "" : ", ") + x.descriptor.name;
+    if (!is_directory(x.descriptor.generation) && groups.size() < 200)
+      groups += (groups.empty() ? "" : ", ") + x.descriptor.name;
   return groups.empty() ? "a node's state" : "the group " + groups;
 }
 

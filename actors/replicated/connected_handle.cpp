@@ -17,24 +17,26 @@ caf::strong_actor_ptr make_handle(caf::actor_system& system, typed_handle::setup
 
 } // namespace
 
-caf::strong_actor_ptr make_connected_handle(caf::actor_system& system, remote_group::setup how) {
-  persistence::fill_standard_descriptors();
+caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
+                                     std::span<const handler_row> messages,
+                                     replicated_client::setup how) {
   const node_options defaults;
-  const handler_table table{.rows = how.messages, .state = {}};
-  const auto patience = how.patience;
-  auto boot_clock = how.boot_clock_ns;
-  auto group = system.spawn<remote_group>(std::move(how));
-  auto client = system.spawn<replicated_client>(
-    nullptr, replicated_client::setup{caf::actor_cast<group_actor>(group), patience, true,
-                                      std::move(boot_clock)});
   // What waits here has no other bound: the nodes' own limits begin behind the connection.
   auto room =
     std::make_shared<admission>(defaults.waiting_commands_max, defaults.uncommitted_bytes_max,
                                 std::make_shared<budget>(defaults.uncommitted_bytes_max));
-  auto handle = make_handle(system, {.table = table,
-                                     .client = std::move(client),
-                                     .room = std::move(room),
-                                     .request_bytes_max = proposal_bytes_limit});
+  return make_handle(system, {.table = {.rows = messages, .state = {}},
+                              .client = system.spawn<replicated_client>(nullptr, std::move(how)),
+                              .room = std::move(room),
+                              .request_bytes_max = proposal_bytes_limit});
+}
+
+caf::strong_actor_ptr make_connected_handle(caf::actor_system& system, remote_group::setup how) {
+  persistence::fill_standard_descriptors();
+  auto group = system.spawn<remote_group>(how);
+  auto handle = make_handle_of(
+    system, how.messages,
+    {caf::actor_cast<group_actor>(group), how.patience, true, std::move(how.boot_clock_ns)});
   caf::anon_send(group, remote_owner{caf::actor_cast<caf::weak_actor_ptr>(handle)});
   return handle;
 }

@@ -1,10 +1,16 @@
 #pragma once
 
 #include "actors/replicated/remote_group.hpp"
+#include "actors/replicated/replicated_client.hpp"
 
 #include <caf/actor_system.hpp>
 
 namespace caucus {
+
+/// A typed handle and its client, in front of what stands for a group elsewhere.
+caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
+                                     std::span<const handler_row> messages,
+                                     replicated_client::setup how);
 
 /// What `caucus::connect` gives: a `typed_handle` and its client in front of a `remote_group`.
 caf::strong_actor_ptr make_connected_handle(caf::actor_system& system, remote_group::setup how);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "caucus/compat.hpp"
+#include "caucus/detail/handler_table.hpp"
 
 #include <caf/type_id.hpp>
 
@@ -22,8 +23,12 @@ struct handler_kinds {
   // Not in `inspect`: older programs read what goes through CAF's network.
   /// Names of the types with which the commands and then the queries are answered.
   std::vector<std::string> results{};
-  uint64_t founding = 0; ///< Of the node's cluster (membership/founding.hpp); 0: not known.
+  uint64_t founding = 0;   ///< Of the node's cluster (membership/founding.hpp); 0: not known.
+  uint64_t generation = 0; ///< Of a group that the cluster has placed; else 0.
 };
+
+/// Why a program with these messages can't use that actor; empty if it can.
+std::string objection_to(const handler_kinds& told, std::span<const handler_row> messages);
 
 template <class F>
 auto inspect(F& f, handlers_request&) {

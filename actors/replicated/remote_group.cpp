@@ -142,20 +142,15 @@ void remote_group::greet(const caf::strong_actor_ptr& found) {
       });
 }
 
-std::string remote_group::objection_to(const handler_kinds& told) const {
-  auto ids = told.commands;
-  ids.insert(ids.end(), told.queries.begin(), told.queries.end());
-  for (const auto& row : how_.messages) {
-    const auto found = static_cast<size_t>(std::find(ids.begin(), ids.end(), row.id) - ids.begin());
-    if (found == ids.size())
-      return "the node's program has no handler for " + row.name;
-    const auto result = found < told.results.size() ? told.results[found] : std::string{};
-    if (!result.empty() && !row.result.empty() && result != row.result)
-      return "the node's program answers " + row.name + " with " + result
-             + ", and this program expects " + row.result
-             + ": build both with the same interface of the actor";
-  }
-  return {};
+std::string remote_group::objection_to(const handler_kinds& told) {
+  if (generation_ == 0)
+    generation_ = told.generation;
+  if (told.generation == generation_)
+    return caucus::objection_to(told, how_.messages);
+  if (told.founding == founding_ && told.generation < generation_)
+    return "the node doesn't know the group yet";
+  is_deleted_ = true;
+  return "the group was deleted, and another one has its name: connect again to reach that one";
 }
 
 bool remote_group::name_sessions(command_batch& x) const {
@@ -193,7 +188,8 @@ void remote_group::leave(const std::string& why) {
     if (const auto handle = caf::actor_cast<caf::strong_actor_ptr>(handle_))
       static_cast<typed_handle*>(handle->get())->tell_stopped(obstacle_);
   next_ = (next_ + 1) % how_.addresses.size();
-  delayed_send(this, pause_, remote_search{});
+  if (!is_deleted_)
+    delayed_send(this, pause_, remote_search{});
   pause_ = std::clamp(2 * pause_, pause_min, pause_max);
 }
 
@@ -233,8 +229,9 @@ template <class Answer, class Question>
 caf::result<Answer> remote_group::pass_on(Question& asked, size_t commands) {
   question waits{make_response_promise(), commands};
   if (!kinds_) {
-    refuse(waits,
-           {.kind = outcome_kind::not_executed, .reason = errc::no_leader, .detail = obstacle_});
+    refuse(waits, {.kind = outcome_kind::not_executed,
+                   .reason = is_deleted_ ? errc::no_such_group : errc::no_leader,
+                   .detail = obstacle_});
     return caf::delegated<Answer>{};
   }
   if (!useless_since_)

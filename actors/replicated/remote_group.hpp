@@ -60,7 +60,7 @@ private:
   void search();
   void greet(const caf::strong_actor_ptr& found);
   /// Empty: it understands all that we may ask.
-  [[nodiscard]] std::string objection_to(const handler_kinds& told) const;
+  [[nodiscard]] std::string objection_to(const handler_kinds& told);
   /// The node is silent, or the connection to it is dead.
   void hang_up(const std::string& why);
   /// This node is of no use now. The next one is tried, at once if all was well lately.
@@ -102,6 +102,8 @@ private:
   uint64_t founding_ = 0;                   ///< Of the cluster that has them; 0: not known.
   std::optional<clock_time> useless_since_; ///< Something was asked, and nothing executed since.
   bool is_looking_ = false;
+  uint64_t generation_ = 0; ///< Of the placed group that was reached first: no other one is asked.
+  bool is_deleted_ = false;
 };
 
 } // namespace caucus

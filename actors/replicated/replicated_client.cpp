@@ -1,5 +1,6 @@
 #include "actors/replicated/replicated_client.hpp"
 
+#include "actors/messages/error_words.hpp"
 #include "actors/replicated/replicated_machine.hpp"
 #include "caucus/outcome_error.hpp"
 
@@ -22,6 +23,9 @@ constexpr std::chrono::milliseconds room_after{250};
 constexpr std::chrono::seconds answer_margin{5};
 /// Of one message to the group: it takes its room at once.
 constexpr uint64_t batch_bytes_max = uint64_t{1} << 20;
+
+/// The node has stopped, or the group was closed or deleted.
+bool is_over(errc refusal) { return refusal == errc::stopping || refusal == errc::no_such_group; }
 
 outcome to_outcome(session_queue::answer&& x) {
   using kind = enum session_queue::answer::kind;
@@ -110,12 +114,15 @@ void replicated_client::learn() {
       [this](const caf::error& why) {
         is_learning_ = false;
         obstacle_ = {errc::no_leader, render(system(), why)};
+        if (is_not_executed(why) && is_final(static_cast<errc>(why.code())))
+          for (auto& x : std::exchange(questions_, {}))
+            x.what.who->answer(refusal(static_cast<errc>(why.code()), words_of(why)));
         arm_timer();
       });
 }
 
 bool replicated_client::is_final(errc refusal) const {
-  return refusal == errc::stopping || (refusal == errc::not_member && !how_.is_remote);
+  return is_over(refusal) || (refusal == errc::not_member && !how_.is_remote);
 }
 
 bool replicated_client::is_command(const handler_row& row) const {
@@ -244,7 +251,7 @@ void replicated_client::send_commands(std::vector<sent_command> sendable) {
           const auto now = clock().now();
           for (size_t i = 0; i < told.size() && i < sent->size(); ++i)
             (*sent)[i].of->queue.on_outcome((*sent)[i].what, told[i], now);
-          if (!told.empty() && told.back().reason == errc::stopping)
+          if (!told.empty() && is_over(told.back().reason))
             give_up(told.back());
           flush();
         },

@@ -51,6 +51,7 @@ public:
   }
 
   [[nodiscard]] persistence::directory& directory() const noexcept { return directory_; }
+  [[nodiscard]] persistence::log_reader& log() const noexcept { return *log_; }
   [[nodiscard]] cluster_id cluster() const noexcept { return cluster_; }
 
 private:

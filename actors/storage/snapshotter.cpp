@@ -47,6 +47,7 @@ snapshotter_actor::behavior_type snapshotter::make_behavior() {
     [this](const snapshot_send& x) { on_send(x); },
     [this](const snapshot_read& x) { on_read(x); },
     [this](const snapshot_forget& x) { on_forget(x); },
+    [this](const snapshot_forget_all& x) { on_forget_all(x.group); },
     [this](const snapshot_bulk& x) {
       std::visit([&](const auto& body) { on_body(x.from, x.message, body); }, x.message.body);
     },
@@ -131,6 +132,18 @@ void snapshotter::read(const snapshot_read& x, uint64_t bytes_max) {
       {.kind = outcome_kind::committed, .index = x.what.index, .reply = *std::move(bytes)});
   else
     x.who->answer(refusal(errc::snapshot_failed, bytes.reason().what));
+}
+
+void snapshotter::on_forget_all(group_id group) {
+  const auto is_its = [group](const auto& x) { return x.first.group == group; };
+  std::erase_if(waiting_to_send_, is_its);
+  if (std::erase_if(sending_, is_its) > 0)
+    begin_waiting();
+  receiving_.erase(group);
+  // If the directory can't be read now, the next start removes the files.
+  if (const auto files = persistence::snapshot_catalog::read(store_->directory()))
+    for (const auto& name : files->of(group))
+      on_forget({group, name.last});
 }
 
 void snapshotter::on_forget(const snapshot_forget& x) {

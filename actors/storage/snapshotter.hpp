@@ -51,6 +51,7 @@ private:
   void on_send(const snapshot_send& x);
   void on_read(const snapshot_read& x);
   void on_forget(const snapshot_forget& x);
+  void on_forget_all(group_id group);
   void keep_pace(uint64_t bytes);
 
   // Of clients.

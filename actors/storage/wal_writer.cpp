@@ -49,19 +49,8 @@ wal_writer_actor::behavior_type wal_writer::make_behavior() {
       });
     },
     [this](const wal_mark& x) { guarded([&] { on_mark(x); }); },
-    [this](const wal_pin_peer& x) {
-      guarded([&] {
-        if (x.founding.id)
-          log_->add(x.founding);
-        if (x.peer.directory)
-          log_->add(x.peer);
-        else
-          log_->add_forgotten(x.peer.node);
-        waiting_.pinned.push_back(x.done);
-        must_sync_ = true;
-        arm();
-      });
-    },
+    [this](const wal_pin_peer& x) { guarded([&] { pin(x); }); },
+    [this](const wal_release& x) { guarded([&] { release(x); }); },
     [this](const wal_usage& x) {
       gc_usage told{log_->usage(), {}};
       if (!node_->room.is_there() && told.usage.can_collect())
@@ -120,6 +109,8 @@ void wal_writer::take_held() {
   };
   take(held_marks_); // First, since they make room.
   take(held_);
+  for (const auto& x : std::exchange(held_releases_, {}))
+    release(x);
 }
 
 void wal_writer::stage(const wal_append& x) {

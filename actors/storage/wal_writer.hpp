@@ -50,6 +50,8 @@ private:
   };
 
   void on_append(const wal_append& x);
+  void pin(const wal_pin_peer& x);
+  void release(const wal_release& x);
   void stage(const wal_append& x);
   /// Goes on with what a full disk has held up.
   void take_held();
@@ -97,6 +99,7 @@ private:
   /// What came while a full disk kept a batch's worth waiting, in its order.
   std::deque<wal_append> held_;
   std::deque<wal_mark> held_marks_;
+  std::vector<wal_release> held_releases_; ///< Behind both.
   /// Commits whose syncs are under way, the oldest first, and who waits for each.
   std::deque<std::pair<persistence::wal_sync, waiters>> under_way_;
   /// Batch n is synced by n modulo their number. None: on a thread that others share.

@@ -7,6 +7,8 @@ file(GLOB sources CONFIGURE_DEPENDS */*.cpp)
 # What of the nodes' code has no actor in it.
 add_library(caucus_tool STATIC ${sources} ${CMAKE_SOURCE_DIR}/actors/node/saved_text.cpp
                                ${CMAKE_SOURCE_DIR}/actors/node/lone_survivor.cpp
+                               ${CMAKE_SOURCE_DIR}/actors/node/json_part.cpp
+                               ${CMAKE_SOURCE_DIR}/actors/node/backup_index.cpp
                                ${CMAKE_SOURCE_DIR}/actors/storage/backup.cpp)
 target_include_directories(caucus_tool PUBLIC ${CMAKE_SOURCE_DIR}/include)
 target_link_libraries(caucus_tool PUBLIC caucus::transport caucus_wal_tool CLI11::CLI11 nlohmann_json::nlohmann_json

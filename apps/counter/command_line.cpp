@@ -32,9 +32,8 @@ Then use the counter:
 )";
 
 void describe_serve(CLI::App& app, serving::serve_line& line) {
-  app.add_option("--id", line.id, "id of this node in the list of members")
+  app.add_option("--id", line.id, "id of this node in the list of members; not with --join-at")
     ->type_name("N")
-    ->required()
     ->transform(whole_number<uint64_t>(1));
   app
     .add_option(
@@ -45,6 +44,10 @@ void describe_serve(CLI::App& app, serving::serve_line& line) {
     ->required();
   app.add_option("--data", line.data, serving::data_help)->type_name("DIR")->required();
   serving::describe_node(app, line);
+  app.callback([&line] {
+    if (line.id == 0 && line.join_at.empty())
+      throw CLI::RequiredError{"--id"};
+  });
 }
 
 /// What was written on the command line of a client.

@@ -47,8 +47,8 @@ int serve(caf::actor_system& system, const serving::serve_options& options,
                 + caucus::render(system, port.error()));
   }
   { auto published = std::move(reserved); }
-  std::cout << "node " << options.node.id.value() << " of cluster " << options.node.cluster
-            << ": peers " << to_string(node->peer_endpoint()) << ", clients "
+  std::cout << "node " << node->id().value() << " of cluster " << options.node.cluster << ": peers "
+            << to_string(node->peer_endpoint()) << ", clients "
             << to_string(caucus::endpoint{options.client.host, *port}) << ", data "
             << options.node.data_directory << std::endl;
   auto health = serving::wait_for_end(*node);

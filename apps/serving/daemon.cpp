@@ -68,7 +68,8 @@ caucus::result<client_port> prepare(const serve_options& options) {
   const auto& [node, client] = options;
   if (auto valid = caucus::validate(node); !valid)
     return valid.reason();
-  const auto& listen = node.listen.host.empty() ? node.members.at(node.id) : node.listen;
+  const auto& listen =
+    node.listen.host.empty() && node.join_at.empty() ? node.members.at(node.id) : node.listen;
   if (client == listen && listen.port != 0)
     return caucus::error{caucus::errc::invalid_argument,
                          "--client " + to_string(client)

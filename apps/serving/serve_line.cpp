@@ -125,6 +125,14 @@ void describe_node(CLI::App& app, serve_line& line) {
     "--join", line.join,
     "start a new node of a running cluster; it waits until add-member adds it, and finds "
     "the other nodes by --members");
+  app
+    .add_option("--join-at", line.join_at,
+                "join the cluster of the node at this address; needs no --id and no --members")
+    ->type_name("HOST:PORT");
+  app
+    .add_option("--advertise", line.advertise,
+                "with --join-at: where others reach this node, if not where it listens")
+    ->type_name("HOST:PORT");
   describe_tls(app, line);
   describe_operating(app, line);
   describe_beginnings(app, line);
@@ -146,11 +154,17 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
   if (!line.cluster_file.empty())
     or_throw(caucus::read_cluster_file(node, line.cluster_file));
   node.id = caucus::node_id{line.id};
+  if (app.count("--join-at") > 0) {
+    or_throw(caucus::set_option(node, "join-at", line.join_at));
+    node.members.clear();
+  }
+  if (app.count("--advertise") > 0)
+    or_throw(caucus::set_option(node, "advertise", line.advertise));
   if (app.count("--cluster-name"))
     node.cluster = line.cluster_name;
   if (app.count("--members") || !line.members.empty())
     node.members = or_throw(caucus::parse_members(line.members));
-  if (node.members.empty())
+  if (node.members.empty() && node.join_at.empty())
     throw std::invalid_argument{
       "--members is missing: list all nodes, 1=HOST:PORT,2=HOST:PORT,…, or give a "
       "--cluster file that lists them"};

@@ -28,6 +28,8 @@ struct serve_line {
   std::vector<uint64_t> accept_directories;
   std::string begin_anew;
   bool join = false;
+  std::string join_at;
+  std::string advertise;
   std::string restore;
   bool force_new_cluster = false;
   uint64_t force_again = 0;

@@ -27,19 +27,6 @@ std::unique_ptr<directory> open_to_read(const std::string& path) {
   return nullptr;
 }
 
-wal_identity identity_of(directory& dir) {
-  const auto names = dir.list();
-  for (const auto& name : names ? *names : std::vector<std::string>{}) {
-    std::array<std::byte, segment_header_used> bytes{};
-    auto content = parse_segment_name(name) ? dir.open(name) : error{};
-    if (!content || !(*content)->read_at(0, bytes))
-      continue;
-    if (auto header = decode_segment_header(bytes))
-      return header->identity;
-  }
-  return {};
-}
-
 result<recovered_log> recover(directory& dir, const std::shared_ptr<log_index>& index) {
   auto catalog = segment_catalog::read(dir, identity_of(dir));
   if (!catalog)

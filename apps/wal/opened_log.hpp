@@ -7,9 +7,6 @@ namespace caucus::wal_tool {
 /// The directory to look at. Says on standard error why it can't be, and is null then.
 std::unique_ptr<persistence::directory> open_to_read(const std::string& path);
 
-/// Whose log it is, as its first readable segment says; all 0: none says it.
-persistence::wal_identity identity_of(persistence::directory& dir);
-
 /// What a start of the directory's own node would find, without its writing anything.
 result<persistence::recovered_log> recover(persistence::directory& dir,
                                            const std::shared_ptr<persistence::log_index>& index);

@@ -14,7 +14,7 @@ namespace caucus {
 class caf_file;
 
 /// A configuration for CAF's main with everything that a node can be told, on the command line or
-/// in CAF's configuration file: `--data`, `--id`, `--members`, `--join`, `--cluster`,
+/// in CAF's configuration file: `--data`, `--id`, `--members`, `--join`, `--join-at`, `--cluster`,
 /// `--cluster-file`, `--listen`, what mends a broken cluster, and the numbers and switches of
 /// `option_table()` as `--caucus.tick-ms`. Without any of them: a node of its own in ./caucus-data.
 ///
@@ -51,6 +51,8 @@ private:
   std::string cluster_;
   std::string cluster_file_;
   bool join_ = false;
+  std::string join_at_;
+  std::string advertise_;
   std::string listen_;
   uint64_t accept_directory_ = 0;
   std::string begin_anew_;

@@ -14,9 +14,12 @@
   CAF_BEGIN_TYPE_ID_BLOCK(block, caf::first_custom_type_id + first)
 
 #if CAUCUS_CAF_VERSION < 1800
+#define CAUCUS_NAMED_LOCAL_MESSAGE(block, type)                                                    \
+  CAF_ADD_TYPE_ID(block, (type)) CAF_ALLOW_UNSAFE_MESSAGE_TYPE(type)
 #define CAUCUS_LOCAL_MESSAGE(block, ...) CAF_ALLOW_UNSAFE_MESSAGE_TYPE(__VA_ARGS__)
 #define CAUCUS_END_LOCAL_MESSAGES(block) CAF_END_TYPE_ID_BLOCK(block)
 #else
+#define CAUCUS_NAMED_LOCAL_MESSAGE(block, type) CAUCUS_LOCAL_MESSAGE(block, type)
 #include <caf/init_global_meta_objects.hpp>
 #include <stdexcept>
 // CAF default-constructs what it reads, and wants all types to be able to.

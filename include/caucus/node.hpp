@@ -1,5 +1,7 @@
 #pragma once
 
+#include "caucus/detail/sent_rows.hpp"
+#include "caucus/group_options.hpp"
 #include "caucus/http.hpp"
 #include "caucus/messages.hpp"
 #include "caucus/options.hpp"
@@ -80,6 +82,43 @@ public:
   /// After a mistake in the handlers: the compiler has said which.
   handlers::refused spawn_replicated(const std::string&, const handlers::refused&) { return {}; }
 
+  // Groups that the cluster places (docs/cluster.md). Their names are KIND/NAME. All of these but
+  // `offer` block until the cluster's directory has answered, at most `proposal-timeout-ms`.
+
+  /// This program can run replicated actors of this kind: the node opens the replicas that it has,
+  /// and may be given more.
+  template <class Type>
+  result<void> offer(const std::string& kind, const Type& type) {
+    return offer_kind(kind, type.table());
+  }
+  /// After a mistake in the handlers: the compiler has said which.
+  result<void> offer(const std::string&, const handlers::refused&) { return {}; }
+  /// Begins a group on nodes that offer its kind, and gives its handle. A group that exists stays
+  /// as it is, and is opened if it was closed.
+  template <class Interface>
+  result<Interface> begin_group(const std::string& name, const group_options& how = {}) {
+    return reach<Interface>(name, &how);
+  }
+  /// The handle of a replicated actor, wherever its replicas are now or later. It never reaches
+  /// another group that is begun under the same name.
+  template <class Interface>
+  result<Interface> find_group(const std::string& name) {
+    return reach<Interface>(name, nullptr);
+  }
+  /// The group's replicas leave memory and stay on disk, until `begin_group`.
+  result<void> close_group(const std::string& name);
+  /// Deletes the group on all nodes, also on those that are away now.
+  result<void> delete_group(const std::string& name);
+
+  /// Begins to move a node's leaderships and replicas to other nodes.
+  result<void> drain(node_id which);
+  /// The same for a node that runs; when it is empty it is removed from the cluster, for good.
+  result<void> leave(node_id which);
+  /// The same for a node that is dead.
+  result<void> remove(node_id which);
+  /// Takes one of the three back, unless the node is removed already.
+  result<void> keep(node_id which);
+
   /// A replicated actor's state as this node has it, in the bytes that its `inspect` writes. Empty
   /// if there is no such actor here, it doesn't answer, or `version` is given and isn't that of the
   /// state's type (versioned.hpp). Blocks.
@@ -107,11 +146,26 @@ public:
   [[nodiscard]] node_id id() const;
   /// Where peers reach it: the port that was bound, if the options said 0.
   [[nodiscard]] endpoint peer_endpoint() const;
+  /// The address that the cluster has for it, which needn't be the one that it listens on.
+  [[nodiscard]] endpoint address() const;
 
   explicit node(std::shared_ptr<node_runtime> runtime) : runtime_{std::move(runtime)} {}
 
 private:
   caf::strong_actor_ptr open_replicated(const std::string& name, const handler_table& table);
+
+  result<void> offer_kind(const std::string& kind, const handler_table& table);
+  /// `how` null: the group has to be there.
+  result<caf::strong_actor_ptr> reach(const std::string& name, const group_options* how,
+                                      std::span<const handler_row> messages);
+  template <class Interface>
+  result<Interface> reach(const std::string& name, const group_options* how) {
+    using signatures = signatures_of<Interface, handlers::list>;
+    auto found = reach(name, how, handlers::rows_of_sent(static_cast<signatures*>(nullptr)));
+    if (!found)
+      return std::move(found).reason();
+    return caf::actor_cast<Interface>(*std::move(found));
+  }
 
   std::shared_ptr<node_runtime> runtime_;
 };

@@ -53,6 +53,9 @@ struct node_environment {
   /// Waits until `done` holds; a simulation runs its scheduler meanwhile. False at the deadline.
   std::function<bool(const std::function<bool()>& done, std::chrono::milliseconds limit)>
     wait_until;
+  /// For `join_at`: brings a request to the member at this address, and waits for its answer. Null:
+  /// over TCP.
+  std::function<result<shared_bytes>(const endpoint&, const shared_bytes&)> ask_to_join{};
 };
 
 /// Real files, sockets, clocks and threads. All of it writes to `log`; null: to standard error. The

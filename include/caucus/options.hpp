@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 namespace caucus {
 
@@ -98,6 +99,14 @@ struct node_options {
   uint64_t workers = 1;
   uint64_t compare_entries = 0;
   uint64_t feature_level = 0;
+  uint64_t moves_per_second = 100;
+  uint64_t remove_dead_after_ms = 0;
+
+  /// Members of a running cluster; one is enough. The node gets its id from them, and `id` and
+  /// `members` stay empty. Later starts find the id in the data directory.
+  std::vector<endpoint> join_at{};
+  /// With `join_at`: where the others reach this node, if not where it listens.
+  std::optional<endpoint> advertise{};
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.
@@ -112,8 +121,8 @@ struct option_description {
 
 std::span<const option_description> option_table();
 
-/// Sets an option of the table, one of TLS, `admin` or `log-level` by its name from text; the error
-/// names the option, the text and what is expected.
+/// Sets an option of the table, one of TLS, `join-at`, `advertise`, `admin` or `log-level` by its
+/// name from text; the error names the option, the text and what is expected.
 result<void> set_option(node_options& options, std::string_view name, std::string_view text);
 
 /// Parses `1=HOST:PORT,2=HOST:PORT,…`.

@@ -104,6 +104,21 @@ result<void> check_sequence(const directory& dir, const segment_catalog& found) 
 
 } // namespace
 
+wal_identity identity_of(directory& dir) {
+  const auto names = dir.list();
+  for (const auto& name : names ? *names : std::vector<std::string>{}) {
+    std::array<std::byte, segment_header_used> bytes{};
+    auto content = parse_segment_name(name) ? dir.open(name) : error{};
+    if (!content || !(*content)->read_at(0, bytes))
+      continue;
+    if (auto header = decode_segment_header(bytes))
+      return header->identity;
+    if (auto mended = mend_segment_header(bytes))
+      return mended->identity;
+  }
+  return {};
+}
+
 error damaged_log(const directory& dir, std::string_view where_and_what) {
   return {errc::wal_corrupt,
           "the log in " + dir.path() + " is damaged: " + std::string{where_and_what}

@@ -23,6 +23,9 @@ struct segment_catalog {
   static result<segment_catalog> read(directory& dir, const wal_identity& self);
 };
 
+/// Whose log the directory has; node 0 if no segment says it.
+wal_identity identity_of(directory& dir);
+
 /// A damaged log, with what to do about it.
 error damaged_log(const directory& dir, std::string_view where_and_what);
 

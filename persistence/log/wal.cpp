@@ -1,6 +1,7 @@
 #include "persistence/log/wal.hpp"
 
 #include "base/assert.hpp"
+#include "base/generation.hpp"
 #include "persistence/log/damaged_groups.hpp"
 #include "persistence/log/wal_state.hpp"
 #include "persistence/records/entries_codec.hpp"
@@ -167,6 +168,18 @@ void wal::add_deleted(group_id group) {
   st.forget(group);
 }
 
+recovered_group wal::recall(group_id group) const {
+  const auto& known = state_->groups.at(group);
+  auto log = state_->index->describe(group);
+  CAUCUS_ASSERT(log && log->last == known.last);
+  return {.descriptor = known.descriptor,
+          .hard = known.hard,
+          .begins_after = known.begins_after,
+          .runs = std::move(log->runs),
+          .last = known.last,
+          .snapshots = known.snapshots};
+}
+
 void wal::state::forget(group_id group) {
   auto& known = groups.at(group);
   for (auto* place : {&known.places.created, &known.places.hard, &known.places.begin})
@@ -232,7 +245,8 @@ void wal::state::stage(const membership::founding& x) {
 void wal::state::stage(const group_tombstone& x, replica_uid uid) {
   const auto body = encode_body(x);
   buffer.add(record_kind::group_deleted, x.group, uid, body);
-  if (deleted.insert_or_assign(x.group, x).second)
+  // The directory never gives a generation again, so that record may go with its segment.
+  if (!is_placed(x.generation) && deleted.insert_or_assign(x.group, x).second)
     count_node_record(record_header_bytes + body.size());
 }
 

@@ -50,6 +50,9 @@ public:
   [[nodiscard]] bool has_postponed() const noexcept;
   result<void> save_postponed();
   void add_deleted(group_id group);
+  /// What a start would find of a group that has nothing staged, except what `read_entries_of`
+  /// adds.
+  [[nodiscard]] recovered_group recall(group_id group) const;
   /// A group that is there begins with other members than it did: it is one of another cluster now.
   void add_new_beginning(group_id group, const membership::configuration& members);
   void add(const peer_identity& peer);

@@ -1,6 +1,7 @@
 #include "persistence/log/wal_replay.hpp"
 
 #include "base/crc32c.hpp"
+#include "base/generation.hpp"
 #include "persistence/log/segment_files.hpp"
 #include "persistence/records/node_records.hpp"
 #include "persistence/records/segment_header.hpp"
@@ -231,7 +232,8 @@ result<void> wal_replay::finish(segment_files& log, wal_recovery& into) {
     into.groups.push_back(std::move(group.found));
   }
   for (auto& [id, tombstone] : tombstones_)
-    into.tombstones.push_back(std::move(tombstone));
+    if (!is_placed(tombstone.generation))
+      into.tombstones.push_back(std::move(tombstone));
   into.founding = std::move(founding_);
   for (const auto& [node, directory] : peers_)
     into.peers.push_back({node, directory});

@@ -60,11 +60,12 @@ caucus_e2e_test(member_rounds TIMEOUT 240 COMMAND ${member_rounds} --transfers $
                 --seed 1 --untimed)
 caucus_e2e_test(demo TIMEOUT 240 COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo.py --increments ${changes}000
                 --program $<TARGET_FILE:caucus-counter>)
-foreach(program bank_client poison_node two_counters fragile_counter)
+foreach(program bank_client poison_node two_counters fragile_counter placed_node)
   add_executable(${program} ${program}.cpp)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(${program} PRIVATE caucus::caucus caucus_warnings)
 endforeach()
+caucus_allocate_across_threads(placed_node) # cluster_scale.py measures with it.
 # It finds the ledger as any program with CAF does: nothing of Caucus is linked.
 add_executable(plain_bank_client plain_bank_client.cpp)
 target_include_directories(plain_bank_client PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
@@ -73,8 +74,13 @@ set(bank_rounds ${CMAKE_CURRENT_SOURCE_DIR}/bank_rounds.py $<TARGET_FILE:bank_cl
 caucus_e2e_test(bank_rounds TIMEOUT 400 COMMAND ${bank_rounds} --rounds ${rounds} --seed 1)
 set(store_rounds ${CMAKE_CURRENT_SOURCE_DIR}/store_rounds.py ${CMAKE_BINARY_DIR}/bin)
 caucus_e2e_test(store_rounds TIMEOUT 240 COMMAND ${store_rounds} --seconds 10 --seed 1)
+caucus_e2e_test(cluster TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_test.py)
+set(cluster_rounds ${CMAKE_CURRENT_SOURCE_DIR}/cluster_rounds.py)
+caucus_e2e_test(cluster_rounds TIMEOUT 300 COMMAND ${cluster_rounds} --seconds 10 --groups 20 --seed 1 --untimed)
 # Minutes: left out of scripts/test, run with ctest -L slow.
 caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store_rounds} --seconds 1800)
+caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds})
+caucus_e2e_test(cluster_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py)
 caucus_e2e_test(patroni TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/patroni_test.py)
 foreach(nodes 3 5)
   caucus_e2e_test(kill_rounds_50_of_${nodes}_nodes TIMEOUT 1200 LABELS slow COMMAND ${kill_rounds}

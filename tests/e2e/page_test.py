@@ -8,6 +8,7 @@ from browser import PROGRAM, Browser
 from e2e import BUILD, ProcessTest, free_ports, skips, wait_until, wait_until_all_vote
 from examples_test import Example
 from page_server import ImaginedCluster, PageServer, now_ms
+from placed_cluster import PlacedCluster
 
 MARKUP = "<img src=x onerror=document.title='changed'>"
 
@@ -68,6 +69,18 @@ class Page(ProcessTest):
         nodes[2].kill()
         self.wait_for("Group 'counter' has no leader.", "#verdict", 20)
         self.wait_for("2 of 3 members are needed", "#verdict", 20)
+
+    def test_a_drain_is_seen_with_what_it_waits_for(self) -> None:
+        cluster = PlacedCluster(self.directory)
+        self.clusters.append(cluster)
+        cluster.found(3).tool("begin", f"tally/{MARKUP}")
+        self.browser.open(f"http://{cluster.nodes[0].address}/")
+        cluster.tool("drain", 2, "--no-wait")
+        self.wait_for("Node 2 is draining: 1 of 1 replicas are left", "#cluster")
+        self.wait_for("no other node can take a replica", "#cluster")
+        self.click("#cluster summary", "Where they are")
+        self.wait_for(f"tally/{MARKUP}: on 1, 2, 3", "#cluster")
+        self.browser.save_picture(BUILD / "page_drain.png")
 
     def test_names_that_look_like_markup_stay_text(self) -> None:
         odd = [MARKUP, "</script><b>", "a/b?c#d%41", " ", "\u202eorders"]

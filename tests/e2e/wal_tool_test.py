@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from e2e import BUILD, ROOT, ProcessTest, wait_until
+from e2e import BUILD, QUICK, ROOT, ProcessTest, wait_until
 
 TOOL = BUILD / "bin" / "caucus-wal"
 SAMPLE = BUILD / "bin" / "sample_log"
@@ -21,7 +21,7 @@ def run(*arguments):
 class WalTool(ProcessTest):
     def setUp(self):
         super().setUp()
-        self.nodes = self.cluster()
+        self.nodes = self.cluster(options=[*QUICK, "--feature-level", "2"])  # The counter is the log's only group.
         self.nodes.start()
         self.shell = self.nodes.shell()
         for done in (0, 10, 20):  # Each part is a record of its own at least, also on a slow machine.

@@ -33,6 +33,7 @@ class live_page {
     repeat(2000, () => this.#look_why());
     repeat(250, () => this.#show());
     new group_list(by_id("trouble"), "&only=trouble", () => this.#trouble.length > 0);
+    new cluster_section();
     const groups = new group_list(by_id("groups"));
     by_id("prefix").addEventListener("input", x => groups.find(x.target.value));
   }

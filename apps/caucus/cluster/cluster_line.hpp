@@ -24,6 +24,11 @@ struct cluster_line {
   bool is_confirmed = false;
   std::string members;
   std::string level;
+  bool lists_all = false;
+  bool returns_at_once = false;
+  uint64_t replicas = 0;
+  std::vector<uint64_t> places;
+  std::vector<std::string> settings; ///< NAME=NUMBER
 
   /// Throws `failure`, as the others here.
   [[nodiscard]] cluster_client open() const;

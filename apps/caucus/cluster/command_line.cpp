@@ -11,6 +11,8 @@ namespace {
 
 constexpr uint64_t copy_timeout_ms = 600'000; ///< Large states take a while.
 
+constexpr uint64_t wish_timeout_ms = 15'000; ///< A node says within 10 s why it can't.
+
 using runner = std::function<int(const cluster_line&)>;
 
 /// Adds commands, each of which has its own values: they outlive the parser's callbacks.
@@ -78,8 +80,14 @@ void describe_questions(describer& to) {
   };
   add("status", "show the nodes, since when each is there or gone, and the groups in trouble",
       run_status);
-  add("groups", "list the groups", run_groups)
-    ->add_flag("--trouble", to.line().only_trouble, "only those that have a problem");
+  add("nodes", "list the nodes with their replicas, and what is under way", run_nodes);
+  auto* groups = add("groups", "list the groups of a node", [](const cluster_line& x) {
+    return x.lists_all ? run_all_groups(x) : run_groups(x);
+  });
+  auto* trouble =
+    groups->add_flag("--trouble", to.line().only_trouble, "only those that have a problem");
+  groups->add_flag("--all", to.line().lists_all, "those of the whole cluster, and their nodes")
+    ->excludes(trouble);
   add("why", "say why a group is unavailable, and what to do", run_why);
   to.add_group();
   add("may-i-stop", "say whether a node can be stopped without harm; the exit status is 1 for no",
@@ -141,6 +149,47 @@ void describe_changes(describer& to) {
   to.add_json();
 }
 
+void describe_wishes(describer& to) {
+  const auto add = [&](const char* verb, const char* help, auto* run) {
+    auto* sub = to.add(verb, help, [verb, run](const cluster_line& x) { return run(x, verb); });
+    to.add_access(wish_timeout_ms);
+    to.add_json();
+    return sub;
+  };
+  for (const auto& [verb, help] :
+       {std::pair{"drain", "move all leaderships and replicas away from a node"},
+        std::pair{"leave", "drain a node that runs, then remove it for good"},
+        std::pair{"remove", "replace the replicas of a dead node, then remove it for good"}}) {
+    auto* sub = add(verb, help, run_node_wish);
+    to.add_node("the node's id")->required();
+    sub->add_flag("--no-wait", to.line().returns_at_once, "don't follow the progress");
+  }
+  add("keep", "take a drain, leave or remove back", run_node_wish);
+  to.add_node("the node's id")->required();
+  auto* begin =
+    add("begin", "begin a group KIND/NAME on nodes that offer its kind, or open a closed one",
+        run_group_wish);
+  to.add_group();
+  begin->add_option("--replicas", to.line().replicas, "how many [default 3]")
+    ->type_name("N")
+    ->transform(whole_number<uint64_t>(1));
+  begin
+    ->add_option("--on", to.line().places,
+                 "ids of its nodes [default: those with the fewest replicas]")
+    ->type_name("ID,…")
+    ->delimiter(',')
+    ->allow_extra_args(false)
+    ->transform(whole_number<uint64_t>(1));
+  begin->add_option("--set", to.line().settings, "a setting of the group; may be repeated")
+    ->type_name("NAME=N")
+    ->allow_extra_args(false);
+  add("close", "take a group out of memory on all nodes; it stays on disk", run_group_wish);
+  to.add_group();
+  auto* erase = add("delete", "delete a group and its state on all nodes", run_group_wish);
+  to.add_group();
+  erase->add_flag("--yes", to.line().is_confirmed, "without this nothing is deleted");
+}
+
 void describe_copies(describer& to) {
   to.add("snapshot", "make a snapshot of a group now, on its leader's node", run_snapshot);
   to.add_group();
@@ -155,9 +204,16 @@ void describe_copies(describer& to) {
     ->expected(1);
   backup->add_flag("--force", to.line().may_replace, "replace FILE if it exists");
   to.add_access(copy_timeout_ms);
+  auto* whole = to.add("backup-cluster", "write the states of all groups into a new folder",
+                       run_cluster_backup);
+  whole->add_option("FOLDER", to.line().files, "must be empty or missing")->required()->expected(1);
+  to.add_access(copy_timeout_ms);
   auto* restore = to.add(
     "restore", "check backups, and print the commands that begin a cluster with them", run_restore);
-  restore->add_option("FILE", to.line().files, "the backup, or one of each group")->required();
+  restore
+    ->add_option("FILE", to.line().files,
+                 "the backup, one of each group, or the folder of a cluster")
+    ->required();
   restore
     ->add_option("--members", to.line().members,
                  "members of the new cluster, 1=HOST:PORT,… [default: the old ones]")
@@ -185,6 +241,7 @@ void describe_cluster(CLI::App& app, command& chosen) {
   describer to{app, chosen};
   describe_questions(to);
   describe_changes(to);
+  describe_wishes(to);
   describe_copies(to);
   describe_recovery(to);
 }

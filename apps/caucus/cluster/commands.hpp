@@ -26,6 +26,15 @@ int run_backup(const cluster_line& x);
 int run_restore(const cluster_line& x);
 /// Compares who is left after the loss of a majority, and makes one of them the only member.
 int run_recover(const cluster_line& x);
+/// The nodes as the directory has them.
+int run_nodes(const cluster_line& x);
+/// The groups of all nodes.
+int run_all_groups(const cluster_line& x);
+/// `verb`: drain, leave, remove or keep. Tells the progress until the node is empty.
+int run_node_wish(const cluster_line& x, const std::string& verb);
+/// `verb`: begin, close or delete.
+int run_group_wish(const cluster_line& x, const std::string& verb);
+int run_cluster_backup(const cluster_line& x);
 /// Prints what changes, until it is ended.
 int run_watch(const cluster_line& x);
 

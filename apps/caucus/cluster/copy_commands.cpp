@@ -1,3 +1,5 @@
+#include "actors/node/backup_index.hpp"
+#include "apps/caucus/cluster/cluster_backup.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/nodes/named_member.hpp"
 #include "apps/caucus/text/for_shell.hpp"
@@ -16,8 +18,6 @@ namespace caucus_tool {
 
 using caucus::backup_info;
 using caucus::errc;
-using caucus::error;
-using caucus::result;
 
 namespace {
 
@@ -89,24 +89,11 @@ int run_snapshot(const cluster_line& x) {
 
 int run_backup(const cluster_line& x) {
   auto nodes = x.open();
-  std::unique_ptr<node_connection> connection;
   const auto& file = x.files.front();
   const auto silence = std::chrono::milliseconds{x.timeout_ms};
   serving::remove_at_signal(caucus::persistence::backup_file::temporary_of(file));
-  // Nobody is asked if the file can't be written.
-  const auto written =
-    caucus::write_backup(file, x.may_replace, [&](uint64_t) -> result<caucus::shared_bytes> {
-      if (!connection) {
-        auto opened = nodes.open_stream(x.group_path() + "/backup");
-        if (!opened)
-          return std::move(opened).reason();
-        connection = *std::move(opened);
-      }
-      auto part = connection->read_some(std::chrono::steady_clock::now() + silence);
-      if (!part)
-        return error{part.reason().code, "the node was lost: " + part.reason().what};
-      return caucus::shared_bytes::copy_of(*part);
-    });
+  const auto written = fetch_backup([&] { return nodes.open_stream(x.group_path() + "/backup"); },
+                                    file, x.may_replace, silence);
   if (!written)
     throw failure{
       1, (written.reason().what.starts_with("no backup: ") ? "" : "no backup: ")
@@ -119,10 +106,25 @@ int run_backup(const cluster_line& x) {
 }
 
 int run_restore(const cluster_line& x) {
+  if (std::error_code ignored;
+      x.files.size() == 1 && std::filesystem::is_directory(x.files.front(), ignored)) {
+    const auto folder = std::filesystem::absolute(x.files.front(), ignored).string();
+    const auto whole = check_cluster_backup(folder);
+    const auto commands = to_commands(new_members(x, {.members = whole.members}), folder);
+    std::cout << "The backup is whole; groups: " << whole.groups
+              << ".\nStart your program once for each node, with an empty directory and the same "
+                 "folder:\n\n"
+              << printable_lines(commands)
+              << "\nFrom then on start it without --restore. For other nodes or addresses, "
+                 "add\n--members 1=HOST:PORT,... to this command.\n";
+    return 0;
+  }
   auto table = empty_table();
   std::string files;
   std::vector<named_member> members;
   for (const auto& file : x.files) {
+    if (std::filesystem::path{file}.filename() == caucus::backup_index_name)
+      throw failure{2, "name the folder of " + file};
     const auto found = caucus::inspect_backup(file);
     if (!found)
       throw failure{1, found.reason().what};

@@ -20,12 +20,8 @@ std::string next_of(const json& fields) {
   return caucus::http::from_percent(told).value_or(told);
 }
 
-} // namespace
-
-result<node_answer> all_groups(cluster_client& nodes, bool only_trouble, size_t groups_max,
-                               const std::optional<caucus::endpoint>& from) {
-  const auto path = "/v1/groups?limit=" + std::to_string(std::min(page_groups, groups_max))
-                    + (only_trouble ? "&only=trouble" : "");
+result<node_answer> all_parts(cluster_client& nodes, const std::string& path, size_t groups_max,
+                              const std::optional<caucus::endpoint>& from) {
   auto all = from ? nodes.get_from(*from, path) : nodes.get(path);
   if (!all)
     return all;
@@ -44,6 +40,21 @@ result<node_answer> all_groups(cluster_client& nodes, bool only_trouble, size_t 
       return error{errc::malformed, to_string(all->from) + ": its list of groups has no end"};
   }
   return all;
+}
+
+} // namespace
+
+result<node_answer> all_groups(cluster_client& nodes, bool only_trouble, size_t groups_max,
+                               const std::optional<caucus::endpoint>& from) {
+  const auto path = "/v1/groups?limit=" + std::to_string(std::min(page_groups, groups_max))
+                    + (only_trouble ? "&only=trouble" : "");
+  return all_parts(nodes, path, groups_max, from);
+}
+
+result<node_answer> groups_of_cluster(cluster_client& nodes,
+                                      const std::optional<caucus::endpoint>& from) {
+  return all_parts(nodes, "/v1/cluster/groups?limit=" + std::to_string(page_groups), SIZE_MAX,
+                   from);
 }
 
 } // namespace caucus_tool

@@ -75,7 +75,13 @@ int run_status(const cluster_line& x) {
   std::cout << headline(told) << "\n\n" << nodes_in(told.fields).text() << '\n';
   const auto troubles = or_fail(all_groups(nodes, true, troubles_max));
   const auto& groups = list_of(troubles.fields, "groups");
-  const auto open = count_of(number_of(troubles.fields, "open"));
+  auto open = count_of(number_of(troubles.fields, "open"));
+  if (const auto cluster = nodes.get_from(told.from, "/v1/cluster")) {
+    if (number_of(cluster->fields, "groups") > number_of(troubles.fields, "open"))
+      open += " on this node";
+    if (const auto others = text_of(cluster->fields, "unreachable"); !others.empty())
+      std::cout << printable(others) << '\n';
+  }
   if (groups.empty()) {
     std::cout << open << ", none in trouble\n";
     const auto& all = list_of(told.fields, "nodes");

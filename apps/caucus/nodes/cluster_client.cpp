@@ -79,9 +79,10 @@ result<node_answer> cluster_client::post_to(const endpoint& node, const std::str
   return ask({{path, body.dump()}, patience, {node}, true});
 }
 
-result<std::unique_ptr<node_connection>> cluster_client::open_stream(const std::string& path) {
+result<std::unique_ptr<node_connection>> cluster_client::open_stream(const std::string& path,
+                                                                     std::vector<endpoint> whom) {
   endpoint from;
-  return reach({{path}, patience, {}, true}, from);
+  return reach({{path}, patience, std::move(whom), true}, from);
 }
 
 result<endpoint> cluster_client::address_of(uint64_t node) {

@@ -36,7 +36,8 @@ public:
   static bool may_be_executed(caucus::errc x) noexcept;
 
   /// An answer of many bytes, of which none is read yet.
-  caucus::result<std::unique_ptr<node_connection>> open_stream(const std::string& path);
+  caucus::result<std::unique_ptr<node_connection>>
+  open_stream(const std::string& path, std::vector<caucus::endpoint> whom = {});
 
   /// By what the nodes say of each other.
   caucus::result<caucus::endpoint> address_of(uint64_t node);

@@ -2,6 +2,8 @@
 
 #include "actors/node/lone_survivor.hpp"
 #include "apps/wal/opened_log.hpp"
+#include "base/generation.hpp"
+#include "persistence/log/segment_catalog.hpp"
 
 #include <algorithm>
 #include <sys/stat.h>
@@ -19,7 +21,7 @@ namespace {
 
 /// Nobody's log at all is no survivor's.
 result<wal_identity> owner_of(directory& dir) {
-  const auto self = caucus::wal_tool::identity_of(dir);
+  const auto self = identity_of(dir);
   if (self.node != node_id{})
     return self;
   return error{errc::not_found,
@@ -50,7 +52,7 @@ caucus::membership::configuration alone(node_id self, const wal_recovery& found)
 }
 
 result<void> check(const wal_recovery& found, node_id self, const std::string& path) {
-  if (std::none_of(found.groups.begin(), found.groups.end(), caucus::can_go_on))
+  if (!caucus::has_group_to_go_on(found))
     return error{errc::not_found, "no group in " + path + " can go on"};
   const bool is_alone = std::all_of(found.groups.begin(), found.groups.end(), [&](const auto& x) {
     return !caucus::can_go_on(x) || x.latest_members().members() == std::vector{self};
@@ -75,6 +77,10 @@ result<survivor> read_survivor(const std::string& path) {
     return found.reason();
   survivor told{.node = self->node.value(), .place = path};
   for (const auto& x : found->recovery.groups) {
+    const auto generation = x.descriptor.generation;
+    if (caucus::is_directory(generation)
+        || (caucus::is_placed(generation) && !x.damaged && !caucus::can_go_on(x)))
+      continue; // No group of the program's, or one that has moved away.
     const auto& name = x.descriptor.name;
     const auto last = x.last_entry();
     told.groups.emplace(

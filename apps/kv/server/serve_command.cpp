@@ -61,10 +61,12 @@ caf::behavior announcer(caf::event_based_actor* self, const store_actor& store,
 }
 
 int serve(caf::actor_system& system, store_options options, serving::client_port reserved) {
-  const auto& told = options.serving.node;
+  auto& told = options.serving.node;
   auto node = caucus::node::start(system, told);
   if (!node)
     return fail(node.reason().what);
+  told.id = node->id(); // With --join-at these are known only now.
+  told.members.emplace(told.id, node->address());
   const store_actor store = node->spawn_replicated(group_name, make_store());
   const auto group = node->group(group_name);
   if (!group) {

@@ -128,7 +128,8 @@ void describe_serve(CLI::App& app, store_line& line) {
     ->type_name("HOST:PORT");
   app
     .add_option("--data", line.node.data,
-                std::string{serving::data_help} + " [default caucus-kv-ID]")
+                std::string{serving::data_help}
+                  + " [default caucus-kv-ID; with --join-at, caucus-kv-joined]")
     ->type_name("DIR");
   app
     .add_option("--space-mib", line.space_mib,
@@ -152,7 +153,8 @@ void describe_serve(CLI::App& app, store_line& line) {
 store_options to_options(store_line line, const CLI::App& app) {
   check_extras(line, app);
   auto& node = line.node;
-  node.id = node_number(line.id);
+  const bool joins = !node.join_at.empty();
+  node.id = joins && app.count("--id") == 0 ? 0 : node_number(line.id);
   node.members = with_numbers(node.members);
   if (!line.node_list.empty())
     read_list(line);
@@ -161,10 +163,10 @@ store_options to_options(store_line line, const CLI::App& app) {
   if (line.api_port != 0)
     node.client = with_port(node.client, line.api_port);
   if (node.data.empty())
-    node.data = "caucus-kv-" + line.id;
+    node.data = "caucus-kv-" + (joins ? "joined" : line.id);
   if (app.count("--members") && node.members.empty())
     throw std::invalid_argument{"--members is empty: list all nodes, 1=HOST:PORT,2=HOST:PORT,…"};
-  if (node.members.empty() && node.cluster_file.empty()) // Alone.
+  if (node.members.empty() && node.cluster_file.empty() && !joins) // Alone.
     node.members = std::to_string(node.id) + "=127.0.0.1:" + std::to_string(line.rpc_port);
   auto& defaults = node.defaults;
   if (line.election_timeout_ms != 0) {

@@ -41,7 +41,8 @@ struct pinning_fixture {
                 [](const wal_mark&) {},    [](const wal_usage&) {},
                 [](const wal_collect&) {}, [kept](const wal_pin_peer& x) { kept->push_back(x); },
                 [](wal_flush) {},          [](wal_reserve) {},
-                [](wal_confirm) {},        [](wal_close) {}};
+                [](wal_confirm) {},        [](wal_close) {},
+                [](const wal_release&) {}};
       },
       asked);
     listener.add_link(node_id{}, peer_link_actor{});

@@ -31,6 +31,8 @@ struct moved_peer {
     node->environment->log = std::make_shared<recording_logger>();
     node->environment->wall_clock_ns = [] { return int64_t{0}; };
     node->gate = std::make_unique<feature_gate>(feature_level::newest, feature_level::first);
+    node->peers = std::make_unique<peer_registry>(node->options.id, std::set<node_id>{},
+                                                  std::vector<persistence::peer_identity>{});
     auto made = std::make_unique<recording_links>();
     links = made.get();
     node->links = std::move(made);

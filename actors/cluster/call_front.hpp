@@ -1,0 +1,29 @@
+#pragma once
+
+#include "actors/cluster/calls.hpp"
+#include "actors/cluster/errand_runner.hpp"
+#include "actors/workers/mailboxless_actor.hpp"
+
+namespace caucus::cluster {
+
+/// Looks like a group to clients, and hands their requests to a function, on the sender's thread.
+class call_front final : public mailboxless_actor {
+public:
+  using server = std::function<void(call_request, callback<call_answer>)>;
+
+  static caf::strong_actor_ptr make(caf::actor_system& system, server serve);
+  call_front(caf::actor_config& config, server serve)
+    : mailboxless_actor{config}, serve_{std::move(serve)} {}
+
+  const char* name() const override { return "call_front"; }
+
+private:
+  void handle(caf::mailbox_element_ptr asked, spelling::run_queue* host) override;
+  /// `outcomes`: how many a batch wants.
+  template <class Answer>
+  void pass_on(caf::mailbox_element& asked, call_request&& what, size_t outcomes = 0);
+
+  const server serve_;
+};
+
+} // namespace caucus::cluster

@@ -1,0 +1,18 @@
+#pragma once
+
+#include "caucus/options.hpp"
+
+#include <map>
+
+namespace caucus::cluster {
+
+/// The node's options with those of a group in their place. The error names a setting that a group
+/// can't have, or its range.
+result<node_options> with_settings(node_options options,
+                                   const std::map<std::string, uint64_t>& settings);
+
+/// `KIND/NAME`
+result<void> check_group_name(const std::string& name);
+result<void> check_kind(const std::string& kind);
+
+} // namespace caucus::cluster

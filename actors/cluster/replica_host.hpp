@@ -1,0 +1,35 @@
+#pragma once
+
+#include "caucus/detail/handler_table.hpp"
+#include "caucus/messages.hpp"
+#include "caucus/options.hpp"
+#include "persistence/log/wal_recovery.hpp"
+
+namespace caucus::cluster {
+
+/// What the cluster needs of the node's runtime, which alone spawns actors. Thread-safe.
+class replica_host {
+public:
+  struct opening {
+    handler_table table;
+    node_options options; ///< With the group's settings.
+    bool is_new = false;  ///< The log doesn't have the descriptor yet.
+    bool leads_first = false;
+  };
+  struct handles {
+    caf::strong_actor_ptr group{};
+    caf::strong_actor_ptr typed{}; ///< Null: the group isn't a replicated actor.
+  };
+
+  virtual ~replica_host() = default;
+
+  /// Blocks: it reads the snapshot.
+  virtual result<void> open_replica(persistence::recovered_group& stored, const opening& how) = 0;
+  /// `done` is called on any thread once the replica has ended, unless the node stops.
+  virtual void close_replica(const std::string& name, std::function<void()> done) = 0;
+  /// Null if this generation isn't open here.
+  [[nodiscard]] virtual handles find_replica(const std::string& name,
+                                             uint64_t generation) const = 0;
+};
+
+} // namespace caucus::cluster

@@ -1,0 +1,23 @@
+#include "actors/replicated/handler_kinds.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+std::string objection_to(const handler_kinds& told, std::span<const handler_row> messages) {
+  auto ids = told.commands;
+  ids.insert(ids.end(), told.queries.begin(), told.queries.end());
+  for (const auto& row : messages) {
+    const auto found = static_cast<size_t>(std::find(ids.begin(), ids.end(), row.id) - ids.begin());
+    if (found == ids.size())
+      return "the node's program has no handler for " + row.name;
+    const auto result = found < told.results.size() ? told.results[found] : std::string{};
+    if (!result.empty() && !row.result.empty() && result != row.result)
+      return "the node's program answers " + row.name + " with " + result
+             + ", and this program expects " + row.result
+             + ": build both with the same interface of the actor";
+  }
+  return {};
+}
+
+} // namespace caucus

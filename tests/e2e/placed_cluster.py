@@ -1,0 +1,91 @@
+"""Processes of placed_node.cpp, and the tool that steers them."""
+import json
+import subprocess
+
+from e2e import BUILD, free_ports, wait_until
+
+
+class Refused(Exception):
+    """A node didn't start, and has said why."""
+
+
+class PlacedNode:
+    def __init__(self, data, options):
+        self.data, self.options = data, options
+        self.process = self.id = self.address = None
+
+    def start(self, *more):
+        with open(f"{self.data}.log", "a") as log:
+            self.process = subprocess.Popen([BUILD / "bin/placed_node", f"--data={self.data}", *self.options, *more],
+                                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
+        first, _, rest = self.answer().partition(" ")
+        if not first.isdigit():
+            self.kill()
+            raise Refused(rest)
+        self.id, self.address = int(first), rest
+        return self
+
+    def tell(self, line):
+        print(line, file=self.process.stdin, flush=True)
+
+    def answer(self):
+        return self.process.stdout.readline().strip()
+
+    def ask(self, line):
+        self.tell(line)
+        return self.answer()
+
+    def stop(self):
+        self.process.communicate(timeout=60)
+        assert self.process.returncode == 0, self.process.returncode
+        self.process = None
+
+    def kill(self):
+        if self.process:
+            self.process.kill()
+            self.process.communicate()
+        self.process = None
+
+
+class PlacedCluster:
+    def __init__(self, directory, options=(), tool_options=()):
+        directory.mkdir(exist_ok=True)
+        self.directory, self.options, self.tool_options = directory, options, tool_options
+        self.nodes = []
+
+    def found(self, count, *options):
+        members = ",".join(f"{i + 1}=127.0.0.1:{port}" for i, port in enumerate(free_ports(count)))
+        for i in range(count):
+            self.add(f"--id={i + 1}", f"--members={members}").start(*options)
+        self.wait_until_active(count)
+        return self
+
+    def add(self, *options):
+        self.nodes.append(PlacedNode(self.directory / f"node-{len(self.nodes) + 1}", [*self.options, *options]))
+        return self.nodes[-1]
+
+    def running(self):
+        return [x for x in self.nodes if x.process]
+
+    def tool(self, *words, status=0, seconds=120):
+        nodes = [] if words[0] == "restore" else ["--nodes", ",".join(x.address for x in self.running())]
+        done = subprocess.run([BUILD / "bin/caucus", *map(str, words), *nodes, *self.tool_options],
+                              capture_output=True, text=True, timeout=seconds)
+        assert status in (None, done.returncode), (words, done.returncode, done.stdout, done.stderr)
+        return done.stdout + done.stderr
+
+    def books(self):
+        return json.loads(self.tool("nodes", "--json"))
+
+    def groups(self):
+        return {x["group"]: x for x in json.loads(self.tool("groups", "--all", "--json"))["groups"]}
+
+    def wait_until_active(self, count):
+        def is_done():
+            active = [x for x in self.books()["nodes"] if x["state"] == "active" and x["kinds"]]
+            return len(active) == count and sum(x["is_voter"] for x in active) == min(count, 5)
+        wait_until(f"{count} active nodes", is_done, 60, poll=0.1)
+
+    def end(self):
+        for node in self.nodes:
+            node.kill()
