@@ -77,7 +77,8 @@ class Rounds:
         assert self.cluster.found(5).nodes[0].ask(f"begin 0 {self.told.groups} 1") == "0"
         for node in self.cluster.nodes:
             self.load(node)
-        done = Counter()
+        self.crash()
+        done = Counter(crash=1)
         end = time.monotonic() + self.told.seconds
         while time.monotonic() < end:
             count = len(self.cluster.running())

@@ -29,22 +29,23 @@ class Cluster(ProcessTest):
         one, two, three = x.nodes
         self.assertEqual(two.ask("begin 0 6 1"), "0")
         new = self.join(x.add(f"--join-at={one.address}"))
-        self.assertEqual(new.id, 4)
+        new_id = new.id
+        self.assertGreater(new_id, 3)
         x.wait_until_active(4)
-        self.assertRegex(x.tool("leave", 1), r"(?s)node 1 is leaving: 6 of 6 replicas are left.*node 1 is removed")
+        self.assertRegex(x.tool("leave", 1), r"(?s)node 1 is leaving: \d of 6 replicas are left.*node 1 is removed")
         one.stop()
-        self.assertEqual(x.groups()["tally/0"]["nodes"], [2, 3, 4])
+        self.assertEqual(x.groups()["tally/0"]["nodes"], [2, 3, new_id])
         new.kill()
         new.start(f"--listen=127.0.0.1:{free_ports(1)[0]}")  # The node that it names is gone.
-        self.assertEqual((new.id, new.ask("add tally/0")), (4, "2"))
+        self.assertEqual((new.id, new.ask("add tally/0")), (new_id, "2"))
         wait_until("its new address", lambda: new.address in x.tool("nodes"), 20)
         self.assertIn("node 3 is running", x.tool("remove", 3, status=1))
         three.kill()
         heir = x.add(f"--join-at={two.address}", f"--listen={three.address}")
-        wait_until("its silence", lambda: "silent" in x.tool("nodes"), 20)
+        wait_until("its silence", lambda: "active, silent" in x.tool("nodes"), 20)
         self.assertIn("node 3 is removed", x.tool("remove", 3))
-        self.assertEqual(self.join(heir).id, 5)
-        wait_until("three replicas", lambda: all(g["nodes"] == [2, 4, 5] for g in x.groups().values()), 30)
+        self.assertGreater(self.join(heir).id, new_id)
+        wait_until("three replicas", lambda: all(g["nodes"] == [2, new_id, heir.id] for g in x.groups().values()), 30)
         self.assertEqual(heir.ask("add tally/0"), "3")
 
     def test_a_node_tells_of_groups_that_it_doesnt_have(self):

@@ -38,6 +38,23 @@ node_answer ask_for_nodes(cluster_client& nodes) {
   return told;
 }
 
+/// A node may never hear that it was removed: then another one says so.
+node_answer or_removal(cluster_client& nodes, node_answer told, uint64_t id) {
+  if (static_cast<uint64_t>(number_of(told.fields, "node")) != id
+      || text_of(told.fields, "problem").empty())
+    return told;
+  for (const auto& x : list_of(told.fields, "nodes")) {
+    const auto address = caucus::parse_endpoint(text_of(x, "address"));
+    const auto other = address ? nodes.get_from(*address, "/v1/cluster") : address.reason();
+    if (!other)
+      continue;
+    if (const auto& removed = list_of(other->fields, "removed");
+        std::find(removed.begin(), removed.end(), id) != removed.end())
+      return *other;
+  }
+  return told;
+}
+
 struct node_progress {
   std::string words;
   std::optional<int> status{}; ///< It is over.
@@ -125,7 +142,7 @@ int run_node_wish(const cluster_line& x, const std::string& verb) {
     auto next = nodes.get("/v1/cluster");
     if (!next)
       throw failure{3, "the cluster goes on with it, but " + next.reason().what};
-    told = *std::move(next);
+    told = or_removal(nodes, *std::move(next), x.node);
   }
 }
 
