@@ -38,11 +38,13 @@ void steward::offer(const std::string& kind, const handler_table& table) {
 
 void steward::take(order what, int64_t patience_ns, callback<uint64_t> done) {
   orders_.add(std::move(what), patience_ns, std::move(done));
-  if (link_.mark() == 0)
+  if (link_.mark() == 0 && link_.is_loaded())
     search_.look(true);
 }
 
 survey_answer steward::answer(uint64_t from, survey asked) {
+  if (link_.mark() == 0 && !link_.is_loaded()) // Before `start`: the log may have a directory.
+    return {};
   return link_.mark() != 0 ? link_.first_members() : search_.answer(from, asked);
 }
 

@@ -218,16 +218,16 @@ result<void> node_runtime::start_actors() {
     add_link(id);
   transport::node_identity self{hash_cluster_name(options.cluster), options.id, recovery_.directory,
                                 recovery_.boot, recovery_.founding};
-  const auto places = places_to_dial(peers, options);
-  context_->cluster.set_places(places, context_->lasting_ns());
-  if (cluster_) // Before a peer can ask whether this node has a directory.
-    cluster_->start(std::move(managed_));
   context_->links->serve(visitors());
   if (auto started = context_->links->start(self, inbound_); !started)
     return started.reason();
   if (!health().healthy) // It has failed meanwhile.
     context_->links->serve_only_http();
+  const auto places = places_to_dial(peers, options);
+  context_->cluster.set_places(places, context_->lasting_ns());
   context_->links->set_places(places);
+  if (cluster_)
+    cluster_->start(std::move(managed_));
   has_started_ = true;
   context_->log().info("event=node_started node=" + std::to_string(options.id.value())
                        + " boot=" + std::to_string(recovery_.boot.value())

@@ -75,7 +75,6 @@ void node_supervisor::on_death(const caf::down_msg& down) {
                                                     + " actor died: " + to_string(down.reason)});
   else if (auto replica = replicas_.extract(down.source);
            replica && down.reason) // Else it was closed.
-
     runtime_.on_replica_died(
       replica.mapped(),
       {errc::invariant_violated, "the replica's actor died: " + to_string(down.reason)});

@@ -277,7 +277,10 @@ TEST_SUITE("raft/core: reads on a follower") {
   }
 
   TEST_CASE("an answer that an earlier life asked for serves no read of this one") {
-    auto before = follower(1);
+    uint64_t life = 0;
+    SUBCASE("before a restart") { life = 1; }
+    SUBCASE("with a higher number, before the replica was opened again") { life = 3; }
+    auto before = follower(life);
     const auto old = sent<read_index>(ask(before, 1)).at(0).second.context;
     auto x = follower(2);
     ask(x, 1);
