@@ -86,6 +86,10 @@ endforeach()
 caucus_unit_tests(golden_interpreter LINK caucus_published LABELS pure)
 caucus_unit_tests(transport LINK caucus::transport LABELS io)
 target_compile_definitions(test_transport PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+if(CAUCUS_SANITIZE) # With -Og, g++ doesn't see that the operator new of msgpack's zone is malloc.
+  set_source_files_properties(unit/transport/message_codec_test.cpp PROPERTIES COMPILE_OPTIONS
+                              -Wno-mismatched-new-delete)
+endif()
 add_test(NAME "transport: all of TCP over TLS"
          COMMAND test_transport --test-suite=transport/tcp*,transport/client_lines)
 set_tests_properties("transport: all of TCP over TLS" PROPERTIES LABELS io TIMEOUT 300 ENVIRONMENT CAUCUS_TEST_TLS=1)
