@@ -45,8 +45,6 @@ def options_for(file: Path) -> list[str]:
 
 
 def check(tree: Path, files: list[Path], number: int, flags: str) -> bool:
-    if len(files) == 1:
-        return check_alone(tree, files[0])
     source = tree / "groups" / str(number) / "all.cpp"
     source.parent.mkdir(parents=True, exist_ok=True)
     headers = [file for file in files if file.suffix == ".hpp"]
@@ -57,6 +55,8 @@ def check(tree: Path, files: list[Path], number: int, flags: str) -> bool:
     command = [*shlex.split(flags), *sorted({f"-I{ROOT / file.parent}" for file in files}), "-c", str(source)]
     if subprocess.run(["clang++", "-fsyntax-only", "-w", "-Wfatal-errors", *command[1:]], cwd=tree,
                       capture_output=True, check=False).returncode != 0:
+        if len(files) == 1:
+            return check_alone(tree, files[0])
         return all([check(tree, half, number, flags) for half in (files[:len(files) // 2], files[len(files) // 2:])])
     (source.parent / "compile_commands.json").write_text(json.dumps(
         [{"directory": str(tree), "arguments": command, "file": str(source)}]))
