@@ -19,13 +19,13 @@ struct cluster_line {
   bool as_learner = false;
   std::optional<uint64_t> expected_configuration;
   bool only_trouble = false;
+  bool lists_all = false;
   std::vector<std::string> files; ///< Or directories.
   bool may_replace = false;
   bool is_confirmed = false;
+  bool returns_at_once = false;
   std::string members;
   std::string level;
-  bool lists_all = false;
-  bool returns_at_once = false;
   uint64_t replicas = 0;
   std::vector<uint64_t> places;
   std::vector<std::string> settings; ///< NAME=NUMBER
