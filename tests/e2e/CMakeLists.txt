@@ -49,8 +49,8 @@ caucus_e2e_test(catch_up TIMEOUT 240 COMMAND ${catch_up} --entries 30000)
 caucus_e2e_test(catch_up_a_million TIMEOUT 1200 LABELS slow COMMAND ${catch_up})
 # 30 s: longer than anybody is given for a request.
 set(crowd ${CMAKE_CURRENT_SOURCE_DIR}/crowd_test.py --rss-max-mib $<IF:$<BOOL:${CAUCUS_SANITIZE}>,1024,64>)
-caucus_e2e_test(crowd TIMEOUT 400 COMMAND ${crowd})
-caucus_e2e_test(crowd_tls TIMEOUT 400 COMMAND ${crowd} --tls)
+caucus_e2e_test(crowd TIMEOUT 400 COMMAND ${crowd} --percentile 90)
+caucus_e2e_test(crowd_tls TIMEOUT 400 COMMAND ${crowd} --percentile 90 --tls)
 set_tests_properties("e2e: crowd" "e2e: crowd_tls" PROPERTIES RUN_SERIAL TRUE) # Each measures, and disturbs others.
 caucus_e2e_test(crowd_of_10000 TIMEOUT 1800 LABELS slow COMMAND ${crowd} --connections 10000 --each --seconds 35)
 caucus_e2e_test(crowd_of_10000_tls TIMEOUT 900 LABELS slow COMMAND ${crowd} --connections 10000 --tls

@@ -22,6 +22,7 @@ from collections.abc import Callable, Iterator
 HALF_HELLO = bytes.fromhex("31000000 29105ac8 01004361 b45c39c7 9fa6636175637573 0201 00 cf01234567")
 GET = b"GET /livez HTTP/1.1\r\nHost: node\r\n\r\n"
 POST = b"POST /livez HTTP/1.1\r\nHost: node\r\nTransfer-Encoding: chunked\r\n\r\n"
+LARGE_POST = b"POST /livez HTTP/1.1\r\nHost: node\r\nContent-Length: 2000000\r\n\r\n"
 
 Kind = Callable[[], Iterator[bytes]]
 
@@ -66,6 +67,7 @@ KINDS: dict[str, Kind] = {
     "garbage": then_forever(b"", lambda: os.urandom(200)),
     "endless_requests": then_forever(GET, lambda: GET),  # Nobody reads the answers.
     "endless_body": then_forever(POST, lambda: b"2000\r\n" + b"a" * 0x2000 + b"\r\n"),
+    "announced_body": then_forever(LARGE_POST, lambda: b"a" * 100),
 }
 STEP = 0.05
 FIRST_PER_STEP = 200  # Until all have connected once, which takes less time than they are given to say something.

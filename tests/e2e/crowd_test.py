@@ -3,11 +3,12 @@
 other members, and goes on to serve.
 
 usage: crowd_test.py [--connections 2000] [--seconds 5] [--each] [--kinds KIND,...] [--tls]
-                     [--rss-max-mib 64]
+                     [--rss-max-mib 64] [--percentile 99]
   --seconds   how long they stay beyond the commands that are measured
   --each      one kind of connection after the other, instead of all together
   --kinds     these alone, see crowd.py
   --tls       the nodes encrypt their connections
+  --percentile  of the commands' times that is compared; on a busy machine the slowest ones tell nothing
 """
 import json
 import resource
@@ -27,9 +28,9 @@ IS_EACH = False
 HAS_TLS = False
 CHOSEN = ",".join(KINDS)
 COMMANDS = 500
-# What a busy machine adds to the slowest command of a hundred, whoever is connected.
+PERCENTILE = 99
+# What a busy machine adds to a slow command, whoever is connected.
 NOISE_MS = 20.0
-TRIES = 3
 
 
 class Crowd:
@@ -77,10 +78,10 @@ class CrowdTest(ProcessTest):
         self.leader = self.nodes.leader()
         self.shell = self.nodes.shell(self.leader.client)
         self.note_usual_memory()
-        self.p99_ms()  # Warms everything up.
+        self.slow_ms()  # Warms everything up.
         self.note_usual_memory()
 
-    def p99_ms(self):
+    def slow_ms(self):
         times = []
         for i in range(COMMANDS):
             begin = time.perf_counter()
@@ -88,7 +89,7 @@ class CrowdTest(ProcessTest):
             times.append((time.perf_counter() - begin) * 1000)
             if i % 20 == 0:
                 self.check_memory()
-        return sorted(times)[int(COMMANDS * 0.99)]
+        return sorted(times)[COMMANDS * PERCENTILE // 100]
 
     def note_usual_memory(self):
         self.usual_mib = self.most_mib = rss_mib(self.leader.process)
@@ -101,29 +102,27 @@ class CrowdTest(ProcessTest):
 
     def lost_links(self):
         """Of members: 0 is who hasn't said that it is one."""
-        return [line for node in self.nodes.nodes for line in node.log.read_text(errors="replace").splitlines()
-                if "event=peer_down" in line and "peer=0 " not in line]
+        return {(node.id, number, line) for node in self.nodes.nodes
+                for number, line in enumerate(node.log.read_text(errors="replace").splitlines())
+                if "event=peer_down" in line and "peer=0 " not in line}
 
     def withstand(self, kinds):
-        """Nothing of value suffers from a crowd at the leader's port. Other tests may make a command slow, too: that
-        alone is tried again."""
+        """Nothing of value suffers from a crowd at the leader's port."""
         port = int(dict(x.split("=") for x in self.nodes.member_list)[str(self.leader.id)].rpartition(":")[2])
-        for is_last in [False] * (TRIES - 1) + [True]:
-            quiet = self.p99_ms()
-            lost_before = len(self.lost_links())  # While the nodes started.
-            with Crowd([port], kinds, CONNECTIONS) as crowd:
-                wait_until("all to have connected", lambda: crowd.report()["is_complete"], 60)
-                busy = self.p99_ms()
-                end = time.monotonic() + SECONDS
-                while (told := crowd.report())["at"] < end:
-                    self.check_memory()
-            lost = self.lost_links()[lost_before:]
-            print(f"{' '.join(kinds)}: p99 {quiet:.1f} ms, then {busy:.1f} ms; memory {self.usual_mib:.0f} MiB, then "
-                  f"{self.most_mib:.0f} MiB; {told['open']} open, {told['ended']} ended", flush=True)
-            self.assertEqual(lost, [])
-            if busy <= 2 * quiet + NOISE_MS:
-                return
-            self.assertFalse(is_last, f"p99 was {quiet:.1f} ms and came to {busy:.1f} ms")
+        quiet = self.slow_ms()
+        lost_before = self.lost_links()  # While the nodes started.
+        leader = self.nodes.leader()
+        with Crowd([port], kinds, CONNECTIONS) as crowd:
+            wait_until("all to have connected", lambda: crowd.report()["is_complete"], 60)
+            busy = self.slow_ms()
+            end = time.monotonic() + SECONDS
+            while (told := crowd.report())["at"] < end:
+                self.check_memory()
+        print(f"{' '.join(kinds)}: p{PERCENTILE} {quiet:.1f} ms, then {busy:.1f} ms; memory {self.usual_mib:.0f} MiB, "
+              f"then {self.most_mib:.0f} MiB; {told['open']} open, {told['ended']} ended", flush=True)
+        self.assertEqual(self.lost_links() - lost_before, set())
+        self.assertEqual(self.nodes.leader().id, leader.id, "the leader has changed")
+        self.assertLessEqual(busy, 2 * quiet + NOISE_MS)
 
     def test_a_crowd_does_no_harm(self):
         for kinds in ([x] for x in CHOSEN.split(",")) if IS_EACH else [CHOSEN.split(",")]:
@@ -131,7 +130,7 @@ class CrowdTest(ProcessTest):
                 self.start()
                 try:
                     self.withstand(kinds)
-                    self.assertEqual(self.nodes.leader(), self.leader)
+                    self.withstand(kinds)  # A second crowd must fit into the memory that the first has left.
                 finally:
                     self.nodes.end()
 
@@ -157,6 +156,7 @@ if __name__ == "__main__":
     SECONDS = option("--seconds", SECONDS)
     CHOSEN = option("--kinds", CHOSEN)
     RSS_MAX_MIB = option("--rss-max-mib", RSS_MAX_MIB)
+    PERCENTILE = option("--percentile", PERCENTILE)
     IS_EACH = flag("--each")
     HAS_TLS = flag("--tls")
     skips.main()

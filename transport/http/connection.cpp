@@ -17,7 +17,7 @@ namespace {
 constexpr std::chrono::seconds linger_max{2};
 /// Each silent client has so much memory, too.
 constexpr size_t read_bytes = size_t{2} << 10;
-constexpr size_t body_read_bytes = size_t{64} << 10;
+constexpr size_t body_read_bytes = size_t{16} << 10;
 
 /// A header's value can't end its line.
 std::string on_one_line(std::string text) {
@@ -180,7 +180,7 @@ void connection::advance() {
     return on_request();
   if (is_first) // Whoever sends a byte now and then gets no more time.
     deadline_ = clock::now() + limits_.request_max;
-  const auto has = buffer_.capacity() + parser_->get().body().size();
+  const auto has = buffer_.capacity() + parser_->get().body().capacity();
   if (!(parser_->is_header_done() ? hold(0, has) : hold(has, 0)))
     return refuse(beast::http::error::bad_alloc);
   if (parser_->is_header_done() && !std::exchange(is_continued_, true)
@@ -212,7 +212,7 @@ void connection::on_request() {
   const auto mark = std::min(target.find('?'), target.size());
   asked.path = target.substr(0, mark);
   asked.query = target.substr(std::min(mark + 1, target.size()));
-  asked.body = std::move(from.body());
+  asked.body = std::move(from.body()).join();
   asked.refusal = refusal_;
   auto open =
     std::make_shared<open_exchange>(shared_from_this(), std::move(asked), std::move(from.base()));

@@ -1,12 +1,12 @@
 #pragma once
 
+#include "transport/http/body_blocks.hpp"
 #include "transport/http/exchange.hpp"
 #include "transport/http/server.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 
 #include <atomic>
 #include <deque>
@@ -49,7 +49,7 @@ private:
   class open_exchange;
   friend class open_exchange;
   using error_code = boost::beast::error_code;
-  using parser = boost::beast::http::request_parser<boost::beast::http::string_body>;
+  using parser = boost::beast::http::request_parser<body_blocks>;
 
   void read_next();
   void read_more();

@@ -1,5 +1,6 @@
 // The HTTP server as clients see it: a socket and bytes.
 
+#include "base/rng.hpp"
 #include "tests/support/http_client.hpp"
 #include "transport/http/percent.hpp"
 #include "transport/http/server.hpp"
@@ -11,6 +12,7 @@
 #include <filesystem>
 #include <future>
 #include <mutex>
+#include <sstream>
 
 namespace caucus::http {
 
@@ -78,6 +80,28 @@ TEST_SUITE("transport/http") {
     CHECK(x.read_answer() == answer{"HTTP/1.1 200 OK", "GET /a%20b?c=d "});
     CHECK(x.read_answer() == answer{"HTTP/1.1 200 OK", "POST /p? xyz"});
     CHECK(x.read_answer() == answer{"HTTP/1.1 200 OK", "POST /q? abc"});
+  }
+
+  TEST_CASE("a body arrives whole, whatever its length and its pieces") {
+    echo_server server;
+    client x{server.address()};
+    rng random{1};
+    for (const size_t length : {1U, 4094U, 4095U, 4096U, 8190U, 8191U, 300'000U}) {
+      std::string body(length, ' ');
+      for (auto& letter : body)
+        letter = static_cast<char>('a' + random.below(26));
+      std::ostringstream chunks;
+      for (size_t at = 0; at < length;) {
+        const auto piece = body.substr(at, 1 + random.below(random.chance(50) ? 10 : 10'000));
+        chunks << std::hex << piece.size() << "\r\n" << piece << "\r\n";
+        at += piece.size();
+      }
+      for (const auto& rest : {"Content-Length: " + std::to_string(length) + "\r\n\r\n" + body,
+                               "Transfer-Encoding: chunked\r\n\r\n" + chunks.str() + "0\r\n\r\n"}) {
+        x.send("POST / HTTP/1.1\r\nHost: x\r\n" + rest);
+        CHECK_MESSAGE((x.read_answer().second == "POST /? " + body), length);
+      }
+    }
   }
 
   TEST_CASE("a handler sees the client's headers, however their names are spelled") {
