@@ -331,10 +331,7 @@ void group_replica::look_at_node() {
     knew_level_ = level;
     step(raft::known_level{level});
   }
-  // A replica that the cluster has moved here may have been here before, and was emptied.
-  const bool has_moved_in =
-    is_managed(how_.descriptor.generation) && how_.descriptor.members.voters.empty();
-  if (how_.core.is_newcomer() && node_->past->is_first() && !has_moved_in)
+  if (how_.core.is_newcomer() && node_->past->is_first() && !how_.is_successor)
     step(raft::original{});
   note_stop();
 }

@@ -41,6 +41,8 @@ public:
       nullptr; ///< With the group's own settings; read at construction only.
     std::shared_ptr<node_metrics> metrics;
     bool leads_first = false; ///< Of a new group: it doesn't wait for an election timeout.
+    /// It took the place of a replica in the same data directory. Only its leader lets it vote.
+    bool is_successor = false;
   };
 
   group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how,

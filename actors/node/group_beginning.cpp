@@ -1,7 +1,9 @@
 #include "actors/node/group_beginning.hpp"
 
+#include "base/generation.hpp"
 #include "persistence/log/leading_snapshot.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
+#include "raft/newcomer.hpp"
 
 #include <algorithm>
 
@@ -71,6 +73,14 @@ raft::recovered_state core_state(persistence::recovered_group& from_disk) {
           .tail = std::move(from_disk.tail),
           .wall_ns = from_disk.snapshots.empty() ? 0 : from_disk.snapshots.front().wall_ns,
           .applied = {}};
+}
+
+bool may_be_successor(const persistence::recovered_group& x, bool cluster_heals) {
+  if (!x.descriptor.members.voters.empty())
+    return false;
+  // A leader that can't heal would never let it vote. There the operator has removed it before.
+  return is_managed(x.descriptor.generation)
+         || (cluster_heals && x.hard.voted_for == raft::forgotten_vote);
 }
 
 std::string permission_to_begin_anew(const persistence::group_descriptor& x,

@@ -110,7 +110,7 @@ bool node_runtime::begins_anew(const std::string& name, const error& why) {
   if (!context_->options.begin_anew.contains(permission_to_begin_anew(known.descriptor, name)))
     return false;
   context_->log().warning("group=" + name + " event=begins_anew reason=\"" + to_string(why)
-                          + "\" action=\"add this node to the group\"");
+                          + "\" action=\"add this node to the group if it was removed\"");
   persistence::recovered_group anew;
   anew.descriptor = {known.descriptor.group,
                      std::max<uint64_t>(known.descriptor.generation, 1),
@@ -275,8 +275,8 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
   auto state = core_state(from_disk);
   state.applied = begin.loaded ? begin.loaded->at.last.index : index_t{};
   state.lacks_state = begin.lost.code != errc::none;
-  state.is_newcomer = !context_->past->is_first()
-                      || (is_managed(generation) && from_disk.descriptor.members.voters.empty());
+  const bool is_successor = may_be_successor(from_disk, context_->gate->heals());
+  state.is_newcomer = !context_->past->is_first() || is_successor;
   const auto skipped =
     skipped_.contains(group) ? skipped_[group] : decltype(skipped_)::mapped_type{};
   auto spawn_machine = [home = parts.machine_home, system = &system_, all = machines_,
@@ -316,7 +316,8 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
                            .spawn_machine = std::move(spawn_machine),
                            .options = &options,
                            .metrics = metrics,
-                           .leads_first = parts.leads_first};
+                           .leads_first = parts.leads_first,
+                           .is_successor = is_successor};
   auto* home = consensus_home(group.value());
   caf::actor_config config{home};
   auto replica =

@@ -59,6 +59,24 @@ struct damaged_cluster : virtual_cluster {
     });
   }
 
+  /// As the refusal to open the group names it.
+  void permit_to_begin_anew() {
+    const auto told = node_of(3).create_group("other", machine()).reason().what;
+    const auto permission = told.find("other@");
+    REQUIRE(permission != std::string::npos);
+    begins_anew = told.substr(permission, told.find(',', permission) - permission);
+  }
+  void end(uint64_t id) {
+    others.erase(id);
+    stop(id);
+  }
+  void open(uint64_t id) {
+    REQUIRE(start(id).ok());
+    const auto opened = node_of(id).create_group("other", machine());
+    REQUIRE_MESSAGE(opened.ok(), opened.reason().what);
+    others[id] = *opened;
+  }
+
   std::string begins_anew;
   std::map<uint64_t, group_actor> others;
   recording_client client{system()};
@@ -81,18 +99,12 @@ TEST_CASE_FIXTURE(damaged_cluster,
   REQUIRE_FALSE(refused.ok());
   CHECK(refused.reason().code == errc::wal_corrupt);
   CHECK(refused.reason().what.find("wal-") != std::string::npos);
-  const auto& told = refused.reason().what;
-  const auto permission = told.find("other@");
-  REQUIRE(permission != std::string::npos);
+  permit_to_begin_anew();
   REQUIRE(run_until([&] { return leader() != 0 && status(3).leader == leader(); }));
 
   change(member_change_kind::remove);
-  stop(3);
-  begins_anew = told.substr(permission, told.find(',', permission) - permission);
-  REQUIRE(start(3).ok());
-  auto anew = node_of(3).create_group("other", machine());
-  REQUIRE_MESSAGE(anew.ok(), anew.reason().what);
-  others[3] = *anew;
+  end(3);
+  open(3);
   change(member_change_kind::add);
   propose("and on");
   REQUIRE(run_until([&] {
@@ -102,10 +114,30 @@ TEST_CASE_FIXTURE(damaged_cluster,
 
   // Nor does it begin anew again, even if the option is left.
   const auto applied = status(others[3]).applied;
-  stop(3);
-  REQUIRE(start(3).ok());
-  others[3] = *node_of(3).create_group("other", machine());
+  end(3);
+  open(3);
   CHECK(status(others[3]).last >= applied);
+}
+
+TEST_CASE_FIXTURE(damaged_cluster,
+                  "a group that begins anew elects nobody until its leader has taken it in") {
+  const auto has_leader = [&] { return virtual_nodes::leader(others) != 0; };
+  permit_to_begin_anew();
+  end(1); // Node 2 could lack what only nodes 1 and 3 had acknowledged.
+  end(2);
+  open(2);
+  for (int start = 0; start < 2; ++start) {
+    end(3);
+    open(3);
+    CHECK_FALSE(run_until(has_leader, std::chrono::seconds{10}));
+  }
+
+  open(1);
+  REQUIRE(run_until([&] { return status(others[3]).role == "follower" && has_leader(); }));
+  propose("and on");
+  advance(std::chrono::seconds{5});
+  end(1);
+  propose("with its vote");
 }
 
 } // namespace caucus::testing
