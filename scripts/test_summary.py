@@ -3,11 +3,14 @@
 
 usage: test_summary.py FILE            last line: N tests, N run, N skipped
        test_summary.py --total FILE... last line: N passed, N failed; each file must name the same
-                                       tests (as many under the sanitizers as elsewhere)
+                                       tests (as many under the sanitizers as elsewhere). A failure comes
+                                       with its file and the end of its output.
 """
 import re
 import sys
 import xml.etree.ElementTree as ElementTree
+
+OUTPUT_LINES = 16
 
 
 def read(path):
@@ -25,13 +28,27 @@ def read(path):
             yield case.get("name"), "failed", message
 
 
+def show_failures(path):
+    """In the log of a whole run, the output of a test is thousands of lines above."""
+    for case in ElementTree.parse(path).getroot().iter("testcase"):
+        if case.get("status") == "fail":
+            print(f"== {case.get('name')} in {path} ended with:")
+            lines = [x for x in (case.findtext("system-out") or "").splitlines() if x.strip(" -=^")]
+            for line in lines[-OUTPUT_LINES:]:
+                print(f"  {line[:300]}")
+
+
 def main():
     is_total = "--total" in sys.argv
+    paths = [x for x in sys.argv[1:] if x != "--total"]
     try:
-        files = [list(read(path)) for path in sys.argv[1:] if path != "--total"]
+        files = [list(read(path)) for path in paths]
     except (OSError, ElementTree.ParseError) as problem:
         print(f"test_summary: no results: {problem}", file=sys.stderr)
         return 1
+    if is_total:
+        for path in paths:
+            show_failures(path)
     cases = [case for file in files for case in file]
     names = [{name for name, _, _ in file} for file in files]
     only_in_some = set().union(*names) - set.intersection(*names) if names else set()

@@ -50,6 +50,12 @@ class SummaryTest(unittest.TestCase):
     def test_totals(self):
         self.assertEqual(summary(FAILED, options=["--total"])[1][-1], "1 passed, 1 failed")
 
+    def test_totals_repeat_how_a_failed_test_ended(self):
+        lines = summary(FAILED.replace("SKIPPED: a lie", "fine\n" * 100 + "1 != 2"), options=["--total"])[1]
+        self.assertRegex(lines[0], r"raft: bad in .*\.xml")
+        self.assertEqual(lines[-3], "  1 != 2")
+        self.assertLess(len(lines), 20)
+
     def test_presets_must_run_the_same_tests(self):
         with tempfile.TemporaryDirectory() as folder:
             paths = [Path(folder) / "dev.xml", Path(folder) / "asan.xml"]
