@@ -1,3 +1,5 @@
+#include "actors/cluster/directory.hpp"
+#include "actors/cluster/directory_actor.hpp"
 #include "tests/unit/cluster/placed_cluster.hpp"
 
 namespace caucus::testing {
@@ -123,6 +125,27 @@ TEST_SUITE("cluster/placed_groups") {
     REQUIRE(x.comes_to(1, "tally/a", {1, 2, 3}));
     x.crash(2);
     CHECK(x.add(group) == 2);
+  }
+
+  TEST_CASE("a node that has missed more changes than the directory remembers reads all groups") {
+    placed_cluster x{3};
+    x.add(x.begin(1, "tally/deleted"));
+    x.add(x.begin(1, "tally/kept"));
+    x.crash(3);
+    REQUIRE(x.at(1).delete_group("tally/deleted"));
+    cluster::member_reports many;
+    for (size_t i = 0; i <= cluster::directory::recent_max; ++i)
+      many.groups.push_back({std::to_string(i), 1, 1, {1}});
+    const auto mark = directory_mark_of(x.books(1).find("tally/kept")->generation);
+    const auto directory = x.node_of(1).find_replica(std::string{directory_name}, mark).typed;
+    caf::anon_send(caf::actor_cast<cluster::directory_actor>(directory), many);
+    REQUIRE(x.run_until([&] { return x.books(1).size() == many.groups.size() + 1; }));
+
+    x.run(3);
+    CHECK(x.add(x.find(3, "tally/kept")) == 2);
+    CHECK(x.books(3).size() == many.groups.size() + 1);
+    CHECK(x.replicas_on(3) == 1);
+    CHECK(x.add(x.begin(3, "tally/next")) == 1);
   }
 
   TEST_CASE("a handle outlives its node") {
