@@ -33,6 +33,7 @@ class Rounds:
         began = time.monotonic()
         assert self.any_node().ask(f"probe {self.told.groups}") == "0", "a group doesn't answer"
         self.waits.append(time.monotonic() - began)
+        print(f"node {node.id} killed, {len(self.cluster.running())} left: {self.waits[-1]:.1f} s", flush=True)
 
     def join(self):
         node = self.cluster.add(f"--join-at={self.any_node().address}", f"--listen=127.0.0.1:{free_ports(1)[0]}")
@@ -94,9 +95,10 @@ class Rounds:
         total = sum(self.check(left[0], i + 1, record) for i, record in enumerate(self.records))
         self.waits.sort()
         print(f"{dict(done)}: {total} commands, none lost or doubled; after a kill all groups answered in "
-              f"{self.waits[len(self.waits) // 2]:.1f} s (median), at most {self.waits[-1]:.1f} s")
+              f"{self.waits[len(self.waits) // 2]:.1f} s (median), {self.waits[len(self.waits) * 9 // 10]:.1f} s "
+              f"(nine of ten), at most {self.waits[-1]:.1f} s")
         assert total > 0
-        assert self.told.untimed or self.waits[len(self.waits) // 2] <= 4  # An election timeout is 1 to 2 s.
+        assert self.told.untimed or self.waits[-1] <= 4  # An election timeout is 1 to 2 s.
 
     @staticmethod
     def check(node, writer, record):
