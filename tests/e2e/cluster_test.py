@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Nodes join and go, groups begin and end, and a cluster is backed up: with real processes and the tool."""
 import json
+import re
 import subprocess
 import unittest
 
@@ -16,13 +17,14 @@ class Cluster(ProcessTest):
         return self.clusters[-1]
 
     def join(self, node, *options):
-        """A busy machine may not give an id within the second that a start waits."""
+        """Raises the cluster's refusal. A busy machine may not answer within the second that a start waits."""
         def attempt():
             try:
                 return node.start(*options)
             except Refused as why:
-                self.assertRegex(str(why), "doesn't answer|no answer within")
-        return wait_until("an id", attempt, 30)
+                if not re.search("doesn't answer|no answer within", str(why)):
+                    raise
+        return wait_until("an answer", attempt, 30)
 
     def test_a_node_joins_moves_and_leaves(self):
         x = self.placed().found(3)
@@ -34,7 +36,7 @@ class Cluster(ProcessTest):
         x.wait_until_active(4)
         self.assertRegex(x.tool("leave", 1), r"(?s)node 1 is leaving: \d of 6 replicas are left.*node 1 is removed")
         one.stop()
-        self.assertEqual(x.groups()["tally/0"]["nodes"], [2, 3, new_id])
+        wait_until("node 2 to hear of it", lambda: x.groups()["tally/0"]["nodes"] == [2, 3, new_id], 20)
         new.kill()
         new.start(f"--listen=127.0.0.1:{free_ports(1)[0]}")  # The node that it names is gone.
         self.assertEqual((new.id, new.ask("add tally/0")), (new_id, "2"))
@@ -66,7 +68,7 @@ class Cluster(ProcessTest):
                                ([there, "--id=2"], "leave out --id"),
                                (["--join-at=nowhere"], "expected HOST:PORT")):
             with self.assertRaisesRegex(Refused, words):
-                x.add(*options).start()
+                self.join(x.add(*options))
 
     def test_a_node_joins_with_a_certificate_and_not_without(self):
         for words in (["ca"], ["node", "127.0.0.1"]):
@@ -76,7 +78,7 @@ class Cluster(ProcessTest):
         x = self.placed(tool_options=tls).found(1, *tls)
         new = x.add(f"--join-at={x.nodes[0].address}")
         with self.assertRaisesRegex(Refused, "tls|TLS"):
-            new.start()
+            self.join(new)
         self.join(new, *tls)
         x.wait_until_active(2)
 

@@ -3,6 +3,7 @@
 import json
 import re
 import shutil
+import subprocess
 import unittest
 
 from e2e import PROGRAM, ProcessTest, QUICK, Node, free_ports, wait_until
@@ -97,6 +98,10 @@ class Members(ProcessTest):
         cluster.start()
         shell = cluster.shell()
         self.assertEqual(self.ask_until(shell, "add 7", lambda x: x.startswith("ok ")), "ok 7")
+        # The directory forgets only nodes that it has seen leave a group.
+        tool = [PROGRAM.with_name("caucus"), "groups", "--all", "--nodes", cluster.member_list[0].split("=")[1]]
+        wait_until("the group in the directory",
+                   lambda: b"1,2,3" in subprocess.run(tool, capture_output=True, check=False).stdout, 30)
         dead = cluster.leader()
         dead.kill()
         cluster.nodes.remove(dead)
