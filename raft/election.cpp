@@ -6,6 +6,16 @@ namespace caucus::raft {
 using membership::vote;
 using membership::vote_result;
 
+namespace {
+
+/// Two voters whose timers end together grant each other's pre-vote, and then each votes for
+/// itself. If they are the only ones left, that costs another timeout; of thousands of groups it
+/// happens to some several times. So the one with the higher id withholds its own pre-vote for so
+/// many ticks. No longer, because the other one may be unable to win.
+constexpr uint32_t precedence_ticks = 2;
+
+} // namespace
+
 void core::tick_election() {
   ++elapsed_;
   // Perhaps our leader sleeps, and what woke us, like a heartbeat that came late, it knows nothing
@@ -24,6 +34,10 @@ void core::tick_election() {
     // A candidate whose own vote the disk still owes would only count up terms.
     if (role() != role::candidate || promise_after() == persist_seq{})
       start_election(false);
+  } else if (const auto* sounding = as<pre_candidate_role>();
+             sounding != nullptr && elapsed_ == precedence_ticks
+             && sounding->votes.of(options_.self) == vote::refused) {
+    count_vote(options_.self, true);
   } else if (role() != role::follower && elapsed_ % options_.heartbeat_ticks == 0) {
     // A request or its answer may be lost, and a voter that still trusted the old leader a tick ago
     // may not do so now: waiting for the next election would cost a whole timeout.
@@ -154,6 +168,9 @@ void core::on(node_id from, const request_vote& x) {
   note_log_of(from, x);
   note_vain_request(from, x);
   if (x.is_pre_vote) {
+    if (role() == role::pre_candidate && elapsed_ == 0 && from < options_.self
+        && x.term == term_ + 1 && is_up_to_date(x.last))
+      count_vote(options_.self, false);
     on_pre_vote(from, x);
     return;
   }
