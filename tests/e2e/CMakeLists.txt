@@ -79,7 +79,8 @@ set(cluster_rounds ${CMAKE_CURRENT_SOURCE_DIR}/cluster_rounds.py)
 caucus_e2e_test(cluster_rounds TIMEOUT 300 COMMAND ${cluster_rounds} --seconds 10 --groups 20 --seed 1 --untimed)
 # Minutes: left out of scripts/test, run with ctest -L slow.
 caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store_rounds} --seconds 1800)
-caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds})
+caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds}
+                --caucus.moves-per-second=40) # At the default rate, nine nodes need more than two cores.
 caucus_e2e_test(cluster_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py)
 caucus_e2e_test(patroni TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/patroni_test.py)
 foreach(nodes 3 5)

@@ -29,9 +29,11 @@ class Rounds:
 
     def kill(self, node):
         assert node.process.poll() is None, f"node {node.id} has ended by itself"
+        witness = self.random.choice([x for x in self.cluster.running() if x is not node])
+        assert witness.ask(f"find {self.told.groups}") == "0", "a group isn't found"
         node.kill()
         began = time.monotonic()
-        assert self.any_node().ask(f"probe {self.told.groups}") == "0", "a group doesn't answer"
+        assert witness.ask(f"probe {self.told.groups}") == "0", "a group doesn't answer"
         self.waits.append(time.monotonic() - began)
         print(f"node {node.id} killed, {len(self.cluster.running())} left: {self.waits[-1]:.1f} s", flush=True)
 
@@ -120,10 +122,11 @@ def main():
     parser.add_argument("--rate", type=int, default=40, help="commands a second and node")
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 30))
     parser.add_argument("--untimed", action="store_true", help="for a busy machine")
-    told = parser.parse_args()
+    told, node_options = parser.parse_known_args()
     directory = Path(tempfile.mkdtemp(prefix="caucus-cluster-"))
     print(f"seed {told.seed}; after a failure the logs stay in {directory}", flush=True)
-    cluster = PlacedCluster(directory, ["--caucus.segment-bytes=4194304", "--caucus.snapshot-entries=100"])
+    cluster = PlacedCluster(directory, ["--caucus.segment-bytes=4194304", "--caucus.snapshot-entries=100",
+                                        *node_options])
     try:
         Rounds(cluster, told).run()
     finally:

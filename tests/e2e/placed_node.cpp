@@ -2,9 +2,10 @@
 //
 //   add NAME, get NAME WRITER, put NAME BYTES, own NAME (spawn_replicated)
 //   connect NAME ADDRESS     later lines reach NAME as a program without a node does
-//   begin FIRST END STEP     begins tally/FIRST … and waits for an answer of each; tells the
-//   failures probe END                asks tally/0 … at once; tells the failures load END RATE
-//   WRITER FILE   adds from now on; FILE gets "GROUP sent", then "GROUP OUTCOME MICROSECONDS"
+//   begin FIRST END STEP     begins tally/FIRST …, each until it answers; tells the failures
+//   find END                 gets the handles of tally/0 …; tells the failures
+//   probe END                asks tally/0 … at once; tells the failures
+//   load END RATE WRITER FILE   adds from now on; FILE gets "GROUP sent", then "GROUP OUTCOME µS"
 
 #include "tests/unit/cluster/writers_tally.hpp"
 
@@ -45,10 +46,13 @@ public:
       return for_all(number(0), number(1), number(2), [&](uint64_t i) {
         return ask(node_.begin_group<writers_actor>(name_of(i)), caf::add_atom_v, uint64_t{0});
       });
-    if (verb == "probe")
+    if (verb == "find")
       return for_all(0, number(0), 1, [&](uint64_t i) {
-        return ask(find(name_of(i)), caf::get_atom_v, uint64_t{0});
+        const auto found = find(name_of(i));
+        return found ? "ok" : "refused " + found.reason().what;
       });
+    if (verb == "probe")
+      return probe(number(0));
     if (verb == "load")
       std::thread{&shell::load, this, number(0), number(1), number(2), word[3]}.detach();
     else if (verb == "own")
@@ -81,6 +85,22 @@ private:
                       << caucus::render(system_, why);
                });
     return told.str();
+  }
+
+  std::string probe(uint64_t end) {
+    const caf::scoped_actor self{system_};
+    const auto request = [&](const writers_actor& to) {
+      return self->request(to, caf::infinite, caf::get_atom_v, uint64_t{0});
+    };
+    std::vector<decltype(request({}))> asked;
+    for (uint64_t i = 0; i < end; ++i)
+      if (const auto found = find(name_of(i)))
+        asked.push_back(request(*found));
+    auto failures = end;
+    for (auto& x : asked)
+      x.receive([&](uint64_t) { --failures; },
+                [&](const caf::error& why) { std::cerr << caucus::render(system_, why) << '\n'; });
+    return std::to_string(failures);
   }
 
   static std::string for_all(uint64_t first, uint64_t end, uint64_t step,
