@@ -24,6 +24,17 @@ http::response to_response(const std::string& group, const availability& x) {
   return {.body = told.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
 }
 
+/// A placed group keeps the addresses that its members came with. The directory follows the nodes.
+void take_current_addresses(const node_context& node, group_members& of) {
+  const auto directory = node.own_board.find(std::string{directory_name});
+  const auto known = directory ? directory->members() : nullptr;
+  if (!known)
+    return;
+  for (auto& x : of.members)
+    if (const auto now = known->addresses.find(node_id{x.node}); now != known->addresses.end())
+      x.address = to_string(now->second);
+}
+
 } // namespace
 
 /// Somebody wants to know why a group isn't available.
@@ -134,6 +145,8 @@ result<group_page> group_pages::make_page(const std::string& name,
     return error{errc::timeout, "the replica of group '" + name + "' on " + name_nodes({self})
                                   + " doesn't answer; if it stays so, restart the node"};
   group_page page{.status = {}, .members = *told.members};
+  if (!node_.routes.find(hash_group(name, 1))) // That is the generation of a program's own group.
+    take_current_addresses(node_, page.members);
   const auto gauge = node_.board.find(name);
   if (told.status) {
     page.status = *told.status;

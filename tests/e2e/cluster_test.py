@@ -41,6 +41,7 @@ class Cluster(ProcessTest):
         new.start(f"--listen=127.0.0.1:{free_ports(1)[0]}")  # The node that it names is gone.
         self.assertEqual((new.id, new.ask("add tally/0")), (new_id, "2"))
         wait_until("its new address", lambda: new.address in x.tool("nodes"), 20)
+        wait_until("the group to name it", lambda: new.address in x.tool("members", "tally/0"), 20)
         self.assertIn("node 3 is running", x.tool("remove", 3, status=1))
         three.kill()
         heir = x.add(f"--join-at={two.address}", f"--listen={three.address}")
