@@ -170,7 +170,7 @@ void describe_wishes(describer& to) {
     add("begin", "begin a group KIND/NAME on nodes that offer its kind, or open a closed one",
         run_group_wish);
   to.add_group();
-  begin->add_option("--replicas", to.line().replicas, "how many [default 3]")
+  begin->add_option("--replicas", to.line().replicas, "how many [default: those of --on, else 3]")
     ->type_name("N")
     ->transform(whole_number<uint64_t>(1));
   begin
