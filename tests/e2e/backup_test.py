@@ -131,15 +131,17 @@ class Restores(NewClusters):
         """What an old node's log says: the commands up to there, each of which adds 1."""
         node = next(x for x in cluster.nodes if x is not cluster.leader())
         node.stop()
-        dumped = subprocess.run([BUILD / "bin" / "caucus-wal", "dump", "--json", node.directory],
-                                capture_output=True, text=True, timeout=60, check=True)
-        adds = {}
+        dumped = subprocess.run([BUILD / "bin" / "caucus-wal", "dump", "--json", "--group", "counter",
+                                 node.directory], capture_output=True, text=True, timeout=60, check=True)
+        entries = {}
         for line in dumped.stdout.splitlines():
             for entry in json.loads(line).get("entries", []):
-                adds[entry["index"]] = entry["kind"] == "command"
+                entries[entry["index"]] = entry
         node.start()
-        self.assertIn(index, adds)
-        return sum(is_add for at, is_add in adds.items() if at <= index)
+        self.assertIn(index, entries)
+        # A command that met a change of leader may be in the log twice.
+        return len({(x["session"], x["sequence"]) for at, x in entries.items()
+                    if at <= index and x["kind"] == "command"})
 
     def test_an_old_member_is_refused_by_the_new_cluster_at_the_same_addresses(self):
         cluster = self.cluster()
