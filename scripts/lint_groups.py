@@ -3,6 +3,7 @@
 
 Neighbouring sources become one source, which includes the headers to check; findings in other headers are left out.
 A group that doesn't compile as one is halved. A file with a finding is checked alone, and what is found then counts.
+A group that has passed isn't checked again until something changes that it reads (lint_memory.py).
 
 usage: lint_groups.py TREE FILE...     TREE: a build tree with compile_commands.json, where each file is compiled alone
 """
@@ -17,6 +18,8 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from itertools import groupby
 from pathlib import Path
+
+import lint_memory
 
 FILES_MAX = 40
 ROOT = Path(__file__).resolve().parents[1]
@@ -44,15 +47,23 @@ def options_for(file: Path) -> list[str]:
     return ["--quiet", "--warnings-as-errors=*", *(["--checks=-clang-analyzer-*"] if "tests" in file.parts else budget)]
 
 
+def parts_of(files: list[Path]) -> dict[Path, str]:
+    """clang-tidy analyses what functions do only in the source itself, so that one has the text of the others."""
+    headers = {file: f'#include "{ROOT / file}"\n' for file in files if file.suffix == ".hpp"}
+    return headers | {file: (ROOT / file).read_text() for file in files if file not in headers}
+
+
 def check(tree: Path, files: list[Path], number: int, flags: str) -> bool:
     source = tree / "groups" / str(number) / "all.cpp"
     source.parent.mkdir(parents=True, exist_ok=True)
-    headers = [file for file in files if file.suffix == ".hpp"]
-    # clang-tidy analyses what functions do only in the source itself, so that one has the text of the others.
-    parts = {file: f'#include "{ROOT / file}"\n' for file in headers}
-    parts |= {file: (ROOT / file).read_text() for file in files if file not in headers}
-    source.write_text("".join(parts.values()))
-    command = [*shlex.split(flags), *sorted({f"-I{ROOT / file.parent}" for file in files}), "-c", str(source)]
+    source.write_text("".join(parts_of(files).values()))
+    options = [*shlex.split(flags), *sorted({f"-I{ROOT / file.parent}" for file in files})]
+    key = lint_memory.key_of(source, options[1:], [*map(str, files), *options_for(files[0])], ROOT)
+    return lint_memory.passes(key, lambda: check_together(tree, files, number, flags, [*options, "-c", str(source)]))
+
+
+def check_together(tree: Path, files: list[Path], number: int, flags: str, command: list[str]) -> bool:
+    source = Path(command[-1])
     if subprocess.run(["clang++", "-fsyntax-only", "-w", "-Wfatal-errors", *command[1:]], cwd=tree,
                       capture_output=True, check=False).returncode != 0:
         if len(files) == 1:
@@ -60,11 +71,12 @@ def check(tree: Path, files: list[Path], number: int, flags: str) -> bool:
         return all([check(tree, half, number, flags) for half in (files[:len(files) // 2], files[len(files) // 2:])])
     (source.parent / "compile_commands.json").write_text(json.dumps(
         [{"directory": str(tree), "arguments": command, "file": str(source)}]))
-    lines = json.dumps([{"name": str(source)}] + [{"name": f"/{file}"} for file in headers])
+    lines = json.dumps([{"name": str(source)}] + [{"name": f"/{file}"} for file in files if file.suffix == ".hpp"])
     together = subprocess.run(
         ["clang-tidy", "-p", source.parent, *options_for(files[0]), "--header-filter=.*", f"--line-filter={lines}",
          source], capture_output=True, text=True, check=False)
-    return together.returncode == 0 or all([check_alone(tree, x) for x in suspects(together.stdout, source, parts)])
+    return together.returncode == 0 or all(
+        [check_alone(tree, x) for x in suspects(together.stdout, source, parts_of(files))])
 
 
 def suspects(findings: str, source: Path, parts: dict[Path, str]) -> list[Path]:
@@ -84,6 +96,7 @@ def check_alone(tree: Path, file: Path) -> bool:
 
 def main() -> int:
     tree = Path(sys.argv[1]).resolve()
+    lint_memory.forget_old()
     known = flags_by_file(tree)
     kinds = {file: ("tests" in file.parts, flags_of(file, known)) for file in map(Path, sys.argv[2:])}
     groups = []

@@ -23,7 +23,7 @@ class LayersTest(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.root)
         for folder in FOLDERS:
             shutil.copytree(ROOT / folder, self.root / folder,
-                            ignore=shutil.ignore_patterns("__pycache__"))
+                            ignore=shutil.ignore_patterns("__pycache__", "*.cpp"))  # Each case checks the whole copy.
 
     def plant(self, path, text):
         target = self.root / path
