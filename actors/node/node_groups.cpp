@@ -46,6 +46,13 @@ raft::core_options core_options(const node_context& node, const node_options& fr
           .seed = node.environment->seed};
 }
 
+/// A group that begins anew writes its descriptor, and then that its vote is forgotten. A crash
+/// between the two leaves what a replica has that waits to be added. Neither needs its vote yet.
+bool has_only_descriptor(const persistence::recovered_group& x) {
+  return x.descriptor.members.voters.empty() && x.last == index_t{}
+         && x.hard.voted_for == node_id{};
+}
+
 } // namespace
 
 result<node_runtime::new_machine> node_runtime::run_factory(const std::string& name,
@@ -186,6 +193,8 @@ result<group_actor> node_runtime::create_group(const std::string& name,
   // A copy: whatever fails, the next try finds all that is known. It shares the entries.
   auto stored = known ? *known : persistence::recovered_group{.descriptor = describe_new(name)};
   const bool is_new = stored.descriptor.uid.value() == recovery_.boot.value();
+  if (!is_new && has_only_descriptor(stored) && context_->gate->heals())
+    stored.hard.voted_for = raft::forgotten_vote;
   const auto opened =
     add_group({std::move(stored), *std::move(begin), *machine, machine_home(has_own_thread),
                context_->options, recovery_.boot, is_new});

@@ -1,5 +1,6 @@
 // A node that has lost one group, and how it gets it back while all its others run.
 
+#include "persistence/log/wal.hpp"
 #include "tests/support/virtual_cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -66,6 +67,16 @@ struct damaged_cluster : virtual_cluster {
     REQUIRE(permission != std::string::npos);
     begins_anew = told.substr(permission, told.find(',', permission) - permission);
   }
+  /// What a crash leaves after the first record of the new beginning. Node 3 is stopped.
+  void write_only_descriptor() {
+    const auto directory = *disk(3).open();
+    auto opened =
+      persistence::wal::open(*directory, {hash_cluster_name(node_options{}.cluster), node_id{3}});
+    REQUIRE_MESSAGE(opened.ok(), opened.reason().what);
+    opened->log->add(persistence::group_descriptor{
+      hash_group("other", 1), 1, "other", replica_uid{opened->recovery.boot.value()}, {}});
+    REQUIRE(opened->log->commit(true).ok());
+  }
   void end(uint64_t id) {
     others.erase(id);
     stop(id);
@@ -126,6 +137,12 @@ TEST_CASE_FIXTURE(damaged_cluster,
   end(1); // Node 2 could lack what only nodes 1 and 3 had acknowledged.
   end(2);
   open(2);
+  SUBCASE("undisturbed") {}
+  SUBCASE("after a crash behind its descriptor") {
+    end(3);
+    write_only_descriptor();
+    open(3);
+  }
   for (int start = 0; start < 2; ++start) {
     end(3);
     open(3);
