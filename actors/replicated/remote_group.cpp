@@ -107,7 +107,8 @@ void remote_group::on_exit() {
 
 void remote_group::search() {
   const auto& where = how_.addresses[next_];
-  obstacle_ = "connecting to " + to_string(where);
+  if (connections_ == 0) // Else why the last one failed says more.
+    obstacle_ = "connecting to " + to_string(where);
   request(how_.connector, caf::infinite, connect_to{where})
     .then([this](const caf::strong_actor_ptr& found) { greet(found); },
           [this](const caf::error& why) { leave(words_of(why)); });

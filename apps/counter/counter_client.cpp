@@ -295,9 +295,15 @@ void counter_client::send_ask(size_t via, ask_group ask) {
     links_.trust(via);
     again(x);
   };
-  auto lost = [this, via, again](const caf::error& why) mutable {
+  // A try that the deadline cuts short says less than the answer before it.
+  const bool is_cut_short = changes_nothing && time_until(ask.deadline) < options_.try_timeout;
+  auto lost = [this, via, again, before = is_cut_short ? ask.obstacle : caucus::outcome{}](
+                const caf::error& why) mutable {
     on_failure(via, why);
-    again({.reason = caucus::errc::timeout, .detail = obstacle_.what});
+    if (before.reason != caucus::errc::none)
+      again(before);
+    else
+      again({.reason = caucus::errc::timeout, .detail = obstacle_.what});
   };
   std::visit(
     [&](auto what) {

@@ -10,6 +10,8 @@ class Gate:
         self._target = target
         self._is_shut = threading.Event()
         self._forgotten = set()
+        self._last_word = None
+        self._times_left = 0
         self._listener = socket.create_server(("127.0.0.1", 0))
         self._sockets = []
         self.address = f"127.0.0.1:{self._listener.getsockname()[1]}"
@@ -18,6 +20,10 @@ class Gate:
     def shut(self):
         """Swallows everything from now on."""
         self._is_shut.set()
+
+    def shut_after(self, word, times):
+        """Swallows everything once these bytes have passed so often."""
+        self._last_word, self._times_left = word, times
 
     def forget(self):
         """Swallows what comes over the connections that there are; new ones work."""
@@ -50,10 +56,17 @@ class Gate:
     def _swallows(self, source):
         return self._is_shut.is_set() or source in self._forgotten
 
+    def _count_last_word(self, data):
+        if self._last_word and self._last_word in data:
+            self._times_left -= 1
+            if self._times_left == 0:
+                self.shut()
+
     def _pass_on(self, source, sink):
         try:
             while data := source.recv(65536):
                 if not self._swallows(source):
+                    self._count_last_word(data)
                     sink.sendall(data)
             if not self._swallows(source):
                 sink.shutdown(socket.SHUT_WR)

@@ -5,6 +5,7 @@ import subprocess
 import unittest
 
 from e2e import BUILD, PROGRAM, QUICK, ProcessTest, wait_until
+from gate import Gate
 
 
 class Quarantine(ProcessTest):
@@ -26,10 +27,13 @@ class Quarantine(ProcessTest):
     def end(self):
         self.node.communicate("\n", timeout=60)
 
-    def test_a_quarantined_counter_answers_and_says_why(self):
+    def stop_the_counter(self):
         self.assertEqual(self.ask("add", 5).returncode, 0)
         self.assertNotEqual(self.ask("add", -6).returncode, 0)
         wait_until("the counter to stop", lambda: "event=quarantined" in self.log.read_text(), 20)
+
+    def test_a_quarantined_counter_answers_and_says_why(self):
+        self.stop_the_counter()
         told = json.loads(self.ask("status", "--json").stdout)
         self.assertEqual(told.get("role"), "quarantined", told)
         for part in ("less than nothing", "restart"):
@@ -42,6 +46,16 @@ class Quarantine(ProcessTest):
             self.assertEqual(refused.returncode, 1, refused.stderr)
             self.assertIn("less than nothing", refused.stderr, words)
             self.assertIn("restart", refused.stderr, words)
+
+    def test_a_last_try_that_the_timeout_cuts_short_does_not_hide_the_refusal(self):
+        self.stop_the_counter()
+        gate = Gate(int(self.client.rpartition(":")[2]))
+        self.addCleanup(gate.end)
+        gate.shut_after(b"less than nothing", 2)  # The greeting, and the first refusal.
+        self.client = gate.address
+        refused = self.ask("get")
+        self.assertEqual(refused.returncode, 1, refused.stderr)
+        self.assertIn("less than nothing", refused.stderr)
 
 
 if __name__ == "__main__":
