@@ -49,6 +49,14 @@ class CertTest(unittest.TestCase):
 
 
 class Files(CertTest):
+    def test_two_authorities_of_one_day_have_different_names(self):
+        names = set()
+        for folder in "one", "two":
+            self.make("ca", "--out", folder)
+            names.add(subprocess.check_output(["openssl", "x509", "-noout", "-subject", "-in",
+                                               self.folder / folder / "ca.pem"]))
+        self.assertEqual(len(names), 2)
+
     def test_three_commands_make_what_a_cluster_needs_and_say_how_to_use_it(self):
         self.assertIn("valid until 20", self.make("ca"))
         told = self.make("node", "host1:7101", "10.0.0.1", "--id", 3)

@@ -129,7 +129,9 @@ class Questions(FakeNodes):
         nodes[1].answers["/v1/may-stop"] = (200, {"node": 3, "may_stop": True, "why": "yes"})
         self.assertIn(f"node 2 doesn't say: node 3 answers at {nodes[1].address}", self.refused(3, *stop))
         nodes[1].answers.clear()
-        self.assertIn("node 2 doesn't say", self.refused(3, *stop))
+        unsaid = self.refused(3, *stop)
+        self.assertIn("node 2 doesn't say", unsaid)
+        self.assertNotIn("--nodes", unsaid)  # No other node could say it.
         nobody = self.refused(3, "may-i-stop", 3, "--nodes", nodes[0].address)
         self.assertIn("has no node 3; its nodes are 1, 2", nobody)
         closed = f"127.0.0.1:{free_ports(1)[0]}"

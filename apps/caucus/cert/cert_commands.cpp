@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <random>
 #include <sys/stat.h>
 
 namespace caucus_tool {
@@ -63,14 +64,20 @@ int fail_to_write(const caucus::error& reason, const std::string& loss) {
          : ""));
 }
 
+/// Refusals name the authority, so two of the same day must differ.
+std::string new_authority_name() {
+  std::random_device chance;
+  return "caucus authority " + to_date(std::chrono::system_clock::now()) + " no. "
+         + std::to_string(chance() % 1'000'000'000);
+}
+
 int run_ca(const cert_line& line) {
   constexpr auto loss =
     ", and nodes that trust the new authority refuse all that the old one signed";
   const auto files = file_pair::named(line.folder, "ca");
   if (auto free = files.check_absent(); !free && !line.may_replace)
     return fail_to_write(free.reason(), loss);
-  const auto today = to_date(std::chrono::system_clock::now());
-  const auto made = certificate_maker::make_authority("caucus authority " + today,
+  const auto made = certificate_maker::make_authority(new_authority_name(),
                                                       certificate_maker::days_from_now(line.days));
   if (!made)
     return fail(made.reason().what);

@@ -167,6 +167,8 @@ result<std::unique_ptr<node_connection>> cluster_client::reach(const wish& x, en
       i = SIZE_MAX; // The first one comes next.
     }
   }
+  if (!refusal && x.whom.size() == 1) // No other node could answer in its place.
+    return error{errc::unreachable, to_string(x.whom.front()) + ": " + problems.back().second.what};
   if (!refusal)
     return nobody(problems);
   return x.request.body ? *refusal : of_read(*refusal);
