@@ -364,6 +364,13 @@ class Cluster:
             return told if len({x["applied"] for x in told}) == 1 else None
         return wait_until("all replicas to have applied the same", equal, seconds, poll=0.1)
 
+    def wait_for_directory(self, tool, seconds=30):
+        """Until the cluster's directory lists the group on all nodes. `tool`: the program `caucus`."""
+        command = [tool, "groups", "--all", "--nodes", self.member_list[0].split("=")[1]]
+        nodes = ",".join(str(node.id) for node in self.nodes)
+        wait_until("the group in the directory",
+                   lambda: nodes in subprocess.run(command, capture_output=True, text=True).stdout, seconds)
+
     def leaders_by_term(self):
         """Term -> the nodes that led in it, by their own event logs."""
         leaders = {}

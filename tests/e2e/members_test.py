@@ -3,7 +3,6 @@
 import json
 import re
 import shutil
-import subprocess
 import unittest
 
 from e2e import PROGRAM, ProcessTest, QUICK, Node, free_ports, wait_until
@@ -99,9 +98,7 @@ class Members(ProcessTest):
         shell = cluster.shell()
         self.assertEqual(self.ask_until(shell, "add 7", lambda x: x.startswith("ok ")), "ok 7")
         # The directory forgets only nodes that it has seen leave a group.
-        tool = [PROGRAM.with_name("caucus"), "groups", "--all", "--nodes", cluster.member_list[0].split("=")[1]]
-        wait_until("the group in the directory",
-                   lambda: b"1,2,3" in subprocess.run(tool, capture_output=True, check=False).stdout, 30)
+        cluster.wait_for_directory(PROGRAM.with_name("caucus"))
         dead = cluster.leader()
         dead.kill()
         cluster.nodes.remove(dead)

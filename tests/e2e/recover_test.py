@@ -35,6 +35,8 @@ class Recovery(ProcessTest):
         last = cluster.nodes.pop()
         cluster.kill_all()
         cluster.nodes += [last, behind]
+        # While it still leads, it would bring the other one up to date.
+        wait_until("node 4 to know no leader", lambda: (cluster.status_of(last) or {}).get("leader") == 0, 20)
         behind.start()
 
         told = json.loads(wait_until("both to have no leader", lambda: run(*nodes, "--json").stdout, 30))

@@ -45,7 +45,13 @@ class Steering(ProcessTest):
         leader = self.nodes.leader().id
         gone = next(x for x in (1, 2, 3) if x != leader)
         change = {"changes": [{"kind": "remove", "node": gone}], "expected_configuration": 0}
-        status, told = self.post(leader, path, change)
+        answers = []
+
+        def is_judged() -> bool:
+            answers.append(self.post(leader, path, change))
+            return bool(answers[-1][1].get("error") != "change_too_early")
+        wait_until("the new leader to have heard from the voter that stays", is_judged, 20)
+        status, told = answers[-1]
         self.assertEqual(status, 200, told)
         self.assertGreater(told["configuration"], 0)
         self.assertNotIn(gone, self.nodes.members())

@@ -58,9 +58,7 @@ def run(arguments, rng, directory):
         for node in cluster.nodes:
             wait_until(f"node {node.id} to use the newest level",
                        lambda node=node: "event=feature_level" in node.log.read_text(errors="replace"), 20)
-        tool = [Path(new).with_name("caucus"), "groups", "--all", "--nodes", cluster.member_list[0].split("=")[1]]
-        wait_until("the group in the directory",
-                   lambda: b"1,2,3" in subprocess.run(tool, capture_output=True, check=False).stdout, 20)
+        cluster.wait_for_directory(Path(new).with_name("caucus"), 20)
         load.end()
         wrong, _ = check_end(cluster, load)
         if any(load.counts()[1:]):

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What an operator is told whose nodes die one by one: why the group isn't available, and who may stop."""
 import json
+import re
 import unittest
 from typing import Any
 
@@ -23,18 +24,18 @@ class Why(ProcessTest):
         status, text = fetch_text(port, path)
         return json.loads(text) if status else {}
 
-    def wait_for(self, node: Any, path: str, **wanted: Any) -> dict[str, Any]:
-        """The page once it says this."""
+    def wait_for(self, asked: Any, path: str, **wanted: Any) -> None:
+        """Until the page says this; a pattern must be found."""
         told: dict[str, Any] = {}
 
         def says_it() -> bool:
-            told.update(self.ask(node, path))
-            return all(told.get(key) == value for key, value in wanted.items())
+            told.update(self.ask(asked, path))
+            return all(value.search(told.get(key, "")) if isinstance(value, re.Pattern) else told.get(key) == value
+                       for key, value in wanted.items())
         try:
             wait_until(f"{path} to say {wanted}", says_it, 30)
         except TimeoutError as late:
             raise AssertionError(f"{late}; it says {told}") from None
-        return told
 
     def test_a_survivor_says_who_is_missing_and_what_to_do(self) -> None:
         why = "/v1/groups/counter/why"
@@ -44,20 +45,20 @@ class Why(ProcessTest):
             self.wait_for(node, why, is_available=True, why=well, next_step="")
         self.wait_for(dead, "/v1/may-stop", may_stop=True)
         dead.kill()
-        told = self.wait_for(other, why, is_available=True, next_step=START_OR_REPLACE.format(dead.id))
-        self.assertRegex(told["why"], f"^Node {self.leader.id} leads, but node {dead.id} has been silent for "
-                                      r"\d+ s. One more loss would be too much.$")
+        # While its link is breaking, a node "is silent", and nobody knows since when.
+        self.wait_for(other, why, is_available=True, next_step=START_OR_REPLACE.format(dead.id),
+                      why=re.compile(f"^Node {self.leader.id} leads, but node {dead.id} has been silent for "
+                                     r"\d+ s. One more loss would be too much.$"))
         for node in (self.leader, other):
-            told = self.wait_for(node, "/v1/may-stop", may_stop=False)
-            self.assertEqual(told["node"], node.id)
-            self.assertRegex(told["why"], "^no: group 'counter' would lose its majority: "
-                                          rf"node {dead.id} has been silent for \d+ s.$")
+            self.wait_for(node, "/v1/may-stop", may_stop=False, node=node.id,
+                          why=re.compile("^no: group 'counter' would lose its majority: "
+                                         rf"node {dead.id} has been silent for \d+ s.$"))
         self.leader.kill()
         first, second = sorted([dead.id, self.leader.id])
-        told = self.wait_for(other, why, is_available=False,
-                             next_step=f"Start node {first} or {second} again. If they run, check the network of "
-                                       f"node {other.id}. If they are lost for good, run 'caucus recover'.")
-        self.assertRegex(told["why"], r"^2 of 3 members are needed; node.* silent for \d+ s")
+        self.wait_for(other, why, is_available=False,
+                      why=re.compile(r"^2 of 3 members are needed; node.* silent for \d+ s"),
+                      next_step=f"Start node {first} or {second} again. If they run, check the network of "
+                                f"node {other.id}. If they are lost for good, run 'caucus recover'.")
         dead.start()
         self.wait_for(other, why, is_available=True, next_step=START_OR_REPLACE.format(self.leader.id))
         self.leader.start()

@@ -88,7 +88,8 @@ public:
 
   /// Whether the other side hangs up, in time; what it says before is skipped.
   bool is_hung_up_on() {
-    while (!receive(1).empty())
+    constexpr size_t piece = 64 << 10;
+    while (receive(piece).size() == piece)
       ;
     return !timed_out_;
   }
