@@ -72,6 +72,13 @@ replica_actor::behavior_type group_replica::make_behavior() {
   return {
     // First what comes most often: CAF tries one after the other.
     [this](group_received& batch) { guarded([&] { on_received(batch); }); },
+    [this](const group_persisted& x) {
+      guarded([&] {
+        step(raft::persisted{x.upto});
+        snapshots_.persisted = x.upto;
+        forget_superseded();
+      });
+    },
     [this](group_flush) {
       is_armed_ = false;
       guarded([&] { flush(); });
@@ -88,6 +95,13 @@ replica_actor::behavior_type group_replica::make_behavior() {
     [this](command_batch& asked) -> caf::result<std::vector<outcome>> {
       guarded([&] { on_command_batch(asked); });
       return caf::delegated<std::vector<outcome>>{};
+    },
+    [this](const group_applied& x) {
+      guarded([&] {
+        step(raft::applied{x.upto});
+        snapshots_.applied = x.upto;
+        forget_superseded();
+      });
     },
     [this](const open_session& asked) -> caf::result<outcome> {
       guarded([&] { on_open_session(asked); });
@@ -149,20 +163,6 @@ replica_actor::behavior_type group_replica::make_behavior() {
     [this](const command_listener& listener) {
       how_.room->give_question_back();
       guarded([&] { on_commands_wanted(listener); });
-    },
-    [this](const group_persisted& x) {
-      guarded([&] {
-        step(raft::persisted{x.upto});
-        snapshots_.persisted = x.upto;
-        forget_superseded();
-      });
-    },
-    [this](const group_applied& x) {
-      guarded([&] {
-        step(raft::applied{x.upto});
-        snapshots_.applied = x.upto;
-        forget_superseded();
-      });
     },
     [this](group_log_read& x) { guarded([&] { step(std::move(x.done)); }); },
     [this](const group_peer_down& x) { guarded([&] { on_peer_down(x.peer); }); },

@@ -10,6 +10,7 @@
 #include "actors/messages/group_time.hpp"
 #include "actors/messages/node_context.hpp"
 #include "actors/workers/on_worker.hpp"
+#include "actors/workers/stand_in.hpp"
 #include "actors/workers/thrown.hpp"
 #include "raft/core.hpp"
 #include "raft/session_command.hpp"
@@ -21,7 +22,7 @@ namespace caucus {
 /// The shell around one replica's core: turns messages into inputs, executes each ready, and keeps
 /// who waits for what. All inputs that queued up meanwhile share one ready. Lives on a Caucus
 /// worker.
-class group_replica final : public on_worker<replica_actor::base> {
+class group_replica final : public on_worker<replica_actor::base>, public runs_anywhere {
 public:
   struct setup {
     persistence::group_descriptor descriptor;
@@ -51,6 +52,10 @@ public:
   replica_actor::behavior_type make_behavior() override;
   const char* name() const override { return "group"; }
   void on_exit() override;
+  /// The application is called to spawn the machine, log an election and drop a snapshot's view.
+  [[nodiscard]] bool is_quick() const noexcept override {
+    return machine_ && soft_.leader != node_id{} && !snapshots_.is_making;
+  }
 
 private:
   // Inputs (group_replica.cpp).

@@ -1,6 +1,7 @@
 #include "actors/links/inbound.hpp"
 
 #include "actors/links/said_again.hpp"
+#include "actors/workers/stand_in.hpp"
 
 #include <caf/send.hpp>
 
@@ -141,6 +142,7 @@ void inbound::on_frame_error(node_id peer) {
 }
 
 void inbound::on_messages(node_id from, std::vector<transport::routed_message> messages) {
+  const stand_in for_idle_worker;
   std::vector<raft::message> run;
   for (size_t i = 0; i < messages.size(); ++i) {
     run.push_back(std::move(messages[i].body));

@@ -3,7 +3,7 @@
 namespace caucus {
 
 pulse::pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node)
-  : on_worker{cfg, home},
+  : gathering{cfg, home},
     node_{std::move(node)},
     pace_{static_cast<uint32_t>(node_->options.election_ticks)} {}
 

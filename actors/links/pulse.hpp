@@ -2,7 +2,7 @@
 
 #include "actors/links/election_pace.hpp"
 #include "actors/messages/node_context.hpp"
-#include "actors/workers/on_worker.hpp"
+#include "actors/workers/gathering.hpp"
 
 #include <map>
 
@@ -10,7 +10,7 @@ namespace caucus {
 
 /// The node's heartbeat: one timer for all groups that are awake, and one merged heartbeat message
 /// for each peer whatever the number of groups.
-class pulse final : public on_worker<pulse_actor::base> {
+class pulse final : public gathering<pulse_actor::base> {
 public:
   pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node);
 

@@ -6,7 +6,7 @@ namespace caucus {
 
 transport_hub::transport_hub(caf::actor_config& cfg, spelling::run_queue* home,
                              node_context_ptr node)
-  : on_worker{cfg, home}, node_{std::move(node)} {}
+  : gathering{cfg, home}, node_{std::move(node)} {}
 
 transport_actor::behavior_type transport_hub::make_behavior() {
   return {

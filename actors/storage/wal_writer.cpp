@@ -1,5 +1,6 @@
 #include "actors/storage/wal_writer.hpp"
 
+#include "actors/workers/stand_in.hpp"
 #include "base/assert.hpp"
 
 namespace caucus {
@@ -321,6 +322,10 @@ bool wal_writer::commit() {
 }
 
 void wal_writer::acknowledge(waiters told) {
+  std::optional<stand_in> for_idle_worker;
+  // Else the disk would wait for the worker's queue, or that for what `pinned` does.
+  if (mailbox().empty() && !must_sync_ && told.pinned.empty())
+    for_idle_worker.emplace();
   // One acknowledgement for each replica, with its newest batch: sequences of one replica ascend.
   const auto& replicas = told.replicas;
   for (size_t i = 0; i < replicas.size(); ++i)

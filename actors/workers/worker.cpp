@@ -1,5 +1,6 @@
 #include "actors/workers/worker.hpp"
 
+#include "actors/workers/stand_in.hpp"
 #include "actors/workers/worker_watch.hpp"
 
 #include <limits>
@@ -79,7 +80,8 @@ void worker::push(caf::resumable* job) {
     if (is_unserved_)
       replace_server(willing_threads_max);
   }
-  if (must_wake)
+  // Who took `idle_` back has the queue, so nobody else runs `job` meanwhile.
+  if (must_wake && !stand_in::takes(*job, [this] { run(); }))
     ::sem_post(&wake_);
   if (must_watch)
     watched_.by->wake();
@@ -93,6 +95,14 @@ bool worker::take(turn& now) {
     now.is_aside.store(false, std::memory_order_relaxed);
   }
   server_ = nullptr;
+  auto* guest = stand_in::serving();
+  if (guest != nullptr && !guest->goes_on_with(queue_)) {
+    // Our own thread has slept all along, and has the queue again.
+    idle_ = queue_.empty() && !stopping_;
+    if (!idle_)
+      ::sem_post(&wake_);
+    return false;
+  }
   while (queue_.empty()) {
     if (stopping_) {
       is_unserved_ = true; // Whoever is aside still may have something for the queue.
@@ -109,24 +119,26 @@ bool worker::take(turn& now) {
   now.jobs.swap(queue_);
   now.next.store(1, std::memory_order_relaxed); // The first can't be taken away.
   ++turns_;
-  server_ = &now;
+  server_ = guest == nullptr ? &now : nullptr; // A guest can't become a spare: it is never late.
   return true;
 }
 
 void worker::run() {
   turn now{*this};
-  own_turn_ = &now;
+  const bool is_guest = stand_in::serving() != nullptr;
+  const auto messages = is_guest ? stand_in::messages_per_turn : messages_per_turn;
+  auto* const outer = std::exchange(own_turn_, is_guest ? nullptr : &now);
   while (take(now))
     for (size_t mine = 0; mine < now.jobs.size();) {
       auto* job = now.jobs[mine];
-      switch (job->resume(&context_, messages_per_turn)) {
+      switch (job->resume(&context_, messages)) {
         case caf::resumable::resume_later: push(job); break;
         default: caf::intrusive_ptr_release(job); break;
       }
       if (++mine < now.jobs.size()) // The only cost of being replaceable.
         mine = now.next.fetch_add(1, std::memory_order_relaxed);
     }
-  own_turn_ = nullptr;
+  own_turn_ = outer;
 }
 
 bool worker::is_aside() noexcept {
@@ -198,7 +210,7 @@ bool worker::look() {
     return true;
   if (is_unserved_) {
     replace_server(threads_max);
-  } else if (server_ != nullptr // Else its thread was woken, and has yet to run.
+  } else if (server_ != nullptr // Else its thread has yet to run, or a stand-in runs.
              && server_->next.compare_exchange_strong(next, nothing_left,
                                                       std::memory_order_relaxed)) {
     set_aside(*server_, next);

@@ -1,4 +1,5 @@
 #include "actors/links/transport_hub.hpp"
+#include "tests/support/live_cluster.hpp"
 #include "tests/support/no_links.hpp"
 #include "tests/support/virtual_cluster.hpp"
 
@@ -42,6 +43,30 @@ struct hub_fixture {
   transport_actor hub;
 };
 
+struct counting_links final : no_links {
+  explicit counting_links(std::atomic<size_t>& to) : sent{to} {}
+
+  bool send(node_id, std::vector<caucus::transport::routed_message> messages) override {
+    sent += messages.size();
+    return true;
+  }
+
+  std::atomic<size_t>& sent;
+};
+
+/// Copies a count when it has its turn.
+struct count_reader final : spelling::counted_job {
+  count_reader(std::atomic<size_t>& from, std::atomic<size_t>& to) : count{from}, seen{to} {}
+
+  resume_result resume(spelling::run_queue*, size_t) override {
+    seen = count.load();
+    return done;
+  }
+
+  std::atomic<size_t>& count;
+  std::atomic<size_t>& seen;
+};
+
 } // namespace
 } // namespace caucus::testing
 
@@ -65,6 +90,29 @@ TEST_CASE_FIXTURE(hub_fixture, "of what a dead link didn't take a group is told 
                                       {node_id{2}, raft::append_entries{}}}});
   world.settle();
   CHECK(*told == std::vector<uint64_t>{3});
+}
+
+TEST_CASE("the hub sends all that waited in one turn, however many groups sent it") {
+  constexpr size_t groups = 5000;
+  caf::actor_system_config config;
+  setup(config);
+  caf::actor_system system{config};
+  std::atomic<size_t> sent{0};
+  std::atomic<size_t> sent_in_turn{SIZE_MAX};
+  const auto node = std::make_shared<node_context>();
+  node->links = std::make_unique<counting_links>(sent);
+  worker thread{system, "test"};
+  caf::actor_config hub_config{thread.home()};
+  const auto hub = caf::actor_cast<transport_actor>(
+    system.spawn_class<transport_hub, caf::no_spawn_options>(hub_config, thread.home(), node));
+  for (uint64_t group = 1; group <= groups; ++group)
+    caf::anon_send(hub, transport_send{group_id{group}, {{node_id{2}, raft::heartbeat_reply{}}}});
+  spelling::run_later(*thread.home(), new count_reader{sent, sent_in_turn});
+
+  thread.start();
+  CHECK(live_cluster::wait_until([&] { return sent_in_turn != SIZE_MAX; }));
+  CHECK(sent_in_turn == groups);
+  caf::anon_send_exit(hub, caf::exit_reason::user_shutdown);
 }
 
 } // namespace caucus::testing
