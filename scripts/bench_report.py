@@ -14,6 +14,9 @@ from collections import defaultdict
 TARGET_CLIENTS = (256, 1000)
 THROUGHPUT_RATIO_MIN = 8
 CPU_RATIO_MIN = 10
+# Ours over canonical/raft's: clients, figure, its name, the limit, and whether that is a lower one.
+CRAFT_TARGETS = ((1, "p50", "p50", 1, False), (1, "cpu", "CPU per operation", 1.2, False),
+                 (1000, "ops", "throughput", 6, True))
 DISTURBED_CORES = 0.15
 
 
@@ -26,10 +29,10 @@ def uniform_caucus(x):
             "cpu": x["cpu_us_per_op"], "sync": x["ops_per_sync"], "rss": x["rss_mib"]}
 
 
-def uniform_etcd(x):
+def uniform_peer(x):
     return {"ops": x["ops_s"], "p50": x["p50_ms"] * 1e3, "p99": x["p99_ms"] * 1e3,
             "p999": x["p999_ms"] * 1e3, "cpu": x["cpu_s_per_1000"] * 1e3,
-            "sync": x["puts_per_leader_fsync"], "rss": x["srv_rss_MiB"]}
+            "sync": x.get("puts_per_leader_fsync", float("nan")), "rss": x["srv_rss_MiB"]}
 
 
 def load(path):
@@ -42,8 +45,8 @@ def load(path):
                 points["caucus"][x["clients"]][x["round"]] = uniform_caucus(x)
                 if not x["verified"] or x["errors"]:
                     faults.append(line.strip())
-            elif x["system"] == "etcd":
-                points["etcd"][x["clients"]][x["round"]] = uniform_etcd(x)
+            elif x["system"] in ("etcd", "craft"):
+                points[x["system"]][x["clients"]][x["round"]] = uniform_peer(x)
                 others.append(x)
             else:
                 others.append(x)
@@ -97,6 +100,16 @@ def print_ratios(points):
         verdict("etcd's p50 over ours at 1 client", ratio, ratio > 1, "> 1")
 
 
+def print_craft_ratios(points):
+    for clients, figure, name, limit, is_lower in CRAFT_TARGETS:
+        ours, theirs = points["caucus"].get(clients, {}), points["craft"].get(clients, {})
+        ratios = [ours[r][figure] / theirs[r][figure] for r in ours if r in theirs]
+        if ratios:
+            ratio = median(ratios)
+            verdict("%s over canonical/raft's at %d client%s" % (name, clients, "s" * (clients > 1)), ratio,
+                    ratio >= limit if is_lower else ratio <= limit, "%s %g" % (">=" if is_lower else "<=", limit))
+
+
 def print_limits(others):
     limits = [x for x in others if x["system"] == "limits"]
     if not limits:
@@ -122,6 +135,7 @@ def main():
     print_points(points)
     if points["etcd"] and points["caucus"]:
         print_ratios(points)
+    print_craft_ratios(points)
     print_limits(others)
     for x in others:
         if x["system"] == "failover":

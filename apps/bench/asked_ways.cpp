@@ -56,6 +56,13 @@ result<double> measure(caf::actor_system& system, const question& ask, uint64_t 
 
 } // namespace
 
+question in_turn(std::vector<question> all) {
+  return [all = std::move(all), next = std::make_shared<std::atomic<size_t>>()](
+           caf::event_based_actor* self, std::function<void(bool)> then) {
+    all[next->fetch_add(1, std::memory_order_relaxed) % all.size()](self, std::move(then));
+  };
+}
+
 result<void> measure_in_turns(std::vector<way>& ways, const bench_options& options) {
   const auto duration = std::chrono::nanoseconds{std::chrono::seconds{options.seconds}}
                         / (options.rounds * ways.size());

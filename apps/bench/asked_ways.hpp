@@ -20,6 +20,9 @@ question asks(const Handle& whom, Ts... xs) {
   };
 }
 
+/// Asks the first of `all`, then the next, and so on, whoever the client is.
+question in_turn(std::vector<question> all);
+
 /// One of the ways to ask that are compared.
 struct way {
   std::string name;

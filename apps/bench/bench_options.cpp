@@ -54,15 +54,11 @@ constexpr number_option number_options[] = {
 };
 
 constexpr std::pair<std::string_view, bench_mode> sub_commands[] = {
-  {"failover", bench_mode::failover},
-  {"wal", bench_mode::wal},
-  {"recovery", bench_mode::recovery},
-  {"restart", bench_mode::restart},
-  {"gc", bench_mode::collection},
-  {"snapshot", bench_mode::snapshot},
-  {"replicated", bench_mode::replicated},
-  {"remote", bench_mode::remote},
-  {"node", bench_mode::node},
+  {"failover", bench_mode::failover},     {"wal", bench_mode::wal},
+  {"recovery", bench_mode::recovery},     {"restart", bench_mode::restart},
+  {"gc", bench_mode::collection},         {"snapshot", bench_mode::snapshot},
+  {"replicated", bench_mode::replicated}, {"remote", bench_mode::remote},
+  {"groups", bench_mode::groups},         {"node", bench_mode::node},
 };
 
 std::string* find_file(bench_options& of, std::string_view name) {
@@ -124,6 +120,38 @@ result<void> set(bench_options& into, std::string_view name, std::string_view te
   return {};
 }
 
+void take_defaults_of_mode(bench_options& x) {
+  if (x.mode == bench_mode::wal) {
+    x.rounds = 41;
+    x.seconds = 20;
+  }
+  if (x.mode == bench_mode::replicated || x.mode == bench_mode::remote) {
+    x.rounds = 11;
+    x.seconds = 20;
+    x.clients = {256};
+  }
+  if (x.mode == bench_mode::groups) {
+    x.rounds = 5;
+    x.seconds = 30;
+    x.clients = {1000};
+    x.groups = 10'000;
+  }
+  if (x.mode == bench_mode::recovery)
+    x.rounds = 7;
+  if (x.mode == bench_mode::restart) {
+    x.rounds = 3;
+    x.groups = 10'000;
+    x.payload_bytes = 8192;
+  }
+  if (x.mode == bench_mode::collection || x.mode == bench_mode::snapshot) {
+    x.rounds = 3;
+    x.clients = {16};
+    x.has_named_groups = true;
+    // Snapshots are made when the measurement says.
+    x.node.emplace_back("snapshot-log-bytes", std::to_string(uint64_t{1} << 40));
+  }
+}
+
 } // namespace
 
 result<bench_options> parse_command_line(int argc, char** argv) {
@@ -133,29 +161,7 @@ result<bench_options> parse_command_line(int argc, char** argv) {
   for (auto& [name, mode] : sub_commands)
     if (next == 0 && !words.empty() && words[0] == name)
       parsed.mode = mode, ++next;
-  if (parsed.mode == bench_mode::wal) {
-    parsed.rounds = 41;
-    parsed.seconds = 20;
-  }
-  if (parsed.mode == bench_mode::replicated || parsed.mode == bench_mode::remote) {
-    parsed.rounds = 11;
-    parsed.seconds = 20;
-    parsed.clients = {256};
-  }
-  if (parsed.mode == bench_mode::recovery)
-    parsed.rounds = 7;
-  if (parsed.mode == bench_mode::restart) {
-    parsed.rounds = 3;
-    parsed.groups = 10'000;
-    parsed.payload_bytes = 8192;
-  }
-  if (parsed.mode == bench_mode::collection || parsed.mode == bench_mode::snapshot) {
-    parsed.rounds = 3;
-    parsed.clients = {16};
-    parsed.has_named_groups = true;
-    // Snapshots are made when the measurement says.
-    parsed.node.emplace_back("snapshot-log-bytes", std::to_string(uint64_t{1} << 40));
-  }
+  take_defaults_of_mode(parsed);
   for (; next < words.size(); ++next) {
     auto word = words[next];
     if (word == "--help" || word == "-h") {
@@ -203,6 +209,8 @@ usage: caucus-bench          --data DIR [--clients 1,64,256,1000] [--payload 256
                              [--rounds 11] [--nodes 3] [--json] [--keep]
        caucus-bench remote   --data DIR [--tls-cert FILE --tls-key FILE --tls-ca FILE], and the
                              options of replicated
+       caucus-bench groups   --data DIR [--groups 10000] [--clients 1000] [--payload 256]
+                             [--seconds 30] [--rounds 5] [--nodes 3] [--json] [--keep]
 
 Without a command it measures throughput and latency. It starts a new cluster for each number of
 clients. Each client is an actor in the leader's process and has one command outstanding. It gets
@@ -222,10 +230,13 @@ restarted nodes have all acknowledged commands.
   snapshot    the same while a snapshot is made and sent to a follower. Also measures the clients
               that change the state in the snapshot.
   replicated  runs all nodes in one process. Compares commands to a replicated actor with the same
-              commands sent as bytes, and its queries with those to a plain actor.
+              commands sent as bytes, and its queries with those to a plain actor. With one
+              client it also compares commands on a follower with those on the leader.
   remote      compares the ways in which a program without a node sends commands: through CAF's
               network, through the nodes' port, and there with TLS if a certificate for 127.0.0.1
               is given.
+  groups      runs all nodes in one process. Compares the commands that one group executes with
+              those of a tenth of the groups and of all. Also tells the memory of an idle replica.
 
   --data DIR     directory for the nodes' data, not on tmpfs. The data is removed unless --keep.
   --clients N,…  number of clients, for each measurement
@@ -238,7 +249,9 @@ restarted nodes have all acknowledged commands.
                  caucus::shared_map; map, the same in a std::map; sized, a machine with nothing
                  to copy
   --rate N       commands a second, of all clients that send at a fixed rate
-  --groups N     number of groups on the restarted node
+  --groups N     number of groups on each node
+  --tls-cert FILE, --tls-key FILE, --tls-ca FILE
+                 the nodes encrypt their connections; the certificate must name 127.0.0.1
   --json         print one JSON object a line
   --keep         keep the nodes' directories and logs
   --NAME VALUE   any option of a node, such as --election-ticks 20

@@ -18,6 +18,7 @@ enum class bench_mode : uint8_t {
   snapshot,
   replicated,
   remote,
+  groups,
   node,
   help,
 };
@@ -30,7 +31,7 @@ struct bench_options {
   uint64_t nodes = 3;
   uint64_t rounds = 20;
   uint64_t bytes = uint64_t{1} << 30; ///< Of the log that is recovered or freed, of the snapshot.
-  uint64_t groups = 0; ///< Of a restarted node; for the hidden `node` command 0: the one, "bench".
+  uint64_t groups = 0; ///< Of each node; for the hidden `node` command 0: the one, "bench".
   uint64_t rate = 200; ///< Commands a second, of clients that ask at a pace.
   std::string state = "shared"; ///< What a snapshot is made of: `shared`, `map` or `sized`.
   std::string data;             ///< The runs make their own directories in it.

@@ -66,6 +66,9 @@ result<void> cluster::start() {
     }
     if (options_->has_named_groups)
       words.emplace_back("--named-groups");
+    if (!options_->tls_cert.empty())
+      words.insert(words.end(), {"--tls-cert", options_->tls_cert, "--tls-key", options_->tls_key,
+                                 "--tls-ca", options_->tls_ca});
     for (auto& [name, text] : options_->node) {
       words.push_back("--" + name);
       words.push_back(text);

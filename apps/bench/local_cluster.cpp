@@ -2,6 +2,7 @@
 
 #include "apps/bench/bench_machine.hpp"
 #include "apps/bench/free_ports.hpp"
+#include "apps/bench/run_directory.hpp"
 
 #include <caf/scoped_actor.hpp>
 
@@ -41,16 +42,45 @@ result<void> local_cluster::start(const std::string& directory) {
       nodes_.back().create_group("bytes", [] { return std::make_unique<bench_machine>(); });
     if (!opened)
       return opened.reason();
-    const auto typed = nodes_.back().spawn_replicated("typed", make_counter());
-    if (id == 1) {
+    if (id == 1)
       bytes = *opened;
-      counter = typed;
-      first_address = to_string(nodes_.back().peer_endpoint());
-    }
+    counters.push_back(nodes_.back().spawn_replicated("typed", make_counter()));
   }
+  first_address = to_string(nodes_.front().peer_endpoint());
   return lead("bytes") && lead("typed")
            ? result<void>{}
            : error{errc::no_leader, "the first node didn't become leader"};
+}
+
+result<std::vector<group_actor>> local_cluster::open_groups(size_t count) {
+  const auto name_of = [](size_t i) { return "group-" + std::to_string(i); };
+  const auto machine = [] { return std::make_unique<bench_machine>(); };
+  for (size_t i = 0; i < count; ++i)
+    for (auto& one : nodes_)
+      if (auto opened = one.create_group(name_of(i), machine); !opened)
+        return opened.reason();
+  std::vector<group_actor> leaders;
+  for (size_t i = 0; i < count; ++i) {
+    auto leader = wait_for_leader(name_of(i));
+    if (!leader)
+      return leader.reason();
+    leaders.push_back(*std::move(leader));
+  }
+  return leaders;
+}
+
+result<group_actor> local_cluster::wait_for_leader(const std::string& name) {
+  caf::scoped_actor self{system_};
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  while (std::chrono::steady_clock::now() < deadline) {
+    uint64_t leader = 0;
+    self->request(*nodes_.front().group(name), patience, status_request{})
+      .receive([&](const group_status& x) { leader = x.leader; }, [](const caf::error&) {});
+    if (leader != 0)
+      return nodes_.at(leader - 1).group(name);
+    std::this_thread::sleep_for(std::chrono::milliseconds{10});
+  }
+  return error{errc::no_leader, "group '" + name + "' has no leader"};
 }
 
 bool local_cluster::lead(const std::string& name) {
@@ -64,6 +94,21 @@ bool local_cluster::lead(const std::string& name) {
                  [](const caf::error&) {});
   }
   return leads;
+}
+
+result<bool>
+with_local_cluster(const bench_options& options,
+                   const std::function<result<bool>(caf::actor_system&, local_cluster&)>& measure) {
+  auto directory = run_directory::make(options.data, options.keep);
+  if (!directory)
+    return directory.reason();
+  caf::actor_system_config config;
+  setup(config);
+  caf::actor_system system{config};
+  local_cluster nodes{system, options};
+  if (auto started = nodes.start(directory->path()); !started)
+    return started.reason();
+  return measure(system, nodes);
 }
 
 } // namespace caucus::bench

@@ -19,17 +19,25 @@ public:
     : system_{system}, from_{from} {}
 
   result<void> start(const std::string& directory);
+  /// Opens more groups, whose leaders are on any of the nodes. Returns each leader's handle.
+  result<std::vector<group_actor>> open_groups(size_t count);
 
   group_actor bytes;
-  counter_actor counter;     ///< The replicated actor "typed".
-  std::string first_address; ///< Of the node that leads.
+  std::vector<counter_actor> counters; ///< The replicated actor "typed" on each node.
+  std::string first_address;           ///< Of the node that leads.
 
 private:
   bool lead(const std::string& name);
+  result<group_actor> wait_for_leader(const std::string& name);
 
   caf::actor_system& system_;
   const bench_options& from_;
   std::vector<node> nodes_;
 };
+
+/// Runs `measure` on a new cluster in a directory of its own, and returns what that returns.
+result<bool>
+with_local_cluster(const bench_options& options,
+                   const std::function<result<bool>(caf::actor_system&, local_cluster&)>& measure);
 
 } // namespace caucus::bench

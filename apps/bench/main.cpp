@@ -2,6 +2,7 @@
 // what its log does beside what the disk can do.
 
 #include "apps/bench/failover.hpp"
+#include "apps/bench/group_speed.hpp"
 #include "apps/bench/interference.hpp"
 #include "apps/bench/node_main.hpp"
 #include "apps/bench/recovery.hpp"
@@ -34,6 +35,7 @@ int main(int argc, char** argv) {
     case bench_mode::snapshot: passed = measure_snapshot(*options); break;
     case bench_mode::replicated: passed = measure_replicated(*options); break;
     case bench_mode::remote: passed = measure_remote(*options); break;
+    case bench_mode::groups: passed = measure_groups(*options); break;
     case bench_mode::throughput: passed = measure_throughput(*options); break;
   }
   if (!passed) {

@@ -55,7 +55,7 @@ result<bool> measure_remote(const bench_options& options) {
   local_cluster nodes{members.system, plain};
   if (auto started = nodes.start(directory->path()); !started)
     return started.reason();
-  const auto port = members.system.middleman().publish(nodes.counter, 0, "127.0.0.1");
+  const auto port = members.system.middleman().publish(nodes.counters.front(), 0, "127.0.0.1");
   if (!port)
     return error{errc::unreachable, render(members.system, port.error())};
   const auto by_caf = outside.system.middleman().remote_actor<counter_actor>("127.0.0.1", *port);
@@ -67,7 +67,7 @@ result<bool> measure_remote(const bench_options& options) {
     return asks<uint64_t>(to, caf::put_atom{}, payload);
   };
   std::vector<way> ways{
-    {"in the leader's process", commands(nodes.counter), &members.system},
+    {"in the leader's process", commands(nodes.counters.front()), &members.system},
     {"caf::io::remote_actor", commands(*by_caf), &outside.system},
     {"connect, by CAF's network",
      commands(

@@ -46,6 +46,12 @@ class Bench(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertRegex(done.stdout.splitlines()[0], r"\d nodes? on 127.0.0.1, \S+ on \S+ \(")
 
+    def test_the_nodes_get_the_certificate(self):
+        done = self.run_bench("--clients", "1", "--seconds", "1", "--tls-cert", "missing.pem", "--tls-key",
+                              "missing.pem", "--tls-ca", "missing.pem")
+        self.assertEqual(done.returncode, 2, done.stdout)
+        self.assertIn("missing.pem", done.stderr)
+
     def test_writes_go_on_after_the_leader_was_killed(self):
         done = self.run_bench("failover", "--rounds", "2", "--tick-ms", "20", "--json")
         self.assertIn(done.returncode, (0, 1), done.stderr)  # 1: slower than the limit, on a busy machine
@@ -85,6 +91,27 @@ class Bench(unittest.TestCase):
         self.assertGreater(point["raw_gb_per_s"], 0)
         self.assertEqual(done.returncode, 0 if point["gb_per_s"] >= point["gb_per_s_min"] else 1)
         self.assertEqual(list(self.data.iterdir()), [], "something was left behind")
+
+    def test_many_groups_are_measured_beside_one(self):
+        done = self.run_bench("groups", "--groups", "40", "--clients", "8", "--seconds", "1", "--rounds", "1", "--json")
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        speed, memory = map(json.loads, done.stdout.splitlines())
+        rates = speed["per_second"]
+        self.assertEqual(list(rates), ["one group", "4 groups", "40 groups"])
+        self.assertEqual([(x["of"], x["to"], x["wanted"]) for x in speed["ratios"]],
+                         [("4 groups", "one group", 0.7), ("40 groups", "one group", 0.5)])
+        self.assertEqual(memory["passed"], memory["idle_replica_kib"] <= 6)
+        self.assertEqual(done.returncode, 0 if all(x["passed"] for x in [*speed["ratios"], memory]) else 1)
+        self.assertEqual(list(self.data.iterdir()), [], "something was left behind")
+
+    def test_a_replicated_actor_has_other_targets_for_one_caller_than_for_many(self):
+        for clients, wanted in (("1", ["commands", "commands on a follower"]),
+                                ("8", ["commands", "queries", "queries by lease", "queries on all nodes"])):
+            done = self.run_bench("replicated", "--clients", clients, "--seconds", "2", "--rounds", "1", "--json")
+            self.assertIn(done.returncode, (0, 1), done.stderr)
+            told = json.loads(done.stdout)
+            self.assertEqual([x["of"] for x in told["ratios"]], wanted)
+            self.assertEqual(done.returncode, 0 if all(x["passed"] for x in told["ratios"]) else 1)
 
     def measured_beside_a_load(self, *arguments):
         """One short turn: what it told, once its figures have been found to fit each other."""
@@ -138,6 +165,7 @@ class Bench(unittest.TestCase):
         self.refused("--bytes", "recovery", "--bytes", "1")
         self.refused("at least 3", "failover", "--nodes", "1")
         self.refused("at least 3", "gc", "--nodes", "1")
+        self.refused("at least 20", "groups", "--groups", "5")
         self.refused("--rate", "snapshot", "--rate", "0")
         self.refused("--state", "snapshot", "--state", "none")
 

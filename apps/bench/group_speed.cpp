@@ -1,0 +1,76 @@
+#include "apps/bench/group_speed.hpp"
+
+#include "apps/bench/asked_ways.hpp"
+#include "apps/bench/local_cluster.hpp"
+#include "apps/bench/proc_usage.hpp"
+
+#include <array>
+#include <cstdio>
+#include <iostream>
+#include <nlohmann/json.hpp>
+#include <unistd.h>
+
+namespace caucus::bench {
+
+namespace {
+
+constexpr double replica_kib_max = 6;
+
+double resident_kib() { return read_usage(std::array{::getpid()}).rss_mib * 1024; }
+
+/// Each command goes to the next of the groups, so that all of them are active.
+question asks_in_turn(std::span<const group_actor> groups, const shared_bytes& payload) {
+  std::vector<question> each;
+  each.reserve(groups.size());
+  for (const auto& group : groups)
+    each.emplace_back(
+      [group, payload](caf::event_based_actor* self, const std::function<void(bool)>& then) {
+        self->request(group, caf::infinite, command{.payload = payload})
+          .then([then](const outcome& x) { then(x.kind == outcome_kind::committed); },
+                [then](const caf::error&) { then(false); });
+      });
+  return in_turn(std::move(each));
+}
+
+bool report_memory(double replica_kib, const bench_options& options) {
+  const bool passed = replica_kib <= replica_kib_max;
+  if (options.json)
+    std::cout << nlohmann::ordered_json{{"idle_replica_kib", replica_kib},
+                                        {"idle_replica_kib_max", replica_kib_max},
+                                        {"passed", passed}}
+              << std::endl;
+  else
+    std::printf("an idle replica: %.1f KiB (at most %.0f wanted)\n", replica_kib, replica_kib_max);
+  return passed;
+}
+
+result<bool> compare_groups(caf::actor_system& system, local_cluster& nodes,
+                            const bench_options& options) {
+  const auto kib_before = resident_kib();
+  const auto leaders = nodes.open_groups(options.groups);
+  if (!leaders)
+    return leaders.reason();
+  const auto replica_kib =
+    (resident_kib() - kib_before) / static_cast<double>(options.groups * options.nodes);
+  const auto payload = shared_bytes::copy_of(std::string(options.payload_bytes, 'x'));
+  std::vector<way> ways;
+  for (const auto count : {uint64_t{1}, options.groups / 10, options.groups})
+    ways.push_back({count == 1 ? "one group" : std::to_string(count) + " groups",
+                    asks_in_turn(std::span{*leaders}.first(count), payload), &system});
+  if (const auto measured = measure_in_turns(ways, options); !measured)
+    return measured.reason();
+  const bool is_fast = report(ways, {{1, 0, 0.7}, {2, 0, 0.5}}, options);
+  return report_memory(replica_kib, options) && is_fast;
+}
+
+} // namespace
+
+result<bool> measure_groups(const bench_options& options) {
+  if (options.groups < 20)
+    return error{errc::invalid_option, "--groups: this measurement needs at least 20"};
+  return with_local_cluster(options, [&](caf::actor_system& system, local_cluster& nodes) {
+    return compare_groups(system, nodes, options);
+  });
+}
+
+} // namespace caucus::bench
