@@ -47,6 +47,8 @@ struct core_options {
     256 << 10; ///< Of them, if nobody waits for the oldest: fits into a cache.
   uint64_t apply_bytes_max = 4 << 20; ///< Committed entries handed out, not yet applied.
   uint64_t seed = 1;                  ///< Mixed with group and node, so that equal seeds don't tie.
+  /// A leader steps down if its disk does nothing for `election_ticks`, and for at least this long.
+  uint32_t stall_ticks_min = 0;
 };
 
 } // namespace caucus::raft

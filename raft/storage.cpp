@@ -3,6 +3,8 @@
 
 #include "raft/core.hpp"
 
+#include <algorithm>
+
 namespace caucus::raft {
 
 void core::on(const storage& x) {
@@ -18,9 +20,10 @@ void core::on(const storage& x) {
 /// Followers acknowledge for a leader whose own disk hangs, so that it would go on without it, and
 /// with it its reads of the log, its snapshots and, after a crash, its part of the log.
 void core::tick_storage() {
+  const auto patience = std::max(options_.election_ticks, options_.stall_ticks_min);
   if (durable_ >= awaited_)
     stalled_ticks_ = 0;
-  else if (++stalled_ticks_ >= options_.election_ticks && role() == role::leader && !handover_)
+  else if (++stalled_ticks_ >= patience && role() == role::leader && !handover_)
     on(step_down{});
 }
 

@@ -14,6 +14,10 @@ namespace caucus {
 
 namespace {
 
+/// A sound disk takes some tenths of a second for a sync while other programs write to it. Short
+/// election timeouts must not turn that into a change of leader.
+constexpr uint64_t stall_ms_min = 1000;
+
 raft::core_options core_options(const node_context& node, const node_options& from, group_id group,
                                 boot_count boot, directory_id directory, replica_uid replica) {
 
@@ -43,7 +47,8 @@ raft::core_options core_options(const node_context& node, const node_options& fr
           .proposal_bytes_max = static_cast<uint32_t>(from.proposal_bytes_max),
           .tail_bytes_max = from.tail_bytes_max,
           .apply_bytes_max = from.apply_bytes_max,
-          .seed = node.environment->seed};
+          .seed = node.environment->seed,
+          .stall_ticks_min = static_cast<uint32_t>(stall_ms_min / from.tick_ms)};
 }
 
 /// A group that begins anew writes its descriptor, and then that its vote is forgotten. A crash

@@ -161,7 +161,7 @@ class Members(ProcessTest):
         peer, client = (f"127.0.0.1:{port}" for port in free_ports(2))
         node = Node(PROGRAM, 4, f"4={peer}", client, cluster.directory / "node-4", QUICK)
         cluster.nodes.append(node)
-        node.start()
+        node.start(["--election-ticks", "1000"])  # Only a stranger can change its term, not a slow disk.
         alone = cluster.shell(client)
         for count in range(1, 21):
             self.assertEqual(self.ask_until(alone, "add 1", lambda x: x.startswith("ok ")),

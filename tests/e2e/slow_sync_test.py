@@ -20,18 +20,30 @@ def strace_problem():
 
 
 class SlowSync(ProcessTest):
-    def test_delaying_every_sync_delays_every_reply(self):
+    def slow_cluster(self, count, options, delay):
         problem = strace_problem()
         if problem:
             self.skipTest(problem)
-        cluster = self.cluster(options=["--tick-ms", "50"])
+        cluster = self.cluster(count, options)
         for node in cluster.nodes:
             # -D: strace is the node's grandchild, so that signals reach the node itself.
             node.prefix = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "-e",
                            "trace=fdatasync,fsync,sync_file_range,msync", "-e",
-                           f"inject=fdatasync,fsync:delay_enter={int(DELAY * 1e6)}"]
+                           f"inject=fdatasync,fsync:delay_enter={int(delay * 1e6)}"]
         cluster.start()
         cluster.leader(60)
+        return cluster
+
+    def test_a_sync_of_several_short_election_timeouts_costs_no_leadership(self):
+        cluster = self.slow_cluster(1, ["--tick-ms", "4"], DELAY)
+        term = cluster.status_of(cluster.node(1))["term"]
+        shell = cluster.shell()
+        for count in range(1, 4):
+            self.assertEqual(shell.ask("add 1"), f"ok {count}")
+        self.assertEqual(cluster.status_of(cluster.node(1))["term"], term)
+
+    def test_delaying_every_sync_delays_every_reply(self):
+        cluster = self.slow_cluster(3, ["--tick-ms", "50"], DELAY)
         shells = [cluster.shell(node.client) for node in cluster.nodes]
         for shell in shells:
             shell.ask("get")

@@ -124,6 +124,22 @@ TEST_SUITE("raft/core: storage") {
     x.check_at_end();
   }
 
+  TEST_CASE("E-15 a leader waits longer than an election timeout for its disk, if it is told to") {
+    core_options options;
+    options.stall_ticks_min = 5 * options.election_ticks;
+    options.check_quorum = false;
+    lone_core x{{.options = options}};
+    x.lead();
+    x.sync();
+    x.propose(1, "add 1");
+    for (uint32_t i = 1; i < options.stall_ticks_min; ++i)
+      x.tick();
+    CHECK(x.status().role == role::leader);
+    for (uint32_t i = 0; i <= options.election_ticks && x.status().role == role::leader; ++i)
+      x.tick();
+    CHECK(x.status().role != role::leader);
+  }
+
   TEST_CASE("E-15 a slow disk costs no leadership, and an idle one none either") {
     core_options options;
     lone_core x{{.options = options}};
