@@ -50,7 +50,7 @@ public:
   }
 
   void clear() noexcept {
-    slots_ = {};
+    slots_ = std::vector<T>{}; // `= {}` would keep the block.
     head_ = 0;
     size_ = 0;
   }

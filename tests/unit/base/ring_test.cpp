@@ -55,4 +55,12 @@ TEST_SUITE("base/ring") {
     CHECK(value.use_count() == 1);
     CHECK(x.empty());
   }
+
+  TEST_CASE("clears elements that can't be copied") {
+    ring<std::unique_ptr<int>> x;
+    x.push_back(std::make_unique<int>(1));
+    x.clear();
+    x.push_back(std::make_unique<int>(2));
+    CHECK(*x.front() == 2);
+  }
 }
