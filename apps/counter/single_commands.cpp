@@ -50,7 +50,10 @@ int run_status(const client_options& options, bool as_json) {
   bool all_answered = true;
   for (size_t i = 0; i < told.size(); ++i) {
     auto& x = told[i];
-    status_row row{to_string(options.nodes[i]), x.has_value(), {}, "unreachable"};
+    auto& row = rows.emplace_back();
+    row.address = to_string(options.nodes[i]);
+    row.is_answered = x.has_value();
+    row.problem = "unreachable";
     if (x)
       row.told = *std::move(x);
     else
@@ -59,7 +62,6 @@ int run_status(const client_options& options, bool as_json) {
       std::cout << to_json(row.told) << '\n';
     else if (as_json)
       std::cout << "{\"address\":\"" << row.address << "\",\"error\":\"unreachable\"}\n";
-    rows.push_back(std::move(row));
   }
   if (!as_json)
     std::cout << to_table(rows);

@@ -1,5 +1,6 @@
 #include "actors/workers/stand_in.hpp"
 #include "actors/workers/worker.hpp"
+#include "tests/support/function_job.hpp"
 #include "tests/support/live_cluster.hpp"
 
 #include <caf/actor_system_config.hpp>
@@ -9,22 +10,6 @@
 namespace caucus::testing {
 
 namespace {
-
-/// Runs a function until that says that it is done.
-class portable_job final : public spelling::counted_job, public runs_anywhere {
-public:
-  portable_job(std::function<bool()> what, bool is_quick)
-    : what_{std::move(what)}, is_quick_{is_quick} {}
-
-  resume_result resume(spelling::run_queue* /*host*/, size_t /*messages*/) override {
-    return what_() ? done : resume_later;
-  }
-  [[nodiscard]] bool is_quick() const noexcept override { return is_quick_; }
-
-private:
-  std::function<bool()> what_;
-  bool is_quick_;
-};
 
 struct idle_worker {
   idle_worker() {
@@ -44,7 +29,7 @@ struct idle_worker {
   }
 
   void run(std::function<bool()> what, bool is_quick = true) {
-    spelling::run_later(*worker.home(), new portable_job{std::move(what), is_quick});
+    run_on(worker, std::move(what), is_quick);
   }
   /// A job of so many turns.
   void give(size_t turns, bool is_quick = true) {

@@ -1,5 +1,6 @@
 #include "actors/workers/own_pace.hpp"
 #include "actors/workers/worker_watch.hpp"
+#include "tests/support/function_job.hpp"
 #include "tests/support/live_cluster.hpp"
 
 #include <caf/actor_system_config.hpp>
@@ -14,28 +15,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Runs a function until that says that it is done.
-class worker_job final : public spelling::counted_job {
-public:
-  explicit worker_job(std::function<bool()> what) : what_{std::move(what)} {}
-
-  resume_result resume(spelling::run_queue*, size_t) override {
-    return what_() ? done : resume_later;
-  }
-
-private:
-  const std::function<bool()> what_;
-};
-
 struct watched_worker {
   ~watched_worker() {
     let_go();
     watch.stop();
   }
 
-  void run(std::function<bool()> what) {
-    spelling::run_later(*worker.home(), new worker_job{std::move(what)});
-  }
+  void run(std::function<bool()> what) { run_on(worker, std::move(what)); }
   void block() {
     run([this] {
       ++blocked;
