@@ -106,6 +106,7 @@ void group_replica::on_query_batch(query_batch& asked) {
   }
   const auto answer = std::make_shared<batch_answer>(std::move(reply), asked.payloads.size());
   std::vector<question> all;
+  all.reserve(asked.payloads.size());
   for (auto& payload : asked.payloads) {
     caller who{answer, all.size(), asker, how_.room, payload.size() + admission::overhead_bytes};
     all.push_back({std::move(payload), std::move(who)});

@@ -24,7 +24,10 @@ std::vector<question> pending_queries::take_due(index_t handed_out) {
   std::vector<question> due;
   const auto end = waiting_.upper_bound(handed_out);
   for (auto it = waiting_.begin(); it != end; ++it)
-    std::move(it->second.all.begin(), it->second.all.end(), std::back_inserter(due));
+    if (due.empty())
+      due = std::move(it->second.all);
+    else
+      std::move(it->second.all.begin(), it->second.all.end(), std::back_inserter(due));
   waiting_.erase(waiting_.begin(), end);
   return due;
 }

@@ -64,7 +64,9 @@ client_actor::behavior_type replicated_client::make_behavior() {
   return {
     [this](typed_request& x) {
       take(x, clock().now() + how_.patience);
-      if (!std::exchange(is_flushing_, true)) // Behind all that is in the mailbox by now.
+      if (!is_flushing_ && mailbox().empty())
+        flush();
+      else if (!std::exchange(is_flushing_, true)) // Behind all that is in the mailbox by now.
         send(this, client_flush{});
     },
     [this](client_flush) {
@@ -171,17 +173,25 @@ void replicated_client::flush() {
       sendable.push_back({&x, std::move(one)});
   }
   send_commands(std::move(sendable));
+  send_questions(now);
+  arm_timer();
+  if (is_finishing_ && is_idle())
+    quit(caf::exit_reason::user_shutdown);
+}
+
+void replicated_client::send_questions(clock_time now) {
   std::map<std::pair<freshness, uint64_t>, std::vector<question>> due;
-  for (auto waiting = std::exchange(questions_, {}); !waiting.empty(); waiting.pop_front()) {
-    auto& next = waiting.front();
+  auto kept = questions_.begin();
+  for (auto& next : questions_) {
     const auto& obstacle = next.ask_at == clock_time::max() ? obstacle_ : next.obstacle;
     if (next.deadline <= now)
       next.what.who->answer(refusal(obstacle.code, obstacle.what));
     else if (next.ask_at <= now && lane_of(next.what).answered.upto() >= next.after)
       due[terms_of(next)].push_back(std::move(next));
-    else
-      questions_.push_back(std::move(next));
+    else if (auto& place = *kept++; &place != &next)
+      place = std::move(next);
   }
+  questions_.erase(kept, questions_.end());
   for (auto& [terms, all] : due)
     for (auto next = all.begin(); next != all.end();) {
       const auto end =
@@ -191,9 +201,6 @@ void replicated_client::flush() {
           {.how = terms.first, .at_least = terms.second, .payloads = {}});
       next = end;
     }
-  arm_timer();
-  if (is_finishing_ && is_idle())
-    quit(caf::exit_reason::user_shutdown);
 }
 
 void replicated_client::give_up(const outcome& told) {
@@ -282,6 +289,7 @@ std::pair<freshness, uint64_t> replicated_client::terms_of(const question& x) co
 void replicated_client::ask(std::vector<question> all, query_batch asked) {
   const auto now = clock().now();
   auto deadline = clock_time::min(); // The latest: who has no time left must not hurry the others.
+  asked.payloads.reserve(all.size());
   for (const auto& x : all) {
     deadline = std::max(deadline, x.deadline);
     asked.payloads.push_back(x.what.bytes);
