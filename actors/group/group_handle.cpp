@@ -47,29 +47,42 @@ void group_handle::close() {
 
 void group_handle::remember(group_status status, group_members members) {
   std::unique_lock guard{mutex_};
-  last_status_ = std::move(status);
-  last_members_ = std::move(members);
+  auto& last = change_last_word();
+  last.status = std::move(status);
+  last.members = std::move(members);
 }
 
 void group_handle::quarantine(group_status told) {
   bounds_.room->abandon();
   std::unique_lock guard{mutex_};
   replica_ = nullptr;
-  last_status_.group = told.group;
-  last_status_.node = told.node;
-  last_status_.role = told.role;
-  last_status_.leader = 0;
-  last_status_.fault = with_remedy(told.fault);
-  last_members_.node = told.node;
-  last_members_.is_leader = false;
-  last_members_.leader = 0;
-  last_members_.fault = told.fault;
-  fault_ = std::move(told);
+  auto& last = change_last_word();
+  last.status.group = told.group;
+  last.status.node = told.node;
+  last.status.role = told.role;
+  last.status.leader = 0;
+  last.status.fault = with_remedy(told.fault);
+  last.members.node = told.node;
+  last.members.is_leader = false;
+  last.members.leader = 0;
+  last.members.fault = told.fault;
+  last.fault = std::move(told);
 }
 
 std::optional<group_status> group_handle::fault() const {
   std::shared_lock guard{mutex_};
-  return fault_;
+  return last_word_ ? last_word_->fault : std::nullopt;
+}
+
+group_handle::last_word group_handle::copy_last_word() const {
+  std::shared_lock guard{mutex_};
+  return last_word_ ? *last_word_ : last_word{};
+}
+
+group_handle::last_word& group_handle::change_last_word() {
+  if (!last_word_)
+    last_word_ = std::make_unique<last_word>();
+  return *last_word_;
 }
 
 std::set<std::string> group_handle::message_types() const {
@@ -177,9 +190,9 @@ void group_handle::answer_without_replica(caf::mailbox_element_ptr& asked) {
   auto known = fault();
   auto& content = asked->content();
   if (known && content.match_elements<status_request>()) {
-    reply_address::of(*asked, caf::strong_actor_ptr{ctrl()}).deliver(copy_of(last_status_));
+    reply_address::of(*asked, caf::strong_actor_ptr{ctrl()}).deliver(copy_last_word().status);
   } else if (known && content.match_elements<members_request>()) {
-    reply_address::of(*asked, caf::strong_actor_ptr{ctrl()}).deliver(copy_of(last_members_));
+    reply_address::of(*asked, caf::strong_actor_ptr{ctrl()}).deliver(copy_last_word().members);
   } else if (known && content.match_elements<leader_listener>()) {
     auto& listener = content.get_as<leader_listener>(0);
     spelling::post(listener, ctrl(), leader_changed{.group = known->group});

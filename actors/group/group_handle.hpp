@@ -42,6 +42,13 @@ protected:
   void on_cleanup(const caf::error& reason) override;
 
 private:
+  /// What is left of a replica that has ended.
+  struct last_word {
+    std::optional<group_status> fault;
+    group_status status;
+    group_members members;
+  };
+
   void handle(caf::mailbox_element_ptr element, spelling::run_queue* host) override;
   [[nodiscard]] replica_actor target() const;
   [[nodiscard]] outcome admit(uint64_t commands, uint64_t bytes, uint64_t largest);
@@ -49,19 +56,15 @@ private:
   [[nodiscard]] outcome admit_all(const std::vector<Request>& asked);
   void refuse(caf::mailbox_element& asked, outcome why);
   [[nodiscard]] std::optional<group_status> fault() const;
-  template <class T>
-  [[nodiscard]] T copy_of(const T& guarded) const {
-    std::shared_lock guard{mutex_};
-    return guarded;
-  }
+  [[nodiscard]] last_word copy_last_word() const;
+  /// Precondition: the mutex is held.
+  last_word& change_last_word();
   void answer_without_replica(caf::mailbox_element_ptr& asked);
 
   limits bounds_;
   mutable std::shared_mutex mutex_;
   replica_actor replica_;
-  std::optional<group_status> fault_;
-  group_status last_status_;
-  group_members last_members_;
+  std::unique_ptr<last_word> last_word_; ///< Null while it runs.
 };
 
 } // namespace caucus
