@@ -13,6 +13,8 @@ inline constexpr uint16_t healing = 2;
 
 /// The cluster has a directory of its nodes and groups (actors/cluster).
 inline constexpr uint16_t directory = 3;
-inline constexpr uint16_t newest = directory;
+/// Large commands are compressed in the log and on the wire.
+inline constexpr uint16_t compression = 4;
+inline constexpr uint16_t newest = compression;
 
 } // namespace caucus::feature_level

@@ -83,6 +83,7 @@ write_basic_package_version_file(${CMAKE_BINARY_DIR}/package/caucusConfigVersion
                                  COMPATIBILITY SameMinorVersion)
 install(
   FILES ${CMAKE_BINARY_DIR}/package/caucusConfig.cmake ${CMAKE_BINARY_DIR}/package/caucusConfigVersion.cmake
-        ${CMAKE_CURRENT_LIST_DIR}/find_caf.cmake DESTINATION ${package_dir})
+        ${CMAKE_CURRENT_LIST_DIR}/find_caf.cmake ${CMAKE_CURRENT_LIST_DIR}/find_lz4.cmake
+  DESTINATION ${package_dir})
 install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/caucus)
 install(FILES ${CMAKE_SOURCE_DIR}/docs/alerts.yml DESTINATION ${CMAKE_INSTALL_DATADIR}/caucus)

@@ -15,8 +15,13 @@ enum class entry_kind : uint8_t {
   configuration = 2, ///< A membership configuration, encoded.
   session = 3,       ///< Opens or closes a client session.
   internal = 4,      ///< Caucus's own commands to every replica.
+  compressed = 5,    ///< A command whose payload is compressed; from feature level 4 on.
 };
-inline constexpr uint8_t entry_kind_count = 5;
+inline constexpr uint8_t entry_kind_count = 6;
+
+constexpr bool is_command(entry_kind x) noexcept {
+  return x == entry_kind::command || x == entry_kind::compressed;
+}
 
 /// Position and term: names one entry of a group for ever (Log Matching, thesis §3.5).
 struct entry_id {

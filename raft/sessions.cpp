@@ -32,7 +32,8 @@ session_verdict session_table::judge(const entry& next) {
   now_ns_ = std::max(now_ns_, next.wall_ns);
   expire();
   switch (next.body.kind) {
-    case entry_kind::command: return judge_command(next);
+    case entry_kind::command:
+    case entry_kind::compressed: return judge_command(next);
     case entry_kind::session: return judge_session(next);
     case entry_kind::no_op:
     case entry_kind::configuration:

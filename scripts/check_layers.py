@@ -66,6 +66,7 @@ ROOMS = {
 FOREIGN = [
     (re.compile(r"caf/"), {"actors", "include", "testing", "apps", "tests"}, "CAF"),
     (re.compile(r"boost/"), {"transport", "apps", "tests"}, "Boost"),
+    (re.compile(r"lz4"), {"persistence"}, "LZ4"),
     (re.compile(r"msgpack"), {"transport", "actors", "apps", "tests"}, "msgpack"),
     (re.compile(r"(spdlog|fmt)/"), {"actors", "apps", "tests"}, "spdlog"),
     (re.compile(r"nlohmann/"), {"actors", "apps", "tests"}, "nlohmann json"),

@@ -17,7 +17,8 @@ from pathlib import Path
 KINDS = {1: "entries", 2: "hard state", 3: "truncation", 4: "group created", 5: "group deleted",
          6: "peer identity", 7: "peer forgotten", 8: "snapshot mark", 9: "small snapshot",
          10: "checkpoint", 11: "moved", 12: "founding", 13: "set apart"}
-ENTRY_KINDS = ["command", "no_op", "configuration", "session", "internal"]
+ENTRY_KINDS = ["command", "no_op", "configuration", "session", "internal", "compressed"]
+WITH_COMPRESSED = {129: 1, 139: 11}
 
 
 def make_table():
@@ -163,6 +164,7 @@ def records(batch, segment, start, number, payloads):
     while at < len(batch):
         head = batch[at:at + 32]
         crc, body_crc, size, kind = struct.unpack_from("<IIIB", head)
+        kind = WITH_COMPRESSED.get(kind, kind)
         group, replica = struct.unpack_from("<QQ", head, 16)
         data = batch[at + 32:at + size]
         if crc != crc32c(head[4:]) or body_crc != crc32c(data) or kind not in KINDS:

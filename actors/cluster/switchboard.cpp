@@ -63,13 +63,13 @@ void switchboard::place(uint64_t to, call x, int64_t patience_ns, callback<call_
 }
 
 void switchboard::send(uint64_t to, part_head head, std::string_view bytes) {
-  transport_batch batch{node_id{to}, {}};
+  transport_send batch{calls_group, {}};
   for (head.bytes = bytes.size(); head.offset < head.bytes; head.offset += part_bytes_max) {
     std::string part;
     static_cast<void>(archive_writer{part}(head.number, head.is_answer, head.offset, head.bytes));
     part += bytes.substr(head.offset, part_bytes_max);
     batch.messages.push_back(
-      {calls_group, raft::forward_proposal{.body = {.kind = raft::entry_kind::internal,
+      {node_id{to}, raft::forward_proposal{.body = {.kind = raft::entry_kind::internal,
                                                     .payload = shared_bytes::copy_of(part)}}});
   }
   caf::anon_send(node_.sender, std::move(batch));

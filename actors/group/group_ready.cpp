@@ -70,12 +70,7 @@ void group_replica::execute(raft::ready& todo) {
          wal_append{group, *std::move(todo.persist), replica_actor{this}, std::move(installed)});
     make_snapshot_if_due();
   }
-  if (!todo.messages.empty())
-    send(node_->sender, transport_send{group, std::move(todo.messages)});
-  if (!todo.heartbeats.empty())
-    send(node_->pulse, pulse_heartbeats{group, std::move(todo.heartbeats)});
-  if (!todo.heartbeat_replies.empty())
-    send_replies(todo.heartbeat_replies);
+  send_messages(todo);
   for (auto& read : todo.reads)
     send(node_->reader, log_read_request{group, read, replica_actor{this}});
   for (auto& wanted : todo.snapshots_wanted)
@@ -230,8 +225,10 @@ void group_replica::note_needs() {
     note_lack();
   const bool falls_asleep = told_needs_.core && !now.core && !fault_;
   told_needs_ = now;
-  if (falls_asleep)
+  if (falls_asleep) {
+    pending_.release_if_empty();
     mind_lost_peers();
+  }
 }
 
 /// Who begins to lead, leads other members or falls asleep may not have heard who is gone, or not
@@ -242,18 +239,21 @@ void group_replica::mind_lost_peers() {
       on_peer_down(peer);
 }
 
-void group_replica::send_replies(const std::vector<raft::heartbeat_out>& replies) {
-  std::vector<raft::envelope> messages;
-  messages.reserve(replies.size());
-  for (auto& reply : replies)
-    messages.push_back(
-      {reply.to, raft::heartbeat_reply{reply.term, reply.context, reply.promise_ns}});
-  send(node_->sender, transport_send{how_.descriptor.group, std::move(messages)});
+void group_replica::send_messages(raft::ready& todo) {
+  auto all = std::move(todo.messages);
+  all.reserve(all.size() + todo.heartbeats.size() + todo.heartbeat_replies.size());
+  for (const auto& x : todo.heartbeats)
+    all.push_back({x.to, raft::heartbeat{x.term, x.commit, x.context}});
+  for (const auto& x : todo.heartbeat_replies)
+    all.push_back({x.to, raft::heartbeat_reply{x.term, x.context, x.promise_ns}});
+  if (!all.empty())
+    send(node_->sender, transport_send{how_.descriptor.group, std::move(all)});
 }
 
 machine_actor& group_replica::machine() {
   if (!machine_) {
-    machine_ = how_.spawn_machine(replica_actor{this}, how_.recovered_last.index);
+    machine_ =
+      std::exchange(how_.spawn_machine, nullptr)(replica_actor{this}, how_.recovered_last.index);
     monitor(machine_);
     if (const auto from = std::exchange(how_.loaded, std::nullopt))
       load_snapshot(*from);

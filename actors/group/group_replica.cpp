@@ -1,6 +1,7 @@
 #include "actors/group/group_replica.hpp"
 
 #include "actors/workers/thrown.hpp"
+#include "persistence/records/compressed_command.hpp"
 
 #include <caf/actor_clock.hpp>
 
@@ -29,7 +30,8 @@ group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, 
     snapshots_{.kept = std::move(how_.snapshots),
                .schedule = snapshot_schedule{limits_of(*how_.options), how_.backlog}},
     sessions_{std::make_shared<session_room>(how_.options->sessions_max)},
-    search_{node_->election_timeout_ns()} {
+    search_{node_->election_timeout_ns()},
+    compress_bytes_min_{how_.options->compress_bytes_min} {
   published_.group = how_.descriptor.name;
   gauge_ = board().add(how_.descriptor.name);
   gauge_->tell_last(how_.recovered_last);
@@ -58,6 +60,7 @@ replica_actor::behavior_type group_replica::make_behavior() {
   });
   if (how_.is_new) // FIFO puts it into the log before this replica's first vote.
     send(node_->wal, wal_describe{how_.descriptor});
+  how_.descriptor.members = {}; // The core has them.
   announce_members();
   ticks_ = node_->ticks.enter(how_.descriptor.group, node_->options.id, replica_actor{this});
   was_newcomer_ = how_.core.is_newcomer();
@@ -256,9 +259,18 @@ void group_replica::propose(raft::command body, pending_proposals::proposal who)
 
 void group_replica::on_command(command& asked, caller who) {
   refresh_now();
-  propose({raft::entry_kind::command, session_id{asked.session}, sequence_t{asked.sequence},
-           sequence_t{asked.lowest_unanswered}, std::move(asked.payload)},
+  raft::command body{raft::entry_kind::command, session_id{asked.session},
+                     sequence_t{asked.sequence}, sequence_t{asked.lowest_unanswered},
+                     std::move(asked.payload)};
+  if (is_worth_compressing(body.payload.size()))
+    persistence::compress(body); // The handle has checked its size before.
+  propose(std::move(body),
           {std::move(who), deadline_after(asked.timeout_ms), asked.session, asked.sequence});
+}
+
+bool group_replica::is_worth_compressing(size_t bytes) const {
+  return compress_bytes_min_ != 0 && bytes >= compress_bytes_min_
+         && knew_level_ >= feature_level::compression;
 }
 
 void group_replica::on_command_batch(command_batch& asked) {

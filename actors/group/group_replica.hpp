@@ -61,6 +61,7 @@ private:
   // Inputs (group_replica.cpp).
   void on_command(command& asked, caller who);
   void on_command_batch(command_batch& asked);
+  [[nodiscard]] bool is_worth_compressing(size_t bytes) const;
   void on_received(group_received& batch);
   void look_for_room();
   void on_tick(bool counts);
@@ -170,7 +171,7 @@ private:
   void apply(std::vector<raft::entry_ptr> committed);
   void acknowledge_applied();
   void mind_lost_peers();
-  void send_replies(const std::vector<raft::heartbeat_out>& replies);
+  void send_messages(raft::ready& todo);
   /// A peer's directory may have been replaced while this node was away.
   void heed_notices(const std::vector<raft::entry_ptr>& appended);
   void note_vote();
@@ -201,6 +202,7 @@ private:
   raft::soft_state soft_;
   leader_search search_;
   std::optional<error> fault_;
+  const uint64_t compress_bytes_min_;
   index_t handed_out_;                ///< The machine was given everything up to here.
   uint64_t unacknowledged_bytes_ = 0; ///< Given to it since it was last asked to tell.
   uint32_t inputs_ = 0;               ///< Since the last ready.

@@ -2,6 +2,7 @@
 
 #include "actors/workers/thrown.hpp"
 #include "actors/workers/wake_bundle.hpp"
+#include "persistence/records/compressed_command.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -195,18 +196,21 @@ outcome machine_host::execute(const raft::entry& next) {
     sessions_.record(next, {errc::reply_lost, {}});
     return refusal(errc::reply_lost);
   }
+  const auto payload = persistence::original_payload(next.body);
   if (how_.skipped.contains(next.id)) {
-    how_.machine->skip(next.body.payload);
+    how_.machine->skip(payload ? *payload : shared_bytes{});
     const auto refused = refusal(errc::rejected_by_machine, "skipped by an operator");
     sessions_.record(next, {refused.reason, shared_bytes::copy_of(refused.detail)});
     return refused;
   }
   executing_ = next.id.index;
-  auto replied = how_.machine->apply(context, next.body.payload);
+  if (!payload) // To go on without it would leave this replica behind those that can read it.
+    throw std::runtime_error{payload.reason().what};
+  auto replied = how_.machine->apply(context, *payload);
   executing_.reset();
   if (replied) {
     if (!listeners_.is_empty())
-      if (auto heard = how_.machine->heard_as(next.body.payload))
+      if (auto heard = how_.machine->heard_as(*payload))
         listeners_.note({result.index, result.term, *std::move(heard)});
     result.reply = *replied;
     sessions_.record(next, {errc::none, *std::move(replied)});

@@ -4,6 +4,21 @@
 
 namespace caucus {
 
+template <class F>
+void pending_proposals::for_each(F&& visit) {
+  for (size_t i = 0; i < unplaced_.size(); ++i)
+    visit(unplaced_[i]);
+  for (size_t i = 0; i < placed_.size(); ++i)
+    visit(placed_[i].what);
+}
+
+void pending_proposals::release_if_empty() noexcept {
+  if (!is_empty())
+    return;
+  unplaced_.clear();
+  placed_.clear();
+}
+
 request_id pending_proposals::add(proposal added) {
   next_deadline_ns_ = std::min(next_deadline_ns_, added.deadline_ns);
   unplaced_.push_back(std::move(added));
@@ -20,10 +35,10 @@ void pending_proposals::place(request_id request, raft::entry_id where, index_t 
            refusal(errc::leadership_lost,
                    "the log passed the entry's place before the leader reported that place"));
     } else {
-      auto after = placed_.end();
-      while (after != placed_.begin() && std::prev(after)->where.index > where.index)
-        --after; // Forwarded commands may be placed out of order when leaders change.
-      placed_.insert(after, {where, std::move(slot)});
+      placed_.push_back({where, std::move(slot)});
+      // Forwarded commands may be placed out of order when leaders change.
+      for (auto i = placed_.size() - 1; i > 0 && placed_[i - 1].where.index > where.index; --i)
+        std::swap(placed_[i - 1], placed_[i]);
     }
   }
   forget_answered_front();
@@ -39,12 +54,11 @@ void pending_proposals::answer(request_id request, outcome result) {
 std::optional<pending_proposals::proposal> pending_proposals::settle(raft::entry_id committed) {
   std::optional<proposal> found;
   while (!placed_.empty() && placed_.front().where.index <= committed.index) {
-    auto& front = placed_.front();
+    auto front = placed_.pop_front();
     if (front.where == committed)
       found = std::move(front.what);
     else
       tell(front.what.who, refusal(errc::overwritten));
-    placed_.pop_front();
   }
   return found;
 }
@@ -58,47 +72,36 @@ void pending_proposals::abandon_after(index_t index) {
 
 void pending_proposals::pass(index_t upto) {
   for (; !placed_.empty() && placed_.front().where.index <= upto; placed_.pop_front())
-    tell(placed_.front().what.who, refusal(errc::snapshot_passed));
+    tell(placed_[0].what.who, refusal(errc::snapshot_passed));
 }
 
 void pending_proposals::expire(int64_t now_ns) {
   if (now_ns < next_deadline_ns_)
     return;
   next_deadline_ns_ = INT64_MAX;
-  auto check = [&](proposal& x) {
+  for_each([&](proposal& x) {
     if (!x.who.is_waiting())
       return;
     if (x.deadline_ns <= now_ns)
       tell(x.who, refusal(errc::timeout));
     else
       next_deadline_ns_ = std::min(next_deadline_ns_, x.deadline_ns);
-  };
-  for (auto& x : unplaced_)
-    check(x);
-  for (auto& x : placed_)
-    check(x.what);
+  });
   forget_answered_front();
 }
 
 void pending_proposals::cancel(const caf::strong_actor_ptr& asker, uint64_t session,
                                uint64_t sequence) {
-  auto check = [&](proposal& x) {
+  for_each([&](proposal& x) {
     if (x.who.is_waiting() && x.session == session && x.sequence == sequence
         && x.who.asker() == asker)
       tell(x.who, refusal(errc::cancelled));
-  };
-  for (auto& x : unplaced_)
-    check(x);
-  for (auto& x : placed_)
-    check(x.what);
+  });
   forget_answered_front();
 }
 
 void pending_proposals::answer_all(const outcome& told) {
-  for (auto& x : unplaced_)
-    tell(x.who, told);
-  for (auto& x : placed_)
-    tell(x.what.who, told);
+  for_each([&](proposal& x) { tell(x.who, told); });
   first_request_ += unplaced_.size();
   unplaced_.clear();
   placed_.clear();

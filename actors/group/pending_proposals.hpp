@@ -2,9 +2,9 @@
 
 #include "actors/messages/caller.hpp"
 #include "actors/messages/node_metrics.hpp"
+#include "base/ring.hpp"
 #include "raft/ready.hpp"
 
-#include <deque>
 #include <optional>
 
 namespace caucus {
@@ -28,6 +28,8 @@ public:
     : first_request_{boot.value() << 32 | 1}, counts_{counts} {}
 
   [[nodiscard]] bool is_empty() const noexcept { return unplaced_.empty() && placed_.empty(); }
+  /// For a replica that falls asleep: its queues own no memory until the next caller comes.
+  void release_if_empty() noexcept;
 
   request_id add(proposal added);
 
@@ -62,11 +64,13 @@ private:
 
   void tell(caller& who, outcome result);
   void forget_answered_front();
+  template <class F>
+  void for_each(F&& visit);
 
   uint64_t first_request_;
   outcome_counts& counts_;
-  std::deque<proposal> unplaced_;        ///< Request first_request_ + position.
-  std::deque<placed_proposal> placed_;   ///< Ascending by index.
+  ring<proposal> unplaced_;              ///< Request first_request_ + position.
+  ring<placed_proposal> placed_;         ///< Ascending by index.
   int64_t next_deadline_ns_ = INT64_MAX; ///< No deadline is earlier.
 };
 

@@ -3,22 +3,13 @@
 namespace caucus {
 
 pulse::pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node)
-  : gathering{cfg, home},
+  : on_worker{cfg, home},
     node_{std::move(node)},
     pace_{static_cast<uint32_t>(node_->options.election_ticks)} {}
 
 pulse_actor::behavior_type pulse::make_behavior() {
   arm_timer();
   return {
-    [this](const pulse_heartbeats& x) {
-      for (auto& beat : x.heartbeats)
-        heartbeats_[beat.to].push_back(
-          {x.group, raft::heartbeat{beat.term, beat.commit, beat.context}});
-      if (!is_armed_) {
-        is_armed_ = true;
-        send(this, pulse_flush{});
-      }
-    },
     [this](pulse_tick) {
       // Armed anew from now: after a pause there is one late tick, never a burst of them that would
       // start elections at once (C-04).
@@ -26,10 +17,6 @@ pulse_actor::behavior_type pulse::make_behavior() {
       arm_timer();
       pace_.note(2 * waited > 3 * std::chrono::milliseconds{node_->options.tick_ms});
       tick();
-    },
-    [this](pulse_flush) {
-      is_armed_ = false;
-      flush();
     },
   };
 }
@@ -50,12 +37,6 @@ void pulse::tick() {
   // Of a disk that is full, or has room again, all must hear at once, sleepers, too.
   if (const bool has_room = node_->room.is_there(); std::exchange(knew_room_, has_room) != has_room)
     node_->ticks.for_each([this](const replica_actor& who) { send(who, group_tick{false}); });
-}
-
-void pulse::flush() {
-  for (auto& [peer, messages] : heartbeats_)
-    if (!messages.empty())
-      send(node_->sender, transport_batch{peer, std::exchange(messages, {})});
 }
 
 } // namespace caucus

@@ -2,15 +2,12 @@
 
 #include "actors/links/election_pace.hpp"
 #include "actors/messages/node_context.hpp"
-#include "actors/workers/gathering.hpp"
-
-#include <map>
+#include "actors/workers/on_worker.hpp"
 
 namespace caucus {
 
-/// The node's heartbeat: one timer for all groups that are awake, and one merged heartbeat message
-/// for each peer whatever the number of groups.
-class pulse final : public gathering<pulse_actor::base> {
+/// The node's one timer: it ticks all groups that are awake.
+class pulse final : public on_worker<pulse_actor::base> {
 public:
   pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node);
 
@@ -20,11 +17,8 @@ public:
 private:
   void arm_timer();
   void tick();
-  void flush();
 
   node_context_ptr node_;
-  std::map<node_id, std::vector<transport::routed_message>> heartbeats_;
-  bool is_armed_ = false;
   bool knew_room_ = true; ///< On the disk, at the last tick.
   election_pace pace_;
   caf::actor_clock::time_point armed_at_;

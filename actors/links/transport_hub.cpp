@@ -6,7 +6,7 @@ namespace caucus {
 
 transport_hub::transport_hub(caf::actor_config& cfg, spelling::run_queue* home,
                              node_context_ptr node)
-  : gathering{cfg, home}, node_{std::move(node)} {}
+  : on_worker{cfg, home}, node_{std::move(node)} {}
 
 transport_actor::behavior_type transport_hub::make_behavior() {
   return {
@@ -15,16 +15,17 @@ transport_actor::behavior_type transport_hub::make_behavior() {
         waiting_[message.to].push_back({x.group, std::move(message.body)});
       arm();
     },
-    [this](transport_batch& x) {
-      auto& batch = waiting_[x.to];
-      std::move(x.messages.begin(), x.messages.end(), std::back_inserter(batch));
-      arm();
-    },
     [this](transport_flush) {
       is_armed_ = false;
       flush();
     },
   };
+}
+
+caf::resumable::resume_result transport_hub::resume(spelling::run_queue* host, size_t messages) {
+  // Other schedulers may run single messages on purpose, or know no limit.
+  const size_t waiting = home() == nullptr ? 0 : mailbox().size();
+  return transport_actor::base::resume(host, waiting + messages);
 }
 
 void transport_hub::arm() {

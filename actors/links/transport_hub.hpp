@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/messages/node_context.hpp"
-#include "actors/workers/gathering.hpp"
+#include "actors/workers/on_worker.hpp"
 #include "actors/workers/stand_in.hpp"
 
 #include <map>
@@ -11,13 +11,17 @@ namespace caucus {
 /// Gathers what the groups have for each peer and hands it over as one frame: under load many
 /// groups' messages share it. Its flush comes behind everything queued, so an idle system waits for
 /// nothing.
-class transport_hub final : public gathering<transport_actor::base>, public runs_anywhere {
+class transport_hub final : public on_worker<transport_actor::base>, public runs_anywhere {
 public:
   transport_hub(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node);
 
   transport_actor::behavior_type make_behavior() override;
   const char* name() const override { return "transport"; }
   [[nodiscard]] bool is_quick() const noexcept override { return true; }
+  /// Takes all that was waiting when the turn began. With a turn as short as one replica's it would
+  /// fall further behind in each pass through the worker's queue, and the node would count ticks
+  /// while its messages wait.
+  resume_result resume(spelling::run_queue* host, size_t messages) override;
 
 private:
   void arm();

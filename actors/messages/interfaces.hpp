@@ -172,30 +172,18 @@ struct transport_send {
   group_id group;
   std::vector<raft::envelope> messages;
 };
-/// Messages of many groups for one peer.
-struct transport_batch {
-  node_id to;
-  std::vector<transport::routed_message> messages;
-};
 /// INTERNAL: hands each peer's batch to its connection.
 struct transport_flush {};
 
-using transport_actor = one_way_actor<transport_send, transport_batch, transport_flush>;
+using transport_actor = one_way_actor<transport_send, transport_flush>;
 
 // -- to the pulse
 // -----------------------------------------------------------------------------------
 
-/// A group's heartbeats, to be merged with those of all others for the same peer.
-struct pulse_heartbeats {
-  group_id group;
-  std::vector<raft::heartbeat_out> heartbeats;
-};
 /// INTERNAL: the node's one timer.
 struct pulse_tick {};
-/// INTERNAL: sends each peer its merged heartbeats.
-struct pulse_flush {};
 
-using pulse_actor = one_way_actor<pulse_heartbeats, pulse_tick, pulse_flush>;
+using pulse_actor = one_way_actor<pulse_tick>;
 
 // -- to a peer link
 // ---------------------------------------------------------------------------------
@@ -300,11 +288,8 @@ CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_restore)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_listen)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_stop)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::transport_send)
-CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::transport_batch)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::transport_flush)
-CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::pulse_heartbeats)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::pulse_tick)
-CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::pulse_flush)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::link_up)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::link_down)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::link_refused)

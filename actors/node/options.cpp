@@ -53,6 +53,8 @@ constexpr auto table = std::to_array<option_description>({
   {"waiting-reads-max", "reads of a group that wait to be confirmed; more are refused",
    &o::waiting_reads_max, 1, 1 << 24},
   {"proposal-bytes-max", "size of one command", &o::proposal_bytes_max, 1, proposal_bytes_limit},
+  {"compress-bytes-min", "commands of at least this size are compressed where that pays; 0: none",
+   &o::compress_bytes_min, 0, proposal_bytes_limit},
   {"tail-bytes-max", "bytes of entries that a group keeps in memory for slow peers",
    &o::tail_bytes_max, kib, 4 * gib},
   {"apply-bytes-max", "committed bytes handed to a state machine at once", &o::apply_bytes_max, kib,
@@ -90,14 +92,14 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 3},
+   &o::feature_level, 0, 4},
   {"moves-per-second", "replicas that begin to move away from draining nodes each second",
    &o::moves_per_second, 1, 10000},
   {"remove-dead-after-ms", "a node that is silent for so long is removed; 0: never",
    &o::remove_dead_after_ms, 0, uint64_t{366} * 24 * 3600 * 1000},
 });
 
-static_assert(feature_level::newest == 3, "so says the table");
+static_assert(feature_level::newest == 4, "so says the table");
 
 /// No numbers, and given as `data` is.
 constexpr auto tls_files = std::to_array<std::pair<std::string_view, std::string o::*>>(

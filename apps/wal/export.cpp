@@ -3,6 +3,7 @@
 #include "apps/wal/own_name.hpp"
 #include "apps/wal/record_json.hpp"
 #include "persistence/log/log_reader.hpp"
+#include "persistence/records/compressed_command.hpp"
 
 #include <algorithm>
 #include <iostream>
@@ -26,6 +27,15 @@ json describe(const raft::entry& x, bool is_known_committed) {
           {"bytes", x.body.payload.size()}};
 }
 
+/// A compressed command that doesn't expand stays as it is.
+raft::entry as_proposed(raft::entry x) {
+  if (auto payload = original_payload(x.body); payload && is_command(x.body.kind)) {
+    x.body.kind = raft::entry_kind::command;
+    x.body.payload = *std::move(payload);
+  }
+  return x;
+}
+
 /// False if an entry can't be read; those before it have been shown.
 bool show_entries(log_reader& reader, const recovered_group& group, index_t first,
                   bool shows_payloads) {
@@ -36,10 +46,11 @@ bool show_entries(log_reader& reader, const recovered_group& group, index_t firs
                 << " and the entries after it can't be read: " << read.reason().what << '\n';
       return false;
     }
-    for (const auto& entry : *read) {
-      auto x = describe(*entry, entry->id.index <= group.hard.commit);
+    for (const auto& stored : *read) {
+      const auto entry = as_proposed(*stored);
+      auto x = describe(entry, entry.id.index <= group.hard.commit);
       if (shows_payloads)
-        x["payload"] = to_hex(entry->body.payload.span());
+        x["payload"] = to_hex(entry.body.payload.span());
       std::cout << to_line(x);
     }
     next = read->back()->id.index + 1;

@@ -206,7 +206,8 @@ std::string to_hex(std::span<const std::byte> bytes) {
 }
 
 std::string_view name_of(uint8_t entry_kind) {
-  constexpr std::string_view names[] = {"command", "no_op", "configuration", "session", "internal"};
+  constexpr std::string_view names[] = {"command", "no_op",    "configuration",
+                                        "session", "internal", "compressed"};
   static_assert(std::size(names) == raft::entry_kind_count);
   return names[entry_kind];
 }

@@ -45,13 +45,14 @@ int run_skip(const settings& x) {
                     + ": its newest snapshot includes it");
     log_reader reader{*dir, index, wal_options{}.batch_bytes_max};
     const auto entry = reader.read(group, which, which, 1);
-    if (!entry || entry->front()->body.kind != raft::entry_kind::command)
+    if (!entry || !is_command(entry->front()->body.kind))
       return refuse("entry " + std::to_string(x.index) + " of group " + known->descriptor.name
                     + " isn't a command in this log; '" + own_name
                     + " export --group' lists the entries");
     skipped = entry->front()->id;
     std::cout << "entry " << x.index << " of group " << known->descriptor.name << ", "
-              << entry->front()->body.payload.size() << " bytes";
+              << entry->front()->body.payload.size() << " bytes"
+              << (entry->front()->body.kind == raft::entry_kind::compressed ? ", compressed" : "");
   }
   if (x.is_dry_run) {
     std::cout << ": would be skipped\n";

@@ -107,6 +107,8 @@ struct node_options {
   std::vector<endpoint> join_at{};
   /// With `join_at`: where the others reach this node, if not where it listens.
   std::optional<endpoint> advertise{};
+
+  uint64_t compress_bytes_min = 4096;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.

@@ -42,12 +42,7 @@ std::byte* batch_buffer::grow(size_t bytes) {
   return begin;
 }
 
-void batch_buffer::finish_record(record_kind kind, group_id group, replica_uid uid,
-                                 std::byte* record, size_t bytes) {
-  record_header header;
-  header.kind = kind;
-  header.group = group;
-  header.uid = uid;
+void batch_buffer::finish_record(record_header header, std::byte* record, size_t bytes) {
   header.bytes = static_cast<uint32_t>(bytes);
   header.body_crc = crc32c({record + record_header_bytes, bytes - record_header_bytes});
   encode(header, {record, record_header_bytes});
@@ -61,7 +56,7 @@ uint32_t batch_buffer::add(record_kind kind, group_id group, replica_uid uid,
   auto* record = grow(bytes);
   if (!body.empty())
     std::memcpy(record + record_header_bytes, body.data(), body.size());
-  finish_record(kind, group, uid, record, bytes);
+  finish_record({.kind = kind, .group = group, .uid = uid}, record, bytes);
   return offset;
 }
 
@@ -73,8 +68,11 @@ uint32_t batch_buffer::add(record_kind kind, group_id group, replica_uid uid,
 uint32_t batch_buffer::add_entries(group_id group, replica_uid uid,
                                    std::span<const raft::entry_ptr> entries, record_kind kind) {
   size_t bytes = record_header_bytes + entries_prefix_bytes;
-  for (const auto& x : entries)
+  record_header header{.kind = kind, .group = group, .uid = uid};
+  for (const auto& x : entries) {
     bytes += encoded_bytes(*x);
+    header.has_compressed |= x->body.kind == raft::entry_kind::compressed;
+  }
   const auto offset = static_cast<uint32_t>(size_);
   auto* record = grow(bytes);
   const uint64_t prefix[] = {entries.front()->id.index.value(), entries.size()};
@@ -84,7 +82,7 @@ uint32_t batch_buffer::add_entries(group_id group, replica_uid uid,
   for (const auto& x : entries)
     at = encode(*x, at);
   CAUCUS_ASSERT(at == record + bytes);
-  finish_record(kind, group, uid, record, bytes);
+  finish_record(header, record, bytes);
   return offset;
 }
 

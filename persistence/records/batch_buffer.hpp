@@ -37,8 +37,8 @@ public:
 private:
   /// Room for `bytes` more, padded with zeros; returns where it begins.
   std::byte* grow(size_t bytes);
-  void finish_record(record_kind kind, group_id group, replica_uid uid, std::byte* record,
-                     size_t bytes);
+  /// Completes `header` (size, checksum) and writes it.
+  void finish_record(record_header header, std::byte* record, size_t bytes);
 
   std::unique_ptr<std::byte[]> memory_;
   size_t capacity_ = 0;

@@ -8,6 +8,9 @@ namespace caucus::persistence {
 
 namespace {
 
+/// Added to the kind on disk.
+constexpr uint32_t compressed_mark = 128;
+
 template <class T>
 void put(std::span<std::byte> into, size_t offset, T x) {
   std::memcpy(into.data() + offset, &x, sizeof x);
@@ -40,14 +43,15 @@ bool is_readable(record_kind kind) noexcept {
 
 std::string describe_unreadable(record_kind kind) {
   return "the record is of kind " + std::to_string(static_cast<uint8_t>(kind))
-         + ", which this build doesn't read (it reads 1 to 13)";
+         + ", which this build doesn't read (it reads 1 to 13, 129 and 139)";
 }
 
 void encode(const record_header& header, std::span<std::byte> into) {
   CAUCUS_ASSERT(into.size() >= record_header_bytes);
   put(into, 4, header.body_crc);
   put(into, 8, header.bytes);
-  put(into, 12, uint32_t{static_cast<uint8_t>(header.kind)}); // And three zeros.
+  const uint32_t kind = static_cast<uint8_t>(header.kind);
+  put(into, 12, header.has_compressed ? kind + compressed_mark : kind); // And three zeros.
   put(into, 16, header.group.value());
   put(into, 24, header.uid.value());
   put(into, 0, crc32c(into.subspan(4, record_header_bytes - 4)));
@@ -62,7 +66,11 @@ std::optional<record_header> decode_record_header(std::span<const std::byte> byt
   record_header header;
   header.body_crc = in.u32();
   header.bytes = in.u32();
-  header.kind = static_cast<record_kind>(in.u8());
+  const auto kind = in.u8();
+  const auto unmarked = static_cast<record_kind>(kind % compressed_mark);
+  header.has_compressed =
+    kind >= compressed_mark && (unmarked == record_kind::entries || unmarked == record_kind::moved);
+  header.kind = header.has_compressed ? unmarked : static_cast<record_kind>(kind);
   const auto zero = uint32_t{in.u8()} + in.u16();
   header.group = group_id{in.u64()};
   header.uid = replica_uid{in.u64()};

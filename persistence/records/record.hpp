@@ -46,6 +46,9 @@ struct record_header {
   record_kind kind = record_kind::entries;
   group_id group;  ///< 0: the record is the node's.
   replica_uid uid; ///< 0 with group 0.
+  /// Of `entries` and `moved`: one of them is compressed. On disk that is another kind, so that an
+  /// older release refuses the record instead of taking it for damaged.
+  bool has_compressed = false;
 
   friend bool operator==(const record_header&, const record_header&) = default;
 };

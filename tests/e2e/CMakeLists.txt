@@ -10,7 +10,7 @@ endfunction()
 
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
              snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench readme examples descriptors
-             links volumes store stops quarantine cert http metrics steering)
+             links volumes store stops quarantine cert http metrics steering compression)
   caucus_e2e_test(${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 caucus_e2e_test(tool TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tool_test.py)

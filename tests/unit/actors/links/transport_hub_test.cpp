@@ -1,4 +1,5 @@
 #include "actors/links/transport_hub.hpp"
+#include "tests/support/function_job.hpp"
 #include "tests/support/live_cluster.hpp"
 #include "tests/support/no_links.hpp"
 #include "tests/support/virtual_cluster.hpp"
@@ -54,19 +55,6 @@ struct counting_links final : no_links {
   std::atomic<size_t>& sent;
 };
 
-/// Copies a count when it has its turn.
-struct count_reader final : spelling::counted_job {
-  count_reader(std::atomic<size_t>& from, std::atomic<size_t>& to) : count{from}, seen{to} {}
-
-  resume_result resume(spelling::run_queue*, size_t) override {
-    seen = count.load();
-    return done;
-  }
-
-  std::atomic<size_t>& count;
-  std::atomic<size_t>& seen;
-};
-
 } // namespace
 } // namespace caucus::testing
 
@@ -78,13 +66,12 @@ namespace caucus::testing {
 
 TEST_CASE_FIXTURE(hub_fixture, "of what a dead link didn't take a group is told what it must say "
                                "again, and of heartbeats and votes nothing") {
-  caf::anon_send(
-    hub, transport_batch{node_id{2},
-                         {{group_id{1}, raft::heartbeat{}}, {group_id{2}, raft::request_vote{}}}});
+  caf::anon_send(hub, transport_send{group_id{1}, {{node_id{2}, raft::heartbeat{}}}});
+  caf::anon_send(hub, transport_send{group_id{2}, {{node_id{2}, raft::request_vote{}}}});
   world.settle();
   CHECK(told->empty());
 
-  caf::anon_send(hub, transport_batch{node_id{2}, {{group_id{1}, raft::heartbeat{}}}});
+  caf::anon_send(hub, transport_send{group_id{1}, {{node_id{2}, raft::heartbeat{}}}});
   caf::anon_send(hub, transport_send{group_id{3},
                                      {{node_id{2}, raft::append_entries{}},
                                       {node_id{2}, raft::append_entries{}}}});
@@ -107,7 +94,10 @@ TEST_CASE("the hub sends all that waited in one turn, however many groups sent i
     system.spawn_class<transport_hub, caf::no_spawn_options>(hub_config, thread.home(), node));
   for (uint64_t group = 1; group <= groups; ++group)
     caf::anon_send(hub, transport_send{group_id{group}, {{node_id{2}, raft::heartbeat_reply{}}}});
-  spelling::run_later(*thread.home(), new count_reader{sent, sent_in_turn});
+  run_on(thread, [&] {
+    sent_in_turn = sent.load();
+    return true;
+  });
 
   thread.start();
   CHECK(live_cluster::wait_until([&] { return sent_in_turn != SIZE_MAX; }));
