@@ -56,6 +56,14 @@ result<double> measure(caf::actor_system& system, const question& ask, uint64_t 
 
 } // namespace
 
+question commits(const group_actor& group, const shared_bytes& payload) {
+  return [group, payload](caf::event_based_actor* self, const std::function<void(bool)>& then) {
+    self->request(group, caf::infinite, command{.payload = payload})
+      .then([then](const outcome& x) { then(x.kind == outcome_kind::committed); },
+            [then](const caf::error&) { then(false); });
+  };
+}
+
 question in_turn(std::vector<question> all) {
   return [all = std::move(all), next = std::make_shared<std::atomic<size_t>>()](
            caf::event_based_actor* self, std::function<void(bool)> then) {
@@ -69,7 +77,8 @@ result<void> measure_in_turns(std::vector<way>& ways, const bench_options& optio
   for (uint64_t round = 0; round < options.rounds; ++round)
     for (size_t i = 0; i < ways.size(); ++i) {
       auto& next = ways[(i + round) % ways.size()];
-      auto reached = measure(*next.from, next.ask, options.clients.front(), duration);
+      auto reached = next.run ? next.run(duration)
+                              : measure(*next.from, next.ask, options.clients.front(), duration);
       if (!reached)
         return error{reached.reason().code, next.name + ": " + reached.reason().what};
       next.reached.push_back(*reached);

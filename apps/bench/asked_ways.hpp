@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/bench/bench_options.hpp"
+#include "caucus/messages.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
@@ -20,14 +21,19 @@ question asks(const Handle& whom, Ts... xs) {
   };
 }
 
+/// Sends a command as bytes; only a committed one counts as answered.
+question commits(const group_actor& group, const shared_bytes& payload);
+
 /// Asks the first of `all`, then the next, and so on, whoever the client is.
 question in_turn(std::vector<question> all);
 
 /// One of the ways to ask that are compared.
 struct way {
   std::string name;
-  question ask;
-  caf::actor_system* from;       ///< Whose actors ask.
+  question ask{};
+  caf::actor_system* from = nullptr; ///< Whose actors ask.
+  /// Instead of those two, for a way without actors: its rate over so long a time.
+  std::function<result<double>(std::chrono::nanoseconds)> run{};
   std::vector<double> reached{}; ///< Answers a second, by round.
 };
 

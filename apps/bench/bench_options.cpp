@@ -54,11 +54,17 @@ constexpr number_option number_options[] = {
 };
 
 constexpr std::pair<std::string_view, bench_mode> sub_commands[] = {
-  {"failover", bench_mode::failover},     {"wal", bench_mode::wal},
-  {"recovery", bench_mode::recovery},     {"restart", bench_mode::restart},
-  {"gc", bench_mode::collection},         {"snapshot", bench_mode::snapshot},
-  {"replicated", bench_mode::replicated}, {"remote", bench_mode::remote},
-  {"groups", bench_mode::groups},         {"node", bench_mode::node},
+  {"failover", bench_mode::failover},
+  {"wal", bench_mode::wal},
+  {"recovery", bench_mode::recovery},
+  {"restart", bench_mode::restart},
+  {"gc", bench_mode::collection},
+  {"snapshot", bench_mode::snapshot},
+  {"replicated", bench_mode::replicated},
+  {"remote", bench_mode::remote},
+  {"groups", bench_mode::groups},
+  {"large", bench_mode::large},
+  {"node", bench_mode::node},
 };
 
 std::string* find_file(bench_options& of, std::string_view name) {
@@ -136,6 +142,12 @@ void take_defaults_of_mode(bench_options& x) {
     x.clients = {1000};
     x.groups = 10'000;
   }
+  if (x.mode == bench_mode::large) {
+    x.rounds = 7;
+    x.seconds = 14;
+    x.clients = {64};
+    x.payload_bytes = 64 << 10;
+  }
   if (x.mode == bench_mode::recovery)
     x.rounds = 7;
   if (x.mode == bench_mode::restart) {
@@ -211,6 +223,8 @@ usage: caucus-bench          --data DIR [--clients 1,64,256,1000] [--payload 256
                              options of replicated
        caucus-bench groups   --data DIR [--groups 10000] [--clients 1000] [--payload 256]
                              [--seconds 30] [--rounds 5] [--nodes 3] [--json] [--keep]
+       caucus-bench large    --data DIR [--clients 64] [--payload 65536] [--seconds 14]
+                             [--rounds 7] [--nodes 3] [--json] [--keep]
 
 Without a command it measures throughput and latency. It starts a new cluster for each number of
 clients. Each client is an actor in the leader's process and has one command outstanding. It gets
@@ -237,6 +251,8 @@ restarted nodes have all acknowledged commands.
               is given.
   groups      runs all nodes in one process. Compares the commands that one group executes with
               those of a tenth of the groups and of all. Also tells the memory of an idle replica.
+  large       runs all nodes in one process. Compares large commands of random bytes with one plain
+              writer for each node, and with commands of JSON. Only here commands are compressed.
 
   --data DIR     directory for the nodes' data, not on tmpfs. The data is removed unless --keep.
   --clients N,…  number of clients, for each measurement
@@ -278,6 +294,8 @@ result<node_options> make_node_options(const bench_options& from) {
   options.tls_cert = from.tls_cert;
   options.tls_key = from.tls_key;
   options.tls_ca = from.tls_ca;
+  if (from.mode != bench_mode::large) // Else commands of one letter would never fill a log.
+    options.compress_bytes_min = 0;
   for (auto& [name, text] : from.node)
     if (auto done = set_option(options, name, text); !done)
       return done.reason();

@@ -19,6 +19,7 @@ enum class bench_mode : uint8_t {
   replicated,
   remote,
   groups,
+  large,
   node,
   help,
 };

@@ -23,12 +23,7 @@ question asks_in_turn(std::span<const group_actor> groups, const shared_bytes& p
   std::vector<question> each;
   each.reserve(groups.size());
   for (const auto& group : groups)
-    each.emplace_back(
-      [group, payload](caf::event_based_actor* self, const std::function<void(bool)>& then) {
-        self->request(group, caf::infinite, command{.payload = payload})
-          .then([then](const outcome& x) { then(x.kind == outcome_kind::committed); },
-                [then](const caf::error&) { then(false); });
-      });
+    each.push_back(commits(group, payload));
   return in_turn(std::move(each));
 }
 

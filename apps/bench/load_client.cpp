@@ -1,22 +1,9 @@
 #include "apps/bench/load_client.hpp"
 
 #include "apps/bench/bench_machine.hpp"
+#include "apps/bench/payloads.hpp"
 
 namespace caucus::bench {
-
-namespace {
-
-shared_bytes random_bytes(rng& random, size_t size) {
-  auto storage = std::make_shared_for_overwrite<std::byte[]>(size + sizeof(uint64_t));
-  for (size_t i = 0; i < size; i += sizeof(uint64_t)) {
-    auto word = random.next();
-    std::memcpy(storage.get() + i, &word, sizeof(word));
-  }
-  auto* first = storage.get();
-  return shared_bytes::window(std::move(storage), {first, size});
-}
-
-} // namespace
 
 void load_client::send_command() {
   auto payload = random_bytes(random(), payload_bytes());

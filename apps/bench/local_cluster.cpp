@@ -33,7 +33,7 @@ result<void> local_cluster::start(const std::string& directory) {
     options->members[node_id{id}] = {"127.0.0.1", (*ports)[id - 1]};
   for (uint64_t id = 1; id <= from_.nodes; ++id) {
     options->id = node_id{id};
-    options->data_directory = directory + "/" + std::to_string(id);
+    options->data_directory = directories.emplace_back(directory + "/" + std::to_string(id));
     auto started = node::start(system_, *options);
     if (!started)
       return started.reason();

@@ -23,8 +23,9 @@ public:
   result<std::vector<group_actor>> open_groups(size_t count);
 
   group_actor bytes;
-  std::vector<counter_actor> counters; ///< The replicated actor "typed" on each node.
-  std::string first_address;           ///< Of the node that leads.
+  std::vector<counter_actor> counters;  ///< The replicated actor "typed" on each node.
+  std::vector<std::string> directories; ///< Of each node.
+  std::string first_address;            ///< Of the node that leads.
 
 private:
   bool lead(const std::string& name);

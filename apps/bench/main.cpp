@@ -4,6 +4,7 @@
 #include "apps/bench/failover.hpp"
 #include "apps/bench/group_speed.hpp"
 #include "apps/bench/interference.hpp"
+#include "apps/bench/large_speed.hpp"
 #include "apps/bench/node_main.hpp"
 #include "apps/bench/recovery.hpp"
 #include "apps/bench/remote_speed.hpp"
@@ -36,6 +37,7 @@ int main(int argc, char** argv) {
     case bench_mode::replicated: passed = measure_replicated(*options); break;
     case bench_mode::remote: passed = measure_remote(*options); break;
     case bench_mode::groups: passed = measure_groups(*options); break;
+    case bench_mode::large: passed = measure_large(*options); break;
     case bench_mode::throughput: passed = measure_throughput(*options); break;
   }
   if (!passed) {

@@ -104,6 +104,15 @@ class Bench(unittest.TestCase):
         self.assertEqual(done.returncode, 0 if all(x["passed"] for x in [*speed["ratios"], memory]) else 1)
         self.assertEqual(list(self.data.iterdir()), [], "something was left behind")
 
+    def test_large_commands_are_measured_beside_the_disk(self):
+        done = self.run_bench("large", "--nodes", "1", "--clients", "4", "--seconds", "2", "--rounds", "1", "--json")
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        told = json.loads(done.stdout)
+        self.assertEqual([(x["of"], x["to"], x["wanted"]) for x in told["ratios"]],
+                         [("random bytes", "plain writers", 0.8), ("JSON", "random bytes", 1.0)])
+        self.assertEqual(done.returncode, 0 if all(x["passed"] for x in told["ratios"]) else 1)
+        self.assertEqual(list(self.data.iterdir()), [], "something was left behind")
+
     def test_a_replicated_actor_has_other_targets_for_one_caller_than_for_many(self):
         for clients, wanted in (("1", ["commands", "commands on a follower"]),
                                 ("8", ["commands", "queries", "queries by lease", "queries on all nodes"])):
