@@ -48,7 +48,7 @@ include(CheckIPOSupported)
 check_ipo_supported(RESULT has_ipo OUTPUT why_not LANGUAGES CXX)
 set_target_properties(caucus_sim PROPERTIES INTERPROCEDURAL_OPTIMIZATION_RELEASE ${has_ipo})
 target_compile_definitions(caucus_sim PRIVATE CAUCUS_SIM_VERSION="${PROJECT_VERSION}")
-target_link_libraries(caucus_sim PUBLIC nlohmann_json::nlohmann_json PRIVATE CLI11::CLI11 caucus_warnings)
+target_link_libraries(caucus_sim PUBLIC nlohmann_json::nlohmann_json PRIVATE CLI11::CLI11 caucus_lz4 caucus_warnings)
 
 add_executable(caucus-sim main.cpp)
 if(NOT CAUCUS_SANITIZE) # Which watches the library's allocator.

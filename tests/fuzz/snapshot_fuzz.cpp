@@ -2,7 +2,7 @@
 // a receiver of the same bytes decides alike. Checksums are put right, so that what lies behind
 // them is reached. Build with
 //   clang++ -std=c++20 -g -O1 -fsanitize=fuzzer,address,undefined -I. tests/fuzz/snapshot_fuzz.cpp
-//     testing/disk/*.cpp persistence/*.cpp
+//     testing/disk/*.cpp persistence/*/*.cpp -llz4
 //     membership/{configuration,configuration_codec,endpoint_codec,founding}.cpp
 //     raft/term_runs.cpp base/{assert,crc32c,errc,ids}.cpp
 // The test "fuzz: snapshot" plays tests/fuzz/snapshot and some thousand samples on every compiler.

@@ -3,7 +3,7 @@
 // Checksums are put right, so that what lies behind them is reached. Build with
 //   clang++ -std=c++20 -g -O1 -fsanitize=fuzzer,address,undefined -I.
 //     tests/fuzz/wal_{fuzz,decoder_checks,log_checks}.cpp
-//     testing/disk/*.cpp persistence/*.cpp
+//     testing/disk/*.cpp persistence/*/*.cpp -llz4
 //     membership/{configuration,configuration_codec,endpoint_codec,founding}.cpp
 //     raft/term_runs.cpp base/{assert,crc32c,errc,ids}.cpp
 // The test "fuzz: wal" plays tests/fuzz/wal and some thousand samples on every compiler.
