@@ -114,6 +114,7 @@ std::string to_text(const entry& x) {
     }
     case entry_kind::session: return to_text(x.id) + " session";
     case entry_kind::internal: return to_text(x.id) + " internal";
+    case entry_kind::compressed: return to_text(x.id) + " compressed";
   }
   return "?";
 }
