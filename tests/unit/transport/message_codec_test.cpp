@@ -229,7 +229,7 @@ TEST_SUITE("transport/message_codec") {
     CHECK_FALSE(decode(raw({0x94, 5, 1, 1, 1})).ok());       // Less than a row.
     CHECK_FALSE(decode(raw({0x95, 2, 1, 1, 1, 0xc3})).ok()); // A number for a bool.
     CHECK(decode(raw({0x98, 8, 1, 1, 4, 0, 0, 0, 0xc4, 0})).ok());
-    CHECK_FALSE(decode(raw({0x98, 8, 1, 1, 5, 0, 0, 0, 0xc4, 0})).ok()); // Unknown entry kind.
+    CHECK_FALSE(decode(raw({0x98, 8, 1, 1, 6, 0, 0, 0, 0xc4, 0})).ok()); // Unknown entry kind.
     CHECK(decode(raw({0x98, 9, 1, 1, 1, 0, 0, 0, 0xa0})).ok());
     CHECK_FALSE(decode(raw({0x98, 9, 1, 1, 30, 0, 0, 0, 0xa0})).ok()); // Unknown refusal.
     CHECK_FALSE(decode(raw({0x98, 9, 1, 1, 32, 0, 0, 0, 0xa0})).ok()); // "Timeout" refuses nothing.
