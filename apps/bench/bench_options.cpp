@@ -205,7 +205,7 @@ result<bench_options> parse_command_line(int argc, char** argv) {
 }
 
 std::string help_text() {
-  return R"(caucus-bench measures a cluster on this machine: real processes, loopback, real disks.
+  return R"(caucus-bench measures a cluster on this machine: real nodes, loopback, real disks.
 
 usage: caucus-bench          --data DIR [--clients 1,64,256,1000] [--payload 256] [--seconds 10]
                              [--nodes 3] [--json] [--keep]
@@ -254,9 +254,13 @@ restarted nodes have all acknowledged commands.
   large       runs all nodes in one process. Compares large commands of random bytes with one plain
               writer for each node, and with commands of JSON. Only here commands are compressed.
 
+replicated, remote, groups and large compare several ways to ask. These take turns and share
+--seconds, and use the first number of --clients. A ratio comes with its 95 % interval, which needs
+several rounds. Its verdict says "probably" if the target lies within that interval.
+
   --data DIR     directory for the nodes' data, not on tmpfs. The data is removed unless --keep.
   --clients N,…  number of clients, for each measurement
-  --payload N    size of a command in bytes; the content is random
+  --payload N    size of a command in bytes
   --seconds N    time per measurement, after the warm-up
   --nodes N      number of nodes
   --rounds N     number of kills, recoveries or repetitions
@@ -265,7 +269,7 @@ restarted nodes have all acknowledged commands.
                  caucus::shared_map; map, the same in a std::map; sized, a machine with nothing
                  to copy
   --rate N       commands a second, of all clients that send at a fixed rate
-  --groups N     number of groups on each node
+  --groups N     number of groups on each node; at least 20 for groups
   --tls-cert FILE, --tls-key FILE, --tls-ca FILE
                  the nodes encrypt their connections; the certificate must name 127.0.0.1
   --json         print one JSON object a line

@@ -35,7 +35,8 @@ bool report_memory(double replica_kib, const bench_options& options) {
                                         {"passed", passed}}
               << std::endl;
   else
-    std::printf("an idle replica: %.1f KiB (at most %.0f wanted)\n", replica_kib, replica_kib_max);
+    std::printf("an idle replica: %.1f KiB: %s %.0f\n", replica_kib, passed ? "at most" : "MISSES",
+                replica_kib_max);
   return passed;
 }
 

@@ -58,6 +58,15 @@ result<bool> compare_with_disk(caf::actor_system& system, local_cluster& nodes,
 } // namespace
 
 result<bool> measure_large(const bench_options& options) {
+  const node_options usual;
+  if (options.payload_bytes < usual.compress_bytes_min)
+    return error{errc::invalid_option, "--payload: this measurement needs at least "
+                                         + std::to_string(usual.compress_bytes_min)};
+  if (const auto room = usual.uncommitted_bytes_max / 2;
+      options.clients.front() * options.payload_bytes > room)
+    return error{errc::invalid_option, "--clients times --payload may be at most "
+                                         + std::to_string(room)
+                                         + ": a group refuses commands when too many bytes wait"};
   return with_local_cluster(options, [&](caf::actor_system& system, local_cluster& nodes) {
     return compare_with_disk(system, nodes, options);
   });

@@ -25,6 +25,7 @@ result<void> local_cluster::start(const std::string& directory) {
   if (!options)
     return options.reason();
   options->lease = true;
+  options->log_level = log_level::error; // They share the terminal with the results.
   const auto ports = free_ports(from_.nodes);
   if (!ports)
     return ports.reason();

@@ -175,6 +175,8 @@ class Bench(unittest.TestCase):
         self.refused("at least 3", "failover", "--nodes", "1")
         self.refused("at least 3", "gc", "--nodes", "1")
         self.refused("at least 20", "groups", "--groups", "5")
+        self.refused("at least 4096", "large", "--payload", "1000")
+        self.refused("--clients times --payload", "large", "--payload", "1048576")
         self.refused("--rate", "snapshot", "--rate", "0")
         self.refused("--state", "snapshot", "--state", "none")
 
