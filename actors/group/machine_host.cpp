@@ -10,6 +10,11 @@ namespace caucus {
 
 namespace {
 
+/// No fault of the application's code.
+struct broken_payload : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 /// While the application's code runs.
 class at_work {
 public:
@@ -88,6 +93,9 @@ bool machine_host::guarded(F&& work) {
   try {
     work();
     return true;
+  } catch (const broken_payload& why) {
+    fail({errc::machine_failed,
+          "entry " + std::to_string(executing_->value()) + " can't be executed: " + why.what()});
   } catch (...) {
     const auto where = executing_ ? "at entry " + std::to_string(executing_->value())
                                   : "after entry " + std::to_string(applied_.value());
@@ -205,7 +213,7 @@ outcome machine_host::execute(const raft::entry& next) {
   }
   executing_ = next.id.index;
   if (!payload) // To go on without it would leave this replica behind those that can read it.
-    throw std::runtime_error{payload.reason().what};
+    throw broken_payload{payload.reason().what};
   auto replied = how_.machine->apply(context, *payload);
   executing_.reset();
   if (replied) {

@@ -7,6 +7,7 @@
 #include "base/feature_level.hpp"
 #include "membership/configuration.hpp"
 #include "persistence/log/wal_options.hpp"
+#include "persistence/records/compressed_command.hpp"
 #include "raft/core_options.hpp"
 
 #include <algorithm>
@@ -18,6 +19,8 @@
 namespace caucus {
 
 namespace {
+
+static_assert(persistence::expanded_bytes_max == proposal_bytes_limit);
 
 using o = node_options;
 constexpr uint64_t kib = 1024;

@@ -22,8 +22,7 @@ result<bool> compare_ways(caf::actor_system& system, local_cluster& nodes,
   for (const auto& counter : nodes.counters)
     queries.push_back(asks<uint64_t>(counter, caf::get_atom{}));
   std::vector<way> ways{
-    {"commands by bytes",
-     asks<outcome>(nodes.bytes, command{.payload = shared_bytes::copy_of(payload)}), &system},
+    {"commands by bytes", commits(nodes.bytes, shared_bytes::copy_of(payload)), &system},
     {"commands", asks<uint64_t>(leader, caf::put_atom{}, payload), &system},
     {"queries", queries.front(), &system},
     {"queries by lease", asks<uint64_t>(reading(leader, consistency::lease), caf::get_atom{}),

@@ -20,7 +20,7 @@ def strace_problem():
 
 
 class SlowSync(ProcessTest):
-    def slow_cluster(self, count, options, delay):
+    def slow_cluster(self, count, options):
         problem = strace_problem()
         if problem:
             self.skipTest(problem)
@@ -29,13 +29,13 @@ class SlowSync(ProcessTest):
             # -D: strace is the node's grandchild, so that signals reach the node itself.
             node.prefix = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "-e",
                            "trace=fdatasync,fsync,sync_file_range,msync", "-e",
-                           f"inject=fdatasync,fsync:delay_enter={int(delay * 1e6)}"]
+                           f"inject=fdatasync,fsync:delay_enter={int(DELAY * 1e6)}"]
         cluster.start()
         cluster.leader(60)
         return cluster
 
     def test_a_sync_of_several_short_election_timeouts_costs_no_leadership(self):
-        cluster = self.slow_cluster(1, ["--tick-ms", "4"], DELAY)
+        cluster = self.slow_cluster(1, ["--tick-ms", "4"])
         term = cluster.status_of(cluster.node(1))["term"]
         shell = cluster.shell()
         for count in range(1, 4):
@@ -43,7 +43,7 @@ class SlowSync(ProcessTest):
         self.assertEqual(cluster.status_of(cluster.node(1))["term"], term)
 
     def test_delaying_every_sync_delays_every_reply(self):
-        cluster = self.slow_cluster(3, ["--tick-ms", "50"], DELAY)
+        cluster = self.slow_cluster(3, ["--tick-ms", "50"])
         shells = [cluster.shell(node.client) for node in cluster.nodes]
         for shell in shells:
             shell.ask("get")

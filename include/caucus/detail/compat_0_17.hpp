@@ -41,9 +41,10 @@ requires caucus::spelling::is_standard_optional<T> error inspect(Processor& f, T
   if (auto failed = f(has_value))
     return failed;
   if constexpr (Processor::writes_state) {
-    x.reset();
     if (has_value)
       x.emplace();
+    else
+      x.reset();
   }
   return has_value ? f(*x) : error{};
 }

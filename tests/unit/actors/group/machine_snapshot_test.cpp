@@ -159,6 +159,18 @@ TEST_CASE("who listens hears at once what a loaded snapshot has left out") {
   CHECK(*missed == 3);
 }
 
+TEST_CASE("a command that doesn't expand quarantines the group, and blames no machine") {
+  lone_machine machine{std::make_unique<tally_machine>()};
+  auto broken = command_at(1, "not compressed");
+  broken.body.kind = raft::entry_kind::compressed;
+  machine.apply(broken);
+  const auto& seen = machine.take_view();
+  REQUIRE(seen.fault);
+  CHECK(seen.fault->what
+        == "entry 1 can't be executed: the command is compressed by the unknown method 110");
+  CHECK_FALSE(seen.view);
+}
+
 TEST_CASE("a view is of its index, whatever is applied before it's written") {
   lone_machine machine{std::make_unique<tally_machine>()};
   machine.apply(command_at(1, "a"));

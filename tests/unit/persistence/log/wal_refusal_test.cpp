@@ -136,7 +136,8 @@ TEST_SUITE("persistence/wal_refusal") {
     const auto refused = try_start_on(content, fresh);
     REQUIRE_FALSE(refused.ok());
     CHECK(refused.reason().code == errc::version_mismatch);
-    CHECK(mentions(refused.reason(), "kind 200, which this build doesn't read (it reads 1 to 13"));
+    CHECK(mentions(refused.reason(),
+                   "kind 200, which this build doesn't read (it reads 1 to 13, 129 and 139)"));
   }
 
   TEST_CASE("another node's or cluster's directory is refused and not touched (O-05)") {
