@@ -75,9 +75,9 @@ private:
   }
 
   void greet(const wish& x, const tls::credentials_ptr& own, tcp::socket socket) {
-    stream to{std::move(socket)};
+    auto to = stream::dialled(std::move(socket), x.to.where, x.to.by);
     if (own)
-      to.encrypted = std::make_shared<tls::session>(own->current(), to.socket.native_handle(),
+      to.encrypted = std::make_shared<tls::session>(own->current(), to.surface(),
                                                     tls::expected_node{x.to.where.host, x.to.who});
     auto done = x.done;
     if (own && own->is_optional())

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/ids.hpp"
+#include "base/peer_transport.hpp"
 #include "transport/tls/credentials.hpp"
 #include "transport/visitors.hpp"
 
@@ -15,6 +16,7 @@ struct destination {
   std::chrono::milliseconds timeout{};
   tls::credentials_ptr own{}; ///< The connection is encrypted with these; null: it is plain.
   node_id who{};              ///< Whose certificate it has to be; 0: any node's.
+  peer_transport by = peer_transport::tcp;
 };
 
 /// Connects programs without a node to nodes. All of a process share one, with one I/O thread: it

@@ -44,11 +44,12 @@ void tune(tcp::socket& socket) {
 
 connection::connection(stream over, direction who, connection_owner& owner)
   : socket_{std::move(over.socket)},
+    top_{over.top()},
     encrypted_{std::move(over.encrypted)},
     owner_{owner},
     direction_{who},
     remote_{remote_of(socket_)},
-    queue_{socket_.native_handle(), greeting_queue_bytes_max, encrypted_.get()} {
+    queue_{socket_.native_handle(), greeting_queue_bytes_max, top_.get()} {
   tune(socket_);
 }
 
@@ -62,24 +63,22 @@ std::optional<std::chrono::microseconds> connection::round_trip() {
 }
 
 void connection::start() {
-  if (encrypted_ && !encrypted_->is_ready())
+  if (top_ && !top_->is_ready())
     shake_hands();
   else
     read_more();
 }
 
 void connection::shake_hands() {
-  switch (encrypted_->shake_hands()) {
-    case tls::session::status::wants_read:
-      return wait(tcp::socket::wait_read, &connection::shake_hands);
-    case tls::session::status::wants_write:
-      return wait(tcp::socket::wait_write, &connection::shake_hands);
-    case tls::session::status::done:
+  switch (top_->shake_hands()) {
+    case layer::status::wants_read: return wait(tcp::socket::wait_read, &connection::shake_hands);
+    case layer::status::wants_write: return wait(tcp::socket::wait_write, &connection::shake_hands);
+    case layer::status::done:
       if (is_write_awaited_)
         write_more();
       return read_more();
     default:
-      const auto why = encrypted_->failure();
+      const auto why = top_->failure();
       return close({why.code, to_string(remote_) + ": " + why.what});
   }
 }
@@ -115,7 +114,7 @@ void connection::act_on(send_queue::outcome outcome) {
 void connection::wait_writable() {
   if (phase_ == phase::closed)
     return;
-  if (encrypted_ && !encrypted_->is_ready())
+  if (top_ && !top_->is_ready())
     is_write_awaited_ = true;
   else
     wait(tcp::socket::wait_write, &connection::write_more);
@@ -146,8 +145,8 @@ void connection::confirm() {
 void connection::refuse(frame last) {
   send(just(std::move(last)));
   phase_ = phase::refused;
-  if (encrypted_)
-    encrypted_->end();
+  if (top_)
+    top_->end();
   // Closing at once could make the peer's kernel drop the refusal unread.
   error_code ignored;
   socket_.shutdown(tcp::socket::shutdown_send, ignored);
@@ -184,11 +183,11 @@ steady_clock::duration connection::unused(steady_clock::time_point now) {
 }
 
 void connection::read_more() {
-  if (encrypted_) {
-    if (encrypted_->has_more())
-      asio::post(socket_.get_executor(), [self = shared_from_this()] { self->read_encrypted(); });
+  if (top_) {
+    if (top_->has_more())
+      asio::post(socket_.get_executor(), [self = shared_from_this()] { self->read_layer(); });
     else
-      wait(tcp::socket::wait_read, &connection::read_encrypted);
+      wait(tcp::socket::wait_read, &connection::read_layer);
     return;
   }
   const auto room = input_.writable();
@@ -198,19 +197,17 @@ void connection::read_more() {
                           });
 }
 
-void connection::read_encrypted() {
+void connection::read_layer() {
   if (phase_ == phase::closed)
     return;
-  const auto [is, bytes] = encrypted_->read(input_.writable());
+  const auto [is, bytes] = top_->read(input_.writable());
   switch (is) {
-    case tls::session::status::done: return on_read({}, bytes);
-    case tls::session::status::wants_read:
-      return wait(tcp::socket::wait_read, &connection::read_encrypted);
-    case tls::session::status::wants_write:
-      return wait(tcp::socket::wait_write, &connection::read_encrypted);
-    case tls::session::status::ended: return on_read(asio::error::eof, 0);
-    case tls::session::status::failed:
-      const auto why = encrypted_->failure();
+    case layer::status::done: return on_read({}, bytes);
+    case layer::status::wants_read: return wait(tcp::socket::wait_read, &connection::read_layer);
+    case layer::status::wants_write: return wait(tcp::socket::wait_write, &connection::read_layer);
+    case layer::status::ended: return on_read(asio::error::eof, 0);
+    case layer::status::failed:
+      const auto why = top_->failure();
       return close({why.code, to_string(remote_) + ": " + why.what});
   }
 }

@@ -34,7 +34,7 @@ public:
   virtual void on_closed(const connection_ptr& which, const error& reason) = 0;
 };
 
-/// One TCP connection, plain or encrypted: frames in, frames out. All on the I/O thread except
+/// One TCP connection, with or without layers: frames in, frames out. All on the I/O thread except
 /// `send`, which any thread may call. The descriptor is closed by the destructor and not before, so
 /// that a sender never writes into another connection's socket.
 class connection : public std::enable_shared_from_this<connection> {
@@ -54,7 +54,7 @@ public:
     uint64_t queue_bytes_max = 0;
   };
 
-  /// If it is encrypted, the handshake may be done already.
+  /// If it has layers, their handshake may be done already.
   connection(stream over, direction who, connection_owner& owner);
 
   /// Shakes hands, if that is to be done, and starts to read.
@@ -99,7 +99,7 @@ public:
 private:
   void shake_hands();
   void read_more();
-  void read_encrypted();
+  void read_layer();
   void on_read(const error_code& status, size_t bytes);
   void go_on();
   /// Hands complete frames over; true if more should be read.
@@ -112,6 +112,7 @@ private:
   void wait(tcp::socket::wait_type what, void (connection::*next)());
 
   tcp::socket socket_;
+  const layer_ptr top_; ///< Null: plain TCP.
   const tls::session_ptr encrypted_;
   connection_owner& owner_;
   const direction direction_;

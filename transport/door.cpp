@@ -2,6 +2,7 @@
 
 #include "transport/hello.hpp"
 #include "transport/last_descriptors.hpp"
+#include "transport/moved_socket.hpp"
 #include "transport/wire_format.hpp"
 
 #include <sys/socket.h>
@@ -41,6 +42,10 @@ void door::start(ways where_to) {
   thread_.start("caucus.door");
 }
 
+void door::take_back(stream x) {
+  move_to(*io(), std::move(x), [this](stream moved) { let_in(std::move(moved)); });
+}
+
 void door::admit_only_http(std::function<void()> done) {
   asio::post(*io(), [this, done = std::move(done)] {
     ways_ = {.on_http = std::move(ways_.on_http)};
@@ -60,16 +65,20 @@ void door::stop(std::function<void()> last) {
   });
 }
 
-void door::let_in(tcp::socket socket) {
+void door::let_in(stream x) {
   if (is_closed_)
     return; // The socket closes itself.
   const bool is_crowded =
     waiting_.size() >= waiting_max_
-    || (waiting_.size() >= waiting_min && is_near_limit(socket.native_handle(), 4));
+    || (waiting_.size() >= waiting_min && is_near_limit(x.socket.native_handle(), 4));
   if (is_crowded) // A hello takes milliseconds: who waits longest says nothing.
     send_away(waiting_.begin(), {});
-  waiting_.push_back(std::make_shared<visitor>(std::move(socket)));
-  wait_for(frame_header_bytes, std::prev(waiting_.end()));
+  waiting_.push_back(std::make_shared<visitor>(std::move(x)));
+  const auto whom = std::prev(waiting_.end());
+  if ((*whom)->is_at.tunnel)
+    look_inside(whom);
+  else
+    wait_for(frame_header_bytes, whom);
 }
 
 void door::wait_for(size_t bytes, place whom) {
@@ -85,7 +94,7 @@ void door::wait(tcp::socket::wait_type what, place whom) {
       return;
     if (status)
       send_away(whom, {});
-    else if (x->is_at.encrypted)
+    else if (x->is_at.top())
       look_inside(whom);
     else
       look(whom);
@@ -103,13 +112,9 @@ void door::look(place whom) {
   }
   const auto has = static_cast<size_t>(std::max<ssize_t>(count, 0));
   const auto seen = look_at(std::span{bytes}.first(has));
-  if (seen.who == speaker::tls && own_) {
-    make_room_for_handshake();
-    wake_at(x.is_at.socket, 1);
-    x.is_at.encrypted =
-      std::make_shared<tls::session>(own_->current(), x.is_at.socket.native_handle());
-    look_inside(whom);
-  } else if (seen.who != speaker::unknown)
+  if (seen.who == speaker::tls && own_)
+    begin_tls(whom);
+  else if (seen.who != speaker::unknown)
     show_way(whom, seen);
   else if (has < x.wanted && ++x.vain_looks > vain_looks_max)
     send_away(whom, {});
@@ -117,21 +122,27 @@ void door::look(place whom) {
     wait_for(seen.wanted, whom);
 }
 
-void door::make_room_for_handshake() {
+void door::begin_tls(place whom) {
   const auto is_encrypted = [](const auto& x) { return x->is_at.encrypted != nullptr; };
   if (std::count_if(waiting_.begin(), waiting_.end(), is_encrypted) >= handshakes_max)
     send_away(std::find_if(waiting_.begin(), waiting_.end(), is_encrypted), {});
+  auto& x = (*whom)->is_at;
+  wake_at(x.socket, 1);
+  x.encrypted = std::make_shared<tls::session>(own_->current(), x.surface());
+  look_inside(whom);
 }
 
 void door::look_inside(place whom) {
-  using status = tls::session::status;
-  auto& inside = *(*whom)->is_at.encrypted;
+  using status = layer::status;
+  auto& inside = *(*whom)->is_at.top();
   std::array<std::byte, first_bytes_max> bytes;
-  tls::session::progress at{inside.is_ready() ? status::done : inside.shake_hands()};
+  layer::progress at{inside.is_ready() ? status::done : inside.shake_hands()};
   if (at.is == status::done)
     at = inside.peek(bytes);
   const auto seen = look_at(std::span{bytes}.first(at.bytes));
-  if (seen.who != speaker::unknown)
+  if (seen.who == speaker::tls && own_ && !(*whom)->is_at.encrypted)
+    begin_tls(whom);
+  else if (seen.who != speaker::unknown)
     show_way(whom, seen);
   else if (at.is == status::wants_read)
     wait(tcp::socket::wait_read, whom);
@@ -146,7 +157,8 @@ void door::show_way(place whom, const first_look& seen) {
   const auto& way = seen.who == speaker::http ? ways_.on_http
                     : is_client               ? ways_.on_client
                                               : ways_.on_member;
-  if (seen.who == speaker::stranger || seen.who == speaker::tls || !way) {
+  const bool is_nested = seen.who == speaker::http && (*whom)->is_at.tunnel;
+  if (seen.who == speaker::stranger || seen.who == speaker::tls || is_nested || !way) {
     send_away(whom, seen.why);
     return;
   }

@@ -14,8 +14,8 @@ namespace caucus::transport {
 
 /// Accepts whoever comes to a node's port and finds out who speaks there, on a thread of its own:
 /// strangers cost those who are known nothing. Bytes are looked at and left in the socket, so that
-/// whoever takes the connection over reads it from its beginning. Of who speaks TLS, what is inside
-/// is looked at like that; the door shakes hands.
+/// whoever takes the connection over reads it from its beginning. The inside of TLS and of a
+/// WebSocket is looked at like that; the door shakes hands for TLS.
 class door {
 public:
   /// What becomes of those who have spoken. Called on the door's thread.
@@ -38,6 +38,8 @@ public:
   /// Binds and listens, see `acceptor::open`.
   result<void> open(const endpoint& where) { return acceptor_.open(where); }
   void start(ways where_to);
+  /// Of an HTTP connection that has become a WebSocket: who speaks inside? Any thread.
+  void take_back(stream x);
   /// All others are hung up on from now on. Then runs `done` on the door's thread; doesn't wait.
   void admit_only_http(std::function<void()> done);
   /// Runs `last` on the door's thread when nobody is let in any more, and ends it.
@@ -49,7 +51,7 @@ public:
 
 private:
   struct visitor {
-    explicit visitor(tcp::socket accepted) : is_at{std::move(accepted)} {}
+    explicit visitor(stream accepted) : is_at{std::move(accepted)} {}
 
     stream is_at;
     steady_clock::time_point since = steady_clock::now();
@@ -59,12 +61,12 @@ private:
   };
   using place = std::list<std::shared_ptr<visitor>>::iterator;
 
-  void let_in(tcp::socket socket);
+  void let_in(stream x);
   void wait_for(size_t bytes, place whom);
   void wait(tcp::socket::wait_type what, place whom);
   void look(place whom);
   void look_inside(place whom);
-  void make_room_for_handshake();
+  void begin_tls(place whom);
   void show_way(place whom, const first_look& seen);
   void send_away(place whom, const error& why);
   void sweep_later();

@@ -39,10 +39,11 @@ private:
 /// `run` gets the connection on the thread of `to`.
 template <class Run>
 void move_to(asio::io_context& to, stream x, Run run) {
-  asio::post(to, [&to, moved = moved_socket{std::move(x.socket)},
-                  encrypted = std::move(x.encrypted), run = std::move(run)]() mutable {
-    run(stream{std::move(moved).arrive(to), std::move(encrypted)});
-  });
+  asio::post(to,
+             [&to, moved = moved_socket{std::move(x.socket)}, encrypted = std::move(x.encrypted),
+              tunnel = std::move(x.tunnel), run = std::move(run)]() mutable {
+               run(stream{std::move(moved).arrive(to), std::move(encrypted), std::move(tunnel)});
+             });
 }
 
 } // namespace caucus::transport

@@ -1,6 +1,6 @@
 #include "transport/send_queue.hpp"
 
-#include "transport/tls/session.hpp"
+#include "transport/layer.hpp"
 
 #include <array>
 #include <cerrno>
@@ -126,8 +126,8 @@ bool send_queue::write_batch(outcome& why) {
 }
 
 ssize_t send_queue::send(std::span<iovec> parts) const {
-  if (encrypted_ != nullptr)
-    return encrypted_->send(parts);
+  if (top_ != nullptr)
+    return top_->send(parts);
   msghdr header{};
   header.msg_iov = parts.data();
   header.msg_iovlen = parts.size();

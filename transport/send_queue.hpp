@@ -12,11 +12,9 @@
 
 struct iovec;
 
-namespace caucus::tls {
-class session;
-}
-
 namespace caucus::transport {
+
+class layer;
 
 /// What waits to be written to one socket. Whoever finds the socket idle writes at once, on its own
 /// thread and without blocking: no hop on the way of a single message. Who finds a writer at work
@@ -33,10 +31,10 @@ public:
     failed,  ///< The socket is broken: close it. `last_errno` says how.
   };
 
-  /// `descriptor` is non-blocking and stays open as long as this object lives. So does `encrypted`,
-  /// which is over it; null: plain TCP.
-  send_queue(int descriptor, uint64_t bytes_max, tls::session* encrypted = nullptr)
-    : descriptor_{descriptor}, encrypted_{encrypted}, bytes_max_{bytes_max} {}
+  /// `descriptor` is non-blocking and stays open as long as this object lives. So does `top`, which
+  /// is over it; null: plain TCP.
+  send_queue(int descriptor, uint64_t bytes_max, layer* top = nullptr)
+    : descriptor_{descriptor}, top_{top}, bytes_max_{bytes_max} {}
 
   /// For all that is pushed from now on.
   void set_bytes_max(uint64_t bytes);
@@ -80,7 +78,7 @@ private:
   void advance(size_t written);
 
   const int descriptor_;
-  tls::session* const encrypted_;
+  layer* const top_;
 
   mutable std::mutex mutex_;
   uint64_t bytes_max_;

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/endpoint.hpp"
+#include "base/peer_transport.hpp"
 #include "transport/asio.hpp"
 #include "transport/tls/session.hpp"
 
@@ -12,8 +14,21 @@ namespace caucus::transport {
 
 /// An open connection, plain or encrypted. Without a lock: one thread at a time.
 struct stream {
-  stream(tcp::socket x, tls::session_ptr over = {})
-    : socket{std::move(x)}, encrypted{std::move(over)} {}
+  stream(tcp::socket x, tls::session_ptr over = {}, layer_ptr through = {})
+    : socket{std::move(x)}, encrypted{std::move(over)}, tunnel{std::move(through)} {}
+
+  /// Of a socket that has reached `place`. Nothing is sent before the handshake.
+  static stream dialled(tcp::socket x, const endpoint& place, peer_transport how);
+  /// From now on all goes through a WebSocket, whose request was accepted. What was encrypted until
+  /// now ends at a proxy, and proves nothing about who speaks inside.
+  void begin_tunnel();
+
+  /// What reads and writes go through; null: the socket itself.
+  [[nodiscard]] layer_ptr top() const { return encrypted ? encrypted : tunnel; }
+  /// What another layer would lie on.
+  [[nodiscard]] ground surface() {
+    return encrypted || tunnel ? ground{top()} : ground{socket.native_handle()};
+  }
 
   /// As the socket's own, which has to be non-blocking. After `would_block`, what was to be written
   /// comes again.
@@ -22,7 +37,7 @@ struct stream {
   /// `done(error_code)` when there is something to read, an end perhaps.
   template <class Done>
   void async_wait_read(Done done) {
-    if (encrypted && encrypted->has_more())
+    if (const auto over = top(); over && over->has_more())
       asio::post(socket.get_executor(), [done = std::move(done)]() mutable { done(error_code{}); });
     else
       socket.async_wait(tcp::socket::wait_read, std::move(done));
@@ -30,7 +45,7 @@ struct stream {
   /// `done(error_code, size_t)` keeps this object alive.
   template <class Done>
   void async_read_some(asio::mutable_buffer into, Done done) {
-    if (!encrypted)
+    if (!top())
       return socket.async_read_some(into, std::move(done));
     async_wait_read([this, into, done = std::move(done)](error_code failed) mutable {
       const auto bytes = failed ? 0 : read_some(into, failed);
@@ -44,7 +59,8 @@ struct stream {
   void end();
 
   tcp::socket socket;
-  tls::session_ptr encrypted; ///< Over the socket; null: plain TCP.
+  tls::session_ptr encrypted; ///< Over the tunnel, if there is one; null: plain.
+  layer_ptr tunnel;           ///< A WebSocket; null: none.
 };
 
 } // namespace caucus::transport

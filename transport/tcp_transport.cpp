@@ -10,9 +10,11 @@
 
 namespace caucus::transport {
 
-tcp_transport::tcp_transport(transport_limits limits, tls::credentials_ptr own)
+tcp_transport::tcp_transport(transport_limits limits, tls::credentials_ptr own,
+                             peer_transport dials_by)
   : limits_{limits},
     own_{std::move(own)},
+    dials_by_{dials_by},
     door_{limits.hello_timeout, limits.strangers_max, own_},
     clients_{door_.io(), limits.frame_bytes_max, own_} {}
 
@@ -339,9 +341,11 @@ void tcp_transport::keep_alive(const connection_ptr& link, time_point now) {
   link->send(just(make_keep_alive()));
 }
 
-result<std::unique_ptr<transport>>
-make_tcp_transport(const endpoint& listen, transport_limits limits, tls::credentials_ptr own) {
-  auto x = std::make_unique<tcp_transport>(limits, std::move(own));
+result<std::unique_ptr<transport>> make_tcp_transport(const endpoint& listen,
+                                                      transport_limits limits,
+                                                      tls::credentials_ptr own,
+                                                      peer_transport dials_by) {
+  auto x = std::make_unique<tcp_transport>(limits, std::move(own), dials_by);
   if (auto bound = x->listen(listen); !bound)
     return std::move(bound).reason();
   return std::unique_ptr<transport>{std::move(x)};

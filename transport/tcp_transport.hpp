@@ -27,7 +27,8 @@ namespace caucus::transport {
 class tcp_transport final : public transport, private connection_owner {
 public:
   /// `own` null: without TLS.
-  explicit tcp_transport(transport_limits limits, tls::credentials_ptr own = {});
+  explicit tcp_transport(transport_limits limits, tls::credentials_ptr own = {},
+                         peer_transport dials_by = peer_transport::tcp);
   ~tcp_transport() override;
 
   result<void> listen(const endpoint& where) { return door_.open(where); }
@@ -156,6 +157,7 @@ private:
 
   transport_limits limits_;
   const tls::credentials_ptr own_;
+  const peer_transport dials_by_;
   io_thread thread_;
   asio::io_context& io_{*thread_.io()};
   asio::steady_timer sweep_timer_{io_};

@@ -79,12 +79,11 @@ void tcp_transport::on_dialled(node_id id, peer_role role, result<dial::reached>
 }
 
 stream tcp_transport::secure(tcp::socket socket, node_id id, const channel& way) const {
-  if (!own_ || !way.plain_because.empty())
-    return socket;
-  const auto descriptor = socket.native_handle();
-  return {std::move(socket),
-          std::make_shared<tls::session>(own_->current(), descriptor,
-                                         tls::expected_node{way.reached->host, id})};
+  auto x = stream::dialled(std::move(socket), *way.reached, dials_by_);
+  if (own_ && way.plain_because.empty())
+    x.encrypted = std::make_shared<tls::session>(own_->current(), x.surface(),
+                                                 tls::expected_node{way.reached->host, id});
+  return x;
 }
 
 void tcp_transport::abandon_dial(channel& way) {

@@ -2,6 +2,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
+#include "base/peer_transport.hpp"
 #include "base/result.hpp"
 #include "membership/founding.hpp"
 #include "raft/message.hpp"
@@ -160,8 +161,8 @@ public:
 
 /// Binds `listen` at once (`in_use` names the address), so that a start fails before anything is
 /// written. With `own`, connections are encrypted, and who comes has to show who it is.
-result<std::unique_ptr<transport>> make_tcp_transport(const endpoint& listen,
-                                                      transport_limits limits = {},
-                                                      tls::credentials_ptr own = {});
+result<std::unique_ptr<transport>>
+make_tcp_transport(const endpoint& listen, transport_limits limits = {},
+                   tls::credentials_ptr own = {}, peer_transport dials_by = peer_transport::tcp);
 
 } // namespace caucus::transport

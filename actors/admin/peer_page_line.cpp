@@ -54,7 +54,7 @@ void peer_page_line::dial(size_t place) {
     return;
   }
   const auto& places = how_.known.places;
-  dialler->connect({places.at(place), connect_max, *own, how_.peer}, shared_from_this(),
+  dialler->connect({places.at(place), connect_max, *own, how_.peer, how_.by}, shared_from_this(),
                    [self = shared_from_this(), place](const auto& link) {
                      if (link.ok())
                        self->open(*link);

@@ -22,6 +22,7 @@ public:
     std::shared_ptr<page_callers> callers;
     tls::identity_files certificate{}; ///< None: without TLS.
     bool is_tls_optional = false;
+    peer_transport by = peer_transport::tcp;
   };
 
   static constexpr size_t questions_max = 256;

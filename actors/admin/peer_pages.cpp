@@ -61,7 +61,8 @@ result<std::shared_ptr<peer_page_line>> peer_pages::line_to(node_id peer) {
                           .dialler = dialler_,
                           .callers = callers_,
                           .certificate = {options.tls_cert, options.tls_key, options.tls_ca},
-                          .is_tls_optional = options.tls_optional});
+                          .is_tls_optional = options.tls_optional,
+                          .by = options.peer_transport});
   return line;
 }
 

@@ -7,7 +7,9 @@
 #include "actors/workers/boot_clock.hpp"
 #include "actors/workers/caf_spelling.hpp"
 #include "caucus/node_connector.hpp"
+#include "caucus/options.hpp"
 
+#include <caf/actor_system_config.hpp>
 #include <caf/make_actor.hpp>
 
 namespace caucus {
@@ -53,13 +55,18 @@ result<void> check_name(const std::string& name) {
   return {};
 }
 
-caf::actor make_port_connector(caf::actor_system& system, const std::string& name,
-                               std::shared_ptr<transport::client_dialler> dialler,
-                               tls::credentials_ptr own) {
+result<peer_transport> chosen_transport(const caf::actor_system& system) {
+  const auto text = caf::get_or(system.config(), "peer-transport", std::string{"tcp"});
+  node_options told;
+  if (auto done = set_option(told, "peer-transport", text); !done)
+    return done.reason();
+  return told.peer_transport;
+}
+
+caf::actor make_port_connector(caf::actor_system& system, port_connector::setup how) {
   caf::actor_config config;
   return caf::actor_cast<caf::actor>(caf::make_actor<port_connector, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config,
-    port_connector::setup{name, std::move(dialler), reach_max, std::move(own)}));
+    system.next_actor_id(), system.node(), &system, config, std::move(how)));
 }
 
 caf::strong_actor_ptr open_with(caf::actor_system& system, connection& to,
@@ -90,8 +97,12 @@ caf::strong_actor_ptr open_connection(caf::actor_system& system, const std::stri
   const auto own = shown_certificate(system);
   if (ready && !own)
     ready = own.reason();
+  const auto by = chosen_transport(system);
+  if (ready && !by)
+    ready = by.reason();
   return open_with(system, to, ready, [&] {
-    return make_port_connector(system, name, transport::client_dialler::shared(), *own);
+    return make_port_connector(system,
+                               {name, transport::client_dialler::shared(), reach_max, *own, *by});
   });
 }
 

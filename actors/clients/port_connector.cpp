@@ -54,7 +54,7 @@ void port_connector::connect(caf::mailbox_element& asked, const endpoint& where)
   const auto x = std::make_shared<attempt>(system);
   x->found = std::move(found);
   x->reply = reply_address::of(asked, caf::strong_actor_ptr{ctrl()});
-  how_.dialler->connect({where, how_.patience, how_.own}, std::move(listener),
+  how_.dialler->connect({where, how_.patience, how_.own, {}, how_.by}, std::move(listener),
                         [x, where](result<transport::client_link_ptr> link) {
                           if (!link) {
                             x->reply->deliver(caf::make_message(caf::make_error(

@@ -20,6 +20,7 @@ public:
     std::shared_ptr<transport::client_dialler> dialler;
     std::chrono::milliseconds patience{}; ///< For each address of a host, and for its answer.
     tls::credentials_ptr own{};           ///< Null: connections are plain.
+    peer_transport by = peer_transport::tcp;
   };
 
   port_connector(caf::actor_config& config, setup how)

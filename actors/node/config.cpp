@@ -128,6 +128,8 @@ config::config() {
     .add(admin_, name("admin"),
          "another port for browsers and operators: without encryption, and nobody is asked for a "
          "certificate")
+    .add(peer_transport_, name("peer-transport"),
+         "how to connect to nodes: tcp, or http, which passes reverse proxies [tcp]")
     .add(log_level_, name("log-level"), "error, warning, info or debug [info]");
   opt_group numbers{custom_options_, own_category};
   for (const auto& option : option_table())
@@ -282,7 +284,8 @@ result<node_options> config::node() const {
     x.tls_optional = tls_optional_;
   for (const auto& [option, told] :
        {std::pair{"admin", &admin_}, std::pair{"log-level", &log_level_},
-        std::pair{"join-at", &join_at_}, std::pair{"advertise", &advertise_}})
+        std::pair{"join-at", &join_at_}, std::pair{"advertise", &advertise_},
+        std::pair{"peer-transport", &peer_transport_}})
     if (!told->empty())
       if (auto done = set_option(x, option, *told); !done)
         return done.reason();

@@ -22,7 +22,8 @@ result<shared_bytes> ask_member(const node_context& node, const endpoint& where,
                                               options.tls_optional, [](const auto&) {});
   if (!own)
     return own.reason();
-  return send_lone_command({where, patience, *own}, cluster::join_desk_name, request);
+  return send_lone_command({where, patience, *own, {}, options.peer_transport},
+                           cluster::join_desk_name, request);
 }
 
 /// `invalid_change`: the cluster says no.

@@ -126,6 +126,15 @@ result<void> set_log_level(node_options& options, std::string_view text) {
   return {};
 }
 
+result<void> set_peer_transport(node_options& options, std::string_view text) {
+  const auto how = parse_peer_transport(text);
+  if (!how)
+    return error{errc::invalid_option,
+                 "--peer-transport is tcp or http, not '" + std::string{text} + "'"};
+  options.peer_transport = *how;
+  return {};
+}
+
 /// How many letters have to be changed, added or left out to get from one name to the other.
 size_t letters_between(std::string_view from, std::string_view to) {
   std::vector<size_t> row(to.size() + 1);
@@ -273,8 +282,10 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
       return set_switch(options, option, *as_switch, text);
     uint64_t value = 0;
     auto [end, status] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (status != std::errc{} || end != text.data() + text.size() || value < option.min
-        || value > option.max)
+    if (status == std::errc{} && end != text.data() + text.size())
+      return error{errc::invalid_option,
+                   out_of_range(option, text).what + ": write a whole number without a unit"};
+    if (status != std::errc{} || value < option.min || value > option.max)
       return out_of_range(option, text);
     options.*std::get<uint64_t node_options::*>(option.member) = value;
     return {};
@@ -292,6 +303,8 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
     return set_admin(options, text);
   if (name == "log-level")
     return set_log_level(options, text);
+  if (name == "peer-transport")
+    return set_peer_transport(options, text);
   const auto similar = similar_option(name);
   return error{errc::invalid_option,
                "there is no option '" + std::string{name} + "'"

@@ -50,7 +50,8 @@ result<std::unique_ptr<transport::transport>> make_transport(const node_options&
   // A peer that is silent for two election timeouts is as good as gone.
   auto silence = options.tick_ms * options.election_ticks * 2;
   limits.idle_timeout = std::chrono::milliseconds{std::max<uint64_t>(silence, 1000)};
-  auto made = transport::make_tcp_transport(*listen, limits, *std::move(own));
+  auto made =
+    transport::make_tcp_transport(*listen, limits, *std::move(own), options.peer_transport);
   return made ? std::move(made) : name_listen_option(made.reason());
 }
 

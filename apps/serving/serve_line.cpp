@@ -89,6 +89,11 @@ void describe_operating(CLI::App& app, serve_line& line) {
     .add_option("--log-level", line.log_level,
                 "which log lines are written: error, warning, info or debug [default info]")
     ->type_name("LEVEL");
+  app
+    .add_option("--peer-transport", line.peer_transport,
+                "how this node connects to the others: tcp, or http, a WebSocket that passes "
+                "reverse proxies [default tcp]")
+    ->type_name("KIND");
 }
 
 void take_tls(const serve_line& line, const CLI::App& app, caucus::node_options& into) {
@@ -186,6 +191,8 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
     or_throw(caucus::set_option(node, "admin", line.admin));
   if (app.count("--log-level") > 0)
     or_throw(caucus::set_option(node, "log-level", line.log_level));
+  if (app.count("--peer-transport") > 0)
+    or_throw(caucus::set_option(node, "peer-transport", line.peer_transport));
   for (auto peer : line.accept_directories)
     node.accept_directories.insert(caucus::node_id{peer});
   if (!line.begin_anew.empty())

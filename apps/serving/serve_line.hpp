@@ -41,6 +41,7 @@ struct serve_line {
   bool tls_optional = false;
   std::string admin;
   std::string log_level;
+  std::string peer_transport;
   std::vector<std::string> settings; ///< One for each line of option_table().
 };
 

@@ -68,6 +68,7 @@ private:
   bool tls_optional_ = false;
   std::string admin_;
   std::string log_level_;
+  std::string peer_transport_;
   node_options numbers_;                 ///< Only those of `option_table()`.
   std::shared_ptr<const caf_file> file_; ///< That was parsed, if any.
 };

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/log.hpp"
+#include "base/peer_transport.hpp"
 #include "caucus/error.hpp"
 #include "caucus/types.hpp"
 
@@ -109,6 +110,8 @@ struct node_options {
   std::optional<endpoint> advertise{};
 
   uint64_t compress_bytes_min = 4096;
+  /// How this node connects to the others. It takes both kinds of connections from them.
+  caucus::peer_transport peer_transport = caucus::peer_transport::tcp;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.
@@ -123,8 +126,9 @@ struct option_description {
 
 std::span<const option_description> option_table();
 
-/// Sets an option of the table, one of TLS, `join-at`, `advertise`, `admin` or `log-level` by its
-/// name from text; the error names the option, the text and what is expected.
+/// Sets an option of the table, one of TLS, `join-at`, `advertise`, `admin`, `log-level` or
+/// `peer-transport` by its name from text; the error names the option, the text and what is
+/// expected.
 result<void> set_option(node_options& options, std::string_view name, std::string_view text);
 
 /// Parses `1=HOST:PORT,2=HOST:PORT,…`.

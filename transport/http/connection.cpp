@@ -1,5 +1,7 @@
 #include "transport/http/connection.hpp"
 
+#include "transport/websocket/handshake.hpp"
+
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/post.hpp>
 
@@ -211,6 +213,8 @@ void connection::on_request() {
   const std::string target{from.target()};
   const auto mark = std::min(target.find('?'), target.size());
   asked.path = target.substr(0, mark);
+  if (of_->on_tunnel && asked.path == websocket::frames_path)
+    return upgrade(asked.method, from);
   asked.query = target.substr(std::min(mark + 1, target.size()));
   asked.body = std::move(from.body()).join();
   asked.refusal = refusal_;
@@ -222,6 +226,26 @@ void connection::on_request() {
   } catch (const std::exception& failed) { // One request must not end the server.
     open->answer({.status = 500, .type = "text/plain", .body = std::string{failed.what()} + "\n"});
   }
+}
+
+/// Needs no certificate: whoever speaks inside is asked for one.
+void connection::upgrade(std::string_view method, const beast::http::fields& headers) {
+  auto accepted = websocket::write_acceptance(method, [&](std::string_view name) {
+    const auto value = headers[{name.data(), name.size()}];
+    return std::string_view{value.data(), value.size()};
+  });
+  if (accepted && buffer_.size() == 0) {
+    is_upgraded_ = true;
+    return enqueue(*std::move(accepted));
+  }
+  const auto why = accepted
+                     ? error{errc::malformed, "frames must wait for the answer to the request"}
+                     : accepted.reason();
+  ends_after_answer_ = true;
+  send({.status = why.code == errc::malformed ? 426U : 403U,
+        .type = "text/plain",
+        .body = why.what + "\n",
+        .headers = {{"Upgrade", "websocket"}, {"Sec-WebSocket-Version", "13"}}});
 }
 
 /// Reading tells that a client has gone. What it says meanwhile is its next request.
@@ -320,6 +344,10 @@ void connection::send_first() {
 }
 
 void connection::on_sent() {
+  if (is_upgraded_) {
+    client_.begin_tunnel();
+    return of_->on_tunnel(std::move(client_));
+  }
   if (!parser_->is_done() && !ends_after_answer_)
     return; // It was told to send the body.
   const auto open = current_.lock();

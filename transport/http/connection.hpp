@@ -19,6 +19,7 @@ namespace caucus::http {
 struct server_context {
   server_limits limits;
   request_handler handler;
+  tunnel_handler on_tunnel;
   std::shared_ptr<boost::asio::io_context> io;
   /// Bytes held for requests that come in parts.
   struct partial_requests {
@@ -58,6 +59,7 @@ private:
   /// So many bytes of a request that isn't whole yet. False: all clients together have too many.
   bool hold(size_t header, size_t body);
   void on_request();
+  void upgrade(std::string_view method, const boost::beast::http::fields& headers);
   void watch_for_end();
   void refuse(error_code why);
 
@@ -85,6 +87,7 @@ private:
   size_t held_body_ = 0;
   bool is_continued_ = false; ///< The client was told to send the body.
   bool ends_after_answer_ = false;
+  bool is_upgraded_ = false; ///< It is handed over once the answer is sent.
   bool is_old_ = false;      ///< HTTP/1.0.
   bool is_head_ = false;     ///< It wants no body.
   bool has_begun_ = false;   ///< A stream's header is sent.

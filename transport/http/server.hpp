@@ -21,10 +21,15 @@ struct server_limits {
   std::chrono::seconds request_max{30}; ///< To receive one, or to take an answer.
 };
 
+/// Gets a connection that has become a WebSocket at `websocket::frames_path`, on the server's
+/// thread.
+using tunnel_handler = std::function<void(transport::stream)>;
+
 /// An HTTP/1.1 server with a thread of its own. It knows nothing of what is asked.
 class server {
 public:
-  server(server_limits limits, request_handler handler);
+  /// Without `on_tunnel` there are no WebSockets.
+  server(server_limits limits, request_handler handler, tunnel_handler on_tunnel = {});
   /// Closes all connections. Waits for a handler that runs.
   ~server();
   server(const server&) = delete;

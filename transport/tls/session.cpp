@@ -8,7 +8,6 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <sys/socket.h>
 #include <sys/uio.h>
 
 namespace caucus::tls {
@@ -19,16 +18,16 @@ constexpr size_t record_bytes_max = SSL3_RT_MAX_PLAIN_LENGTH;
 
 } // namespace
 
-session::session(identity_ptr own, int descriptor)
-  : session{std::move(own), descriptor, std::nullopt} {}
+session::session(identity_ptr own, transport::ground over)
+  : session{std::move(own), std::move(over), std::nullopt} {}
 
-session::session(identity_ptr own, int descriptor, expected_node whom)
-  : session{std::move(own), descriptor, std::optional{std::move(whom)}} {}
+session::session(identity_ptr own, transport::ground over, expected_node whom)
+  : session{std::move(own), std::move(over), std::optional{std::move(whom)}} {}
 
-session::session(identity_ptr own, int descriptor, std::optional<expected_node> whom)
+session::session(identity_ptr own, transport::ground over, std::optional<expected_node> whom)
   : own_{std::move(own)},
     whom_{std::move(whom)},
-    wire_{.descriptor = descriptor},
+    wire_{.over = std::move(over)},
     ssl_{SSL_new(own_->context()), SSL_free} {
   auto* const bio = ssl_ ? open_wire(wire_) : nullptr;
   if (bio == nullptr)
@@ -70,14 +69,14 @@ int session::write_wire(bio_st* of, const char* data, int size) {
   }
   for (;;) {
     const auto next = to.held.empty() ? std::string_view{data, static_cast<size_t>(size)} : to.held;
-    const auto n = ::send(to.descriptor, next.data(), next.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    const auto n = to.over.send(std::as_bytes(std::span{next}));
     if (n >= 0 && to.held.empty())
       return static_cast<int>(n);
-    if (n >= 0)
+    if (n >= 0) {
       to.held.erase(0, static_cast<size_t>(n));
-    if (n >= 0 || errno == EINTR)
       continue;
-    if (errno == EAGAIN || errno == EWOULDBLOCK || errno == ENOBUFS)
+    }
+    if (errno == EAGAIN)
       BIO_set_retry_write(of);
     else
       to.failed_errno = errno;
@@ -88,20 +87,14 @@ int session::write_wire(bio_st* of, const char* data, int size) {
 int session::read_wire(bio_st* of, char* into, int size) {
   auto& from = *static_cast<wire*>(BIO_get_data(of));
   BIO_clear_retry_flags(of);
-  for (;;) {
-    const auto n = ::recv(from.descriptor, into, static_cast<size_t>(size), MSG_DONTWAIT);
-    if (n >= 0) {
-      from.has_ended = n == 0;
-      return static_cast<int>(n);
-    }
-    if (errno == EINTR)
-      continue;
-    if (errno == EAGAIN || errno == EWOULDBLOCK)
-      BIO_set_retry_read(of);
-    else
-      from.failed_errno = errno;
-    return -1;
-  }
+  const auto n =
+    from.over.receive(std::as_writable_bytes(std::span{into, static_cast<size_t>(size)}));
+  from.has_ended = n == 0;
+  if (n < 0 && errno == EAGAIN)
+    BIO_set_retry_read(of);
+  else if (n < 0)
+    from.failed_errno = errno;
+  return static_cast<int>(n);
 }
 
 long session::control_wire(bio_st* of, int command, long /*number*/, void* /*pointer*/) {
@@ -112,6 +105,11 @@ long session::control_wire(bio_st* of, int command, long /*number*/, void* /*poi
 
 session::status session::shake_hands() {
   const std::lock_guard guard{mutex_};
+  if (auto* below = wire_.over.below(); below != nullptr && !below->is_ready())
+    if (const auto is = below->shake_hands(); is != status::done) {
+      failure_ = below->failure();
+      return is;
+    }
   ERR_clear_error();
   if (const auto returned = SSL_do_handshake(ssl_.get()); returned != 1) {
     const auto is = explain(returned);
@@ -183,7 +181,9 @@ session::progress session::take(std::span<std::byte> into) {
 
 bool session::has_more() const {
   const std::lock_guard guard{mutex_};
-  return !peeked_.empty() || (!is_drained_ && SSL_has_pending(ssl_.get()) == 1);
+  const auto* below = wire_.over.below();
+  return !peeked_.empty() || (!is_drained_ && SSL_has_pending(ssl_.get()) == 1)
+         || (below != nullptr && below->has_more());
 }
 
 ssize_t session::send(std::span<const iovec> parts) {
@@ -237,6 +237,8 @@ void session::end() {
   ERR_clear_error();
   if (is_ready_)
     SSL_shutdown(ssl_.get());
+  if (auto* below = wire_.over.below())
+    below->end();
 }
 
 error session::failure() const {
@@ -250,7 +252,7 @@ session::status session::explain(int returned) {
     case SSL_ERROR_WANT_WRITE: return status::wants_write;
     case SSL_ERROR_ZERO_RETURN: return status::ended;
     case SSL_ERROR_SYSCALL:
-      failure_ = {errc::unreachable, std::strerror(wire_.failed_errno)};
+      failure_ = wire_.over.failure(wire_.failed_errno);
       return status::failed;
     default:
       failure_ = {errc::malformed, "TLS failed: " + take_openssl_error()};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "transport/ground.hpp"
 #include "transport/tls/identity.hpp"
 #include "transport/tls/peer_certificate.hpp"
 
@@ -12,7 +13,6 @@
 #include <vector>
 
 struct bio_st;
-struct iovec;
 
 namespace caucus::tls {
 
@@ -22,69 +22,46 @@ struct expected_node {
   node_id id;       ///< 0: any node.
 };
 
-/// One encrypted connection over a socket that is non-blocking, and stays open as long as this
-/// object lives. Thread-safe: OpenSSL isn't, for one connection, so there is a lock; nobody holds
-/// it while waiting for the socket.
-class session {
+/// One encrypted connection. OpenSSL isn't thread-safe for one connection, so there is a lock.
+class session final : public transport::layer {
 public:
-  enum class status {
-    done,
-    wants_read,  ///< Again, when the socket is readable.
-    wants_write, ///< Again, when it is writable.
-    ended,       ///< The other side has said all.
-    failed,      ///< `failure` says how.
-  };
-  struct progress {
-    status is = status::done;
-    size_t bytes = 0;
-  };
-
   /// A key should not encrypt more than 2^24.5 records (RFC 8446, 5.5).
   static constexpr uint64_t records_per_key = uint64_t{1} << 23;
 
   /// Whoever comes: `peer` says who that is.
-  session(identity_ptr own, int descriptor);
+  session(identity_ptr own, transport::ground over);
   /// Dials: the handshake fails if somebody else is there, and nothing was told to them.
-  session(identity_ptr own, int descriptor, expected_node whom);
-  ~session();
+  session(identity_ptr own, transport::ground over, expected_node whom);
+  ~session() override;
   session(const session&) = delete;
   session& operator=(const session&) = delete;
 
-  /// The first thing to do, until it is done.
-  status shake_hands();
-  [[nodiscard]] bool is_ready() const noexcept { return is_ready_; }
+  status shake_hands() override;
+  [[nodiscard]] bool is_ready() const noexcept override { return is_ready_; }
   /// Once the handshake is done.
   [[nodiscard]] const peer_certificate& peer() const noexcept { return *peer_; }
 
-  progress read(std::span<std::byte> into);
-  /// Bytes of the socket are here already: don't wait for it, but `read`.
-  [[nodiscard]] bool has_more() const;
-  /// All that has come, as far as there is room, and the bytes stay. Fewer than that are there:
-  /// `is` says what to wait for.
-  progress peek(std::span<std::byte> into);
-  /// As `sendmsg` on a non-blocking socket, but may write less: at most one record. After an EAGAIN
-  /// the next call has to begin with the same bytes, in the same parts. EAGAIN also until the
-  /// handshake is done, EPROTO if the session is broken.
-  ssize_t send(std::span<const iovec> parts);
+  progress read(std::span<std::byte> into) override;
+  [[nodiscard]] bool has_more() const override;
+  progress peek(std::span<std::byte> into) override;
+  /// At most one record.
+  ssize_t send(std::span<const iovec> parts) override;
   /// Encrypts what follows with another key, as `send` does by itself after `records_per_key`. Not
   /// after an EAGAIN.
   void renew_key();
-  /// Tells the other side that nothing follows.
-  void end();
-
-  /// After `failed`.
-  [[nodiscard]] error failure() const;
+  void end() override;
+  [[nodiscard]] error failure() const override;
 
 private:
   struct wire {
-    int descriptor;
+    transport::ground over;
     bool has_ended = false;
     int failed_errno = 0;
     bool holds_back = false;
     std::string held{}; ///< A key update, which precedes the next record.
   };
 
-  session(identity_ptr own, int descriptor, std::optional<expected_node> whom);
+  session(identity_ptr own, transport::ground over, std::optional<expected_node> whom);
   static int write_wire(bio_st* of, const char* data, int size);
   static int read_wire(bio_st* of, char* into, int size);
   static long control_wire(bio_st* of, int command, long number, void* pointer);

@@ -155,7 +155,9 @@ TEST_CASE_FIXTURE(cluster_file_fixture, "a wrong option is named with its place"
   CHECK(of_option(R"("lease": null)")
         == "line 2, column 1: 'lease' has to be a number, true or false");
   CHECK(of_option(R"("priority": 50)").starts_with("line 2, column 1: 'priority' is for one node"));
-  CHECK(of_option(R"("tick-ms": 2.5)").ends_with("--tick-ms=2.5 is not in its range 1..10000"));
+  CHECK(of_option(R"("tick-ms": 2.5)")
+          .ends_with(
+            "--tick-ms=2.5 is not in its range 1..10000: write a whole number without a unit"));
   CHECK(read(R"({"options": {"tick-ms": 50.0}})")->tick_ms == 50);
   CHECK(refusal(R"({"members": ["a:1"]})")
         == R"(line 1, column 2: 'members' has to be an object: {"1": "HOST:PORT", …})");

@@ -34,6 +34,18 @@ TEST_CASE("a program's command line has the admin port and the level of its log"
         == "--log-level is error, warning, info or debug, not 'loud'");
 }
 
+TEST_CASE("a program's command line says how it connects to nodes") {
+  CHECK((options_told({})->peer_transport == peer_transport::tcp));
+  CHECK((options_told({"--peer-transport=HTTP"})->peer_transport == peer_transport::http));
+  CHECK(options_told({"--peer-transport=udp"}).reason().what
+        == "--peer-transport is tcp or http, not 'udp'");
+}
+
+TEST_CASE("a number with a unit is refused with what to write instead") {
+  node_options x;
+  CHECK(set_option(x, "compress-bytes-min", "4KiB").reason().what.ends_with("without a unit"));
+}
+
 TEST_CASE("a level lets through what is as grave, and a logger's own refusal stays") {
   const auto kept = std::make_shared<recording_logger>(); // From info on.
   const auto lines = leveled_log::around(kept);

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "base/result.hpp"
+
+#include <cstddef>
+#include <memory>
+#include <span>
+#include <sys/types.h>
+
+struct iovec;
+
+namespace caucus::transport {
+
+/// What lies between frames and a socket: TLS or a WebSocket. Layers can lie on each other. The
+/// socket stays open as long as they live. Thread-safe; no call waits for the socket.
+class layer {
+public:
+  enum class status {
+    done,
+    wants_read,  ///< Again, when the socket is readable.
+    wants_write, ///< Again, when it is writable.
+    ended,       ///< The other side has said all.
+    failed,      ///< `failure` says how.
+  };
+  struct progress {
+    status is = status::done;
+    size_t bytes = 0;
+  };
+
+  virtual ~layer() = default;
+
+  /// The first thing to do, until it is done. It includes the layers below.
+  virtual status shake_hands() = 0;
+  [[nodiscard]] virtual bool is_ready() const noexcept = 0;
+
+  virtual progress read(std::span<std::byte> into) = 0;
+  /// Bytes of the socket are here already: don't wait for it, but `read`.
+  [[nodiscard]] virtual bool has_more() const = 0;
+  /// All that has come, as far as there is room, and the bytes stay. Fewer than that are there:
+  /// `is` says what to wait for.
+  virtual progress peek(std::span<std::byte> into) = 0;
+  /// As `sendmsg` on a non-blocking socket, but may write less. After an EAGAIN the next call has
+  /// to begin with the same bytes, in the same parts. EAGAIN also until the handshake is done,
+  /// EPROTO if the layer is broken.
+  virtual ssize_t send(std::span<const iovec> parts) = 0;
+  /// Tells the other side that nothing follows.
+  virtual void end() = 0;
+
+  /// After `failed`.
+  [[nodiscard]] virtual error failure() const = 0;
+};
+
+using layer_ptr = std::shared_ptr<layer>;
+
+} // namespace caucus::transport

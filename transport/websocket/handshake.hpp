@@ -1,0 +1,31 @@
+#pragma once
+
+// How an HTTP connection becomes a WebSocket (RFC 6455, section 4).
+
+#include "base/endpoint.hpp"
+#include "base/result.hpp"
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+namespace caucus::websocket {
+
+/// Where a node's port takes WebSockets.
+inline constexpr std::string_view frames_path = "/v1/frames";
+
+/// Random, for one request.
+std::string make_key();
+std::string write_request(const endpoint& to, std::string_view key);
+
+/// A request's header by its name; empty if there is none.
+using header_lookup = std::function<std::string_view(std::string_view)>;
+
+/// The answer that accepts a request. Its error is a sentence for whoever asked.
+result<std::string> write_acceptance(std::string_view method, const header_lookup& header);
+
+/// How many of these bytes are the answer that accepts the request with this key; 0: more have to
+/// come.
+result<size_t> read_acceptance(std::string_view bytes, const std::string& key);
+
+} // namespace caucus::websocket
