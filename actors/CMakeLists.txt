@@ -7,8 +7,8 @@ include(admin/page/embed.cmake)
 add_library(caucus::caucus ALIAS caucus_actors)
 set_target_properties(caucus_actors PROPERTIES EXPORT_NAME caucus OUTPUT_NAME caucus)
 target_compile_features(caucus_actors PUBLIC cxx_std_20)
-target_include_directories(caucus_actors PUBLIC $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>
-                                                $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}/include>)
+target_include_directories(caucus_actors PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
+                                                $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
 target_link_libraries(
   caucus_actors
   PUBLIC caucus_raft caucus_persistence caucus_transport caf::core caf::io

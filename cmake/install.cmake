@@ -2,6 +2,7 @@
 # find_package(caucus) and links caucus::caucus, or caucus::raft alone and brings its own I/O.
 include(CMakePackageConfigHelpers)
 
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME library)
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/caucus)
 set(targets)
 foreach(layer base membership raft_types raft persistence transport actors)
@@ -12,7 +13,7 @@ endforeach()
 # Ours include each other as "base/rng.hpp"; installed, as <caucus/core/base/rng.hpp>, for a program may have
 # a base/rng.hpp of its own. Made in the build tree first: only whole headers that have changed are installed,
 # so that nobody's build breaks or begins anew. Each header that has moved stays at its old path, too.
-install(CODE "set(source \"${CMAKE_SOURCE_DIR}\")\nset(made \"${CMAKE_BINARY_DIR}/installed/caucus\")")
+install(CODE "set(source \"${PROJECT_SOURCE_DIR}\")\nset(made \"${PROJECT_BINARY_DIR}/installed/caucus\")")
 install(CODE [[
   function(make_header name text)
     set(known "")
@@ -52,7 +53,7 @@ install(CODE [[
     file(REMOVE "${made}/${name}")
   endforeach()
 ]])
-install(DIRECTORY ${CMAKE_BINARY_DIR}/installed/caucus DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+install(DIRECTORY ${PROJECT_BINARY_DIR}/installed/caucus DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 if(TARGET caucus_actors)
   set_target_properties(caucus_actors PROPERTIES EXPORT_NAME caucus)
   target_include_directories(caucus_actors PUBLIC $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
@@ -77,13 +78,20 @@ endforeach()
 list(REMOVE_DUPLICATES CAUCUS_DEPENDENCIES)
 
 configure_package_config_file(
-  ${CMAKE_CURRENT_LIST_DIR}/caucusConfig.cmake.in ${CMAKE_BINARY_DIR}/package/caucusConfig.cmake
+  ${CMAKE_CURRENT_LIST_DIR}/caucusConfig.cmake.in ${PROJECT_BINARY_DIR}/package/caucusConfig.cmake
   INSTALL_DESTINATION ${package_dir} NO_SET_AND_CHECK_MACRO)
-write_basic_package_version_file(${CMAKE_BINARY_DIR}/package/caucusConfigVersion.cmake
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/caucusConfigVersion.cmake
                                  COMPATIBILITY SameMinorVersion)
 install(
-  FILES ${CMAKE_BINARY_DIR}/package/caucusConfig.cmake ${CMAKE_BINARY_DIR}/package/caucusConfigVersion.cmake
+  FILES ${PROJECT_BINARY_DIR}/package/caucusConfig.cmake ${PROJECT_BINARY_DIR}/package/caucusConfigVersion.cmake
         ${CMAKE_CURRENT_LIST_DIR}/find_caf.cmake ${CMAKE_CURRENT_LIST_DIR}/find_lz4.cmake
   DESTINATION ${package_dir})
-install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/caucus)
-install(FILES ${CMAKE_SOURCE_DIR}/docs/alerts.yml DESTINATION ${CMAKE_INSTALL_DATADIR}/caucus)
+
+# Its paths begin at the file itself, so that the whole may be moved.
+cmake_path(RELATIVE_PATH CMAKE_INSTALL_FULL_INCLUDEDIR BASE_DIRECTORY ${CMAKE_INSTALL_FULL_LIBDIR}
+           OUTPUT_VARIABLE include_from_libdir)
+configure_file(${CMAKE_CURRENT_LIST_DIR}/caucus.pc.in ${PROJECT_BINARY_DIR}/package/caucus.pc @ONLY)
+install(FILES ${PROJECT_BINARY_DIR}/package/caucus.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
+
+install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/caucus COMPONENT license)
+install(FILES ${PROJECT_SOURCE_DIR}/docs/alerts.yml DESTINATION ${CMAKE_INSTALL_DATADIR}/caucus COMPONENT tool)

@@ -3,7 +3,7 @@ include(GNUInstallDirs)
 # One target per folder: caucus_<name>, visible as caucus::<name>. What a folder may use is what it links.
 function(caucus_layer name)
   cmake_parse_arguments(arg "" "" "DEPENDS;LINK;PRIVATE" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${name}/*.cpp ${CMAKE_SOURCE_DIR}/${name}/*/*.cpp)
+  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${name}/*.cpp ${PROJECT_SOURCE_DIR}/${name}/*/*.cpp)
   set(target caucus_${name})
   if(sources)
     add_library(${target} STATIC ${sources})
@@ -18,7 +18,7 @@ function(caucus_layer name)
   add_library(caucus::${name} ALIAS ${target})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
   target_include_directories(
-    ${target} ${scope} $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>
+    ${target} ${scope} $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
     $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
   list(TRANSFORM arg_DEPENDS PREPEND caucus_)
   target_link_libraries(${target} ${scope} ${arg_DEPENDS} ${arg_LINK})

@@ -14,8 +14,8 @@ endif()
 # In ctest's own environment, so that every test and all that it starts has it, also tests to come.
 set(CAUCUS_UBSAN_OPTIONS "print_stacktrace=1")
 # CAF 0.17 forgets a connection that it accepts while its network stops.
-file(WRITE ${CMAKE_BINARY_DIR}/known_leaks.txt "leak:caf::io::network::default_multiplexer::new_scribe\n")
-set(CAUCUS_LSAN_OPTIONS "suppressions=${CMAKE_BINARY_DIR}/known_leaks.txt:print_suppressions=0")
-file(WRITE ${CMAKE_BINARY_DIR}/sanitizer_environment.cmake
+file(WRITE ${PROJECT_BINARY_DIR}/known_leaks.txt "leak:caf::io::network::default_multiplexer::new_scribe\n")
+set(CAUCUS_LSAN_OPTIONS "suppressions=${PROJECT_BINARY_DIR}/known_leaks.txt:print_suppressions=0")
+file(WRITE ${PROJECT_BINARY_DIR}/sanitizer_environment.cmake
      "set(ENV{UBSAN_OPTIONS} \"${CAUCUS_UBSAN_OPTIONS}\")\nset(ENV{LSAN_OPTIONS} \"${CAUCUS_LSAN_OPTIONS}\")\n")
-set_property(DIRECTORY ${CMAKE_SOURCE_DIR} APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_BINARY_DIR}/sanitizer_environment.cmake)
+set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY TEST_INCLUDE_FILES ${PROJECT_BINARY_DIR}/sanitizer_environment.cmake)

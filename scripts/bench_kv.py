@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Puts values into caucus-kv and etcd in turns, through the same HTTP API, three nodes each, and prints medians and
+"""Puts values into caucus-kv and etcd in turns, through the same API, three nodes each, and prints medians and
 ratios. What scripts/bench kv does once the programs are there. Standard library only."""
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parent))
 from counter_cluster import free_ports, wait_until  # noqa: E402
+from grpc_load import put_over_grpc  # noqa: E402
 from store_cluster import LOOPBACK, StoreCluster, ask, b64  # noqa: E402
 
 TICKS = os.sysconf("SC_CLK_TCK")
@@ -36,6 +37,7 @@ class Etcd:
         ports = free_ports(6)
         peers = [f"http://{LOOPBACK}:{port}" for port in ports[:3]]
         self.clients = [f"{LOOPBACK}:{port}" for port in ports[3:]]
+        self.grpc = self.clients
         cluster = ",".join(f"n{i}={peer}" for i, peer in enumerate(peers))
         self.processes = [
             subprocess.Popen(["etcd", "--name", f"n{i}", "--data-dir", str(directory / f"etcd-{i}"),
@@ -52,8 +54,11 @@ class Etcd:
 
 
 class Caucus:
-    def __init__(self, program: Path, directory: Path) -> None:
+    def __init__(self, program: Path, directory: Path, has_grpc: bool) -> None:
         self.cluster = StoreCluster(program, directory, 3)
+        if has_grpc:
+            self.cluster.serve_grpc()
+        self.grpc = self.cluster.grpc
         self.cluster.start()
         self.clients = [node.client for node in self.cluster.nodes]
         self.pids = [node.process.pid for node in self.cluster.nodes]
@@ -81,6 +86,19 @@ def measure(system: Etcd | Caucus, load: Path, connections: int, seconds: int) -
     return found
 
 
+def revision_of(system: Etcd | Caucus) -> int:
+    return int(ask(system.clients[0], "POST", "/v3/kv/range", {"key": b64("a")}).json()["header"]["revision"])
+
+
+def measure_grpc(system: Etcd | Caucus, connections: int, seconds: int) -> dict[str, Any]:
+    first, before = revision_of(system), cpu_seconds(system.pids)
+    found = put_over_grpc(system.grpc, connections, seconds)
+    used, puts = cpu_seconds(system.pids) - before, revision_of(system) - first
+    if puts < found["rate"] * seconds:  # To h2load, a refusal of gRPC is an answer.
+        raise RuntimeError(f"only {puts} puts were stored")
+    return {**found, "cpu_us": 1e6 * used / puts}
+
+
 def report(points: dict[tuple[str, int], list[dict[str, Any]]], connections: list[int]) -> None:
     print(f"{'clients':>7}  {'':8}{'puts/s':>9}{'p50 us':>9}{'p99 us':>9}{'CPU us':>9}")
     for count in connections:
@@ -100,6 +118,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=int, default=5)
     parser.add_argument("--clients", default="1,64,256")
+    parser.add_argument("--grpc", action="store_true", help="instead of HTTP")
     options = parser.parse_args()
     connections = [int(x) for x in options.clients.split(",")]
     points: dict[tuple[str, int], list[dict[str, Any]]] = {}
@@ -109,12 +128,13 @@ def main() -> None:
             shutil.rmtree(directory, ignore_errors=True)
             directory.mkdir(parents=True)
             system: Etcd | Caucus = (Etcd(directory) if name == "etcd"
-                                     else Caucus(options.programs / "caucus-kv", directory))
+                                     else Caucus(options.programs / "caucus-kv", directory, options.grpc))
             try:
                 for client in system.clients:
                     wait_until(f"{name} to take values", lambda: takes_values(client), 60)
                 for count in connections:
-                    found = measure(system, options.programs / "caucus-bench-http", count, options.seconds)
+                    found = (measure_grpc(system, count, options.seconds) if options.grpc
+                             else measure(system, options.programs / "caucus-bench-http", count, options.seconds))
                     points.setdefault((name, count), []).append(found)
                     print(f"bench: round {at + 1} of {options.rounds}: {name} {json.dumps(found)}", flush=True)
             finally:

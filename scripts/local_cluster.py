@@ -37,12 +37,14 @@ def main() -> int:
     directory = options.data or Path(tempfile.mkdtemp(prefix="caucus-kv-"))
     directory.mkdir(parents=True, exist_ok=True)
     cluster = StoreCluster(options.program, directory.resolve(), options.nodes, first_port=options.port)
+    cluster.serve_grpc(range(options.port + 20, options.port + 20 + options.nodes))
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         for node in cluster.nodes:
             print(node.start().strip(), flush=True)
         print(f"try: curl -d '{{\"k\":\"a\",\"v\":\"1\"}}' {cluster.nodes[0].client}/v1/data\n"
-              f"     curl {cluster.nodes[-1].client}/v1/data/a", flush=True)
+              f"     curl {cluster.nodes[-1].client}/v1/data/a\n"
+              f"     etcdctl --endpoints {cluster.grpc[0]} get a", flush=True)
         leader = None
         while any(node.is_running() for node in cluster.nodes):
             leader = say_who_leads(cluster, leader)

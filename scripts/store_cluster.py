@@ -55,6 +55,13 @@ class StoreCluster:
         self.nodes = [Node(program, i + 1, members, f"{LOOPBACK}:{port}", directory / f"node-{i + 1}", options)
                       for i, port in enumerate(ports[:count])]
         self.addresses = ",".join(node.client for node in self.nodes)
+        self.grpc: list[str] = []
+
+    def serve_grpc(self, ports: Sequence[int] = ()) -> None:
+        """Before the start. Without `ports`, at free ones."""
+        self.grpc = [f"{LOOPBACK}:{port}" for port in ports or free_ports(len(self.nodes))]
+        for node, address in zip(self.nodes, self.grpc):
+            node.options += ["--grpc", address]
 
     def start(self) -> None:
         for node in self.nodes:

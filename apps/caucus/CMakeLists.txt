@@ -5,16 +5,16 @@ find_package(nlohmann_json REQUIRED)
 # A library, so that the tests can have its parts.
 file(GLOB sources CONFIGURE_DEPENDS */*.cpp)
 # What of the nodes' code has no actor in it.
-add_library(caucus_tool STATIC ${sources} ${CMAKE_SOURCE_DIR}/actors/node/saved_text.cpp
-                               ${CMAKE_SOURCE_DIR}/actors/node/lone_survivor.cpp
-                               ${CMAKE_SOURCE_DIR}/actors/node/json_part.cpp
-                               ${CMAKE_SOURCE_DIR}/actors/node/backup_index.cpp
-                               ${CMAKE_SOURCE_DIR}/actors/storage/backup.cpp)
-target_include_directories(caucus_tool PUBLIC ${CMAKE_SOURCE_DIR}/include)
+add_library(caucus_tool STATIC ${sources} ${PROJECT_SOURCE_DIR}/actors/node/saved_text.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/lone_survivor.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/json_part.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/backup_index.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/storage/backup.cpp)
+target_include_directories(caucus_tool PUBLIC ${PROJECT_SOURCE_DIR}/include)
 target_link_libraries(caucus_tool PUBLIC caucus::transport caucus_wal_tool CLI11::CLI11 nlohmann_json::nlohmann_json
                                   PRIVATE caucus_warnings)
 
 add_executable(caucus main.cpp)
 target_link_libraries(caucus PRIVATE caucus_tool caucus_warnings)
-install(TARGETS caucus)
-install(FILES caucus.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+install(TARGETS caucus COMPONENT tool)
+install(FILES caucus.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT tool)

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/etcd/write_answer.hpp"
+#include "apps/kv/answer_origin.hpp"
 
 #include <string>
 #include <vector>

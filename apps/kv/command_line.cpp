@@ -14,7 +14,7 @@ namespace {
 
 constexpr auto description =
   R"(A key-value store that survives the loss of any minority of its nodes.
-It speaks HTTP: a small API at /v1/data, and etcd's v3 API.
+It has a small HTTP API at /v1/data, and etcd's v3 API over HTTP and gRPC.
 
 Start three nodes on one machine, each in its own terminal (or append &):
   M=1=127.0.0.1:7101,2=127.0.0.1:7102,3=127.0.0.1:7103

@@ -9,12 +9,14 @@
 
 namespace serving {
 
-caucus::result<client_port> client_port::reserve(const caucus::endpoint& where) {
+caucus::result<client_port> client_port::reserve(const caucus::endpoint& where,
+                                                 const std::string& option) {
   auto failed = [&](const std::string& why) {
     return caucus::error{caucus::errc::in_use,
                          "can't serve clients at " + to_string(where) + ": " + why
                            + "; if this node isn't running already, give another "
-                             "address with --client"};
+                             "address with "
+                           + option};
   };
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;

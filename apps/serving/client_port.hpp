@@ -10,7 +10,9 @@ namespace serving {
 /// with SO_REUSEADDR and never listens.
 class client_port {
 public:
-  static caucus::result<client_port> reserve(const caucus::endpoint& where);
+  /// `option` is what has named the address.
+  static caucus::result<client_port> reserve(const caucus::endpoint& where,
+                                             const std::string& option = "--client");
 
   client_port(client_port&& other) noexcept : descriptor_{std::exchange(other.descriptor_, -1)} {}
   client_port& operator=(client_port&& other) noexcept {

@@ -1,5 +1,7 @@
 #include "apps/serving/daemon.hpp"
 
+#include "apps/serving/service_notice.hpp"
+
 #include <atomic>
 #include <csignal>
 #include <cstdlib>
@@ -89,6 +91,7 @@ caucus::result<client_port> prepare(const serve_options& options) {
 caucus::node_health wait_for_end(const caucus::node& node) {
   const auto signals = stop_signals();
   const timespec period{.tv_sec = 0, .tv_nsec = 200'000'000};
+  notify_systemd("READY=1");
   caucus::node_health health;
   bool is_asked = false;
   while (health.healthy && !is_asked) {
@@ -98,6 +101,7 @@ caucus::node_health wait_for_end(const caucus::node& node) {
   }
   if (is_asked)
     asked_ms = now_ms();
+  notify_systemd("STOPPING=1");
   end_at_later_signal();
   return health;
 }

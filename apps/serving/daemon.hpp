@@ -11,6 +11,7 @@ namespace serving {
 /// takes the port for clients, and leaves SIGTERM and SIGINT to `wait_for_end`.
 caucus::result<client_port> prepare(const serve_options& options);
 
+/// Tells systemd that the program is ready, with or without a leader: the others may start later.
 /// Returns the node's health when a signal has come or it can't go on. Whoever asks again after a
 /// while doesn't want to wait for what drains: that signal ends the process at once, with status 1.
 caucus::node_health wait_for_end(const caucus::node& node);

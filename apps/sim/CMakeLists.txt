@@ -3,9 +3,9 @@ find_package(nlohmann_json REQUIRED)
 
 # A copy of the core and of what stores with known bugs to switch on (plants/apply.py), compiled fast in every preset.
 set(planted_dir ${CMAKE_CURRENT_BINARY_DIR}/planted)
-file(GLOB plant_inputs CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}
-     ${CMAKE_SOURCE_DIR}/membership/*.[ch]pp ${CMAKE_SOURCE_DIR}/raft/*.[ch]pp
-     ${CMAKE_SOURCE_DIR}/persistence/*/*.[ch]pp)
+file(GLOB plant_inputs CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
+     ${PROJECT_SOURCE_DIR}/membership/*.[ch]pp ${PROJECT_SOURCE_DIR}/raft/*.[ch]pp
+     ${PROJECT_SOURCE_DIR}/persistence/*/*.[ch]pp)
 # What of the shell's storage has no actor in it.
 foreach(name messages/machine_image node/group_beginning storage/incoming_snapshot storage/snapshot_store
              storage/spilling_sink)
@@ -14,27 +14,27 @@ endforeach()
 list(APPEND plant_inputs ${shell_storage})
 file(GLOB plants CONFIGURE_DEPENDS plants/*.patch)
 list(TRANSFORM plant_inputs PREPEND ${planted_dir}/ OUTPUT_VARIABLE plant_outputs)
-list(TRANSFORM plant_inputs PREPEND ${CMAKE_SOURCE_DIR}/)
+list(TRANSFORM plant_inputs PREPEND ${PROJECT_SOURCE_DIR}/)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_custom_command(
   OUTPUT ${planted_dir}/stamp
   BYPRODUCTS ${plant_outputs} ${planted_dir}/sim_plants.hpp
-  COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/plants/apply.py ${CMAKE_SOURCE_DIR}
+  COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/plants/apply.py ${PROJECT_SOURCE_DIR}
           ${planted_dir} membership raft persistence ${shell_storage}
   COMMAND ${CMAKE_COMMAND} -E touch ${planted_dir}/stamp
   DEPENDS ${plant_inputs} ${plants} plants/apply.py
   VERBATIM)
 add_custom_target(caucus_sim_plants DEPENDS ${planted_dir}/stamp)
 
-file(GLOB base_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/base/*.cpp)
-file(GLOB sim_sources CONFIGURE_DEPENDS *.cpp ${CMAKE_SOURCE_DIR}/testing/disk/*.cpp oracles/*.cpp history/*.cpp)
+file(GLOB base_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/base/*.cpp)
+file(GLOB sim_sources CONFIGURE_DEPENDS *.cpp ${PROJECT_SOURCE_DIR}/testing/disk/*.cpp oracles/*.cpp history/*.cpp)
 list(FILTER sim_sources EXCLUDE REGEX "/(main|blocks)\\.cpp$")
 list(FILTER plant_outputs INCLUDE REGEX "\\.cpp$")
 
 add_library(caucus_sim STATIC ${base_sources} ${plant_outputs} ${sim_sources})
 caucus_alone(wal_storage_snapshots.cpp)
 add_dependencies(caucus_sim caucus_sim_plants)
-target_include_directories(caucus_sim PUBLIC ${planted_dir} ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
+target_include_directories(caucus_sim PUBLIC ${planted_dir} ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include)
 # -O3 simulates some per cent more events a second than -O2; under the sanitizers it takes several
 # times as long to compile. GCC 12 warns there of copies in the standard library's strings and
 # vectors that can't happen (its bugs 105329 and 105651).

@@ -11,4 +11,4 @@ target_link_libraries(caucus_wal_tool PUBLIC caucus::persistence CLI11::CLI11
 
 add_executable(caucus-wal main.cpp)
 target_link_libraries(caucus-wal PRIVATE caucus_wal_tool caucus_warnings)
-install(TARGETS caucus-wal)
+install(TARGETS caucus-wal COMPONENT tool)

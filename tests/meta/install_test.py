@@ -122,6 +122,18 @@ class InstallTest(unittest.TestCase):
         for count in (1, 2):  # The second start goes on where the first ended.
             self.assertEqual(run(program, timeout=60, cwd=self.scratch), f"count {count}\n")
 
+    def test_pkg_config_links_the_program_in_the_readme(self):
+        found = next(self.prefix.rglob("caucus.pc"))
+        flags = run("pkg-config", "--cflags", "--libs", "caucus", env={**os.environ, "PKG_CONFIG_PATH": found.parent})
+        self.assertFalse(names_our_tree(flags))
+        folder = self.scratch / "pkg-config"
+        folder.mkdir()
+        (folder / "main.cpp").write_text(program_in("README.md"))
+        sanitizers = ["-fsanitize=address,undefined"] if cached("CAUCUS_SANITIZE") == "ON" else []
+        run(CXX, "-std=c++20", "-c", "main.cpp", *[x for x in flags.split() if x[:2] in ("-I", "-D")], cwd=folder)
+        run(CXX, *sanitizers, "main.o", *flags.split(), "-o", "counter", cwd=folder)
+        self.assertEqual(run(folder / "counter", timeout=60, cwd=folder), "count 1\n")
+
     def test_the_test_in_the_guide(self):
         actor = program_in("README.md").split("void caf_main")[0]
         program = self.build("tested", counter_hpp=actor, main_cpp=program_in("docs/guide.md", "## Test it"))

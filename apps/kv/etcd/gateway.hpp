@@ -1,25 +1,16 @@
 #pragma once
 
-#include "apps/kv/cluster_view.hpp"
+#include "apps/kv/etcd/front.hpp"
 #include "apps/kv/etcd/json_fields.hpp"
-#include "apps/kv/etcd/refusal.hpp"
-#include "apps/kv/store_caller.hpp"
+#include "apps/kv/etcd/write_answer.hpp"
 #include "transport/http/exchange.hpp"
-
-#include <memory>
 
 namespace kv {
 
-/// What the API is like. Clients want three numbers, and at least 3.4.
-inline constexpr std::string_view api_version = "3.5.0";
-
 /// etcd's v3 API as JSON over HTTP: what each path does. Called on the HTTP server's thread.
-class etcd_gateway {
+class etcd_gateway : public etcd_front {
 public:
-  /// `watches` is a `watch_hub`.
-  etcd_gateway(std::shared_ptr<const store_access> store,
-               std::shared_ptr<const cluster_view> cluster, caf::actor watches)
-    : store_{std::move(store)}, cluster_{std::move(cluster)}, watches_{std::move(watches)} {}
+  explicit etcd_gateway(const etcd_front& store) : etcd_front{store} {}
 
   /// @returns false if the path isn't etcd's: nothing has happened then.
   bool serve(const caucus::http::exchange_ptr& x) const;
@@ -37,6 +28,8 @@ private:
   void erase(http_exchange x, const json& body) const;
   void run(http_exchange x, const json& body) const;
   void compact(http_exchange x, const json& body) const;
+
+  // gateway_watch.cpp
   void watch(http_exchange x, const json& body) const;
 
   // gateway_leases.cpp
@@ -59,10 +52,6 @@ private:
   template <class Answer, class Write, class... Request>
   void forward(const store_caller& to, http_exchange x, const Write& write,
                Request... request) const;
-
-  std::shared_ptr<const store_access> store_;
-  std::shared_ptr<const cluster_view> cluster_;
-  const caf::actor watches_;
 };
 
 /// @returns whether the request was read; else it is refused with what is wrong.
@@ -71,17 +60,10 @@ bool check(const caucus::http::exchange_ptr& x, const std::string& wrong);
 template <class Answer, class Write, class... Request>
 void etcd_gateway::forward(const store_caller& to, http_exchange x, const Write& write,
                            Request... request) const {
-  const auto refuse = [x](const refusal& why) { x->answer(answer_of(why)); };
-  if (&to == &store_->shared && cluster_->is_leaderless())
-    return refuse(no_leader);
-  to.ask<Answer>(
-    [x, write, refuse, cluster = cluster_](Answer& answer) {
-      if constexpr (requires { answer.refused; })
-        if (answer.refused != fault::none)
-          return refuse(refusal_of(answer.refused));
-      x->answer({.body = write(cluster->origin(), answer)});
-    },
-    [refuse](const caf::error& why) { refuse(refusal_of(why)); }, std::move(request)...);
+  ask<Answer>(
+    to,
+    [x, write](const answer_origin& from, Answer& got) { x->answer({.body = write(from, got)}); },
+    [x](const refusal& why) { x->answer(answer_of(why)); }, std::move(request)...);
 }
 
 } // namespace kv

@@ -87,10 +87,10 @@ void etcd_gateway::no_member(http_exchange x, const json&) const {
   x->answer(answer_of({404, 5, "etcdserver: member not found"}));
 }
 void etcd_gateway::no_passwords(http_exchange x, const json&) const {
-  x->answer(answer_of({400, 9, "etcdserver: authentication is not enabled"}));
+  x->answer(answer_of(no_authentication));
 }
 void etcd_gateway::unknown(http_exchange x, const json&) const {
-  x->answer(answer_of({501, 12, "caucus-kv doesn't have this call: see its documentation"}));
+  x->answer(answer_of(unknown_call));
 }
 
 } // namespace kv

@@ -1,8 +1,5 @@
 #include "apps/kv/etcd/gateway.hpp"
 #include "apps/kv/etcd/read_request.hpp"
-#include "apps/kv/watch/watch_hub.hpp"
-
-#include <caf/send.hpp>
 
 namespace kv {
 
@@ -12,12 +9,12 @@ constexpr auto write_answer = [](const answer_origin& from, const auto& x) {
   return write(from, x);
 };
 
-/// A larger one might not fit into what a command may have. etcd's limit is the same.
 bool check_size(const caucus::http::exchange_ptr& x) {
-  constexpr size_t request_bytes_max = 1'572'864;
   // Nearly all of a large request is base64.
   const bool fits = x->asked().body.size() / 4 * 3 <= request_bytes_max;
-  return check(x, fits ? "" : "etcdserver: request is too large");
+  if (!fits)
+    x->answer(answer_of(too_large));
+  return fits;
 }
 
 } // namespace
@@ -61,13 +58,6 @@ void etcd_gateway::compact(http_exchange x, const json& body) const {
         return write_header_alone(from, done.revision);
       },
       compact_atom_v, revision);
-}
-
-void etcd_gateway::watch(http_exchange x, const json&) const {
-  std::string wrong;
-  auto requests = read_watch_requests(x->asked().body, wrong);
-  if (check(x, wrong))
-    caf::anon_send(watches_, watch_open{x, std::move(requests)});
 }
 
 } // namespace kv

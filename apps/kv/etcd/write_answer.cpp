@@ -118,4 +118,34 @@ std::string write(const answer_origin& from, const transaction_answer& x) {
   return write_whole(from, x);
 }
 
+std::string write_line(const watch_reply& x) {
+  json_text to;
+  to.begin();
+  to.begin("result");
+  write_header(to, x.from, x.revision);
+  to.number("watch_id", x.id);
+  to.flag("created", x.is_created);
+  to.flag("canceled", x.is_canceled);
+  to.number("compact_revision", x.compacted);
+  if (!x.reason.empty())
+    to.word("cancel_reason", x.reason);
+  if (!x.events.empty()) {
+    to.begin("events", '[');
+    for (const auto& one : x.events) {
+      to.begin();
+      if (one.is_delete)
+        to.word("type", "DELETE");
+      write_record(to, "kv", *one.now);
+      if (one.previous)
+        write_record(to, "prev_kv", *one.previous);
+      to.end();
+    }
+    to.end(']');
+  }
+  to.flag("fragment", x.is_fragment);
+  to.end();
+  to.end();
+  return to.take() + '\n';
+}
+
 } // namespace kv

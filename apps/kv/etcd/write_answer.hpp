@@ -1,17 +1,11 @@
 #pragma once
 
+#include "apps/kv/answer_origin.hpp"
 #include "apps/kv/etcd/json_text.hpp"
-#include "apps/kv/store/history.hpp"
 #include "apps/kv/store/operations.hpp"
+#include "apps/kv/watch/watch_reply.hpp"
 
 namespace kv {
-
-/// What each answer's header says beside the revision.
-struct answer_origin {
-  uint64_t cluster = 0;
-  uint64_t member = 0; ///< The node that answers.
-  uint64_t term = 0;
-};
 
 void write_header(json_text& to, const answer_origin& from, int64_t revision);
 std::string write_header_alone(const answer_origin& from, int64_t revision);
@@ -21,5 +15,7 @@ std::string write(const answer_origin& from, const range_answer& x);
 std::string write(const answer_origin& from, const put_answer& x);
 std::string write(const answer_origin& from, const erase_answer& x);
 std::string write(const answer_origin& from, const transaction_answer& x);
+/// Each message is a line of the stream.
+std::string write_line(const watch_reply& x);
 
 } // namespace kv

@@ -4,6 +4,7 @@
 #include "apps/kv/fail.hpp"
 #include "apps/kv/server/cluster_news.hpp"
 #include "apps/kv/server/data_api.hpp"
+#include "apps/kv/server/grpc_port.hpp"
 #include "apps/kv/server/snapshot_api.hpp"
 #include "apps/kv/watch/watch_hub.hpp"
 #include "apps/serving/daemon.hpp"
@@ -36,6 +37,12 @@ uint64_t id_of(const std::string& cluster) {
   return id;
 }
 
+std::string public_address(caucus::endpoint address, const caucus::node_options& node) {
+  if (is_unspecified(address)) // Fine to listen on, useless to tell others.
+    address.host = node.members.at(node.id).host;
+  return to_string(address);
+}
+
 /// Tells the cluster where this node serves its clients, and its limits if it was told any, as soon
 /// as that is possible.
 caf::behavior announcer(caf::event_based_actor* self, const store_actor& store,
@@ -52,15 +59,39 @@ caf::behavior announcer(caf::event_based_actor* self, const store_actor& store,
       else
         self->quit();
     };
-    auto address = own.client;
-    if (is_unspecified(address)) // Fine to listen on, useless to tell others.
-      address.host = own.node.members.at(own.node.id).host;
-    self->request(store, caf::infinite, announce_atom_v, own.node.id.value(), to_string(address))
-      .then(say_limits, again);
+    const auto id = own.node.id.value();
+    const auto grpc = options.grpc ? public_address(*options.grpc, own.node) : "";
+    const auto say_http = [self, store, id, say_limits, again,
+                           http = public_address(own.client, own.node)] {
+      self->request(store, caf::infinite, announce_atom_v, id, http).then(say_limits, again);
+    };
+    self->request(store, caf::infinite, announce_atom_v, grpc_address_id(id), grpc)
+      .then(say_http, again);
   }};
 }
 
-int serve(caf::actor_system& system, store_options options, serving::client_port reserved) {
+/// Opens the ports for clients, and writes those that were to be any into `options`.
+caucus::result<grpc_port> listen(store_options& options, caucus::http::server& http,
+                                 const etcd_front& store) {
+  const auto refusal_at = [](const caucus::endpoint& where, const caucus::error& why) {
+    return caucus::error{why.code, "can't serve clients at " + to_string(where) + ": " + why.what};
+  };
+  auto& client = options.serving.client;
+  const auto listening = http.listen(client);
+  if (!listening)
+    return refusal_at(client, listening.reason());
+  client.port = listening->port;
+  if (!options.grpc)
+    return grpc_port{};
+  auto grpc = grpc_port::open(*options.grpc, store);
+  if (!grpc)
+    return refusal_at(*options.grpc, grpc.reason());
+  options.grpc->port = grpc->address.port;
+  return grpc;
+}
+
+int serve(caf::actor_system& system, store_options options,
+          std::vector<serving::client_port> reserved) {
   auto& told = options.serving.node;
   auto node = caucus::node::start(system, told);
   if (!node)
@@ -80,7 +111,7 @@ int serve(caf::actor_system& system, store_options options, serving::client_port
   const auto follower = follow_group(system, *group, news);
   const auto own = caucus::reading(store, caucus::consistency::local);
   const caf::actor watches = system.spawn<watch_hub>(own, *group, news);
-  const etcd_gateway etcd{access, news, watches};
+  const etcd_gateway etcd{{access, news, watches}};
   const data_api data{access, news};
   const snapshot_api snapshots{system, *group};
   auto http = std::make_unique<caucus::http::server>(
@@ -90,23 +121,26 @@ int serve(caf::actor_system& system, store_options options, serving::client_port
       if (!data.serve(x) && !etcd.serve(x) && !snapshots.serve(x))
         x->answer({.status = 404, .type = "text/plain", .body = "Not Found\n"});
     });
-  auto& client = options.serving.client;
-  { const auto released = std::move(reserved); }
+  reserved.clear();
   std::vector<caf::actor> helpers{watches, caf::actor_cast<caf::actor>(follower)};
   std::string problem;
-  if (const auto listening = http->listen(client)) {
-    client.port = listening->port;
+  auto grpc = listen(options, *http, etcd);
+  if (grpc) {
     helpers.push_back(system.spawn(announcer, store, options));
     std::cout << "node " << told.id.value() << " of cluster " << told.cluster << ": peers "
-              << to_string(node->peer_endpoint()) << ", clients http://" << to_string(client)
-              << ", data " << told.data_directory << std::endl;
+              << to_string(node->peer_endpoint()) << ", clients http://"
+              << to_string(options.serving.client)
+              << (options.grpc ? ", gRPC " + to_string(*options.grpc) : "") << ", data "
+              << told.data_directory << std::endl;
     if (const auto health = serving::wait_for_end(*node); !health.healthy)
       problem = "the node has failed: " + health.reason;
   } else {
-    problem = "can't serve clients at " + to_string(client) + ": " + listening.reason().what;
+    problem = grpc.reason().what;
   }
   serving::stop(*node, told); // What is under way is answered first.
   http.reset();
+  if (grpc)
+    grpc->serves.reset();
   for (const auto& actor : helpers)
     caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
   return problem.empty() ? 0 : fail(problem);
@@ -115,12 +149,20 @@ int serve(caf::actor_system& system, store_options options, serving::client_port
 } // namespace
 
 int run_serve(const store_options& options) {
-  auto reserved = serving::prepare(options.serving);
-  if (!reserved)
-    return fail(reserved.reason().what);
+  std::vector<serving::client_port> reserved;
+  auto for_http = serving::prepare(options.serving);
+  if (!for_http)
+    return fail(for_http.reason().what);
+  reserved.push_back(*std::move(for_http));
+  if (options.grpc) {
+    auto for_grpc = serving::client_port::reserve(*options.grpc, "--grpc");
+    if (!for_grpc)
+      return fail(for_grpc.reason().what);
+    reserved.push_back(*std::move(for_grpc));
+  }
   node_system_config config;
   caf::actor_system system{config};
-  return serve(system, options, *std::move(reserved));
+  return serve(system, options, std::move(reserved));
 }
 
 } // namespace kv

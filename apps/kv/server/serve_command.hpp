@@ -10,7 +10,8 @@ inline constexpr const char* group_name = "kv";
 
 struct store_options {
   serving::serve_options serving;
-  std::optional<store_limits> limits; ///< For the whole cluster; none: as they are.
+  std::optional<caucus::endpoint> grpc; ///< Where clients of gRPC connect; none: nowhere.
+  std::optional<store_limits> limits;   ///< For the whole cluster; none: as they are.
 };
 
 /// One node of the store, until SIGTERM or SIGINT; a second one ends it at once. Returns the exit

@@ -1,7 +1,9 @@
 #include "apps/kv/server/store_line.hpp"
 
+#include "apps/kv/server/grpc_port.hpp"
 #include "apps/kv/server/member_names.hpp"
 #include "apps/serving/number_option.hpp"
+#include "apps/serving/option_file.hpp"
 
 #include <algorithm>
 #include <fstream>
@@ -106,6 +108,68 @@ void check_extras(const store_line& line, const CLI::App& app) {
   }
 }
 
+caucus::endpoint grpc_address(const std::string& text, const serving::serve_options& others) {
+  if (!grpc_port::is_built_in())
+    throw std::invalid_argument{
+      "--grpc: this program was built without gRPC; install libgrpc++-dev and build it again"};
+  const auto address = caucus::parse_endpoint(text);
+  if (!address)
+    throw std::invalid_argument{"--grpc: " + address.reason().what};
+  if (address->host.empty())
+    throw std::invalid_argument{"--grpc " + text + " has no host; expected HOST:PORT"};
+  const auto& node = others.node;
+  const auto own = node.members.find(node.id);
+  const bool is_taken =
+    *address == others.client || *address == node.listen || *address == node.admin
+    || (node.listen.host.empty() && own != node.members.end() && *address == own->second);
+  if (is_taken && address->port != 0)
+    throw std::invalid_argument{
+      "--grpc " + text + " is the address of another option already; gRPC needs a separate one"};
+  return *address;
+}
+
+store_options read_options(store_line line, const CLI::App& app) {
+  check_extras(line, app);
+  auto& node = line.node;
+  const bool joins = !node.join_at.empty();
+  node.id = joins && app.count("--id") == 0 ? 0 : node_number(line.id);
+  node.members = with_numbers(node.members);
+  if (!line.node_list.empty())
+    read_list(line);
+  if (node.client.empty())
+    node.client = default_client;
+  if (line.api_port != 0)
+    node.client = with_port(node.client, line.api_port);
+  if (node.data.empty())
+    node.data = "caucus-kv-" + (joins ? "joined" : line.id);
+  if (app.count("--members") && node.members.empty())
+    throw std::invalid_argument{"--members is empty: list all nodes, 1=HOST:PORT,2=HOST:PORT,…"};
+  if (node.members.empty() && node.cluster_file.empty() && !joins) // Alone.
+    node.members = std::to_string(node.id) + "=127.0.0.1:" + std::to_string(line.rpc_port);
+  auto& defaults = node.defaults;
+  if (line.election_timeout_ms != 0) {
+    defaults.election_ticks = 10;
+    defaults.tick_ms = line.election_timeout_ms / defaults.election_ticks;
+  }
+  store_options options{serving::to_options(node, app, group_name), {}, {}};
+  auto& told = options.serving.node;
+  if (line.rpc_port != 0 && told.members.contains(told.id))
+    told.listen = {told.listen.host.empty() ? told.members.at(told.id).host : told.listen.host,
+                   line.rpc_port};
+  if (app.count("--grpc") > 0)
+    options.grpc = grpc_address(line.grpc, options.serving);
+  if (line.space_mib + line.history_mib + line.history_s != 0) {
+    auto& limits = options.limits.emplace();
+    if (line.space_mib != 0)
+      limits.bytes_max = line.space_mib << 20;
+    if (line.history_mib != 0)
+      limits.history_bytes_max = line.history_mib << 20;
+    if (line.history_s != 0)
+      limits.history_ms = static_cast<int64_t>(line.history_s) * 1000;
+  }
+  return options;
+}
+
 } // namespace
 
 store_line::store_line() {
@@ -116,6 +180,10 @@ store_line::store_line() {
 void describe_serve(CLI::App& app, store_line& line) {
   app.allow_extras();
   app
+    .add_option("--config", line.config,
+                "file with options, NAME = VALUE on each line; the command line wins over it")
+    ->type_name("FILE");
+  app
     .add_option("--id", line.id,
                 "id of this node in the list of members: a number, or a text that stands for one "
                 "[default 1]")
@@ -125,6 +193,11 @@ void describe_serve(CLI::App& app, store_line& line) {
       "--client", line.node.client,
       "address for clients, who speak HTTP without authentication: use a loopback address "
       "or a trusted network [default 127.0.0.1:7777]")
+    ->type_name("HOST:PORT");
+  app
+    .add_option("--grpc", line.grpc,
+                "address for clients of etcd's gRPC API, such as etcdctl; also without "
+                "authentication [default: none]")
     ->type_name("HOST:PORT");
   app
     .add_option("--data", line.node.data,
@@ -150,44 +223,19 @@ void describe_serve(CLI::App& app, store_line& line) {
   serving::describe_node(app, line.node);
 }
 
-store_options to_options(store_line line, const CLI::App& app) {
-  check_extras(line, app);
-  auto& node = line.node;
-  const bool joins = !node.join_at.empty();
-  node.id = joins && app.count("--id") == 0 ? 0 : node_number(line.id);
-  node.members = with_numbers(node.members);
-  if (!line.node_list.empty())
-    read_list(line);
-  if (node.client.empty())
-    node.client = default_client;
-  if (line.api_port != 0)
-    node.client = with_port(node.client, line.api_port);
-  if (node.data.empty())
-    node.data = "caucus-kv-" + (joins ? "joined" : line.id);
-  if (app.count("--members") && node.members.empty())
-    throw std::invalid_argument{"--members is empty: list all nodes, 1=HOST:PORT,2=HOST:PORT,…"};
-  if (node.members.empty() && node.cluster_file.empty() && !joins) // Alone.
-    node.members = std::to_string(node.id) + "=127.0.0.1:" + std::to_string(line.rpc_port);
-  auto& defaults = node.defaults;
-  if (line.election_timeout_ms != 0) {
-    defaults.election_ticks = 10;
-    defaults.tick_ms = line.election_timeout_ms / defaults.election_ticks;
+store_options to_options(store_line& line, CLI::App& app) {
+  if (app.count("--config") == 0)
+    return read_options(line, app);
+  serving::option_file file{line.config};
+  file.apply(app);
+  try {
+    auto options = read_options(line, app);
+    if (const auto valid = caucus::validate(options.serving.node); !valid)
+      throw std::invalid_argument{valid.reason().what};
+    return options;
+  } catch (const std::invalid_argument& wrong) {
+    throw std::invalid_argument{file.locate(wrong.what())};
   }
-  store_options options{serving::to_options(node, app, group_name), {}};
-  auto& told = options.serving.node;
-  if (line.rpc_port != 0 && told.members.contains(told.id))
-    told.listen = {told.listen.host.empty() ? told.members.at(told.id).host : told.listen.host,
-                   line.rpc_port};
-  if (line.space_mib + line.history_mib + line.history_s != 0) {
-    auto& limits = options.limits.emplace();
-    if (line.space_mib != 0)
-      limits.bytes_max = line.space_mib << 20;
-    if (line.history_mib != 0)
-      limits.history_bytes_max = line.history_mib << 20;
-    if (line.history_s != 0)
-      limits.history_ms = static_cast<int64_t>(line.history_s) * 1000;
-  }
-  return options;
 }
 
 } // namespace kv

@@ -10,6 +10,8 @@ struct store_line {
 
   serving::serve_line node;
   std::string id = "1";
+  std::string config; ///< A file.
+  std::string grpc;
   uint64_t space_mib = 0;
   uint64_t history_mib = 0;
   uint64_t history_s = 0;
@@ -23,7 +25,8 @@ struct store_line {
 /// Tells `app` the options of `serve`, whose values it writes into `line`.
 void describe_serve(CLI::App& app, store_line& line);
 
-/// Throws `std::invalid_argument` with a sentence that names the option.
-store_options to_options(store_line line, const CLI::App& app);
+/// Reads the file of `--config` into `line` as well. Throws `std::invalid_argument` with a sentence
+/// that names the option.
+store_options to_options(store_line& line, CLI::App& app);
 
 } // namespace kv

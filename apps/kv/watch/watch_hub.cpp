@@ -1,7 +1,5 @@
 #include "apps/kv/watch/watch_hub.hpp"
 
-#include "apps/kv/etcd/refusal.hpp"
-
 #include <caf/send.hpp>
 
 #include <algorithm>
@@ -21,6 +19,7 @@ constexpr std::chrono::milliseconds refusal_pause{100};
 constexpr size_t asked_max = 4;
 /// How long a watch that wants to know is left without a message.
 constexpr std::chrono::minutes silence_max{10};
+constexpr std::chrono::milliseconds leader_check_pause{250};
 
 } // namespace
 
@@ -36,6 +35,7 @@ caf::behavior watch_hub::make_behavior() {
       is_reminding_ = false;
       remind();
     },
+    [this](watch_check_leader) { check_leader(); },
   };
 }
 
@@ -58,19 +58,28 @@ void watch_hub::listen() {
 }
 
 void watch_hub::on_open(watch_open& x) {
-  if (!listener_)
-    listen();
-  const auto id = ++last_stream_;
-  streams_[id].to = x.to;
-  x.to->on_progress([id, hub = caf::actor{this}] { caf::anon_send(hub, watch_stream_news{id}); });
+  const auto known = ids_.find(x.to.get());
+  const auto id = known == ids_.end() ? add_stream(x.to) : known->second;
   // Of no change, but with the newest revision.
   request(own_, caf::infinite, changes_atom_v, INT64_MAX)
     .then([this, id, requests = std::move(x.requests)](
             const changes_answer& now) { begin(id, requests, now); },
           [this, id](const caf::error&) {
             if (const auto found = streams_.find(id); found != streams_.end())
-              found->second.to->answer(answer_of(no_leader));
+              found->second.to->refuse(no_leader);
           });
+}
+
+uint64_t watch_hub::add_stream(const watch_sink_ptr& to) {
+  if (!listener_)
+    listen();
+  const auto id = ++last_stream_;
+  streams_[id].to = to;
+  ids_[to.get()] = id;
+  to->on_progress([id, hub = caf::actor{this}] { caf::anon_send(hub, watch_stream_news{id}); });
+  if (to->needs_leader() && !std::exchange(is_checking_leader_, true))
+    delayed_send(this, leader_check_pause, watch_check_leader{});
+  return id;
 }
 
 void watch_hub::begin(uint64_t id, const std::vector<watch_request>& requests,
@@ -84,7 +93,9 @@ void watch_hub::begin(uint64_t id, const std::vector<watch_request>& requests,
       create(id, in, *wanted, now);
     } else if (const auto* canceled = std::get_if<watch_cancel>(&one)) {
       if (auto* x = find(id, canceled->id)) {
-        write(id, canceled_message(cluster_->origin(), now.revision, x->id));
+        write(
+          id,
+          {.from = cluster_->origin(), .revision = now.revision, .id = x->id, .is_canceled = true});
         end(*x);
       }
     } else {
@@ -93,6 +104,7 @@ void watch_hub::begin(uint64_t id, const std::vector<watch_request>& requests,
     }
   }
   tell_progress(id);
+  in.to->ask_for_more();
   look(); // What has happened since is told to those that were there.
 }
 
@@ -107,7 +119,11 @@ void watch_hub::create(uint64_t id, stream& in, const watch_create& wanted,
   else if (watches_ == watches_max)
     wrong = "this node has too many watches";
   if (!wrong.empty())
-    return write(id, refused_message(from, now.revision, wrong));
+    return write(id, {.from = from,
+                      .revision = now.revision,
+                      .is_created = true,
+                      .is_canceled = true,
+                      .reason = wrong});
   auto which = wanted.id;
   if (which == 0) {
     while (in.watches.contains(in.next_id))
@@ -115,7 +131,7 @@ void watch_hub::create(uint64_t id, stream& in, const watch_create& wanted,
     which = in.next_id++;
   }
   const auto next = wanted.start_revision == 0 ? now.revision + 1 : wanted.start_revision;
-  write(id, created_message(from, now.revision, which));
+  write(id, {.from = from, .revision = now.revision, .id = which, .is_created = true});
   auto& made = *(in.watches[which] = std::make_unique<watch>(id, which, wanted, next));
   ++watches_;
   made.told = steady_clock::now();
@@ -204,9 +220,9 @@ void watch_hub::ask_for_past() {
     ++asked_;
     request(own_, caf::infinite, changes_atom_v, x->next)
       .then(
-        [this, id = id, which = which](const changes_answer& past) {
+        [this, id = id, which = which, since = x->next](const changes_answer& past) {
           --asked_;
-          deliver_past(id, which, past);
+          deliver_past(id, which, since, past);
           ask_for_past();
         },
         [this, id = id, which = which](const caf::error&) {
@@ -217,12 +233,15 @@ void watch_hub::ask_for_past() {
   }
 }
 
-void watch_hub::deliver_past(uint64_t id, int64_t which, const changes_answer& x) {
+void watch_hub::deliver_past(uint64_t id, int64_t which, int64_t since, const changes_answer& x) {
   auto* to = find(id, which);
   if (to == nullptr || !streams_[id].behind.contains(which))
     return; // It was asked for twice.
+  if (to->next < since)
+    return; // It was asked for an earlier watch with this id.
   if (to->next < x.compacted) {
-    write(id, compacted_message(cluster_->origin(), x.compacted, which));
+    write(id,
+          {.from = cluster_->origin(), .id = which, .is_canceled = true, .compacted = x.compacted});
     return end(*to);
   }
   auto& in = streams_[id];
@@ -255,13 +274,13 @@ void watch_hub::deliver_past(uint64_t id, int64_t which, const changes_answer& x
 
 void watch_hub::send(watch& to) {
   to.told = steady_clock::now();
-  for (auto& part : to.take_message())
-    write(to.stream, std::move(part));
+  for (const auto& part : to.take_message())
+    write(to.stream, part);
 }
 
-void watch_hub::write(uint64_t id, std::string message) {
+void watch_hub::write(uint64_t id, const watch_reply& message) {
   auto& in = streams_[id];
-  if (in.to->write(std::move(message)) <= waiting_bytes_max || std::exchange(in.is_full, true))
+  if (in.to->write(message) <= waiting_bytes_max || std::exchange(in.is_full, true))
     return;
   for (const auto& [which, one] : in.watches)
     if (in.behind.insert(which).second)
@@ -283,6 +302,7 @@ void watch_hub::on_stream_news(uint64_t id) {
     while (!in.watches.empty())
       end(*in.watches.begin()->second);
     owing_.erase(id);
+    ids_.erase(in.to.get());
     streams_.erase(found);
     if (streams_.empty() && listener_) {
       anon_send_exit(listener_, caf::exit_reason::user_shutdown);
@@ -311,7 +331,7 @@ void watch_hub::tell_progress(uint64_t id) {
   if (!in.behind.empty() || (!live_.empty() && known_ < in.owed_progress))
     return;
   owing_.erase(id);
-  write(id, progress_message(cluster_->origin(), in.owed_progress, -1));
+  write(id, {.from = cluster_->origin(), .revision = in.owed_progress});
 }
 
 void watch_hub::remind() {
@@ -323,10 +343,22 @@ void watch_hub::remind() {
       if (!one->wanted.wants_progress || in.behind.contains(which) || now - one->told < silence_max)
         continue;
       one->told = now;
-      write(id, progress_message(cluster_->origin(), known_, which));
+      write(id, {.from = cluster_->origin(), .revision = known_, .id = which});
     }
   if (has_some && !std::exchange(is_reminding_, true))
     delayed_send(this, silence_max / 10, watch_remind{});
+}
+
+/// A node that is cut off would tell of no change, and its clients would never know.
+void watch_hub::check_leader() {
+  const auto needs_leader = [](const auto& x) { return x.second.to->needs_leader(); };
+  if (cluster_->is_leaderless())
+    for (const auto& x : streams_)
+      if (needs_leader(x))
+        x.second.to->refuse(no_leader);
+  is_checking_leader_ = std::any_of(streams_.begin(), streams_.end(), needs_leader);
+  if (is_checking_leader_)
+    delayed_send(this, leader_check_pause, watch_check_leader{});
 }
 
 } // namespace kv

@@ -3,8 +3,8 @@
 #include "apps/kv/cluster_view.hpp"
 #include "apps/kv/store_actor.hpp"
 #include "apps/kv/watch/watch.hpp"
+#include "apps/kv/watch/watch_sink.hpp"
 #include "apps/kv/watch/watch_table.hpp"
-#include "transport/http/exchange.hpp"
 
 #include <caf/event_based_actor.hpp>
 #include <caucus/local_messages.hpp>
@@ -17,9 +17,9 @@
 
 namespace kv {
 
-/// A client opens a stream of watches.
+/// A client opens a stream of watches, or asks for more in one that is open.
 struct watch_open {
-  caucus::http::exchange_ptr to;
+  watch_sink_ptr to;
   std::vector<watch_request> requests;
 };
 /// A stream has sent all that it had, or its client has gone.
@@ -30,6 +30,8 @@ struct watch_stream_news {
 struct watch_look {};
 /// INTERNAL: tells quiet watches that nothing has happened.
 struct watch_remind {};
+/// INTERNAL: ends the streams that need a leader, if there is none.
+struct watch_check_leader {};
 
 } // namespace kv
 
@@ -38,6 +40,7 @@ CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_open)
 CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_stream_news)
 CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_look)
 CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_remind)
+CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_check_leader)
 CAUCUS_END_LOCAL_MESSAGES(kv_watch_local)
 
 namespace kv {
@@ -62,7 +65,7 @@ public:
 
 private:
   struct stream {
-    caucus::http::exchange_ptr to;
+    watch_sink_ptr to;
     std::map<int64_t, std::unique_ptr<watch>> watches;
     std::set<int64_t> behind;
     int64_t next_id = 0;
@@ -73,6 +76,7 @@ private:
 
   void listen();
   void on_open(watch_open& x);
+  uint64_t add_stream(const watch_sink_ptr& to);
   void begin(uint64_t id, const std::vector<watch_request>& requests, const changes_answer& now);
   void create(uint64_t id, stream& in, const watch_create& wanted, const changes_answer& now);
   void on_stream_news(uint64_t id);
@@ -83,21 +87,23 @@ private:
   /// Reads the history for one that is.
   void catch_up(uint64_t id, int64_t which);
   void ask_for_past();
-  void deliver_past(uint64_t id, int64_t which, const changes_answer& x);
+  void deliver_past(uint64_t id, int64_t which, int64_t since, const changes_answer& x);
 
   [[nodiscard]] watch* find(uint64_t id, int64_t which);
   void send(watch& to);
-  void write(uint64_t id, std::string message);
+  void write(uint64_t id, const watch_reply& message);
   void fall_behind(watch& x);
   void end(watch& x);
   void tell_progress(uint64_t id);
   void remind();
+  void check_leader();
 
   store_actor own_;
   caucus::group_actor group_;
   std::shared_ptr<const cluster_view> cluster_;
   caucus::command_listener listener_; ///< While there are streams.
   streams streams_;
+  std::map<const watch_sink*, uint64_t> ids_; ///< Of the streams.
   watch_table<watch> live_;
   std::set<uint64_t> owing_;                      ///< Streams that have asked for their progress.
   std::deque<std::pair<uint64_t, int64_t>> late_; ///< Streams and watches that want the past.
@@ -108,6 +114,7 @@ private:
   bool is_looking_ = false;
   bool looks_again_ = false;
   bool is_reminding_ = false;
+  bool is_checking_leader_ = false;
 };
 
 } // namespace kv

@@ -13,9 +13,7 @@ watch_create read_create(const json& from, std::string& wrong) {
   watch_create x;
   x.id = fields.number("watch_id");
   auto key = fields.bytes("key");
-  if (key.empty())
-    key.assign(1, '\0');
-  x.keys = interval_of(std::move(key), fields.bytes("range_end"));
+  x.keys = watched_interval(std::move(key), fields.bytes("range_end"));
   x.start_revision = fields.number("start_revision");
   x.wants_previous = fields.flag("prev_kv");
   x.wants_progress = fields.flag("progress_notify");

@@ -20,13 +20,18 @@ struct watch_create {
   bool takes_fragments = false; ///< A large message comes in parts.
 };
 
+/// A watch without a key begins with the lowest one.
+inline interval watched_interval(std::string key, std::string_view range_end) {
+  return interval_of(key.empty() ? std::string(1, '\0') : std::move(key), range_end);
+}
+
 struct watch_cancel {
   int64_t id = 0;
 };
 
 struct watch_progress {};
 
-/// What a client says in the body of a stream of watches.
+/// What a client says in a stream of watches.
 using watch_request = std::variant<watch_create, watch_cancel, watch_progress>;
 
 /// The body is one JSON object after the other; `wrong` gets the first mistake's text.

@@ -1,5 +1,6 @@
 // What a watch tells of changes, and who sees which.
 
+#include "apps/kv/etcd/write_answer.hpp"
 #include "apps/kv/watch/watch.hpp"
 #include "apps/kv/watch/watch_table.hpp"
 
@@ -48,7 +49,7 @@ TEST_CASE("a watch tells what it was asked for, from its revision on") {
   CHECK(x.add(7, {make("a", "1", 5), make("a", "2", 7)}, {}, 7));
   const auto parts = x.take_message();
   REQUIRE(parts.size() == 1);
-  CHECK(parts[0]
+  CHECK(write_line(parts[0])
         == R"({"result":{"header":{"revision":"7"},"watch_id":"3","events":[{"kv":{)"
            R"("key":"YQ==","create_revision":"2","mod_revision":"7","version":"1",)"
            R"("value":"Mg=="},"prev_kv":{)"
@@ -66,7 +67,7 @@ TEST_CASE("a large message comes in parts if the client takes them") {
     const auto parts = x.take_message();
     CHECK(parts.size() == (takes ? 3 : 1));
     for (const auto& part : parts)
-      CHECK(part.ends_with("\"fragment\":true}}\n") == (&part != &parts.back()));
+      CHECK(write_line(part).ends_with("\"fragment\":true}}\n") == (&part != &parts.back()));
   }
 }
 

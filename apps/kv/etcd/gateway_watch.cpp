@@ -1,0 +1,32 @@
+#include "apps/kv/etcd/gateway.hpp"
+#include "apps/kv/watch/watch_hub.hpp"
+
+#include <caf/send.hpp>
+
+namespace kv {
+
+namespace {
+
+class http_watch_sink final : public watch_sink {
+public:
+  explicit http_watch_sink(caucus::http::exchange_ptr to) : to_{std::move(to)} {}
+
+  size_t write(const watch_reply& x) override { return to_->write(write_line(x)); }
+  void refuse(const refusal& why) override { to_->answer(answer_of(why)); }
+  void on_progress(std::function<void()> run) override { to_->on_progress(std::move(run)); }
+  [[nodiscard]] bool is_over() const override { return to_->is_over(); }
+
+private:
+  const caucus::http::exchange_ptr to_;
+};
+
+} // namespace
+
+void etcd_gateway::watch(http_exchange x, const json&) const {
+  std::string wrong;
+  auto requests = read_watch_requests(x->asked().body, wrong);
+  if (check(x, wrong))
+    caf::anon_send(watches_, watch_open{std::make_shared<http_watch_sink>(x), std::move(requests)});
+}
+
+} // namespace kv

@@ -1,0 +1,15 @@
+# Part of the store's library, so that it shares the precompiled headers.
+set(made ${CMAKE_CURRENT_BINARY_DIR}/grpc)
+file(MAKE_DIRECTORY ${made})
+add_custom_command(
+  OUTPUT ${made}/etcd.pb.cc ${made}/etcd.pb.h
+  COMMAND ${CAUCUS_PROTOC} --cpp_out=${made} -I ${CMAKE_CURRENT_LIST_DIR} etcd.proto
+  DEPENDS ${CMAKE_CURRENT_LIST_DIR}/etcd.proto ${CAUCUS_PROTOC})
+add_library(caucus_kv_wire STATIC ${made}/etcd.pb.cc)
+target_include_directories(caucus_kv_wire SYSTEM PUBLIC ${made})
+target_link_libraries(caucus_kv_wire PUBLIC PkgConfig::CAUCUS_GRPC_LIBRARIES)
+
+file(GLOB grpc_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.cpp)
+target_sources(caucus_kv PRIVATE ${grpc_sources})
+target_link_libraries(caucus_kv PUBLIC caucus_kv_wire)
+target_compile_definitions(caucus_kv PRIVATE CAUCUS_KV_HAS_GRPC)

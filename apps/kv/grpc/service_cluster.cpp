@@ -1,0 +1,76 @@
+#include "apps/kv/grpc/etcd_service.hpp"
+#include "apps/kv/grpc/to_wire.hpp"
+
+namespace kv {
+
+namespace {
+
+std::string members_message(const answer_origin& from, const std::vector<cluster_view::member>& all,
+                            const store_about& about) {
+  wire::MembersAnswer to;
+  fill_header(*to.mutable_header(), from, 0);
+  for (const auto& one : all) {
+    auto& member = *to.add_members();
+    member.set_id(one.id);
+    member.set_name("node-" + std::to_string(one.id));
+    member.add_peer_urls("http://" + one.peer);
+    const auto client = about.addresses.find(grpc_address_id(one.id));
+    if (client != about.addresses.end() && !client->second.empty())
+      member.add_client_urls("http://" + client->second);
+    member.set_is_learner(one.is_learner);
+  }
+  return to.SerializeAsString();
+}
+
+std::string status_message(const answer_origin& from, uint64_t leader, uint64_t commit,
+                           const store_about& x) {
+  wire::StatusAnswer to;
+  fill_header(*to.mutable_header(), from, x.revision);
+  to.set_version(std::string{api_version});
+  to.set_size(x.bytes + x.history_bytes + 1); // As over HTTP.
+  to.set_size_in_use(x.bytes);
+  to.set_size_max(x.limits.bytes_max);
+  to.set_leader(leader);
+  to.set_commit(commit);
+  to.set_term(from.term);
+  to.set_applied(commit);
+  if (leader == 0)
+    to.add_errors(std::string{no_leader.text});
+  return to.SerializeAsString();
+}
+
+} // namespace
+
+void etcd_service::members(grpc_call x, const std::string& /*message*/) const {
+  forward<store_about>(
+    store_->own, x,
+    [all = cluster_->members()](const answer_origin& from, const store_about& about) {
+      return members_message(from, all, about);
+    },
+    about_atom_v);
+}
+
+void etcd_service::status(grpc_call x, const std::string& /*message*/) const {
+  forward<store_about>(
+    store_->own, x,
+    [leader = cluster_->leader(), commit = cluster_->commit()](const answer_origin& from,
+                                                               const store_about& about) {
+      return status_message(from, leader, commit, about);
+    },
+    about_atom_v);
+}
+
+void etcd_service::header(grpc_call x, const std::string& /*message*/) const {
+  forward<store_about>(
+    store_->own, x,
+    [](const answer_origin& from, const store_about& now) {
+      return header_to_wire(from, now.revision);
+    },
+    about_atom_v);
+}
+
+void etcd_service::no_passwords(grpc_call x, const std::string& /*message*/) const {
+  end_with(x, no_authentication);
+}
+
+} // namespace kv

@@ -1,0 +1,131 @@
+#include "apps/kv/grpc/etcd_service.hpp"
+#include "apps/kv/grpc/to_wire.hpp"
+
+#include <algorithm>
+#include <mutex>
+
+namespace kv {
+
+namespace {
+
+wire::LeaseAnswer lease_message(const answer_origin& from, const lease_answer& x) {
+  wire::LeaseAnswer to;
+  fill_header(*to.mutable_header(), from, x.revision);
+  to.set_id(x.id);
+  to.set_seconds(x.ttl_s);
+  return to;
+}
+
+/// One stream of renewals. A client renews all its leases in one, so many may be under way.
+class renewals : public std::enable_shared_from_this<renewals> {
+public:
+  renewals(rpc::call_ptr of, std::shared_ptr<const store_access> store,
+           std::shared_ptr<const cluster_view> cluster)
+    : of_{std::move(of)}, store_{std::move(store)}, cluster_{std::move(cluster)} {}
+
+  void read_next() {
+    of_->read([self = shared_from_this()](const std::optional<std::string>& message) {
+      if (!message)
+        self->note_end();
+      else if (wire::Lease asked; parse(self->of_, *message, asked))
+        self->renew(asked.id());
+    });
+  }
+
+private:
+  static constexpr size_t under_way_max = 256;
+
+  void renew(int64_t id) {
+    if (cluster_->is_leaderless())
+      return end_with(of_, no_leader);
+    const std::lock_guard guard{mutex_};
+    store_->shared.ask<lease_answer>(
+      [self = shared_from_this()](lease_answer& answer) { self->tell(answer); },
+      [of = of_](const caf::error& why) { end_with(of, refusal_of(why)); }, renew_atom_v, id);
+    if (++under_way_ < under_way_max)
+      read_next();
+  }
+
+  void tell(lease_answer& answer) {
+    answer.ttl_s = std::max<int64_t>(answer.ttl_s, 0); // 0: the lease is over.
+    of_->write(lease_message(cluster_->origin(), answer).SerializeAsString());
+    const std::lock_guard guard{mutex_};
+    if (under_way_-- == under_way_max)
+      read_next();
+    finish_if_done();
+  }
+
+  void note_end() {
+    const std::lock_guard guard{mutex_};
+    has_all_ = true;
+    finish_if_done();
+  }
+
+  void finish_if_done() {
+    if (has_all_ && under_way_ == 0)
+      of_->finish(0, {});
+  }
+
+  const rpc::call_ptr of_;
+  const std::shared_ptr<const store_access> store_;
+  const std::shared_ptr<const cluster_view> cluster_;
+  std::mutex mutex_; ///< Guards what follows.
+  size_t under_way_ = 0;
+  bool has_all_ = false; ///< The client has said all.
+};
+
+} // namespace
+
+void etcd_service::grant(grpc_call x, const std::string& message) const {
+  if (wire::Grant asked; parse(x, message, asked))
+    forward<lease_answer>(
+      store_->shared, x,
+      [](const answer_origin& from, const lease_answer& made) {
+        return lease_message(from, made).SerializeAsString();
+      },
+      grant_atom_v, asked.id(), asked.seconds());
+}
+
+void etcd_service::revoke(grpc_call x, const std::string& message) const {
+  if (wire::Lease asked; parse(x, message, asked))
+    forward<lease_answer>(
+      store_->shared, x,
+      [](const answer_origin& from, const lease_answer& done) {
+        return header_to_wire(from, done.revision);
+      },
+      revoke_atom_v, asked.id());
+}
+
+void etcd_service::keep_alive(grpc_call x) const {
+  std::make_shared<renewals>(x, store_, cluster_)->read_next();
+}
+
+void etcd_service::time_to_live(grpc_call x, const std::string& message) const {
+  if (wire::Lease asked; parse(x, message, asked))
+    forward<lease_answer>(
+      store_->shared, x,
+      [wants_keys = asked.wants_keys()](const answer_origin& from, const lease_answer& found) {
+        auto to = lease_message(from, found);
+        to.set_granted_seconds(found.granted_s);
+        if (wants_keys)
+          for (const auto& key : found.keys)
+            to.add_keys(key);
+        return to.SerializeAsString();
+      },
+      lease_atom_v, asked.id());
+}
+
+void etcd_service::leases(grpc_call x, const std::string& /*message*/) const {
+  forward<leases_answer>(
+    store_->own, x,
+    [](const answer_origin& from, const leases_answer& all) {
+      wire::LeasesAnswer to;
+      fill_header(*to.mutable_header(), from, all.revision);
+      for (const auto id : all.ids)
+        to.add_leases()->set_id(id);
+      return to.SerializeAsString();
+    },
+    leases_atom_v);
+}
+
+} // namespace kv

@@ -1,0 +1,108 @@
+#include "apps/serving/option_file.hpp"
+
+#include "actors/node/saved_text.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+namespace serving {
+
+namespace {
+
+constexpr size_t file_bytes_max = size_t{1} << 20;
+
+bool is_comment(std::string_view text) {
+  return text.starts_with('#') || text.starts_with(';') || text.starts_with("//");
+}
+
+/// `Tick_MS` is `--tick-ms`.
+std::string option_name(std::string_view text) {
+  std::string name{text.starts_with("--") ? "" : "--"};
+  for (const char x : text)
+    name += x == '_' ? '-' : x >= 'A' && x <= 'Z' ? static_cast<char>(x - 'A' + 'a') : x;
+  return name;
+}
+
+/// Without its quotes, and without a comment behind it. None: its quotes are wrong.
+std::optional<std::string_view> bare_value(std::string_view text) {
+  if (text.starts_with('"') || text.starts_with('\'')) {
+    const auto end = text.find(text.front(), 1);
+    if (end == text.npos)
+      return std::nullopt;
+    const auto rest = caucus::trimmed(text.substr(end + 1));
+    return rest.empty() || is_comment(rest) ? std::optional{text.substr(1, end - 1)} : std::nullopt;
+  }
+  for (size_t at = 0; at < text.size(); ++at)
+    if (const auto space = caucus::space_at(text, at);
+        space > 0 && is_comment(text.substr(at + space)))
+      return caucus::trimmed(text.substr(0, at));
+  return text.starts_with('#') ? "" : text;
+}
+
+} // namespace
+
+option_file::option_file(std::string path) : path_{std::move(path)} {
+  const auto file = caucus::saved_text::read(path_, file_bytes_max);
+  if (!file)
+    throw std::invalid_argument{"--config " + path_ + ": " + file.reason().what};
+  std::string_view rest = file->text();
+  for (size_t line = 1; !rest.empty(); ++line) {
+    const auto text = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), text.size() + 1));
+    read_line(line, caucus::trimmed(text));
+  }
+}
+
+void option_file::read_line(size_t line, std::string_view text) {
+  if (text.empty() || is_comment(text))
+    return;
+  const auto equals = text.find('=');
+  if (equals == text.npos)
+    throw std::invalid_argument{place(line) + "expected NAME = VALUE"};
+  const auto name = option_name(caucus::trimmed(text.substr(0, equals)));
+  const auto value = bare_value(caucus::trimmed(text.substr(equals + 1)));
+  if (!value)
+    throw std::invalid_argument{place(line) + "quotes must enclose the whole value"};
+  if (value->empty())
+    throw std::invalid_argument{place(line) + name.substr(2) + " has no value"};
+  if (value->ends_with(',') || value->ends_with(';'))
+    throw std::invalid_argument{place(line) + "remove the '" + value->back() + "' at the end"};
+  for (const auto& x : settings_)
+    if (x.name == name)
+      throw std::invalid_argument{place(line) + name.substr(2) + " is set in line "
+                                  + std::to_string(x.line) + " already"};
+  settings_.push_back({line, name, std::string{*value}});
+}
+
+void option_file::apply(CLI::App& app) {
+  std::erase_if(settings_, [&](const setting& x) {
+    auto* option =
+      x.name == "--config" || x.name == "--help" ? nullptr : app.get_option_no_throw(x.name);
+    if (option == nullptr)
+      throw std::invalid_argument{place(x.line) + "there is no option '" + x.name.substr(2) + "'"};
+    if (option->count() > 0)
+      return true;
+    try {
+      option->add_result(x.value)->run_callback();
+    } catch (const CLI::Error& wrong) {
+      throw std::invalid_argument{place(x.line) + wrong.what()};
+    }
+    return false;
+  });
+}
+
+std::string option_file::locate(const std::string& problem) const {
+  const auto begin = std::min(problem.find("--"), problem.size());
+  const auto end = problem.find_first_not_of("-abcdefghijklmnopqrstuvwxyz", begin);
+  const auto named = problem.substr(begin, end - begin);
+  for (const auto& x : settings_)
+    if (x.name == named)
+      return place(x.line) + problem;
+  return problem;
+}
+
+std::string option_file::place(size_t line) const {
+  return path_ + ", line " + std::to_string(line) + ": ";
+}
+
+} // namespace serving
