@@ -7,8 +7,8 @@ import re
 import sys
 from pathlib import Path
 
-FOLDERS = ["actors", "apps", "base", "cmake", "docs", "include", "membership", "persistence", "raft",
-           "scripts", "testing", "tests", "transport"]
+FOLDERS = ["actors", "apps", "base", "cmake", "debian", "deploy", "docs", "include", "membership", "persistence",
+           "raft", "scripts", "testing", "tests", "transport"]
 CODE = {".hpp", ".cpp"}
 LINE_MAX = 100
 FILE_MAX = 400
