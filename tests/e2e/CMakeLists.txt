@@ -1,7 +1,12 @@
-# Real processes, disks and sockets. Each file is one test for ctest; Python's standard library only.
+# Real processes, disks and sockets. Each file is one test for ctest; Python's standard library only,
+# but for tests of other people's clients: SYSTEM_PYTHON has the modules that apt has installed.
 function(caucus_e2e_test name)
-  cmake_parse_arguments(arg "" "TIMEOUT" "COMMAND;LABELS" ${ARGN})
-  add_test(NAME "e2e: ${name}" COMMAND ${Python3_EXECUTABLE} ${arg_COMMAND}
+  cmake_parse_arguments(arg "SYSTEM_PYTHON" "TIMEOUT" "COMMAND;LABELS" ${ARGN})
+  set(python ${Python3_EXECUTABLE})
+  if(arg_SYSTEM_PYTHON)
+    set(python /usr/bin/python3)
+  endif()
+  add_test(NAME "e2e: ${name}" COMMAND ${python} ${arg_COMMAND}
            WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
   set_tests_properties(
     "e2e: ${name}" PROPERTIES LABELS "e2e;${arg_LABELS}" TIMEOUT "${arg_TIMEOUT}" SKIP_RETURN_CODE 77
@@ -10,7 +15,7 @@ endfunction()
 
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
              snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench readme examples descriptors
-             links volumes store stops quarantine cert http metrics steering compression)
+             links volumes store stops quarantine cert http metrics steering compression service proxy)
   caucus_e2e_test(${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 caucus_e2e_test(tool TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tool_test.py)
@@ -26,6 +31,9 @@ caucus_e2e_test(datadriven TIMEOUT 60 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/datadr
 caucus_e2e_test(datadriven_published TIMEOUT 60 COMMAND
                 ${CMAKE_CURRENT_SOURCE_DIR}/datadriven_test.py PublishedCases)
 
+caucus_e2e_test(etcdctl TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/etcdctl_test.py Etcdctl)
+caucus_e2e_test(grpc SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/grpc_test.py)
+caucus_e2e_test(kubernetes SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kubernetes_test.py)
 caucus_e2e_test(page TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.py)
 
 # Under the sanitizers a round takes ten times as long, and finds wrong accesses in the first ones.
@@ -82,6 +90,8 @@ caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store
 caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds}
                 --caucus.moves-per-second=40) # At the default rate, nine nodes need more than two cores.
 caucus_e2e_test(cluster_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py)
+caucus_e2e_test(packages TIMEOUT 3600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.py)
+caucus_e2e_test(etcdctl_check_perf TIMEOUT 300 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/etcdctl_test.py CheckPerf)
 caucus_e2e_test(patroni TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/patroni_test.py)
 foreach(nodes 3 5)
   caucus_e2e_test(kill_rounds_50_of_${nodes}_nodes TIMEOUT 1200 LABELS slow COMMAND ${kill_rounds}

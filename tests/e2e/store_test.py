@@ -260,7 +260,7 @@ class Commands(StoreTest):
                 node.stderr.close()
 
     def test_a_cluster_of_this_machine_is_one_command(self):
-        port = free_ports(20)[0]
+        port = free_ports(30)[0]
         script = subprocess.Popen([sys.executable, str(ROOT / "scripts" / "local_cluster.py"),
                                    "--program", str(PROGRAM), "--port", str(port),
                                    "--data", str(self.directory / "data")], stdout=subprocess.PIPE, text=True)

@@ -99,7 +99,7 @@ void watch_hub::begin(uint64_t id, const std::vector<watch_request>& requests,
         end(*x);
       }
     } else {
-      in.owed_progress = now.revision;
+      in.owed_progress = std::max(in.owed_progress, now.revision);
       owing_.insert(id);
     }
   }
@@ -255,8 +255,10 @@ void watch_hub::deliver_past(uint64_t id, int64_t which, int64_t since, const ch
   const bool has_all = x.changes.empty() || x.changes.back().first == x.revision;
   if (has_all)
     to->next = std::max(to->next, x.revision + 1);
-  if (to->has_message())
+  if (to->has_message()) {
+    in.owed_progress = std::max(in.owed_progress, to->next - 1);
     send(*to);
+  }
   if (in.is_full)
     return;
   // The live ones may be further by now.
@@ -331,7 +333,8 @@ void watch_hub::tell_progress(uint64_t id) {
   if (!in.behind.empty() || (!live_.empty() && known_ < in.owed_progress))
     return;
   owing_.erase(id);
-  write(id, {.from = cluster_->origin(), .revision = in.owed_progress});
+  // Never less than the events that it has: a client that reconnects goes on from here.
+  write(id, {.from = cluster_->origin(), .revision = std::max(in.owed_progress, known_)});
 }
 
 void watch_hub::remind() {

@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+"""deploy/kubernetes.yaml: Kubernetes' typed model knows each field, and its pods' commands make a cluster."""
+import json
+import re
+import subprocess
+import sys
+from types import SimpleNamespace
+
+from e2e import ROOT, ProcessTest, free_ports, skips, wait_until
+from grpc_cluster import STORE, has_grpc
+from store_cluster import ask
+
+try:
+    import yaml
+    from kubernetes.client import ApiClient
+except ImportError:
+    print("SKIPPED: there is no python3-kubernetes")
+    sys.exit(skips.SKIPPED)
+
+DOCUMENTS = list(yaml.safe_load_all((ROOT / "deploy" / "kubernetes.yaml").read_text()))
+
+
+def typed(document):
+    return ApiClient().deserialize(SimpleNamespace(data=json.dumps(document)), "V1" + document["kind"])
+
+
+def read_back(document):
+    """The model drops the fields that it doesn't know."""
+    return ApiClient().sanitize_for_serialization(typed(document))
+
+
+class Kubernetes(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        self.peers, self.clients, self.budget, self.nodes = map(typed, DOCUMENTS)
+        self.container, = self.nodes.spec.template.spec.containers
+
+    def test_the_model_knows_each_field(self):
+        for document in DOCUMENTS:
+            self.assertEqual(read_back(document), document)
+        mistyped = {**DOCUMENTS[0], "spec": {"publishNotReadyAdresses": True}}
+        self.assertNotEqual(read_back(mistyped), mistyped)
+
+    def test_the_parts_fit_each_other(self):
+        labels = self.nodes.spec.template.metadata.labels
+        self.assertEqual([self.peers.spec.selector, self.clients.spec.selector, self.budget.spec.selector.match_labels,
+                          self.nodes.spec.selector.match_labels], [labels] * 4)
+        self.assertEqual((self.peers.spec.cluster_ip, self.peers.spec.publish_not_ready_addresses), ("None", True))
+        self.assertEqual((self.nodes.spec.service_name, self.nodes.spec.pod_management_policy),
+                         (self.peers.metadata.name, "Parallel"))
+        self.assertEqual(self.budget.spec.max_unavailable, 1)
+        self.assertEqual({x.name: x.port for x in self.peers.spec.ports + self.clients.spec.ports},
+                         {x.name: x.container_port for x in self.container.ports})
+        self.assertIn(f"--data={self.container.volume_mounts[0].mount_path}", self.container.args)
+
+    def start_pods(self):
+        """Their names lead to ports of loopback. Each pod's process, and its ports by name."""
+        names = [f"{self.nodes.metadata.name}-{i}" for i in range(self.nodes.spec.replicas)]
+        ports = {name: dict(zip((x.container_port for x in self.container.ports), free_ports(3))) for name in names}
+        pods = []
+        for name in names:
+            line = " ".join(self.container.args).replace("$(POD_NAME)", name).replace("/var/lib/caucus-kv", name)
+            line = re.sub(rf"([\w-]+)\.{self.peers.metadata.name}:(\d+)",
+                          lambda x: f"127.0.0.1:{ports[x[1]][int(x[2])]}", line)
+            line = re.sub(r"0\.0\.0\.0:(\d+)", lambda x: f"127.0.0.1:{ports[name][int(x[1])]}", line)
+            with open(self.directory / f"node-{name}.log", "w") as log:
+                process = subprocess.Popen([STORE, *line.split()], cwd=self.directory, stdout=subprocess.PIPE,
+                                           stderr=log)
+            self.addCleanup(lambda x=process: (x.kill(), x.wait(), x.stdout.close()))
+            self.assertRegex(process.stdout.readline(), b"^node ")
+            pods.append(SimpleNamespace(process=process, data=self.directory / name, **{
+                x.name: f"127.0.0.1:{ports[name][x.container_port]}" for x in self.container.ports}))
+            if len(pods) == 1:  # Alone, it lives and isn't ready.
+                self.assertEqual([self.probe(pods[0], x) for x in ("startup", "liveness", "readiness")],
+                                 [200, 200, 503])
+        return pods
+
+    def probe(self, pod, kind):
+        wanted = getattr(self.container, f"{kind}_probe").http_get
+        return ask(getattr(pod, wanted.port), "GET", wanted.path).status
+
+    def test_the_pods_become_ready_and_a_leader_hands_over_at_its_stop(self):
+        if not has_grpc():
+            self.skipTest("caucus-kv was built without gRPC")
+        pods = self.start_pods()
+        for pod in pods:
+            wait_until("a pod to be ready", lambda: self.probe(pod, "readiness") == 200, 60)
+            self.assertEqual(ask(pod.http, "PUT", "/v1/data/a", b"1").status, 200)
+
+        def leads(pod):
+            told = ask(pod.http, "POST", "/v3/maintenance/status", {}).json()
+            return told.get("leader") == told["header"]["member_id"]
+        leader = wait_until("a leader", lambda: next(filter(leads, pods), None), 60)
+        leader.process.terminate()
+        self.assertEqual(leader.process.wait(self.nodes.spec.template.spec.termination_grace_period_seconds), 0)
+        events = [json.loads(x) for x in (leader.data / "events.jsonl").read_text().splitlines()]
+        led = max(x["term"] for x in events if (x.get("group"), x.get("role")) == ("kv", "leader"))
+        self.assertGreater(max(x["term"] for x in events if x.get("group") == "kv"), led)  # It saw the next term.
+        pods.remove(leader)
+        self.assertEqual(ask(pods[0].http, "GET", "/v1/data/a?raw").body, b"1")
+
+
+if __name__ == "__main__":
+    skips.main(verbosity=2)

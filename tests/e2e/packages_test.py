@@ -1,0 +1,159 @@
+#!/usr/bin/env python3
+"""The Debian packages in a bare Debian of this machine's release, booted with systemd; the image under podman; and the
+README's program, from the package and from a git URL. Needs root. Containers have no network but their own loopback.
+
+CAUCUS_PACKAGES=DIR takes packages that are built already.
+"""
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from e2e import ROOT, skips, wait_until
+
+OPTIONS = "/etc/caucus-kv/caucus-kv.conf"
+
+
+def run(*command, **options):
+    done = subprocess.run([str(x) for x in command], stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                          check=False, **options)
+    if done.returncode != 0:
+        raise AssertionError(f"{command}\n{done.stdout}\n{done.stderr}")
+    return done.stdout
+
+
+def blocks(document, language):
+    return re.findall(rf"```{language}\n(.*?)```", (ROOT / document).read_text(), re.DOTALL)
+
+
+def write_counter(folder, cmake):
+    folder.mkdir()
+    (folder / "main.cpp").write_text(blocks("README.md", "cpp")[0])
+    (folder / "CMakeLists.txt").write_text(cmake)
+
+
+class Machine:
+    """A root file system, booted."""
+
+    def __init__(self, root):
+        self.root = root
+        self.process = subprocess.Popen(
+            ["systemd-nspawn", "--boot", "--quiet", "--register=no", "--keep-unit", "--private-network",
+             "--console=passive", "--link-journal=no", f"--directory={root}"], stdin=subprocess.DEVNULL)
+
+    def wait_for_boot(self):
+        def init():
+            children = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text().split()
+            return next((x for x in children if Path(f"/proc/{x}/root/run/systemd/private").exists()), None)
+        self.init = wait_until("systemd to start", init, 60)
+        self.sh("systemctl is-system-running --wait || true")
+
+    def sh(self, script):
+        return run("nsenter", "--all", f"--target={self.init}", "env", "-i", "PATH=/usr/sbin:/usr/bin",
+                   "DEBIAN_FRONTEND=noninteractive", "sh", "-ec", script, timeout=900)
+
+    def end(self):
+        self.process.terminate()
+        self.process.wait(120)
+
+
+class Packages(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        if os.geteuid() != 0:
+            raise unittest.SkipTest("containers need root")
+        cls.scratch = Path(tempfile.mkdtemp(prefix="caucus-packages-", dir="/var/tmp"))
+        cls.addClassCleanup(run, "rm", "-rf", "--one-file-system", cls.scratch)
+        cls.packages = cls.scratch / "packages"
+        if "CAUCUS_PACKAGES" in os.environ:
+            shutil.copytree(os.environ["CAUCUS_PACKAGES"], cls.packages)
+        else:
+            run(ROOT / "scripts" / "package", cls.packages)
+        run(ROOT / "scripts" / "bootstrap", "--test-packages")
+
+    def test_lintian_finds_no_error(self):
+        run("lintian", "--fail-on=error", *self.packages.glob("*.deb"))
+
+    def boot(self):
+        """With what the packages depend on in apt's cache, but not installed."""
+        root = self.scratch / "root"
+        wanted = "/packages/*.deb g++ cmake make pkgconf etcd-client"
+        run(ROOT / "scripts" / "debian-root", root, "--variant=apt", "--include=systemd-sysv,dbus", "--skip=cleanup/apt",
+            f"--customize-hook=copy-in {self.packages} /", "--customize-hook=chroot \"$1\" sh -c "
+            f"'apt-get install --yes --download-only --no-install-recommends {wanted}'")
+        machine = Machine(root)
+        self.addCleanup(machine.end)
+        machine.wait_for_boot()
+        return machine
+
+    def test_install_use_upgrade_and_purge(self):
+        machine = self.boot()
+        sh = machine.sh
+        install = "apt-get install --yes --no-install-recommends"
+        sh(f"{install} /packages/caucus-kv_*.deb")
+        self.assertEqual(sh("systemd-analyze verify --man=no caucus-kv.service 2>&1"), "")
+        self.assertEqual(sh("systemctl is-active caucus-kv; systemctl is-enabled caucus-kv"), "active\nenabled\n")
+        pid = "$(systemctl show --value -p MainPID caucus-kv)"
+        self.assertEqual(sh(f"stat -c %U /proc/{pid} /var/lib/caucus-kv").split(), ["caucus-kv"] * 2)
+        sh(f"{install} /packages/caucus_*.deb etcd-client")
+        wait_until("a put", lambda: sh("etcdctl put a kept || true") == "OK\n", 60)
+        self.assertIn("127.0.0.1:7101", sh("caucus status --nodes 127.0.0.1:7101"))
+
+        before = sh(f"echo 'history-seconds = 60' >>{OPTIONS}; echo {pid}")
+        sh("cd /tmp; dpkg-deb --raw-extract /packages/caucus-kv_*.deb next;"
+           "sed -i 's/^Version: .*/&.1/' next/DEBIAN/control; dpkg-deb -Znone --build next")
+        sh(f"{install} /tmp/next.deb")
+        self.assertNotEqual(sh(f"echo {pid}"), before)
+        self.assertEqual(sh(f"tail -1 {OPTIONS}"), "history-seconds = 60\n")
+        wait_until("the value", lambda: sh("caucus-kv get a --raw || true") == "kept", 60)
+
+        sh(f"{install} /packages/libcaucus-dev_*.deb g++ cmake make pkgconf")
+        write_counter(machine.root / "srv" / "counter", blocks("docs/install.md", "cmake")[0])
+        by_hand = next(x for x in blocks("docs/install.md", "sh") if "pkg-config" in x)
+        sh(f"cd /srv/counter; cmake -B build; cmake --build build & {by_hand} wait $!")
+        self.assertEqual(sh("cd /srv/counter; build/counter; ./counter"), "count 1\ncount 2\n")
+
+        self.assertIn("are kept", sh("apt-get purge --yes caucus-kv caucus libcaucus-dev"))
+        self.assertEqual(sh("find /etc /usr /var/lib -iname '*caucus*' -prune"), "/var/lib/caucus-kv\n")
+        self.assertEqual(sh("systemctl is-active caucus-kv || true"), "inactive\n")
+
+    def test_the_image_runs_as_an_ordinary_user_and_is_healthy(self):
+        run(ROOT / "scripts" / "image", self.packages)
+        podman = ["podman", f"--root={self.scratch}/storage", f"--runroot={self.scratch}/run", "--storage-driver=vfs",
+                  "--cgroup-manager=cgroupfs", "--events-backend=none", "--runtime=crun"]
+        run(*podman, "load", "--input", self.packages / "caucus-kv.tar")
+        self.addCleanup(run, *podman, "rm", "--force", "--all")
+        run(*podman, "run", "--detach", "--name=kv", "--network=none", "--cgroups=disabled", "--pull=never",
+            "--read-only", "--cap-drop=all", "--volume=kv:/var/lib/caucus-kv", "localhost/caucus-kv")
+
+        def inside(script):
+            return run(*podman, "exec", "kv", "sh", "-c", script)
+        self.assertEqual(inside("id -u; stat -c %U /proc/1"), "10001\ncaucus-kv\n")
+        wait_until("a put", lambda: inside("caucus-kv put a kept >/dev/null && echo done; true") == "done\n", 60)
+        run(*podman, "healthcheck", "run", "kv")
+        run(*podman, "stop", "--time=45", "kv")
+        self.assertEqual(json.loads(run(*podman, "inspect", "kv"))[0]["State"]["ExitCode"], 0)
+        run(*podman, "start", "kv")
+        wait_until("the value", lambda: inside("caucus-kv get a --raw; true") == "kept", 60)
+        check = json.loads(run(*podman, "inspect", "kv"))[0]["Config"]["Healthcheck"]["Test"][1:]
+        with self.assertRaises(AssertionError):  # Where no node runs.
+            run(*podman, "run", "--rm", "--network=none", "--cgroups=disabled", f"--entrypoint={json.dumps(check)}",
+                "localhost/caucus-kv")
+
+    def test_a_program_builds_from_a_git_url(self):
+        project, fetch = blocks("docs/install.md", "cmake")
+        commit = run("git", "-C", ROOT, "rev-parse", "HEAD").strip()
+        fetch = fetch.replace(" URL ", f" file://{ROOT} ").replace("COMMIT", commit)
+        folder = self.scratch / "fetched"
+        write_counter(folder, project.replace("find_package(caucus REQUIRED)\n", fetch))
+        run("cmake", "-G", "Ninja", "-B", "build", "-DCMAKE_UNITY_BUILD=ON", cwd=folder)
+        run("cmake", "--build", "build", "--parallel", os.cpu_count(), "--target", "counter", cwd=folder)
+        self.assertEqual(run(folder / "build" / "counter", cwd=folder, timeout=60), "count 1\n")
+
+
+if __name__ == "__main__":
+    skips.main(verbosity=2)
