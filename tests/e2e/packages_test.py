@@ -43,7 +43,8 @@ class Machine:
         self.root = root
         self.process = subprocess.Popen(
             ["systemd-nspawn", "--boot", "--quiet", "--register=no", "--keep-unit", "--private-network",
-             "--console=passive", "--link-journal=no", f"--directory={root}"], stdin=subprocess.DEVNULL)
+             "--console=passive", "--link-journal=no", f"--directory={root}"], stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL)
 
     def wait_for_boot(self):
         def init():
@@ -127,8 +128,10 @@ class Packages(unittest.TestCase):
                   "--cgroup-manager=cgroupfs", "--events-backend=none", "--runtime=crun"]
         run(*podman, "load", "--input", self.packages / "caucus-kv.tar")
         self.addCleanup(run, *podman, "rm", "--force", "--all")
-        run(*podman, "run", "--detach", "--name=kv", "--network=none", "--cgroups=disabled", "--pull=never",
-            "--read-only", "--cap-drop=all", "--volume=kv:/var/lib/caucus-kv", "localhost/caucus-kv")
+        # Podman's own limits are higher than a test in a container may set.
+        start = [*podman, "run", "--network=none", "--cgroups=disabled", "--pull=never", "--ulimit=nofile=1024:1024",
+                 "--ulimit=nproc=1024:1024", "--read-only", "--cap-drop=all"]
+        run(*start, "--detach", "--name=kv", "--volume=kv:/var/lib/caucus-kv", "localhost/caucus-kv")
 
         def inside(script):
             return run(*podman, "exec", "kv", "sh", "-c", script)
@@ -140,9 +143,8 @@ class Packages(unittest.TestCase):
         run(*podman, "start", "kv")
         wait_until("the value", lambda: inside("caucus-kv get a --raw; true") == "kept", 60)
         check = json.loads(run(*podman, "inspect", "kv"))[0]["Config"]["Healthcheck"]["Test"][1:]
-        with self.assertRaises(AssertionError):  # Where no node runs.
-            run(*podman, "run", "--rm", "--network=none", "--cgroups=disabled", f"--entrypoint={json.dumps(check)}",
-                "localhost/caucus-kv")
+        with self.assertRaisesRegex(AssertionError, "ADDRESS"):  # Where no node runs.
+            run(*start, "--rm", f"--entrypoint={json.dumps(check)}", "localhost/caucus-kv")
 
     def test_a_program_builds_from_a_git_url(self):
         project, fetch = blocks("docs/install.md", "cmake")
