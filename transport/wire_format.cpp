@@ -59,8 +59,13 @@ void write_header(std::span<std::byte> out, frame_kind kind) {
 
 result<frame_header> parse_header(std::span<const std::byte, frame_header_bytes> bytes,
                                   uint32_t body_bytes_max) {
-  if (get<uint16_t>(bytes, 10) != header_magic)
-    return error{errc::malformed, "not a Caucus frame: it starts with '" + printable(bytes) + "'"};
+  if (get<uint16_t>(bytes, 10) != header_magic) {
+    const auto text = printable(bytes);
+    return error{
+      errc::malformed,
+      "not a Caucus frame: it starts with '" + text + "'"
+        + (text.starts_with("HTTP/") ? "; if that is a proxy, use peer-transport http" : "")};
+  }
   if (get<uint32_t>(bytes, checked_header_bytes) != crc32c(bytes.first(checked_header_bytes)))
     return error{errc::malformed, "the checksum of a frame header is wrong"};
   frame_header header{get<uint32_t>(bytes, 0), get<uint32_t>(bytes, 4), frame_kind{}};

@@ -65,6 +65,12 @@ void option_file::read_line(size_t line, std::string_view text) {
     throw std::invalid_argument{place(line) + "quotes must enclose the whole value"};
   if (value->empty())
     throw std::invalid_argument{place(line) + name.substr(2) + " has no value"};
+  for (const std::string_view quote : {"“", "”", "„", "‘", "’"})
+    if (value->starts_with(quote))
+      throw std::invalid_argument{place(line) + "write straight quotes, or none"};
+  if (value->starts_with('~') || value->starts_with('$'))
+    throw std::invalid_argument{place(line) + "'" + value->front()
+                                + "' isn't expanded in this file"};
   if (value->ends_with(',') || value->ends_with(';'))
     throw std::invalid_argument{place(line) + "remove the '" + value->back() + "' at the end"};
   for (const auto& x : settings_)

@@ -51,8 +51,8 @@ class Etcdctl(WithEtcdctl):
         return found
 
     def wait_for_keys(self, prefix, count):
-        wait_until(f"{count} keys", lambda: len(self.etcdctl("get", "--prefix", "--keys-only", prefix).split()) == count,
-                   30)
+        wait_until(f"{count} keys",
+                   lambda: len(self.etcdctl("get", "--prefix", "--keys-only", prefix).split()) == count, 30)
 
     def test_keys_and_transactions(self):
         self.assertEqual(self.etcdctl("put", "a", "1", at=0), "OK\n")

@@ -221,7 +221,8 @@ class Grpc(GrpcTest):
         self.assertEqual(self.refusal(put, b""), (codes.INVALID_ARGUMENT, "etcdserver: key is not provided"))
         self.assertEqual(self.refusal(put, bytes(3 << 20))[0], codes.RESOURCE_EXHAUSTED)
         self.assertEqual(self.refusal(txn, b"\x12\0" * 500_000)[1], "etcdserver: too many operations in txn request")
-        self.assertEqual(self.refusal(channel.stream_unary("/etcdserverpb.KV/Put"), iter([]))[0], codes.INVALID_ARGUMENT)
+        without_request = channel.stream_unary("/etcdserverpb.KV/Put")
+        self.assertEqual(self.refusal(without_request, iter([]))[0], codes.INVALID_ARGUMENT)
         self.assertEqual(self.refusal(channel.unary_unary("/etcdserverpb.KV/Other"), b"")[0], codes.UNIMPLEMENTED)
         store = rpc_pb2_grpc.KVStub(channel)
         self.assertEqual(self.refusal(store.Range, rpc_pb2.RangeRequest(key=b"a", sort_order=258))[1],

@@ -49,7 +49,7 @@ class Machine:
     def wait_for_boot(self):
         def init():
             children = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text().split()
-            return next((x for x in children if Path(f"/proc/{x}/root/run/systemd/private").exists()), None)
+            return next((x for x in children if Path("/proc", x, "root", "run/systemd/private").exists()), None)
         self.init = wait_until("systemd to start", init, 60)
         self.sh("systemctl is-system-running --wait || true")
 
@@ -83,8 +83,8 @@ class Packages(unittest.TestCase):
         """With what the packages depend on in apt's cache, but not installed."""
         root = self.scratch / "root"
         wanted = "/packages/*.deb g++ cmake make pkgconf etcd-client"
-        run(ROOT / "scripts" / "debian-root", root, "--variant=apt", "--include=systemd-sysv,dbus", "--skip=cleanup/apt",
-            f"--customize-hook=copy-in {self.packages} /", "--customize-hook=chroot \"$1\" sh -c "
+        run(ROOT / "scripts" / "debian-root", root, "--variant=apt", "--include=systemd-sysv,dbus",
+            "--skip=cleanup/apt", f"--customize-hook=copy-in {self.packages} /", "--customize-hook=chroot \"$1\" sh -c "
             f"'apt-get install --yes --download-only --no-install-recommends {wanted}'")
         machine = Machine(root)
         self.addCleanup(machine.end)
@@ -125,11 +125,11 @@ class Packages(unittest.TestCase):
     def test_the_image_runs_as_an_ordinary_user_and_is_healthy(self):
         run(ROOT / "scripts" / "image", self.packages)
         podman = ["podman", f"--root={self.scratch}/storage", f"--runroot={self.scratch}/run", "--storage-driver=vfs",
-                  "--cgroup-manager=cgroupfs", "--events-backend=none", "--runtime=crun"]
+                  "--cgroup-manager=cgroupfs", "--events-backend=none", "--runtime=runc"]
         run(*podman, "load", "--input", self.packages / "caucus-kv.tar")
         self.addCleanup(run, *podman, "rm", "--force", "--all")
         # Podman's own limits are higher than a test in a container may set.
-        start = [*podman, "run", "--network=none", "--cgroups=disabled", "--pull=never", "--ulimit=nofile=1024:1024",
+        start = [*podman, "run", "--network=none", "--pull=never", "--ulimit=nofile=1024:1024",
                  "--ulimit=nproc=1024:1024", "--read-only", "--cap-drop=all"]
         run(*start, "--detach", "--name=kv", "--volume=kv:/var/lib/caucus-kv", "localhost/caucus-kv")
 

@@ -182,6 +182,7 @@ class Proxies(ProcessTest):
 
     def test_nginx(self):
         cluster = self.start(Nginx)
+        self.assertEqual(ask(f"127.0.0.1:{self.outer[0]}", "GET", "/v1/may-stop").status, 200)
         self.reload_under_load(cluster)
         self.catch_up_by_snapshot(cluster)
 
@@ -199,12 +200,15 @@ class Proxies(ProcessTest):
         self.assertEqual(ask(f"127.0.0.1:{self.inner[0]}", "GET", "/v1/status").status, 403)
 
     def test_nodes_ask_each_other_for_pages_and_join_through_it(self):
-        leader = self.start(Haproxy).wait_for_leader()
+        leader = self.start(Nginx).wait_for_leader()
         door = f"127.0.0.1:{self.outer[leader.id % 3]}"  # A follower's.
         joining = self.begin("4", STORE, "serve", "--join-at", door, "--peer-transport", "http", "--client",
                              "127.0.0.1:0", "--listen", "127.0.0.1:0")
         self.assertRegex(joining.stdout.readline(), "^node 4 of cluster ", (self.directory / "node-4.log").read_text())
         self.assertEqual(ask(door, "GET", "/v1/frames").status, 426)
+        self.begin("5", STORE, "serve", "--join-at", door, "--client", "127.0.0.1:0", "--listen", "127.0.0.1:0",
+                   "--data", "5").wait(60)
+        self.assertIn("if that is a proxy, use peer-transport http", (self.directory / "node-5.log").read_text())
         wait_until("what only the leader knows",
                    lambda: all(x["match"] for x in ask(door, "GET", "/v1/groups/kv").json()["members"]), 30)
 

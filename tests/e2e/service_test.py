@@ -28,7 +28,7 @@ class Service(ProcessTest):
         return node, node.stdout.readline()
 
     def refusal(self, text):
-        self.file.write_text(text)
+        self.file.write_text(text, encoding="utf-8")
         done = subprocess.run([STORE, "serve", "--config", self.file], cwd=self.directory, capture_output=True,
                               text=True, timeout=60, check=False)
         self.assertEqual(done.returncode, 2, done.stderr)
@@ -63,6 +63,16 @@ class Service(ProcessTest):
             node.terminate()
             self.assertEqual(node.wait(60), 0)
 
+    def test_a_single_nodes_data_are_refused_with_a_list_of_three(self):
+        one, two, three = (f"{i + 1}=127.0.0.1:{port}" for i, port in enumerate(free_ports(3)))
+        alone, together = (f"client = {self.client}\nmembers = {x}\n".encode() for x in (one, f"{one},{two},{three}"))
+        for content, status in ((alone, 0), (together, 1), (alone, 0)):
+            node, line = self.start(content)
+            if line:
+                node.terminate()
+            self.assertEqual(node.wait(60), status)
+        self.assertIn("is a single node's, but --members lists others", (self.directory / "node-1.log").read_text())
+
     def test_the_command_line_wins(self):
         _, line = self.start(f"id = 7\nclient = {self.client}\n".encode(), "--id", "8")
         self.assertRegex(line, "^node 8 ")
@@ -75,6 +85,8 @@ class Service(ProcessTest):
                 "data = # none": "line 1: data has no value",
                 "data = \"a": "line 1: quotes must enclose the whole value",
                 "id = 1,": "line 1: remove the ',' at the end",
+                "data = \u201ca\u201d": "line 1: write straight quotes, or none",
+                "data = ~/a": "line 1: '~' isn't expanded in this file",
                 "config = other": "line 1: there is no option 'config'",
                 "id = 1\ntick-ms = 0": "line 2: option --tick-ms=0 is not in its range 1..10000",
                 "peer-transport = udp": "line 1: --peer-transport is tcp or http, not 'udp'"}.items():

@@ -31,9 +31,10 @@ bool take_condition(condition& into, const wire::Condition& x) {
 
 template <class T>
 bool take_known(T& into, std::optional<T> x) {
-  if (x)
-    into = *std::move(x);
-  return x.has_value();
+  if (!x)
+    return false;
+  into = *std::move(x);
+  return true;
 }
 
 /// Protobuf's parser limits how deep transactions nest.
@@ -60,8 +61,8 @@ bool take_operation(operation& into, const wire::Operation& x) {
 }
 
 /// Of all levels.
-size_t count_parts(const wire::Transaction& x) {
-  auto count = static_cast<size_t>(x.conditions_size() + x.success_size() + x.failure_size());
+int count_parts(const wire::Transaction& x) {
+  auto count = x.conditions_size() + x.success_size() + x.failure_size();
   for (const auto* list : {&x.success(), &x.failure()})
     for (const auto& one : *list)
       count += one.has_transaction() ? count_parts(one.transaction()) : 0;
@@ -127,7 +128,7 @@ std::optional<transaction> from_wire(const wire::Transaction& x) {
 }
 
 bool has_too_many_parts(const wire::Transaction& x) {
-  return count_parts(x) > operations_max * operations_max;
+  return static_cast<size_t>(count_parts(x)) > operations_max * operations_max;
 }
 
 std::optional<watch_request> from_wire(const wire::Watch& x) {

@@ -12,6 +12,7 @@
 #include "transport/http/server.hpp"
 
 #include <caf/event_based_actor.hpp>
+#include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
 #include <iostream>
@@ -70,6 +71,21 @@ caf::behavior announcer(caf::event_based_actor* self, const store_actor& store,
   }};
 }
 
+/// Whether the data are those of a single node, though the options name others. The node would lead
+/// alone, and acknowledge what its operator takes for replicated.
+bool is_alone_by_mistake(caf::actor_system& system, const caucus::group_actor& group,
+                         const caucus::node_options& told) {
+  if (told.members.size() == 1 || told.force_new_cluster || told.join || !told.join_at.empty())
+    return false;
+  bool is_alone = false;
+  const caf::scoped_actor self{system};
+  self->request(group, caf::infinite, caucus::members_request{})
+    .receive(
+      [&](const caucus::group_members& x) { is_alone = x.is_member && x.members.size() == 1; },
+      [](const caf::error&) {}); // The node's health tells of that.
+  return is_alone;
+}
+
 /// Opens the ports for clients, and writes those that were to be any into `options`.
 caucus::result<grpc_port> listen(store_options& options, caucus::http::server& http,
                                  const etcd_front& store) {
@@ -100,9 +116,12 @@ int serve(caf::actor_system& system, store_options options,
   told.members.emplace(told.id, node->address());
   const store_actor store = node->spawn_replicated(group_name, make_store());
   const auto group = node->group(group_name);
-  if (!group) {
+  if (!group || is_alone_by_mistake(system, *group, told)) {
     node->stop();
-    return fail(group.reason().what);
+    return fail(!group ? group.reason().what
+                       : told.data_directory
+                           + " is a single node's, but --members lists others: list only this "
+                             "node, or back it up and restore that into empty directories");
   }
   const auto access = std::make_shared<const store_access>(system, store);
   const auto news = std::make_shared<cluster_news>(

@@ -112,7 +112,9 @@ caucus::endpoint grpc_address(const std::string& text, const serving::serve_opti
   if (!grpc_port::is_built_in())
     throw std::invalid_argument{
       "--grpc: this program was built without gRPC; install libgrpc++-dev and build it again"};
-  const auto address = caucus::parse_endpoint(text);
+  constexpr std::string_view scheme = "http://"; // As etcd's options have it.
+  const auto address =
+    caucus::parse_endpoint(text.substr(text.starts_with(scheme) ? scheme.size() : 0));
   if (!address)
     throw std::invalid_argument{"--grpc: " + address.reason().what};
   if (address->host.empty())
