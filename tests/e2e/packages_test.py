@@ -54,8 +54,9 @@ class Machine:
         self.sh("systemctl is-system-running --wait || true")
 
     def sh(self, script):
-        return run("nsenter", "--all", f"--target={self.init}", "env", "-i", "PATH=/usr/sbin:/usr/bin",
-                   "DEBIAN_FRONTEND=noninteractive", "sh", "-ec", script, timeout=900)
+        # Without --root, a test that runs in a chroot would end up outside the container.
+        return run("nsenter", "--all", "--root", "--wd", f"--target={self.init}", "env", "-i",
+                   "PATH=/usr/sbin:/usr/bin", "DEBIAN_FRONTEND=noninteractive", "sh", "-ec", script, timeout=900)
 
     def end(self):
         self.process.terminate()
