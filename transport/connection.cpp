@@ -44,7 +44,7 @@ void tune(tcp::socket& socket) {
 
 connection::connection(stream over, direction who, connection_owner& owner)
   : socket_{std::move(over.socket)},
-    top_{over.top()},
+    top_{over.share_top()},
     encrypted_{std::move(over.encrypted)},
     owner_{owner},
     direction_{who},

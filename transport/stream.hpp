@@ -24,10 +24,11 @@ struct stream {
   void begin_tunnel();
 
   /// What reads and writes go through; null: the socket itself.
-  [[nodiscard]] layer_ptr top() const { return encrypted ? encrypted : tunnel; }
+  [[nodiscard]] layer* top() const { return encrypted ? encrypted.get() : tunnel.get(); }
+  [[nodiscard]] layer_ptr share_top() const { return encrypted ? encrypted : tunnel; }
   /// What another layer would lie on.
   [[nodiscard]] ground surface() {
-    return encrypted || tunnel ? ground{top()} : ground{socket.native_handle()};
+    return top() ? ground{share_top()} : ground{socket.native_handle()};
   }
 
   /// As the socket's own, which has to be non-blocking. After `would_block`, what was to be written
@@ -37,7 +38,7 @@ struct stream {
   /// `done(error_code)` when there is something to read, an end perhaps.
   template <class Done>
   void async_wait_read(Done done) {
-    if (const auto over = top(); over && over->has_more())
+    if (top() && top()->has_more())
       asio::post(socket.get_executor(), [done = std::move(done)]() mutable { done(error_code{}); });
     else
       socket.async_wait(tcp::socket::wait_read, std::move(done));

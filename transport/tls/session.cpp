@@ -142,31 +142,13 @@ session::status session::judge() {
 
 session::progress session::read(std::span<std::byte> into) {
   const std::lock_guard guard{mutex_};
-  if (peeked_.empty())
-    return take(into);
-  const auto count = std::min(into.size(), peeked_.size());
-  const auto end = peeked_.begin() + static_cast<std::ptrdiff_t>(count);
-  std::copy(peeked_.begin(), end, into.begin());
-  peeked_.erase(peeked_.begin(), end);
-  if (peeked_.empty())
-    peeked_.shrink_to_fit();
-  return {status::done, count};
+  return early_.read(into, [this](std::span<std::byte> room) { return take(room); });
 }
 
 /// OpenSSL's own shows no more than one record, and one may have a single byte.
 session::progress session::peek(std::span<std::byte> into) {
   const std::lock_guard guard{mutex_};
-  auto is = status::done;
-  while (is == status::done && peeked_.size() < into.size()) {
-    const auto had = peeked_.size();
-    peeked_.resize(into.size());
-    const auto more = take(std::span{peeked_}.subspan(had));
-    peeked_.resize(had + more.bytes);
-    is = more.is;
-  }
-  const auto count = std::min(into.size(), peeked_.size());
-  std::copy_n(peeked_.begin(), count, into.begin());
-  return {is, count};
+  return early_.peek(into, [this](std::span<std::byte> room) { return take(room); });
 }
 
 /// Holding the lock.
@@ -182,7 +164,7 @@ session::progress session::take(std::span<std::byte> into) {
 bool session::has_more() const {
   const std::lock_guard guard{mutex_};
   const auto* below = wire_.over.below();
-  return !peeked_.empty() || (!is_drained_ && SSL_has_pending(ssl_.get()) == 1)
+  return !early_.empty() || (!is_drained_ && SSL_has_pending(ssl_.get()) == 1)
          || (below != nullptr && below->has_more());
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "transport/early_bytes.hpp"
 #include "transport/ground.hpp"
 #include "transport/tls/identity.hpp"
 #include "transport/tls/peer_certificate.hpp"
@@ -10,7 +11,6 @@
 #include <optional>
 #include <span>
 #include <sys/types.h>
-#include <vector>
 
 struct bio_st;
 
@@ -79,9 +79,9 @@ private:
   std::unique_ptr<ssl_st, void (*)(ssl_st*)> ssl_;
   std::optional<peer_certificate> peer_;
   std::atomic<bool> is_ready_{false};
-  std::vector<std::byte> peeked_; ///< To be read first.
-  bool is_drained_ = false;       ///< What is here is a record's beginning.
-  uint64_t records_ = 0;          ///< Written with this key.
+  transport::early_bytes early_;
+  bool is_drained_ = false; ///< What is here is a record's beginning.
+  uint64_t records_ = 0;    ///< Written with this key.
   error failure_;
 };
 

@@ -53,7 +53,7 @@ tunnel::status tunnel::read_answer() {
     const auto payload = reader_.strip(rest);
     if (!payload)
       return fail(payload.reason());
-    early_.assign(rest.data(), rest.data() + *payload);
+    early_.keep(rest.first(*payload));
     answer_.clear();
     is_ready_ = true;
     return status::done;
@@ -63,12 +63,7 @@ tunnel::status tunnel::read_answer() {
 
 tunnel::progress tunnel::read(std::span<std::byte> into) {
   const std::lock_guard guard{mutex_};
-  if (early_.empty())
-    return take(into);
-  const auto count = std::min(into.size(), early_.size());
-  std::copy_n(early_.begin(), count, into.begin());
-  early_.erase(early_.begin(), early_.begin() + static_cast<std::ptrdiff_t>(count));
-  return {status::done, count};
+  return early_.read(into, [this](std::span<std::byte> room) { return take(room); });
 }
 
 bool tunnel::has_more() const {
@@ -79,16 +74,7 @@ bool tunnel::has_more() const {
 
 tunnel::progress tunnel::peek(std::span<std::byte> into) {
   const std::lock_guard guard{mutex_};
-  auto is = status::done;
-  while (is == status::done && early_.size() < into.size()) {
-    const auto more = take(into.subspan(early_.size()));
-    const auto* first = &into[early_.size()];
-    early_.insert(early_.end(), first, first + more.bytes);
-    is = more.is;
-  }
-  const auto count = std::min(into.size(), early_.size());
-  std::copy_n(early_.begin(), count, into.begin());
-  return {is, count};
+  return early_.peek(into, [this](std::span<std::byte> room) { return take(room); });
 }
 
 tunnel::progress tunnel::take(std::span<std::byte> into) {

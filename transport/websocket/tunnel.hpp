@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/endpoint.hpp"
+#include "transport/early_bytes.hpp"
 #include "transport/ground.hpp"
 #include "transport/websocket/frames.hpp"
 
@@ -50,7 +51,7 @@ private:
   mutable std::mutex mutex_; ///< Guards what follows.
   frame_reader reader_;
   std::string answer_;           ///< To the request, until it is whole.
-  std::vector<std::byte> early_; ///< Payload that is to be read first.
+  transport::early_bytes early_; ///< Of payload.
   std::vector<std::byte> out_;   ///< The request or one frame, on its way.
   size_t sent_ = 0;              ///< Of that.
   size_t owed_ = 0;              ///< The sender's bytes in it, which `send` hasn't reported yet.
