@@ -153,4 +153,37 @@ std::string_view trimmed(std::string_view text) noexcept {
   return text.substr(0, end);
 }
 
+bool says_nothing(std::string_view text) noexcept {
+  while (const auto bytes = std::max(space_at(text, 0), comment_bytes(text)))
+    text.remove_prefix(bytes);
+  return text.empty() || text.starts_with(';');
+}
+
+result<std::string_view> bare_value(std::string_view text) {
+  text = trimmed(text);
+  for (const auto quote : {"“"sv, "”"sv, "„"sv, "‘"sv, "’"sv})
+    if (text.starts_with(quote))
+      return error{errc::invalid_option, "write straight quotes, or none"};
+  if (text.starts_with('"') || text.starts_with('\'')) {
+    const auto end = text.find(text.front(), 1);
+    if (end == text.npos || !says_nothing(text.substr(end + 1)))
+      return error{errc::invalid_option, "quotes must enclose the whole value"};
+    return text.substr(1, end - 1);
+  }
+  if (!text.starts_with("//") && says_nothing(text)) // A path may begin like that.
+    return std::string_view{};
+  for (size_t at = 0; at < text.size(); ++at) {
+    const auto space = space_at(text, at);
+    const auto rest = text.substr(at + space);
+    if (space > 0 && (rest.starts_with(';') || rest.starts_with('#') || rest.starts_with("//")))
+      return trimmed(text.substr(0, at));
+    if (space > 0 && rest.starts_with("/*")) {
+      if (!says_nothing(rest))
+        return error{errc::invalid_option, "a comment in /* */ must end the line"};
+      return trimmed(text.substr(0, at));
+    }
+  }
+  return text;
+}
+
 } // namespace caucus

@@ -37,4 +37,11 @@ size_t comment_bytes(std::string_view text) noexcept;
 /// Without the white space around it.
 std::string_view trimmed(std::string_view text) noexcept;
 
+/// Whether the text, a line of a file of `NAME = VALUE` or the end of one, has only white space and
+/// comments. In such files `;` begins a comment as well.
+bool says_nothing(std::string_view text) noexcept;
+
+/// What follows the `=` in such a line, without its quotes and the comment behind it.
+result<std::string_view> bare_value(std::string_view text);
+
 } // namespace caucus

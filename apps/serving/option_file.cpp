@@ -11,32 +11,12 @@ namespace {
 
 constexpr size_t file_bytes_max = size_t{1} << 20;
 
-bool is_comment(std::string_view text) {
-  return text.starts_with('#') || text.starts_with(';') || text.starts_with("//");
-}
-
 /// `Tick_MS` is `--tick-ms`.
 std::string option_name(std::string_view text) {
   std::string name{text.starts_with("--") ? "" : "--"};
   for (const char x : text)
     name += x == '_' ? '-' : x >= 'A' && x <= 'Z' ? static_cast<char>(x - 'A' + 'a') : x;
   return name;
-}
-
-/// Without its quotes, and without a comment behind it. None: its quotes are wrong.
-std::optional<std::string_view> bare_value(std::string_view text) {
-  if (text.starts_with('"') || text.starts_with('\'')) {
-    const auto end = text.find(text.front(), 1);
-    if (end == text.npos)
-      return std::nullopt;
-    const auto rest = caucus::trimmed(text.substr(end + 1));
-    return rest.empty() || is_comment(rest) ? std::optional{text.substr(1, end - 1)} : std::nullopt;
-  }
-  for (size_t at = 0; at < text.size(); ++at)
-    if (const auto space = caucus::space_at(text, at);
-        space > 0 && is_comment(text.substr(at + space)))
-      return caucus::trimmed(text.substr(0, at));
-  return text.starts_with('#') ? "" : text;
 }
 
 } // namespace
@@ -54,20 +34,17 @@ option_file::option_file(std::string path) : path_{std::move(path)} {
 }
 
 void option_file::read_line(size_t line, std::string_view text) {
-  if (text.empty() || is_comment(text))
+  if (caucus::says_nothing(text))
     return;
   const auto equals = text.find('=');
   if (equals == text.npos)
     throw std::invalid_argument{place(line) + "expected NAME = VALUE"};
   const auto name = option_name(caucus::trimmed(text.substr(0, equals)));
-  const auto value = bare_value(caucus::trimmed(text.substr(equals + 1)));
+  const auto value = caucus::bare_value(text.substr(equals + 1));
   if (!value)
-    throw std::invalid_argument{place(line) + "quotes must enclose the whole value"};
+    throw std::invalid_argument{place(line) + value.reason().what};
   if (value->empty())
     throw std::invalid_argument{place(line) + name.substr(2) + " has no value"};
-  for (const std::string_view quote : {"“", "”", "„", "‘", "’"})
-    if (value->starts_with(quote))
-      throw std::invalid_argument{place(line) + "write straight quotes, or none"};
   if (value->starts_with('~') || value->starts_with('$'))
     throw std::invalid_argument{place(line) + "'" + value->front()
                                 + "' isn't expanded in this file"};

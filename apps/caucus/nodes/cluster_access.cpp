@@ -33,23 +33,6 @@ std::string own_file() {
   return home.empty() ? "" : home + "/.config/caucus/nodes";
 }
 
-/// A line's value: without the comment behind it, and without quotation marks.
-std::string_view value_in(std::string_view text) {
-  text = caucus::trimmed(text);
-  if (!text.empty() && (text.front() == '"' || text.front() == '\'')) {
-    const auto end = text.find(text.front(), 1);
-    const auto rest = caucus::trimmed(text.substr(std::min(end, text.size() - 1) + 1));
-    if (end != text.npos && (rest.empty() || caucus::comment_bytes(rest) == rest.size()))
-      return text.substr(1, end - 1);
-  }
-  if (text.starts_with('#'))
-    return {};
-  for (size_t i = 1; i < text.size(); ++i)
-    if (caucus::space_at(text, i - 1) != 0 && caucus::comment_bytes(text.substr(i)) != 0)
-      return caucus::trimmed(text.substr(0, i));
-  return text;
-}
-
 std::string path_in(const std::string& folder, std::string_view name) {
   if (name.starts_with("~/"))
     return variable("HOME") + std::string{name.substr(1)};
@@ -59,20 +42,22 @@ std::string path_in(const std::string& folder, std::string_view name) {
 result<void> take_line(std::string_view line, const std::string& folder, cluster_access& into) {
   const auto equals = line.find('=');
   const auto name = caucus::trimmed(line.substr(0, equals));
-  const auto value = equals == line.npos ? value_in(line) : value_in(line.substr(equals + 1));
   const bool is_member = name.find_first_not_of("0123456789") == name.npos; // 1=HOST:PORT
+  const bool has_name = equals != line.npos && !is_member;
+  const auto value = caucus::bare_value(has_name ? line.substr(equals + 1) : line);
+  if (!value)
+    return value.reason();
   for (auto [option, file] :
        {std::pair{"tls-cert", &into.tls.certificate}, std::pair{"tls-key", &into.tls.key},
         std::pair{"tls-ca", &into.tls.authorities}})
-    if (equals != line.npos && name == option) {
-      *file = path_in(folder, value);
+    if (has_name && name == option) {
+      *file = path_in(folder, *value);
       return {};
     }
-  if (equals != line.npos && name != "nodes" && !is_member)
+  if (has_name && name != "nodes")
     return error{errc::invalid_option, "there is no option '" + std::string{name}
                                          + "'; there are nodes, tls-cert, tls-key and tls-ca"};
-  auto nodes =
-    cluster_access::parse_nodes(equals != line.npos && !is_member ? value : value_in(line));
+  auto nodes = cluster_access::parse_nodes(*value);
   if (!nodes)
     return std::move(nodes).reason();
   into.nodes.insert(into.nodes.end(), nodes->begin(), nodes->end());
@@ -122,7 +107,7 @@ result<cluster_access> cluster_access::parse(const saved_text& file, const std::
   for (size_t at = 0; at < text.size();) {
     const auto line = text.substr(at, text.find('\n', at) - at);
     const auto content = caucus::trimmed(line);
-    if (!content.empty() && caucus::comment_bytes(content) == 0)
+    if (!caucus::says_nothing(content))
       if (auto taken = take_line(content, folder, found); !taken) {
         const auto place = file.place(at);
         return error{taken.reason().code,

@@ -58,4 +58,30 @@ TEST_CASE("white space around a text is of many kinds") {
   CHECK(trimmed("ä") == "ä");
 }
 
+TEST_CASE("a line says nothing if it has only comments") {
+  for (const auto* line : {"", " \t", "# a", " ; a", "// a", "/* a */ /* b */ # c"})
+    CHECK_MESSAGE(says_nothing(line), line);
+  for (const auto* line : {"a", "/* a */ b = 1", "/* a", "/a"})
+    CHECK_FALSE_MESSAGE(says_nothing(line), line);
+}
+
+TEST_CASE("a value is read without its quotes and the comment behind it") {
+  const auto read = [](std::string_view text) {
+    const auto value = bare_value(text);
+    return value ? std::string{*value} : "refused: " + value.reason().what;
+  };
+  for (const auto* text : {"a b", " a b # c", "a b\t; c", "a b\xC2\xA0// c", "a b /* c */", "'a b'",
+                           "\"a b\"# c", "'a b' /* c */"})
+    CHECK_MESSAGE(read(text) == "a b", text);
+  for (const auto* text : {"", "# a", "; a", "/* a */", "''"})
+    CHECK_MESSAGE(read(text).empty(), text);
+  for (const auto* text : {"a#b", "a;b", "http://a", "//a/b", "a'b"})
+    CHECK(read(text) == text);
+  CHECK(read("'a # b'") == "a # b");
+  CHECK(read("'a") == "refused: quotes must enclose the whole value");
+  CHECK(read("'a' b") == "refused: quotes must enclose the whole value");
+  CHECK(read("“a”") == "refused: write straight quotes, or none");
+  CHECK(read("a /* b */ c") == "refused: a comment in /* */ must end the line");
+}
+
 } // namespace caucus::testing
