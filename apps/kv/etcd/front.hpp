@@ -18,6 +18,12 @@ inline constexpr size_t request_bytes_max = 1'572'864;
 /// this one. So the store has one table and one command for both.
 constexpr uint64_t grpc_address_id(uint64_t node) { return ~node; }
 
+/// What `member list` calls a node.
+inline std::string member_name(uint64_t node) { return "node-" + std::to_string(node); }
+
+/// The size of a member's database in its status. Never 0, which answers leave out.
+inline uint64_t database_bytes(const store_about& x) { return x.bytes + x.history_bytes + 1; }
+
 /// What etcd's API over HTTP and over gRPC share: the way to the store and to its watches. Any
 /// thread.
 class etcd_front {

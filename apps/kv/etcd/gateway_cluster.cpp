@@ -13,7 +13,7 @@ std::string write_members(const answer_origin& from, const std::vector<cluster_v
   for (const auto& one : all) {
     to.begin();
     to.id("ID", one.id);
-    to.word("name", "node-" + std::to_string(one.id));
+    to.word("name", member_name(one.id));
     to.begin("peerURLs", '[');
     to.literal({}, to_text("http://" + one.peer));
     to.end(']');
@@ -35,7 +35,7 @@ std::string write_status(const answer_origin& from, uint64_t leader, uint64_t co
   to.begin();
   write_header(to, from, x.revision);
   to.word("version", api_version);
-  to.id("dbSize", x.bytes + x.history_bytes + 1); // Never 0, which would be left out.
+  to.id("dbSize", database_bytes(x));
   to.id("dbSizeInUse", x.bytes);
   to.id("dbSizeQuota", x.limits.bytes_max);
   to.id("leader", leader);

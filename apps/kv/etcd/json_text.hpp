@@ -51,7 +51,6 @@ public:
     text_ += x;
   }
 
-  [[nodiscard]] size_t size() const noexcept { return text_.size(); }
   [[nodiscard]] std::string take() { return std::move(text_); }
 
 private:

@@ -28,7 +28,7 @@ constexpr std::chrono::milliseconds last_answers{200};
 void set_limits(grpc::ServerBuilder& builder) {
   builder.SetMaxReceiveMessageSize(server::message_bytes_max);
   builder.SetResourceQuota(grpc::ResourceQuota{}.Resize(memory_bytes_max));
-  // gRPC would expand a message before it checks its size.
+  // gRPC compares only the compressed size with that limit (message_decompress_filter.cc).
   builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_GZIP, false);
   builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_DEFLATE, false);
   // etcd's clients ping every few seconds; by default gRPC hangs up on them for that.

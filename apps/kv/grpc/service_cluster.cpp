@@ -12,7 +12,7 @@ std::string members_message(const answer_origin& from, const std::vector<cluster
   for (const auto& one : all) {
     auto& member = *to.add_members();
     member.set_id(one.id);
-    member.set_name("node-" + std::to_string(one.id));
+    member.set_name(member_name(one.id));
     member.add_peer_urls("http://" + one.peer);
     const auto client = about.addresses.find(grpc_address_id(one.id));
     if (client != about.addresses.end() && !client->second.empty())
@@ -27,7 +27,7 @@ std::string status_message(const answer_origin& from, uint64_t leader, uint64_t 
   wire::StatusAnswer to;
   fill_header(*to.mutable_header(), from, x.revision);
   to.set_version(std::string{api_version});
-  to.set_size(x.bytes + x.history_bytes + 1); // As over HTTP.
+  to.set_size(database_bytes(x));
   to.set_size_in_use(x.bytes);
   to.set_size_max(x.limits.bytes_max);
   to.set_leader(leader);
@@ -61,12 +61,7 @@ void etcd_service::status(grpc_call x, const std::string& /*message*/) const {
 }
 
 void etcd_service::header(grpc_call x, const std::string& /*message*/) const {
-  forward<store_about>(
-    store_->own, x,
-    [](const answer_origin& from, const store_about& now) {
-      return header_to_wire(from, now.revision);
-    },
-    about_atom_v);
+  forward<store_about>(store_->own, x, as_header, about_atom_v);
 }
 
 void etcd_service::no_passwords(grpc_call x, const std::string& /*message*/) const {

@@ -47,12 +47,7 @@ void etcd_service::run(grpc_call x, const std::string& message) const {
 
 void etcd_service::compact(grpc_call x, const std::string& message) const {
   if (wire::Compact asked; parse(x, message, asked))
-    forward<lease_answer>(
-      store_->shared, x,
-      [](const answer_origin& from, const lease_answer& done) {
-        return header_to_wire(from, done.revision);
-      },
-      compact_atom_v, asked.revision());
+    forward<lease_answer>(store_->shared, x, as_header, compact_atom_v, asked.revision());
 }
 
 } // namespace kv

@@ -17,11 +17,9 @@ wire::LeaseAnswer lease_message(const answer_origin& from, const lease_answer& x
 }
 
 /// One stream of renewals. A client renews all its leases in one, so many may be under way.
-class renewals : public std::enable_shared_from_this<renewals> {
+class renewals : public std::enable_shared_from_this<renewals>, private etcd_front {
 public:
-  renewals(rpc::call_ptr of, std::shared_ptr<const store_access> store,
-           std::shared_ptr<const cluster_view> cluster)
-    : of_{std::move(of)}, store_{std::move(store)}, cluster_{std::move(cluster)} {}
+  renewals(const etcd_front& store, rpc::call_ptr of) : etcd_front{store}, of_{std::move(of)} {}
 
   void read_next() {
     of_->read([self = shared_from_this()](const std::optional<std::string>& message) {
@@ -36,19 +34,20 @@ private:
   static constexpr size_t under_way_max = 256;
 
   void renew(int64_t id) {
-    if (cluster_->is_leaderless())
-      return end_with(of_, no_leader);
     const std::lock_guard guard{mutex_};
-    store_->shared.ask<lease_answer>(
-      [self = shared_from_this()](lease_answer& answer) { self->tell(answer); },
-      [of = of_](const caf::error& why) { end_with(of, refusal_of(why)); }, renew_atom_v, id);
+    ask<lease_answer>(
+      store_->shared,
+      [self = shared_from_this()](const answer_origin& from, lease_answer& x) {
+        self->tell(from, x);
+      },
+      [of = of_](const refusal& why) { end_with(of, why); }, renew_atom_v, id);
     if (++under_way_ < under_way_max)
       read_next();
   }
 
-  void tell(lease_answer& answer) {
+  void tell(const answer_origin& from, lease_answer& answer) {
     answer.ttl_s = std::max<int64_t>(answer.ttl_s, 0); // 0: the lease is over.
-    of_->write(lease_message(cluster_->origin(), answer).SerializeAsString());
+    of_->write(lease_message(from, answer).SerializeAsString());
     const std::lock_guard guard{mutex_};
     if (under_way_-- == under_way_max)
       read_next();
@@ -67,8 +66,6 @@ private:
   }
 
   const rpc::call_ptr of_;
-  const std::shared_ptr<const store_access> store_;
-  const std::shared_ptr<const cluster_view> cluster_;
   std::mutex mutex_; ///< Guards what follows.
   size_t under_way_ = 0;
   bool has_all_ = false; ///< The client has said all.
@@ -88,16 +85,11 @@ void etcd_service::grant(grpc_call x, const std::string& message) const {
 
 void etcd_service::revoke(grpc_call x, const std::string& message) const {
   if (wire::Lease asked; parse(x, message, asked))
-    forward<lease_answer>(
-      store_->shared, x,
-      [](const answer_origin& from, const lease_answer& done) {
-        return header_to_wire(from, done.revision);
-      },
-      revoke_atom_v, asked.id());
+    forward<lease_answer>(store_->shared, x, as_header, revoke_atom_v, asked.id());
 }
 
 void etcd_service::keep_alive(grpc_call x) const {
-  std::make_shared<renewals>(x, store_, cluster_)->read_next();
+  std::make_shared<renewals>(*this, x)->read_next();
 }
 
 void etcd_service::time_to_live(grpc_call x, const std::string& message) const {
