@@ -29,7 +29,7 @@ int fail(const std::string& why) {
 }
 
 int serve(caf::actor_system& system, const serving::serve_options& options,
-          serving::client_port reserved) {
+          std::vector<serving::client_port> reserved) {
   auto node = caucus::node::start(system, options.node);
   if (!node)
     return fail(node.reason().what);
@@ -46,7 +46,7 @@ int serve(caf::actor_system& system, const serving::serve_options& options,
     return fail("can't serve clients at " + to_string(options.client) + ": "
                 + caucus::render(system, port.error()));
   }
-  { auto published = std::move(reserved); }
+  reserved.clear();
   std::cout << "node " << node->id().value() << " of cluster " << options.node.cluster << ": peers "
             << to_string(node->peer_endpoint()) << ", clients "
             << to_string(caucus::endpoint{options.client.host, *port}) << ", data "
@@ -59,7 +59,7 @@ int serve(caf::actor_system& system, const serving::serve_options& options,
 } // namespace
 
 int run_serve(const serving::serve_options& options) {
-  auto reserved = serving::prepare(options);
+  auto reserved = serving::prepare(options.node, {{"--client", options.client}});
   if (!reserved)
     return fail(reserved.reason().what);
   node_system_config config;

@@ -1,6 +1,7 @@
 #include "apps/kv/command_line.hpp"
 
 #include "apps/kv/client/commands.hpp"
+#include "apps/kv/http_address.hpp"
 #include "apps/kv/server/store_line.hpp"
 #include "apps/serving/number_option.hpp"
 
@@ -44,11 +45,9 @@ client_options to_options(const client_line& line) {
   options.timeout = std::chrono::milliseconds{line.timeout_ms};
   std::string_view rest = line.nodes;
   while (!rest.empty()) {
-    auto item = rest.substr(0, rest.find(','));
+    const auto item = rest.substr(0, rest.find(','));
     rest.remove_prefix(std::min(rest.size(), item.size() + 1));
-    if (constexpr std::string_view scheme = "http://"; item.starts_with(scheme))
-      item.remove_prefix(scheme.size());
-    const auto read = caucus::parse_endpoint(item);
+    const auto read = parse_http_address(item);
     if (!read)
       throw std::invalid_argument{"--nodes: " + read.reason().what};
     options.nodes.push_back(*read);

@@ -9,14 +9,14 @@
 
 namespace serving {
 
-caucus::result<client_port> client_port::reserve(const caucus::endpoint& where,
-                                                 const std::string& option) {
+caucus::result<client_port> client_port::reserve(const client_address& x) {
+  const auto& where = x.where;
   auto failed = [&](const std::string& why) {
     return caucus::error{caucus::errc::in_use,
                          "can't serve clients at " + to_string(where) + ": " + why
                            + "; if this node isn't running already, give another "
                              "address with "
-                           + option};
+                           + x.option};
   };
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;

@@ -65,24 +65,38 @@ void outlive_writes() {
 
 } // namespace
 
-caucus::result<client_port> prepare(const serve_options& options) {
-  outlive_writes();
-  const auto& [node, client] = options;
+caucus::result<void> validate(const caucus::node_options& node,
+                              const std::vector<client_address>& for_clients) {
   if (auto valid = caucus::validate(node); !valid)
-    return valid.reason();
+    return valid;
   const auto& listen =
     node.listen.host.empty() && node.join_at.empty() ? node.members.at(node.id) : node.listen;
-  if (client == listen && listen.port != 0)
-    return caucus::error{caucus::errc::invalid_argument,
-                         "--client " + to_string(client)
-                           + " is the address for peers; clients need a separate one"};
-  if (node.admin && client == *node.admin && client.port != 0)
-    return caucus::error{caucus::errc::invalid_argument,
-                         "--client " + to_string(client)
-                           + " is also the address in --admin; clients need a separate one"};
-  auto reserved = client_port::reserve(client);
-  if (!reserved)
-    return reserved;
+  std::vector<std::pair<caucus::endpoint, std::string>> taken{{listen, "the address for peers"}};
+  if (node.admin)
+    taken.emplace_back(*node.admin, "also the address in --admin");
+  for (const auto& [option, where] : for_clients) {
+    for (const auto& [other, what] : taken)
+      if (where == other && where.port != 0)
+        return caucus::error{caucus::errc::invalid_argument, option + ' ' + to_string(where)
+                                                               + " is " + what
+                                                               + "; clients need a separate one"};
+    taken.emplace_back(where, "also the address in " + option);
+  }
+  return {};
+}
+
+caucus::result<std::vector<client_port>> prepare(const caucus::node_options& node,
+                                                 const std::vector<client_address>& for_clients) {
+  outlive_writes();
+  if (auto valid = validate(node, for_clients); !valid)
+    return valid.reason();
+  std::vector<client_port> reserved;
+  for (const auto& x : for_clients) {
+    auto port = client_port::reserve(x);
+    if (!port)
+      return port.reason();
+    reserved.push_back(*std::move(port));
+  }
   const auto signals = stop_signals(); // All threads inherit that they are blocked.
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   return reserved;

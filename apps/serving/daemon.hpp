@@ -1,15 +1,19 @@
 #pragma once
 
 #include "apps/serving/client_port.hpp"
-#include "apps/serving/serve_line.hpp"
 
 #include <caucus/node.hpp>
 
 namespace serving {
 
+/// Checks the node's options, and that each address for clients is a separate one.
+caucus::result<void> validate(const caucus::node_options& node,
+                              const std::vector<client_address>& for_clients);
+
 /// What a program does before it serves, and before any other thread is there: checks its options,
-/// takes the port for clients, and leaves SIGTERM and SIGINT to `wait_for_end`.
-caucus::result<client_port> prepare(const serve_options& options);
+/// takes the ports for clients, and leaves SIGTERM and SIGINT to `wait_for_end`.
+caucus::result<std::vector<client_port>> prepare(const caucus::node_options& node,
+                                                 const std::vector<client_address>& for_clients);
 
 /// Tells systemd that the program is ready, with or without a leader: the others may start later.
 /// Returns the node's health when a signal has come or it can't go on. Whoever asks again after a

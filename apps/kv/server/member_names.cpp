@@ -1,7 +1,7 @@
 #include "apps/kv/server/member_names.hpp"
 
+#include "apps/kv/http_address.hpp"
 #include "apps/serving/whole_number.hpp"
-#include "base/endpoint.hpp"
 #include "base/rng.hpp"
 
 #include <nlohmann/json.hpp>
@@ -23,18 +23,6 @@ std::string lower(std::string x) {
   return x;
 }
 
-/// `http://HOST:PORT/` as HOST:PORT.
-caucus::result<std::string> address_of(std::string url) {
-  if (lower(url).starts_with("http://"))
-    url.erase(0, 7);
-  if (url.ends_with('/'))
-    url.pop_back();
-  const auto read = caucus::parse_endpoint(url);
-  if (!read)
-    return read.reason();
-  return to_string(*read);
-}
-
 caucus::result<listed_node> read_node(const json& from) {
   if (!from.is_object())
     return wrong("expected an object");
@@ -52,13 +40,13 @@ caucus::result<listed_node> read_node(const json& from) {
   for (size_t i = 0; i < names.size(); ++i)
     if (values[i].empty())
       return wrong(std::string{names[i]} + " is missing");
-  auto peer = address_of(values[1]);
+  const auto peer = parse_http_address(values[1]);
   if (!peer)
     return wrong("rpc_url: " + peer.reason().what);
-  auto client = address_of(values[2]);
+  const auto client = parse_http_address(values[2]);
   if (!client)
     return wrong("api_url: " + client.reason().what);
-  return listed_node{values[0], node_number(values[0]), *std::move(peer), *std::move(client)};
+  return listed_node{values[0], node_number(values[0]), to_string(*peer), to_string(*client)};
 }
 
 } // namespace

@@ -167,21 +167,20 @@ int serve(caf::actor_system& system, store_options options,
 
 } // namespace
 
+std::vector<serving::client_address> store_options::for_clients() const {
+  std::vector<serving::client_address> all{{"--client", serving.client}};
+  if (grpc)
+    all.push_back({"--grpc", *grpc});
+  return all;
+}
+
 int run_serve(const store_options& options) {
-  std::vector<serving::client_port> reserved;
-  auto for_http = serving::prepare(options.serving);
-  if (!for_http)
-    return fail(for_http.reason().what);
-  reserved.push_back(*std::move(for_http));
-  if (options.grpc) {
-    auto for_grpc = serving::client_port::reserve(*options.grpc, "--grpc");
-    if (!for_grpc)
-      return fail(for_grpc.reason().what);
-    reserved.push_back(*std::move(for_grpc));
-  }
+  auto reserved = serving::prepare(options.serving.node, options.for_clients());
+  if (!reserved)
+    return fail(reserved.reason().what);
   node_system_config config;
   caf::actor_system system{config};
-  return serve(system, options, std::move(reserved));
+  return serve(system, options, *std::move(reserved));
 }
 
 } // namespace kv

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/kv/store_actor.hpp"
+#include "apps/serving/client_port.hpp"
 #include "apps/serving/serve_line.hpp"
 
 namespace kv {
@@ -12,6 +13,8 @@ struct store_options {
   serving::serve_options serving;
   std::optional<caucus::endpoint> grpc; ///< Where clients of gRPC connect; none: nowhere.
   std::optional<store_limits> limits;   ///< For the whole cluster; none: as they are.
+
+  [[nodiscard]] std::vector<serving::client_address> for_clients() const;
 };
 
 /// One node of the store, until SIGTERM or SIGINT; a second one ends it at once. Returns the exit

@@ -1,7 +1,9 @@
 #include "apps/kv/server/store_line.hpp"
 
+#include "apps/kv/http_address.hpp"
 #include "apps/kv/server/grpc_port.hpp"
 #include "apps/kv/server/member_names.hpp"
+#include "apps/serving/daemon.hpp"
 #include "apps/serving/number_option.hpp"
 #include "apps/serving/option_file.hpp"
 
@@ -108,25 +110,15 @@ void check_extras(const store_line& line, const CLI::App& app) {
   }
 }
 
-caucus::endpoint grpc_address(const std::string& text, const serving::serve_options& others) {
+caucus::endpoint grpc_address(const std::string& text) {
   if (!grpc_port::is_built_in())
     throw std::invalid_argument{
       "--grpc: this program was built without gRPC; install libgrpc++-dev and build it again"};
-  constexpr std::string_view scheme = "http://"; // As etcd's options have it.
-  const auto address =
-    caucus::parse_endpoint(text.substr(text.starts_with(scheme) ? scheme.size() : 0));
+  const auto address = parse_http_address(text);
   if (!address)
     throw std::invalid_argument{"--grpc: " + address.reason().what};
   if (address->host.empty())
     throw std::invalid_argument{"--grpc " + text + " has no host; expected HOST:PORT"};
-  const auto& node = others.node;
-  const auto own = node.members.find(node.id);
-  const bool is_taken =
-    *address == others.client || *address == node.listen || *address == node.admin
-    || (node.listen.host.empty() && own != node.members.end() && *address == own->second);
-  if (is_taken && address->port != 0)
-    throw std::invalid_argument{
-      "--grpc " + text + " is the address of another option already; gRPC needs a separate one"};
   return *address;
 }
 
@@ -159,7 +151,7 @@ store_options read_options(store_line line, const CLI::App& app) {
     told.listen = {told.listen.host.empty() ? told.members.at(told.id).host : told.listen.host,
                    line.rpc_port};
   if (app.count("--grpc") > 0)
-    options.grpc = grpc_address(line.grpc, options.serving);
+    options.grpc = grpc_address(line.grpc);
   if (line.space_mib + line.history_mib + line.history_s != 0) {
     auto& limits = options.limits.emplace();
     if (line.space_mib != 0)
@@ -232,7 +224,7 @@ store_options to_options(store_line& line, CLI::App& app) {
   file.apply(app);
   try {
     auto options = read_options(line, app);
-    if (const auto valid = caucus::validate(options.serving.node); !valid)
+    if (const auto valid = serving::validate(options.serving.node, options.for_clients()); !valid)
       throw std::invalid_argument{valid.reason().what};
     return options;
   } catch (const std::invalid_argument& wrong) {
