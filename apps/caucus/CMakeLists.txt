@@ -15,6 +15,7 @@ target_link_libraries(caucus_tool PUBLIC caucus::transport caucus_wal_tool CLI11
                                   PRIVATE caucus_warnings)
 
 add_executable(caucus main.cpp)
+target_compile_definitions(caucus PRIVATE CAUCUS_VERSION="${CAUCUS_VERSION}")
 target_link_libraries(caucus PRIVATE caucus_tool caucus_warnings)
 install(TARGETS caucus COMPONENT tool)
 install(FILES caucus.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT tool)

@@ -35,6 +35,7 @@ const char* unknown_command(const CLI::App& app, int argc, char** argv) {
 
 int run(int argc, char** argv) {
   CLI::App app{description, "caucus"};
+  app.set_version_flag("--version", "caucus " CAUCUS_VERSION);
   app.require_subcommand(1);
   caucus_tool::command chosen;
   caucus_tool::describe_cluster(app, chosen);
@@ -45,7 +46,7 @@ int run(int argc, char** argv) {
   caucus::wal_tool::describe_log(*log, chosen);
   try {
     app.parse(argc, argv);
-  } catch (const CLI::CallForHelp& asked) {
+  } catch (const CLI::Success& asked) {
     return app.exit(asked);
   } catch (const CLI::ParseError& wrong) {
     std::string text = wrong.what();

@@ -13,6 +13,7 @@ if(CAUCUS_HAS_GRPC)
 endif()
 
 add_executable(caucus-kv main.cpp)
+target_compile_definitions(caucus-kv PRIVATE CAUCUS_VERSION="${CAUCUS_VERSION}")
 target_link_libraries(caucus-kv PRIVATE caucus_kv caucus_warnings)
 caucus_allocate_across_threads(caucus-kv)
 install(TARGETS caucus-kv COMPONENT store)

@@ -135,9 +135,10 @@ private:
 
 } // namespace
 
-int run_command_line(int argc, char** argv) {
+int run_command_line(int argc, char** argv, const char* version) {
   CLI::App app{description};
   app.name("caucus-kv");
+  app.set_version_flag("--version", std::string{"caucus-kv "} + version);
   app.require_subcommand(1);
   store_line serving;
   client_line asking;
@@ -156,7 +157,7 @@ int run_command_line(int argc, char** argv) {
     if (restore->parsed())
       return run_serve(to_options(restoring, *restore));
     return client.run();
-  } catch (const CLI::CallForHelp& asked) {
+  } catch (const CLI::Success& asked) {
     return app.exit(asked);
   } catch (const CLI::ParseError& wrong) {
     std::string text = wrong.what();

@@ -7,7 +7,7 @@
 
 int main(int argc, char** argv) {
   try {
-    return kv::run_command_line(argc, argv);
+    return kv::run_command_line(argc, argv, CAUCUS_VERSION);
   } catch (const std::exception& problem) {
     std::cerr << "caucus-kv: " << problem.what() << std::endl;
     return 1;

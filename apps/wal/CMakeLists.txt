@@ -10,5 +10,6 @@ target_link_libraries(caucus_wal_tool PUBLIC caucus::persistence CLI11::CLI11
                                       PRIVATE nlohmann_json::nlohmann_json caucus_warnings)
 
 add_executable(caucus-wal main.cpp)
+target_compile_definitions(caucus-wal PRIVATE CAUCUS_VERSION="${CAUCUS_VERSION}")
 target_link_libraries(caucus-wal PRIVATE caucus_wal_tool caucus_warnings)
 install(TARGETS caucus-wal COMPONENT tool)

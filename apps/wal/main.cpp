@@ -7,6 +7,7 @@
 int main(int argc, char** argv) {
   std::function<int()> chosen;
   CLI::App app{caucus::wal_tool::log_examples(), "caucus-wal"};
+  app.set_version_flag("--version", "caucus-wal " CAUCUS_VERSION);
   caucus::wal_tool::describe_log(app, chosen);
   try {
     app.parse(argc, argv);

@@ -102,6 +102,8 @@ class Packages(unittest.TestCase):
         pid = "$(systemctl show --value -p MainPID caucus-kv)"
         self.assertEqual(sh(f"stat -c %U /proc/{pid} /var/lib/caucus-kv").split(), ["caucus-kv"] * 2)
         sh(f"{install} /packages/caucus_*.deb etcd-client")
+        for name in ("caucus-kv", "caucus"):
+            self.assertEqual(sh(f"{name} --version").split(), sh(f"dpkg-query --show {name}").split())
         wait_until("a put", lambda: sh("etcdctl put a kept || true") == "OK\n", 60)
         self.assertIn("127.0.0.1:7101", sh("caucus status --nodes 127.0.0.1:7101"))
 

@@ -73,6 +73,20 @@ class Service(ProcessTest):
             self.assertEqual(node.wait(60), status)
         self.assertIn("is a single node's, but --members lists others", (self.directory / "node-1.log").read_text())
 
+    def test_grpc_needs_an_address_of_its_own(self):
+        if not has_grpc():
+            self.skipTest("caucus-kv was built without gRPC")
+        for other, told in (("client = 127.0.0.1:9", "also the address in --client"),
+                            ("admin = 127.0.0.1:9", "also the address in --admin"),
+                            ("members = 1=127.0.0.1:9", "the address for peers")):
+            self.assertEqual(self.refusal(f"{other}\ngrpc = HTTP://127.0.0.1:9/"),
+                             f"line 2: --grpc 127.0.0.1:9 is {told}; clients need a separate one")
+
+    def test_the_programs_of_the_packages_name_their_version(self):
+        for name in ("caucus-kv", "caucus", "caucus-wal"):
+            told = subprocess.check_output([BUILD / "bin" / name, "--version"], text=True, timeout=60)
+            self.assertRegex(told, rf"^{name} \d+\.\d+\.\d+\S*\n$")
+
     def test_the_command_line_wins(self):
         _, line = self.start(f"id = 7\nclient = {self.client}\n".encode(), "--id", "8")
         self.assertRegex(line, "^node 8 ")
