@@ -170,17 +170,14 @@ result<std::string_view> bare_value(std::string_view text) {
       return error{errc::invalid_option, "quotes must enclose the whole value"};
     return text.substr(1, end - 1);
   }
-  if (!text.starts_with("//") && says_nothing(text)) // A path may begin like that.
-    return std::string_view{};
-  for (size_t at = 0; at < text.size(); ++at) {
-    const auto space = space_at(text, at);
-    const auto rest = text.substr(at + space);
-    if (space > 0 && (rest.starts_with(';') || rest.starts_with('#') || rest.starts_with("//")))
-      return trimmed(text.substr(0, at));
-    if (space > 0 && rest.starts_with("/*")) {
-      if (!says_nothing(rest))
+  for (size_t at = 0, word = 0; at < text.size(); ++at) {
+    if (const auto space = space_at(text, at)) {
+      word = at + space;
+    } else if (at == word) {
+      if (says_nothing(text.substr(at)))
+        return trimmed(text.substr(0, at));
+      if (text.substr(at).starts_with("/*"))
         return error{errc::invalid_option, "a comment in /* */ must end the line"};
-      return trimmed(text.substr(0, at));
     }
   }
   return text;

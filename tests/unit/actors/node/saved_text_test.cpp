@@ -73,9 +73,9 @@ TEST_CASE("a value is read without its quotes and the comment behind it") {
   for (const auto* text : {"a b", " a b # c", "a b\t; c", "a b\xC2\xA0// c", "a b /* c */", "'a b'",
                            "\"a b\"# c", "'a b' /* c */"})
     CHECK_MESSAGE(read(text) == "a b", text);
-  for (const auto* text : {"", "# a", "; a", "/* a */", "''"})
+  for (const auto* text : {"", "# a", "; a", "// a", "/* a */", "''"})
     CHECK_MESSAGE(read(text).empty(), text);
-  for (const auto* text : {"a#b", "a;b", "http://a", "//a/b", "a'b"})
+  for (const auto* text : {"a#b", "a;b", "http://a", "/a//b", "a'b"})
     CHECK(read(text) == text);
   CHECK(read("'a # b'") == "a # b");
   CHECK(read("'a") == "refused: quotes must enclose the whole value");
