@@ -28,6 +28,17 @@ uint64_t cost(const raft::message& body) {
   return bytes;
 }
 
+/// Whether the peer has lost its directory and begun with the cluster's backup once more. It takes
+/// itself for a founder then, and never says that it is a replacement.
+bool has_restored_again(const transport::node_identity& x, const node_context& here) {
+  const auto& peers = *here.peers;
+  const auto known = peers.directory_of(x.node);
+  const bool has_met_nobody = x.said.knows == directory_id{} && x.said.replaces == directory_id{};
+  return here.gate->heals() && has_met_nobody && !membership::origin_name(x.founding).empty()
+         && peers.is_of_our_cluster(x) && known != directory_id{} && known != x.directory
+         && !peers.is_connected(x.node) && !peers.is_banned(x.node);
+}
+
 } // namespace
 
 transport::introduction inbound::introduce(node_id to) {
@@ -85,6 +96,11 @@ void inbound::tell_groups() {
 result<void> inbound::on_hello(const transport::node_identity& peer) {
   hear_of_past(peer);
   auto verdict = node_.peers->judge(peer, node_.gate->heals(), now_ns());
+  if (!verdict && has_restored_again(peer, node_))
+    verdict = error{errc::identity_mismatch,
+                    "node " + std::to_string(peer.node.value())
+                      + " began with the cluster's backup a second time: stop it, wipe its "
+                        "directory and start it with --join instead of --restore"};
   if (!verdict)
     caf::anon_send(link_of(peer.node), link_refused{peer.node, verdict.reason()});
   return verdict;

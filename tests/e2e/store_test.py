@@ -4,6 +4,7 @@ import http.client
 import json
 import re
 import select
+import shutil
 import signal
 import subprocess
 import sys
@@ -224,6 +225,28 @@ class Commands(StoreTest):
         other = self.cluster(1, [*OPTIONS, "--restore", file])
         found = self.command(other, "get", "key", "--prefix", "--json").stdout.splitlines()
         self.assertEqual({json.loads(line)["value"] for line in found}, {str(i) for i in range(50)})
+
+    def test_a_node_that_restores_the_backup_again_is_told_to_join(self):
+        first = self.cluster(1)
+        file = str(self.directory / "store.backup")
+        self.put(first.nodes[0], "a", "old")
+        self.assertEqual(self.command(first, "backup", file).returncode, 0)
+        cluster = self.cluster(3, [*OPTIONS, "--restore", file])
+        self.put(cluster.wait_for_leader(), "a", "new")
+        wait_until("all nodes to know how to heal",
+                   lambda: all("event=feature_level" in x.log.read_text() for x in cluster.nodes), 30)
+        lost = cluster.nodes[2]
+
+        def start_empty():
+            lost.kill()
+            shutil.rmtree(lost.directory)
+            lost.start()
+        start_empty()
+        wait_until("the advice", lambda: "with --join instead of --restore" in lost.log.read_text(), 30)
+        lost.options = [*OPTIONS, "--join"]
+        start_empty()
+        wait_until("its vote", lambda: "event=votes_again" in lost.log.read_text(), 60)
+        wait_until("the value", lambda: ask(lost.client, "GET", "/v1/data/a?raw").body == b"new", 30)
 
     def test_a_list_of_nodes_serves_all_of_them(self):
         ports = free_ports(4)

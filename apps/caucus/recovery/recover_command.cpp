@@ -187,7 +187,8 @@ int run_recover(const cluster_line& x) {
     throw failure{1, done.reason().what};
   if (!x.as_json)
     std::cout << "Node " << best.node
-              << " is the only member of its groups now. Start it as always.\n"
+              << " is the only member of its groups now. Start it without --restore; caucus-kv "
+                 "also needs --members with this node alone.\n"
                  "Empty the directories of the other nodes, start these with --join, and add them "
                  "with add-member.\nNodes that come back with their old data are another cluster "
                  "now: don't let clients use them.\n";
