@@ -1,10 +1,13 @@
 #include "actors/node/spdlog_logger.hpp"
 
+#include "actors/node/journal.hpp"
+
 #include <atomic>
 #include <cerrno>
 #include <csignal>
 #include <poll.h>
 #include <spdlog/async.h>
+#include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
@@ -23,6 +26,20 @@ spdlog::level::level_enum to_spdlog(log_level level) noexcept {
   }
   return spdlog::level::err;
 }
+
+class journal_flag final : public spdlog::custom_flag_formatter {
+public:
+  void format(const spdlog::details::log_msg& line, const std::tm& /*time*/,
+              spdlog::memory_buf_t& into) override {
+    for (const auto level : {log_level::trace, log_level::debug, log_level::info,
+                             log_level::warning, log_level::error})
+      if (to_spdlog(level) == line.level)
+        into.append(journal_prefix(level));
+  }
+  [[nodiscard]] std::unique_ptr<custom_flag_formatter> clone() const override {
+    return std::make_unique<journal_flag>();
+  }
+};
 
 /// When the pipe's reader has ended, or the file may not grow, the signal goes to the thread that
 /// writes (signal(7)): only lines are lost then. What the program does with its signals is its own.
@@ -69,7 +86,9 @@ public:
       pool_{std::make_shared<spdlog::details::thread_pool>(8192, 1, hold_write_signals)},
       sink_{std::make_shared<spdlog::async_logger>("caucus", output_, pool_,
                                                    spdlog::async_overflow_policy::overrun_oldest)} {
-    sink_->set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %v");
+    auto layout = std::make_unique<spdlog::pattern_formatter>();
+    layout->add_flag<journal_flag>('*').set_pattern("%*%Y-%m-%dT%H:%M:%S.%e %l %v");
+    sink_->set_formatter(std::move(layout));
     sink_->set_level(to_spdlog(level));
     sink_->flush_on(spdlog::level::trace);
   }

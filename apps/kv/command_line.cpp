@@ -1,13 +1,12 @@
 #include "apps/kv/command_line.hpp"
 
 #include "apps/kv/client/commands.hpp"
+#include "apps/kv/fail.hpp"
 #include "apps/kv/http_address.hpp"
 #include "apps/kv/server/store_line.hpp"
 #include "apps/serving/number_option.hpp"
 
 #include <CLI/CLI.hpp>
-
-#include <iostream>
 
 namespace kv {
 
@@ -163,10 +162,9 @@ int run_command_line(int argc, char** argv, const char* version) {
     std::string text = wrong.what();
     if (argc > 1 && *argv[1] != '-' && app.get_subcommands().empty())
       text = std::string{"there is no command "} + argv[1];
-    std::cerr << "caucus-kv: " << text.substr(0, text.find('\n')) << " (see caucus-kv --help)"
-              << std::endl;
+    fail(text.substr(0, text.find('\n')) + " (see caucus-kv --help)");
   } catch (const std::invalid_argument& wrong) {
-    std::cerr << "caucus-kv: " << wrong.what() << std::endl;
+    fail(wrong.what());
   }
   return 2;
 }

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "actors/node/journal.hpp"
+
 #include <iostream>
 #include <string>
 
@@ -7,7 +9,8 @@ namespace kv {
 
 /// Says why a command has failed. @returns its exit status.
 inline int fail(const std::string& why) {
-  std::cerr << "caucus-kv: " << why << std::endl;
+  std::cerr << caucus::journal_prefix(caucus::log_level::error) << "caucus-kv: " << why
+            << std::endl;
   return 1;
 }
 

@@ -4,6 +4,7 @@ import os
 import re
 import socket
 import subprocess
+from unittest import mock
 
 from e2e import BUILD, ROOT, ProcessTest, free_ports, skips, wait_until
 from grpc_cluster import has_grpc
@@ -86,6 +87,20 @@ class Service(ProcessTest):
         for name in ("caucus-kv", "caucus", "caucus-wal"):
             told = subprocess.check_output([BUILD / "bin" / name, "--version"], text=True, timeout=60)
             self.assertRegex(told, rf"^{name} \d+\.\d+\.\d+\S*\n$")
+
+    def test_lines_tell_their_level_to_the_journal_and_to_nobody_else(self):
+        log = self.directory / "node-1.log"
+        log.touch()
+        here = log.stat()
+        for inode, info, error in ((here.st_ino, "<6>", "<3>"), (here.st_ino + 1, "", "")):
+            log.write_text("")
+            with mock.patch.dict(os.environ, JOURNAL_STREAM=f"{here.st_dev}:{inode}"):
+                node, _ = self.start(f"client = {self.client}\n".encode())
+                node.terminate()
+                self.assertEqual(node.wait(60), 0)
+                self.assertEqual(self.start(b"id")[0].wait(60), 2)
+            self.assertRegex(log.read_text(), rf"(?m)^{info}2\d{{3}}-\S+ info ")
+            self.assertRegex(log.read_text(), rf"(?m)^{error}caucus-kv: .*expected NAME = VALUE")
 
     def test_the_command_line_wins(self):
         _, line = self.start(f"id = 7\nclient = {self.client}\n".encode(), "--id", "8")
