@@ -16,6 +16,6 @@ target_link_libraries(
 set_source_files_properties(node/node_replicated.cpp PROPERTIES COMPILE_DEFINITIONS
                                                             $<$<CONFIG:Debug>:CAUCUS_DEBUG_BUILD>)
 set_source_files_properties(admin/metrics_page.cpp admin/node_report.cpp
-                            PROPERTIES COMPILE_DEFINITIONS CAUCUS_VERSION="${PROJECT_VERSION}")
+                            PROPERTIES COMPILE_DEFINITIONS CAUCUS_VERSION="${CAUCUS_VERSION}")
 caucus_precompile(caucus_actors <caf/actor_system.hpp> <caf/actor_system_config.hpp> <caf/send.hpp>
                   <caf/typed_event_based_actor.hpp>)

@@ -228,7 +228,7 @@ cluster_client::attempt cluster_client::read_refusal(node_connection& from, unsi
     code = status == 404 ? errc::version_mismatch : errc::invalid_argument;
     if (status == 404)
       what = "it has no page " + x.path.substr(0, x.path.find('?'))
-             + "; does it run an older release of Caucus?";
+             + "; does it run an older release of Caucus, or is this not its port for peers?";
   } else if (what.empty()) {
     what = name;
   }

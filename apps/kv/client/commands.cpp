@@ -109,7 +109,9 @@ int ask(const client_options& options, const char* path, const json& body, bool 
     if (answer.status == 200 && read.is_object())
       return use(read);
     const std::string why = read.is_object() ? read.value("error", "") : "";
-    fail(why.empty() ? "status " + std::to_string(answer.status) : plain_words(why));
+    fail(why.empty()
+           ? "status " + std::to_string(answer.status) + ": is that a node's port for HTTP clients?"
+           : plain_words(why));
     return !is_read && why == timed_out.text ? unknown_status : 1;
   } catch (const no_answer& problem) {
     fail(problem.what());
