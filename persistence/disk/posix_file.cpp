@@ -31,7 +31,9 @@ std::string_view remedy_of(int number) {
     case EDQUOT: return "; make room on that file system";
     case EACCES:
     case EPERM: return "; the user who runs this node must own it";
-    case EROFS: return "; the file system is read-only, look at the kernel's log";
+    case EROFS:
+      return "; the file system is read-only, look at the kernel's log, or at a systemd service's "
+             "ReadWritePaths=";
     case EIO: return "; the device failed, look at the kernel's log";
     case EFBIG: return "; raise the limit of a file's size (ulimit -f)";
     case EMFILE:

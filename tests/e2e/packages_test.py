@@ -107,6 +107,14 @@ class Packages(unittest.TestCase):
         wait_until("a put", lambda: sh("etcdctl put a kept || true") == "OK\n", 60)
         self.assertIn("127.0.0.1:7101", sh("caucus status --nodes 127.0.0.1:7101"))
 
+        self.assertIn("# Changelog", sh("cat /usr/share/doc/caucus/CHANGELOG.md"))
+
+        # Where data would be gone after a stop, the node must not start.
+        sh(f"cp {OPTIONS} /root/kept; sed -i 's,^data = .*,data = /var/tmp/kv,' {OPTIONS}")
+        self.assertEqual(sh("systemctl restart caucus-kv || echo refused"), "refused\n")
+        wait_until("the reason", lambda: "ReadWritePaths=" in sh("journalctl -u caucus-kv -p err"), 60)
+        sh(f"cp /root/kept {OPTIONS}; systemctl restart caucus-kv")
+
         before = sh(f"echo 'history-seconds = 60' >>{OPTIONS}; echo {pid}")
         sh("cd /tmp; dpkg-deb --raw-extract /packages/caucus-kv_*.deb next;"
            "sed -i 's/^Version: .*/&.1/' next/DEBIAN/control; dpkg-deb -Znone --build next")
