@@ -2,6 +2,7 @@
 
 #include "apps/serving/service_notice.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <csignal>
 #include <cstdlib>
@@ -74,13 +75,14 @@ caucus::result<void> validate(const caucus::node_options& node,
   std::vector<std::pair<caucus::endpoint, std::string>> taken{{listen, "the address for peers"}};
   if (node.admin)
     taken.emplace_back(*node.admin, "also the address in --admin");
-  for (const auto& [option, where] : for_clients) {
-    for (const auto& [other, what] : taken)
-      if (where == other && where.port != 0)
-        return caucus::error{caucus::errc::invalid_argument, option + ' ' + to_string(where)
-                                                               + " is " + what
-                                                               + "; clients need a separate one"};
-    taken.emplace_back(where, "also the address in " + option);
+  for (const auto& x : for_clients) {
+    const auto other =
+      std::find_if(taken.begin(), taken.end(), [&](const auto& y) { return y.first == x.where; });
+    if (other != taken.end() && x.where.port != 0)
+      return caucus::error{caucus::errc::invalid_argument, x.option + ' ' + to_string(x.where)
+                                                             + " is " + other->second
+                                                             + "; clients need a separate one"};
+    taken.emplace_back(x.where, "also the address in " + x.option);
   }
   return {};
 }
