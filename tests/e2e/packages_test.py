@@ -110,10 +110,10 @@ class Packages(unittest.TestCase):
         self.assertIn("# Changelog", sh("cat /usr/share/doc/caucus/CHANGELOG.md"))
 
         # Where data would be gone after a stop, the node must not start.
-        sh(f"cp {OPTIONS} /root/kept; sed -i 's,^data = .*,data = /var/tmp/kv,' {OPTIONS}")
+        sh(f"cp {OPTIONS} /srv/options; sed -i 's,^data = .*,data = /var/tmp/kv,' {OPTIONS}")
         self.assertEqual(sh("systemctl restart caucus-kv || echo refused"), "refused\n")
         wait_until("the reason", lambda: "ReadWritePaths=" in sh("journalctl -u caucus-kv -p err"), 60)
-        sh(f"cp /root/kept {OPTIONS}; systemctl restart caucus-kv")
+        sh(f"cp /srv/options {OPTIONS}; systemctl restart caucus-kv")
 
         before = sh(f"echo 'history-seconds = 60' >>{OPTIONS}; echo {pid}")
         sh("cd /tmp; dpkg-deb --raw-extract /packages/caucus-kv_*.deb next;"
