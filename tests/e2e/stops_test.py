@@ -17,6 +17,7 @@ class Load:
 
     def __init__(self, shell):
         self.shell = shell
+        shell.ask("add 0")  # The start of its process and its session is no wait for a leader.
         self.longest = 0.0
         self.others: list[str] = []
         self.added = 0
