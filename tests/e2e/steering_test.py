@@ -29,10 +29,13 @@ class Steering(ProcessTest):
         return status, json.loads(told)
 
     def test_leadership_goes_where_it_is_sent_through_any_node(self) -> None:
+        # A majority is enough for a leader, but a transfer needs all three: none may still be starting.
+        self.nodes.ask("add", 1)
+        self.nodes.wait_for_equal_replicas()
         leader = self.nodes.leader().id
         others = [x for x in (1, 2, 3) if x != leader]
         status, told = self.post(others[1], "/v1/groups/counter/transfer", {"to": str(others[0])})
-        self.assertEqual((status, told["leader"]), (200, others[0]), told)
+        self.assertEqual((status, told.get("leader")), (200, others[0]), told)
         self.assertEqual(self.nodes.leader().id, others[0])
         status, told = self.post(others[0], "/v1/groups/counter/step-down", {})
         self.assertEqual(status, 200, told)
