@@ -20,8 +20,10 @@ QUICK = ["--tick-ms", "20"]
 class ProcessTest(unittest.TestCase):
     """A test with a directory of its own, and clusters that end with it."""
 
+    parent_directory = None  # The system's temporary directory.
+
     def setUp(self):
-        self.directory = Path(tempfile.mkdtemp(prefix="caucus-e2e-"))
+        self.directory = Path(tempfile.mkdtemp(prefix="caucus-e2e-", dir=self.parent_directory))
         self.clusters = []
 
     def tearDown(self):
@@ -44,3 +46,13 @@ class ProcessTest(unittest.TestCase):
         """Asks again until the answer is one that `accept` likes."""
         return wait_until(f"an answer to '{line}' that will do",
                           lambda: next((x for x in [shell.ask(line)] if accept(x)), None), seconds)
+
+
+class TransferTest(ProcessTest):
+    """A test that needs transfers of leadership to succeed. The target and a voter must sync their votes within one
+    election timeout, 0.2 s here. A disk that other programs write to can take longer, so the data is in memory."""
+
+    parent_directory = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None
+
+    def cluster(self, count=3, options=QUICK):
+        return super().cluster(count, [*options, "--segment-bytes", "1048576"])  # Containers have 64 MiB there.

@@ -5,7 +5,7 @@ import re
 import shutil
 import unittest
 
-from e2e import PROGRAM, ProcessTest, QUICK, Node, free_ports, wait_until
+from e2e import PROGRAM, ProcessTest, QUICK, Node, TransferTest, free_ports, wait_until
 
 
 class Members(ProcessTest):
@@ -194,29 +194,6 @@ class Members(ProcessTest):
         node.start()
         self.assertEqual({x["count"] for x in cluster.wait_for_equal_replicas()}, {8})
 
-    def test_leadership_goes_where_it_is_told(self):
-        cluster = self.cluster()
-        cluster.start()
-        for target in (1, 2, 2, 3, 1):
-            cluster.ask("transfer", target)
-            self.assertEqual(cluster.leader().id, target)
-        before = cluster.leader()
-        cluster.ask("step-down", nodes=before.client)
-        self.assertNotEqual(cluster.leader().id, before.id)
-
-    def test_followers_pass_on_what_is_for_the_leader(self):
-        cluster = self.cluster()
-        cluster.start()
-        leader = cluster.leader()
-        others = [x for x in cluster.nodes if x is not leader]
-        self.assertRegex(cluster.ask("transfer", others[0].id, nodes=others[1].client),
-                         f"^leader {others[0].id} term ")
-        self.assertEqual(cluster.leader().id, others[0].id)
-        refused = cluster.command("transfer", 9, nodes=others[1].client)
-        self.assertIn("rejected (not executed): invalid_target: leadership can only go to", refused.stderr)
-        self.assertRegex(cluster.ask("step-down", nodes=others[1].client), "^stepped down in term ")
-        self.assertNotEqual(cluster.leader().id, others[0].id)
-
     def test_learners_are_promoted_and_voters_demoted(self):
         cluster = self.cluster()
         cluster.start()
@@ -353,6 +330,31 @@ class Members(ProcessTest):
         for _ in range(20):
             self.assertEqual(shell.ask("get linearizable"), "ok 3")
         self.assertEqual(shell.status()["last"], before)
+
+
+class Transfers(TransferTest):
+    def test_leadership_goes_where_it_is_told(self):
+        cluster = self.cluster()
+        cluster.start()
+        for target in (1, 2, 2, 3, 1):
+            cluster.ask("transfer", target)
+            self.assertEqual(cluster.leader().id, target)
+        before = cluster.leader()
+        cluster.ask("step-down", nodes=before.client)
+        self.assertNotEqual(cluster.leader().id, before.id)
+
+    def test_followers_pass_on_what_is_for_the_leader(self):
+        cluster = self.cluster()
+        cluster.start()
+        leader = cluster.leader()
+        others = [x for x in cluster.nodes if x is not leader]
+        self.assertRegex(cluster.ask("transfer", others[0].id, nodes=others[1].client),
+                         f"^leader {others[0].id} term ")
+        self.assertEqual(cluster.leader().id, others[0].id)
+        refused = cluster.command("transfer", 9, nodes=others[1].client)
+        self.assertIn("rejected (not executed): invalid_target: leadership can only go to", refused.stderr)
+        self.assertRegex(cluster.ask("step-down", nodes=others[1].client), "^stepped down in term ")
+        self.assertNotEqual(cluster.leader().id, others[0].id)
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import subprocess
 import unittest
 from typing import Any
 
-from e2e import BUILD, QUICK, Node, ProcessTest, free_ports, wait_until
+from e2e import BUILD, QUICK, Node, ProcessTest, TransferTest, free_ports, wait_until
 from web import fetch
 
 JSON = {"Content-Type": "application/json"}
@@ -15,7 +15,7 @@ def port_of(address: str) -> int:
     return int(address.rsplit(":", 1)[1])
 
 
-class Steering(ProcessTest):
+class Steering(TransferTest):
     def setUp(self) -> None:
         super().setUp()
         self.nodes = self.cluster()
@@ -29,9 +29,6 @@ class Steering(ProcessTest):
         return status, json.loads(told)
 
     def test_leadership_goes_where_it_is_sent_through_any_node(self) -> None:
-        # A majority is enough for a leader, but a transfer needs all three: none may still be starting.
-        self.nodes.ask("add", 1)
-        self.nodes.wait_for_equal_replicas()
         leader = self.nodes.leader().id
         others = [x for x in (1, 2, 3) if x != leader]
         status, told = self.post(others[1], "/v1/groups/counter/transfer", {"to": str(others[0])})

@@ -5,11 +5,11 @@ import subprocess
 import unittest
 from typing import Any
 
-from e2e import BUILD, ProcessTest, free_ports, wait_until
+from e2e import BUILD, TransferTest, free_ports, wait_until
 from tool_test import run
 
 
-class RealNodes(ProcessTest):
+class RealNodes(TransferTest):
     def setUp(self) -> None:
         super().setUp()
         self.nodes = self.cluster()
