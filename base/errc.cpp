@@ -87,7 +87,8 @@ std::string_view explain(errc code) noexcept {
     case errc::read_unconfirmed: return "no majority confirmed the leader in time; try again";
     case errc::handing_over: return "the leader is handing over to another; try again";
     case errc::transfer_failed:
-      return "the other node didn't take over in time; look whether it is well, then try again";
+      return "the other node didn't take over in time, but may still do so; check it and its disk, "
+             "then try again";
     case errc::not_member:
       return "this node isn't a member of the group; add it to the group, or ask a member";
     case errc::storage_full: return "the node's disk is full; free some of it or ask another node";
