@@ -12,6 +12,7 @@ import threading
 from urllib.parse import quote_from_bytes
 
 from e2e import BUILD, QUICK, ROOT, ProcessTest, free_ports, skips, wait_until
+from fake_node import FakeNode
 from store_cluster import StoreCluster, ask, b64
 
 PROGRAM = BUILD / "bin" / "caucus-kv"
@@ -180,6 +181,38 @@ class Commands(StoreTest):
         lines = self.command(cluster, "status").stdout.splitlines()
         self.assertEqual([line.split()[1] for line in lines], ["NODE", "?", "2", "3"])
         self.assertEqual(self.command(cluster, "put", "a", "2").returncode, 0)
+
+    def proxy(self, status, body):
+        """Answers every call of the store like this."""
+        proxy = FakeNode()
+        self.addCleanup(proxy.end)
+        proxy.answers = {f"/v3/{call}": (status, body) for call in ("kv/put", "kv/deleterange", "kv/range", "watch")}
+        return proxy
+
+    def test_a_write_that_a_proxy_gives_up_has_an_unknown_outcome(self):
+        for status, body in ((502, b"<html>\nBad Gateway\n</html>\n"), (504, b""), (503, {"error": "Unavailable"}),
+                             (500, {"error": {"name": "internal"}})):
+            proxy = self.proxy(status, body)
+            for words in (["put", "a", "1"], ["del", "a"]):
+                done = self.command(None, *words, nodes=proxy.address)
+                self.assertEqual(done.returncode, 3, done)
+                self.assertIn(f"status {status}: it may have happened", done.stderr)
+            self.assertEqual(len(proxy.asked), 2)
+            done = self.command(None, "get", "a", nodes=proxy.address)
+            self.assertEqual(done.returncode, 1, done)
+            self.assertNotIn("port", done.stderr)
+
+    def test_a_server_without_the_call_is_perhaps_on_the_wrong_port(self):
+        done = self.command(None, "put", "a", "1", nodes=self.proxy(404, b"Not here\n").address)
+        self.assertEqual(done.returncode, 1, done)
+        self.assertIn("status 404: is that a node's port for HTTP clients?", done.stderr)
+
+    def test_watch_tries_again_after_a_proxys_error_page(self):
+        proxy = self.proxy(502, b"<html>\nBad Gateway\n</html>\n")
+        done = self.command(None, "watch", "a", "--timeout", "1000", nodes=proxy.address)
+        self.assertEqual(done.returncode, 1, done)
+        self.assertIn("status 502", done.stderr)
+        self.assertGreater(len(proxy.asked), 1)
 
     def test_watch_prints_changes(self):
         cluster = self.cluster(1)

@@ -276,7 +276,9 @@ class Changes(FakeNodes):
         for status, code in ((504, "timeout"), (500, "whatever")):
             nodes[0].answers["/v1/groups/orders/step-down"] = (status, {"error": code, "message": "Nobody knows."})
             self.assertIn("Nobody knows.", self.refused(3, "step-down", "orders", "--nodes", both))
-        self.assertEqual(nodes[0].changes(), [("/v1/groups/orders/step-down", {})] * 4)
+        nodes[0].answers["/v1/groups/orders/step-down"] = (502, b"<html>A proxy's page</html>")
+        self.refused(3, "step-down", "orders", "--nodes", both)
+        self.assertEqual(nodes[0].changes(), [("/v1/groups/orders/step-down", {})] * 5)
         self.assertEqual(nodes[1].asked, [])
 
     def test_a_change_that_certainly_was_not_executed_goes_to_another_node(self) -> None:

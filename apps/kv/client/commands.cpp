@@ -98,6 +98,22 @@ std::string plain_words(const std::string& why) {
   return why;
 }
 
+/// Says why an answer has no result. @returns the exit status.
+int report_failure(unsigned status, const json& answer, bool is_read) {
+  const auto found = answer.find("error");
+  const auto why = found != answer.end() && found->is_string() ? found->get<std::string>() : "";
+  const auto named = "status " + std::to_string(status);
+  // Only the store's refusals have a code. A proxy may have passed the request on before it failed.
+  if (!is_read && status >= 500 && !answer.contains("code")) {
+    fail(named + ": it may have happened, or may still happen");
+    return unknown_status;
+  }
+  if (why.empty())
+    return fail(status < 500 ? named + ": is that a node's port for HTTP clients?" : named);
+  fail(plain_words(why));
+  return !is_read && why == timed_out.text ? unknown_status : 1;
+}
+
 /// Asks, and hands the answer to `use`; or says why there is none.
 template <class Use>
 int ask(const client_options& options, const char* path, const json& body, bool is_read,
@@ -108,11 +124,7 @@ int ask(const client_options& options, const char* path, const json& body, bool 
     const auto read = json::parse(answer.body, nullptr, false);
     if (answer.status == 200 && read.is_object())
       return use(read);
-    const std::string why = read.is_object() ? read.value("error", "") : "";
-    fail(why.empty()
-           ? "status " + std::to_string(answer.status) + ": is that a node's port for HTTP clients?"
-           : plain_words(why));
-    return !is_read && why == timed_out.text ? unknown_status : 1;
+    return report_failure(answer.status, read, is_read);
   } catch (const no_answer& problem) {
     fail(problem.what());
     return problem.is_unknown ? unknown_status : 1;
@@ -191,8 +203,10 @@ int run_watch(const client_options& options, const std::string& key, int64_t rev
   };
   bool is_heard = false; ///< By the node that is asked now.
   const auto on_line = [&](std::string_view line) {
-    is_heard = true;
     const auto read = json::parse(line, nullptr, false);
+    if (!read.is_object()) // A proxy's error page.
+      return true;
+    is_heard = true;
     const auto result = read.value("result", json::object());
     if (revision == 0 && result.contains("header"))
       revision = std::stoll(revision_of(result)) + 1; // Where another node would have to begin.

@@ -11,6 +11,7 @@
 #include <boost/beast/http/write.hpp>
 
 #include <array>
+#include <limits>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <thread>
@@ -31,7 +32,8 @@ public:
   using parser = beast::http::response_parser<beast::http::string_body>;
 
   explicit connection(steady_clock::time_point deadline) : deadline_{deadline} {
-    parser_.body_limit(boost::none);
+    // Not `none`: Boost 1.74 finds every Content-Length too large for that.
+    parser_.body_limit(std::numeric_limits<uint64_t>::max());
   }
 
   beast::error_code connect(const caucus::endpoint& to) {
@@ -157,7 +159,7 @@ void http_client::listen(const std::string& path, const std::string& body,
     failed = link.send(node(), "POST", path, body);
   std::string text;
   bool is_begun = false;
-  while (!failed) {
+  while (!failed && !link.answer().is_done()) {
     failed = link.read_some(is_begun);
     text += std::exchange(link.answer().get().body(), {});
     for (size_t end = 0; (end = text.find('\n')) != text.npos; text.erase(0, end + 1)) {
@@ -166,7 +168,9 @@ void http_client::listen(const std::string& path, const std::string& body,
         return;
     }
   }
-  const auto problem = describe(node(), failed);
+  const auto problem = failed ? describe(node(), failed)
+                              : to_string(node()) + ": the stream has ended with status "
+                                  + std::to_string(link.answer().get().result_int());
   next_ = (next_ + 1) % nodes_.size();
   throw no_answer{problem, false};
 }
