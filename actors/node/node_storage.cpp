@@ -107,7 +107,7 @@ result<void> node_runtime::open_log(const persistence::wal_options& how, bool ha
     log.info("event=begins_empty data=" + directory_->path()
              + (!recovery_.founding.id
                   ? " founds=nothing"
-                  : " founds=\"a cluster of " + recovery_.founding.members + "\""));
+                  : " founds=\"a cluster with members " + recovery_.founding.members + "\""));
   return {};
 }
 

@@ -252,10 +252,12 @@ void snapshotter::advance_all(node_id to) {
 
 void snapshotter::end(sendings::iterator which, ending how, std::string_view why) {
   const auto& [where, what] = *which;
-  const auto text =
-    "group=" + std::to_string(where.group.value()) + " to=" + std::to_string(where.to.value())
-    + " index=" + std::to_string(what.content.name().last.index.value()) + " bytes="
-    + std::to_string(what.content.received()) + "/" + std::to_string(what.content.file_bytes());
+  const auto total = what.content.file_bytes();
+  const auto received = how == ending::sent ? total : what.content.received();
+  const auto text = "group=" + std::to_string(where.group.value())
+                    + " to=" + std::to_string(where.to.value())
+                    + " index=" + std::to_string(what.content.name().last.index.value())
+                    + " bytes=" + std::to_string(received) + "/" + std::to_string(total);
   if (how == ending::sent)
     node_->log().info("event=snapshot_sent " + text);
   else

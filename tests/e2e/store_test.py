@@ -280,6 +280,8 @@ class Commands(StoreTest):
         start_empty()
         wait_until("its vote", lambda: "event=votes_again" in lost.log.read_text(), 60)
         wait_until("the value", lambda: ask(lost.client, "GET", "/v1/data/a?raw").body == b"new", 30)
+        whole = re.compile(r"event=snapshot_sent .* bytes=([1-9]\d*)/\1\n")
+        wait_until("its size in a log", lambda: any(whole.search(x.log.read_text()) for x in cluster.nodes), 20)
 
     def test_a_list_of_nodes_serves_all_of_them(self):
         ports = free_ports(4)
