@@ -15,7 +15,8 @@ endfunction()
 
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
              snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench readme examples descriptors
-             links volumes store stops quarantine cert http metrics steering compression service proxy)
+             links volumes store store_recovery stops quarantine cert http metrics steering compression service
+             proxy)
   caucus_e2e_test(${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 caucus_e2e_test(tool TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tool_test.py)

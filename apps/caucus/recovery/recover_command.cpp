@@ -190,7 +190,8 @@ int run_recover(const cluster_line& x) {
               << " is the only member of its groups now. Start it without --restore; caucus-kv "
                  "also needs --members with this node alone.\n"
                  "Empty the directories of the other nodes, start these with --join, and add them "
-                 "with add-member.\nNodes that come back with their old data are another cluster "
+                 "with caucus add-member GROUP ID=HOST:PORT.\nThen put them back into this node's "
+                 "--members.\nNodes that come back with their old data are another cluster "
                  "now: don't let clients use them.\n";
   return 0;
 }
