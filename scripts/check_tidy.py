@@ -24,6 +24,10 @@ RULES = [
      re.compile(r"\b(class|struct) \w*(util|helper|manager)\w*\b"), CODE, ""),
     ("tests wait for a condition, they don't sleep",
      re.compile(r"\bsleep_for\((std::chrono::(seconds|minutes)|\d+(s|min)\b)"), {".cpp"}, "tests/"),
+    ("tests wait for a condition, they don't sleep", re.compile(r"\btime\.sleep\("), {".py"}, "tests/"),
+    ("a fast test doesn't judge by the clock: wait for a condition, or use check_speed",
+     re.compile(r"\b(CHECK|REQUIRE|assert)\w*[( ].*(steady_clock::now|time\.monotonic|time\.perf_counter)\("),
+     CODE | {".py"}, "tests/"),
     ("an absolute path of somebody's machine", re.compile(r"(?<![\w.])/(home|root|work)/"), None, ""),
 ]
 

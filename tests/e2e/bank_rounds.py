@@ -21,8 +21,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[2] / "scripts")]
-from counter_cluster import free_ports, wait_until
+from e2e import QUICK_CAF, free_ports, wait_until
 
 
 class Payer:
@@ -66,7 +65,7 @@ class Payer:
 class CaucusPayer(Payer):
     def __init__(self, program, name, directory, *options):
         super().__init__(program, name, directory, *options, f"--data={directory / name}",
-                         "--caucus.tick-ms=20", "--caucus.segment-bytes=1048576")
+                         *QUICK_CAF, "--caucus.segment-bytes=1048576")
 
 
 class PlainPayer(Payer):

@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import unittest
 
-from e2e import BUILD, ProcessTest, free_ports, wait_until
+from e2e import BUILD, QUICK_CAF, ProcessTest, free_ports, wait_until
 
 TOOL = BUILD / "bin" / "caucus-wal"
 
@@ -100,7 +100,7 @@ class Program:
 
     def __init__(self, directory, number, members):
         self.command = [BUILD / "bin" / "two_counters", f"--id={number}", f"--members={members}",
-                        f"--data={directory}", "--caucus.tick-ms=20"]
+                        f"--data={directory}", *QUICK_CAF]
         self.process = None
 
     def start(self, *options):

@@ -1,17 +1,13 @@
 #!/usr/bin/env python3
 """Wall clocks that are set, and a machine that was suspended: sessions, timers and leases count the time
 that has passed. What the processes take for their clocks comes from faked_clock.c."""
-import os
 import re
-import shutil
 import signal
-import struct
-import subprocess
 import time
-from pathlib import Path
 
 from e2e import ProcessTest, QUICK, free_ports, skips, wait_until, wait_until_all_vote
 from examples_test import Example
+from faked_clock import FakedClock
 from gate import Gate
 
 YEAR_MS = 365 * 24 * 3600 * 1000
@@ -19,49 +15,23 @@ HOUR_MS = 3600 * 1000
 
 
 class Clocks(ProcessTest):
-    def setUp(self):
-        super().setUp()
-        compiler = shutil.which(os.environ.get("CC", "cc"))
-        if not compiler:
-            self.skipTest("there is no C compiler, which faked clocks need")
-        self.library = self.directory / "faked_clock.so"
-        subprocess.run([compiler, "-shared", "-fPIC", "-o", self.library, Path(__file__).with_name("faked_clock.c"),
-                        "-ldl"], check=True)
-
-    def clock(self, name="clock"):
-        """A file for `set_clock`, and what a command needs in front of it to go by that."""
-        path = self.directory / name
-        self.set_clock(path)
-        sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
-        return path, ["env", f"LD_PRELOAD={self.library}", f"CLOCK={path}", f"ASAN_OPTIONS={sanitizer}"]
-
-    @staticmethod
-    def set_clock(path, ahead_ms=0, slept_ms=0):
-        with open(path, "r+b" if path.exists() else "wb") as file:
-            file.write(struct.pack("qq", ahead_ms, slept_ms))
-
     def test_clocks_that_were_a_year_ahead_end_no_session_early_or_late(self):
-        cluster = self.cluster(options=[*QUICK, "--session-timeout-ms", "1000"])
-        path, prefix = self.clock()
-        for node in cluster.nodes:
-            node.prefix = prefix
+        cluster = self.cluster(options=[*QUICK, "--session-timeout-ms", str(HOUR_MS)])
+        clock = FakedClock(self.directory).attach(cluster.nodes)
         cluster.start()
         shell = cluster.shell()
         session = self.ask_until(shell, "open", lambda x: x.startswith("ok ")).split()[1]
-        self.set_clock(path, ahead_ms=YEAR_MS)
+        clock.set(ahead_ms=YEAR_MS)
         self.assertEqual(shell.ask("add 1"), "ok 1")
         self.assertEqual(shell.ask(f"raw {session} 1 add 1"), "ok 2")
-        self.set_clock(path)
-        count, begin = 2, time.monotonic()
-        while time.monotonic() < begin + 1.5:  # The log's time shows in its entries.
-            count += 1
-            self.assertEqual(shell.ask("add 1"), f"ok {count}")
+        clock.set(skipped_ms=2 * HOUR_MS)
+        self.assertEqual(shell.ask("add 1"), "ok 3")  # The log's time shows in its entries.
         self.assertEqual(shell.ask(f"raw {session} 2 add 1"), "rejected session_expired")
 
     def test_one_clock_that_is_ahead_does_no_harm_when_its_node_leads(self):
         cluster = self.cluster(options=[*QUICK, "--session-timeout-ms", "60000"])
-        path, cluster.node(1).prefix = self.clock()
-        self.set_clock(path, ahead_ms=YEAR_MS)
+        clock = FakedClock(self.directory).attach([cluster.node(1)])
+        clock.set(ahead_ms=YEAR_MS)
         for node in cluster.nodes[1:]:
             node.start()
         shell = cluster.shell()
@@ -75,11 +45,11 @@ class Clocks(ProcessTest):
 
     def test_a_sleeping_holder_loses_its_lock_in_time_although_clocks_were_set_back(self):
         members = ",".join(f"{i + 1}=127.0.0.1:{port}" for i, port in enumerate(free_ports(3)))
-        path, prefix = self.clock()
+        clock = FakedClock(self.directory)
 
         class Holder(Example):
             def start(self):
-                self.command = prefix + self.command
+                self.command = clock.prefix + self.command
                 super().start()
 
         nodes = [Holder("lock_service", i, members, self.directory) for i in (1, 2, 3)]
@@ -109,19 +79,19 @@ class Clocks(ProcessTest):
         # Of a leader that sleeps the next one notices by another way that it is gone.
         holder = wait_until("a holder that doesn't lead", holder_that_follows, 60)
         token = newest()[0]
-        self.set_clock(path, ahead_ms=-HOUR_MS)
+        clock.set(ahead_ms=-HOUR_MS)
         holder.process.send_signal(signal.SIGSTOP)
         wait_until("the next holder", lambda: newest()[0] > token, 30)
 
     def test_a_leader_that_slept_has_no_lease_any_more(self):
-        cluster = self.cluster(options=[*QUICK, "--lease", "true", "--quiesce-ticks", "0"])
+        cluster = self.cluster(options=["--lease", "true", "--quiesce-ticks", "0"])
         sleeper, *others = cluster.nodes
         ports = [int(x.rpartition(":")[2]) for x in cluster.member_list]
         gates = [Gate(port) for port in ports]
         for gate in gates:
             self.addCleanup(gate.end)
         sleeper.members = ",".join(f"{i + 1}={gate.address}" for i, gate in enumerate(gates))
-        path, sleeper.prefix = self.clock()
+        clock = FakedClock(self.directory).attach([sleeper])
         sleeper.options += ["--listen", f"127.0.0.1:{ports[0]}"]
         for node in others:
             node.members = ",".join([f"1={gates[0].address}", *cluster.member_list[1:]])
@@ -137,7 +107,7 @@ class Clocks(ProcessTest):
             gate.shut()
         awake = cluster.shell(",".join(x.client for x in others))
         self.assertEqual(self.ask_until(awake, "add 41", lambda x: x.startswith("ok ")), "ok 42")
-        self.set_clock(path, slept_ms=int(1000 * (time.monotonic() - begin)))
+        clock.set(slept_ms=int(1000 * (time.monotonic() - begin)))
         sleeper.resume()
         told = shell.ask("get lease")
         self.assertFalse(told.startswith("ok"), told)

@@ -8,12 +8,12 @@ import unittest
 from e2e import BUILD, ProcessTest, free_ports, wait_until
 from placed_cluster import PlacedCluster, Refused
 
-QUICK = "--caucus.tick-ms=50"
+QUICK = ["--caucus.tick-ms=50", "--caucus.election-ticks=20", "--caucus.quiesce-ticks=20"]
 
 
 class Cluster(ProcessTest):
     def placed(self, options=(), tool_options=()):
-        self.clusters.append(PlacedCluster(self.directory / str(len(self.clusters)), [QUICK, *options], tool_options))
+        self.clusters.append(PlacedCluster(self.directory / str(len(self.clusters)), [*QUICK, *options], tool_options))
         return self.clusters[-1]
 
     def join(self, node, *options):

@@ -122,7 +122,7 @@ class CrowdTest(ProcessTest):
               f"then {self.most_mib:.0f} MiB; {told['open']} open, {told['ended']} ended", flush=True)
         self.assertEqual(self.lost_links() - lost_before, set())
         self.assertEqual(self.nodes.leader().id, leader.id, "the leader has changed")
-        self.assertLessEqual(busy, 2 * quiet + NOISE_MS)
+        self.check_speed(busy, 2 * quiet + NOISE_MS)
 
     def test_a_crowd_does_no_harm(self):
         for kinds in ([x] for x in CHOSEN.split(",")) if IS_EACH else [CHOSEN.split(",")]:

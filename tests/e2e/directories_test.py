@@ -41,7 +41,7 @@ class Directories(ProcessTest):
         cluster = self.cluster(options=[])
         members = ",".join('"%s": "%s"' % tuple(x.split("=")) for x in cluster.member_list)
         file = self.directory / "cluster.json"
-        file.write_text('{"cluster": "filed", "members": {%s}, "options": {"tick-ms": 20}}' % members)
+        file.write_text('{"cluster": "filed", "members": {%s}, "options": {"tick-ms": 80}}' % members)
         for node in cluster.nodes:
             node.command = lambda extra=(), node=node: [
                 node.program, "serve", "--cluster", str(file), "--id", str(node.id), "--client",

@@ -13,8 +13,11 @@ import skips  # noqa: E402,F401
 
 BUILD = Path(os.environ.get("CAUCUS_BUILD_DIR", ROOT / "build" / "dev"))
 PROGRAM = BUILD / "bin" / "caucus-counter"
-# Elections in 0.2 to 0.4 s, so that a test takes seconds.
-QUICK = ["--tick-ms", "20"]
+# Short ticks, so that a node's periodic work is done soon. The election timeout stays at its default of one second:
+# an election needs several syncs, and other programs may be writing to the same disk. So does the time until a group
+# sleeps.
+QUICK = ["--tick-ms", "20", "--election-ticks", "50", "--quiesce-ticks", "50"]
+QUICK_CAF = [f"--caucus.{name[2:]}={value}" for name, value in zip(QUICK[::2], QUICK[1::2])]  # For `caucus::config`.
 
 
 class ProcessTest(unittest.TestCase):
@@ -42,15 +45,20 @@ class ProcessTest(unittest.TestCase):
         self.clusters.append(Cluster(PROGRAM, directory, count, options))
         return self.clusters[-1]
 
-    def ask_until(self, shell, line, accept, seconds=20):
+    def ask_until(self, shell, line, accept, seconds=60):
         """Asks again until the answer is one that `accept` likes."""
         return wait_until(f"an answer to '{line}' that will do",
                           lambda: next((x for x in [shell.ask(line)] if accept(x)), None), seconds)
 
+    def check_speed(self, measured, limit):
+        """Compares a duration with its limit, only in slow tests that run alone (`caucus_judge_speed`)."""
+        if "CAUCUS_TEST_SPEED" in os.environ:
+            self.assertLess(measured, limit)
+
 
 class TransferTest(ProcessTest):
     """A test that needs transfers of leadership to succeed. The target and a voter must sync their votes within one
-    election timeout, 0.2 s here. A disk that other programs write to can take longer, so the data is in memory."""
+    election timeout. A disk that other programs write to can take longer, so the data is in memory."""
 
     parent_directory = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None
 

@@ -6,7 +6,7 @@ import signal
 import subprocess
 import unittest
 
-from e2e import BUILD, ProcessTest, QUICK, free_ports, wait_until, wait_until_all_vote
+from e2e import BUILD, ProcessTest, QUICK_CAF, free_ports, wait_until, wait_until_all_vote
 
 
 class Client:
@@ -41,7 +41,7 @@ class Example(Client):
     def __init__(self, name, number, members, directory, *options):
         base = directory / str(number)
         super().__init__(name, base, f"--id={number}", f"--members={members}", f"--data={base}",
-                         "--caucus.tick-ms=" + QUICK[1], "--caucus.segment-bytes=1048576", *options)
+                         *QUICK_CAF, "--caucus.segment-bytes=1048576", *options)
 
 
 class Examples(ProcessTest):

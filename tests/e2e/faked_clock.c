@@ -1,6 +1,7 @@
 // For LD_PRELOAD: a process whose wall clock is set, or that believes to have slept through a suspension
-// of its machine. The file that CLOCK names has two numbers, read at every look at a clock: by how many
-// milliseconds the wall clock is ahead, and how many of the past ones the machine was suspended.
+// of its machine. The file that CLOCK names has three numbers, read at every look at a clock: by how many
+// milliseconds the wall clock is ahead, how many of the past ones the machine was suspended, and how many
+// the test has skipped, so that it needn't wait for them.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -17,14 +18,14 @@ static const volatile int64_t* told;
 __attribute__((constructor)) static void open_file(void) {
   const char* path = getenv("CLOCK");
   int file = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-  void* at = file < 0 ? MAP_FAILED : mmap(0, 16, PROT_READ, MAP_SHARED, file, 0);
+  void* at = file < 0 ? MAP_FAILED : mmap(0, 3 * sizeof *told, PROT_READ, MAP_SHARED, file, 0);
   if (at == MAP_FAILED)
     abort();
   close(file);
   told = at;
 }
 
-/// By how much a clock differs from the machine's. CLOCK_BOOTTIME, which counts suspensions, doesn't.
+/// By how much a clock differs from the machine's. Only CLOCK_BOOTTIME counts suspensions.
 static int64_t shift_of(clockid_t clock) {
   switch (clock) {
     case CLOCK_REALTIME:
@@ -32,6 +33,7 @@ static int64_t shift_of(clockid_t clock) {
     case CLOCK_MONOTONIC:
     case CLOCK_MONOTONIC_COARSE:
     case CLOCK_MONOTONIC_RAW: return told ? -told[1] : 0;
+    case CLOCK_BOOTTIME: return told ? told[2] : 0;
     default: return 0;
   }
 }

@@ -17,10 +17,8 @@ import tempfile
 import threading
 import time
 from collections import deque
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "scripts"))
-from counter_cluster import Cluster, wait_until  # noqa: E402
+from e2e import QUICK, Cluster, wait_until
 
 ACKS_PER_ROUND = 20
 # Longer takes who waits for the disk in a call, or gets no processor: then the others mostly do, too,
@@ -131,7 +129,7 @@ def play_round(rng, number, cluster, load):
     assert in_flight > 0, "no operation was in flight at the kill"
     at_kill = load.counts()[0]
     # Sometimes at once, sometimes after an election without them.
-    pause = rng.choice([0.0, 0.1, 0.5, 1.0])
+    pause = rng.choice([0.0, 0.1, 1.0, 2.5])
     threading.Event().wait(pause)
     rng.shuffle(victims)
     for victim in victims:
@@ -248,12 +246,12 @@ def main():
     parser.add_argument("--snapshots", action="store_true",
                         help="every 5 entries, and log files of 64 KiB")
     parser.add_argument("--minutes", type=float, default=0, help="so long at least")
-    parser.add_argument("--default-options", action="store_true", help="no quick elections")
+    parser.add_argument("--default-options", action="store_true", help="ticks of the default length")
     arguments = parser.parse_args()
     print(f"kill_rounds: seed {arguments.seed}, {arguments.rounds} rounds, {arguments.nodes} nodes, "
           f"{arguments.clients} clients with {arguments.window} requests each", flush=True)
     rng = random.Random(arguments.seed)
-    options = [] if arguments.default_options else ["--tick-ms", "20"]
+    options = [] if arguments.default_options else [*QUICK]
     if arguments.snapshots:
         options += ["--segment-bytes", "65536", "--snapshot-entries", "5", "--snapshot-interval-ms", "0"]
     return judge("kill_rounds", arguments.seed, lambda directory: run(arguments, rng, options, directory))

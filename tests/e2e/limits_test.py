@@ -2,16 +2,15 @@
 """Everything is bounded: with tiny limits each is reached and said, and memory stays what it is while
 a follower is stopped under full load.
 
-usage: limits_test.py [--seconds 10] [unittest options]
+usage: limits_test.py [--commands 20000] [unittest options]
 """
 import os
 import sys
 import threading
-import time
 import unittest
 from pathlib import Path
 
-from e2e import QUICK, ProcessTest
+from e2e import QUICK, ProcessTest, wait_until
 
 TINY = ["--waiting-commands-max", "64", "--uncommitted-bytes-max", "65536",
         "--node-uncommitted-bytes-max", "131072", "--tail-bytes-max", "65536",
@@ -20,7 +19,8 @@ TINY = ["--waiting-commands-max", "64", "--uncommitted-bytes-max", "65536",
         "131072", "--inbound-bytes-max", "262144", "--apply-bytes-max", "4096", "--segment-bytes",
         "1048576"]
 RSS_GROWTH_MAX_MIB = 6
-SECONDS = 10.0
+COMMANDS = 20000
+SAMPLES = 100
 
 
 def rss_mib(process):
@@ -71,13 +71,12 @@ class Limits(ProcessTest):
         leader = cluster.leader()
         follower, other = [node for node in cluster.nodes if node is not leader]
         load = Load(cluster, leader.client, clients=6, window=64)
-        self.watch_memory([leader, other], "all up", SECONDS / 4)
+        self.watch_memory([leader, other], "all up", load, COMMANDS // 4)
         follower.pause()
-        self.watch_memory([leader, other], "one stopped", SECONDS)
+        self.watch_memory([leader, other], "one stopped", load, COMMANDS)
         follower.resume()
         load.end()
         print(f"answers: {load.answers}")
-        self.assertGreater(load.answers.get("ok", 0), 100)
         self.assertGreater(load.answers.get("rejected proposal_dropped", 0), 0)
         # It comes back from further behind than any memory reaches.
         count = cluster.wait_for_equal_replicas(60)[0]["count"]
@@ -85,13 +84,13 @@ class Limits(ProcessTest):
         self.assertLessEqual(load.answers["ok"], count)
         self.assertLessEqual(count, load.answers["ok"] + unknown)
 
-    def watch_memory(self, nodes, what, seconds):
-        """The second half of the time may not need more than the first, but for noise."""
+    def watch_memory(self, nodes, what, load, commands):
+        """The second half of the commands may not need more than the first, but for noise."""
         samples = []
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
+        for _ in range(SAMPLES):
+            wanted = load.answers.get("ok", 0) + commands // SAMPLES
+            wait_until("more acknowledgements", lambda: load.answers.get("ok", 0) >= wanted, 60)
             samples.append([rss_mib(node.process) for node in nodes])
-            time.sleep(0.1)
         half = len(samples) // 2
         for i, node in enumerate(nodes):
             first = max(x[i] for x in samples[:half])
@@ -104,8 +103,8 @@ class Limits(ProcessTest):
         cluster = self.cluster(options=[*QUICK, "--check-quorum", "false", *options])
         cluster.start()
         leader = cluster.leader()
-        shell = cluster.shell(leader.client, timeout_ms=1000)
-        self.assertTrue(shell.ask("raw 0 0 get").startswith("ok"))
+        shell = cluster.shell(leader.client, timeout_ms=3000)
+        self.ask_until(shell, "raw 0 0 get", lambda x: x.startswith("ok"))
         for node in cluster.nodes:
             if node is not leader:
                 node.pause()
@@ -142,8 +141,8 @@ class Limits(ProcessTest):
 
 
 if __name__ == "__main__":
-    if "--seconds" in sys.argv:
-        at = sys.argv.index("--seconds")
-        SECONDS = float(sys.argv[at + 1])
+    if "--commands" in sys.argv:
+        at = sys.argv.index("--commands")
+        COMMANDS = int(sys.argv[at + 1])
         del sys.argv[at:at + 2]
     unittest.main(verbosity=2)

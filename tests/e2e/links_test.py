@@ -23,14 +23,14 @@ class Clients(ProcessTest):
         cluster = self.cluster()
         cluster.start()
         gates = self.gates(int(node.client.rpartition(":")[2]) for node in cluster.nodes)
-        shell = cluster.shell(",".join(gate.address for gate in gates), timeout_ms=15000,
+        shell = cluster.shell(",".join(gate.address for gate in gates), timeout_ms=60000,
                               options=["--try-timeout", "3000"])
         self.assertEqual(shell.ask("add 1"), "ok 1")
         for gate in gates:
             gate.forget()
         begin = time.monotonic()
         self.assertEqual(shell.ask("add 1"), "ok 2")
-        self.assertLess(time.monotonic() - begin, 8)  # A try, and half of that for a look at all.
+        self.check_speed(time.monotonic() - begin, 8)  # A try, and half of that for a look at all.
 
     def need_namespaces(self):
         if subprocess.run([*CONTAINER, "true"], stderr=subprocess.DEVNULL, check=False).returncode != 0:

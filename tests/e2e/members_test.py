@@ -159,7 +159,7 @@ class Members(ProcessTest):
         self.assertEqual(self.ask_until(shell, "add 7", lambda x: x.startswith("ok ")), "ok 7")
         # Forgotten --join, with nobody's list but its own: it leads itself and counts.
         peer, client = (f"127.0.0.1:{port}" for port in free_ports(2))
-        node = Node(PROGRAM, 4, f"4={peer}", client, cluster.directory / "node-4", QUICK)
+        node = Node(PROGRAM, 4, f"4={peer}", client, cluster.directory / "node-4", ["--tick-ms", "20"])
         cluster.nodes.append(node)
         node.start(["--election-ticks", "1000"])  # Only a stranger can change its term, not a slow disk.
         alone = cluster.shell(client)
@@ -185,6 +185,7 @@ class Members(ProcessTest):
         node.stop()
         shutil.rmtree(node.directory)
         node.members = ",".join([*cluster.member_list, f"4={peer}"])
+        node.options = QUICK
         node.start(["--join"])
         self.add(cluster, 4, peer)
         self.assertEqual({x["count"] for x in cluster.wait_for_equal_replicas()}, {8})
@@ -231,7 +232,8 @@ class Members(ProcessTest):
         dead, alive = (x for x in cluster.nodes if x is not leader)
         dead.kill()
         wait_until("the dead one to be missed", lambda: not self.active_nodes(cluster)[dead.id], 20)
-        refused = cluster.command("remove-member", alive.id)
+        refused = wait_until("the leader to judge", lambda: next(
+            (x for x in [cluster.command("remove-member", alive.id)] if "change_too_early" not in x.stderr), None), 60)
         self.assertIn("rejected (not executed): change_without_majority: "
                       f"node {dead.id} has not answered lately", refused.stderr)
         self.assertEqual(len(cluster.members()), 3)

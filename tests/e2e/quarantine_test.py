@@ -4,7 +4,7 @@ import json
 import subprocess
 import unittest
 
-from e2e import BUILD, PROGRAM, QUICK, ProcessTest, wait_until
+from e2e import BUILD, PROGRAM, QUICK_CAF, ProcessTest, wait_until
 from gate import Gate
 
 
@@ -19,7 +19,7 @@ class Quarantine(ProcessTest):
         with open(self.log, "wb") as log:
             self.node = subprocess.Popen(
                 [BUILD / "bin" / "fragile_counter", "--id=1", "--members=1=127.0.0.1:0",
-                 f"--data={self.directory}/data", "--caucus.tick-ms=" + QUICK[1]],
+                 f"--data={self.directory}/data", *QUICK_CAF],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
         self.addCleanup(self.end)
         self.client = f"127.0.0.1:{int(self.node.stdout.readline())}"

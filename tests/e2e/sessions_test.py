@@ -3,10 +3,11 @@
 import socket
 import subprocess
 import threading
-import time
-import unittest
 
-from e2e import PROGRAM, QUICK, ProcessTest, wait_until
+from e2e import PROGRAM, QUICK, ProcessTest, skips, wait_until
+from faked_clock import FakedClock
+
+SESSION_TIMEOUT_MS = 3600 * 1000  # The default.
 
 
 class Withholder:
@@ -98,19 +99,17 @@ class Sessions(ProcessTest):
         self.assertEqual(client.ask("get"), "ok 105")
 
     def test_evicted_session_gets_its_error_and_executes_nothing(self):
-        cluster = self.cluster(options=[*QUICK, "--session-timeout-ms", "1000"])
+        cluster = self.cluster()
+        clock = FakedClock(self.directory).attach(cluster.nodes)
         cluster.start()
         shell = cluster.shell()
         session = self.open_session(shell)
         self.assertEqual(shell.ask(f"raw {session} 1 add 5"), "ok 5")
-        # The log's clock runs with its entries.
-        count, begin = 5, time.monotonic()
-        while time.monotonic() < begin + 1.5:
-            count += 1
-            self.assertEqual(shell.ask("add 1"), f"ok {count}")
+        clock.set(skipped_ms=2 * SESSION_TIMEOUT_MS)
+        self.assertEqual(shell.ask("add 1"), "ok 6")  # The log's clock runs with its entries.
         self.assertEqual(shell.ask(f"raw {session} 1 add 5"), "rejected session_expired")
         self.assertEqual(shell.ask(f"raw {session} 2 add 5"), "rejected session_expired")
-        self.assertEqual(shell.ask("get"), f"ok {count}")
+        self.assertEqual(shell.ask("get"), "ok 6")
 
     def test_a_client_that_ends_leaves_no_session_behind(self):
         cluster = self.cluster(options=[*QUICK, "--sessions-max", "2"])
@@ -135,13 +134,13 @@ class Sessions(ProcessTest):
         self.assertLess(max(x["last"] for x in cluster.statuses()), before + 6)  # One a node, and an election's.
 
     def test_a_shell_outlives_its_session(self):
-        cluster = self.cluster(options=[*QUICK, "--session-timeout-ms", "1000"])
+        cluster = self.cluster()
+        clock = FakedClock(self.directory).attach(cluster.nodes)
         cluster.start()
         idle, busy = cluster.shell(), cluster.shell()
         self.assertEqual(idle.ask("add 1"), "ok 1")
-        begin = time.monotonic()
-        while time.monotonic() < begin + 1.5:
-            busy.ask("get")
+        clock.set(skipped_ms=2 * SESSION_TIMEOUT_MS)
+        self.assertEqual(busy.ask("get"), "ok 1")
         self.assertEqual(idle.ask("add 1"), "ok 2")
 
     def test_gap_is_refused_and_names_what_is_missing(self):
@@ -169,7 +168,7 @@ class Sessions(ProcessTest):
         cluster = self.cluster()
         cluster.start()
         leader = cluster.leader()
-        shell = cluster.shell(leader.client, timeout_ms=1000, options=["--try-timeout", "300"])
+        shell = cluster.shell(leader.client, timeout_ms=3000, options=["--try-timeout", "1000"])
         self.assertEqual(shell.ask("add 1"), "ok 1")
         others = [node for node in cluster.nodes if node is not leader]
         for node in others:
@@ -192,4 +191,4 @@ class Sessions(ProcessTest):
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    skips.main(verbosity=2)

@@ -4,7 +4,7 @@ import re
 import subprocess
 import unittest
 
-from e2e import BUILD, QUICK, ProcessTest, free_ports, wait_until
+from e2e import BUILD, QUICK_CAF, ProcessTest, free_ports, wait_until
 
 
 def run_tool(*arguments):
@@ -20,7 +20,7 @@ class StockNode:
         self.told = directory / f"node-{number}.out"
         self.log = directory / f"node-{number}.log"
         self.command = [BUILD / "bin" / "poison_node", f"--id={number}", f"--members={members}",
-                        f"--data={self.directory}", "--caucus.tick-ms=" + QUICK[1],
+                        f"--data={self.directory}", *QUICK_CAF,
                         "--caucus.segment-bytes=1048576", "--caucus.snapshot-entries=5",
                         "--caucus.snapshot-interval-ms=0"]
         self.start()

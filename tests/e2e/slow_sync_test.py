@@ -1,11 +1,9 @@
 #!/usr/bin/env python3
-"""A reply needs a sync on a majority: delaying every sync from outside delays every reply."""
+"""A reply needs a sync on a majority: strace delays every sync, and records when it has returned."""
 import shutil
 import subprocess
-import time
-import unittest
 
-from e2e import ProcessTest, skips
+from e2e import QUICK, ProcessTest, skips, wait_until
 
 DELAY = 0.1
 
@@ -19,6 +17,15 @@ def strace_problem():
     return tried.stderr.splitlines()[0] if tried.returncode else None
 
 
+def syncs_file(node):
+    return node.log.with_suffix(".syncs")
+
+
+def count_syncs(node):
+    """How many syncs have returned. strace writes the line before it lets the thread go on."""
+    return syncs_file(node).read_text().count("= 0")
+
+
 class SlowSync(ProcessTest):
     def slow_cluster(self, count, options):
         problem = strace_problem()
@@ -27,7 +34,7 @@ class SlowSync(ProcessTest):
         cluster = self.cluster(count, options)
         for node in cluster.nodes:
             # -D: strace is the node's grandchild, so that signals reach the node itself.
-            node.prefix = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "-e",
+            node.prefix = ["strace", "-D", "-f", "-qq", "-o", str(syncs_file(node)), "-e",
                            "trace=fdatasync,fsync,sync_file_range,msync", "-e",
                            f"inject=fdatasync,fsync:delay_enter={int(DELAY * 1e6)}"]
         cluster.start()
@@ -42,17 +49,19 @@ class SlowSync(ProcessTest):
             self.assertEqual(shell.ask("add 1"), f"ok {count}")
         self.assertEqual(cluster.status_of(cluster.node(1))["term"], term)
 
-    def test_delaying_every_sync_delays_every_reply(self):
-        cluster = self.slow_cluster(3, ["--tick-ms", "50"])
+    def test_no_reply_comes_before_the_syncs_of_a_majority(self):
+        cluster = self.slow_cluster(3, QUICK)
         shells = [cluster.shell(node.client) for node in cluster.nodes]
         for shell in shells:
             shell.ask("get")
         for i in range(12):
-            before = time.monotonic()
+            wait_until("all logs to be durable",
+                       lambda: all(x and x["persisted"] == x["last"] for x in cluster.statuses()), 60)
+            before = [count_syncs(node) for node in cluster.nodes]
             answer = shells[i % 3].ask("add 1" if i % 2 == 0 else "get")
-            latency = time.monotonic() - before
+            synced = [node.id for node, count in zip(cluster.nodes, before) if count_syncs(node) > count]
             self.assertTrue(answer.startswith("ok "), answer)
-            self.assertGreaterEqual(latency, DELAY)
+            self.assertGreaterEqual(len(synced), 2, synced)
 
 
 if __name__ == "__main__":

@@ -10,6 +10,8 @@ from typing import Any
 from e2e import ProcessTest, wait_until
 from web import fetch
 
+ROUNDING_MS = 2
+
 
 class Status(ProcessTest):
     def setUp(self) -> None:
@@ -47,7 +49,7 @@ class Status(ProcessTest):
         self.wait_for_states("ready", "ready", "silent")
         lost = self.read(1, "/v1/status")["nodes"][2]
         self.assertFalse(lost["is_connected"])
-        self.assertLess(abs(lost["since_ms"] - killed), 1000)
+        self.assertTrue(killed - ROUNDING_MS <= lost["since_ms"] <= time.time() * 1000 + ROUNDING_MS, (killed, lost))
         self.assertRegex(lost["problems"][0], r"^node 3 has been silent for \d+ s: .")
         self.assertEqual(self.read(1, "/v1/groups?only=trouble")["groups"], [])
         self.nodes.node(3).start()

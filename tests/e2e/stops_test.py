@@ -5,7 +5,7 @@ import threading
 import time
 import unittest
 
-from e2e import QUICK, ProcessTest
+from e2e import QUICK, TransferTest, wait_until
 
 # Elections take 2 to 4 s, so that it shows whether a client had to wait for one.
 SLOW_ELECTIONS = ["--tick-ms", "20", "--election-ticks", "100"]
@@ -40,11 +40,11 @@ class Load:
         self._thread.join()
 
 
-class Stops(ProcessTest):
+class Stops(TransferTest):
     def test_a_leader_that_is_stopped_costs_no_election_and_no_addition(self):
         cluster = self.cluster(options=SLOW_ELECTIONS)
         cluster.start()
-        cluster.leader()
+        first_term = cluster.status_of(cluster.leader())["term"]
         loads = [Load(cluster.shell(nodes)) for nodes in
                  [cluster.addresses, *(",".join([x.client, cluster.addresses]) for x in cluster.nodes)]]
         try:
@@ -53,11 +53,15 @@ class Stops(ProcessTest):
                 self.assertEqual(leader.stop(), 0)
                 cluster.leader()
                 leader.start()
+                wait_until("the node to follow", lambda: (cluster.status_of(leader) or {}).get("leader"), 60)
         finally:
             for load in loads:
                 load.end()
         self.assertEqual([x.others for x in loads], [[]] * len(loads))
-        self.assertLess(max(x.longest for x in loads), ELECTION / 2)
+        # A node that had waited for its election timeout would have asked for pre-votes. Transfers skip them.
+        self.assertEqual([x for node in cluster.nodes for x in node.events()
+                          if x["role"] == "pre_candidate" and x["term"] >= first_term], [])
+        self.check_speed(max(x.longest for x in loads), ELECTION / 2)
         self.assertEqual(cluster.shell().ask("get"), f"ok {sum(x.added for x in loads)}")
 
     def test_two_signals_at_once_are_one(self):

@@ -17,10 +17,11 @@ import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "scripts"))
-from counter_cluster import wait_until  # noqa: E402
+from e2e import QUICK, wait_until  # noqa: E402
 from store_cluster import StoreCluster, b64  # noqa: E402
 
-OPTIONS = ["--tick-ms", "20", "--proposal-timeout-ms", "2000"]
+ANSWERS_MIN = 200  # A shorter history says little.
+OPTIONS = [*QUICK, "--proposal-timeout-ms", "2000"]
 CLIENTS, KEYS = 6, 3
 
 
@@ -99,6 +100,9 @@ class Clients:
                 with self.lock:
                     self.history.append(operation)
 
+    def answered(self):
+        return sum("returned" in x for x in list(self.history))
+
     def end(self):
         self.over.set()
         for thread in self.threads:
@@ -122,7 +126,7 @@ def disturb(cluster, clients, choose, until):
     def work_on(answers):
         wanted = len(clients.history) + choose.randrange(answers)
         wait_until("the store to answer", lambda: len(clients.history) >= wanted, 30)
-    while time.monotonic() < until:
+    while time.monotonic() < until or clients.answered() < ANSWERS_MIN:
         node = choose.choice(cluster.nodes)
         if choose.random() < 0.5:
             node.kill()
@@ -155,10 +159,10 @@ def main():
             cluster.end()
         file = Path(directory) / "history.jsonl"
         file.write_text("".join(json.dumps(x) + "\n" for x in without_unseen(clients.history)))
-        answered = sum("returned" in x for x in clients.history)
+        answered = clients.answered()
         judged = subprocess.run([str(options.programs / "caucus-sim"), "--check-history", str(file)], check=False)
         print(f"seed {options.seed}: {answered} operations answered, {len(clients.history) - answered} of unknown fate")
-        sys.exit(judged.returncode or (0 if answered > 20 * options.seconds else 1))
+        sys.exit(judged.returncode)
 
 
 if __name__ == "__main__":

@@ -7,7 +7,6 @@ import signal
 import ssl
 import subprocess
 import tempfile
-import time
 import unittest
 import urllib.parse
 from collections.abc import Callable
@@ -181,9 +180,8 @@ class Addresses(FakeNodes):
         closed = f"127.0.0.1:{free_ports(1)[0]}"
         silent, good = self.node(), self.node()
         silent.goes_on.clear()
-        begin = time.monotonic()
-        self.done("status", "--json", "--nodes", f"{closed},{silent.address},{good.address}")
-        self.assertLess(time.monotonic() - begin, 8)
+        # The silent node's turn must end long before the timeout, and before that node answers after all.
+        self.done("status", "--json", "--timeout", "600000", "--nodes", f"{closed},{silent.address},{good.address}")
         self.assertEqual((silent.paths(), good.paths()), (["/v1/status"], ["/v1/status"]))
 
     def test_an_error_names_each_node_and_its_reason(self) -> None:

@@ -14,6 +14,7 @@ import subprocess
 import time
 from pathlib import Path
 
+from e2e import QUICK
 from kill_rounds import Load, check_end, judge
 from counter_cluster import Cluster, wait_until
 
@@ -41,7 +42,7 @@ class MixedCluster(Cluster):
 
 def run(arguments, rng, directory):
     old, new = arguments.old_program, arguments.program
-    with MixedCluster(old, directory, 3, ["--tick-ms", "20"]) as cluster:
+    with MixedCluster(old, directory, 3, QUICK) as cluster:
         cluster.start()
         load = Load(cluster, 4, 8, 20000)
         for number in range(1, arguments.rounds + 1):

@@ -11,10 +11,9 @@ import random
 import shutil
 import time
 
+from e2e import QUICK
 from kill_rounds import Load, check_end, judge
 from counter_cluster import Cluster, wait_until
-
-VOTES_WITHIN_SECONDS = 30
 
 
 def play_round(rng, number, cluster, load):
@@ -31,7 +30,7 @@ def play_round(rng, number, cluster, load):
     def votes():
         return ("event=votes_again" in victim.log.read_text(errors="replace")[said:]
                 and cluster.members().get(victim.id) == "voter")
-    wait_until(f"node {victim.id} to vote again", votes, VOTES_WITHIN_SECONDS)
+    wait_until(f"node {victim.id} to vote again", votes, 60)
     took = time.monotonic() - began
     print(f"round {number:3}  wiped {victim.id}{'L' if victim is leader else ' '}  "
           f"votes again after {took:4.1f} s  acknowledged {load.counts()[0] - begin:6}", flush=True)
@@ -39,7 +38,7 @@ def play_round(rng, number, cluster, load):
 
 
 def run(arguments, rng, directory):
-    with Cluster(arguments.program, directory, arguments.nodes, ["--tick-ms", "20"]) as cluster:
+    with Cluster(arguments.program, directory, arguments.nodes, QUICK) as cluster:
         cluster.start()
         load = Load(cluster, 4, 8, 20000)
         times = sorted(play_round(rng, i + 1, cluster, load) for i in range(arguments.rounds))

@@ -42,6 +42,16 @@ class TidyTest(unittest.TestCase):
                 self.assertIn("raft/planted.cpp:1: ", output)
                 self.assertIn(words, output)
 
+    def test_a_test_that_sleeps_or_judges_by_the_clock_is_refused(self):
+        for name, text, words in [
+                ("a.py", "time.sle" + "ep(1)", "they don't sleep"),
+                ("b.py", "self.assertLess(time.mono" + "tonic() - begin, 2)", "b.py:1: a fast test doesn't judge"),
+                ("c.cpp", "CHECK(std::chrono::steady_" + "clock::now() < end);", "c.cpp:1: a fast test doesn't judge")]:
+            with self.subTest(name):
+                status, output = self.plant(f"tests/{name}", text + "\n")
+                self.assertEqual(status, 1)
+                self.assertIn(words, output)
+
     def test_a_header_without_its_guard_is_refused(self):
         status, output = self.plant("base/planted.hpp", "int x();\n")
         self.assertEqual((status, output), (1, "base/planted.hpp: no #pragma once\n"))

@@ -6,6 +6,9 @@ namespace caucus::testing {
 
 namespace {
 
+constexpr uint64_t tick_ms = 20;
+constexpr uint64_t election_ticks = 50;
+
 class no_events final : public event_log {
 public:
   void role_changed(std::string_view, const raft::soft_state&) override {}
@@ -30,7 +33,9 @@ void live_cluster::start_all() {
   // Bound first and kept: a port that is only looked up may be gone when it is used.
   std::map<uint64_t, std::unique_ptr<transport::transport>> bound;
   node_options with;
-  with.tick_ms = 20;
+  with.tick_ms = tick_ms;
+  with.election_ticks = election_ticks;
+  with.quiesce_ticks = election_ticks;
   with.data_directory = "memory";
   with.segment_bytes = 1 << 20;
   with.drain_timeout_ms = 0;
@@ -70,7 +75,7 @@ void live_cluster::stop(uint64_t id) {
 
 group_status live_cluster::status(uint64_t id) {
   group_status answer;
-  self_->request(groups_.at(id), std::chrono::seconds{5}, status_request{})
+  self_->request(groups_.at(id), std::chrono::seconds{60}, status_request{})
     .receive([&](group_status& x) { answer = std::move(x); }, [](const caf::error&) {});
   return answer;
 }
@@ -97,6 +102,16 @@ std::optional<outcome> live_cluster::propose(uint64_t id, std::string_view paylo
   self_->request(groups_.at(id), limit, what)
     .receive([&](outcome& x) { answer = std::move(x); }, [](const caf::error&) {});
   return answer;
+}
+
+bool live_cluster::passes_election_timeout(const group_actor& replica) {
+  // The replica gives this query up at a tick, because it never reaches the index.
+  const query hopeless{
+    .how = freshness::stale, .timeout_ms = election_ticks * tick_ms, .at_least = uint64_t{1} << 60};
+  auto reason = errc::none;
+  self_->request(replica, std::chrono::seconds{60}, hopeless)
+    .receive([&](const outcome& x) { reason = x.reason; }, [](const caf::error&) {});
+  return reason == errc::timeout;
 }
 
 bool live_cluster::wait_until(const std::function<bool()>& done, std::chrono::milliseconds limit) {

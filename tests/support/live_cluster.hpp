@@ -19,7 +19,7 @@ public:
   live_cluster(caf::actor_system& system, uint64_t nodes, machine_factory machine);
   ~live_cluster();
 
-  /// Fast elections: 10 ticks of 20 ms.
+  /// With ticks of 20 ms, and the default election timeout of one second.
   void start_all();
   void stop(uint64_t id);
 
@@ -27,14 +27,16 @@ public:
   [[nodiscard]] node& node_of(uint64_t id) { return nodes_.at(id); }
   [[nodiscard]] memory_disk& disk(uint64_t id) { return *disks_.at(id); }
   [[nodiscard]] group_status status(uint64_t id);
-  /// Waits until a majority follows one leader; 0 if that takes longer than 20 s.
+  /// Waits until a majority follows one leader; 0 if that takes longer than 60 s.
   [[nodiscard]] uint64_t wait_for_leader();
   /// None if no answer came within `limit`.
   std::optional<outcome> propose(uint64_t id, std::string_view payload,
                                  std::chrono::milliseconds limit);
+  /// Returns when an election timeout has passed by the replica's own ticks. False: it gets none.
+  [[nodiscard]] bool passes_election_timeout(const group_actor& replica);
 
   static bool wait_until(const std::function<bool()>& done,
-                         std::chrono::milliseconds limit = std::chrono::seconds{20});
+                         std::chrono::milliseconds limit = std::chrono::seconds{60});
 
 private:
   caf::actor_system& system_;

@@ -52,16 +52,13 @@ struct open_port {
 
 struct dialled {
   std::optional<result<dial::reached>> outcome;
-  std::chrono::steady_clock::duration took{};
 
   explicit dialled(std::vector<endpoint> places, std::chrono::milliseconds timeout = 20s) {
     asio::io_context io;
-    const auto begun = std::chrono::steady_clock::now();
     std::make_shared<dial>(io, std::move(places))->start(timeout, [this](auto x) {
       outcome.emplace(std::move(x));
     });
     io.run_for(60s);
-    took = std::chrono::steady_clock::now() - begun;
     REQUIRE(outcome.has_value());
     if (*outcome)
       (*outcome)->socket.reset(); // Before `io`.
@@ -73,10 +70,10 @@ struct dialled {
 TEST_CASE("L-13 a silent place leaves the others their time") {
   const silent_port silent;
   const open_port open;
-  const dialled x{{silent.address(), silent.address(), open.address()}};
+  // A dial that waits for the timeout of a silent place has no outcome within the test.
+  const dialled x{{silent.address(), silent.address(), open.address()}, 1h};
   REQUIRE(x.outcome->ok());
   CHECK((**x.outcome).place == open.address());
-  CHECK(x.took < 10s); // Each silent one has 20 s.
 }
 
 TEST_CASE("a name that doesn't resolve keeps nobody from the other places") {

@@ -202,15 +202,13 @@ TEST_SUITE("transport/tcp_hostile") {
     CHECK(client.greet(make_hello(2, 1)).refused == errc::none);
     SUBCASE("between frames") {}
     SUBCASE("within a frame") { client.send(sample_frame().bytes().first(20)); }
-    const auto started = std::chrono::steady_clock::now();
     CHECK(one.wait_reason(node_id{2}, "was silent for 150 ms"));
-    CHECK(std::chrono::steady_clock::now() - started < std::chrono::seconds{5});
     CHECK(client.is_hung_up_on());
   }
 
   TEST_CASE("an idle link stays up by its keep-alives") {
     auto limits = quick_limits();
-    limits.idle_timeout = std::chrono::milliseconds{200};
+    limits.idle_timeout = std::chrono::seconds{1};
     tcp_node one{1, limits};
     tcp_node two{2, limits};
     one.start();
@@ -218,8 +216,13 @@ TEST_SUITE("transport/tcp_hostile") {
     one.links->set_peers({{node_id{2}, two.address()}});
     REQUIRE(one.wait_up(two));
     REQUIRE(two.wait_up(one));
-    CHECK_FALSE(one.heard.wait_until([](const auto& x) { return !x.downs.empty(); },
-                                     std::chrono::milliseconds{1000}));
+    for (const uint64_t silent : {3, 4}) { // Each is given up after an idle timeout.
+      raw_client client{one.address()};
+      REQUIRE(client.greet(make_hello(silent, 1)).refused == errc::none);
+      REQUIRE(one.wait_reason(node_id{silent}, "was silent"));
+    }
+    for (const auto& [peer, reason] : one.heard.look().downs)
+      CHECK_MESSAGE(peer != two.id(), reason.what);
     CHECK(two.heard.look().downs.empty());
   }
 

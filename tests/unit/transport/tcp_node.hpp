@@ -11,7 +11,7 @@ namespace caucus::transport {
 
 inline transport_limits quick_limits() {
   transport_limits x;
-  x.hello_timeout = std::chrono::milliseconds{1000};
+  x.hello_timeout = std::chrono::seconds{5};
   x.idle_timeout = std::chrono::seconds{60}; // A raw_client sends no keep-alives.
   x.backoff_min = std::chrono::milliseconds{5};
   x.backoff_max = std::chrono::milliseconds{50};

@@ -1,6 +1,7 @@
 // What /metrics says, without a node around it; tests/e2e/metrics_test.py has whole ones.
 
 #include "tests/support/served_pages.hpp"
+#include "tests/support/speed.hpp"
 
 #include <doctest/doctest.h>
 
@@ -102,16 +103,8 @@ TEST_CASE("100,000 groups make no more lines than a few, and a scrape stays quic
   for (size_t i = 0; i < 100'000; ++i)
     x.node.unready.tell("g" + std::to_string(100'000 + i), unready_groups::lack::service);
   CHECK(x.get("/metrics").status == "200 OK");
-  auto quickest = std::chrono::steady_clock::duration::max();
   http_answer many;
-  for (int i = 0; i < 10; ++i) { // Other tests may take the processor.
-    const auto began = std::chrono::steady_clock::now();
-    many = x.get("/metrics");
-    quickest = std::min(quickest, std::chrono::steady_clock::now() - began);
-  }
-  MESSAGE("the quickest scrape took "
-          << std::chrono::duration_cast<std::chrono::microseconds>(quickest).count() << " us");
-  CHECK(quickest < std::chrono::milliseconds{250}); // A sanitizer takes its time, too.
+  check_speed(duration_of([&] { many = x.get("/metrics"); }), std::chrono::milliseconds{250});
   CHECK(lines_in(many.body) <= lines_in(few.body) + 2 * metrics_survey::busiest_max);
   CHECK(many.has("\ncaucus_groups_open 100002\n"));
   CHECK(many.has("\ncaucus_peer_connected{peer=\"3\"} 0\n"));

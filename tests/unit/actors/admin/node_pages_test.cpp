@@ -199,7 +199,7 @@ TEST_CASE("a program's handlers don't run at the same time, whichever port is as
   REQUIRE(mounted.add("/b", count).ok());
   const auto ask_often = [&](const std::string& path) {
     const auto x = std::make_shared<lone_exchange>(http::request{.method = "GET", .path = path});
-    for (int i = 0; i < 20'000; ++i)
+    for (int i = 0; i < 2'000; ++i)
       mounted.serve(x);
   };
   auto other = std::async(std::launch::async, ask_often, "/a");

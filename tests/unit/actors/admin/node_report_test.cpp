@@ -2,6 +2,7 @@
 
 #include "actors/admin/group_list.hpp"
 #include "tests/support/served_pages.hpp"
+#include "tests/support/speed.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -12,11 +13,11 @@ namespace {
 
 using lack = unready_groups::lack;
 
-constexpr int64_t second_ns = 1'000'000'000;
+constexpr int64_t ns_per_second = 1'000'000'000;
 
 /// A node with the groups g0000, g0001 and so on, of which every tenth has no leader.
-struct crowded_node : served_pages {
-  explicit crowded_node(size_t groups) {
+struct node_with_groups : served_pages {
+  explicit node_with_groups(size_t groups) {
     for (size_t i = 0; i < groups; ++i) {
       const auto name = name_of(i);
       node.board.add(name)->committed = i;
@@ -39,19 +40,19 @@ struct crowded_node : served_pages {
 } // namespace
 
 TEST_CASE("the status tells how the node is, and which others it has lost since when") {
-  crowded_node x{20};
+  node_with_groups x{20};
   x.node.options.cluster = "\"shop\xff\"";
   const auto leading = x.node.board.add("led");
   x.node.board.count_led(*leading, true);
   x.node.board.count_executed(7);
   x.node.unready.tell("broken", lack::service);
   x.node.cluster.set_places({{node_id{1}, {{"host1", 7101}}}, {node_id{3}, {{"host3", 7101}}}},
-                            20 * second_ns);
-  x.node.cluster.note_up(node_id{3}, 30 * second_ns);
-  x.node.cluster.note_up(node_id{1}, 30 * second_ns);
-  x.node.cluster.note_down(node_id{1}, "Connection refused", 40 * second_ns);
-  x.node.cluster.note_down(node_id{1}, "No route to host", 45 * second_ns); // Another attempt.
-  x.now_ns = 50 * second_ns;
+                            20 * ns_per_second);
+  x.node.cluster.note_up(node_id{3}, 30 * ns_per_second);
+  x.node.cluster.note_up(node_id{1}, 30 * ns_per_second);
+  x.node.cluster.note_down(node_id{1}, "Connection refused", 40 * ns_per_second);
+  x.node.cluster.note_down(node_id{1}, "No route to host", 45 * ns_per_second); // Another attempt.
+  x.now_ns = 50 * ns_per_second;
   const auto told = x.read("/v1/status?local");
   CHECK(told["node"] == 2);
   CHECK(told["cluster"] == "\"shop\xef\xbf\xbd\"");
@@ -76,30 +77,30 @@ TEST_CASE("the status tells how the node is, and which others it has lost since 
 }
 
 TEST_CASE("nobody knows since when a node is silent that was never reached") {
-  crowded_node x{0};
-  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * second_ns);
-  x.node.cluster.note_down(node_id{3}, "Connection refused", 30 * second_ns);
+  node_with_groups x{0};
+  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
+  x.node.cluster.note_down(node_id{3}, "Connection refused", 30 * ns_per_second);
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["since_ms"] == 0);
   CHECK(told["problems"][0] == "node 3 hasn't answered since node 2 started: Connection refused");
 }
 
 TEST_CASE("a wall clock that is set doesn't change for how long a node is silent") {
-  crowded_node x{0};
-  x.node.environment->boot_clock_ns = [] { return 50 * second_ns; };
-  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * second_ns);
-  x.node.cluster.note_up(node_id{3}, 30 * second_ns);
-  x.node.cluster.note_down(node_id{3}, "Connection refused", 40 * second_ns);
-  x.now_ns = 1'000'000 * second_ns;
+  node_with_groups x{0};
+  x.node.environment->boot_clock_ns = [] { return 50 * ns_per_second; };
+  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
+  x.node.cluster.note_up(node_id{3}, 30 * ns_per_second);
+  x.node.cluster.note_down(node_id{3}, "Connection refused", 40 * ns_per_second);
+  x.now_ns = 1'000'000 * ns_per_second;
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["since_ms"] == 999'990'000);
   CHECK(told["problems"][0] == "node 3 has been silent for 10 s: Connection refused");
 }
 
 TEST_CASE("a node that is refused isn't silent, and the status says why") {
-  crowded_node x{0};
-  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * second_ns);
-  x.node.cluster.note_down(node_id{3}, "another data directory", 30 * second_ns, true);
+  node_with_groups x{0};
+  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
+  x.node.cluster.note_down(node_id{3}, "another data directory", 30 * ns_per_second, true);
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["state"] == "refused");
   CHECK(told["is_connected"] == false);
@@ -132,13 +133,13 @@ TEST_CASE("a node says whether it has failed, is stopping or ready") {
 }
 
 TEST_CASE("a node that has failed calls only those connected who answer") {
-  crowded_node x{0};
-  x.node.uncommitted = std::make_shared<budget>(1);   // The metrics tell how much of it is used.
-  x.node.cluster.note_up(node_id{3}, 30 * second_ns); // Without a place: it can't be asked.
-  x.now_ns = 50 * second_ns;
+  node_with_groups x{0};
+  x.node.uncommitted = std::make_shared<budget>(1); // The metrics tell how much of it is used.
+  x.node.cluster.note_up(node_id{3}, 30 * ns_per_second); // Without a place: it can't be asked.
+  x.now_ns = 50 * ns_per_second;
   CHECK(x.read("/v1/status")["nodes"][1]["is_connected"] == true);
   CHECK(x.get("/metrics").has("\ncaucus_peer_connected{peer=\"3\"} 1\n"));
-  x.node.hung_up_ns = 40 * second_ns;
+  x.node.hung_up_ns = 40 * ns_per_second;
   const auto lost = x.read("/v1/status")["nodes"][1];
   CHECK(lost["is_connected"] == false);
   CHECK(lost["since_ms"] == 40'000);
@@ -146,13 +147,13 @@ TEST_CASE("a node that has failed calls only those connected who answer") {
 }
 
 TEST_CASE("groups are told in parts, in the order of their names") {
-  const crowded_node x{25};
+  const node_with_groups x{25};
   size_t seen = 0;
   for (nlohmann::json told{{"next", ""}}; !told["next"].is_null();) {
     told = x.read("/v1/groups?limit=10&after=" + told["next"].get<std::string>());
     CHECK(told["open"] == 25);
     for (const auto& group : told["groups"]) {
-      CHECK(group["group"] == crowded_node::name_of(seen));
+      CHECK(group["group"] == node_with_groups::name_of(seen));
       CHECK(group["committed"] == seen);
       CHECK(group["problem"] == (seen % 10 == 0 ? "has no leader" : ""));
       ++seen;
@@ -163,7 +164,7 @@ TEST_CASE("groups are told in parts, in the order of their names") {
 }
 
 TEST_CASE("groups whose names have any bytes are in the next part, too") {
-  crowded_node x{0};
+  node_with_groups x{0};
   for (const auto* name : {"caf\xE9-1", "caf\xE9-2", "caf\xF0/3"})
     x.node.board.add(name);
   std::vector<std::string> asked_after;
@@ -176,7 +177,7 @@ TEST_CASE("groups whose names have any bytes are in the next part, too") {
 }
 
 TEST_CASE("only groups in trouble, also those that couldn't be opened") {
-  crowded_node x{25};
+  node_with_groups x{25};
   x.node.unready.tell("a lost one", lack::start);
   const auto told = x.read("/v1/groups?only=trouble");
   CHECK(told["next"].is_null());
@@ -190,12 +191,13 @@ TEST_CASE("only groups in trouble, also those that couldn't be opened") {
 }
 
 TEST_CASE("a hundred thousand groups don't delay what a node tells") {
-  const crowded_node x{100'000};
-  const auto begun = std::chrono::steady_clock::now();
-  for (int i = 0; i < 10; ++i)
-    CHECK(x.get("/v1/status").body.find("\"open\":100000") != std::string::npos);
+  const node_with_groups x{100'000};
+  const auto ask_ten_times = [&] {
+    for (int i = 0; i < 10; ++i)
+      CHECK(x.get("/v1/status").body.find("\"open\":100000") != std::string::npos);
+  };
   // A page that is open asks each second.
-  CHECK(std::chrono::steady_clock::now() - begun < std::chrono::milliseconds{200});
+  check_speed(duration_of(ask_ten_times), std::chrono::milliseconds{200});
   CHECK(x.read("/v1/groups?limit=100000")["groups"].size() == group_list::limit_max);
 }
 

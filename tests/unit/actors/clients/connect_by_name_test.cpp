@@ -83,7 +83,7 @@ TEST_CASE("a program without a node hears why it finds no actor") {
   bare_system outside;
   const auto refusal = [&](const std::string& name, std::vector<std::string> where) {
     return refusal_of(outside.system,
-                      connect<account_actor>(outside.system, name, std::move(where), 1s));
+                      connect<account_actor>(outside.system, name, std::move(where), 3s));
   };
   check_says(refusal("bob", bank.addresses), "has no replicated actor 'bob'");
   check_says(refusal("", bank.addresses), "1 to 255 bytes");
@@ -94,7 +94,7 @@ TEST_CASE("a program that expects other results than the nodes' has hears which,
   open_bank bank;
   bare_system outside;
   using wrong_result = interface<caf::result<uint32_t>(balance_atom)>;
-  const auto alice = connect<wrong_result>(outside.system, "alice", bank.addresses, 1s);
+  const auto alice = connect<wrong_result>(outside.system, "alice", bank.addresses, 3s);
   const auto told =
     refusal_of(outside.system, caf::actor_cast<account_actor>(caf::actor_cast<caf::actor>(alice)));
   check_says(told, "answers balance with int64, and this program expects uint32");
@@ -121,7 +121,7 @@ TEST_CASE("a program that isn't set up hears so, and one at the wrong port which
   bare_system outside;
   check_says(
     refusal_of(outside.system, connect<account_actor>(outside.system, "alice",
-                                                      {"127.0.0.1:" + std::to_string(*port)}, 1s)),
+                                                      {"127.0.0.1:" + std::to_string(*port)}, 3s)),
     "isn't a node's port");
   caf::anon_send_exit(someone, caf::exit_reason::user_shutdown);
 }

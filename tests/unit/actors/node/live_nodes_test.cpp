@@ -53,7 +53,7 @@ TEST_CASE(
   auto& cluster = started.nodes;
   auto leader = cluster.wait_for_leader();
   REQUIRE(leader != 0);
-  REQUIRE(cluster.propose(leader, "before", 10s).has_value());
+  REQUIRE(cluster.propose(leader, "before", 60s).has_value());
   auto follower = leader == 1 ? 2u : 1u;
   auto other = 6 - leader - follower;
   auto commit_before = cluster.status(leader).commit;
@@ -153,15 +153,14 @@ TEST_CASE("beside busy actors on every thread of CAF's default scheduler no lead
     REQUIRE(leader != 0);
     auto term = cluster.status(leader).term;
     size_t committed = 0;
-    auto end = std::chrono::steady_clock::now() + 10s;
-    while (std::chrono::steady_clock::now() < end) {
-      auto result = cluster.propose(leader, "x", 5s);
-      if (!result || result->kind != outcome_kind::committed)
-        break;
-      ++committed;
+    for (int round = 0; round < 3; ++round) {
+      for (int i = 0; i < 40; ++i) {
+        const auto result = cluster.propose(leader, "x", 60s);
+        committed += result && result->kind == outcome_kind::committed;
+      }
+      CHECK(cluster.passes_election_timeout(cluster.group(leader)));
     }
-    CHECK(std::chrono::steady_clock::now() >= end);
-    CHECK(committed > 100);
+    CHECK(committed == 120);
     CHECK(cluster.status(leader).term == term);
     CHECK(cluster.status(leader).role == "leader");
   }

@@ -161,15 +161,14 @@ TEST_CASE("while an actor's handler hangs others are served and no leader change
   REQUIRE(live_cluster::wait_until([] { return at_work == 3; })); // On every replica.
   const auto before = x.members();
   CHECK(before.leader != 0);
-  // Many election timeouts, of 0.2 to 0.4 s.
-  const auto end = std::chrono::steady_clock::now() + 3s;
-  size_t committed = 0;
-  while (std::chrono::steady_clock::now() < end) {
-    const auto result = x.nodes.propose(x.leader, "x", 10s);
-    REQUIRE(result.has_value());
-    committed += result->kind == outcome_kind::committed;
+  for (int round = 0; round < 3; ++round) {
+    for (int i = 0; i < 20; ++i) {
+      const auto result = x.nodes.propose(x.leader, "x", 60s);
+      REQUIRE(result.has_value());
+      CHECK(result->kind == outcome_kind::committed);
+    }
+    CHECK(x.nodes.passes_election_timeout(*x.nodes.node_of(1).group("worker")));
   }
-  CHECK(committed > 50);
   const auto after = x.members();
   CHECK(after.term == before.term);
   CHECK(after.leader == before.leader);
