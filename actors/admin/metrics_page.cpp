@@ -46,8 +46,8 @@ void tell_unready(metrics_text& to, const unready_groups::summary& unready) {
   for (size_t i = 1; i < unready.by_lack.size(); ++i)
     to.add({{"lack", name_of(static_cast<unready_groups::lack>(i))}}, unready.by_lack.at(i));
   to.begin("caucus_group_unready", gauge, "Some of them, by name.");
-  for (const auto& [group, lack] : unready.first)
-    to.add({{"group", group}, {"lack", name_of(lack)}}, 1);
+  for (const auto& [group, missing] : unready.first)
+    to.add({{"group", group}, {"lack", name_of(missing)}}, 1);
 }
 
 } // namespace

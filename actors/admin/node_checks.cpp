@@ -10,7 +10,7 @@ namespace caucus {
 namespace {
 
 /// All groups of a node may have lost their leader.
-constexpr size_t groups_named_max = 8;
+constexpr size_t groups_shown_max = 8;
 
 } // namespace
 
@@ -28,7 +28,7 @@ std::string_view describe(unready_groups::lack x) {
 }
 
 std::string node_checks::fault_of_groups() const {
-  const auto unready = node_.unready.look(groups_named_max);
+  const auto unready = node_.unready.look(groups_shown_max);
   std::string told;
   for (const auto& [group, lack] : unready.first)
     told.append(told.empty() ? "" : "; ").append("group '" + group + "' ").append(describe(lack));

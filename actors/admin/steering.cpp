@@ -21,10 +21,10 @@ constexpr std::array<std::string_view, 5> group_verbs{"transfer", "step-down", "
                                                       "members", backup_verb};
 
 bool is_json(std::string_view type) {
-  constexpr std::string_view json = "application/json";
+  constexpr std::string_view json_type = "application/json";
   type = type.substr(0, type.find(';')); // A charset may follow.
   type = type.substr(0, type.find_last_not_of(" \t") + 1);
-  return equal_without_case(type, json);
+  return equal_without_case(type, json_type);
 }
 
 } // namespace

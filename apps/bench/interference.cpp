@@ -19,7 +19,7 @@ namespace caucus::bench {
 namespace {
 
 using clock = child_process::clock;
-constexpr auto poll_interval = std::chrono::milliseconds(5);
+constexpr auto log_poll_interval = std::chrono::milliseconds(5);
 /// What is waited for has to come within the run.
 constexpr auto finish_limit = std::chrono::minutes(3);
 constexpr double collection_ratio_max = 1.3;
@@ -53,7 +53,7 @@ double seconds_since(clock::time_point begin) {
 }
 
 /// The measured group's replicas are on all nodes, and its clients on its leader's.
-constexpr const char* measured = "measured";
+constexpr const char* measured_group = "measured";
 
 /// Commands alone, then beside `happens`, which says what it took. `own`: a second group that is
 /// measured; empty: none.
@@ -65,7 +65,7 @@ result<turn> measure_beside(named_cluster& nodes, uint64_t leader, const bench_o
     x.own.emplace();
   const auto measure = [&](load_latencies comparison::*into,
                            const std::function<result<void>()>& meanwhile) -> result<void> {
-    std::vector<std::pair<std::string, comparison*>> groups{{measured, &x.others}};
+    std::vector<std::pair<std::string, comparison*>> groups{{measured_group, &x.others}};
     if (x.own)
       groups.emplace_back(own, &*x.own);
     for (const auto& [name, told] : groups)
@@ -121,7 +121,7 @@ result<void> wait_until_freed(const named_cluster& nodes, const std::vector<segm
                               uint64_t bytes, uint64_t kept) {
   std::string told;
   for (const auto deadline = clock::now() + finish_limit; clock::now() < deadline;
-       std::this_thread::sleep_for(poll_interval)) {
+       std::this_thread::sleep_for(log_poll_interval)) {
     bool is_done = true;
     told.clear();
     for (uint64_t node = 1; node <= nodes.size(); ++node) {
@@ -234,7 +234,7 @@ result<turn> measure_sending(named_cluster& nodes, const bench_options& options,
 
 // -- both -------------------------------------------------------------------------
 
-struct target {
+struct load_target {
   const char* what;
   double ratio_max;
   double mb_per_s_min;
@@ -261,7 +261,7 @@ void print(const char* whose, const comparison& x) {
   print(whose, "with", x.with);
 }
 
-void print(const target& of, const turn& x) {
+void print(const load_target& of, const turn& x) {
   std::printf("%s: %.0f MB in %.2f s (%.0f MB/s)", of.what, x.mb, x.seconds, x.mb_per_s());
   if (x.making_s > 0)
     std::printf(", made in %.2f s, loaded in %.2f s", x.making_s, x.restoring_s);
@@ -272,7 +272,7 @@ void print(const target& of, const turn& x) {
   std::fflush(stdout);
 }
 
-bool tell(const bench_options& options, const target& of, const std::vector<turn>& turns) {
+bool tell(const bench_options& options, const load_target& of, const std::vector<turn>& turns) {
   std::vector<double> ratios, speeds;
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
   for (const auto& x : turns) {
@@ -319,14 +319,14 @@ result<turn> take_turn(const bench_options& options, measured_turn* measure,
   if (!nodes)
     return nodes.reason();
   for (const auto& [group, kind] :
-       {std::pair{measured, "counting"}, {"passing", "sized"}, {"staying", "counting"}})
+       {std::pair{measured_group, "counting"}, {"passing", "sized"}, {"staying", "counting"}})
     if (auto done = nodes->open(group, kind); !done)
       return done.reason();
-  auto leader = nodes->leader_of(measured);
+  auto leader = nodes->leader_of(measured_group);
   return leader ? measure(*nodes, options, *leader) : leader.reason();
 }
 
-result<bool> measure(const bench_options& options, const target& of, measured_turn* measure) {
+result<bool> measure(const bench_options& options, const load_target& of, measured_turn* measure) {
   if (options.nodes < 3)
     return error{errc::invalid_option, "--nodes: this measurement needs at least 3"};
   std::vector<turn> turns;

@@ -21,7 +21,7 @@ namespace caucus::bench {
 namespace {
 
 using clock = std::chrono::steady_clock;
-constexpr std::chrono::milliseconds warm_up{10};
+constexpr std::chrono::milliseconds log_warm_up{10};
 /// A quarter of a segment.
 constexpr size_t bytes_per_snapshot = size_t{16} << 20;
 constexpr size_t collect_bytes = size_t{256} << 10;
@@ -160,7 +160,7 @@ public:
     load_->go_on();
     for (auto& x : producers_)
       caf::anon_send(x, producer_go{});
-    std::this_thread::sleep_for(warm_up);
+    std::this_thread::sleep_for(log_warm_up);
     const auto entries_before = load_->acknowledged();
     const auto syncs_before = count_syncs();
     const auto begin = clock::now();

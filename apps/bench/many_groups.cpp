@@ -14,7 +14,7 @@ namespace {
 /// Long: clients of thousands of groups that have no leader yet must not keep it from being
 /// elected.
 constexpr std::chrono::seconds retry_pause{2};
-constexpr std::chrono::milliseconds poll_interval{1};
+constexpr std::chrono::milliseconds fill_poll_interval{1};
 
 class counting_machine final : public state_machine {
 public:
@@ -89,7 +89,7 @@ uint64_t many_groups::fill(caf::actor_system& system, uint64_t count, size_t pay
 void many_groups::wait_until_applied(uint64_t count) const {
   for (const auto& applied : applied_)
     while (applied.load(std::memory_order_relaxed) < count)
-      std::this_thread::sleep_for(poll_interval);
+      std::this_thread::sleep_for(fill_poll_interval);
 }
 
 } // namespace caucus::bench

@@ -12,8 +12,8 @@ namespace caucus::bench {
 
 namespace {
 
-constexpr auto warm_up = std::chrono::seconds(1);
-constexpr auto answer_limit = std::chrono::minutes(5);
+constexpr auto groups_warm_up = std::chrono::seconds(1);
+constexpr auto request_limit = std::chrono::minutes(5);
 constexpr uint64_t filling_command_bytes = 64 << 10;
 constexpr size_t fillers = 32;
 constexpr uint64_t records_per_command = 1 << 16;
@@ -43,15 +43,15 @@ private:
 };
 
 /// Clients that share a number of commands that are still to be sent.
-struct filling {
+struct group_filling {
   shared_bytes payload = shared_bytes::copy_of(std::string(filling_command_bytes, 'x'));
   std::atomic<uint64_t> left;
   group_actor group;
   group_actor staying;
 };
 
-caf::behavior filler(caf::event_based_actor* self, const std::shared_ptr<filling>& shared) {
-  constexpr std::chrono::milliseconds retry_pause{50};
+caf::behavior filler(caf::event_based_actor* self, const std::shared_ptr<group_filling>& shared) {
+  constexpr std::chrono::milliseconds fill_retry_pause{50};
   self->send(self, caf::tick_atom{});
   return {[=](caf::tick_atom) {
     auto left = shared->left.load();
@@ -63,7 +63,7 @@ caf::behavior filler(caf::event_based_actor* self, const std::shared_ptr<filling
     }
     const auto again = [=] {
       ++shared->left;
-      self->delayed_send(self, retry_pause, caf::tick_atom{});
+      self->delayed_send(self, fill_retry_pause, caf::tick_atom{});
     };
     self
       ->request(left % staying_share == 0 ? shared->staying : shared->group, caf::infinite,
@@ -134,7 +134,7 @@ std::string named_groups::open(const std::string& name, words& arguments) {
 
 std::string named_groups::status(const group_actor& group) {
   std::ostringstream told;
-  self_->request(group, answer_limit, status_request{})
+  self_->request(group, request_limit, status_request{})
     .receive(
       [&](const group_status& x) {
         told << "status " << x.role << ' ' << x.leader << ' ' << x.applied;
@@ -146,7 +146,7 @@ std::string named_groups::status(const group_actor& group) {
 template <class Request>
 outcome named_groups::ask(const group_actor& group, Request request) {
   outcome told;
-  self_->request(group, answer_limit, std::move(request))
+  self_->request(group, request_limit, std::move(request))
     .receive([&](outcome& x) { told = std::move(x); },
              [&](const caf::error& broken) { told.detail = to_string(broken); });
   if (told.kind != outcome_kind::committed)
@@ -167,7 +167,7 @@ std::string named_groups::resize(opened& of, words& arguments) {
   if (of.records) {
     std::string problem;
     const auto add = [&](uint64_t count) {
-      self_->request(of.records, answer_limit, caf::update_atom{}, count)
+      self_->request(of.records, request_limit, caf::update_atom{}, count)
         .receive([&](uint64_t now) { of.count = now; },
                  [&](const caf::error& broken) { problem = to_string(broken); });
     };
@@ -184,7 +184,7 @@ std::string named_groups::fill(const group_actor& group, words& arguments) {
   uint64_t bytes = 0;
   std::string staying;
   arguments >> bytes >> staying;
-  auto shared = std::make_shared<filling>();
+  auto shared = std::make_shared<group_filling>();
   shared->left = bytes / filling_command_bytes + 1;
   shared->group = group;
   shared->staying = groups_.at(staying).group;
@@ -209,17 +209,17 @@ std::string named_groups::receive(const group_actor& group, words& arguments) {
   auto when = has_come.get_future();
   const group_listener ear = self_->system().spawn<snapshot_listener>(index, std::move(has_come));
   self_->send(group, ear);
-  return when.wait_for(answer_limit) == std::future_status::ready
+  return when.wait_for(request_limit) == std::future_status::ready
            ? "received"
            : failed("the snapshot didn't come in time");
 }
 
 /// Once its machine has executed so much, or loaded a snapshot of it.
 std::string named_groups::catch_up(const group_actor& group, words& arguments) {
-  query question{.how = freshness::stale,
-                 .timeout_ms = std::chrono::milliseconds{answer_limit}.count()};
-  arguments >> question.at_least;
-  const auto told = ask(group, question);
+  query stale_query{.how = freshness::stale,
+                    .timeout_ms = std::chrono::milliseconds{request_limit}.count()};
+  arguments >> stale_query.at_least;
+  const auto told = ask(group, stale_query);
   // It doesn't know the question, but it has had its turn.
   return told.kind == outcome_kind::committed || told.reason == errc::rejected_by_machine
            ? "caught-up"
@@ -240,7 +240,7 @@ std::string named_groups::load(opened& of, words& arguments) {
       self_->system().spawn<record_client>(of.run, of.records, of.count, seeds.next());
     else
       self_->system().spawn<load_client>(of.run, of.group, seeds.next());
-  std::this_thread::sleep_for(warm_up);
+  std::this_thread::sleep_for(groups_warm_up);
   of.run->enter(load_run::phase::measuring);
   return "loading";
 }

@@ -51,7 +51,7 @@ result<written_log> write_log(persistence::directory& where, uint64_t bytes) {
   return written_log{appends * entries_per_append, written};
 }
 
-struct reading {
+struct log_reading {
   uint64_t bytes = 0;
   double seconds = 0;
   double cpu_seconds = 0;
@@ -69,7 +69,7 @@ double cpu_seconds() {
   return static_cast<double>(used.tv_sec) + 1e-9 * static_cast<double>(used.tv_nsec);
 }
 
-result<reading> recover(persistence::directory& where, const written_log& wanted) {
+result<log_reading> recover(persistence::directory& where, const written_log& wanted) {
   const auto begin = clock::now();
   const auto cpu_before = cpu_seconds();
   auto opened = persistence::wal::open(where, {cluster_id{1}, node_id{1}});
@@ -83,16 +83,16 @@ result<reading> recover(persistence::directory& where, const written_log& wanted
   if (entries != wanted.entries)
     return error{errc::wal_corrupt, "recovered " + std::to_string(entries) + " entries of "
                                       + std::to_string(wanted.entries)};
-  return reading{wanted.bytes, took.count(), cpu};
+  return log_reading{wanted.bytes, took.count(), cpu};
 }
 
 /// What recovery can't do without.
-result<reading> read_raw(persistence::directory& where) {
+result<log_reading> read_raw(persistence::directory& where) {
   auto names = where.list();
   if (!names)
     return names.reason();
   std::vector<std::byte> block(read_bytes);
-  reading done;
+  log_reading done;
   const auto begin = clock::now();
   for (auto& name : *names) {
     if (!name.ends_with(".log"))
@@ -115,8 +115,8 @@ result<reading> read_raw(persistence::directory& where) {
   return done;
 }
 
-void tell(const bench_options& options, const written_log& log, const reading& ours,
-          const reading& raw) {
+void tell(const bench_options& options, const written_log& log, const log_reading& ours,
+          const log_reading& raw) {
   if (options.json) {
     nlohmann::ordered_json point{{"groups", groups},
                                  {"entries", log.entries},
@@ -148,8 +148,8 @@ result<bool> measure_recovery(const bench_options& options) {
   auto log = write_log(**where, options.bytes);
   if (!log)
     return log.reason();
-  std::vector<reading> ours;
-  std::vector<reading> raw;
+  std::vector<log_reading> ours;
+  std::vector<log_reading> raw;
   for (uint64_t round = 0; round < options.rounds; ++round) {
     auto read = read_raw(**where); // First, so that the cache has it all.
     if (!read)
@@ -160,7 +160,7 @@ result<bool> measure_recovery(const bench_options& options) {
       return recovered.reason();
     ours.push_back(*recovered);
   }
-  const auto faster = [](const reading& a, const reading& b) {
+  const auto faster = [](const log_reading& a, const log_reading& b) {
     return a.gigabytes_per_s() < b.gigabytes_per_s();
   };
   std::sort(ours.begin(), ours.end(), faster);

@@ -31,7 +31,7 @@ struct timed_restart {
   double cpu_s = 0;     ///< Of the restarted process until then.
 };
 
-double seconds_since(clock::time_point begin) {
+double seconds_after(clock::time_point begin) {
   return std::chrono::duration<double>(clock::now() - begin).count();
 }
 
@@ -51,12 +51,12 @@ result<timed_restart> restart(cluster& nodes, uint64_t commands) {
   const auto begin = clock::now();
   if (auto started = nodes.start(); !started)
     return started.reason();
-  took.ready_s = seconds_since(begin);
+  took.ready_s = seconds_after(begin);
   if (auto done =
         nodes.demand(killed, "applied " + std::to_string(commands), "applied", apply_limit);
       !done)
     return done.reason();
-  took.applied_s = seconds_since(begin);
+  took.applied_s = seconds_after(begin);
   const pid_t pid = nodes.at(killed).pid();
   took.cpu_s = static_cast<double>(read_usage({&pid, 1}).cpu_us) / 1e6;
   return took;

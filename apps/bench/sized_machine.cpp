@@ -10,14 +10,14 @@ namespace caucus::bench {
 namespace {
 
 constexpr size_t head_bytes = 16;
-constexpr size_t block_bytes = size_t{256} << 10;
+constexpr size_t state_block_bytes = size_t{256} << 10;
 
 /// The state is this block again and again, each time beginning with its number.
 class block {
 public:
-  block() : bytes_(block_bytes) {
+  block() : bytes_(state_block_bytes) {
     rng random{1};
-    for (size_t at = 0; at < block_bytes; at += sizeof(uint64_t)) {
+    for (size_t at = 0; at < state_block_bytes; at += sizeof(uint64_t)) {
       const auto word = random.next();
       std::memcpy(bytes_.data() + at, &word, sizeof word);
     }
@@ -25,7 +25,8 @@ public:
 
   std::span<const std::byte> numbered(uint64_t number, uint64_t bytes_max) {
     std::memcpy(bytes_.data(), &number, sizeof number);
-    return std::span<const std::byte>{bytes_}.first(std::min<uint64_t>(block_bytes, bytes_max));
+    return std::span<const std::byte>{bytes_}.first(
+      std::min<uint64_t>(state_block_bytes, bytes_max));
   }
 
 private:
@@ -88,7 +89,7 @@ result<void> sized_machine::restore(snapshot_source& from) {
   commands_ = in.u64();
   state_bytes_ = in.u64();
   block content;
-  std::vector<std::byte> read(block_bytes);
+  std::vector<std::byte> read(state_block_bytes);
   for (uint64_t number = 0, left = state_bytes_; left > 0; ++number) {
     const auto expected = content.numbered(number, left);
     const auto got = std::span{read}.first(expected.size());

@@ -7,7 +7,7 @@ namespace caucus::sim {
 
 namespace {
 
-constexpr size_t header_bytes = 32;
+constexpr size_t record_header_bytes = 32;
 constexpr size_t crc_bytes = 4;
 
 void put(const raft::entry& x, byte_writer& out) {
@@ -86,7 +86,7 @@ std::optional<decoded_record> decode_record(std::span<const std::byte> bytes) {
   byte_reader in{bytes};
   const auto crc = in.u32();
   const auto size = in.u32();
-  if (!in.ok() || size < header_bytes || size > bytes.size()
+  if (!in.ok() || size < record_header_bytes || size > bytes.size()
       || crc32c(bytes.subspan(crc_bytes, size - crc_bytes)) != crc)
     return std::nullopt;
   decoded_record out{.record = {}, .bytes = size};

@@ -44,14 +44,14 @@ found_snapshot look_at(directory& dir, const snapshot_name& name) {
   return found;
 }
 
-json to_json(const std::set<node_id>& nodes) {
+json describe_nodes(const std::set<node_id>& nodes) {
   json list = json::array();
   for (const auto id : nodes)
     list.push_back(id.value());
   return list;
 }
 
-json to_json(const found_snapshot& x) {
+json describe_snapshot(const found_snapshot& x) {
   json out{{"file", x.file}, {"state", x.state}};
   if (!x.reason.empty())
     out["reason"] = x.reason;
@@ -69,8 +69,8 @@ json to_json(const found_snapshot& x) {
     out["name"] = x.header->group_name;
   out["wall_ns"] = x.header->wall_ns;
   out["members_index"] = x.header->at.members.id.value();
-  out["voters"] = to_json(x.header->at.members.members->voters);
-  out["learners"] = to_json(x.header->at.members.members->learners);
+  out["voters"] = describe_nodes(x.header->at.members.members->voters);
+  out["learners"] = describe_nodes(x.header->at.members.members->learners);
   out["file_bytes"] = x.offer.file_bytes;
   out["content_bytes"] = x.content_bytes;
   out["chunk_bytes"] = x.header->chunk_bytes;
@@ -122,7 +122,7 @@ int run_snapshots(const settings& x) {
   }
   if (x.as_json)
     for (const auto& snapshot : found)
-      std::cout << to_line(to_json(snapshot));
+      std::cout << to_line(describe_snapshot(snapshot));
   else
     std::cout << to_table(found);
   return finish_output(is_damaged ? 1 : 0);

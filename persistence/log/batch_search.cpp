@@ -6,7 +6,7 @@ namespace caucus::persistence {
 
 namespace {
 
-constexpr size_t block_bytes = size_t{1} << 20;
+constexpr size_t search_block_bytes = size_t{1} << 20;
 
 /// Where the zeros at the end of `bytes` begin.
 size_t nonzero_size(std::span<const std::byte> bytes) {
@@ -27,8 +27,8 @@ size_t nonzero_size(std::span<const std::byte> bytes) {
 result<uint64_t> search_batches(read_window& window, directory_id directory, log_position from,
                                 uint64_t file_bytes, const batch_found& found) {
   uint64_t nonzero_end = 0;
-  for (auto begin = from.offset; begin < file_bytes; begin += block_bytes) {
-    auto block = window.at(begin, block_bytes);
+  for (auto begin = from.offset; begin < file_bytes; begin += search_block_bytes) {
+    auto block = window.at(begin, search_block_bytes);
     if (!block)
       return std::move(block).reason();
     const auto used = nonzero_size(*block);

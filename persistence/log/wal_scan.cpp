@@ -10,7 +10,7 @@ namespace caucus::persistence {
 namespace {
 
 /// So little that what was read is still in the CPU's cache when it is looked at.
-constexpr size_t bytes_ahead = size_t{256} << 10;
+constexpr size_t scan_bytes_ahead = size_t{256} << 10;
 constexpr uint64_t progress_step = uint64_t{16} << 20;
 
 } // namespace
@@ -48,7 +48,7 @@ result<void> wal_scan::scan_segment(const segment_catalog::segment& segment,
   auto content = directory_.open(name);
   if (!content)
     return std::move(content).reason();
-  read_window window{**content, bytes_ahead};
+  read_window window{**content, scan_bytes_ahead};
   end_.epoch = std::max(end_.epoch, segment.header.epoch);
   end_.tail = {segment.header.sequence, segment_header_bytes};
   end_.dead_end = end_.tail.offset;

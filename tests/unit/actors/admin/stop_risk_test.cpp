@@ -8,7 +8,7 @@ namespace caucus::testing {
 
 namespace {
 
-using kind = stop_risk::kind;
+using risk_kind = stop_risk::kind;
 
 constexpr int64_t stop_asked_ms = 1'766'400'000'000;
 
@@ -27,7 +27,7 @@ std::string advice_for(uint64_t node, const stop_risk& risk, voter_states peers 
   all.add(risk);
   const auto told = advise(
     {.node = node_id{node}, .groups = 1, .peers = std::move(peers), .now_ms = stop_asked_ms}, all);
-  CHECK(told.may_stop == (risk.what == kind::none));
+  CHECK(told.may_stop == (risk.what == risk_kind::none));
   return told.why;
 }
 
@@ -43,19 +43,19 @@ TEST_CASE("a node may not stop while another one is away, and is told which") {
   auto x = orders({1, 2, 3});
   x.all[node_id{3}].is_active = false;
   const auto risk = look_at(x, node_id{2});
-  CHECK(risk.what == kind::silent);
+  CHECK(risk.what == risk_kind::silent);
   const voter_state silent{.trouble = voter_trouble::silent, .since_ms = stop_asked_ms - 40'000};
   CHECK(advice_for(2, risk, {{node_id{3}, silent}})
         == "no: group 'orders' would lose its majority: node 3 has been silent for 40 s.");
   CHECK(advice_for(2, risk)
         == "no: group 'orders' would lose its majority: node 3 doesn't answer the leader.");
-  CHECK(look_at(x, node_id{3}).what == kind::none); // It is no loss.
+  CHECK(look_at(x, node_id{3}).what == risk_kind::none); // It is no loss.
 }
 
 TEST_CASE("who catches up is waited for, about as long as the last moment promises") {
   auto before = orders({1, 2, 5});
   before.all[node_id{5}].match = 10'000;
-  CHECK(look_at(before, node_id{2}).what == kind::behind);
+  CHECK(look_at(before, node_id{2}).what == risk_kind::behind);
   auto now = orders({1, 2, 5}, 100'100); // The leader has got 100 more, its follower 1,600.
   now.all[node_id{5}].match = 11'600;
   now.time_ms = 300;
@@ -71,10 +71,10 @@ TEST_CASE("who catches up is waited for, about as long as the last moment promis
 TEST_CASE("in a busy group whoever has what the leader had a moment ago keeps up") {
   auto before = orders({1, 2, 3});
   before.all[node_id{3}].match = 99'000;
-  CHECK(look_at(before, node_id{2}).what == kind::behind);
+  CHECK(look_at(before, node_id{2}).what == risk_kind::behind);
   auto now = orders({1, 2, 3}, 130'000);
   now.all[node_id{3}].match = 129'000;
-  CHECK(look_again(before, now, node_id{2}).what == kind::none);
+  CHECK(look_again(before, now, node_id{2}).what == risk_kind::none);
 }
 
 TEST_CASE("only those are waited for who make a majority") {
@@ -87,7 +87,7 @@ TEST_CASE("only those are waited for who make a majority") {
   now.all[node_id{3}].match = 60'000;
   now.all[node_id{4}].match = 50'000;
   const auto risk = look_again(x, now, node_id{2});
-  CHECK(risk.what == kind::behind);
+  CHECK(risk.what == risk_kind::behind);
   CHECK(risk.nodes == std::vector<node_id>{node_id{3}, node_id{4}});
   CHECK(risk.wait_ms / 1000 == 4);
   CHECK(look_again(x, now, node_id{5}).nodes == std::vector<node_id>{node_id{4}});
@@ -104,8 +104,8 @@ TEST_CASE("learners may stop, and are no help") {
   auto x = orders({1, 2});
   x.members.learners.insert(node_id{3});
   x.all[node_id{3}] = {.match = x.last, .is_active = true};
-  CHECK(look_at(x, node_id{3}).what == kind::none);
-  CHECK(look_at(x, node_id{2}).what == kind::few_voters);
+  CHECK(look_at(x, node_id{3}).what == risk_kind::none);
+  CHECK(look_at(x, node_id{2}).what == risk_kind::few_voters);
 }
 
 TEST_CASE("while members are replaced both halves have to keep their majority") {
@@ -114,19 +114,19 @@ TEST_CASE("while members are replaced both halves have to keep their majority") 
     x.members.outgoing.insert(node_id{id});
     x.all[node_id{id}] = {.match = x.last, .is_active = true};
   }
-  CHECK(look_at(x, node_id{2}).what == kind::none);
+  CHECK(look_at(x, node_id{2}).what == risk_kind::none);
   x.all[node_id{1}].is_active = false;
-  CHECK(look_at(x, node_id{2}).what == kind::silent);
-  CHECK(look_at(x, node_id{5}).what == kind::none);
+  CHECK(look_at(x, node_id{2}).what == risk_kind::silent);
+  CHECK(look_at(x, node_id{5}).what == risk_kind::none);
 }
 
 TEST_CASE("of many groups the worst is named, and how many more there are") {
   stop_risks all;
   for (int i = 0; i < 5; ++i)
     all.add(look_at(orders({1, 2, 3}), node_id{1}));
-  all.add({.what = kind::behind, .group = "a", .nodes = {node_id{2}}, .wait_ms = 90'000});
-  all.add({.what = kind::behind, .group = "b", .nodes = {node_id{3}}, .wait_ms = 200'000});
-  all.add({.what = kind::behind, .group = "c", .nodes = {node_id{3}}, .wait_ms = 5'000});
+  all.add({.what = risk_kind::behind, .group = "a", .nodes = {node_id{2}}, .wait_ms = 90'000});
+  all.add({.what = risk_kind::behind, .group = "b", .nodes = {node_id{3}}, .wait_ms = 200'000});
+  all.add({.what = risk_kind::behind, .group = "c", .nodes = {node_id{3}}, .wait_ms = 5'000});
   stop_risks both;
   both.add(all);
   CHECK(advise({.node = node_id{1}, .groups = 8}, both).why
@@ -139,13 +139,14 @@ TEST_CASE("who can't know doesn't say yes") {
   CHECK(advise({.node = node_id{1}}, none).why == "yes: node 1 votes in no group.");
   CHECK(advise({.node = node_id{1}, .groups = 2}, none).why
         == "no: leaders or members are changing just now; ask again in a few seconds.");
-  CHECK(advice_for(1, {.what = kind::leaderless, .group = "orders"})
+  CHECK(advice_for(1, {.what = risk_kind::leaderless, .group = "orders"})
         == "no: group 'orders' has no leader, and may need node 1 to elect one.");
-  CHECK(advice_for(1, {.what = kind::untold, .group = "a", .nodes = {node_id{2}}, .reason = "busy"})
+  CHECK(advice_for(
+          1, {.what = risk_kind::untold, .group = "a", .nodes = {node_id{2}}, .reason = "busy"})
         == "no: node 2 leads group 'a' and doesn't tell how it is: busy.");
-  CHECK(advice_for(1, {.what = kind::stopping, .nodes = {node_id{2}}})
+  CHECK(advice_for(1, {.what = risk_kind::stopping, .nodes = {node_id{2}}})
         == "no: node 2 is stopping; wait until it is back.");
-  CHECK(advice_for(1, {.what = kind::full, .nodes = {node_id{2}}})
+  CHECK(advice_for(1, {.what = risk_kind::full, .nodes = {node_id{2}}})
         == "no: node 2 takes no entries, because its disk is full; make room there first.");
 }
 
@@ -159,14 +160,17 @@ TEST_CASE("a node that leads hands over first") {
 
 TEST_CASE("what one node finds another one reads") {
   stop_risks x;
-  x.add(
-    {.what = kind::behind, .group = "ord\xff", .nodes = {node_id{5}}, .wait_ms = 7, .voters = 3},
-    9);
+  x.add({.what = risk_kind::behind,
+         .group = "ord\xff",
+         .nodes = {node_id{5}},
+         .wait_ms = 7,
+         .voters = 3},
+        9);
   const auto read = stop_risks::read(x.to_json());
   REQUIRE(read.ok());
   CHECK(read->groups == 9);
   CHECK(read->at_risk == 9);
-  CHECK(read->worst.what == kind::behind);
+  CHECK(read->worst.what == risk_kind::behind);
   CHECK(read->worst.group == "ord\xef\xbf\xbd"); // Names may have any bytes, JSON may not.
   CHECK(read->worst.nodes == x.worst.nodes);
   CHECK(read->worst.wait_ms == 7);
@@ -174,7 +178,7 @@ TEST_CASE("what one node finds another one reads") {
   CHECK_FALSE(stop_risks::read(R"({"groups":"many"})").ok());
   auto newer = x.to_json();
   newer.replace(newer.find("behind"), 6, "beyond");
-  CHECK(stop_risks::read(newer)->worst.what == kind::untold);
+  CHECK(stop_risks::read(newer)->worst.what == risk_kind::untold);
 }
 
 } // namespace caucus::testing

@@ -9,7 +9,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// Longer than a node keeps a peer that nobody needs any more.
-constexpr auto patience = 5s;
+constexpr auto drop_delay = 5s;
 
 struct changing_nodes : virtual_cluster {
   explicit changing_nodes(uint64_t founders)
@@ -79,7 +79,7 @@ TEST_CASE_FIXTURE(three_nodes, "a removed member hears that it was, then its lin
   change(member_change_kind::remove, removed);
   CHECK(has_peer(leading(), removed));
   CHECK(run_until([&] { return members_of(removed).members.size() == 2; }, 1s));
-  advance(patience);
+  advance(drop_delay);
   for (auto id : {leading(), other}) {
     CHECK_FALSE(has_peer(id, removed));
     CHECK(log(id).count("event=peer_dropped peer=" + std::to_string(removed)) == 1);
@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(three_nodes, "a removed member hears that it was, then its lin
   auto asked = client.propose(group(removed), "x");
   CHECK(run_until([&] { return client.at(asked).has_value(); }));
   CHECK(client.at(asked)->kind == outcome_kind::committed);
-  advance(patience);
+  advance(drop_delay);
   CHECK(has_peer(leading(), removed));
 }
 
@@ -119,7 +119,7 @@ TEST_CASE_FIXTURE(three_nodes, "who was away while the others were replaced goes
     stop(next - 3);
   }
   REQUIRE(start(away).ok());
-  advance(patience);
+  advance(drop_delay);
   network().redial();
   REQUIRE(run_until([&] { return members_of(away).members.size() == 3; }));
   REQUIRE(run_until([&] { return status(away).persisted == status(leading()).last; }));
@@ -139,7 +139,7 @@ TEST_CASE_FIXTURE(three_nodes, "a peer that comes back while it leaves stays") {
   auto removed = follower();
   change(member_change_kind::remove, removed);
   change(member_change_kind::add, removed);
-  advance(patience);
+  advance(drop_delay);
   CHECK(has_peer(leading(), removed));
   CHECK(log(leading()).count("event=peer_dropped") == 0);
 }
@@ -148,18 +148,18 @@ TEST_CASE_FIXTURE(three_nodes, "a peer stays for as long as one group has it as 
   std::map<uint64_t, group_actor> second;
   for (uint64_t id = 1; id <= 3; ++id)
     second[id] = *node_of(id).create_group("second", machine());
-  advance(patience);
+  advance(drop_delay);
   auto removed = follower();
   auto kept = leading();
   change(member_change_kind::remove, removed);
-  advance(patience);
+  advance(drop_delay);
   CHECK(has_peer(kept, removed));
   REQUIRE(run_until([&] { return status(second[kept]).leader != 0; }));
   if (auto leads = status(second[kept]).leader; leads != kept)
     client.request(second[leads], transfer_leadership{.target = kept});
   REQUIRE(run_until([&] { return status(second[kept]).leader == kept; }));
   change(second[kept], member_change_kind::remove, removed);
-  advance(patience);
+  advance(drop_delay);
   CHECK_FALSE(has_peer(kept, removed));
 }
 
@@ -171,11 +171,11 @@ TEST_CASE_FIXTURE(three_nodes, "who isn't committed yet to be removed stays a pe
   client.request(group(alone), change_members{.changes = {{.kind = member_change_kind::remove,
                                                            .node = alone == 1 ? 2U : 1U}},
                                               .timeout_ms = 500});
-  advance(patience);
+  advance(drop_delay);
   CHECK(has_peer(alone, alone == 1 ? 2 : 1));
   crash(alone); // Nor after a start that finds the change in its log.
   REQUIRE(start(alone).ok());
-  advance(patience);
+  advance(drop_delay);
   CHECK(has_peer(alone, alone == 1 ? 2 : 1));
 }
 
@@ -191,13 +191,13 @@ TEST_CASE_FIXTURE(three_nodes, "a joining node that has caught up keeps no link 
   CHECK(has_peer(5, gone));
   change(member_change_kind::add, 5);
   CHECK(run_until([&] { return status(5).machine == "{\"count\":1}"; }));
-  advance(patience);
+  advance(drop_delay);
   for (uint64_t id = 1; id <= 4; ++id)
     CHECK(has_peer(5, id) == (id != gone));
   // And after a start with that list.
   crash(5);
   REQUIRE(start(5).ok());
-  advance(patience);
+  advance(drop_delay);
   CHECK_FALSE(has_peer(5, gone));
   CHECK(has_peer(5, leading()));
 }

@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-machine_factory tally() {
+machine_factory make_tally() {
   return [] { return std::make_unique<tally_machine>(); };
 }
 
@@ -34,12 +34,12 @@ TEST_CASE("a thousand groups of three new nodes settle, sleep, and answer") {
   caf::actor_system_config config;
   setup(config);
   caf::actor_system system{config};
-  live_cluster cluster{system, 3, tally()};
+  live_cluster cluster{system, 3, make_tally()};
   cluster.start_all();
   std::vector<group_actor> handles;
   for (size_t i = 0; i < groups; ++i)
     for (uint64_t id = 1; id <= 3; ++id) {
-      auto opened = cluster.node_of(id).create_group("one-of-" + std::to_string(i), tally());
+      auto opened = cluster.node_of(id).create_group("one-of-" + std::to_string(i), make_tally());
       REQUIRE(opened.ok());
       if (i % 3 == id - 1) // Each node is asked for a third of them, whoever leads.
         handles.push_back(*std::move(opened));
