@@ -26,26 +26,45 @@ inline std::string to_string(const error& x) {
 template <class T>
 class [[nodiscard]] result {
 public:
-  result(T value) : content_{std::move(value)} {}
-  result(error reason) : content_{std::move(reason)} {}
+  result(T value) : value_{std::in_place, std::move(value)} {}
+  result(error reason) : reason_{std::move(reason)} {}
 
-  [[nodiscard]] bool ok() const noexcept { return content_.index() == 0; }
+  [[nodiscard]] bool ok() const noexcept { return value_.has_value(); }
   explicit operator bool() const noexcept { return ok(); }
 
-  T& value() & { return std::get<0>(content_); }
-  const T& value() const& { return std::get<0>(content_); }
-  T&& value() && { return std::get<0>(std::move(content_)); }
+  T& value() & {
+    check_access(ok());
+    return *value_;
+  }
+  const T& value() const& {
+    check_access(ok());
+    return *value_;
+  }
+  T&& value() && { return std::move(value()); }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
-  T&& operator*() && { return std::move(*this).value(); }
+  T&& operator*() && { return std::move(value()); }
   T* operator->() { return &value(); }
   const T* operator->() const { return &value(); }
 
-  const error& reason() const& { return std::get<1>(content_); }
-  error&& reason() && { return std::get<1>(std::move(content_)); }
+  const error& reason() const& {
+    check_access(!ok());
+    return reason_;
+  }
+  error&& reason() && {
+    check_access(!ok());
+    return std::move(reason_);
+  }
 
 private:
-  std::variant<T, error> content_;
+  static void check_access(bool is_there) {
+    if (!is_there)
+      throw std::bad_variant_access{};
+  }
+
+  // Not a std::variant, which takes twice as long to compile for each of hundreds of types.
+  std::optional<T> value_;
+  error reason_;
 };
 
 template <>
