@@ -25,13 +25,13 @@ install(CODE [[
     endif()
   endfunction()
 
-  set(folders base membership raft persistence transport actors)
+  set(folders base membership raft persistence transport)
   set(wanted)
   foreach(folder IN LISTS folders ITEMS include/caucus)
     file(GLOB_RECURSE headers RELATIVE "${source}" "${source}/${folder}/*.hpp")
     foreach(header IN LISTS headers)
       file(READ "${source}/${header}" text)
-      string(REGEX REPLACE "#include \"((base|membership|raft|persistence|transport|actors)/[^\"]*)\""
+      string(REGEX REPLACE "#include \"((base|membership|raft|persistence|transport)/[^\"]*)\""
              "#include <caucus/core/\\1>" text "${text}")
       string(REGEX REPLACE "^include/caucus/" "" name "${header}")
       if(name STREQUAL header)

@@ -85,10 +85,14 @@ IMPURE_WORD = re.compile(
     r"sleep_until|clock_gettime|gettimeofday|std::rand|srand|getenv|std::thread|std::mutex|"
     r"std::cout|std::cerr)\b")
 
-# What CAF 1.x has no longer, or calls in another way. Few files say what stands for it, and ask
-# which CAF there is.
+# Code that differs between versions of CAF lies in one folder, which has a common name for each difference.
+SPELLING = "include/caucus/detail/spelling/"
+# What CAF 1.x no longer has, or spells in another way.
 CAF_VERSION_WORD = re.compile(
-    r"\bcaf::(execution_unit|monitorable_actor|make_mailbox_element|scheduler::\w+)\b")
+    r"\bcaf::(?:execution_unit|monitorable_actor|make_mailbox_element|scheduler::\w+|atom(?:_value|_constant|_from_string)?|"
+    r"replies_to|reacts_to|optional|variant|string_view|meta::\w+|type_erased_\w+|message_view|detail::\w+)\b|"
+    r"\b\w+::(?:result_type|reads_state|writes_state)\b|"
+    r"\b(?:add_message_types?|add_error_category)\b|(?<=[.>])render(?=\()")
 WRONG_VERSION = re.compile(r"\bCAF_VERSION\b")
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]', re.MULTILINE)
@@ -158,6 +162,7 @@ def violations(root):
             yield f"{folder}/: a top-level folder that this script doesn't know (needs an ADR)"
     tree = Tree(root)
     found = {}  # (layer, what it must not reach) -> the shortest way there
+    shortest = {}  # (layer, room, header) -> the length of the shortest way that was judged
 
     def note(layer, what, chain):
         known = found.get((layer, what))
@@ -171,6 +176,10 @@ def violations(root):
             note(layer, f"{room[0]} has no room for {name}: it lies in one of its folders", [name])
             continue
         for ours, target, chain in tree.reach(name):
+            # Neighbours reach the same headers, and only a shorter way to one could be news.
+            if shortest.get((layer, room, ours or target), len(chain) + 1) <= len(chain):
+                continue
+            shortest[layer, room, ours or target] = len(chain)
             if ours is not None:
                 if layer_of(ours) not in ALLOWED[layer]:
                     note(layer, f"{layer} must not use {layer_of(ours)}", chain)
@@ -186,9 +195,13 @@ def violations(root):
                 note(layer, f"{layer} is pure, <{target}> is not", chain)
         if WRONG_VERSION.search(tree.text[name]):
             note(layer, "CAF_VERSION is wrong in CAF 1.1: ask CAUCUS_CAF_VERSION", [name])
-        if "CAUCUS_CAF_VERSION" not in tree.text[name]:
+        # A test may ask for the version, to write what the users of one CAF write.
+        asks_version = "CAUCUS_CAF_VERSION" in tree.text[name]
+        if not name.startswith(SPELLING) and not (layer == "tests" and asks_version):
+            if asks_version:
+                note(layer, f"code that differs between versions of CAF belongs in {SPELLING}", [name])
             for word in CAF_VERSION_WORD.findall(tree.text[name]):
-                note(layer, f"caf::{word} is not in every CAF: see docs/adr/0006", [name])
+                note(layer, f"{word} is not in every CAF: see docs/adr/0006", [name])
         if layer in PURE:
             for word in IMPURE_WORD.findall(tree.text[name]):
                 note(layer, f"{layer} is pure, {word} is not", [name])

@@ -1,6 +1,7 @@
 #include "testing/virtual_nodes.hpp"
 
 #include "actors/cluster/service.hpp"
+#include "actors/messages/message_instances.hpp"
 #include "base/assert.hpp"
 #include "caucus/node_connector.hpp"
 #include "raft/core_status.hpp"

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "actors/node/node_runtime.hpp"
+#include "caucus/detail/spelling/test_scheduler.hpp"
 #include "caucus/node.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "testing/recording_logger.hpp"
-#include "testing/test_scheduler.hpp"
 #include "transport/memory_network.hpp"
 
 #include <functional>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/clients/client_messages.hpp"
-#include "actors/workers/caf_spelling.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 #include "transport/http/exchange.hpp"
 
 #include <atomic>

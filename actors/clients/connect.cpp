@@ -5,7 +5,7 @@
 #include "actors/replicated/connected_handle.hpp"
 #include "actors/replicated/handler_kinds.hpp"
 #include "actors/workers/boot_clock.hpp"
-#include "actors/workers/caf_spelling.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 #include "caucus/node_connector.hpp"
 #include "caucus/options.hpp"
 

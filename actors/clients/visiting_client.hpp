@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/clients/client_messages.hpp"
-#include "actors/workers/caf_spelling.hpp"
 #include "base/ids.hpp"
 #include "base/result.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 #include "transport/visitors.hpp"
 
 #include <functional>

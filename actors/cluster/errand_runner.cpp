@@ -1,6 +1,6 @@
 #include "actors/cluster/errand_runner.hpp"
 
-#include "actors/workers/caf_spelling.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 
 namespace caucus::cluster {
 

@@ -7,7 +7,7 @@ pulse::pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr
     node_{std::move(node)},
     pace_{static_cast<uint32_t>(node_->options.election_ticks)} {}
 
-pulse_actor::behavior_type pulse::make_behavior() {
+pulse::behavior_type pulse::make_behavior() {
   arm_timer();
   return {
     [this](pulse_tick) {

@@ -11,7 +11,7 @@ class pulse final : public on_worker<pulse_actor::base> {
 public:
   pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node);
 
-  pulse_actor::behavior_type make_behavior() override;
+  behavior_type make_behavior() override;
   const char* name() const override { return "pulse"; }
 
 private:

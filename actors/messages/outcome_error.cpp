@@ -1,8 +1,8 @@
 #include "caucus/outcome_error.hpp"
 
-#include "actors/messages/error_category.hpp"
 #include "actors/messages/reply_address.hpp"
 #include "actors/workers/thrown.hpp"
+#include "caucus/detail/spelling/error_category.hpp"
 
 namespace caucus {
 

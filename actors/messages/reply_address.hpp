@@ -1,7 +1,8 @@
 #pragma once
 
-#include "actors/workers/caf_spelling.hpp"
+#include "actors/messages/message_instances.hpp"
 #include "caucus/detail/handler_table.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 #include "caucus/messages.hpp"
 
 #include <caf/mailbox_element.hpp>

@@ -2,7 +2,7 @@
 
 #include "actors/node/caf_file.hpp"
 #include "actors/node/caf_words.hpp"
-#include "actors/workers/caf_spelling.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,10 +1,10 @@
 #include "caucus/node.hpp"
 
-#include "actors/messages/error_category.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/replicated/handler_kinds.hpp"
-#include "actors/workers/caf_spelling.hpp"
 #include "caucus/config.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
+#include "caucus/detail/spelling/error_category.hpp"
 #include "caucus/network_setup.hpp"
 #include "persistence/disk/descriptors.hpp"
 

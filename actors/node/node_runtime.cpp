@@ -199,7 +199,7 @@ result<void> node_runtime::start_actors() {
     log_reader_actor{spawn_blocking<log_fetcher>("caucus.reader", std::move(reader_), context_)};
   context_->snapshots = spawn_blocking<snapshotter>("caucus.snapshot", context_->store,
                                                     recovery_.boot.value(), context_);
-  context_->pulse = spawn_on<pulse>(consensus_home(0), context_);
+  context_->pulse = pulse_actor{spawn_on<pulse>(consensus_home(0), context_)};
   steering_ = spawn_on<steering_desk>(consensus_home(0), context_);
   spawn_cluster();
   serve_steering();

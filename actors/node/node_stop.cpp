@@ -3,7 +3,7 @@
 #include "actors/cluster/service.hpp"
 #include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
-#include "actors/workers/caf_spelling.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 
 #include <caf/send.hpp>
 

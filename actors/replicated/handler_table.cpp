@@ -1,8 +1,8 @@
 #include "caucus/detail/handler_table.hpp"
 
-#include "actors/messages/error_category.hpp"
-#include "actors/workers/caf_spelling.hpp"
 #include "caucus/detail/handler_values.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
+#include "caucus/detail/spelling/error_category.hpp"
 
 #include <caf/message_builder.hpp>
 

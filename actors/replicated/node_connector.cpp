@@ -1,6 +1,7 @@
 #include "caucus/node_connector.hpp"
 
 #include "actors/replicated/host_contact.hpp"
+#include "caucus/detail/spelling/network.hpp"
 
 #include <caf/io/basp_broker.hpp>
 #include <caf/io/middleman.hpp>
@@ -25,12 +26,7 @@ caf::behavior node_connector::make_behavior() {
 }
 
 caf::actor node_connector::network() const {
-#if CAUCUS_CAF_VERSION < 1800
-  constexpr auto name = caf::atom("BASP");
-#else
-  const std::string name{"BASP"};
-#endif
-  return system().middleman().named_broker<caf::io::basp_broker>(name);
+  return system().middleman().named_broker<caf::io::basp_broker>(spelling::basp_name);
 }
 
 caf::result<caf::strong_actor_ptr> node_connector::connect(const endpoint& where) {

@@ -1,47 +1,11 @@
 #pragma once
 
-#include "actors/workers/caf_spelling.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
+#include "caucus/detail/spelling/plain_actor.hpp"
 
 #include <caf/system_messages.hpp>
 
-#if CAUCUS_CAF_VERSION < 10000
-#include <caf/monitorable_actor.hpp>
-#endif
-
 namespace caucus {
-
-namespace spelling {
-
-#if CAUCUS_CAF_VERSION < 10000
-
-class plain_actor : public caf::monitorable_actor {
-public:
-  void on_destroy() override {
-    on_unreachable();
-    caf::monitorable_actor::on_destroy();
-  }
-
-protected:
-  using caf::monitorable_actor::monitorable_actor;
-  /// Nobody holds it any more.
-  virtual void on_unreachable() {}
-};
-
-#else
-
-class plain_actor : public caf::abstract_actor {
-protected:
-  using caf::abstract_actor::abstract_actor;
-  /// Only actors with a mailbox still get any.
-  static bool handle_system_message(const caf::mailbox_element&, run_queue*, bool) { return false; }
-
-private:
-  void force_close_mailbox() final {}
-};
-
-#endif
-
-} // namespace spelling
 
 /// What users hold of something that lives elsewhere: without a mailbox, it handles each message on
 /// its sender's thread. It is nobody's to end by a message, nor by the death of an actor that is

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/workers/caf_spelling.hpp"
 #include "actors/workers/worker.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 
 #include <caf/actor_config.hpp>
 #include <caf/mailbox_element.hpp>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/workers/run_queue.hpp"
+#include "caucus/detail/spelling/run_queue.hpp"
 
 #include <chrono>
 #include <vector>

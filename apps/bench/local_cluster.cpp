@@ -1,5 +1,6 @@
 #include "apps/bench/local_cluster.hpp"
 
+#include "actors/messages/message_instances.hpp"
 #include "apps/bench/bench_machine.hpp"
 #include "apps/bench/free_ports.hpp"
 #include "apps/bench/run_directory.hpp"

@@ -1,5 +1,6 @@
 #include "serve_command.hpp"
 
+#include "actors/messages/message_instances.hpp"
 #include "apps/serving/daemon.hpp"
 #include "counter_actor.hpp"
 

@@ -1,31 +1,11 @@
 #pragma once
 
 // Where CAF 0.17 and CAF 1.x spell the same thing differently, and nothing else. Programs that use
-// these names read the same on both; what stands behind them is in compat_0_17.hpp or compat_1.hpp.
+// these names read the same on both; what stands behind them is in detail/spelling.
 
-#include "caucus/detail/caf_version.hpp"
+#include "caucus/detail/spelling/compat.hpp"
 
-#include <type_traits>
-
-namespace caucus::spelling {
-
-/// A message of an interface, as its handler sees it.
-template <class Result, class... Args>
-struct signature {
-  using result = Result;
-  template <template <class...> class Template>
-  using args = Template<Args...>;
-};
-
-} // namespace caucus::spelling
-
-#if CAUCUS_CAF_VERSION < 1800
-#include "caucus/detail/compat_0_17.hpp"
-#else
-#include "caucus/detail/compat_1.hpp"
-#endif
-
-// Both define in `spelling`:
+// Defined for each CAF in `spelling`:
 //   content                      a message's elements, whatever holds them
 //   of, read                     a signature as CAF has it, and back
 //   take                         hands a result to `on_value` (no argument if there is none) or
@@ -36,6 +16,7 @@ struct signature {
 //   is_optional, is_note, run_note    what else CAF's inspectors know
 //   each, object                 inspects fields, or whatever `walk` does
 //   each_then                    and runs `done` once they are read
+//   inspect_result, is_saving    what an `inspect` returns, and whether it only reads the value
 //   inspector                    what an `inspect` function expects of an archive
 //   register_messages, load, set_policy, set_threads    to set up a system
 //   render                       an error's text

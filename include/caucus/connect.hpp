@@ -6,6 +6,7 @@
 
 #include "caucus/detail/handler_thunks.hpp"
 #include "caucus/detail/sent_rows.hpp"
+#include "caucus/detail/spelling/common_messages.hpp"
 #include "caucus/outcome_error.hpp"
 #include "caucus/reading.hpp"
 

@@ -4,6 +4,7 @@
 // each type of message, these too, before there is a system; CAF 0.17 only for what it writes.
 
 #include "caucus/compat.hpp"
+#include "caucus/detail/spelling/local_messages.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/type_id.hpp>
@@ -13,38 +14,9 @@
 #define CAUCUS_BEGIN_LOCAL_MESSAGES(block, first)                                                  \
   CAF_BEGIN_TYPE_ID_BLOCK(block, caf::first_custom_type_id + first)
 
-#if CAUCUS_CAF_VERSION < 1800
-#define CAUCUS_NAMED_LOCAL_MESSAGE(block, type)                                                    \
-  CAF_ADD_TYPE_ID(block, (type)) CAF_ALLOW_UNSAFE_MESSAGE_TYPE(type)
-#define CAUCUS_LOCAL_MESSAGE(block, ...) CAF_ALLOW_UNSAFE_MESSAGE_TYPE(__VA_ARGS__)
-#define CAUCUS_END_LOCAL_MESSAGES(block) CAF_END_TYPE_ID_BLOCK(block)
-#else
-#define CAUCUS_NAMED_LOCAL_MESSAGE(block, type) CAUCUS_LOCAL_MESSAGE(block, type)
-#include <caf/init_global_meta_objects.hpp>
-#include <stdexcept>
-// CAF default-constructs what it reads, and wants all types to be able to.
-#define CAUCUS_LOCAL_MESSAGE(block, ...)                                                           \
-  CAF_ADD_TYPE_ID(block, (__VA_ARGS__))                                                            \
-  CAF_ALLOW_UNSAFE_MESSAGE_TYPE(__VA_ARGS__)                                                       \
-  template <>                                                                                      \
-  inline void caf::detail::default_function::default_construct<__VA_ARGS__>(void*) {               \
-    throw std::logic_error{"this message never leaves its process"};                               \
-  }
-#define CAUCUS_END_LOCAL_MESSAGES(block)                                                           \
-  CAF_END_TYPE_ID_BLOCK(block)                                                                     \
-  namespace caucus::known_messages {                                                               \
-  inline const bool block = spelling::register_early<caf::id_block::block>();                      \
-  }
-
-namespace caucus::spelling {
-template <class Block>
-bool register_early() {
-  caf::core::init_global_meta_objects();
-  caf::init_global_meta_objects<Block>();
-  return true;
-}
-} // namespace caucus::spelling
-#endif
+// Within such a block, CAUCUS_LOCAL_MESSAGE(block, type) declares a message, and
+// CAUCUS_NAMED_LOCAL_MESSAGE one that needs a name for the log. CAUCUS_END_LOCAL_MESSAGES(block)
+// ends it.
 
 namespace caucus {
 

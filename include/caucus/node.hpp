@@ -1,6 +1,7 @@
 #pragma once
 
 #include "caucus/detail/sent_rows.hpp"
+#include "caucus/detail/spelling/common_messages.hpp"
 #include "caucus/group_options.hpp"
 #include "caucus/http.hpp"
 #include "caucus/messages.hpp"

@@ -9,6 +9,7 @@
 //     nodes.cut({1});
 //     CHECK(nodes.ask(account[2], balance_atom_v) == 100);
 
+#include "caucus/detail/spelling/common_messages.hpp"
 #include "caucus/detail/testing_answer.hpp"
 #include "caucus/options.hpp"
 #include "caucus/outcome_error.hpp"

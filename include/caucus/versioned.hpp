@@ -68,10 +68,10 @@ template <class F, uint32_t First, uint32_t End, class T, class Take>
 void show(F&, gone<First, End, T, Take>&) {}
 
 template <uint32_t Version, class F, class... Fields>
-typename F::result_type walk(F& f, const char* name, Fields&... fields) {
-  if constexpr (std::is_void_v<typename F::result_type>) {
+spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
+  if constexpr (std::is_void_v<spelling::inspect_result<F>>) {
     (show(f, fields), ...);
-  } else if constexpr (F::reads_state) {
+  } else if constexpr (spelling::is_saving<F>) {
     auto version = Version;
     caf::error failed = f(version);
     static_cast<void>(

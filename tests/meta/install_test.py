@@ -67,7 +67,8 @@ class InstallTest(unittest.TestCase):
         if cached("CAUCUS_SANITIZE") == "ON":
             flags += " -fsanitize=address,undefined"
         clean = {"PATH": os.environ["PATH"], "HOME": str(self.scratch), "CXX": CXX}
-        run("cmake", "-S", source, "-B", build, "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={self.prefix}",
+        run("cmake", "-S", source, "-B", build, "-G", "Ninja",
+            f"-DCMAKE_PREFIX_PATH={self.prefix};{cached('CMAKE_PREFIX_PATH')}",  # The second names another CAF.
             f"-DCMAKE_CXX_FLAGS={flags}", "-DCMAKE_EXE_LINKER_FLAGS=-Wl,-t", env=clean)
         output = run("cmake", "--build", build, "--verbose", env=clean)
         read = output + run("ninja", "-C", build, "-t", "deps", env=clean)
@@ -82,6 +83,9 @@ class InstallTest(unittest.TestCase):
     def test_every_public_header_is_installed(self):
         for header in (ROOT / "include" / "caucus").glob("*.hpp"):
             self.assertTrue((self.prefix / "include" / "caucus" / header.name).is_file(), header)
+
+    def test_the_headers_of_the_librarys_own_actors_are_not_installed(self):
+        self.assertFalse((self.prefix / "include" / "caucus" / "core" / "actors" / "node").exists())
 
     def test_the_program_that_makes_certificates_is_installed(self):
         if cached("CAUCUS_PROGRAMS") == "OFF":
@@ -100,7 +104,7 @@ class InstallTest(unittest.TestCase):
         program = self.scratch / "old_paths.cpp"
         program.write_text("".join(f"#include <caucus/{name}>\n" for name in old)
                            + "auto environment = caucus::make_production_environment;\n")
-        run(CXX, "-std=c++20", "-fsyntax-only", "-I", self.prefix / "include", program)
+        run(CXX, "-std=c++20", "-fsyntax-only", "-I", self.prefix / "include", "-I", cached("CAF_INCLUDE_DIR"), program)
 
     def test_the_pure_core_alone(self):
         self.assertEqual(run(self.build("pure")), "committed hello\n")
@@ -131,7 +135,8 @@ class InstallTest(unittest.TestCase):
         (folder / "main.cpp").write_text(program_in("README.md"))
         sanitizers = ["-fsanitize=address,undefined"] if cached("CAUCUS_SANITIZE") == "ON" else []
         run(CXX, "-std=c++20", "-c", "main.cpp", *[x for x in flags.split() if x[:2] in ("-I", "-D")], cwd=folder)
-        run(CXX, *sanitizers, "main.o", *flags.split(), "-o", "counter", cwd=folder)
+        run(CXX, *sanitizers, "main.o", *flags.split(), f"-Wl,-rpath,{Path(cached('CAF_CORE_LIBRARY')).parent}",
+            "-o", "counter", cwd=folder)
         self.assertEqual(run(folder / "counter", timeout=60, cwd=folder), "count 1\n")
 
     def test_the_test_in_the_guide(self):

@@ -76,7 +76,7 @@ class LayersTest(unittest.TestCase):
         self.assert_refused("actors has no room for actors/planted.hpp")
 
     def test_public_headers_use_no_actors(self):
-        self.plant("include/caucus/planted.hpp", '#include "actors/workers/run_queue.hpp"\n')
+        self.plant("include/caucus/planted.hpp", '#include "actors/workers/worker.hpp"\n')
         self.assert_refused("include must not use actors")
 
     def test_a_transitive_include_is_refused_with_its_chain(self):
@@ -109,12 +109,23 @@ class LayersTest(unittest.TestCase):
         self.plant("raft/planted.cpp", "auto now = std::chrono::steady_clock::now();\n")
         self.assert_refused("steady_clock")
 
-    def test_what_another_caf_lacks_is_refused_but_where_its_version_is_asked(self):
-        text = "void wake(caf::execution_unit* host);\n"
-        self.plant("actors/node/planted.hpp", text)
-        self.assert_refused("caf::execution_unit is not in every CAF", "actors/node/planted.hpp")
-        self.plant("actors/node/planted.hpp", "#if CAUCUS_CAF_VERSION < 10000\n" + text)
+    def test_what_another_caf_lacks_is_refused(self):
+        for text, word in (("void wake(caf::execution_unit* host);", "caf::execution_unit"),
+                           ("typename F::result_type inspect(F& f, key& x);", "F::result_type"),
+                           ('auto name = caf::atom("get");', "caf::atom"),
+                           ("using a = caf::reacts_to<int>;", "caf::reacts_to"),
+                           ("auto text = system.render(why);", "render")):
+            with self.subTest(word):
+                self.plant("apps/kv/planted.hpp", text + "\n")
+                self.assert_refused(f"{word} is not in every CAF", "apps/kv/planted.hpp")
+
+    def test_only_one_folder_and_tests_ask_which_caf_there_is(self):
+        text = "#if CAUCUS_CAF_VERSION < 10000\nvoid wake(caf::execution_unit* host);\n"
+        self.plant("include/caucus/detail/spelling/planted.hpp", text)
+        self.plant("tests/support/planted.hpp", text)
         self.assertEqual(check(self.root), (0, ""))
+        self.plant("actors/node/planted.hpp", text)
+        self.assert_refused("belongs in include/caucus/detail/spelling/", "actors/node/planted.hpp")
         self.plant("actors/node/planted.hpp", "#if CAF_VERSION < 10000\n")
         self.assert_refused("ask CAUCUS_CAF_VERSION", "actors/node/planted.hpp")
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/workers/caf_spelling.hpp"
 #include "actors/workers/stand_in.hpp"
 #include "actors/workers/worker.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 
 #include <functional>
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/messages/message_instances.hpp"
 #include "testing/virtual_nodes.hpp"
 
 #include <caf/event_based_actor.hpp>

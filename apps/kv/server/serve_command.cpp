@@ -1,5 +1,6 @@
 #include "apps/kv/server/serve_command.hpp"
 
+#include "actors/messages/message_instances.hpp"
 #include "apps/kv/etcd/gateway.hpp"
 #include "apps/kv/fail.hpp"
 #include "apps/kv/server/cluster_news.hpp"

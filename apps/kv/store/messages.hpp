@@ -67,19 +67,19 @@ auto inspect(F& f, condition& x) {
 }
 
 template <class F>
-typename F::result_type inspect(F& f, operation& x);
+caucus::spelling::inspect_result<F> inspect(F& f, operation& x);
 template <class F>
-typename F::result_type inspect(F& f, operation_answer& x);
+caucus::spelling::inspect_result<F> inspect(F& f, operation_answer& x);
 
 template <class F>
-typename F::result_type inspect(F& f, transaction& x) {
+caucus::spelling::inspect_result<F> inspect(F& f, transaction& x) {
   using caucus::field;
   return caucus::versioned<1>(f, "transaction", field("conditions", x.conditions),
                               field("success", x.success), field("failure", x.failure));
 }
 
 template <class F>
-typename F::result_type inspect(F& f, transaction_answer& x) {
+caucus::spelling::inspect_result<F> inspect(F& f, transaction_answer& x) {
   using caucus::field;
   return caucus::versioned<1>(f, "transaction_answer", field("refused", x.refused),
                               field("revision", x.revision),
@@ -111,7 +111,7 @@ void show(F& f, field_of_kind<T>& x) {
 
 /// An operation and its answer have the same parts.
 template <class F, class T>
-typename F::result_type inspect_by_kind(F& f, const char* name, T& x) {
+caucus::spelling::inspect_result<F> inspect_by_kind(F& f, const char* name, T& x) {
   using kind = enum operation::kind;
   return caucus::versioned<1>(
     f, name, caucus::field("kind", x.kind),
@@ -122,12 +122,12 @@ typename F::result_type inspect_by_kind(F& f, const char* name, T& x) {
 }
 
 template <class F>
-typename F::result_type inspect(F& f, operation& x) {
+caucus::spelling::inspect_result<F> inspect(F& f, operation& x) {
   return inspect_by_kind(f, "operation", x);
 }
 
 template <class F>
-typename F::result_type inspect(F& f, operation_answer& x) {
+caucus::spelling::inspect_result<F> inspect(F& f, operation_answer& x) {
   return inspect_by_kind(f, "operation_answer", x);
 }
 

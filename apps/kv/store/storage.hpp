@@ -10,9 +10,10 @@ namespace kv {
 
 /// None is a record without a key, which no real one is.
 template <class F>
-typename F::result_type inspect(F& f, record_ptr& x) {
+caucus::spelling::inspect_result<F> inspect(F& f, record_ptr& x) {
   record read;
-  auto& of = F::reads_state && x ? const_cast<record&>(*x) : read; // It only reads then.
+  // It only reads then.
+  auto& of = caucus::spelling::is_saving<F> && x ? const_cast<record&>(*x) : read;
   return caucus::spelling::each_then(
     f, [&] { x = read.key.empty() ? record_ptr{} : make_record(std::move(read)); }, of.key,
     of.value, of.created, of.modified, of.version, of.lease);

@@ -132,7 +132,7 @@ void watch_hub::create(uint64_t id, stream& in, const watch_create& wanted,
   }
   const auto next = wanted.start_revision == 0 ? now.revision + 1 : wanted.start_revision;
   write(id, {.from = from, .revision = now.revision, .id = which, .is_created = true});
-  auto& made = *(in.watches[which] = std::make_unique<watch>(id, which, wanted, next));
+  auto& made = *(in.watches[which] = std::make_unique<kv::watch>(id, which, wanted, next));
   ++watches_;
   made.told = steady_clock::now();
   if (wanted.wants_progress && !std::exchange(is_reminding_, true))
@@ -146,7 +146,7 @@ void watch_hub::create(uint64_t id, stream& in, const watch_create& wanted,
   live_.add(made.wanted.keys, &made);
 }
 
-watch* watch_hub::find(uint64_t id, int64_t which) {
+kv::watch* watch_hub::find(uint64_t id, int64_t which) {
   const auto in = streams_.find(id);
   if (in == streams_.end())
     return nullptr;
@@ -186,12 +186,12 @@ void watch_hub::deliver(const changes_answer& x) {
       catch_up(one->stream, one->id);
     }
   const auto from = cluster_->origin();
-  std::vector<watch*> touched;
+  std::vector<kv::watch*> touched;
   for (const auto& [revision, changes] : x.changes) {
     if (revision <= known_)
       continue;
     for (const auto& one : changes)
-      live_.for_each(one.key(), [&, revision = revision](watch& to) {
+      live_.for_each(one.key(), [&, revision = revision](kv::watch& to) {
         const bool is_first = !to.has_message();
         if (to.add(revision, one, from, x.revision) && is_first)
           touched.push_back(&to);
@@ -274,7 +274,7 @@ void watch_hub::deliver_past(uint64_t id, int64_t which, int64_t since, const ch
 
 // -- streams --------------------------------------------------------------------
 
-void watch_hub::send(watch& to) {
+void watch_hub::send(kv::watch& to) {
   to.told = steady_clock::now();
   for (const auto& part : to.take_message())
     write(to.stream, part);
@@ -290,7 +290,7 @@ void watch_hub::write(uint64_t id, const watch_reply& message) {
 }
 
 /// It has all that the live ones have, and will go on from there.
-void watch_hub::fall_behind(watch& x) {
+void watch_hub::fall_behind(kv::watch& x) {
   x.next = std::max(x.next, known_ + 1);
   live_.remove(x.wanted.keys, &x);
 }
@@ -318,7 +318,7 @@ void watch_hub::on_stream_news(uint64_t id) {
     catch_up(id, which);
 }
 
-void watch_hub::end(watch& x) {
+void watch_hub::end(kv::watch& x) {
   auto& in = streams_[x.stream];
   live_.remove(x.wanted.keys, &x);
   in.behind.erase(x.id);

@@ -64,9 +64,10 @@ public:
   void on_exit() override;
 
 private:
+  // `kv::watch` is written in full, because actors of CAF 1.x have a function `watch`.
   struct stream {
     watch_sink_ptr to;
-    std::map<int64_t, std::unique_ptr<watch>> watches;
+    std::map<int64_t, std::unique_ptr<kv::watch>> watches;
     std::set<int64_t> behind;
     int64_t next_id = 0;
     int64_t owed_progress = 0; ///< Once it has all events up to here it is told so, if it is owed.
@@ -89,11 +90,11 @@ private:
   void ask_for_past();
   void deliver_past(uint64_t id, int64_t which, int64_t since, const changes_answer& x);
 
-  [[nodiscard]] watch* find(uint64_t id, int64_t which);
-  void send(watch& to);
+  [[nodiscard]] kv::watch* find(uint64_t id, int64_t which);
+  void send(kv::watch& to);
   void write(uint64_t id, const watch_reply& message);
-  void fall_behind(watch& x);
-  void end(watch& x);
+  void fall_behind(kv::watch& x);
+  void end(kv::watch& x);
   void tell_progress(uint64_t id);
   void remind();
   void check_leader();
@@ -104,7 +105,7 @@ private:
   caucus::command_listener listener_; ///< While there are streams.
   streams streams_;
   std::map<const watch_sink*, uint64_t> ids_; ///< Of the streams.
-  watch_table<watch> live_;
+  watch_table<kv::watch> live_;
   std::set<uint64_t> owing_;                      ///< Streams that have asked for their progress.
   std::deque<std::pair<uint64_t, int64_t>> late_; ///< Streams and watches that want the past.
   size_t asked_ = 0;                              ///< Of them, whose answer is under way.

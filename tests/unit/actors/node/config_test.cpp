@@ -1,7 +1,7 @@
 // What a program is told by CAF's configuration file.
 
-#include "actors/workers/caf_spelling.hpp"
 #include "caucus/config.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 
 #include <doctest/doctest.h>
 

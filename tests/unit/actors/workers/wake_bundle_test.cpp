@@ -1,5 +1,6 @@
-#include "actors/workers/caf_spelling.hpp"
 #include "actors/workers/wake_bundle.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
+#include "tests/support/live_cluster.hpp"
 
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
@@ -39,10 +40,7 @@ struct counters {
       x->enqueue(spelling::element(nullptr, caf::make_message_id(), uint64_t{1}), waker);
   }
   [[nodiscard]] bool reaches(uint64_t wanted) const {
-    auto deadline = std::chrono::steady_clock::now() + 10s;
-    while (sum->load() != wanted && std::chrono::steady_clock::now() < deadline)
-      std::this_thread::yield();
-    return sum->load() == wanted;
+    return live_cluster::wait_until([&] { return *sum == wanted; });
   }
 
   caf::actor_system_config config;
@@ -99,11 +97,10 @@ TEST_CASE("a slow batch does not delay its first answers") {
   counters all{5};
   wake_bundle wakes{all.system};
   all.send_all(&wakes);
-  auto begin = std::chrono::steady_clock::now();
-  while (std::chrono::steady_clock::now() - begin < 1ms)
+  CHECK(live_cluster::wait_until([&] { // Though the bundle still exists.
     wakes.hand_over_if_late();
-  wakes.hand_over_if_late();
-  CHECK(all.reaches(5)); // Though the bundle still exists.
+    return *all.sum == 5;
+  }));
 }
 
 } // namespace caucus::testing

@@ -3,8 +3,8 @@
 // What only the library says differently to CAF 0.17 and CAF 1.x; what programs say as well is in
 // caucus/compat.hpp.
 
-#include "actors/workers/run_queue.hpp"
 #include "caucus/compat.hpp"
+#include "caucus/detail/spelling/run_queue.hpp"
 
 #include <caf/abstract_actor.hpp>
 #include <caf/actor_cast.hpp>

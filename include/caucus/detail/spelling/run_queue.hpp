@@ -2,7 +2,7 @@
 
 // Where actors wait for a thread: CAF's execution units until 0.18, its schedulers since 1.0.
 
-#include "caucus/detail/caf_version.hpp"
+#include "caucus/detail/spelling/caf_version.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/ref_counted.hpp>

@@ -142,6 +142,11 @@ caf::error run_note(T& x) {
   return {};
 }
 
+template <class F>
+using inspect_result = typename F::result_type;
+template <class F>
+inline constexpr bool is_saving = F::reads_state;
+
 template <class F, class... Ts>
 typename F::result_type each(F& f, Ts&&... fields) {
   return f(std::forward<Ts>(fields)...);

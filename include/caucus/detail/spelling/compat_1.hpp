@@ -97,6 +97,7 @@ public:
   using result_type = caf::error;
   static constexpr bool reads_state = !F::is_loading;
   static constexpr bool writes_state = F::is_loading;
+  static constexpr bool is_loading = F::is_loading;
 
   explicit field_by_field(F& to) : to_{to} {}
 
@@ -128,6 +129,16 @@ concept archive = requires {
   typename F::result_type;
   F::writes_state;
 };
+
+template <class F>
+struct result_of_inspector : std::type_identity<bool> {};
+template <archive F>
+struct result_of_inspector<F> : std::type_identity<typename F::result_type> {};
+
+template <class F>
+using inspect_result = typename result_of_inspector<F>::type;
+template <class F>
+inline constexpr bool is_saving = !F::is_loading;
 
 template <class F, class Walk>
 auto object(F& f, const char* name, Walk&& walk) {
