@@ -14,6 +14,7 @@ endif()
 
 option(CAUCUS_WERROR "Treat warnings as errors" OFF)
 option(CAUCUS_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
+option(CAUCUS_UNITY_BUILD "Compile many source files as one; OFF takes several times as long from scratch" ON)
 # Inside another project, as by FetchContent, only the library is built.
 option(CAUCUS_PROGRAMS "Build the programs; the tests need them" ${PROJECT_IS_TOP_LEVEL})
 option(CAUCUS_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
@@ -24,11 +25,9 @@ endif()
 
 find_program(CAUCUS_CCACHE ccache)
 if(CAUCUS_CCACHE)
-  # Relative paths let clones and build trees share what they compile; the two lenient points are what
-  # ccache asks for to cache anything that uses a precompiled header.
+  # Relative paths let clones and build trees share what they compile.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_CURRENT_SOURCE_DIR} CCACHE_NOHASHDIR=true
-      CCACHE_SLOPPINESS=pch_defines,time_macros ${CAUCUS_CCACHE})
+      ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_CURRENT_SOURCE_DIR} CCACHE_NOHASHDIR=true ${CAUCUS_CCACHE})
 endif()
 
 # Assertions name files from here on: shorter to read, and the same in each clone, for ccache.
@@ -41,9 +40,9 @@ include(sanitizers)
 include(find_caf)
 include(find_lz4)
 include(allocator)
-include(layers)
-include(precompile)
 include(unity)
+include(link_first)
+include(layers)
 
 caucus_layer(base)
 caucus_layer(membership DEPENDS base)

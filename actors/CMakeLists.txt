@@ -13,9 +13,12 @@ target_link_libraries(
   caucus_actors
   PUBLIC caucus_raft caucus_persistence caucus_transport caf::core caf::io
   PRIVATE spdlog::spdlog nlohmann_json::nlohmann_json $<BUILD_INTERFACE:caucus_warnings>)
-set_source_files_properties(node/node_replicated.cpp PROPERTIES COMPILE_DEFINITIONS
-                                                            $<$<CONFIG:Debug>:CAUCUS_DEBUG_BUILD>)
-set_source_files_properties(admin/metrics_page.cpp admin/node_report.cpp
-                            PROPERTIES COMPILE_DEFINITIONS CAUCUS_VERSION="${CAUCUS_VERSION}")
-caucus_precompile(caucus_actors <caf/actor_system.hpp> <caf/actor_system_config.hpp> <caf/send.hpp>
-                  <caf/typed_event_based_actor.hpp>)
+target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSION}"
+                                                 $<$<CONFIG:Debug>:CAUCUS_DEBUG_BUILD>)
+
+# Where several units have the same inline function, the linker takes the first: so the optimized ones come first.
+caucus_unit(caucus_actors groups MATCHING "^actors/(workers|messages|links|group|storage)/")
+caucus_unit(caucus_actors calls
+            MATCHING "^actors/(replicated/|clients/|cluster/(call_front|calls|errand_runner|group_route|switchboard))")
+caucus_unit(caucus_actors admin MATCHING "^actors/admin/|page_source" COLD)
+caucus_unit(caucus_actors node COLD)

@@ -1,12 +1,7 @@
 find_package(nlohmann_json REQUIRED)
-add_executable(
-  caucus-bench main.cpp asked_ways.cpp bench_options.cpp child_process.cpp cluster.cpp failover.cpp free_ports.cpp
-               group_speed.cpp interference.cpp io_ring.cpp large_speed.cpp load_client.cpp local_cluster.cpp
-               log_producer.cpp log_under_load.cpp many_groups.cpp named_cluster.cpp named_groups.cpp
-               node_main.cpp paced_client.cpp paired_rounds.cpp proc_usage.cpp queue_writer.cpp raw_log.cpp recovery.cpp
-               remote_speed.cpp restart.cpp run_directory.cpp sized_machine.cpp throughput.cpp typed_speed.cpp wal_speed.cpp)
-caucus_alone(group_speed.cpp interference.cpp large_speed.cpp named_cluster.cpp named_groups.cpp node_main.cpp
-             remote_speed.cpp sized_machine.cpp typed_speed.cpp)
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+add_executable(caucus-bench ${sources})
+caucus_unit(caucus-bench all)
 target_link_libraries(caucus-bench PRIVATE caucus::caucus nlohmann_json::nlohmann_json
                                            caucus_warnings)
 caucus_allocate_across_threads(caucus-bench)

@@ -5,11 +5,14 @@ find_package(nlohmann_json REQUIRED)
 # A library, so that the tests can have its parts.
 file(GLOB sources CONFIGURE_DEPENDS */*.cpp)
 # What of the nodes' code has no actor in it.
-add_library(caucus_tool STATIC ${sources} ${PROJECT_SOURCE_DIR}/actors/node/saved_text.cpp
+add_library(caucus_tool STATIC ${sources} command_line.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/saved_text.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/lone_survivor.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/json_part.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/backup_index.cpp
                                ${PROJECT_SOURCE_DIR}/actors/storage/backup.cpp)
+caucus_unit(caucus_tool all)
+target_compile_options(caucus_tool PRIVATE -Og) # It waits for nodes and for people.
 target_include_directories(caucus_tool PUBLIC ${PROJECT_SOURCE_DIR}/include)
 target_link_libraries(caucus_tool PUBLIC caucus::transport caucus_wal_tool CLI11::CLI11 nlohmann_json::nlohmann_json
                                   PRIVATE caucus_warnings)
@@ -17,5 +20,6 @@ target_link_libraries(caucus_tool PUBLIC caucus::transport caucus_wal_tool CLI11
 add_executable(caucus main.cpp)
 target_compile_definitions(caucus PRIVATE CAUCUS_VERSION="${CAUCUS_VERSION}")
 target_link_libraries(caucus PRIVATE caucus_tool caucus_warnings)
+caucus_link_first(caucus caucus_wal_tool)
 install(TARGETS caucus COMPONENT tool)
 install(FILES caucus.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT tool)

@@ -7,9 +7,6 @@ set(client_sources
     single_commands.cpp status_text.cpp watch_command.cpp)
 add_executable(caucus-counter ${client_sources} backup_command.cpp command_line.cpp main.cpp serve_command.cpp)
 target_link_libraries(caucus-counter PRIVATE caucus_serving nlohmann_json::nlohmann_json caucus_warnings)
-caucus_alone(serve_command.cpp)
+caucus_unit(caucus-counter all COLD)
 caucus_allocate_across_threads(caucus-counter)
-caucus_precompile(caucus-counter <caf/actor_system.hpp> <caf/actor_system_config.hpp> <caf/event_based_actor.hpp>
-                  <caf/io/middleman.hpp> <caf/send.hpp> <caf/typed_event_based_actor.hpp>)
-set_source_files_properties(main.cpp command_line.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 install(TARGETS caucus-counter)

@@ -1,4 +1,5 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_executable(caucus-datadriven ${sources})
+caucus_unit(caucus-datadriven all COLD)
 target_link_libraries(caucus-datadriven PRIVATE caucus::membership caucus_warnings)
 install(TARGETS caucus-datadriven)

@@ -32,15 +32,14 @@ list(FILTER sim_sources EXCLUDE REGEX "/(main|blocks)\\.cpp$")
 list(FILTER plant_outputs INCLUDE REGEX "\\.cpp$")
 
 add_library(caucus_sim STATIC ${base_sources} ${plant_outputs} ${sim_sources})
-caucus_alone(wal_storage_snapshots.cpp)
+caucus_unit(caucus_sim storage MATCHING "/planted/(persistence|actors)/|^testing/|wal_storage_snapshots")
+caucus_unit(caucus_sim core MATCHING "/planted/|^base/")
+caucus_unit(caucus_sim simulator)
 add_dependencies(caucus_sim caucus_sim_plants)
 target_include_directories(caucus_sim PUBLIC ${planted_dir} ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include)
-# -O3 simulates some per cent more events a second than -O2; under the sanitizers it takes several
-# times as long to compile. GCC 12 warns there of copies in the standard library's strings and
-# vectors that can't happen (its bugs 105329 and 105651).
+# -O3 simulates some per cent more events a second than -O2, which is worth its compile time only in long searches.
 if(NOT CAUCUS_SANITIZE)
-  target_compile_options(caucus_sim PUBLIC -O3
-                         PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict -Wno-stringop-overflow>)
+  target_compile_options(caucus_sim PRIVATE $<IF:$<CONFIG:Release>,-O3,-O2>)
 endif()
 # Its time goes to thousands of small functions of many files: inlined across those, it takes some per cent less.
 # clang++ needs its own llvm-ar for that.

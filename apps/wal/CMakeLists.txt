@@ -5,7 +5,7 @@ find_package(nlohmann_json REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
 add_library(caucus_wal_tool STATIC ${sources})
-caucus_alone(verify.cpp)
+caucus_unit(caucus_wal_tool all COLD)
 target_link_libraries(caucus_wal_tool PUBLIC caucus::persistence CLI11::CLI11
                                       PRIVATE nlohmann_json::nlohmann_json caucus_warnings)
 

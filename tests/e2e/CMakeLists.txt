@@ -58,12 +58,12 @@ caucus_e2e_test(catch_up TIMEOUT 240 COMMAND ${catch_up} --entries 30000)
 caucus_e2e_test(catch_up_a_million TIMEOUT 1200 LABELS slow COMMAND ${catch_up})
 # 30 s: longer than anybody is given for a request.
 set(crowd ${CMAKE_CURRENT_SOURCE_DIR}/crowd_test.py --rss-max-mib $<IF:$<BOOL:${CAUCUS_SANITIZE}>,1024,64>)
-caucus_e2e_test(crowd TIMEOUT 400 COMMAND ${crowd} --percentile 90)
-caucus_e2e_test(crowd_tls TIMEOUT 400 COMMAND ${crowd} --percentile 90 --tls)
-set_tests_properties("e2e: crowd" "e2e: crowd_tls" PROPERTIES RUN_SERIAL TRUE) # Each measures, and disturbs others.
+caucus_e2e_test(crowd TIMEOUT 400 COMMAND ${crowd})
+caucus_e2e_test(crowd_tls TIMEOUT 400 COMMAND ${crowd} --tls)
 caucus_e2e_test(crowd_of_10000 TIMEOUT 1800 LABELS slow COMMAND ${crowd} --connections 10000 --each --seconds 35)
 caucus_e2e_test(crowd_of_10000_tls TIMEOUT 900 LABELS slow COMMAND ${crowd} --connections 10000 --tls
                 --kinds half_handshake)
+caucus_judge_speed("e2e: crowd_of_10000" "e2e: crowd_of_10000_tls")
 set(member_rounds ${CMAKE_CURRENT_SOURCE_DIR}/member_rounds.py $<TARGET_FILE:caucus-counter>)
 caucus_e2e_test(member_rounds TIMEOUT 240 COMMAND ${member_rounds} --transfers ${changes} --replacements ${changes}
                 --seed 1 --untimed)
@@ -71,12 +71,14 @@ caucus_e2e_test(demo TIMEOUT 240 COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo.py --i
                 --program $<TARGET_FILE:caucus-counter>)
 foreach(program bank_client poison_node two_counters fragile_counter placed_node)
   add_executable(${program} ${program}.cpp)
+  caucus_unit(${program} all UNOPTIMIZED)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(${program} PRIVATE caucus::caucus caucus_warnings)
 endforeach()
 caucus_allocate_across_threads(placed_node) # cluster_scale.py measures with it.
 # It finds the ledger as any program with CAF does: nothing of Caucus is linked.
 add_executable(plain_bank_client plain_bank_client.cpp)
+caucus_unit(plain_bank_client all UNOPTIMIZED)
 target_include_directories(plain_bank_client PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
 target_link_libraries(plain_bank_client PRIVATE caf::io caucus_warnings)
 set(bank_rounds ${CMAKE_CURRENT_SOURCE_DIR}/bank_rounds.py $<TARGET_FILE:bank_client>)
@@ -102,5 +104,11 @@ caucus_e2e_test(kill_rounds_default_options TIMEOUT 1200 LABELS slow COMMAND ${k
                 --rounds 10 --default-options)
 caucus_e2e_test(member_rounds_of_100_and_20 TIMEOUT 1200 LABELS slow COMMAND ${member_rounds})
 caucus_e2e_test(bank_rounds_100 TIMEOUT 1800 LABELS slow COMMAND ${bank_rounds})
-caucus_e2e_test(limits_60_s TIMEOUT 1200 LABELS slow
-                COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/limits_test.py --seconds 60)
+caucus_e2e_test(limits_a_million TIMEOUT 1200 LABELS slow
+                COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/limits_test.py --commands 1000000)
+caucus_e2e_test(speed_beside_a_crowd TIMEOUT 400 LABELS slow COMMAND ${crowd} --percentile 90)
+caucus_e2e_test(speed_beside_a_crowd_tls TIMEOUT 400 LABELS slow COMMAND ${crowd} --percentile 90 --tls)
+caucus_e2e_test(speed_of_reconnects TIMEOUT 400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
+caucus_e2e_test(speed_at_stops TIMEOUT 400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/stops_test.py)
+caucus_judge_speed("e2e: speed_beside_a_crowd" "e2e: speed_beside_a_crowd_tls" "e2e: speed_of_reconnects"
+                   "e2e: speed_at_stops")

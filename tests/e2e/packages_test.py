@@ -163,7 +163,7 @@ class Packages(unittest.TestCase):
         fetch = fetch.replace(" URL ", f" file://{ROOT} ").replace("COMMIT", commit)
         folder = self.scratch / "fetched"
         write_counter(folder, project.replace("find_package(caucus REQUIRED)\n", fetch))
-        run("cmake", "-G", "Ninja", "-B", "build", "-DCMAKE_UNITY_BUILD=ON", cwd=folder)
+        run("cmake", "-G", "Ninja", "-B", "build", cwd=folder)
         run("cmake", "--build", "build", "--parallel", os.cpu_count(), "--target", "counter", cwd=folder)
         self.assertEqual(run(folder / "build" / "counter", cwd=folder, timeout=60), "count 1\n")
 

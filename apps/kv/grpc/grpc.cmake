@@ -1,4 +1,4 @@
-# Part of the store's library, so that it shares the precompiled headers.
+# Part of the store's library, so that it is compiled in one unit with the rest of the server.
 set(made ${CMAKE_CURRENT_BINARY_DIR}/grpc)
 file(MAKE_DIRECTORY ${made})
 add_custom_command(
