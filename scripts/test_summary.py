@@ -5,6 +5,7 @@ usage: test_summary.py FILE            last line: N tests, N run, N skipped
        test_summary.py --total FILE... last line: N passed, N failed; each file must name the same
                                        tests (as many under the sanitizers as elsewhere). A failure comes
                                        with its file and the end of its output.
+       test_summary.py --total --partial FILE...     the same, but the files may name different tests
 """
 import re
 import sys
@@ -40,7 +41,7 @@ def show_failures(path):
 
 def main():
     is_total = "--total" in sys.argv
-    paths = [x for x in sys.argv[1:] if x != "--total"]
+    paths = [x for x in sys.argv[1:] if x not in ("--total", "--partial")]
     try:
         files = [list(read(path)) for path in paths]
     except (OSError, ElementTree.ParseError) as problem:
@@ -51,7 +52,7 @@ def main():
             show_failures(path)
     cases = [case for file in files for case in file]
     names = [{name for name, _, _ in file} for file in files]
-    only_in_some = set().union(*names) - set.intersection(*names) if names else set()
+    only_in_some = set().union(*names) - set.intersection(*names) if names and "--partial" not in sys.argv else set()
     for name in sorted(only_in_some):
         print(f"MISSING {name}: not in every preset")
     count = {"passed": 0, "failed": 0, "skipped": 0}

@@ -63,6 +63,9 @@ class SummaryTest(unittest.TestCase):
             paths[1].write_text(RESULTS % "")
             run = subprocess.run([sys.executable, SUMMARY, "--total", *paths], capture_output=True,
                                  text=True)
+            partial = subprocess.run([sys.executable, SUMMARY, "--total", "--partial", *paths],
+                                     capture_output=True, text=True)
+        self.assertEqual((partial.returncode, partial.stdout.splitlines()[-1]), (0, "2 passed, 0 failed"))
         self.assertEqual(run.returncode, 1)
         self.assertIn("MISSING e2e: strace: not in every preset", run.stdout)
 
