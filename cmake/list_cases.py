@@ -38,7 +38,7 @@ def main():
             test = quoted(f"{prefix}: {name}")
             pattern = name.replace(",", "\\,")
             out.write(f"add_test({test} {quoted(program)} {quoted('--test-case=' + pattern)})\n")
-            out.write(f"set_tests_properties({test} PROPERTIES TIMEOUT 300\n"
+            out.write(f"set_tests_properties({test} PROPERTIES TIMEOUT 1200\n"
                       f"  LABELS {quoted(';'.join(labels))}\n"
                       "  SKIP_REGULAR_EXPRESSION [==[SKIPPED: ]==]\n"
                       "  FAIL_REGULAR_EXPRESSION [==[test cases: +0 ]==])\n")

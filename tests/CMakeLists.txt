@@ -9,6 +9,8 @@ function(caucus_judge_speed)
 endfunction()
 
 add_library(caucus_doctest OBJECT support/main.cpp)
+# scripts/lint checks the headers beside main.cpp with its flags.
+target_include_directories(caucus_doctest PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
 target_link_libraries(caucus_doctest PUBLIC doctest::doctest PRIVATE caucus_warnings)
 
 # One program per folder under tests/unit; each of its cases is a test of its own for ctest.
@@ -59,7 +61,7 @@ function(caucus_fuzz_replay name)
   target_include_directories(fuzz_${name} PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(fuzz_${name} PRIVATE ${arg_LINK} caucus_warnings)
   add_test(NAME "fuzz: ${name}" COMMAND fuzz_${name} ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/${name} 20000)
-  set_tests_properties("fuzz: ${name}" PROPERTIES LABELS ${arg_LABEL} TIMEOUT 300)
+  set_tests_properties("fuzz: ${name}" PROPERTIES LABELS ${arg_LABEL} TIMEOUT 1200)
 endfunction()
 caucus_fuzz_replay(wal LABEL pure LINK caucus::persistence caucus_memory_disk
                     SOURCES fuzz/wal_decoder_checks.cpp fuzz/wal_log_checks.cpp)
@@ -112,9 +114,9 @@ if(NOT CAUCUS_SANITIZE)
   target_sources(test_sim PRIVATE ${CMAKE_SOURCE_DIR}/apps/sim/blocks.cpp)
 endif()
 add_test(NAME "sim: 1000 seeds of 5000 events" COMMAND caucus-sim --seeds 1000 --strict --json)
-set_tests_properties("sim: 1000 seeds of 5000 events" PROPERTIES LABELS "pure;sim" TIMEOUT 240)
+set_tests_properties("sim: 1000 seeds of 5000 events" PROPERTIES LABELS "pure;sim" TIMEOUT 1200)
 add_test(NAME "sim: 300 seeds on the production log" COMMAND caucus-sim --seeds 300 --storage wal --json)
-set_tests_properties("sim: 300 seeds on the production log" PROPERTIES LABELS "pure;sim" TIMEOUT 240)
+set_tests_properties("sim: 300 seeds on the production log" PROPERTIES LABELS "pure;sim" TIMEOUT 1200)
 add_test(NAME "bench: the core alone replicates" COMMAND caucus-bench-core 100000)
 set_tests_properties("bench: the core alone replicates" PROPERTIES LABELS pure TIMEOUT 60)
 

@@ -50,19 +50,19 @@ TEST_CASE("who asks while a snapshot is written gets one with all that was confi
   nodes.start_all();
   REQUIRE(nodes.wait_for_leader() == 1);
   REQUIRE(nodes.propose(1, "first", 20s));
-  const auto first = self->request(nodes.group(1), 60s, take_snapshot{});
+  auto first = self->request(nodes.group(1), 60s, take_snapshot{});
   REQUIRE(live_cluster::wait_until([] { return is_writing.load(); }));
   const auto confirmed = nodes.propose(1, "second", 20s);
-  const auto second = self->request(nodes.group(1), 60s, take_snapshot{});
+  auto second = self->request(nodes.group(1), 60s, take_snapshot{});
   self
     ->request(nodes.group(1), 20s, members_request{}) // So that it has come.
     .receive([](const group_members&) {}, [](const caf::error& why) { FAIL(to_string(why)); });
   may_go_on = true;
   may_go_on.notify_all();
   std::vector<uint64_t> made;
-  for (auto asked : {first, second})
-    asked.receive([&](const outcome& told) { made.push_back(told.index); },
-                  [](const caf::error& why) { FAIL(to_string(why)); });
+  for (auto* asked : {&first, &second})
+    asked->receive([&](const outcome& told) { made.push_back(told.index); },
+                   [](const caf::error& why) { FAIL(to_string(why)); });
   REQUIRE(confirmed);
   CHECK(made.at(0) < confirmed->index);
   CHECK(made.at(1) >= confirmed->index);
