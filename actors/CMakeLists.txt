@@ -16,7 +16,8 @@ target_link_libraries(
 target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSION}"
                                                  $<$<CONFIG:Debug>:CAUCUS_DEBUG_BUILD>)
 
-# Where several units have the same inline function, the linker takes the first: so the optimized ones come first.
+# Of an inline function that several units have, the linker keeps the copy that it meets first. The optimized units come
+# first in the archive for that reason.
 caucus_unit(caucus_actors groups MATCHING "^actors/(workers|messages|links|group|storage)/")
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(call_front|calls|errand_runner|group_route|switchboard))")

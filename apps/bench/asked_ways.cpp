@@ -14,14 +14,14 @@ namespace caucus::bench {
 namespace {
 
 /// What the clients of one turn share.
-struct way_turn {
+struct running_turn {
   std::atomic<uint64_t> answered{0};
   std::atomic<uint64_t> failed{0};
   std::atomic<uint64_t> alive{0};
   std::atomic<bool> is_over{false};
 };
 
-void ask_again(caf::event_based_actor* self, const question& ask, way_turn* in) {
+void ask_again(caf::event_based_actor* self, const question& ask, running_turn* in) {
   if (in->is_over) {
     --in->alive;
     self->quit();
@@ -36,10 +36,10 @@ void ask_again(caf::event_based_actor* self, const question& ask, way_turn* in) 
 /// Answers a second, to so many actors that have one question outstanding each.
 result<double> measure(caf::actor_system& system, const question& ask, uint64_t clients,
                        std::chrono::nanoseconds duration) {
-  way_turn now;
+  running_turn now;
   now.alive = clients;
   for (uint64_t i = 0; i < clients; ++i)
-    system.spawn([&](caf::event_based_actor* self, way_turn* in) { ask_again(self, ask, in); },
+    system.spawn([&](caf::event_based_actor* self, running_turn* in) { ask_again(self, ask, in); },
                  &now);
   std::this_thread::sleep_for(duration / 4); // To get going.
   const auto before = now.answered.load();

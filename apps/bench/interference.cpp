@@ -3,6 +3,7 @@
 #include "apps/bench/median.hpp"
 #include "apps/bench/named_cluster.hpp"
 #include "apps/bench/run_directory.hpp"
+#include "apps/bench/seconds_since.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -47,10 +48,6 @@ struct turn {
   }
   [[nodiscard]] double mb_per_s() const { return mb / seconds; }
 };
-
-double seconds_since(clock::time_point begin) {
-  return std::chrono::duration<double>(clock::now() - begin).count();
-}
 
 /// The measured group's replicas are on all nodes, and its clients on its leader's.
 constexpr const char* measured_group = "measured";

@@ -10,8 +10,8 @@ namespace {
 
 using clock = child_process::clock;
 /// Of filling a log and of making a large snapshot, too.
-constexpr auto order_limit = std::chrono::minutes(10);
-constexpr auto leaders_limit = std::chrono::seconds(60);
+constexpr auto request_timeout = std::chrono::minutes(10);
+constexpr auto election_wait_max = std::chrono::seconds(60);
 constexpr auto status_interval = std::chrono::milliseconds(20);
 
 } // namespace
@@ -27,7 +27,7 @@ result<named_cluster> named_cluster::start(const bench_options& options, const s
 
 result<std::string> named_cluster::demand(uint64_t node, const std::string& request,
                                           const std::string& expected) {
-  return nodes_.demand(node, request, expected, order_limit);
+  return nodes_.demand(node, request, expected, request_timeout);
 }
 
 result<std::vector<uint64_t>> named_cluster::ask(uint64_t node, const std::string& request,
@@ -64,7 +64,7 @@ result<named_cluster::replica> named_cluster::status(uint64_t node, const std::s
 }
 
 result<uint64_t> named_cluster::leader_of(const std::string& group) {
-  for (const auto deadline = clock::now() + leaders_limit; clock::now() < deadline;
+  for (const auto deadline = clock::now() + election_wait_max; clock::now() < deadline;
        std::this_thread::sleep_for(status_interval)) {
     uint64_t leader = 0;
     bool is_known = true;
@@ -85,7 +85,7 @@ result<uint64_t> named_cluster::leader_of(const std::string& group) {
 
 result<void> named_cluster::lead(const std::string& group, uint64_t node) {
   error last{errc::no_leader, "not tried"};
-  for (const auto deadline = clock::now() + leaders_limit; clock::now() < deadline;) {
+  for (const auto deadline = clock::now() + election_wait_max; clock::now() < deadline;) {
     auto leader = leader_of(group);
     if (!leader)
       return leader.reason();

@@ -3,6 +3,7 @@
 #include "apps/bench/cluster.hpp"
 #include "apps/bench/proc_usage.hpp"
 #include "apps/bench/run_directory.hpp"
+#include "apps/bench/seconds_since.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -31,10 +32,6 @@ struct timed_restart {
   double cpu_s = 0;     ///< Of the restarted process until then.
 };
 
-double seconds_after(clock::time_point begin) {
-  return std::chrono::duration<double>(clock::now() - begin).count();
-}
-
 result<void> wait_until_applied(cluster& nodes, uint64_t commands) {
   for (uint64_t node = 1; node <= nodes.size(); ++node)
     if (auto done =
@@ -51,12 +48,12 @@ result<timed_restart> restart(cluster& nodes, uint64_t commands) {
   const auto begin = clock::now();
   if (auto started = nodes.start(); !started)
     return started.reason();
-  took.ready_s = seconds_after(begin);
+  took.ready_s = seconds_since(begin);
   if (auto done =
         nodes.demand(killed, "applied " + std::to_string(commands), "applied", apply_limit);
       !done)
     return done.reason();
-  took.applied_s = seconds_after(begin);
+  took.applied_s = seconds_since(begin);
   const pid_t pid = nodes.at(killed).pid();
   took.cpu_s = static_cast<double>(read_usage({&pid, 1}).cpu_us) / 1e6;
   return took;

@@ -5,6 +5,7 @@
 #include "single_commands.hpp"
 #include "status_text.hpp"
 
+#include "apps/counter/fail.hpp"
 #include "apps/serving/remove_at_signal.hpp"
 #include "persistence/snapshots/backup_file.hpp"
 
@@ -44,13 +45,8 @@ std::string reason_of(const caucus::outcome& told) {
 }
 
 /// Nothing that these commands ask changes the state, so that they have failed or not.
-int fail_backup(const std::string& reason) {
-  std::cerr << "caucus-counter: " << reason << '\n';
-  return 1;
-}
-
 int fail_without_node() {
-  return fail_backup("no usable node in --nodes: each is silent, quarantined or not a member");
+  return fail_with("no usable node in --nodes: each is silent, quarantined or not a member");
 }
 
 std::string to_table(const std::string& path, const caucus::backup_info& x) {
@@ -73,7 +69,7 @@ int run_snapshot(const client_options& options) {
   waiting_client node{*chosen};
   auto told = ask(node, caucus::take_snapshot{});
   if (told.kind != caucus::outcome_kind::committed)
-    return fail_backup(reason_of(told));
+    return fail_with(reason_of(told));
   std::cout << aligned({{"INDEX", "SIZE", "NODE"},
                         {std::to_string(told.index), told.detail, to_string(chosen->nodes[0])}});
   return 0;
@@ -89,12 +85,12 @@ int run_backup(const client_options& options, const std::string& path, bool may_
   caucus::query newest;
   newest.payload = get_payload();
   if (auto told = ask(node, std::move(newest)); told.kind != caucus::outcome_kind::committed)
-    return fail_backup("no backup: " + to_string(chosen->nodes[0])
-                       + " can't confirm now that it has all acknowledged commands: "
-                       + reason_of(told));
+    return fail_with("no backup: " + to_string(chosen->nodes[0])
+                     + " can't confirm now that it has all acknowledged commands: "
+                     + reason_of(told));
   auto taken = ask(node, caucus::take_snapshot{});
   if (taken.kind != caucus::outcome_kind::committed)
-    return fail_backup(reason_of(taken));
+    return fail_with(reason_of(taken));
   serving::remove_at_signal(caucus::persistence::backup_file::temporary_of(path));
   auto written = caucus::write_backup(
     path, may_replace, [&](uint64_t offset) -> caucus::result<caucus::shared_bytes> {
@@ -104,7 +100,7 @@ int run_backup(const client_options& options, const std::string& path, bool may_
       return std::move(told.reply);
     });
   if (!written)
-    return fail_backup(written.reason().what);
+    return fail_with(written.reason().what);
   std::cout << to_table(path, *written);
   return 0;
 }

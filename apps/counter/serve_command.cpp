@@ -1,6 +1,7 @@
 #include "serve_command.hpp"
 
 #include "actors/messages/message_instances.hpp"
+#include "apps/counter/fail.hpp"
 #include "apps/serving/daemon.hpp"
 #include "counter_actor.hpp"
 
@@ -24,28 +25,23 @@ public:
   }
 };
 
-int fail(const std::string& why) {
-  std::cerr << "caucus-counter: " << why << std::endl;
-  return 1;
-}
-
 int serve(caf::actor_system& system, const serving::serve_options& options,
           std::vector<serving::client_port> reserved) {
   auto node = caucus::node::start(system, options.node);
   if (!node)
-    return fail(node.reason().what);
+    return fail_with(node.reason().what);
   counter_actor counter = node->spawn_replicated(group_name, make_counter());
   if (auto opened = node->group(group_name); !opened) {
     node->stop();
-    return fail(opened.reason().what);
+    return fail_with(opened.reason().what);
   }
   // Whoever knows the counter's interface can also ask for its members, its status, …
   auto port = system.middleman().publish(counter, options.client.port, options.client.host.c_str(),
                                          true /* SO_REUSEADDR: restarts needn't wait */);
   if (!port) {
     node->stop();
-    return fail("can't serve clients at " + to_string(options.client) + ": "
-                + caucus::render(system, port.error()));
+    return fail_with("can't serve clients at " + to_string(options.client) + ": "
+                     + caucus::render(system, port.error()));
   }
   reserved.clear();
   std::cout << "node " << node->id().value() << " of cluster " << options.node.cluster << ": peers "
@@ -54,7 +50,7 @@ int serve(caf::actor_system& system, const serving::serve_options& options,
             << options.node.data_directory << std::endl;
   auto health = serving::wait_for_end(*node);
   serving::stop(*node, options.node);
-  return health.healthy ? 0 : fail("the node has failed: " + health.reason);
+  return health.healthy ? 0 : fail_with("the node has failed: " + health.reason);
 }
 
 } // namespace
@@ -62,7 +58,7 @@ int serve(caf::actor_system& system, const serving::serve_options& options,
 int run_serve(const serving::serve_options& options) {
   auto reserved = serving::prepare(options.node, {{"--client", options.client}});
   if (!reserved)
-    return fail(reserved.reason().what);
+    return fail_with(reserved.reason().what);
   node_system_config config;
   caf::actor_system system{config};
   return serve(system, options, *std::move(reserved));

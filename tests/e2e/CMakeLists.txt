@@ -110,5 +110,10 @@ caucus_e2e_test(speed_beside_a_crowd TIMEOUT 400 LABELS slow COMMAND ${crowd} --
 caucus_e2e_test(speed_beside_a_crowd_tls TIMEOUT 400 LABELS slow COMMAND ${crowd} --percentile 90 --tls)
 caucus_e2e_test(speed_of_reconnects TIMEOUT 400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
 caucus_e2e_test(speed_at_stops TIMEOUT 400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/stops_test.py)
+foreach(name bench client_limits leaders)
+  caucus_e2e_test(speed_of_${name} TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+  caucus_judge_speed("e2e: speed_of_${name}")
+endforeach()
 caucus_judge_speed("e2e: speed_beside_a_crowd" "e2e: speed_beside_a_crowd_tls" "e2e: speed_of_reconnects"
                    "e2e: speed_at_stops")
+set_property(TEST "e2e: wipe_rounds_100" "e2e: store_rounds_30_minutes" APPEND PROPERTY ENVIRONMENT CAUCUS_TEST_SPEED=1)

@@ -135,6 +135,8 @@ class Bench(unittest.TestCase):
                 self.assertGreater(group[when]["commands"], 0)
                 self.assertLessEqual(group[when]["p50_us"], group[when]["p99_us"])
                 self.assertLessEqual(group[when]["p99_us"], group[when]["max_us"])
+            if "CAUCUS_TEST_SPEED" in os.environ:
+                self.assertGreaterEqual(group["without"]["commands"], 150)  # 200 a second, however late each was
         worst = max(group["with"]["p99_us"] / group["without"]["p99_us"] for group in groups)
         self.assertAlmostEqual(told["ratio"], worst, places=6)
         self.assertAlmostEqual(told["mb_per_s"], turn["mb"] / turn["seconds"], places=6)

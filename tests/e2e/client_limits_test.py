@@ -4,11 +4,11 @@ import socket
 import subprocess
 import unittest
 
-from e2e import PROGRAM, ProcessTest
+from e2e import JUDGES_SPEED, PROGRAM, ProcessTest
 
 TIMEOUT_MS = 500
 # A client that waits for the kernel to give up connecting needs two minutes (tcp(7), tcp_syn_retries).
-END_MAX_SECONDS = 60
+END_MAX_SECONDS = 10 if JUDGES_SPEED else 60
 
 
 class FullListener:

@@ -13,9 +13,10 @@ import skips  # noqa: E402,F401
 
 BUILD = Path(os.environ.get("CAUCUS_BUILD_DIR", ROOT / "build" / "dev"))
 PROGRAM = BUILD / "bin" / "caucus-counter"
+JUDGES_SPEED = "CAUCUS_TEST_SPEED" in os.environ  # Only in slow tests that run alone.
 # Short ticks, so that a node's periodic work is done soon. The election timeout stays at its default of one second:
-# an election needs several syncs, and other programs may be writing to the same disk. So does the time until a group
-# sleeps.
+# an election needs several syncs, and other programs may be writing to the same disk. Groups also fall asleep after
+# one second, as by default.
 QUICK = ["--tick-ms", "20", "--election-ticks", "50", "--quiesce-ticks", "50"]
 QUICK_CAF = [f"--caucus.{name[2:]}={value}" for name, value in zip(QUICK[::2], QUICK[1::2])]  # For `caucus::config`.
 
@@ -52,7 +53,7 @@ class ProcessTest(unittest.TestCase):
 
     def check_speed(self, measured, limit):
         """Compares a duration with its limit, only in slow tests that run alone (`caucus_judge_speed`)."""
-        if "CAUCUS_TEST_SPEED" in os.environ:
+        if JUDGES_SPEED:
             self.assertLess(measured, limit)
 
 

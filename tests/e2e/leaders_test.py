@@ -3,9 +3,10 @@
 import re
 import signal
 import subprocess
+import time
 import unittest
 
-from e2e import PROGRAM, QUICK, ProcessTest, wait_until
+from e2e import JUDGES_SPEED, PROGRAM, QUICK, ProcessTest, wait_until
 
 # A stop that waits for this timeout outlasts the test's deadline.
 ENDLESS_DRAIN = ["--drain-timeout-ms", "600000"]
@@ -48,7 +49,9 @@ class Leaders(ProcessTest):
         shell = cluster.shell(timeout_ms=60000, options=["--try-timeout", "500"])
         self.assertEqual(shell.ask("add 1"), "ok 1")
         leader.pause()
+        before = time.monotonic()
         self.assertEqual(shell.ask("add 1"), "ok 2")
+        self.check_speed(time.monotonic() - before, 5)
         leader.resume()
         cluster.wait_for_equal_replicas()
         self.assertEqual(shell.ask("add 1"), "ok 3")
@@ -85,7 +88,9 @@ class Leaders(ProcessTest):
         cluster.start()
         shell = cluster.shell()
         self.assertEqual(shell.ask("add 1"), "ok 1")
+        begin = time.monotonic()
         self.assertEqual([node.stop() for node in cluster.nodes], [0, 0, 0])
+        self.check_speed(time.monotonic() - begin, 10)
 
     def test_second_sigterm_ends_a_node_that_drains(self):
         cluster = self.cluster(options=[*QUICK, *ENDLESS_DRAIN, "--check-quorum", "false"])
@@ -101,6 +106,9 @@ class Leaders(ProcessTest):
         wait_until("the command to be in the log",
                    lambda: cluster.status_of(leader)["last"] > last, 20)
         leader.signal(signal.SIGTERM)
+        if JUDGES_SPEED:
+            with self.assertRaises(subprocess.TimeoutExpired):
+                leader.process.wait(1)  # The first signal alone leaves it waiting for the command.
 
         def has_ended():  # Signals that follow the first one closely count as the same one.
             leader.signal(signal.SIGTERM)

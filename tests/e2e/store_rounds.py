@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "scripts"))
-from e2e import QUICK, wait_until  # noqa: E402
+from e2e import JUDGES_SPEED, QUICK, wait_until  # noqa: E402
 from store_cluster import StoreCluster, b64  # noqa: E402
 
 ANSWERS_MIN = 200  # A shorter history says little.
@@ -162,7 +162,7 @@ def main():
         answered = clients.answered()
         judged = subprocess.run([str(options.programs / "caucus-sim"), "--check-history", str(file)], check=False)
         print(f"seed {options.seed}: {answered} operations answered, {len(clients.history) - answered} of unknown fate")
-        sys.exit(judged.returncode)
+        sys.exit(judged.returncode or int(JUDGES_SPEED and answered <= 20 * options.seconds))
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ import random
 import shutil
 import time
 
-from e2e import QUICK
+from e2e import JUDGES_SPEED, QUICK
 from kill_rounds import Load, check_end, judge
 from counter_cluster import Cluster, wait_until
 
@@ -30,7 +30,7 @@ def play_round(rng, number, cluster, load):
     def votes():
         return ("event=votes_again" in victim.log.read_text(errors="replace")[said:]
                 and cluster.members().get(victim.id) == "voter")
-    wait_until(f"node {victim.id} to vote again", votes, 60)
+    wait_until(f"node {victim.id} to vote again", votes, 30 if JUDGES_SPEED else 120)
     took = time.monotonic() - began
     print(f"round {number:3}  wiped {victim.id}{'L' if victim is leader else ' '}  "
           f"votes again after {took:4.1f} s  acknowledged {load.counts()[0] - begin:6}", flush=True)
