@@ -1,7 +1,7 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
-file(GLOB sources CONFIGURE_DEPENDS */*.cpp)
+file(GLOB sources CONFIGURE_DEPENDS */*.cpp cluster/*/*.cpp)
 add_library(caucus_actors STATIC ${sources})
 include(admin/page/embed.cmake)
 add_library(caucus::caucus ALIAS caucus_actors)
@@ -20,6 +20,8 @@ target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSIO
 # first in the archive for that reason.
 caucus_unit(caucus_actors groups MATCHING "^actors/(workers|messages|links|group|storage)/")
 caucus_unit(caucus_actors calls
-            MATCHING "^actors/(replicated/|clients/|cluster/(call_front|calls|errand_runner|group_route|switchboard))")
+            MATCHING "^actors/(replicated/|clients/|cluster/(group_proxy|request_router|rpc_))")
+caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|rules)/" COLD)
+caucus_unit(caucus_actors cluster MATCHING "^actors/cluster/" COLD)
 caucus_unit(caucus_actors admin MATCHING "^actors/admin/|page_source" COLD)
 caucus_unit(caucus_actors node COLD)

@@ -11,10 +11,12 @@ inline constexpr uint16_t first = 1;
 /// disk or on the wire, so that an older node may come back at any time.
 inline constexpr uint16_t healing = 2;
 
-/// The cluster has a directory of its nodes and groups (actors/cluster).
+/// The cluster has a catalog of its nodes and groups (actors/cluster).
 inline constexpr uint16_t directory = 3;
 /// Large commands are compressed in the log and on the wire.
 inline constexpr uint16_t compression = 4;
-inline constexpr uint16_t newest = compression;
+/// The catalog has format 2: it records each group's founding, and the state of its replicas.
+inline constexpr uint16_t founding = 5;
+inline constexpr uint16_t newest = founding;
 
 } // namespace caucus::feature_level

@@ -1,4 +1,6 @@
-# Three nodes of caucus-kv, in any namespace: kubectl apply -f kubernetes.yaml. See docs/install.md.
+# Three nodes of caucus-kv, in any namespace. See docs/install.md.
+#   kubectl apply -f kubernetes.yaml
+#   kubectl exec caucus-kv-0 -- caucus init      once, when all three pods run
 
 # The nodes' names. They must find each other before any of them can be ready.
 apiVersion: v1
@@ -42,7 +44,7 @@ metadata:
   labels: {app.kubernetes.io/name: caucus-kv}
 spec:
   serviceName: caucus-kv-peers
-  replicas: 3 # As many as --members names.
+  replicas: 3 # At least as many as --join-at names.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   selector:
@@ -78,10 +80,10 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
           args:
             - serve
-            - --id=$(POD_NAME)
-            - "--members=caucus-kv-0=caucus-kv-0.caucus-kv-peers:7101,\
-               caucus-kv-1=caucus-kv-1.caucus-kv-peers:7101,\
-               caucus-kv-2=caucus-kv-2.caucus-kv-peers:7101"
+            - "--join-at=caucus-kv-0.caucus-kv-peers:7101,\
+               caucus-kv-1.caucus-kv-peers:7101,\
+               caucus-kv-2.caucus-kv-peers:7101"
+            - --advertise=$(POD_NAME).caucus-kv-peers:7101
             - --listen=0.0.0.0:7101
             - --client=0.0.0.0:7777
             - --grpc=0.0.0.0:2379

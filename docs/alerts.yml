@@ -164,6 +164,38 @@ groups:
             Each command waits for a round trip to a majority. Check the network. If the nodes are that far apart on
             purpose, the election timeout must be much longer than a round trip: see `tick-ms` and `election-ticks`.
 
+      - alert: CaucusCatalogUnavailable
+        expr: max by (job) (caucus_catalog_has_majority) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The catalog of {{ $labels.job }} has no majority"
+          description: >-
+            Groups that run go on, but none can be created, repaired or deleted. `caucus nodes` names the voters. Start
+            them; if too many have lost their data, run `caucus recover --catalog`.
+
+      - alert: CaucusGroupsLost
+        expr: max by (job) (caucus_placed_groups_troubled{trouble="lost"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Groups of {{ $labels.job }} that have lost their majority for good: {{ $value }}"
+          description: >-
+            `caucus groups --all` lists them. Go on from a survivor with `caucus recover --group`, bring a backup in with
+            `caucus restore`, or delete them.
+
+      - alert: CaucusGroupsDegraded
+        expr: max by (job, trouble) (caucus_placed_groups_troubled{trouble!="lost"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Groups of {{ $labels.job }} that wait for a {{ $labels.trouble }}: {{ $value }}"
+          description: >-
+            Closed groups count, too. `caucus nodes` names an example and what is in the way. Start the nodes that are
+            silent, or remove those that are lost.
+
       - alert: CaucusDiskFull
         expr: caucus_disk_has_room == 0
         labels:

@@ -47,6 +47,10 @@ public:
   /// It may have forgotten what it promised: it wants to know who can be reached, once a tick.
   [[nodiscard]] bool is_newcomer() const noexcept { return newcomer_.has_value(); }
 
+  [[nodiscard]] bool is_empty_newcomer() const noexcept {
+    return newcomer_ && log_.last() == index_t{};
+  }
+
   /// What it has in its log, and doesn't know to be committed.
   [[nodiscard]] bool has_uncommitted() const noexcept { return commit_ < log_.last(); }
   /// Leads, was told to retire, and may still find somebody who takes over.
@@ -88,6 +92,7 @@ private:
   void on(const storage& x);
   void on(const reached& x);
   void on(const original& x);
+  void on(const found_group& x);
   void on(const known_level& x);
   void on(const retire& x);
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/errc.hpp"
 #include "raft/entry.hpp"
 
 #include <vector>
@@ -14,8 +15,14 @@ struct handover {
   uint64_t since_tick = 0;
   bool must_step_down = false;        ///< Also if the target doesn't take over.
   bool is_named = false;              ///< `requests` are for this target, not for the best.
+  bool is_told = false;               ///< The target may campaign, however late it hears of it.
   std::vector<request_id> requests;   ///< To be answered when this target leads.
   std::vector<request_id> step_downs; ///< To be answered when we don't lead any more.
+
+  /// "Not executed" is a promise, which can't be given while the target may still take over.
+  [[nodiscard]] errc reason_of_failure() const {
+    return is_told ? errc::timeout : errc::transfer_failed;
+  }
 };
 
 } // namespace caucus::raft

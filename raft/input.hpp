@@ -119,6 +119,15 @@ struct snapshot_installed {
 /// Who can be reached, whether or not it talks to us. A newcomer is told once a tick.
 struct reached {
   std::set<node_id> nodes;
+  /// False while there is evidence, or may soon be, that the cluster is older than this node's
+  /// directory. Then silence doesn't let the newcomer found its group.
+  bool may_found = true;
+};
+
+/// The catalog has chosen this replica as one of its group's founders. It has forgotten nothing.
+/// Without voters it keeps the members that it has. Means nothing unless it is an empty newcomer.
+struct found_group {
+  membership::configuration members;
 };
 
 /// This node has had no other data directory: a newcomer has forgotten nothing.
@@ -129,9 +138,9 @@ struct known_level {
   uint16_t level = 1;
 };
 
-using input =
-  std::variant<tick, received, propose, propose_change, persisted, applied, log_read_done,
-               peer_unreachable, campaign, read, transfer, step_down, compact, snapshot_sent,
-               snapshot_installed, storage, peer_reachable, reached, original, known_level, retire>;
+using input = std::variant<tick, received, propose, propose_change, persisted, applied,
+                           log_read_done, peer_unreachable, campaign, read, transfer, step_down,
+                           compact, snapshot_sent, snapshot_installed, storage, peer_reachable,
+                           reached, original, known_level, retire, found_group>;
 
 } // namespace caucus::raft

@@ -25,6 +25,7 @@ struct newcomer {
   };
 
   std::vector<other> others;
+  bool may_found = true;    ///< As `reached` has said last.
   index_t cleared_by;       ///< Our notice in the log: it votes once that is committed. 0: none.
   term_t notice_term;       ///< Of the leader that was given notice last,
   term_t taken_in;          ///< and of the one that has accepted it.

@@ -12,7 +12,8 @@
 // on.
 //
 // Where nobody has anything, nothing can be forgotten: newcomers may elect the first leader of a
-// new group among themselves.
+// new group among themselves. That is only for nodes that were started with a list of founders, and
+// have no catalog to tell them whether the group is new (docs/adr/0034).
 
 #include "base/feature_level.hpp"
 #include "raft/core.hpp"
@@ -38,7 +39,7 @@ constexpr uint32_t denials_enough = 3;
 bool core::may_found() const {
   const auto patience = patience_in_timeouts * options_.election_ticks;
   const auto all = members().members();
-  return log_.last() == index_t{} && members().is_voter(options_.self)
+  return newcomer_->may_found && log_.last() == index_t{} && members().is_voter(options_.self)
          && std::all_of(all.begin(), all.end(), [&](node_id id) {
               if (id == options_.self || !members().is_voter(id))
                 return true;
@@ -81,6 +82,7 @@ void core::show_log(node_id to) {
 void core::on(const reached& x) {
   if (!newcomer_)
     return;
+  newcomer_->may_found = x.may_found;
   for (auto id : members().members())
     if (id != options_.self) {
       auto& silent = newcomer_->of(id).silent_ticks;
@@ -171,6 +173,17 @@ void core::vote_again() {
 void core::on(const original&) {
   if (newcomer_)
     vote_again();
+}
+
+void core::on(const found_group& x) {
+  if (!is_empty_newcomer())
+    return;
+  if (!x.members.voters.empty()) {
+    configurations_ =
+      configurations{{{}, std::make_shared<const membership::configuration>(x.members)}, {}};
+    announce_configuration();
+  }
+  vote_again();
 }
 
 // -- leader ---------------------------------------------------------------------

@@ -109,6 +109,7 @@ void core::hand_over() {
     return;
   // However late it comes: this message makes voters forget what they promised.
   leading.right.end();
+  handover_->is_told = true;
   out_.messages.push_back({handover_->target, timeout_now{term_}});
 }
 
@@ -139,6 +140,7 @@ void core::decline(node_id leader) {
 
 void core::on_declined(progress& by) {
   by.has_declined = true;
+  handover_->is_told = false;
   choose_other_target();
 }
 
@@ -146,7 +148,7 @@ void core::choose_other_target() {
   const bool was_named = std::exchange(handover_->is_named, false);
   if (was_named)
     for (auto request : std::exchange(handover_->requests, {}))
-      refuse_transfer(request, errc::transfer_failed);
+      refuse_transfer(request, handover_->reason_of_failure());
   const bool is_wanted = !was_named || handover_->must_step_down || is_retiring_;
   const auto next = is_wanted ? best_target() : node_id{};
   if (next == node_id{}) {
@@ -163,7 +165,7 @@ void core::choose_other_target() {
 /// The target doesn't lead; but who only wanted that we don't has what it wanted.
 void core::fail_handover() {
   for (auto request : handover_->requests)
-    refuse_transfer(request, errc::transfer_failed);
+    refuse_transfer(request, handover_->reason_of_failure());
   for (auto request : handover_->step_downs)
     if (role() == role::leader)
       refuse_transfer(request, errc::transfer_failed);
@@ -177,6 +179,7 @@ void core::settle_handover(node_id leader) {
   if (!handover_ || term_ == handover_->term)
     return;
   if (leader != handover_->target) {
+    handover_->is_told = false; // What was said in an earlier term is void.
     fail_handover();
     return;
   }

@@ -123,12 +123,14 @@ std::shared_ptr<node_environment> virtual_nodes::make_environment(uint64_t id) {
   environment->spawn_connector = [this](caf::actor_system& system) {
     return system.spawn(finding, &published_);
   };
-  environment->ask_to_join = [this](const endpoint& at, const shared_bytes& request) {
-    return ask_to_join(at.port, request);
+  environment->ask_desk = [this](const endpoint& at, std::string_view desk,
+                                 const shared_bytes& request) {
+    return ask_desk(at.port, desk, request);
   };
   environment->log = logs_.at(id);
   environment->seed = how_.seed;
-  environment->new_directory = directory_id{how_.seed * 1000 + directories_[id] * 10 + id};
+  environment->new_directory = directory_id{
+    how_.seed * 1000 + directories_[id] * (how_.has_directory ? 1'000'000'007 : 10) + id};
   environment->is_cooperative = true;
   environment->wait_until = [this](const std::function<bool()>& done,
                                    std::chrono::milliseconds limit) {
@@ -146,6 +148,17 @@ result<void> virtual_nodes::start(uint64_t id) {
   return start_with(id, std::move(with));
 }
 
+result<void> virtual_nodes::init() {
+  plan_ = caucus::cluster::founding_plan{.seed = rng::mix(how_.seed) | 1};
+  for (uint64_t id = 1; id <= how_.nodes; ++id)
+    plan_->nodes.emplace(id, "memory:" + std::to_string(id));
+  result<void> started;
+  for (uint64_t id = 1; id <= how_.nodes && started; ++id)
+    started = join(id, 1);
+  plan_.reset();
+  return started;
+}
+
 result<void> virtual_nodes::join(uint64_t key, uint64_t at) {
   add_machine(key);
   node_options with;
@@ -154,10 +167,16 @@ result<void> virtual_nodes::join(uint64_t key, uint64_t at) {
   return start_with(key, std::move(with));
 }
 
-result<shared_bytes> virtual_nodes::ask_to_join(uint64_t at, const shared_bytes& request) {
+result<shared_bytes> virtual_nodes::ask_desk(uint64_t at, std::string_view desk,
+                                             const shared_bytes& request) {
+  if (plan_) { // In place of the node that has taken `caucus init`.
+    const auto asked = caucus::cluster::read_entry_request(request.view());
+    plan_->ids = {{asked->process, parse_endpoint(asked->address)->port}};
+    return shared_bytes::copy_of(to_bytes(caucus::cluster::entry_answer{.plan = *plan_}));
+  }
   const auto answer = std::make_shared<std::optional<result<shared_bytes>>>();
   if (is_running(at)) {
-    (*node_of(at).cluster_service())->welcome(request.view(), [answer](const auto& x) {
+    (*node_of(at).cluster_service())->admit(desk, request.view(), [answer](const auto& x) {
       *answer = x;
     });
     run_until([&] { return answer->has_value(); }, std::chrono::seconds{1});

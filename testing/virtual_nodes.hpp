@@ -36,9 +36,10 @@ public:
   /// Starts the node on its disk, whatever state that is in.
   result<void> start(uint64_t id);
   /// Starts a node as with `--join-at` of the node `at`. `key` stands for it here, and is its port;
-  /// the
-  /// cluster chooses its id.
+  /// the cluster chooses its id.
   result<void> join(uint64_t key, uint64_t at);
+  /// Starts all nodes as `caucus init` does. From then on they start with `join`.
+  result<void> init();
   /// The power fails: the node is gone at once, and of what it hadn't synced a subset is kept.
   void crash(uint64_t id);
   /// An orderly stop.
@@ -85,6 +86,10 @@ public:
   using group_term = std::pair<std::string, uint64_t>;
   [[nodiscard]] const std::map<group_term, uint64_t>& leaders() const noexcept { return leaders_; }
 
+protected:
+  /// Adds a line to the log of all nodes.
+  void note(uint64_t id, std::string_view line);
+
 private:
   class recording_events;
 
@@ -94,11 +99,10 @@ private:
 
   void add_machine(uint64_t id);
   result<void> start_with(uint64_t id, node_options with);
-  result<shared_bytes> ask_to_join(uint64_t at, const shared_bytes& request);
+  result<shared_bytes> ask_desk(uint64_t at, std::string_view desk, const shared_bytes& request);
   std::shared_ptr<node_environment> make_environment(uint64_t id);
   /// That has passed, as other machines have it.
   [[nodiscard]] int64_t now_ns() const;
-  void note(uint64_t id, std::string_view line);
 
   options how_;
   rng random_;
@@ -117,6 +121,7 @@ private:
   std::map<uint64_t, std::shared_ptr<node_runtime>> nodes_;
   std::map<uint64_t, uint64_t> directories_; ///< How often each was changed.
   std::map<std::string, caf::strong_actor_ptr> published_;
+  std::optional<caucus::cluster::founding_plan> plan_; ///< During `init`.
 };
 
 /// A hash that goes on from another.

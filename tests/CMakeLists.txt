@@ -162,6 +162,8 @@ add_test(NAME "cluster: 1000 groups for 30 minutes" COMMAND test_cluster --test-
 set_tests_properties("cluster: 1000 groups for 30 minutes" PROPERTIES LABELS slow TIMEOUT 3600
                      ENVIRONMENT "CAUCUS_SEEDS=1;CAUCUS_GROUPS=1000;CAUCUS_SECONDS=1800")
 
+add_subdirectory(cluster_sim)
+
 # The tests that users write, and that what they write them with keeps its word.
 caucus_unit_tests(examples LINK caucus::testing LABELS actors)
 caucus_unit_tests(testing LINK caucus::testing LABELS actors)

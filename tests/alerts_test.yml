@@ -165,6 +165,9 @@ tests:
       - {series: 'caucus_certificate_expiry_timestamp_seconds{job="shop",instance="a"}', values: "866400x80"}
       - {series: 'process_open_fds{job="shop",instance="a"}', values: "90x80"}
       - {series: 'process_max_fds{job="shop",instance="a"}', values: "100x80"}
+      - {series: 'caucus_catalog_has_majority{job="shop",instance="a"}', values: "0x80"}
+      - {series: 'caucus_placed_groups_troubled{job="shop",instance="a",trouble="lost"}', values: "1x80"}
+      - {series: 'caucus_placed_groups_troubled{job="shop",instance="a",trouble="repair"}', values: "2x80"}
     alert_rule_test:
       - eval_time: 40m
         alertname: CaucusGroupsOutOfService
@@ -189,12 +192,15 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples:
+          - {labels: '{alertname="CaucusCatalogUnavailable"}', value: 1}
           - {labels: '{alertname="CaucusCertificateExpires"}', value: 1}
           - {labels: '{alertname="CaucusCommandsFail"}', value: 1}
           - {labels: '{alertname="CaucusCommandsSlow"}', value: 1}
           - {labels: '{alertname="CaucusDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="CaucusDiskFull"}', value: 1}
           - {labels: '{alertname="CaucusFewFilesLeft"}', value: 1}
+          - {labels: '{alertname="CaucusGroupsDegraded"}', value: 1}
+          - {labels: '{alertname="CaucusGroupsLost"}', value: 1}
           - {labels: '{alertname="CaucusGroupsOutOfService"}', value: 1}
           - {labels: '{alertname="CaucusLeadersChange"}', value: 1}
           - {labels: '{alertname="CaucusLogSyncSlow"}', value: 1}

@@ -19,9 +19,10 @@ constexpr size_t hello_reason_bytes_max = 600;
 constexpr uint32_t hello_fields = 11; ///< Of version 1.
 constexpr uint32_t hello_reply_fields = 12;
 constexpr uint32_t introduction_fields = 4; ///< What version 2 adds to both.
+constexpr uint32_t catalog_fields = 3;      ///< What version 3 adds.
 
 constexpr uint32_t fields_in(uint16_t version, uint32_t at_first) {
-  return version < 2 ? at_first : at_first + introduction_fields;
+  return at_first + (version < 2 ? 0 : introduction_fields) + (version < 3 ? 0 : catalog_fields);
 }
 
 void pack_text(packer& out, std::string_view text) {
@@ -56,6 +57,11 @@ void pack_introduction(packer& out, uint16_t version, const introduction& x) {
   else
     out.pack_false();
   out.pack_uint64(x.knows.value());
+  if (version < 3)
+    return;
+  out.pack_uint64(x.catalog);
+  out.pack_uint64(x.recorded.value());
+  out.pack_uint64(x.recorded_version);
 }
 
 /// The peer's text goes into our log: it must not bring line breaks of its own.
@@ -86,6 +92,11 @@ bool read_introduction(msgpack_reader& in, uint16_t version, introduction& x) {
   x.replaces = directory_id{in.read_uint()};
   x.is_blank = in.read_bool();
   x.knows = directory_id{in.read_uint()};
+  if (version >= 3) {
+    x.catalog = in.read_uint();
+    x.recorded = directory_id{in.read_uint()};
+    x.recorded_version = in.read_uint();
+  }
   if (speaks == 0 || speaks > UINT16_MAX)
     return false;
   x.speaks = static_cast<uint16_t>(speaks);
@@ -216,9 +227,10 @@ result<void> check_hello(const hello& x, const node_identity& self) {
   if (auto common = check_common(x.from, x.version, x.oldest_version, self); !common)
     return common;
   if (x.to != self.node)
-    return error{errc::identity_mismatch, describe(x.from) + " dialled node "
-                                            + std::to_string(x.to.value()) + " and reached "
-                                            + describe(self) + ": check the addresses"};
+    return error{
+      errc::identity_mismatch,
+      describe(x.from) + " dialled node " + std::to_string(x.to.value()) + " and reached "
+        + (self.node ? describe(self) + ": check the addresses" : "a process that has no id yet")};
   if (x.role == peer_role::client)
     return error{errc::identity_mismatch,
                  describe(self) + " serves only members on this port, not clients"};

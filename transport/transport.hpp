@@ -25,6 +25,12 @@ struct introduction {
   bool is_blank = false; ///< It replaces another one and votes in no group yet.
   directory_id knows; ///< The peer's directory as the speaker knows it; 0: it never met the peer.
 
+  // From version 3 on.
+  uint64_t catalog = 0; ///< The random mark of the speaker's catalog; 0: it has none.
+  /// The peer's directory as that catalog has it, and the newest version that it has announced.
+  directory_id recorded{};
+  uint64_t recorded_version = 0;
+
   friend bool operator==(const introduction&, const introduction&) = default;
 };
 

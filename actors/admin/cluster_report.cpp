@@ -1,7 +1,10 @@
 #include "actors/admin/cluster_report.hpp"
 
-#include "actors/cluster/switchboard.hpp"
-#include "membership/quorum.hpp"
+#include "actors/admin/availability.hpp"
+#include "actors/admin/catalog_health.hpp"
+#include "actors/admin/sentences.hpp"
+#include "actors/cluster/cluster_context.hpp"
+#include "actors/cluster/rules/group_health.hpp"
 #include "transport/http/percent.hpp"
 
 #include <nlohmann/json.hpp>
@@ -19,7 +22,7 @@ std::string as_body(const ordered_json& x) {
 
 std::string progress_of(uint64_t id, const cluster::node_record& x) {
   if (x.state == cluster::node_state::active)
-    return {};
+    return x.storage.is_full ? node_name(id) + " has a full disk, and gets no replicas" : "";
   if (x.state == cluster::node_state::draining && x.replicas == 0)
     return node_name(id) + " is drained";
   const auto told = node_name(id) + " is " + std::string{to_string(x.state)};
@@ -29,78 +32,111 @@ std::string progress_of(uint64_t id, const cluster::node_record& x) {
                + std::to_string(std::max(x.replicas, x.replicas_before)) + " replicas are left";
 }
 
-std::string directory_problem(const node_context& node, const group_gauge* gauge) {
-  const auto members = gauge != nullptr ? gauge->members() : nullptr;
-  if (!members)
+std::string catalog_problem(const node_context& node) {
+  const auto gauge = node.own_board.find(std::string{directory_name});
+  if (!gauge || !gauge->members())
     return node.cluster.all().empty() ? ""
-                                      : "the cluster has no directory yet: it gets one when all "
-                                        "its nodes run this release and are connected";
+           : node.past->is_first()    ? "the cluster has no catalog yet: it gets one when all its "
+                                        "nodes run this release and are connected"
+                                      : "this node hasn't found the cluster's catalog yet";
   if (gauge->has_failed)
-    return "the directory has stopped on this node: see its log, and restart it";
-  const auto vote = [&](node_id id) {
-    return cluster::is_alive(node, id.value()) ? membership::vote::granted
-                                               : membership::vote::refused;
-  };
-  if (membership::tally_votes(*members, vote) == membership::vote_result::won)
+    return "the catalog has stopped on this node: see its log, and restart it";
+  const auto voters = catalog_voters::of(node);
+  if (voters.all.empty())
+    return "this node hasn't read the cluster's catalog yet: that needs a majority of its voters";
+  if (voters.have_majority())
     return {};
-  return "the directory needs a majority of the nodes "
-         + membership::founded_by(members->voters).members
-         + ": until then nodes and groups can't be added, moved or deleted";
-}
-
-cluster::node_set connected_nodes(const node_context& node, const cluster::roster& all) {
-  cluster::node_set found;
-  for (const auto& known : all.nodes)
-    if (cluster::is_alive(node, known.first))
-      found.insert(known.first);
-  return found;
-}
-
-bool lacks_majority(const cluster::group_record& x, const cluster::node_set& connected) {
-  int balance = 0;
-  for (const auto& at : x.places)
-    if (!at.is_learner && !at.is_arriving)
-      balance += connected.contains(at.node) ? 1 : -1;
-  return balance <= 0;
+  return "the catalog needs a majority of the nodes "
+         + membership::founded_by(gauge->members()->voters).members
+         + ": until then nodes and groups can't be added, moved or deleted. If too many have lost "
+           "their data, run 'caucus recover --catalog'";
 }
 
 /// Also those of which the asked node has no replica.
-std::string unreachable_groups(const cluster::directory_copy& copy,
-                               const cluster::node_set& connected) {
-  constexpr size_t at_a_time = 1000; // Commands need the copy, too.
-  size_t count = 0;
-  std::string first;
-  if (connected.size() == copy.all()->nodes.size())
-    return {};
-  for (auto some = copy.list("", "", at_a_time); !some.empty();
-       some = copy.list("", some.back().first, at_a_time))
-    for (const auto& [name, group] : some)
-      if (is_placed(group->generation) && group->runs() && lacks_majority(*group, connected)
-          && count++ == 0)
-        first = name;
-  return count == 0 ? ""
-                    : "placed groups without a majority of their nodes: " + std::to_string(count)
-                        + ", such as '" + first + "' (caucus groups --all)";
+std::string describe_troubled(const troubled_groups& x) {
+  std::string text;
+  for (const auto& [those, words] :
+       {std::pair{&x.lost, "lost groups"},
+        std::pair{&x.without_majority, "placed groups without a majority of their nodes"},
+        std::pair{&x.repairing, "groups that lack a replica"},
+        std::pair{&x.deleting, "pending deletions"}})
+    if (those->count != 0)
+      text += (text.empty() ? "" : "; ") + std::string{words} + ": " + std::to_string(those->count)
+              + ", such as '" + those->first + "'";
+  return text.empty() ? text : text + " (caucus groups --all)";
 }
 
-ordered_json describe_record(const cluster::node_set& connected, const std::string& name,
-                             const cluster::group_record& x) {
+std::string_view state_of(const cluster::node_list& all, const cluster::group_record& x) {
+  return x.state == cluster::group_state::deleting      ? "deleting"
+         : x.places.empty() || cluster::is_lost(all, x) ? "lost"
+         : x.state == cluster::group_state::open        ? "open"
+                                                        : "closed";
+}
+
+ordered_json describe_record(const cluster::node_list& all, const cluster::node_set& connected,
+                             const std::string& name, const cluster::group_record& x) {
   cluster::node_set nodes;
-  for (const auto& at : x.places)
+  cluster::node_set missing;
+  for (const auto& at : x.places) {
     if (!at.is_arriving)
       nodes.insert(at.node);
+    if (at.state == cluster::replica_state::missing)
+      missing.insert(at.node);
+  }
   return {{"group", name},
           {"encoded", http::to_percent(name)},
           {"generation", revision_of(x.generation)},
           {"is_placed", is_placed(x.generation)},
-          {"state", x.places.empty()                        ? "lost"
-                    : x.state == cluster::group_state::open ? "open"
-                                                            : "closed"},
+          {"state", state_of(all, x)},
           {"replicas", x.replicas},
           {"nodes", nodes},
           {"moves_to", x.wanted},
-          {"lacks_majority", lacks_majority(x, connected)},
-          {"settings", x.settings}};
+          {"lacks_majority", lacks_majority(all, x, connected)},
+          {"settings", x.settings},
+          {"missing", missing},
+          {"has_begun", x.history.phase == cluster::group_phase::running}};
+}
+
+/// Nothing if the group's replicas can say more.
+std::optional<availability> judge_record(const node_context& node, const cluster::node_list& all,
+                                         const std::string& name, const cluster::group_record& x) {
+  using cluster::list_nodes;
+  if (x.state == cluster::group_state::deleting)
+    return availability{.why = as_sentence(cluster::describe_deletion(all, name, x))};
+  if (x.history.phase == cluster::group_phase::importing)
+    return availability{.why = "The group is being restored from a backup.",
+                        .next_step = "If its node has restarted since, restore it again."};
+  if (x.places.empty() || cluster::is_lost(all, x))
+    return availability{.why = as_sentence(cluster::describe_loss(all, name, x)),
+                        .next_step =
+                          std::string{"'caucus recover --group GROUP' shows what is left of it. "}
+                          + "'caucus restore FILE' brings a backup in. Otherwise delete it."};
+  const auto connected = cluster::alive_nodes(node, all);
+  auto silent = x.voters();
+  std::erase_if(silent, [&](uint64_t id) { return connected.contains(id); });
+  const auto* const if_gone =
+    "Start them. If they are lost for good, remove them ('caucus remove'); then the group can be "
+    "recovered, restored or deleted.";
+  if (x.state != cluster::group_state::open)
+    return availability{
+      .why =
+        "The group is closed."
+        + (silent.empty() ? "" : " Of its nodes, these are silent: " + list_nodes(silent) + ".")
+        + (x.needs_repair() ? " It lacks a replica, which is being copied." : ""),
+      .next_step = "'caucus begin' opens it."};
+  if (silent == x.voters())
+    return availability{.why = "All nodes of the group are silent: " + list_nodes(silent) + ".",
+                        .next_step = if_gone};
+  if (lacks_majority(all, x, connected))
+    return availability{.why =
+                          "Too few nodes of the group are connected and have its data. Silent: "
+                          + list_nodes(silent) + ".",
+                        .next_step = if_gone};
+  if (x.history.phase == cluster::group_phase::founding && !catalog_problem(node).empty())
+    return availability{.why =
+                          "The group is new, and takes commands once the catalog has marked it.",
+                        .next_step = as_sentence(catalog_problem(node))};
+  return std::nullopt;
 }
 
 } // namespace
@@ -118,55 +154,68 @@ std::string cluster_report::nodes() const {
                     {"is_voter", members && members->is_voter(node_id{id})},
                     {"replicas", x.replicas},
                     {"kinds", x.kinds},
-                    {"progress", progress_of(id, x)}});
+                    {"progress", progress_of(id, x)},
+                    {"is_full", x.storage.is_full}});
   return as_body({{"node", node.options.id.value()},
                   {"leader", gauge ? gauge->leader.load() : 0},
-                  {"problem", directory_problem(node, gauge.get())},
+                  {"problem", catalog_problem(node)},
                   {"nodes", std::move(list)},
                   {"removed", all->removed},
                   {"groups", copy.size()},
                   {"moving", all->moving},
                   {"obstacle", all->obstacle},
-                  {"unreachable", unreachable_groups(copy, connected_nodes(node, *all))}});
+                  {"unreachable", describe_troubled(troubled_groups::of(node))}});
 }
 
 std::string cluster_report::groups(const std::string& prefix, const std::string& after,
                                    size_t limit) const {
-  const auto connected = connected_nodes(node, *copy.all());
+  const auto connected = cluster::alive_nodes(node, *copy.all());
   const auto found = copy.list(prefix, after, limit + 1);
   auto list = ordered_json::array();
   for (size_t i = 0; i < std::min(limit, found.size()); ++i)
-    list.push_back(describe_record(connected, found[i].first, *found[i].second));
+    list.push_back(describe_record(*copy.all(), connected, found[i].first, *found[i].second));
   return as_body({{"groups", std::move(list)},
                   {"next", found.size() > limit ? http::to_percent(found[limit - 1].first) : ""}});
 }
 
 std::string cluster_report::why_unasked(const std::string& name) const {
-  const auto found = copy.find(name);
-  if (!found || !is_placed(found->generation))
-    return {};
-  const auto say = [&](const std::string& why, const char* next_step) {
-    return as_body(
-      {{"group", name}, {"is_available", false}, {"why", why}, {"next_step", next_step}});
-  };
-  if (found->places.empty())
-    return say("The group has lost all its replicas.", "Delete it.");
-  if (found->state != cluster::group_state::open)
-    return say("The group is closed.", "'caucus begin' opens it.");
-  std::string silent;
-  for (const auto id : found->voters()) {
-    if (cluster::is_alive(node, id))
-      return {};
-    silent += (silent.empty() ? "" : ", ") + node_name(id);
+  std::optional<availability> verdict;
+  if (const auto found = copy.find(name); found && is_placed(found->generation)) {
+    verdict = judge_record(node, *copy.all(), name, *found);
+  } else if (name == directory_name) {
+    const auto problem = catalog_problem(node);
+    verdict = {problem.empty(),
+               as_sentence(problem.empty() ? "the catalog has a majority" : problem)};
   }
-  return say("All nodes of the group are silent: " + silent + ".",
-             "Start them. If they are lost for good, delete the group.");
+  return !verdict ? ""
+                  : as_body({{"group", name},
+                             {"is_available", verdict->is_available},
+                             {"why", verdict->why},
+                             {"next_step", verdict->next_step}});
+}
+
+std::string cluster_report::recovery(const cluster::recovery_plan& plan) const {
+  auto replicas = ordered_json::array();
+  for (const auto& [id, log] : plan.replicas)
+    replicas.push_back({{"node", id},
+                        {"last", log.last},
+                        {"last_term", log.last_term},
+                        {"committed", log.committed},
+                        {"has_vote", log.has_vote}});
+  const auto all = copy.all();
+  const auto* survivor = all->find(plan.survivor);
+  return as_body({{"replicas", std::move(replicas)},
+                  {"survivor", plan.survivor},
+                  {"address", survivor != nullptr ? survivor->address : ""},
+                  {"lost", plan.lost},
+                  {"removes", plan.silent},
+                  {"is_done", plan.is_done}});
 }
 
 std::string cluster_report::group(const std::string& name, bool was_placed) const {
   const auto found = copy.find(name);
   return as_body(
-    found ? describe_record(connected_nodes(node, *copy.all()), name, *found)
+    found ? describe_record(*copy.all(), cluster::alive_nodes(node, *copy.all()), name, *found)
           : ordered_json{{"group", name}, {"state", was_placed ? "deleted" : "forgotten"}});
 }
 

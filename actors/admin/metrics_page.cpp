@@ -1,5 +1,6 @@
 #include "actors/admin/metrics_page.hpp"
 
+#include "actors/admin/catalog_health.hpp"
 #include "actors/admin/metrics_process.hpp"
 
 namespace caucus {
@@ -40,6 +41,22 @@ void tell_process(metrics_text& to) {
   to.tell("process_max_fds", gauge, "How many may be open.", now.open_files_max);
 }
 
+void tell_catalog(metrics_text& to, const node_context& node) {
+  const auto voters = catalog_voters::of(node);
+  if (voters.all.empty())
+    return;
+  to.tell("caucus_catalog_has_majority", gauge,
+          "0: too few of the catalog's voters are connected and have their data.",
+          voters.have_majority() ? 1 : 0);
+  const auto troubled = troubled_groups::of(node);
+  to.begin("caucus_placed_groups_troubled", gauge,
+           "Placed groups of the whole cluster, open or closed, by their trouble.");
+  to.add({{"trouble", "lost"}}, troubled.lost.count);
+  to.add({{"trouble", "majority"}}, troubled.without_majority.count);
+  to.add({{"trouble", "repair"}}, troubled.repairing.count);
+  to.add({{"trouble", "deletion"}}, troubled.deleting.count);
+}
+
 void tell_unready(metrics_text& to, const unready_groups::summary& unready) {
   to.begin("caucus_groups_unready", gauge,
            "Groups that can't serve anybody here, by what they lack.");
@@ -56,6 +73,7 @@ http::response metrics_page::answer(bool is_ready) {
   metrics_text told;
   tell_node(told, is_ready);
   tell_groups(told);
+  tell_catalog(told, node_);
   tell_commands(told);
   tell_storage(told);
   tell_process(told);

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/admin/steering_desk.hpp"
-#include "actors/cluster/commands.hpp"
+#include "actors/cluster/catalog/commands.hpp"
 
 #include <functional>
 #include <string>
@@ -17,6 +17,7 @@ class service;
 ///
 ///     POST /v1/groups/NAME/transfer, step-down, snapshot, members
 ///   POST /v1/groups/NAME/begin, close, delete, hold, release
+///   POST /v1/groups/NAME/recover, upload, restore; GET /v1/groups/NAME/recover
 ///   POST /v1/nodes/ID/drain, leave, remove, keep
 ///   GET  /v1/cluster, /v1/cluster/groups
 ///     POST /v1/log-level
@@ -44,8 +45,10 @@ public:
 private:
   /// Answers what mustn't be done, whatever the request says.
   bool is_refused(const http::exchange_ptr& x, std::string_view method) const;
-  /// What concerns the directory (steering_cluster.cpp).
+  /// What concerns the catalog (steering_cluster.cpp).
   bool serve_cluster(const http::exchange_ptr& x) const;
+  /// The ways out of a lost majority (steering_recovery.cpp).
+  bool serve_recovery(const http::exchange_ptr& x) const;
   void show_cluster(const http::exchange_ptr& x) const;
   void change_level(const http::exchange_ptr& x) const;
   void change_group(const http::exchange_ptr& x, std::string_view name,

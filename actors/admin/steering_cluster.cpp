@@ -1,11 +1,10 @@
 #include "actors/admin/cluster_report.hpp"
+#include "actors/admin/cluster_requests.hpp"
 #include "actors/admin/page_visit.hpp"
 #include "actors/admin/refused_request.hpp"
 #include "actors/admin/steering.hpp"
 #include "actors/cluster/service.hpp"
 #include "transport/http/percent.hpp"
-
-#include <charconv>
 
 namespace caucus {
 
@@ -14,58 +13,26 @@ namespace caucus {
 namespace {
 
 using cluster::group_verb;
-using cluster::node_wish;
+using cluster::node_request;
 
-constexpr auto node_wishes =
-  std::to_array<std::pair<std::string_view, node_wish>>({{"drain", node_wish::drain},
-                                                         {"leave", node_wish::leave},
-                                                         {"remove", node_wish::remove},
-                                                         {"keep", node_wish::keep}});
-constexpr auto group_wishes =
+constexpr auto node_verbs =
+  std::to_array<std::pair<std::string_view, node_request>>({{"drain", node_request::drain},
+                                                            {"leave", node_request::leave},
+                                                            {"remove", node_request::remove},
+                                                            {"keep", node_request::keep}});
+constexpr auto placed_group_verbs =
   std::to_array<std::pair<std::string_view, group_verb>>({{"begin", group_verb::begin},
                                                           {"close", group_verb::close},
                                                           {"delete", group_verb::erase},
                                                           {"hold", group_verb::hold},
                                                           {"release", group_verb::release}});
 
-/// Of the path `ROOT/WHAT/VERB`.
-template <class Verb, size_t Count>
-std::optional<std::pair<std::string_view, Verb>>
-wish_in(std::string_view path, std::string_view root,
-        const std::array<std::pair<std::string_view, Verb>, Count>& verbs) {
-  const auto slash = path.find('/', root.size());
-  for (const auto& [word, verb] : verbs)
-    if (path.starts_with(root) && slash != std::string_view::npos && path.substr(slash + 1) == word)
-      return std::pair{path.substr(root.size(), slash - root.size()), verb};
-  return std::nullopt;
-}
-
-/// 0 if it is none.
-uint64_t whole_number(std::string_view text) {
-  uint64_t number = 0;
-  return std::from_chars(text.data(), text.data() + text.size(), number).ptr
-             == text.data() + text.size()
-           ? number
-           : 0;
-}
-
-cluster::callback<uint64_t> answering_with(const http::exchange_ptr& x,
-                                           std::function<std::string()> body) {
-  return [x, body = std::move(body)](const result<uint64_t>& told) {
-    if (told)
-      return x->answer(json_answer(body()));
-    const auto& why = told.reason();
-    const bool is_wrong = why.code == errc::invalid_argument || why.code == errc::invalid_option;
-    x->answer(is_wrong ? refused_request(400, why) : refused_request(refusal(why.code, why.what)));
-  };
-}
-
 } // namespace
 
 bool steering::serve_cluster(const http::exchange_ptr& x) const {
   const auto& path = x->asked().path;
   if (const auto asked =
-        wish_in(path, "/v1/groups/", std::array{std::pair{std::string_view{"why"}, true}});
+        match_verb(path, "/v1/groups/", std::array{std::pair{std::string_view{"why"}, true}});
       asked && how_.cluster && x->asked().method == "GET") {
     const auto told = cluster_report{*how_.node, (*how_.cluster)->copy()}.why_unasked(
       http::from_percent(asked->first).value_or(""));
@@ -73,8 +40,8 @@ bool steering::serve_cluster(const http::exchange_ptr& x) const {
       x->answer(json_answer(told));
     return !told.empty();
   }
-  const auto of_node = wish_in(path, "/v1/nodes/", node_wishes);
-  const auto of_group = wish_in(path, "/v1/groups/", group_wishes);
+  const auto of_node = match_verb(path, "/v1/nodes/", node_verbs);
+  const auto of_group = match_verb(path, "/v1/groups/", placed_group_verbs);
   const bool reads = path == "/v1/cluster" || path == "/v1/cluster/groups";
   if (!reads && !of_node && !of_group)
     return false;

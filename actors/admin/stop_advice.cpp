@@ -2,6 +2,7 @@
 
 #include "actors/admin/sentences.hpp"
 #include "actors/admin/stop_risk.hpp"
+#include "base/generation.hpp"
 
 #include <algorithm>
 
@@ -29,7 +30,8 @@ std::string describe_silence(const stop_risk& x, const stop_question& asked) {
 std::string describe_risk(const stop_question& asked, const stop_risk& x) {
   using enum stop_risk::kind;
   const auto node = name_nodes({asked.node});
-  const auto group = "group '" + in_short(x.group) + "'";
+  const auto group =
+    x.group == directory_name ? "the cluster's catalog" : "group '" + in_short(x.group) + "'";
   const auto others = x.nodes.empty() ? std::string{"another node"} : name_nodes(x.nodes);
   switch (x.what) {
     case behind: return group + describe_wait_for(x);

@@ -1,5 +1,6 @@
 #include "actors/admin/stop_page.hpp"
 
+#include "actors/admin/catalog_health.hpp"
 #include "actors/admin/page_errors.hpp"
 
 #include <nlohmann/json.hpp>
@@ -56,6 +57,7 @@ struct stop_page::survey {
 struct stop_page::inquiry {
   page_visit visit;
   stop_question question;
+  stop_risks unseen; ///< Of the catalog and of closed groups, which no leader is asked about.
   std::map<node_id, std::pair<std::string, uint64_t>> leaders; ///< How many they lead, and one.
   std::mutex mutex;                                            ///< Guards what follows.
   stop_risks found;
@@ -75,7 +77,10 @@ struct stop_page::inquiry {
         groups);
     return told;
   }
-  void answer() const { visit.answer(to_response(question.node, advise(question, found))); }
+  void answer() const {
+    const bool is_unseen = found.at_risk == 0 && unseen.at_risk != 0;
+    visit.answer(to_response(question.node, advise(question, is_unseen ? unseen : found)));
+  }
   /// The last one ends it.
   void take(const stop_risks& x) {
     {
@@ -101,6 +106,7 @@ void stop_page::show(const page_visit& x) {
   const auto asked = std::make_shared<inquiry>();
   asked->visit = x;
   count_groups(*asked);
+  asked->unseen = risks_without_replica(node_);
   ask_others(asked);
 }
 

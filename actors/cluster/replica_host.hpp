@@ -15,6 +15,7 @@ public:
     node_options options; ///< With the group's settings.
     bool is_new = false;  ///< The log doesn't have the descriptor yet.
     bool leads_first = false;
+    bool is_founder = false; ///< It may vote with an empty log.
   };
   struct handles {
     caf::strong_actor_ptr group{};

@@ -1,57 +1,79 @@
 #pragma once
 
-#include "actors/cluster/order_book.hpp"
+#include "actors/cluster/cluster_context.hpp"
+
+#include <caf/actor_system.hpp>
 
 namespace caucus::cluster {
 
-class steward;
+/// What an operator asks for a node.
+enum class node_request : uint8_t { drain, leave, remove, keep };
 
-/// What is asked for a node.
-enum class node_wish : uint8_t { drain, leave, remove, keep };
-
-/// The cluster as the rest of a node sees it. The runtime owns it, and ends its two runners first.
-/// Thread-safe; callbacks run on any thread, and mustn't wait.
+/// The cluster as the rest of a node sees it: it starts the cluster's actors and passes requests to
+/// them. The runtime ends the actors before it destroys this. Thread-safe; callbacks run on any
+/// thread, and mustn't wait.
 class service {
 public:
   struct setup {
+    caf::actor_system& system;
     node_context& node;
     replica_host& host;
-    runner_ptr runner;       ///< May block.
-    runner_ptr calls_runner; ///< On a group worker.
+    spelling::run_queue* own_thread;   ///< For the actors that may block.
+    spelling::run_queue* group_worker; ///< For those on the path of commands.
+    std::function<void(const caf::actor&)> on_spawn;
+    founding_plan plan{};
   };
 
   explicit service(const setup& how);
-  ~service();
-  service(const service&) = delete;
-  service& operator=(const service&) = delete;
 
-  void start(std::vector<persistence::recovered_group> stored);
+  /// `stored`: the catalog and the placed groups, as the log has them.
+  void start(std::vector<persistence::recovered_group> stored, std::set<group_id> deleted);
   void stop();
 
   result<void> offer(const std::string& kind, const handler_table& table);
-  /// `done` hears the generation of the group, if there is one.
-  void submit(order what, const callback<uint64_t>& done);
-  void submit(node_wish what, uint64_t node, const callback<uint64_t>& done);
-  /// A process wants to join: takes a `join_request`, gives a `join_answer`.
-  void welcome(std::string_view request, const callback<shared_bytes>& done);
+  void note_own_group(own_group_opened x) const;
+
+  /// `done` hears the incarnation of the group, if there is one.
+  void submit(std::variant<lookup, node_command, group_command> what,
+              const callback<uint64_t>& done);
+  void submit(node_request what, uint64_t node, const callback<uint64_t>& done);
+  void submit(recovery_request what, const callback<recovery_plan>& done);
+  void submit(backup_part what, const callback<uint64_t>& done);
+  void submit(import_request what, const callback<uint64_t>& done);
+
+  /// Answers a process that isn't a node yet (service_admission.cpp). `desk` is `join_desk_name` or
+  /// `entry_desk_name`.
+  void admit(std::string_view desk, std::string_view request, const callback<shared_bytes>& done);
 
   /// A typed handle, which may outlive the node.
-  caf::strong_actor_ptr make_handle(const std::string& name, uint64_t generation,
+  caf::strong_actor_ptr make_handle(const std::string& name, uint64_t incarnation,
                                     std::span<const handler_row> messages);
   /// What another program talks to; null if the name isn't the cluster's business.
-  caf::strong_actor_ptr front_for_visitor(const std::string& name);
+  caf::strong_actor_ptr proxy_for_visitor(const std::string& name);
 
-  [[nodiscard]] const directory_copy& copy() const noexcept { return at_.copy; }
+  [[nodiscard]] const catalog_copy& copy() const noexcept { return *context_.copy; }
 
 private:
   [[nodiscard]] result<void> check(const group_command& x) const;
-  void post(order what, std::chrono::milliseconds patience, const callback<uint64_t>& done);
-  caf::strong_actor_ptr make_front(const std::string& name, uint64_t generation,
+  /// Limits how many requests wait.
+  template <class T, class Actor, class Request>
+  void post(const Actor& whom, Request what, const callback<T>& done);
+  void post(catalog_request what, const callback<uint64_t>& done);
+  caf::strong_actor_ptr make_proxy(const std::string& name, uint64_t incarnation,
                                    std::span<const handler_row> messages);
 
-  workplace at_;
-  std::unique_ptr<steward> steward_;
-  std::shared_ptr<budget> orders_;
+  void answer_join(const join_request& x, const callback<shared_bytes>& done);
+  void answer_entry(const entry_request& x, const callback<shared_bytes>& done);
+  void give_new_id(const std::string& address, const callback<uint64_t>& done);
+  [[nodiscard]] result<void> check_cluster_name(const std::string& name) const;
+  [[nodiscard]] address_book known_addresses() const;
+  [[nodiscard]] join_answer admission_of(uint64_t id) const;
+
+  caf::actor_system& system_;
+  cluster_context context_;
+  const founding_plan plan_;
+  std::vector<caf::actor> actors_;
+  std::shared_ptr<budget> requests_;
   std::shared_ptr<std::atomic<bool>> is_stopped_ = std::make_shared<std::atomic<bool>>(false);
   std::mutex mutex_; ///< Guards what follows.
   std::map<std::string, const handler_row*> offered_;

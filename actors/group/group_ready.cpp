@@ -37,9 +37,9 @@ void group_replica::flush() {
     read_clocks();
     auto todo = how_.core.take_ready(now_);
     execute(todo);
-    if (was_newcomer_ && !how_.core.is_newcomer())
-      note_vote();
   }
+  if (!fault_ && was_newcomer_ && !how_.core.is_newcomer())
+    note_vote();
   note_needs();
   note_stop();
 }
@@ -106,7 +106,9 @@ void group_replica::heed_notices(const std::vector<raft::entry_ptr>& appended) {
 }
 
 void group_replica::note_vote() {
-  was_newcomer_ = false;
+  gauge_->is_newcomer = was_newcomer_ = false;
+  if (!was_demoted_)
+    node_->past->note_founding();
   node_->past->note_vote();
   if (!node_->past->is_first() && is_shown())
     node_->log().info("group=" + how_.descriptor.name + " event=votes_again");
@@ -115,6 +117,8 @@ void group_replica::note_vote() {
 void group_replica::announce_members() {
   auto core = how_.core.describe();
   members_ = core.members;
+  was_demoted_ = was_demoted_ || !members_->is_voter(node_->options.id);
+  how_.awaits_catalog = how_.awaits_catalog && !members_->is_member(node_->options.id);
   gauge_->tell_members(members_);
   note_lack();
   const auto generation = how_.descriptor.generation;
@@ -149,6 +153,8 @@ void group_replica::announce(const raft::soft_state& changed) {
     ++how_.metrics->leader_changes;
   }
   gauge_->leader = changed.leader.value();
+  if (changed.role == raft::role::leader && is_shown() && node_->on_elected)
+    node_->on_elected(how_.descriptor.name, how_.descriptor.generation);
   search_.follow(changed, waited_ns_);
   publish(changed.term, changed.leader);
 }
@@ -158,7 +164,10 @@ void group_replica::settle(const raft::ready& todo) {
     pending_.place(found.request, found.place, handed_out_);
   std::optional<std::string> wait;
   for (auto& refused : todo.refused) {
-    auto result = explain(refused, wait);
+    auto result =
+      how_.awaits_catalog && refused.reason == errc::not_member
+        ? refusal(errc::no_leader, "the cluster hasn't made this node a member of the group yet")
+        : explain(refused, wait);
     if (waits_for_leader(refused.request, result))
       continue;
     if (pending_queries::is_query(refused.request))

@@ -63,7 +63,7 @@ replica_actor::behavior_type group_replica::make_behavior() {
   how_.descriptor.members = {}; // The core has them.
   announce_members();
   ticks_ = node_->ticks.enter(how_.descriptor.group, node_->options.id, replica_actor{this});
-  was_newcomer_ = how_.core.is_newcomer();
+  gauge_->is_newcomer = was_newcomer_ = how_.core.is_newcomer();
   guarded([this] {
     look_for_room();
     look_at_node();
@@ -176,6 +176,8 @@ replica_actor::behavior_type group_replica::make_behavior() {
         report_members();
       });
     },
+    [this](const group_found& x) { guarded([&] { on_found(x); }); },
+    [this](group_left_out) { how_.awaits_catalog = false; },
     [this](const group_view& x) { guarded([&] { on_view(x); }); },
     [this](const group_snapshot_made& x) { guarded([&] { on_snapshot_made(x); }); },
     [this](const group_snapshot_received& x) { guarded([&] { on_snapshot_received(x); }); },
@@ -252,6 +254,8 @@ std::optional<request_id> group_replica::admit(pending_proposals::proposal who) 
 }
 
 void group_replica::propose(raft::command body, pending_proposals::proposal who) {
+  if (holds_commands_ && !fault_)
+    return who.who.answer(refusal(errc::no_leader, "the catalog hasn't marked the new group yet"));
   input_bytes_ += body.payload.size();
   if (auto request = admit(std::move(who)))
     step(raft::propose{*request, std::move(body)});
@@ -332,10 +336,33 @@ void group_replica::on_peer_up(node_id peer) {
 }
 
 void group_replica::look_for_room() {
-  if (const bool has_room = node_->room.is_there(); has_room != knew_room_) {
+  bool has_room = node_->room.is_there();
+  if (!is_shown()) {
+    // The catalog may use a part of what is left of the segment: it tells the node what to delete.
+    if (has_room || !log_bytes_when_full_)
+      log_bytes_when_full_ = has_room ? 0 : node_->log_bytes.load();
+    has_room |= node_->log_bytes - log_bytes_when_full_ < node_->options.segment_bytes / 2;
+  }
+  if (has_room != knew_room_) {
     knew_room_ = has_room;
     step(raft::storage{has_room});
   }
+}
+
+void group_replica::on_found(const group_found& x) {
+  holds_commands_ = x.holds_commands;
+  if (fault_ || !how_.core.is_empty_newcomer())
+    return;
+  if (!x.members.voters.empty()) { // FIFO puts it into the log before this replica's first vote.
+    auto described = how_.descriptor;
+    described.members = x.members;
+    send(node_->wal, wal_describe{std::move(described), true});
+  }
+  step(raft::found_group{x.members});
+  how_.leads_first = x.leads_first;
+  if (x.leads_first)
+    step(raft::campaign{});
+  flush();
 }
 
 void group_replica::look_at_node() {
@@ -345,13 +372,15 @@ void group_replica::look_at_node() {
   }
   if (how_.core.is_newcomer() && node_->past->is_first() && !how_.is_successor)
     step(raft::original{});
+  if (how_.core.is_newcomer() && !node_->past->may_found())
+    step(raft::reached{node_->past->reached(), false});
   note_stop();
 }
 
 void group_replica::on_tick(bool counts) {
   look_for_room();
   if (how_.core.is_newcomer())
-    step(raft::reached{node_->past->reached()});
+    step(raft::reached{node_->past->reached(), node_->past->may_found()});
   for (auto& asked : std::exchange(asked_asleep_, {})) // The others have answered by now.
     step(std::move(asked));
   if (counts)

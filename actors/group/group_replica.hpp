@@ -44,6 +44,8 @@ public:
     bool leads_first = false; ///< Of a new group: it doesn't wait for an election timeout.
     /// It took the place of a replica in the same data directory. Only its leader lets it vote.
     bool is_successor = false;
+    /// It isn't a member yet, but the catalog may make it one. So its callers wait.
+    bool awaits_catalog = false;
   };
 
   group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how,
@@ -64,6 +66,7 @@ private:
   [[nodiscard]] bool is_worth_compressing(size_t bytes) const;
   void on_received(group_received& batch);
   void look_for_room();
+  void on_found(const group_found& x);
   void on_tick(bool counts);
   /// Asks a change of members; a leader that sleeps wakes first, for only then it can tell who is
   /// there.
@@ -216,7 +219,10 @@ private:
   bool is_retiring_ = false;    ///< Its core was told to.
   std::optional<led_groups::standing> told_standing_;
   bool is_armed_ = false;
-  bool knew_room_ = true; ///< On the disk, as the core knows it.
+  bool holds_commands_ = false;
+  bool was_demoted_ = false;         ///< So it isn't a founder, if it began as a newcomer.
+  uint64_t log_bytes_when_full_ = 0; ///< What the node had appended by then; 0: there is room.
+  bool knew_room_ = true;            ///< On the disk, as the core knows it.
   uint16_t knew_level_ = 1;
   uint16_t eager_ticks_ = 0; ///< At which it has campaigned to be the first leader.
   bool was_newcomer_ = false;

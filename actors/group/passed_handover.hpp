@@ -52,7 +52,7 @@ public:
     : batch_answer{{}, 0}, sender_{std::move(sender)}, group_{group}, to_{to}, request_{request} {}
 
   void set(size_t /*position*/, outcome result, spelling::run_queue* /*waker*/) override {
-    if (result.kind != outcome_kind::not_executed)
+    if (result.kind != outcome_kind::not_executed && result.reason != errc::timeout)
       return;
     raft::forward_reply reply{.request = request_,
                               .refused = result.reason,

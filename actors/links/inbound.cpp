@@ -1,6 +1,7 @@
 #include "actors/links/inbound.hpp"
 
 #include "actors/links/said_again.hpp"
+#include "actors/messages/disowning.hpp"
 #include "actors/workers/stand_in.hpp"
 
 #include <caf/send.hpp>
@@ -34,18 +35,23 @@ bool has_restored_again(const transport::node_identity& x, const node_context& h
   const auto& peers = *here.peers;
   const auto known = peers.directory_of(x.node);
   const bool has_met_nobody = x.said.knows == directory_id{} && x.said.replaces == directory_id{};
-  return here.gate->heals() && has_met_nobody && !membership::origin_name(x.founding).empty()
-         && peers.is_of_our_cluster(x) && known != directory_id{} && known != x.directory
-         && !peers.is_connected(x.node) && !peers.is_banned(x.node);
+  return here.gate->heals() && x.said.speaks < feature_level::founding && has_met_nobody
+         && !membership::origin_name(x.founding).empty() && peers.is_of_our_cluster(x)
+         && known != directory_id{} && known != x.directory && !peers.is_connected(x.node)
+         && !peers.is_banned(x.node);
 }
 
 } // namespace
 
 transport::introduction inbound::introduce(node_id to) {
+  const auto recorded = node_.catalog_facts.storage_of(to);
   return {.speaks = node_.gate->speaks(),
           .replaces = node_.past->replaces(),
           .is_blank = node_.past->is_blank(),
-          .knows = node_.peers->directory_told(to, now_ns())};
+          .knows = node_.peers->directory_told(to, now_ns()),
+          .catalog = node_.catalog_facts.mark(),
+          .recorded = recorded.id,
+          .recorded_version = recorded.version};
 }
 
 int64_t inbound::now_ns() const {
@@ -56,12 +62,38 @@ void inbound::on_reached(node_id peer) { node_.past->reach(peer); }
 
 void inbound::on_introduction(const transport::node_identity& peer) { hear_of_past(peer); }
 
+bool inbound::has_other_catalog(const transport::node_identity& peer) const {
+  const auto own = node_.catalog_facts.mark();
+  return own != 0 && peer.said.catalog != 0 && peer.said.catalog != own;
+}
+
+bool inbound::shows_older_cluster(const transport::node_identity& peer) const {
+  const auto& past = *node_.past;
+  const auto founding = node_.peers->founding();
+  if (node_.gate->speaks() < feature_level::founding || !founding.id
+      || peer.founding.id != founding.id || !peer.said.knows || peer.said.knows == past.own())
+    return false;
+  if (past.is_news(peer.said.knows))
+    return past.has_founded() && !has_other_catalog(peer);
+  // A node that has founded its cluster alone has a catalog of its own, too.
+  return past.is_first() && !node_.options.join && node_.options.members.size() == 1
+         && !node_.peers->has_met_anybody();
+}
+
 void inbound::hear_of_past(const transport::node_identity& from) {
   node_.past->reach(from.node);
   if (node_.peers->is_member(from.node)) // Of strangers there may be any number.
-    node_.past->note_cluster(from.node, node_.peers->is_of_our_cluster(from));
+    node_.past->note_cluster(from.node,
+                             node_.peers->is_of_our_cluster(from) && !has_other_catalog(from));
+  if (shows_older_cluster(from))
+    disown_second_cluster(node_, from.node);
+  if (from.founding.id == node_.peers->founding().id && !has_other_catalog(from)) {
+    static_cast<void>(is_old_copy(node_, from.said.recorded, from.said.recorded_version));
+    has_heard_peer_ = has_heard_peer_ || from.said.recorded;
+  }
   const auto before = from.said.knows;
-  if (!node_.past->is_news(before))
+  if (!node_.past->is_news(before) || !node_.past->why_disowned().empty()
+      || (node_.past->has_founded() && node_.gate->speaks() >= feature_level::founding))
     return;
   // Durable before any peer lets us in as the replacement: by then it knows this directory only.
   caf::anon_send(node_.wal, wal_pin_peer{{node_.options.id, before}, {}, [this, before] {
@@ -80,9 +112,22 @@ void inbound::hear_of_past(const transport::node_identity& from) {
 void inbound::agree(const transport::node_identity& with) {
   const auto known = with.said.knows;
   const bool knows_no_other = known == directory_id{} || !node_.past->is_news(known);
-  if (!knows_no_other || !node_.past->agree(with.node))
-    return;
-  caf::anon_send(node_.wal, wal_pin_peer{{node_.options.id, {}}, {}, [this] {
+  if (knows_no_other && node_.past->agree(with.node))
+    become_first();
+}
+
+void inbound::end_listening() {
+  if (node_.past->why_disowned().empty() && node_.past->end_listening())
+    become_first();
+}
+
+void inbound::become_first() {
+  auto founding = membership::founded_by({node_.options.id});
+  if (node_.options.join || node_.options.members.size() != 1 || !node_.peers->found(founding))
+    founding = {}; // Only a node that is alone has waited with it.
+  caf::anon_send(node_.wal, wal_pin_peer{{node_.options.id, {}}, founding, [this, founding] {
+                                           if (founding.id)
+                                             node_.links->adopt(founding);
                                            node_.past->become_first();
                                            tell_groups();
                                          }});
@@ -96,6 +141,15 @@ void inbound::tell_groups() {
 result<void> inbound::on_hello(const transport::node_identity& peer) {
   hear_of_past(peer);
   auto verdict = node_.peers->judge(peer, node_.gate->heals(), now_ns());
+  if ((verdict || node_.peers->is_of_our_cluster(peer)) && has_other_catalog(peer))
+    verdict = error{errc::identity_mismatch,
+                    "node " + std::to_string(peer.node.value()) + " and node "
+                      + std::to_string(node_.options.id.value())
+                      + " belong to clusters that were founded separately: check the address, or "
+                        "wipe the directory of the node that should join the other cluster"};
+  if (const auto why = node_.past->why_disowned(); !why.empty())
+    verdict = error{errc::identity_mismatch,
+                    "node " + std::to_string(node_.options.id.value()) + " says: " + why};
   if (!verdict && has_restored_again(peer, node_))
     verdict = error{errc::identity_mismatch,
                     "node " + std::to_string(peer.node.value())

@@ -42,6 +42,11 @@ public:
   void on_bulk_ready(node_id peer) override;
   void on_bulk_down(node_id peer, const error& reason) override;
 
+  /// Former peers have had the time to dial this node. Any thread.
+  void end_listening();
+  /// Whether a node of this cluster has said hello, or answered one. Any thread.
+  [[nodiscard]] bool has_heard_peer() const noexcept { return has_heard_peer_; }
+
   /// Groups whose deliveries are counted: not many more than are open. I/O thread.
   [[nodiscard]] size_t counted_groups() const noexcept { return waiting_.size(); }
 
@@ -54,7 +59,11 @@ private:
   /// The peer may know another directory of this node than we do.
   void hear_of_past(const transport::node_identity& from);
   void agree(const transport::node_identity& with);
+  void become_first();
   void tell_groups();
+  [[nodiscard]] bool has_other_catalog(const transport::node_identity& peer) const;
+  /// Whether the peer proves that this node has founded a second cluster.
+  [[nodiscard]] bool shows_older_cluster(const transport::node_identity& peer) const;
   /// This node is of that peer's cluster from now on.
   void adopt(const transport::node_identity& from);
   void deliver(node_id from, group_id group, std::vector<raft::message> messages);
@@ -67,6 +76,7 @@ private:
   void drop(size_t messages) noexcept;
 
   node_context& node_;
+  std::atomic<bool> has_heard_peer_{false};
   mutable std::mutex mutex_; ///< Peers come while the transport runs.
   std::map<node_id, peer_link_actor> links_;
   /// Deliveries that a group hasn't looked at, of groups that are or were open. I/O thread.

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <mutex>
+#include <utility>
 
 namespace caucus {
 
@@ -54,7 +55,13 @@ public:
       else
         common = std::min(common, heard->second);
     }
-    return has_all ? common : std::min(common, level_);
+    return has_all ? common : std::min(common, std::max(level_, assumed_));
+  }
+  /// The catalog shows that all nodes have spoken this level, also those that are away now.
+  /// @returns whether that is news.
+  bool assume(uint16_t level) {
+    const std::lock_guard guard{mutex_};
+    return std::exchange(assumed_, level) != level;
   }
   void set(uint16_t level) {
     const std::lock_guard guard{mutex_};
@@ -65,6 +72,7 @@ private:
   mutable std::mutex mutex_;
   const uint16_t speaks_;
   uint16_t level_;
+  uint16_t assumed_ = 0;
   std::map<node_id, uint16_t> heard_; ///< By those who are connected.
 };
 

@@ -21,6 +21,7 @@ struct group_gauge {
 
   std::atomic<raft::role> role{raft::role::follower};
   std::atomic<bool> has_failed{false};
+  std::atomic<bool> is_newcomer{true}; ///< It has no vote yet, or hasn't started.
   std::atomic<bool> is_counted_as_led{false};
   std::atomic<uint64_t> term{0};
   std::atomic<uint64_t> leader{0};         ///< 0: none is known.

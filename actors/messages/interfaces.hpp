@@ -91,6 +91,15 @@ struct group_make_snapshot {
 };
 /// The node knows more of itself or of its cluster (`own_past`, `feature_gate`).
 struct group_node_news {};
+/// The catalog has chosen this replica as a founder, as in `raft::found_group`.
+struct group_found {
+  membership::configuration members{};
+  bool leads_first = false;
+  /// Until the next such message it refuses commands: the catalog hasn't marked the group yet.
+  bool holds_commands = false;
+};
+/// The catalog has the group on other nodes, and this one won't ask to be added.
+struct group_left_out {};
 /// INTERNAL: ends the current batch of inputs with one ready.
 struct group_flush {};
 /// The replica can't go on: it answers what waits, keeps telling its status, and does nothing else.
@@ -102,7 +111,8 @@ using replica_actor =
   with_one_way<group_actor, group_tick, group_received, group_persisted, group_applied,
                group_log_read, group_peer_down, group_peer_up, group_view, group_snapshot_made,
                group_snapshot_received, group_snapshot_sent, group_snapshot_damaged, group_marked,
-               group_make_snapshot, group_node_news, group_flush, group_fault>;
+               group_make_snapshot, group_node_news, group_found, group_left_out, group_flush,
+               group_fault>;
 
 // -- to a machine
 // -----------------------------------------------------------------------------------
@@ -253,12 +263,14 @@ struct node_let_in {
 struct node_ban {
   node_id peer;
 };
+/// INTERNAL: former peers have had the time to dial this node.
+struct node_listened {};
 /// The node is stopping on purpose: deaths from now on are expected.
 struct node_stopping {};
 
 using node_actor = one_way_actor<node_wal_failed, node_watch, node_watch_replica, node_group_failed,
                                  node_members, node_level_heard, node_drop_peer, node_find_unneeded,
-                                 node_let_in, node_ban, node_stopping>;
+                                 node_let_in, node_ban, node_listened, node_stopping>;
 
 } // namespace caucus
 
@@ -304,4 +316,7 @@ CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_find_unneeded)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_let_in)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_stopping)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_ban)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_found)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_left_out)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_listened)
 CAUCUS_END_LOCAL_MESSAGES(caucus_actors)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/log.hpp"
+#include "base/one_line.hpp"
 
 #include <atomic>
 #include <memory>
@@ -24,7 +25,9 @@ public:
   [[nodiscard]] bool enabled(log_level x) const noexcept override {
     return x >= least_ && to_->enabled(x);
   }
-  void write(log_level x, std::string_view line) override { to_->write(x, line); }
+  void write(log_level x, std::string_view line) override {
+    to_->write(x, on_one_line(line)); // Names of groups and clusters are the users' texts.
+  }
 
   /// @returns the level until then.
   log_level set_least(log_level x) noexcept { return least_.exchange(x); }

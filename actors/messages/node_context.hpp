@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/messages/admission.hpp"
+#include "actors/messages/catalog_facts.hpp"
 #include "actors/messages/clock_check.hpp"
 #include "actors/messages/feature_gate.hpp"
 #include "actors/messages/group_board.hpp"
@@ -29,6 +30,9 @@
 namespace caucus {
 
 class snapshot_store;
+namespace cluster {
+class catalog_copy;
+}
 
 /// In place of a group's id, which is odd: the message is a part of a call between two nodes.
 inline constexpr group_id calls_group{2};
@@ -58,6 +62,10 @@ struct node_context {
   member_news news;
   /// Takes the messages for `calls_group`, on the transport's thread. Null: they are dropped.
   std::function<void(group_received)> on_call;
+  /// Hears that a replica here has become its group's leader, on the replica's thread. May be null.
+  std::function<void(const std::string& group, uint64_t generation)> on_elected;
+  caucus::catalog_facts catalog_facts;
+  std::shared_ptr<const caucus::cluster::catalog_copy> catalog; ///< Null below feature level 3.
   /// Shared with machines, which may outlive the node.
   std::shared_ptr<node_metrics> metrics = std::make_shared<node_metrics>();
   leader_lines on_leaders;             ///< In the log.

@@ -5,6 +5,8 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <string>
+#include <utility>
 
 namespace caucus {
 
@@ -20,6 +22,7 @@ public:
            bool is_blank)
     : own_{own}, before_{before}, silent_{std::move(others)}, is_blank_{is_blank} {}
 
+  [[nodiscard]] directory_id own() const noexcept { return own_; }
   [[nodiscard]] bool is_first() const {
     const std::lock_guard guard{mutex_};
     return !before_;
@@ -54,11 +57,69 @@ public:
   /// @returns whether that was the last of them, and all are sure: this directory is the first.
   [[nodiscard]] bool agree(node_id peer) {
     const std::lock_guard guard{mutex_};
-    return silent_.erase(peer) > 0 && silent_.empty() && before_ == own_;
+    return silent_.erase(peer) > 0 && silent_.empty() && before_ == own_ && !is_listening_;
   }
   void become_first() {
     const std::lock_guard guard{mutex_};
     before_.reset();
+  }
+
+  /// A directory that began empty isn't taken for the first before former peers have had the time
+  /// to dial this node.
+  void begin_listening() {
+    const std::lock_guard guard{mutex_};
+    is_listening_ = before_ == own_;
+  }
+  [[nodiscard]] bool is_listening() const {
+    const std::lock_guard guard{mutex_};
+    return is_listening_ && before_ == own_;
+  }
+  /// @returns the same as `agree`. Then the node listens until `become_first`.
+  [[nodiscard]] bool end_listening() {
+    const std::lock_guard guard{mutex_};
+    is_listening_ = silent_.empty() && before_ == own_;
+    return is_listening_;
+  }
+  /// Whether newcomers may found their groups when the other voters are empty or silent.
+  [[nodiscard]] bool may_found() const {
+    const std::lock_guard guard{mutex_};
+    return !before_ || (before_ == own_ && !is_listening_);
+  }
+  /// A replica here has begun its group's history, by an election or with a backup.
+  void note_founding() {
+    const std::lock_guard guard{mutex_};
+    has_founded_ = true;
+  }
+  [[nodiscard]] bool has_founded() const {
+    const std::lock_guard guard{mutex_};
+    return has_founded_;
+  }
+
+  /// Counts up while the node works, and is announced to the catalog once it is durable.
+  [[nodiscard]] uint64_t storage_version() const {
+    const std::lock_guard guard{mutex_};
+    return storage_version_;
+  }
+  void set_storage_version(uint64_t version) {
+    const std::lock_guard guard{mutex_};
+    storage_version_ = version;
+  }
+  /// The directory mustn't serve any more (disowning.hpp). False if that was known before.
+  bool disown(const std::string& why) {
+    const std::lock_guard guard{mutex_};
+    return disowned_.empty() && !(disowned_ = why).empty();
+  }
+  /// Empty: it isn't.
+  [[nodiscard]] std::string why_disowned() const {
+    const std::lock_guard guard{mutex_};
+    return disowned_;
+  }
+  /// For a write that must not come after the record of the disowning.
+  template <class F>
+  void unless_disowned(const F& write) const {
+    const std::lock_guard guard{mutex_};
+    if (disowned_.empty())
+      write();
   }
 
   // Who can be reached, whether or not it talks to us.
@@ -93,6 +154,10 @@ private:
   std::set<node_id> reached_;
   std::set<node_id> foreign_; ///< Under our name, of a cluster that others founded.
   bool is_blank_;
+  bool is_listening_ = false;
+  bool has_founded_ = false;
+  uint64_t storage_version_ = 0;
+  std::string disowned_;
 };
 
 } // namespace caucus

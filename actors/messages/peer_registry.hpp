@@ -116,6 +116,17 @@ public:
     std::lock_guard guard{mutex_};
     return connected_.contains(peer);
   }
+  [[nodiscard]] std::set<node_id> connected() const {
+    std::lock_guard guard{mutex_};
+    std::set<node_id> ids;
+    for (const auto& peer : connected_)
+      ids.insert(peer.first);
+    return ids;
+  }
+  [[nodiscard]] bool has_met_anybody() const {
+    std::lock_guard guard{mutex_};
+    return !directories_.empty() || !claimed_.empty();
+  }
   void note_down(node_id peer, int64_t now_ns = 0) {
     std::lock_guard guard{mutex_};
     if (const auto beside = seconds_.find(peer);
@@ -165,6 +176,16 @@ public:
   [[nodiscard]] membership::founding founding() const {
     std::lock_guard guard{mutex_};
     return founding_;
+  }
+
+  /// This node founds a cluster by itself, unless it has joined one meanwhile.
+  bool found(const membership::founding& x) {
+    std::lock_guard guard{mutex_};
+    if (founding_.id)
+      return false;
+    founding_ = x;
+    is_founding_durable_ = true; // The caller writes it before anything about a peer.
+    return true;
   }
 
   /// Whether all that must be durable before a message of it counts is.

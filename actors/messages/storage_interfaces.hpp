@@ -48,6 +48,7 @@ struct wal_append {
 /// A group's birth. Written before whatever the same sender appends later.
 struct wal_describe {
   persistence::group_descriptor group;
+  bool changes_members = false; ///< The group is there, with an empty log and other first members.
 };
 /// A snapshot that a group has made is durable, a small one once this is; answered with
 /// group_marked. Written before whatever the same sender appends later.

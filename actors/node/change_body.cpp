@@ -203,6 +203,16 @@ result<cluster::group_command> read_begin_body(std::string_view body) {
     });
 }
 
+result<std::string> read_init_body(std::string_view body) {
+  return read_object<std::string>(body, R"({} or {"restore":"/backups/monday"})",
+                                  [](const body_fields& fields) -> result<std::string> {
+                                    if (const auto known = fields.allow_only({"restore"}); !known)
+                                      return known.reason();
+                                    const auto* restore = fields.find("restore");
+                                    return restore == nullptr ? std::string{} : restore->text;
+                                  });
+}
+
 result<log_level> read_level_body(std::string_view body) {
   return read_object<log_level>(
     body, R"({"level":"debug"})", [](const body_fields& fields) -> result<log_level> {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/admin/steering_desk.hpp"
-#include "actors/cluster/commands.hpp"
+#include "actors/cluster/catalog/commands.hpp"
 
 #include <string_view>
 
@@ -13,6 +13,9 @@ result<group_change> read_change_body(std::string_view what, std::string_view bo
 
 /// `{"replicas":3,"nodes":[1,2],"settings":{"snapshot-entries":1000}}`, all optional.
 result<cluster::group_command> read_begin_body(std::string_view body);
+
+/// `{"restore":"/backups/monday"}`, or `{}`. @returns the path.
+result<std::string> read_init_body(std::string_view body);
 
 /// `{"level":"debug"}`
 result<log_level> read_level_body(std::string_view body);

@@ -1,10 +1,10 @@
 #include "actors/node/cluster_restore.hpp"
 
-#include "actors/cluster/directory.hpp"
-#include "actors/cluster/directory_actor.hpp"
-#include "actors/cluster/directory_search.hpp"
-#include "actors/cluster/group_settings.hpp"
-#include "actors/cluster/placement.hpp"
+#include "actors/cluster/catalog/catalog.hpp"
+#include "actors/cluster/catalog_actor.hpp"
+#include "actors/cluster/rules/group_settings.hpp"
+#include "actors/cluster/rules/next_step.hpp"
+#include "actors/cluster/rules/placement.hpp"
 #include "actors/node/backup_index.hpp"
 #include "actors/node/group_founding.hpp"
 #include "actors/storage/backup_reader.hpp"
@@ -28,7 +28,7 @@ public:
     cluster::node_set voters;
     for (const auto& [id, address] : options.members) {
       nodes_.emplace(id.value(), to_string(address));
-      if (voters.size() < cluster::directory_voters_max)
+      if (voters.size() < cluster::catalog_voters_max)
         voters.insert(id.value());
     }
     into.log->add(
@@ -107,18 +107,18 @@ private:
   persistence::opened_wal& into_;
   const uint64_t mark_;
   cluster::address_book nodes_;
-  cluster::directory books_;
+  cluster::catalog books_;
   index_t last_;
 };
 
 } // namespace
 
 result<bool> restore_cluster(persistence::directory& dir, const node_options& options,
-                             const persistence::wal_options& how, logger& log) {
+                             const persistence::wal_options& how, logger& log, uint64_t seed) {
   const auto groups = read_backup_index(options.restore_file);
   if (!groups)
     return groups.reason();
-  const auto origin = origin_of({hash_group(write_backup_index(*groups), 0).value()});
+  const auto origin = origin_of({hash_group(write_backup_index(*groups), 0).value()}, seed);
   auto begun = begin_restored(
     dir, origin, options, how, log,
     [&](persistence::opened_wal& into, const membership::founding& founding) -> result<void> {

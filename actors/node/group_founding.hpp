@@ -17,6 +17,12 @@ inline membership::configuration founding_members(const node_options& options) {
   return members;
 }
 
+/// The newest feature level that the options allow.
+inline uint16_t spoken_level(const node_options& options) {
+  return options.feature_level == 0 ? feature_level::newest
+                                    : static_cast<uint16_t>(options.feature_level);
+}
+
 /// Which cluster the node belongs to; none for one that joins and has met nobody yet. What was
 /// written stays, whatever lists come later: members change, foundings don't.
 membership::founding find_founding(const persistence::wal_recovery& found,

@@ -1,8 +1,8 @@
 #include "actors/node/lone_survivor.hpp"
 
+#include "actors/storage/forced_configuration.hpp"
 #include "base/generation.hpp"
 #include "base/rng.hpp"
-#include "membership/configuration_codec.hpp"
 #include "raft/newcomer.hpp"
 
 #include <algorithm>
@@ -16,23 +16,6 @@ using persistence::recovered_group;
 
 /// What the founding says that a cluster began with. On disk: later starts look for it.
 constexpr std::string_view own_state_words = "its own state (start ";
-
-/// Behind all that the node has, in a term that no other had a leader in, as far as it knows.
-raft::persist_batch make_alone(const recovered_group& x, const membership::configuration& alone) {
-  auto last = std::make_shared<raft::entry>();
-  const auto term = x.hard.term + 1;
-  last->id = {x.last + 1, term};
-  if (!x.tail.empty())
-    last->wall_ns = x.tail.back()->wall_ns;
-  else if (!x.snapshots.empty())
-    last->wall_ns = x.snapshots.front().wall_ns;
-  last->body.kind = raft::entry_kind::configuration;
-  last->body.payload = shared_bytes::copy_of(membership::encode_payload(alone));
-  raft::persist_batch batch;
-  batch.hard = raft::hard_state{term, *alone.voters.begin(), x.hard.commit};
-  batch.entries.push_back(std::move(last));
-  return batch;
-}
 
 } // namespace
 
@@ -81,7 +64,7 @@ result<void> go_on_alone(persistence::opened_wal& node, const membership::config
                   + "\"");
       continue;
     }
-    const auto batch = make_alone(group, alone);
+    const auto batch = forced_configuration(group, alone, group.hard.term + 1);
     into.add_new_beginning(group.descriptor.group, alone);
     into.add(group.descriptor.group, batch);
     if (!is_directory(group.descriptor.generation))

@@ -1,12 +1,12 @@
 #include "actors/node/new_cluster.hpp"
 
+#include "actors/messages/disowning.hpp"
 #include "actors/node/backup_index.hpp"
 #include "actors/node/cluster_restore.hpp"
 #include "actors/node/group_founding.hpp"
 #include "actors/node/lone_survivor.hpp"
 #include "actors/node/required_state.hpp"
 #include "actors/storage/backup_reader.hpp"
-#include "actors/storage/spilling_sink.hpp"
 #include "persistence/log/wal.hpp"
 
 #include <algorithm>
@@ -38,19 +38,6 @@ std::string hex(uint64_t number) { return to_string(cluster_id{number}); }
 /// Ends the reading: nothing is left to do here, and an ordinary start follows.
 error was_done_before() { return {errc::already_exists, "it was done at an earlier start"}; }
 
-/// Names that the option gives. One that has commas of its own was always a single file's.
-std::vector<std::string> split_names(const std::string& names) {
-  std::error_code ignored;
-  std::vector<std::string> found;
-  if (names.empty() || std::filesystem::exists(names, ignored))
-    return names.empty() ? found : std::vector{names};
-  for (size_t begin = 0, end = 0; end != names.npos; begin = end + 1) {
-    end = names.find(',', begin);
-    found.push_back(names.substr(begin, end - begin));
-  }
-  return found;
-}
-
 std::string group_name_of(const persistence::snapshot_reader& backup, const node_options& options) {
   const auto& name = backup.header().group_name;
   return name.empty() ? options.restore_group : name;
@@ -63,22 +50,6 @@ result<void> check_empty(const wal_recovery& found, const std::string& path) {
                "directory " + path + " isn't empty, it holds " + describe_state(found)
                  + ": start without --restore to continue with that, or restore into an empty "
                    "directory"};
-}
-
-/// The backup's content as this node keeps it: in the log, or a file in its directory.
-result<persistence::kept_snapshot> copy(persistence::directory& dir,
-                                        persistence::snapshot_reader& from,
-                                        const persistence::snapshot_header& header) {
-  spilling_sink into{dir, header};
-  for (;;) {
-    auto part = from.next();
-    if (!part)
-      return std::move(part).reason();
-    if (part->empty())
-      return into.finish();
-    if (auto done = into.write(*part); !done)
-      return std::move(done).reason();
-  }
 }
 
 /// A backup's file that is sound, and of the group with this name if there is one.
@@ -103,7 +74,8 @@ result<persistence::snapshot_reader> open_backup(const std::string& path,
     return error{
       errc::invalid_option,
       "--restore " + path
-        + ": the cluster placed this group; restore the folder that 'caucus backup-cluster' wrote"};
+        + ": the cluster placed this group; bring it into a running cluster with 'caucus restore "
+          "FILE --yes', or restore the folder that 'caucus backup-cluster' wrote"};
   if (has_other_name || generation_of(header.group, group) == 0)
     return error{errc::identity_mismatch,
                  "--restore " + path + ": it is a backup of the group "
@@ -127,7 +99,10 @@ result<void> check_forced(const wal_recovery& found, const node_options& options
            || (x.latest_members().members() == alone.members()
                && x.descriptor.members.voters == alone.voters);
   });
-  if (is_alone)
+  const bool is_disowned = std::any_of(found.peers.begin(), found.peers.end(), [](const auto& x) {
+    return x.node == storage_version_key && x.directory.value() == second_cluster_flag;
+  });
+  if (is_alone && !is_disowned)
     return error{errc::already_exists, self + " in " + path
                                          + " is the only member already: start it without "
                                            "--force-new-cluster"};
@@ -144,6 +119,18 @@ error nothing_to_go_on_with(const std::string& directory) {
               "(from a backup) or with --join"};
 }
 
+std::vector<std::string> split_backup_names(const std::string& names) {
+  std::error_code ignored;
+  std::vector<std::string> found;
+  if (names.empty() || std::filesystem::exists(names, ignored))
+    return names.empty() ? found : std::vector{names};
+  for (size_t begin = 0, end = 0; end != names.npos; begin = end + 1) {
+    end = names.find(',', begin);
+    found.push_back(names.substr(begin, end - begin));
+  }
+  return found;
+}
+
 result<backups> open_backups(const node_options& options) {
   backups opened;
   std::error_code ignored;
@@ -155,7 +142,7 @@ result<backups> open_backups(const node_options& options) {
     return opened;
   }
   std::map<std::string, std::string> paths;
-  for (const auto& path : split_names(options.restore_file)) {
+  for (const auto& path : split_backup_names(options.restore_file)) {
     auto file = open_backup(path, options.restore_group);
     if (!file && file.reason().code == errc::not_found) {
       opened.missing = std::move(file).reason();
@@ -173,33 +160,22 @@ result<backups> open_backups(const node_options& options) {
   return opened;
 }
 
-membership::founding_origin origin_of(std::vector<uint64_t> ids) {
+membership::founding_origin origin_of(std::vector<uint64_t> ids, uint64_t seed) {
   std::sort(ids.begin(), ids.end());
   auto id = ids.front(); // On disk and on the wire: never to change.
   for (size_t i = 1; i < ids.size(); ++i)
     id = rng::mix(rng::mix(id) ^ ids[i]);
-  return {id, std::string{ids.size() == 1 ? backup_word : backups_word} + hex(id)};
+  return {id ^ seed, std::string{ids.size() == 1 ? backup_word : backups_word} + hex(id)};
 }
 
 result<void> restore_group(persistence::directory& dir, persistence::snapshot_reader& backup,
                            cluster_id cluster, const persistence::group_descriptor& self,
                            persistence::wal& into) {
-  auto header = backup.header();
-  header.cluster = cluster;
-  header.group = self.group;
-  header.group_name = self.name;
-  const auto last = header.at.last;
-  // As if the last entry had brought them: a configuration of its own, not one that the old members
-  // had a number for.
-  header.at.members = {last.index, std::make_shared<const membership::configuration>(self.members)};
-  auto snapshot = copy(dir, backup, header);
-  if (!snapshot)
-    return std::move(snapshot).reason();
+  auto copied = copy_backup(dir, backup, cluster, self, self.members);
+  if (!copied)
+    return std::move(copied).reason();
   into.add(self);
-  raft::persist_batch begin;
-  begin.snapshot = last;
-  begin.hard = raft::hard_state{last.term, {}, last.index};
-  into.add(header.group, begin, &*snapshot);
+  into.add(self.group, copied->batch, &copied->snapshot);
   return {};
 }
 
@@ -261,9 +237,9 @@ result<bool> restore_backups(persistence::directory& dir, backups& from,
     }
     return result<void>{};
   };
-  auto begun =
-    begin_restored(dir, from.missing.code == errc::none ? result{origin_of(ids)} : from.missing,
-                   options, how, log, write);
+  auto begun = begin_restored(
+    dir, from.missing.code == errc::none ? result{origin_of(ids, from.seed)} : from.missing,
+    options, how, log, write);
   if (!begun || !*begun)
     return begun;
   for (const auto& file : from.files)

@@ -23,8 +23,11 @@ struct backups {
   /// Set if one of them isn't there any more. A node that has begun with a backup needs none.
   error missing;
   bool is_folder = false; ///< Of a whole cluster (cluster_restore.hpp); `files` is empty.
+  uint64_t seed = 0; ///< From `caucus init`: tells this cluster from others with the same backups.
 };
 
+/// The paths that `--restore` gives. A file whose name has commas is a single one.
+std::vector<std::string> split_backup_names(const std::string& names);
 /// Those that the options name, if any.
 result<backups> open_backups(const node_options& options);
 
@@ -44,7 +47,7 @@ result<bool> begin_restored(persistence::directory& dir,
                             const node_options& options, const persistence::wal_options& how,
                             logger& log, const restore_step& write);
 /// Of backups with these ids, in any order.
-membership::founding_origin origin_of(std::vector<uint64_t> ids);
+membership::founding_origin origin_of(std::vector<uint64_t> ids, uint64_t seed = 0);
 /// Durable with the log's next commit.
 result<void> restore_group(persistence::directory& dir, persistence::snapshot_reader& backup,
                            cluster_id cluster, const persistence::group_descriptor& self,

@@ -10,7 +10,7 @@ namespace caucus {
 result<cluster::service*> node_runtime::cluster_service() const {
   if (!cluster_)
     return error{errc::invalid_option,
-                 "this node has no directory of the cluster: its feature-level is below 3"};
+                 "this node has no catalog of the cluster: its feature-level is below 3"};
   return cluster_.get();
 }
 
@@ -37,8 +37,8 @@ result<void> node_runtime::open_replica(persistence::recovered_group& stored, co
   const boot_count life{(rng::mix(recovery_.boot.value() ^ recovery_.directory.value()) + ++lives_)
                         % lives_max};
   auto* home = machine_home(how.table.has_own_thread);
-  const auto opened = add_group(
-    {stored, *std::move(begin), *machine, home, how.options, life, how.is_new, how.leads_first});
+  const auto opened = add_group({stored, *std::move(begin), *machine, home, how.options, life,
+                                 how.is_new, how.leads_first, how.is_founder});
   if (!opened)
     return opened.reason();
   (*opened)->own_thread = how.table.has_own_thread ? home : nullptr;

@@ -1,5 +1,6 @@
 // The second part of node_runtime: groups come.
 
+#include "actors/cluster/service.hpp"
 #include "actors/group/group_replica.hpp"
 #include "actors/group/machine_host.hpp"
 #include "actors/node/group_founding.hpp"
@@ -134,6 +135,13 @@ bool node_runtime::begins_anew(const std::string& name, const error& why) {
   return true;
 }
 
+bool node_runtime::leaves_founding_to_catalog() const {
+  const auto& node = *context_;
+  return node.gate->speaks() >= feature_level::founding
+         && (!node.options.join_at.empty() || node.past->replaces()
+             || (node.catalog_facts.mark() != 0 && node.gate->level() >= feature_level::founding));
+}
+
 persistence::group_descriptor node_runtime::describe_new(const std::string& name) const {
   uint64_t generation = 1;
   for (auto& gone : recovery_.tombstones)
@@ -145,7 +153,9 @@ persistence::group_descriptor node_runtime::describe_new(const std::string& name
   while (std::any_of(recovery_.tombstones.begin(), recovery_.tombstones.end(), is_used))
     ++generation;
   auto members =
-    members_of_new_group(context_->peers->founding(), context_->options, recovery_.groups);
+    leaves_founding_to_catalog()
+      ? membership::configuration{}
+      : members_of_new_group(context_->peers->founding(), context_->options, recovery_.groups);
   if (!members.voters.empty())
     warn_of_founders(name, members.voters);
   return {hash_group(name, generation), generation, name, replica_uid{recovery_.boot.value()},
@@ -200,11 +210,21 @@ result<group_actor> node_runtime::create_group(const std::string& name,
   const bool is_new = stored.descriptor.uid.value() == recovery_.boot.value();
   if (!is_new && has_only_descriptor(stored) && context_->gate->heals())
     stored.hard.voted_for = raft::forgotten_vote;
-  const auto opened =
-    add_group({std::move(stored), *std::move(begin), *machine, machine_home(has_own_thread),
-               context_->options, recovery_.boot, is_new});
+  const bool has_members =
+    !stored.descriptor.members.voters.empty() && stored.hard.voted_for != raft::forgotten_vote;
+  const bool awaits_catalog = !stored.last && !has_members && leaves_founding_to_catalog();
+  const auto opened = add_group({.stored = std::move(stored),
+                                 .begin = *std::move(begin),
+                                 .machine = *machine,
+                                 .machine_home = machine_home(has_own_thread),
+                                 .options = context_->options,
+                                 .life = recovery_.boot,
+                                 .is_new = is_new,
+                                 .awaits_catalog = awaits_catalog});
   if (!opened)
     return opened.reason();
+  if (cluster_)
+    cluster_->note_own_group({name, (*opened)->generation, has_members, known == nullptr});
   if (known) { // The replica has it now.
     known->runs = {};
     known->tail = {};
@@ -286,11 +306,13 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
   auto* handle_actor = static_cast<group_handle*>(handle->get());
 
   auto group = from_disk.descriptor.group;
+  const auto last_entry = from_disk.last_entry(); // Its term moves into the core's state.
   auto state = core_state(from_disk);
   state.applied = begin.loaded ? begin.loaded->at.last.index : index_t{};
   state.lacks_state = begin.lost.code != errc::none;
-  const bool is_successor = may_be_successor(from_disk, context_->gate->heals());
-  state.is_newcomer = !context_->past->is_first() || is_successor;
+  const bool is_successor =
+    parts.awaits_catalog || may_be_successor(from_disk, context_->gate->heals());
+  state.is_newcomer = !parts.is_founder && (!context_->past->is_first() || is_successor);
   const auto skipped =
     skipped_.contains(group) ? skipped_[group] : decltype(skipped_)::mapped_type{};
   auto spawn_machine = [home = parts.machine_home, system = &system_, all = machines_,
@@ -319,7 +341,7 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
                            .core = raft::core{core_of_group, std::move(state)},
                            .boot = parts.life,
                            .is_new = parts.is_new,
-                           .recovered_last = from_disk.last_entry(),
+                           .recovered_last = last_entry,
                            .snapshots = std::move(begin.snapshots),
                            .loaded = std::move(begin.loaded),
                            .backlog = begin.backlog,
@@ -331,7 +353,8 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
                            .options = &options,
                            .metrics = metrics,
                            .leads_first = parts.leads_first,
-                           .is_successor = is_successor};
+                           .is_successor = is_successor,
+                           .awaits_catalog = parts.awaits_catalog};
   auto* home = consensus_home(group.value());
   caf::actor_config config{home};
   auto replica =

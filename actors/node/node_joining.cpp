@@ -1,6 +1,6 @@
-#include "actors/clients/lone_command.hpp"
-#include "actors/cluster/calls.hpp"
+#include "actors/node/join_requests.hpp"
 #include "actors/node/node_runtime.hpp"
+#include "actors/node/waiting_node.hpp"
 #include "persistence/log/segment_catalog.hpp"
 #include "transport/own_address.hpp"
 
@@ -10,42 +10,19 @@ namespace caucus {
 
 namespace {
 
-result<shared_bytes> ask_member(const node_context& node, const endpoint& where,
-                                const shared_bytes& request) {
-  constexpr std::chrono::milliseconds patience{950};
-  const auto& options = node.options;
-  if (node.environment->ask_to_join)
-    return node.environment->ask_to_join(where, request);
-  const auto own = options.tls_cert.empty()
-                     ? result{tls::credentials_ptr{}}
-                     : tls::credentials::open({options.tls_cert, options.tls_key, options.tls_ca},
-                                              options.tls_optional, [](const auto&) {});
-  if (!own)
-    return own.reason();
-  return send_lone_command({where, patience, *own, {}, options.peer_transport},
-                           cluster::join_desk_name, request);
-}
-
 /// `invalid_change`: the cluster says no.
-result<cluster::join_answer> ask_to_join(const node_context& node,
-                                         const cluster::join_request& request) {
-  error all;
+result<cluster::join_answer> ask_any_member(const node_context& node,
+                                            const cluster::join_request& request) {
+  error failures;
   for (const auto& where : node.options.join_at) {
-    const auto told = ask_member(node, where, shared_bytes::copy_of(to_bytes(request)));
-    if (told)
-      return cluster::read_join_answer(told->view());
-    auto [code, why] = told.reason();
-    if (code == errc::no_such_group || code == errc::version_mismatch)
-      why = "that node keeps no directory of its cluster: upgrade all nodes first, or use --join";
-    const auto place = to_string(where) + ": ";
-    all.code = code;
-    all.what.append(all.what.empty() ? "can't join at " : "; nor at ")
-      .append(why.starts_with(place) ? "" : place)
-      .append(why);
-    if (code == errc::invalid_change)
+    const auto answer = ask_to_join(node, where, request);
+    if (answer)
+      return answer;
+    add_join_failure(failures, where, answer.reason());
+    if (failures.code == errc::invalid_change)
       break;
   }
-  return all;
+  return failures;
 }
 
 result<std::string> choose_own_host(const node_options& options, const endpoint& before) {
@@ -76,16 +53,46 @@ result<void> node_runtime::join() {
   if (auto bound = listen_as_joined({}); !bound)
     return bound;
   const auto address = context_->own_address();
-  const auto told =
-    ask_to_join(*context_, {.cluster = options.cluster, .address = to_string(address)});
-  if (!told)
-    return told.reason();
-  // Alone in its list for now: nobody can know an earlier directory of a new id.
-  options.id = node_id{told->node};
+  const auto answer = ask_for_id();
+  if (!answer)
+    return answer.reason();
+  const bool is_founder = answer->plan.seed != 0;
+  const auto& known = is_founder ? answer->plan.nodes : answer->admission.nodes;
+  plan_ = answer->plan;
+  options.id = node_id{answer->admission.node};
   options.members = {{options.id, address}};
-  backups none;
-  const auto opened = open_storage(none);
-  return opened ? take_answer(*told) : opened;
+  // A new node stays alone in its list for now: nobody can know an earlier directory of its id.
+  if (is_founder || answer->is_replacement)
+    for (const auto& [id, text] : known)
+      if (const auto where = parse_endpoint(text))
+        options.members.emplace(node_id{id}, *where);
+  options.restore_file = plan_.restore;
+  auto from = open_backups(options);
+  if (!from)
+    return from.reason();
+  from->seed = plan_.seed;
+  const auto opened = open_storage(*from);
+  return opened && !is_founder ? take_answer(answer->admission) : opened;
+}
+
+result<cluster::entry_answer> node_runtime::ask_for_id() {
+  const auto waiting = std::make_shared<waiting_node>(system_, *context_);
+  const auto show_on_admin_port = [this](std::shared_ptr<waiting_node> x) {
+    const std::lock_guard guard{mutex_};
+    waiting_node_ = std::move(x);
+  };
+  show_on_admin_port(waiting);
+  auto answer = waiting->wait();
+  show_on_admin_port(nullptr);
+  if (answer && answer->plan.ids.contains(waiting->process()))
+    answer->admission.node = answer->plan.ids.at(waiting->process());
+  if (context_->environment->is_cooperative)
+    return answer;
+  context_->options.listen.port = context_->links->local_endpoint().port;
+  context_->links.reset(); // A transport starts only once.
+  if (const auto bound = answer ? open_peer_port() : result<void>{}; !bound)
+    return bound.reason();
+  return answer;
 }
 
 result<void> node_runtime::join_again(node_id self) {
@@ -97,7 +104,7 @@ result<void> node_runtime::join_again(node_id self) {
   for (const auto& x : managed_)
     if (is_directory(x.descriptor.generation) && x.latest_members().addresses.contains(self))
       before = x.latest_members().addresses.at(self);
-  const auto told = ask_to_join(
+  const auto told = ask_any_member(
     *context_, {context_->options.cluster, self.value(), recovery_.founding.id.value()});
   // The member that was named may be gone by now: the log knows the others.
   if (!told && (told.reason().code == errc::invalid_change || managed_.empty()))

@@ -41,7 +41,8 @@ result<caf::strong_actor_ptr> node::reach(const std::string& name, const group_o
                                           std::span<const handler_row> messages) {
   if (name.empty())
     return error{errc::invalid_argument, "a group's name has 1 to 255 bytes"};
-  cluster::order wish{cluster::lookup{name}};
+  std::variant<cluster::lookup, cluster::node_command, cluster::group_command> wish{
+    cluster::lookup{name}};
   if (how != nullptr) {
     cluster::group_command begin{
       .name = name, .replicas = how->replicas, .settings = how->settings};
@@ -71,19 +72,19 @@ result<void> node::delete_group(const std::string& name) {
 }
 
 result<void> node::drain(node_id which) {
-  return without_value(await_order(*runtime_, cluster::node_wish::drain, which.value()));
+  return without_value(await_order(*runtime_, cluster::node_request::drain, which.value()));
 }
 
 result<void> node::leave(node_id which) {
-  return without_value(await_order(*runtime_, cluster::node_wish::leave, which.value()));
+  return without_value(await_order(*runtime_, cluster::node_request::leave, which.value()));
 }
 
 result<void> node::remove(node_id which) {
-  return without_value(await_order(*runtime_, cluster::node_wish::remove, which.value()));
+  return without_value(await_order(*runtime_, cluster::node_request::remove, which.value()));
 }
 
 result<void> node::keep(node_id which) {
-  return without_value(await_order(*runtime_, cluster::node_wish::keep, which.value()));
+  return without_value(await_order(*runtime_, cluster::node_request::keep, which.value()));
 }
 
 } // namespace caucus

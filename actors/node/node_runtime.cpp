@@ -72,26 +72,36 @@ node_runtime::start(caf::actor_system& system, const node_options& options,
   if (auto valid = validate(options); !valid)
     return valid.reason();
   persistence::fill_standard_descriptors();
-  auto from = open_backups(options);
+  // A node that disowns its directory during the start does the rest at a second attempt.
+  for (bool may_repeat = true;; may_repeat = false) {
+    auto context = std::make_shared<node_context>();
+    context->options = options;
+    context->environment = environment;
+    context->lines = leveled_log::around(context->environment->log);
+    context->lines->set_least(options.log_level);
+    context->uncommitted = std::make_shared<budget>(options.node_uncommitted_bytes_max);
+    context->inbound = std::make_shared<budget>(options.inbound_bytes_max);
+    auto runtime = std::make_shared<node_runtime>(system, context);
+    const auto opened = runtime->open_all();
+    if (opened)
+      return runtime;
+    if (!may_repeat || !context->past || context->past->why_disowned().empty())
+      return opened.reason();
+    runtime->stop();
+    context->links.reset(); // Frees the port.
+  }
+}
+
+result<void> node_runtime::open_all() {
+  const bool joins = !context_->options.join_at.empty();
+  auto from = open_backups(context_->options);
   if (!from)
     return std::move(from).reason();
-  auto context = std::make_shared<node_context>();
-  context->options = options;
-  context->environment = std::move(environment);
-  context->lines = leveled_log::around(context->environment->log);
-  context->lines->set_least(options.log_level);
-  context->uncommitted = std::make_shared<budget>(options.node_uncommitted_bytes_max);
-  context->inbound = std::make_shared<budget>(options.inbound_bytes_max);
-  auto runtime = std::make_shared<node_runtime>(system, std::move(context));
   // The address first: if it is taken, nothing has been written.
-  auto opened = options.join_at.empty() ? runtime->open_peer_port() : runtime->join();
-  if (opened && options.join_at.empty())
-    opened = runtime->open_storage(*from);
-  if (!opened)
-    return opened.reason();
-  if (auto started = runtime->start_actors(); !started)
-    return started.reason();
-  return runtime;
+  auto opened = joins ? join() : open_peer_port();
+  if (opened && !joins)
+    opened = open_storage(*from);
+  return opened ? start_actors() : opened;
 }
 
 result<void> node_runtime::open_peer_port() {
@@ -105,22 +115,18 @@ result<void> node_runtime::open_peer_port() {
 void node_runtime::spawn_cluster() {
   if (context_->gate->speaks() < feature_level::directory)
     return;
-  const auto spawn_runner_on = [this](spelling::run_queue* home) {
-    caf::actor_config config{home};
-    const auto who =
-      system_.spawn_class<cluster::errand_runner, caf::no_spawn_options>(config, home);
+  const auto watch = [this](const caf::actor& who) {
     census_.add(who);
     caf::anon_send(context_->supervisor,
                    node_watch{caf::actor_cast<caf::strong_actor_ptr>(who), "cluster"});
-    return cluster::runner_ptr{caf::actor_cast<caf::strong_actor_ptr>(who)};
   };
   spelling::run_queue* own = nullptr; // It reads snapshots, and runs the program's constructors.
   if (!context_->environment->is_cooperative) {
     own_threads_.emplace_back(std::make_unique<worker>(system_, "caucus.cluster"))->start();
     own = own_threads_.back()->home();
   }
-  cluster_ = std::make_shared<cluster::service>(cluster::service::setup{
-    *context_, *this, spawn_runner_on(own), spawn_runner_on(consensus_home(0))});
+  cluster_ = std::make_shared<cluster::service>(
+    cluster::service::setup{system_, *context_, *this, own, consensus_home(0), watch, plan_});
 }
 
 void node_runtime::start_workers() {
@@ -174,8 +180,12 @@ result<void> node_runtime::start_actors() {
   context_->past = std::make_unique<own_past>(
     recovery_.directory, own_.before, who_may_know(recovery_.founding, options, recovery_.groups),
     own_.is_blank);
-  const auto speaks = options.feature_level == 0 ? feature_level::newest : options.feature_level;
-  context_->gate = std::make_unique<feature_gate>(static_cast<uint16_t>(speaks), own_.level);
+  context_->past->set_storage_version(own_.storage_version);
+  if (has_founded_)
+    context_->past->note_founding();
+  if (spoken_level(options) >= feature_level::founding && !options.join)
+    context_->past->begin_listening();
+  context_->gate = std::make_unique<feature_gate>(spoken_level(options), own_.level);
   context_->supervisor = spawn_on<node_supervisor>(
     consensus_home(0), context_,
     node_supervisor::callbacks{
@@ -184,7 +194,8 @@ result<void> node_runtime::start_actors() {
       .on_group_failed = [this](group_id group,
                                 const error& reason) { end_replicated(group, reason); },
       .on_new_peer = [this](node_id peer) { add_peer(peer); },
-      .on_gone_peer = [this](node_id peer) { return remove_peer(peer); }},
+      .on_gone_peer = [this](node_id peer) { return remove_peer(peer); },
+      .on_listened = [this] { inbound_.end_listening(); }},
     peers);
   context_->supervisor->attach_functor([this](const caf::error& reason) {
     fail({errc::invariant_violated, "the node's supervisor actor died: " + to_string(reason)});
@@ -226,15 +237,34 @@ result<void> node_runtime::start_actors() {
   const auto places = places_to_dial(peers, options);
   context_->cluster.set_places(places, context_->lasting_ns());
   context_->links->set_places(places);
-  if (cluster_)
-    cluster_->start(std::move(managed_));
+  await_former_peers();
   has_started_ = true;
+  if (const auto why = context_->past->why_disowned(); !why.empty())
+    return error{errc::identity_mismatch, why};
+  std::set<group_id> deleted;
+  for (const auto& x : recovery_.tombstones)
+    deleted.insert(x.group);
+  if (cluster_)
+    cluster_->start(std::move(managed_), std::move(deleted));
   context_->log().info("event=node_started node=" + std::to_string(options.id.value())
                        + " boot=" + std::to_string(recovery_.boot.value())
                        + " peer_address=" + to_string(context_->links->local_endpoint())
                        + " data=" + directory_->path() + " groups=" + std::to_string(stored_groups_)
-                       + " founders=\"" + recovery_.founding.members + "\"");
+                       + " founders=\"" + context_->peers->founding().members + "\"");
   return {};
+}
+
+void node_runtime::await_former_peers() {
+  using namespace std::chrono_literals;
+  const auto& past = *context_->past;
+  const auto& wait_until = context_->environment->wait_until;
+  const auto is_disowned = [&] { return !past.why_disowned().empty(); };
+  // A node that is alone, or has begun with a backup, could serve without asking anybody.
+  if (has_founded_ || context_->options.members.size() == 1)
+    wait_until([&] { return !past.is_listening() || is_disowned() || !health().healthy; }, 60s);
+  // If peers answer later, an old copy of a directory is found out all the same, by a failure.
+  if (own_.storage_version != 0 && !context_->cluster.all().empty())
+    wait_until([&] { return inbound_.has_heard_peer() || is_disowned(); }, 200ms);
 }
 
 void node_runtime::add_link(node_id peer) {
@@ -266,7 +296,7 @@ peer_link_actor node_runtime::remove_peer(node_id peer) {
 void node_runtime::fail(const error& reason) {
   {
     std::lock_guard guard{mutex_};
-    if (is_stopped_)
+    if (is_stopped_ || (!has_started_ && !context_->past->why_disowned().empty()))
       return;
     if (health_.healthy) {
       health_ = {false, to_string(reason)};
@@ -306,7 +336,7 @@ node_health node_runtime::health() const {
   std::lock_guard guard{mutex_};
   auto told = health_;
   if (told.healthy)
-    told.trouble = context_->room.why_not();
+    told.trouble = has_started_ ? context_->room.why_not() : "the node is starting";
   if (told.healthy && cluster_
       && cluster_->copy().all()->removed.contains(context_->options.id.value()))
     told.trouble = "this node was removed from the cluster: stop it and delete its data directory";

@@ -3,6 +3,7 @@
 #include "actors/admin/node_pages.hpp"
 #include "actors/admin/steering.hpp"
 #include "actors/cluster/replica_host.hpp"
+#include "actors/cluster/rpc_messages.hpp"
 #include "actors/group/group_handle.hpp"
 #include "actors/group/machine_roster.hpp"
 #include "actors/links/inbound.hpp"
@@ -33,8 +34,8 @@ namespace caucus {
 
 namespace cluster {
 class service;
-struct join_answer;
 } // namespace cluster
+class waiting_node;
 
 /// Everything one node owns, in the order in which it comes up and goes down. The only place that
 /// decides on which thread an actor lives.
@@ -97,6 +98,8 @@ private:
     boot_count life; ///< Tells its requests from those of earlier replicas of the group here.
     bool is_new = false;
     bool leads_first = false;
+    bool is_founder = false;     ///< It may vote with an empty log.
+    bool awaits_catalog = false; ///< It is empty, and votes only if the catalog says so.
   };
   struct open_actor {
     caf::strong_actor_ptr handle; ///< A `typed_handle`.
@@ -108,13 +111,23 @@ private:
   /// `from`: what the cluster begins with, if anything.
   result<void> open_storage(backups& from);
   result<void> open_log(const persistence::wal_options& how, bool has_just_begun);
+  void stage_founding(bool begins_empty, bool has_just_begun);
+  void stage_initialized_cluster();
+  result<void> rejoin_older_cluster(const persistence::wal_options& how);
+  void continue_old_copy();
   result<void> open_peer_port();
   // With `join_at`, in place of `open_peer_port` and `open_storage` (node_joining.cpp).
   result<void> join();
   result<void> join_again(node_id self);
   result<void> listen_as_joined(const endpoint& before);
   result<void> take_answer(const cluster::join_answer& told);
+  result<cluster::entry_answer> ask_for_id();
+  result<void> open_all();
   result<void> start_actors();
+  /// Gives peers the time to tell this node of its past, before the program can use it.
+  void await_former_peers();
+  /// Whether the catalog, not the list of founders, says who begins a new group of the program's.
+  [[nodiscard]] bool leaves_founding_to_catalog() const;
   /// Sets the directory and the placed groups apart from those that the program opens.
   void sort_recovered();
   [[nodiscard]] peer_places first_peers() const;
@@ -198,6 +211,9 @@ private:
   std::vector<persistence::recovered_group> managed_; ///< Until the cluster takes them.
   size_t stored_groups_ = 0;                          ///< Of both sorts.
   own_records own_;
+  bool has_founded_ = false;    ///< A group in the log began here.
+  bool is_rejoining_ = false;   ///< This start has discarded a second cluster.
+  cluster::founding_plan plan_; ///< Of `caucus init`, if this start is its result.
   persistence::skipped_commands skipped_;
   std::unordered_map<std::string, size_t> recovered_; ///< Which of its groups has a name.
   worker_watch watch_;                                ///< Of the workers that actors share.
@@ -222,6 +238,7 @@ private:
   std::vector<spelling::run_queue*> spare_threads_; ///< That closed groups had for themselves.
   uint64_t lives_ = 0;                              ///< Replicas that the cluster has opened.
   node_health health_;
+  std::shared_ptr<waiting_node> waiting_node_; ///< Answers on the ports until there is a cluster.
   bool is_stopped_ = false;
   node_pages pages_{*context_, [this] { return health(); },
                     [this](const std::string& name) { return find_group(name); }};

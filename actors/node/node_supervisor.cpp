@@ -11,6 +11,8 @@ constexpr std::chrono::milliseconds look_after{500};
 /// Who was removed and runs on hears why it isn't let in; for good it could be one too few, if it
 /// was added again where this node couldn't hear of it.
 constexpr std::chrono::minutes refused_for{1};
+/// Peers dial a node that is away at least once a second (`transport_limits::backoff_max`).
+constexpr std::chrono::milliseconds listens_for{1500};
 
 } // namespace
 
@@ -28,6 +30,8 @@ node_supervisor::node_supervisor(caf::actor_config& cfg, spelling::run_queue* ho
 
 node_actor::behavior_type node_supervisor::make_behavior() {
   set_down_handler([this](caf::down_msg& down) { on_death(down); });
+  if (node_->past && node_->past->is_listening())
+    delayed_send(this, listens_for, node_listened{});
   return {
     [this](const node_wal_failed& x) {
       if (!is_stopping_)
@@ -60,6 +64,10 @@ node_actor::behavior_type node_supervisor::make_behavior() {
     [this](const node_ban& x) {
       node_->peers->ban(x.peer);
       begin_to_leave();
+    },
+    [this](node_listened) {
+      if (!is_stopping_)
+        runtime_.on_listened();
     },
     [this](node_stopping) { is_stopping_ = true; },
   };

@@ -25,6 +25,7 @@ public:
     std::function<void(node_id peer)> on_new_peer;
     /// @returns its link, to be ended; null if the node stops.
     std::function<peer_link_actor(node_id peer)> on_gone_peer;
+    std::function<void()> on_listened{};
   };
 
   /// `peers`: those that the node knows at its start.

@@ -4,6 +4,7 @@
 #include "actors/cluster/service.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/node_runtime.hpp"
+#include "actors/node/waiting_node.hpp"
 
 namespace caucus {
 
@@ -13,7 +14,7 @@ transport::visitors node_runtime::visitors() {
   // The transport calls none of them once it has stopped, which this waits for.
   const auto find = [this](const std::string& name) -> result<caf::strong_actor_ptr> {
     const auto self = "node " + std::to_string(context_->options.id.value());
-    if (auto front = cluster_ ? cluster_->front_for_visitor(name) : nullptr)
+    if (auto front = cluster_ ? cluster_->proxy_for_visitor(name) : nullptr)
       return front;
     const std::lock_guard guard{mutex_};
     if (is_stopped_)
@@ -40,13 +41,18 @@ transport::visitors node_runtime::visitors() {
 
 result<void> node_runtime::open_admin_port() {
   auto where = context_->options.admin;
-  if (!where)
+  if (!where || admin_port_)
     return {};
   if (where->host.empty())
     where->host = context_->links->local_endpoint().host;
   auto opened = http::lone_port::open(*where, [this](const http::exchange_ptr& x) {
     if (has_started_)
       return pages_.serve(x);
+    std::unique_lock guard{mutex_};
+    const auto waiting = waiting_node_;
+    guard.unlock();
+    if (waiting)
+      return waiting->serve(x);
     x->answer({.status = 503,
                .type = "text/plain; charset=utf-8",
                .body = "the node is starting\n",

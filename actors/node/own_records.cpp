@@ -1,5 +1,6 @@
 #include "actors/node/own_records.hpp"
 
+#include "actors/messages/disowning.hpp"
 #include "base/feature_level.hpp"
 #include "raft/newcomer.hpp"
 
@@ -15,7 +16,9 @@ own_records take_own_records(persistence::wal_recovery& found, node_id self) {
         std::clamp<uint64_t>(x.directory.value(), feature_level::first, feature_level::newest));
     else if (x.node == self)
       own.before = x.directory;
-    return x.node == node_id{} || x.node == self;
+    else if (x.node == storage_version_key)
+      own.storage_version = x.directory.value();
+    return x.node == node_id{} || x.node == self || x.node == storage_version_key;
   });
   own.is_blank = std::all_of(found.groups.begin(), found.groups.end(), [](const auto& x) {
     return x.hard.voted_for == raft::forgotten_vote

@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <filesystem>
 #include <random>
 #include <sys/resource.h>
@@ -96,6 +97,13 @@ void warn_of_few_files(logger& log) {
                 + " (ulimit -n)\"");
 }
 
+/// A program that waits for these signals has blocked them, and waits only after the node's start.
+bool is_stop_signal_pending() {
+  sigset_t pending;
+  return ::sigpending(&pending) == 0
+         && (::sigismember(&pending, SIGTERM) == 1 || ::sigismember(&pending, SIGINT) == 1);
+}
+
 bool poll_until(const std::function<bool()>& done, std::chrono::milliseconds limit) {
   auto deadline = std::chrono::steady_clock::now() + limit;
   while (!done()) {
@@ -133,8 +141,10 @@ std::shared_ptr<node_environment> make_production_environment(std::shared_ptr<lo
     return system.spawn<node_connector, caf::detached>(std::set<std::string>{}, host_patience);
   };
   result->pause = [](std::chrono::nanoseconds time) { std::this_thread::sleep_for(time); };
-  result->seed = std::random_device{}();
+  std::random_device random;
+  result->seed = uint64_t{random()} << 32 | random();
   result->wait_until = poll_until;
+  result->is_interrupted = is_stop_signal_pending;
   return result;
 }
 

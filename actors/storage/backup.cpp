@@ -16,7 +16,10 @@ uint64_t backup_identity(const persistence::snapshot_reader& from) {
 }
 
 result<persistence::snapshot_reader> open_sound_backup(const std::string& path) {
-  auto opened = persistence::open_snapshot_file(path);
+  return check_backup(persistence::open_snapshot_file(path));
+}
+
+result<persistence::snapshot_reader> check_backup(result<persistence::snapshot_reader> opened) {
   if (!opened)
     return opened;
   if (auto sound = opened->verify(); !sound)

@@ -44,7 +44,10 @@ wal_writer_actor::behavior_type wal_writer::make_behavior() {
     [this](const wal_append& x) { guarded([&] { on_append(x); }); },
     [this](const wal_describe& x) {
       guarded([&] {
-        log_->add(x.group);
+        if (x.changes_members)
+          log_->add_new_beginning(x.group.group, x.group.members);
+        else
+          log_->add(x.group);
         must_sync_ = true;
         arm();
       });

@@ -27,9 +27,9 @@ public:
 
 int serve(caf::actor_system& system, const serving::serve_options& options,
           std::vector<serving::client_port> reserved) {
-  auto node = caucus::node::start(system, options.node);
+  auto node = serving::start(system, options.node);
   if (!node)
-    return fail_with(node.reason().what);
+    return node.reason().code == caucus::errc::stopping ? 0 : fail_with(node.reason().what);
   counter_actor counter = node->spawn_replicated(group_name, make_counter());
   if (auto opened = node->group(group_name); !opened) {
     node->stop();

@@ -2,6 +2,8 @@
 
 #include "apps/serving/service_notice.hpp"
 
+#include <caucus/node_environment.hpp>
+
 #include <algorithm>
 #include <atomic>
 #include <csignal>
@@ -102,6 +104,12 @@ caucus::result<std::vector<client_port>> prepare(const caucus::node_options& nod
   const auto signals = stop_signals(); // All threads inherit that they are blocked.
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   return reserved;
+}
+
+caucus::result<caucus::node> start(caf::actor_system& system, const caucus::node_options& options) {
+  auto environment = caucus::make_production_environment();
+  environment->on_waiting = [] { notify_systemd("READY=1"); };
+  return caucus::node::start(system, options, std::move(environment));
 }
 
 caucus::node_health wait_for_end(const caucus::node& node) {

@@ -132,8 +132,9 @@ void describe_node(CLI::App& app, serve_line& line) {
     "the other nodes by --members");
   app
     .add_option("--join-at", line.join_at,
-                "join the cluster of the node at this address; needs no --id and no --members")
-    ->type_name("HOST:PORT");
+                "addresses of the cluster's nodes, the same list on all of them; needs no --id and "
+                "no --members; a new cluster waits for 'caucus init'")
+    ->type_name("HOST:PORT,…");
   app
     .add_option("--advertise", line.advertise,
                 "with --join-at: where others reach this node, if not where it listens")
@@ -162,6 +163,7 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
   if (app.count("--join-at") > 0) {
     or_throw(caucus::set_option(node, "join-at", line.join_at));
     node.members.clear();
+    node.join_groups = true;
   }
   if (app.count("--advertise") > 0)
     or_throw(caucus::set_option(node, "advertise", line.advertise));

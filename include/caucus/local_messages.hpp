@@ -10,7 +10,7 @@
 #include <caf/type_id.hpp>
 
 // Ids behind caf::first_custom_type_id: programs have those up to 299 (tests 570 to 699), Caucus
-// 300 to 399 for what leaves the process, 400 to 569 for what doesn't.
+// 300 to 399 for what leaves the process, 400 to 569 and 700 to 749 for what doesn't.
 #define CAUCUS_BEGIN_LOCAL_MESSAGES(block, first)                                                  \
   CAF_BEGIN_TYPE_ID_BLOCK(block, caf::first_custom_type_id + first)
 

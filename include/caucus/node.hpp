@@ -54,6 +54,7 @@ class node {
 public:
   /// Checks the options, binds the peer address, opens the directory and recovers its log, in this
   /// order: a start that fails has written nothing. The error is one line that names what to do.
+  /// With `join_at` and no cluster yet, it blocks until `caucus init` (docs/cluster.md).
   static result<node> start(caf::actor_system& system, const node_options& options);
   /// The same with the options of the system's configuration, if that is a `caucus::config`; else a
   /// node of its own in ./caucus-data.
@@ -84,7 +85,7 @@ public:
   handlers::refused spawn_replicated(const std::string&, const handlers::refused&) { return {}; }
 
   // Groups that the cluster places (docs/cluster.md). Their names are KIND/NAME. All of these but
-  // `offer` block until the cluster's directory has answered, at most `proposal-timeout-ms`.
+  // `offer` block until the cluster's catalog has answered, at most `proposal-timeout-ms`.
 
   /// This program can run replicated actors of this kind: the node opens the replicas that it has,
   /// and may be given more.
@@ -108,7 +109,8 @@ public:
   }
   /// The group's replicas leave memory and stay on disk, until `begin_group`.
   result<void> close_group(const std::string& name);
-  /// Deletes the group on all nodes, also on those that are away now.
+  /// Deletes the group on all nodes, also on those that are away now. While so many are away that
+  /// they could go on with it, the deletion is pending and the error is `timeout`.
   result<void> delete_group(const std::string& name);
 
   /// Begins to move a node's leaderships and replicas to other nodes.

@@ -103,8 +103,9 @@ struct node_options {
   uint64_t moves_per_second = 100;
   uint64_t remove_dead_after_ms = 0;
 
-  /// Members of a running cluster; one is enough. The node gets its id from them, and `id` and
-  /// `members` stay empty. Later starts find the id in the data directory.
+  /// Nodes of the cluster. This node gets its id from them, and `id` and `members` stay empty.
+  /// Later starts find the id in the data directory. If the list has this node's own address and
+  /// there is no cluster yet, the start waits for `caucus init`.
   std::vector<endpoint> join_at{};
   /// With `join_at`: where the others reach this node, if not where it listens.
   std::optional<endpoint> advertise{};
@@ -112,6 +113,7 @@ struct node_options {
   uint64_t compress_bytes_min = 4096;
   /// How this node connects to the others. It takes both kinds of connections from them.
   caucus::peer_transport peer_transport = caucus::peer_transport::tcp;
+  bool join_groups = false;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.

@@ -86,6 +86,10 @@ caucus_e2e_test(bank_rounds TIMEOUT 400 COMMAND ${bank_rounds} --rounds ${rounds
 set(store_rounds ${CMAKE_CURRENT_SOURCE_DIR}/store_rounds.py ${CMAKE_BINARY_DIR}/bin)
 caucus_e2e_test(store_rounds TIMEOUT 240 COMMAND ${store_rounds} --seconds 10 --seed 1)
 caucus_e2e_test(cluster TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_test.py)
+caucus_e2e_test(founding TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/founding_test.py)
+set(disk_loss_rounds ${CMAKE_CURRENT_SOURCE_DIR}/disk_loss_rounds.py)
+caucus_e2e_test(disk_loss_rounds TIMEOUT 300 COMMAND ${disk_loss_rounds} --seconds 10 --groups 24 --seed 1)
+caucus_e2e_test(disk_loss_rounds_20_minutes TIMEOUT 2400 LABELS slow COMMAND ${disk_loss_rounds})
 set(cluster_rounds ${CMAKE_CURRENT_SOURCE_DIR}/cluster_rounds.py)
 caucus_e2e_test(cluster_rounds TIMEOUT 300 COMMAND ${cluster_rounds} --seconds 10 --groups 20 --seed 1 --untimed)
 # Minutes: left out of scripts/test, run with ctest -L slow.

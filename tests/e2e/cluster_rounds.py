@@ -43,7 +43,7 @@ class Rounds:
         def attempt():
             try:
                 return node.start()
-            except Refused as why:  # The directory may be electing a leader.
+            except Refused as why:  # The catalog may be electing a leader.
                 print(why)
         self.load(wait_until("an id", attempt, 30))
         self.cluster.wait_until_active(len(self.cluster.running()))
@@ -103,14 +103,14 @@ class Rounds:
         assert self.told.untimed or self.waits[-1] <= 4  # An election timeout is 1 to 2 s.
 
     @staticmethod
-    def check(node, writer, record):
+    def check(node, writer, record, lost=()):
         least, most = Counter(), Counter()
         for group, outcome, *_ in map(str.split, record.read_text().split("\n")[:-1]):
             most[group] += {"sent": 1, "refused": -1}.get(outcome, 0)
             if outcome.isdigit():
                 assert least[group] < int(outcome) <= most[group], (writer, group, outcome)
                 least[group] = int(outcome)
-        for group in most:
+        for group in most.keys() - lost:
             assert least[group] <= int(node.ask(f"get tally/{group} {writer}")) <= most[group], (writer, group)
         return sum(least.values())
 

@@ -2,11 +2,12 @@
 """deploy/kubernetes.yaml: Kubernetes' typed model knows each field, and its pods' commands make a cluster."""
 import json
 import re
+import shutil
 import subprocess
 import sys
 from types import SimpleNamespace
 
-from e2e import ROOT, ProcessTest, free_ports, skips, wait_until
+from e2e import BUILD, ROOT, ProcessTest, free_ports, skips, wait_until
 from grpc_cluster import STORE, has_grpc
 from store_cluster import ask
 
@@ -63,28 +64,53 @@ class Kubernetes(ProcessTest):
             line = re.sub(rf"([\w-]+)\.{self.peers.metadata.name}:(\d+)",
                           lambda x: f"127.0.0.1:{ports[x[1]][int(x[2])]}", line)
             line = re.sub(r"0\.0\.0\.0:(\d+)", lambda x: f"127.0.0.1:{ports[name][int(x[1])]}", line)
-            with open(self.directory / f"node-{name}.log", "w") as log:
-                process = subprocess.Popen([STORE, *line.split()], cwd=self.directory, stdout=subprocess.PIPE,
-                                           stderr=log)
-            self.addCleanup(lambda x=process: (x.kill(), x.wait(), x.stdout.close()))
-            self.assertRegex(process.stdout.readline(), b"^node ")
-            pods.append(SimpleNamespace(process=process, data=self.directory / name, **{
+            pods.append(SimpleNamespace(line=line.split(), data=self.directory / name, **{
                 x.name: f"127.0.0.1:{ports[name][x.container_port]}" for x in self.container.ports}))
-            if len(pods) == 1:  # Alone, it lives and isn't ready.
-                self.assertEqual([self.probe(pods[0], x) for x in ("startup", "liveness", "readiness")],
-                                 [200, 200, 503])
+            self.start(pods[-1])
+        for pod in pods:  # Until the cluster is founded, they live and aren't ready.
+            wait_until("a pod to start", lambda: self.probe(pod, "startup") == 200, 60)
+            self.assertEqual([self.probe(pod, x) for x in ("liveness", "readiness")], [200, 503])
+        subprocess.run([BUILD / "bin/caucus", "init", "--nodes", pods[0].peers], check=True)
+        for pod in pods:
+            self.await_ready(pod)
         return pods
+
+    def start(self, pod):
+        with open(self.directory / f"node-{pod.data.name}.log", "a") as log:
+            pod.process = subprocess.Popen([STORE, *pod.line], cwd=self.directory, stdout=subprocess.PIPE, stderr=log)
+        self.addCleanup(lambda x=pod.process: (x.kill(), x.wait(), x.stdout.close()))
+
+    def await_ready(self, pod):
+        self.assertRegex(pod.process.stdout.readline(), b"^node ")
+        wait_until("a pod to be ready", lambda: self.probe(pod, "readiness") == 200, 60)
 
     def probe(self, pod, kind):
         wanted = getattr(self.container, f"{kind}_probe").http_get
-        return ask(getattr(pod, wanted.port), "GET", wanted.path).status
+        try:
+            return ask(getattr(pod, wanted.port), "GET", wanted.path).status
+        except OSError:
+            return None
+
+    def test_pods_heal_that_lose_their_volumes_one_after_the_other(self):
+        if not has_grpc():
+            self.skipTest("caucus-kv was built without gRPC")
+        pods = self.start_pods()
+        self.assertEqual(ask(pods[0].http, "PUT", "/v1/data/a", b"1").status, 200)
+        for pod in pods:
+            wait_until("the others to do without it",
+                       lambda: ask(pod.peers, "GET", "/v1/may-stop").json()["may_stop"], 60)
+            pod.process.kill()
+            pod.process.wait()
+            shutil.rmtree(pod.data)
+            self.start(pod)
+            self.await_ready(pod)
+            self.assertEqual(ask(pod.http, "GET", "/v1/data/a?raw").body, b"1")
 
     def test_the_pods_become_ready_and_a_leader_hands_over_at_its_stop(self):
         if not has_grpc():
             self.skipTest("caucus-kv was built without gRPC")
         pods = self.start_pods()
         for pod in pods:
-            wait_until("a pod to be ready", lambda: self.probe(pod, "readiness") == 200, 60)
             self.assertEqual(ask(pod.http, "PUT", "/v1/data/a", b"1").status, 200)
 
         def leads(pod):

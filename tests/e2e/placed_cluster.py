@@ -1,5 +1,6 @@
 """Processes of placed_node.cpp, and the tool that steers them."""
 import json
+import shutil
 import subprocess
 
 from e2e import BUILD, free_ports, wait_until
@@ -12,12 +13,19 @@ class Refused(Exception):
 class PlacedNode:
     def __init__(self, data, options):
         self.data, self.options = data, options
+        self.program = BUILD / "bin/placed_node"
         self.process = self.id = self.address = None
 
     def start(self, *more):
+        return self.launch(*more).await_start()
+
+    def launch(self, *more):
         with open(f"{self.data}.log", "a") as log:
-            self.process = subprocess.Popen([BUILD / "bin/placed_node", f"--data={self.data}", *self.options, *more],
+            self.process = subprocess.Popen([self.program, f"--data={self.data}", *self.options, *more],
                                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
+        return self
+
+    def await_start(self):
         first, _, rest = self.answer().partition(" ")
         if not first.isdigit():
             self.kill()
@@ -46,6 +54,10 @@ class PlacedNode:
             self.process.communicate()
         self.process = None
 
+    def wipe(self):
+        self.kill()
+        shutil.rmtree(self.data)
+
 
 class PlacedCluster:
     def __init__(self, directory, options=(), tool_options=()):
@@ -60,6 +72,29 @@ class PlacedCluster:
         self.wait_until_active(count)
         return self
 
+    def prepare(self, count):
+        """Nodes with the same --join-at, which don't run yet."""
+        addresses = [f"127.0.0.1:{port}" for port in free_ports(count)]
+        for address in addresses:
+            self.add(f"--join-at={','.join(addresses)}", f"--listen={address}").address = address
+        return self
+
+    def init(self, *options):
+        for node in self.nodes:
+            if not node.process:
+                node.launch()
+        wait_until("the founding", lambda: "is founded" in self.tool("init", *options, status=None), 60, poll=0.1)
+        for node in self.nodes:
+            node.await_start()
+        self.wait_until_active(len(self.nodes))
+        return self
+
+    def is_repaired(self):
+        """Every replica, also of the catalog, is where it belongs."""
+        told = self.books()
+        return (not told["problem"] and not told["unreachable"]
+                and all(x["is_connected"] and x["is_voter"] for x in told["nodes"]))
+
     def add(self, *options):
         self.nodes.append(PlacedNode(self.directory / f"node-{len(self.nodes) + 1}", [*self.options, *options]))
         return self.nodes[-1]
@@ -68,7 +103,7 @@ class PlacedCluster:
         return [x for x in self.nodes if x.process]
 
     def tool(self, *words, status=0, seconds=120):
-        nodes = [] if words[0] == "restore" else ["--nodes", ",".join(x.address for x in self.running())]
+        nodes = [] if words[0] == "restore" and len(words) == 2 else ["--nodes", ",".join(x.address for x in self.running())]
         done = subprocess.run([BUILD / "bin/caucus", *map(str, words), *nodes, *self.tool_options],
                               capture_output=True, text=True, timeout=seconds)
         assert status in (None, done.returncode), (words, done.returncode, done.stdout, done.stderr)

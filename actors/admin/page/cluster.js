@@ -1,11 +1,12 @@
-// What the cluster's directory knows: where the groups are, and what is under way.
+// What the cluster's catalog knows: where the groups are, and what is under way.
 
 const places_max = 50;
 
 function place_of(group) {
   const state = group.state === "open" ? "" : `, ${group.state}`;
   const move = group.moves_to.length > 0 ? `, moves to ${group.moves_to.join(", ")}` : "";
-  return `${group.group}: on ${group.nodes.join(", ") || "no node"}${state}${move}`;
+  const missing = group.missing?.length > 0 ? `, missing on ${group.missing.join(", ")}` : "";
+  return `${group.group}: on ${group.nodes.join(", ") || "no node"}${state}${move}${missing}`;
 }
 
 class cluster_section {

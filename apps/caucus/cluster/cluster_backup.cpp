@@ -26,7 +26,7 @@ void or_no_backup(const result<void>& done) {
     throw failure{1, "no backup: " + done.reason().what};
 }
 
-/// The nodes that have the group, as far as the directory's lists say.
+/// The nodes that have the group, as far as the catalog's lists say.
 std::vector<caucus::endpoint> holders_of(const json& group, const json& cluster) {
   std::vector<caucus::endpoint> found;
   const auto& ids = list_of(group, "nodes");
@@ -65,7 +65,7 @@ std::optional<backup_info> fetch_group(const cluster_line& x, cluster_client& no
   if (is_held) // If this fails, the group only stays in memory.
     static_cast<void>(nodes.post(path + "/release", json::object()));
   if (!written)
-    throw failure{1, "the backup is incomplete: group '" + text_of(group, "group")
+    throw failure{1, "the backup is incomplete: group '" + printable(text_of(group, "group"))
                        + "': " + written.reason().what + "; it must run on a majority of the nodes "
                        + list_of(group, "nodes").dump() + ", or be deleted"};
   return *written;
@@ -115,7 +115,11 @@ int run_cluster_backup(const cluster_line& x) {
   std::vector<backed_up_group> groups;
   uint64_t bytes = 0;
   for (const auto& group : list_of(listed.fields, "groups")) {
-    if (text_of(group, "state") == "lost")
+    const auto state = text_of(group, "state");
+    if (state == "lost")
+      std::cerr << "caucus: left out, because it is lost: " << printable(text_of(group, "group"))
+                << '\n';
+    if (state == "lost" || state == "deleting")
       continue;
     const auto written = fetch_group(x, nodes, group, holders_of(group, cluster.fields));
     if (!written)
@@ -123,7 +127,7 @@ int run_cluster_backup(const cluster_line& x) {
     backed_up_group kept{
       written->group_name, written->id,
       truth_of(group, "is_placed") ? static_cast<uint64_t>(number_of(group, "replicas")) : 0,
-      text_of(group, "state") == "closed"};
+      state == "closed"};
     kept.settings = group.value("settings", kept.settings);
     or_no_backup(folder->rename(unfinished_name, kept.file()));
     groups.push_back(std::move(kept));

@@ -23,6 +23,8 @@ struct cluster_line {
   std::vector<std::string> files; ///< Or directories.
   bool may_replace = false;
   bool is_confirmed = false;
+  bool is_dry_run = false;
+  bool is_about_catalog = false;
   bool returns_at_once = false;
   std::string members;
   std::string level;

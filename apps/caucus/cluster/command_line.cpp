@@ -208,30 +208,68 @@ void describe_copies(describer& to) {
                        run_cluster_backup);
   whole->add_option("FOLDER", to.line().files, "must be empty or missing")->required()->expected(1);
   to.add_access(copy_timeout_ms);
-  auto* restore = to.add(
-    "restore", "check backups, and print the commands that begin a cluster with them", run_restore);
+  auto* restore = to.add("restore",
+                         "bring a placed group back from its backup, or print the commands that "
+                         "begin a new cluster with backups",
+                         [](const cluster_line& x) {
+                           const bool is_online =
+                             x.is_confirmed || x.is_dry_run || !x.nodes.empty();
+                           return is_online ? run_group_restore(x) : run_restore(x);
+                         });
   restore
     ->add_option("FILE", to.line().files,
                  "the backup, one of each group, or the folder of a cluster")
     ->required();
+  auto* members =
+    restore
+      ->add_option("--members", to.line().members,
+                   "members of the new cluster, 1=HOST:PORT,… [default: the old ones]")
+      ->type_name("LIST");
+  auto* confirmed =
+    restore->add_flag("--yes", to.line().is_confirmed, "restore into the cluster that runs")
+      ->excludes(members);
+  restore->add_flag("--dry-run", to.line().is_dry_run, "say what --yes would do")
+    ->excludes(members, confirmed);
   restore
-    ->add_option("--members", to.line().members,
-                 "members of the new cluster, 1=HOST:PORT,… [default: the old ones]")
-    ->type_name("LIST");
+    ->add_option("--replicas", to.line().replicas,
+                 "how many the group gets [default: as many as it had, else 3]")
+    ->type_name("N")
+    ->transform(whole_number<uint64_t>(1));
+  to.add_access(copy_timeout_ms);
+}
+
+void describe_init(describer& to) {
+  to.add("init", "found a cluster of the nodes that were started with --join-at; once", run_init)
+    ->add_option("--restore", to.line().files,
+                 "begin with this backup, which all nodes must have at the same path")
+    ->type_name("FOLDER|FILE");
+  to.add_access(60'000);
+  to.add_json();
 }
 
 void describe_recovery(describer& to) {
-  auto* recover = to.add("recover",
-                         "after the loss of a majority for good: compare the nodes that are left, "
-                         "and go on with one of them",
-                         run_recover);
-  recover->add_option("DIRECTORY", to.line().files,
-                      "data directories of stopped nodes, or copies of them [default: the nodes "
-                      "that run are asked]");
+  auto* recover =
+    to.add("recover",
+           "after the loss of a majority for good: compare the nodes that are left, "
+           "and go on with one of them",
+           [](const cluster_line& x) {
+             return x.is_about_catalog || !x.group.empty() ? run_group_recovery(x) : run_recover(x);
+           });
+  auto* directories =
+    recover->add_option("DIRECTORY", to.line().files,
+                        "data directories of stopped nodes, or copies of them [default: the nodes "
+                        "that run are asked]");
+  auto* group =
+    recover->add_option("--group", to.line().group, "only this placed group, while the nodes run")
+      ->type_name("KIND/NAME")
+      ->excludes(directories);
+  recover
+    ->add_flag("--catalog", to.line().is_about_catalog, "only the catalog, while the nodes run")
+    ->excludes(directories, group);
   recover->add_flag("--yes", to.line().is_confirmed,
-                    "make the node of DIRECTORY the only member of its groups; without this "
-                    "nothing is written");
-  to.add_access();
+                    "go on with the survivor; with DIRECTORY, make its node the only member of its "
+                    "groups; without this nothing is written");
+  to.add_access(wish_timeout_ms);
   to.add_json();
 }
 
@@ -239,6 +277,7 @@ void describe_recovery(describer& to) {
 
 void describe_cluster(CLI::App& app, command& chosen) {
   describer to{app, chosen};
+  describe_init(to);
   describe_questions(to);
   describe_changes(to);
   describe_wishes(to);

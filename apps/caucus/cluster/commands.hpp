@@ -24,9 +24,15 @@ int run_snapshot(const cluster_line& x);
 int run_backup(const cluster_line& x);
 /// Checks backups and prints the commands that begin a cluster with them.
 int run_restore(const cluster_line& x);
+/// Brings backups of placed groups into a cluster that runs.
+int run_group_restore(const cluster_line& x);
+/// Founds a cluster of the nodes that wait for it.
+int run_init(const cluster_line& x);
+/// Lets a lost group, or the catalog, go on from its newest replica.
+int run_group_recovery(const cluster_line& x);
 /// Compares who is left after the loss of a majority, and makes one of them the only member.
 int run_recover(const cluster_line& x);
-/// The nodes as the directory has them.
+/// The nodes as the catalog has them.
 int run_nodes(const cluster_line& x);
 /// The groups of all nodes.
 int run_all_groups(const cluster_line& x);

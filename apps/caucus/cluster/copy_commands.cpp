@@ -136,8 +136,9 @@ int run_restore(const cluster_line& x) {
   }
   std::cout
     << table.text() << (x.files.size() == 1 ? "\nThe backup is" : "\nThe backups are")
-    << " whole. A new cluster begins with such files; one that runs can't take them.\n"
-       "Start your program once for each node, with an empty directory and the same files:"
+    << " whole. With --yes, a placed group goes into the cluster that runs.\n"
+       "For a new cluster, start your program once for each node, with an empty directory and the "
+       "same files:"
        "\n\n"
     << printable_lines(to_commands(members, files))
     << "\nFrom then on start it without --restore. For other nodes or addresses, add\n"

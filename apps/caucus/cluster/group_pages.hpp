@@ -9,7 +9,7 @@ namespace caucus_tool {
 caucus::result<node_answer> all_groups(cluster_client& nodes, bool only_trouble, size_t groups_max,
                                        const std::optional<caucus::endpoint>& from = {});
 
-/// All that the cluster's directory has.
+/// All that the cluster's catalog has.
 caucus::result<node_answer> groups_of_cluster(cluster_client& nodes,
                                               const std::optional<caucus::endpoint>& from = {});
 

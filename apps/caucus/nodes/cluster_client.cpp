@@ -1,5 +1,7 @@
 #include "apps/caucus/nodes/cluster_client.hpp"
 
+#include "apps/caucus/text/printable.hpp"
+
 #include <algorithm>
 
 namespace caucus_tool {
@@ -77,6 +79,10 @@ result<node_answer> cluster_client::post(const std::string& path, const json& bo
 result<node_answer> cluster_client::post_to(const endpoint& node, const std::string& path,
                                             const json& body) {
   return ask({{path, body.dump()}, patience, {node}, true});
+}
+
+result<node_answer> cluster_client::post_unprobed(const std::string& path, const json& body) {
+  return ask({{path, body.dump()}, timeout_});
 }
 
 result<std::unique_ptr<node_connection>> cluster_client::open_stream(const std::string& path,
@@ -219,7 +225,7 @@ cluster_client::attempt cluster_client::read_refusal(node_connection& from, unsi
   const auto told = text ? json::parse(*text, nullptr, false) : json{};
   const auto name = text_of(told, "error");
   auto code = caucus::parse_errc(name).value_or(errc::invalid_argument); // Such as `bad_request`.
-  auto what = text_of(told, "message");
+  auto what = printable(text_of(told, "message")); // It may quote a name with a line end.
   if (what.empty())
     what = explain(code);
   if (name.empty()) { // A page for people, or somebody else's.

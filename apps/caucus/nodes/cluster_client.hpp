@@ -33,6 +33,8 @@ public:
   caucus::result<node_answer> post(const std::string& path, const json& body);
   caucus::result<node_answer> post_to(const caucus::endpoint& node, const std::string& path,
                                       const json& body);
+  /// For nodes that don't have a cluster yet, and so no status.
+  caucus::result<node_answer> post_unprobed(const std::string& path, const json& body);
   static bool may_be_executed(caucus::errc x) noexcept;
 
   /// An answer of many bytes, of which none is read yet.

@@ -41,4 +41,12 @@ inline const json& list_of(const json& x, const char* field) {
   return found != x.end() && found->is_array() ? *found : none;
 }
 
+/// For people: `1,2,3`, or `-` for an empty list.
+inline std::string with_commas(const json& list) {
+  std::string text;
+  for (const auto& x : list)
+    text += (text.empty() ? "" : ",") + (x.is_string() ? x.get<std::string>() : x.dump());
+  return text.empty() ? "-" : text;
+}
+
 } // namespace caucus_tool

@@ -110,9 +110,9 @@ caucus::result<grpc_port> listen(store_options& options, caucus::http::server& h
 int serve(caf::actor_system& system, store_options options,
           std::vector<serving::client_port> reserved) {
   auto& told = options.serving.node;
-  auto node = caucus::node::start(system, told);
+  auto node = serving::start(system, told);
   if (!node)
-    return fail(node.reason().what);
+    return node.reason().code == caucus::errc::stopping ? 0 : fail(node.reason().what);
   told.id = node->id(); // With --join-at these are known only now.
   told.members.emplace(told.id, node->address());
   const store_actor store = node->spawn_replicated(group_name, make_store());

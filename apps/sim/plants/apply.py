@@ -6,7 +6,7 @@ A plant is a patch in this folder, named by the bug's id (S-17.patch, canary.pat
 Hunks are found by their text, not by line numbers: context and removed lines must occur exactly once
 in the file, in one piece. What doesn't fit any more fails the build and says where.
 
-usage: apply.py SOURCE_ROOT OUTPUT_ROOT FOLDER_OR_FILE...
+usage: apply.py [--plants=OTHER_FOLDER] SOURCE_ROOT OUTPUT_ROOT FOLDER_OR_FILE...
 """
 import re
 import sys
@@ -108,14 +108,17 @@ def write_if_changed(path, text):
 
 
 def main():
-    source, output, wanted = Path(sys.argv[1]), Path(sys.argv[2]), sys.argv[3:]
+    arguments, folder = sys.argv[1:], HERE
+    if arguments[0].startswith("--plants="):
+        folder = Path(arguments.pop(0).removeprefix("--plants="))
+    source, output, wanted = Path(arguments[0]), Path(arguments[1]), arguments[2:]
     texts = {}
     for name in wanted:
         is_file = (source / name).is_file()
         for file in [source / name] if is_file else sorted((source / name).rglob("*.[ch]pp")):
             texts[file.relative_to(source).as_posix()] = file.read_text(encoding="utf-8").split("\n")
     changed, plants, unfit = set(), [], []
-    for patch in sorted(HERE.glob("*.patch")):
+    for patch in sorted(folder.glob("*.patch")):
         name = patch.stem
         broken = set()
         try:

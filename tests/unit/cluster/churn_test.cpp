@@ -47,7 +47,7 @@ public:
       restart(key);
     REQUIRE(crashed_.empty());
     check_all_answer();
-    if (going_ != 0 && how_ != cluster::node_wish::drain) {
+    if (going_ != 0 && how_ != cluster::node_request::drain) {
       x_.advance(5s);
       wish(how_);
       x_.advance(1s);
@@ -148,7 +148,7 @@ private:
     x_.crash(key);
     running_.erase(key);
   }
-  void wish(cluster::node_wish what) {
+  void wish(cluster::node_request what) {
     (*x_.node_of(witness()).cluster_service())->submit(what, going_id_, [](const auto&) {});
   }
 
@@ -178,9 +178,9 @@ private:
   void begin_to_empty(uint64_t key) {
     going_ = key;
     going_id_ = x_.at(key).id().value();
-    how_ =
-      static_cast<cluster::node_wish>(running_.size() + crashed_.size() > 5 ? random_.below(3) : 0);
-    if (how_ == cluster::node_wish::remove)
+    how_ = static_cast<cluster::node_request>(
+      running_.size() + crashed_.size() > 5 ? random_.below(3) : 0);
+    if (how_ == cluster::node_request::remove)
       crash(key);
     wish(how_);
   }
@@ -190,9 +190,9 @@ private:
     if (all->removed.contains(going_id_) && x_.is_running(going_))
       crash(going_);
     if (all->removed.contains(going_id_)
-        || (how_ == cluster::node_wish::drain && x_.at(witness()).keep(node_id{going_id_})))
+        || (how_ == cluster::node_request::drain && x_.at(witness()).keep(node_id{going_id_})))
       going_ = 0;
-    else if (how_ != cluster::node_wish::drain)
+    else if (how_ != cluster::node_request::drain)
       wish(how_);
   }
 
@@ -204,7 +204,7 @@ private:
   uint64_t next_key_ = 6;
   uint64_t going_ = 0; ///< Is drained, leaves, or is lost.
   uint64_t going_id_ = 0;
-  cluster::node_wish how_{};
+  cluster::node_request how_{};
   uint64_t acknowledged_ = 0;
 };
 

@@ -93,7 +93,7 @@ TEST_SUITE("cluster/node_changes") {
     }
   }
 
-  TEST_CASE("a cluster gets its directory when the last node is upgraded, and its groups move only "
+  TEST_CASE("a cluster gets its catalog when the last node is upgraded, and its groups move only "
             "when asked") {
     uint64_t level = feature_level::healing;
     placed_cluster x{3, 1, [&](node_options& with) { with.feature_level = level; }};
@@ -148,7 +148,7 @@ TEST_SUITE("cluster/node_changes") {
     CHECK(x.add(x.find(3, "tally/a")) == 3);
   }
 
-  TEST_CASE("a node isn't removed with a group that the directory was told to forget") {
+  TEST_CASE("a node isn't removed with a group that the catalog was told to forget") {
     placed_cluster x{2};
     const auto forget = [&] {
       bool is_done = false;

@@ -1,14 +1,16 @@
 #pragma once
 
 #include "actors/cluster/service.hpp"
+#include "actors/messages/error_words.hpp"
 #include "testing/virtual_nodes.hpp"
 #include "tests/unit/cluster/writers_tally.hpp"
 
+#include <caf/event_based_actor.hpp>
 #include <doctest/doctest.h>
 
 namespace caucus::testing {
 
-/// Whole nodes in virtual time, with a directory. Each offers the kind `tally`.
+/// Whole nodes in virtual time, with a catalog. Each offers the kind `tally`.
 class placed_cluster : public virtual_nodes {
 public:
   explicit placed_cluster(uint64_t founders, uint64_t seed = 1,
@@ -31,7 +33,7 @@ public:
   placed_cluster& operator=(const placed_cluster&) = delete;
 
   [[nodiscard]] node at(uint64_t key) { return node{node_of(key).shared_from_this()}; }
-  [[nodiscard]] const cluster::directory_copy& books(uint64_t key) {
+  [[nodiscard]] const cluster::catalog_copy& books(uint64_t key) {
     return (*node_of(key).cluster_service())->copy();
   }
 
@@ -48,6 +50,29 @@ public:
       must(files->remove(name));
     must(files->sync());
     change_directory_of(key);
+  }
+  /// The node comes back with a new disk, and the others take it in.
+  void replace_disk(uint64_t key) {
+    if (is_running(key))
+      crash(key);
+    wipe(key);
+    run(key, key == 1 ? 2 : 1);
+    pass(std::chrono::seconds{8});
+  }
+  /// Like `advance`, but nodes that were refused dial again.
+  void pass(std::chrono::seconds time) {
+    for (; time.count() > 0; --time) {
+      network().redial();
+      advance(std::chrono::seconds{1});
+    }
+  }
+  /// Submits a request to a node's cluster service, and waits for the answer.
+  template <class T, class Request>
+  result<T> submit(uint64_t key, Request what) {
+    std::optional<result<T>> answer;
+    (*node_of(key).cluster_service())->submit(what, [&](const result<T>& x) { answer = x; });
+    REQUIRE(run_until([&] { return answer.has_value(); }));
+    return *answer;
   }
   void run(uint64_t key, uint64_t via = 1) { must(try_run(key, via)); }
 
@@ -102,7 +127,7 @@ public:
   bool is_removed_soon(uint64_t key, uint64_t id) {
     return run_until([&] { return books(key).all()->removed.contains(id); });
   }
-  /// Once it has heard what the directory has committed.
+  /// Once it has heard what the catalog has committed.
   size_t replicas_on(uint64_t key) {
     advance(std::chrono::milliseconds{200});
     return node_of(key).context().board.size();

@@ -1,5 +1,5 @@
-#include "actors/cluster/directory.hpp"
-#include "actors/cluster/directory_actor.hpp"
+#include "actors/cluster/catalog/catalog.hpp"
+#include "actors/cluster/catalog_actor.hpp"
 #include "tests/unit/cluster/placed_cluster.hpp"
 
 namespace caucus::testing {
@@ -59,7 +59,7 @@ TEST_SUITE("cluster/placed_groups") {
     x.crash(5);
     std::optional<result<uint64_t>> answer;
     x.send(group, caf::add_atom_v, uint64_t{0}, [&](const auto& told) { answer = told; });
-    REQUIRE(x.at(1).delete_group("tally/a"));
+    CHECK(is_refused_with(x.at(1).delete_group("tally/a"), "is pending"));
     REQUIRE(x.run_until([&] { return answer.has_value(); }, 1s));
     CHECK(is_refused_with(*answer, "was deleted"));
     CHECK(x.replicas_on(3) == 0);
@@ -88,7 +88,7 @@ TEST_SUITE("cluster/placed_groups") {
     CHECK(x.status(*x.at(1).group("tally/a")).snapshot > 0);
   }
 
-  TEST_CASE("groups go on, also after a restart, while the directory has no majority") {
+  TEST_CASE("groups go on, also after a restart, while the catalog has no majority") {
     placed_cluster x{7};
     CHECK(x.add(x.begin(4, "tally/a", {5, 6, 7})) == 1);
     for (const uint64_t id : {1U, 2U, 3U, 6U, 7U})
@@ -116,7 +116,7 @@ TEST_SUITE("cluster/placed_groups") {
     CHECK(x.add(x.begin(1, "tally/b")) == 1);
   }
 
-  TEST_CASE("members that are changed behind the directory's back are restored") {
+  TEST_CASE("members that are changed behind the catalog's back are restored") {
     placed_cluster x{3};
     const auto group = x.begin(1, "tally/a");
     x.add(group);
@@ -127,18 +127,18 @@ TEST_SUITE("cluster/placed_groups") {
     CHECK(x.add(group) == 2);
   }
 
-  TEST_CASE("a node that has missed more changes than the directory remembers reads all groups") {
+  TEST_CASE("a node that has missed more changes than the catalog remembers reads all groups") {
     placed_cluster x{3};
     x.add(x.begin(1, "tally/deleted"));
     x.add(x.begin(1, "tally/kept"));
     x.crash(3);
     REQUIRE(x.at(1).delete_group("tally/deleted"));
     cluster::member_reports many;
-    for (size_t i = 0; i <= cluster::directory::recent_max; ++i)
+    for (size_t i = 0; i <= cluster::catalog::recent_max; ++i)
       many.groups.push_back({std::to_string(i), 1, 1, {1}});
     const auto mark = directory_mark_of(x.books(1).find("tally/kept")->generation);
-    const auto directory = x.node_of(1).find_replica(std::string{directory_name}, mark).typed;
-    caf::anon_send(caf::actor_cast<cluster::directory_actor>(directory), many);
+    const auto catalog = x.node_of(1).find_replica(std::string{directory_name}, mark).typed;
+    caf::anon_send(caf::actor_cast<cluster::catalog_actor>(catalog), many);
     REQUIRE(x.run_until([&] { return x.books(1).size() == many.groups.size() + 1; }));
 
     x.run(3);

@@ -13,13 +13,18 @@ std::vector<std::byte> body_of(const frame& x) {
 }
 
 const node_identity self{cluster_id{70}, node_id{1}, directory_id{701}, boot_count{4}};
-const node_identity peer{
-  cluster_id{70},
-  node_id{2},
-  directory_id{702},
-  boot_count{5},
-  {founding_id{703}, "1,2,3"},
-  {.speaks = 2, .replaces = directory_id{704}, .is_blank = true, .knows = directory_id{701}}};
+const node_identity peer{cluster_id{70},
+                         node_id{2},
+                         directory_id{702},
+                         boot_count{5},
+                         {founding_id{703}, "1,2,3"},
+                         {.speaks = 2,
+                          .replaces = directory_id{704},
+                          .is_blank = true,
+                          .knows = directory_id{701},
+                          .catalog = 705,
+                          .recorded = directory_id{706},
+                          .recorded_version = 7}};
 
 hello good_hello() {
   hello x;
@@ -98,20 +103,19 @@ TEST_SUITE("transport/hello") {
 
   TEST_CASE("a newer version's longer hello is understood far enough to refuse it") {
     auto x = good_hello();
-    x.version = 4;
-    x.oldest_version = 3;
+    x.version = 5;
+    x.oldest_version = 4;
     auto body = body_of(encode(x));
-    REQUIRE(body[0] == std::byte{0x9f}); // 15 fields; one more needs a longer head.
-    body[0] = std::byte{16};
-    body.insert(body.begin(), {std::byte{0xdc}, std::byte{0}});
+    REQUIRE(body[2] == std::byte{18}); // The number of fields.
+    body[2] = std::byte{19};
     body.push_back(std::byte{0xc0});
     const auto got = decode_hello(body);
     REQUIRE(got.ok());
     const auto verdict = check_hello(*got, self);
     REQUIRE_FALSE(verdict.ok());
     CHECK(verdict.reason().code == errc::version_mismatch);
-    CHECK(has(verdict, "node 2 of cluster 46 speaks protocol version 3 to 4"));
-    CHECK(has(verdict, "node 1 of cluster 46 speaks 1 to 2"));
+    CHECK(has(verdict, "node 2 of cluster 46 speaks protocol version 4 to 5"));
+    CHECK(has(verdict, "node 1 of cluster 46 speaks 1 to 3"));
   }
 
   TEST_CASE("a node of the first version says nothing of what came later") {
@@ -130,9 +134,18 @@ TEST_SUITE("transport/hello") {
     CHECK(reply->from.said == introduction{});
   }
 
+  TEST_CASE("a node of the second version says nothing of its catalog") {
+    auto x = good_hello();
+    x.version = 2;
+    const auto got = decode_hello(body_of(encode(x)));
+    REQUIRE(got.ok());
+    CHECK(got->from.said.knows == peer.said.knows);
+    CHECK(got->from.said.catalog == 0);
+  }
+
   TEST_CASE("a newer version that still speaks ours is welcome") {
     auto x = good_hello();
-    x.version = 3;
+    x.version = 4;
     CHECK(check_hello(x, self).ok());
   }
 

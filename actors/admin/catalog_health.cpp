@@ -1,0 +1,105 @@
+#include "actors/admin/catalog_health.hpp"
+
+#include "actors/cluster/cluster_context.hpp"
+#include "actors/cluster/rules/group_health.hpp"
+
+namespace caucus {
+
+namespace {
+
+cluster::node_set present_voters(const cluster::node_list& all, const cluster::group_record& group,
+                                 const cluster::node_set& connected) {
+  auto present = cluster::intact_voters(all, group);
+  std::erase_if(present, [&](uint64_t id) { return !connected.contains(id); });
+  return present;
+}
+
+/// Nothing is added if the voters that are present keep their majority without this node.
+void weigh_stop(const node_context& node, const std::string& group, const cluster::node_set& voters,
+                const cluster::node_set& present, stop_risks& found) {
+  const auto self = node.options.id.value();
+  if (!present.contains(self) || 2 * (present.size() - 1) > voters.size())
+    return;
+  stop_risk risk{.what = stop_risk::kind::behind, .group = group, .voters = voters.size()};
+  std::vector<node_id> silent;
+  for (const auto id : voters)
+    if (!present.contains(id))
+      (cluster::is_alive(node, id) ? risk.nodes : silent).emplace_back(id);
+  if (2 * (voters.size() - 1) <= voters.size()) {
+    risk.what = stop_risk::kind::few_voters;
+  } else if (!silent.empty()) {
+    risk.what = stop_risk::kind::silent;
+    risk.nodes = silent;
+  }
+  found.add(std::move(risk));
+}
+
+} // namespace
+
+catalog_voters catalog_voters::of(const node_context& node) {
+  catalog_voters found;
+  const auto gauge = node.own_board.find(std::string{directory_name});
+  const auto members = gauge ? gauge->members() : nullptr;
+  if (!members)
+    return found;
+  const bool has_leader = cluster::is_alive(node, gauge->leader);
+  for (const auto id : members->voters) {
+    found.all.insert(id.value());
+    // A peer says only in its hello that it has no votes, so that counts only without a leader.
+    const bool has_vote = id == node.options.id ? !gauge->is_newcomer || node.past->may_found()
+                                                : has_leader || !node.peers->is_blank(id);
+    if (cluster::is_alive(node, id.value()) && has_vote)
+      found.present.insert(id.value());
+  }
+  return found;
+}
+
+bool lacks_majority(const cluster::node_list& all, const cluster::group_record& group,
+                    const cluster::node_set& connected) {
+  return 2 * present_voters(all, group, connected).size() <= group.voters().size();
+}
+
+troubled_groups troubled_groups::of(const node_context& node) {
+  troubled_groups found;
+  if (!node.catalog)
+    return found;
+  const auto all = node.catalog->all();
+  const auto connected = cluster::alive_nodes(node, *all);
+  if (connected.size() == all->nodes.size() && all->repairing == 0 && all->deleting == 0
+      && all->skipped.empty())
+    return found;
+  node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
+    const auto add_to = [&](some& those) {
+      if (those.count++ == 0)
+        those.first = name;
+    };
+    if (!is_placed(group.generation))
+      return;
+    if (group.state == cluster::group_state::deleting)
+      return add_to(found.deleting);
+    if (cluster::is_lost(*all, group))
+      return add_to(found.lost);
+    if (lacks_majority(*all, group, connected))
+      add_to(found.without_majority);
+    if (group.needs_repair())
+      add_to(found.repairing);
+  });
+  return found;
+}
+
+stop_risks risks_without_replica(const node_context& node) {
+  stop_risks found;
+  if (!node.catalog)
+    return found;
+  const auto voters = catalog_voters::of(node);
+  weigh_stop(node, std::string{directory_name}, voters.all, voters.present, found);
+  const auto all = node.catalog->all();
+  const auto connected = cluster::alive_nodes(node, *all);
+  node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
+    if (group.state == cluster::group_state::closed && group.on(node.options.id.value()) != nullptr)
+      weigh_stop(node, name, group.voters(), present_voters(*all, group, connected), found);
+  });
+  return found;
+}
+
+} // namespace caucus

@@ -1,0 +1,71 @@
+#pragma once
+
+#include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/interfaces.hpp"
+#include "actors/cluster/replica_host.hpp"
+#include "actors/cluster/rules/replica_rules.hpp"
+#include "actors/messages/node_context.hpp"
+
+namespace caucus::cluster {
+
+/// Whether the node is this one, or connected to it.
+inline bool is_alive(const node_context& node, uint64_t id) {
+  return node_id{id} == node.options.id || node.peers->is_connected(node_id{id});
+}
+
+inline node_set alive_nodes(const node_context& node, const node_list& all) {
+  node_set found;
+  for (const auto& known : all.nodes)
+    if (is_alive(node, known.first))
+      found.insert(known.first);
+  return found;
+}
+
+/// What the cluster's actors on one node share. The handles are set before any of them is used.
+struct cluster_context {
+  node_context& node;
+  replica_host& host;
+  std::shared_ptr<catalog_copy> copy = std::make_shared<catalog_copy>();
+
+  rpc_actor rpc{};
+  router_actor router{};
+  catalog_replica_actor catalog{};
+  discovery_actor discovery{};
+  catalog_client_actor client{};
+  reporter_actor reporter{};
+  replica_manager_actor replicas{};
+  founder_actor founder{};
+  controller_actor controller{};
+  recovery_actor recovery{};
+
+  [[nodiscard]] uint64_t self() const { return node.options.id.value(); }
+  [[nodiscard]] int64_t timeouts_ns(int64_t count) const {
+    return count * node.election_timeout_ns();
+  }
+  /// Null: this node has no replica of the catalog.
+  [[nodiscard]] std::shared_ptr<const group_gauge> catalog_gauge() const {
+    return node.own_board.find(std::string{directory_name});
+  }
+  /// Whether a command for the catalog has a chance now.
+  [[nodiscard]] bool can_reach_catalog() const {
+    const auto gauge = catalog_gauge();
+    return copy->status()->is_fresh() && gauge && is_alive(node, gauge->leader);
+  }
+  [[nodiscard]] node_facts facts() const {
+    const auto status = copy->status();
+    return {.self = self(),
+            .storage = node.past->own().value(),
+            .catalog_mark = status->mark,
+            .catalog_format = copy->all()->format,
+            .first_read = status->first_read,
+            .is_first_storage = node.past->is_first()};
+  }
+  /// Whether the catalog takes this node's `replica_reports`.
+  [[nodiscard]] bool has_announced_storage() const {
+    const auto all = copy->all();
+    const auto* own = all->find(self());
+    return own != nullptr && own->storage.id == node.past->own().value();
+  }
+};
+
+} // namespace caucus::cluster

@@ -1,0 +1,241 @@
+#pragma once
+
+// The messages between the cluster's actors, and each actor's interface. All are local to the
+// process. docs/architecture.md shows who talks to whom.
+
+#include "actors/cluster/catalog/commands.hpp"
+#include "actors/cluster/rpc_messages.hpp"
+#include "actors/cluster/rules/recovery_choice.hpp"
+#include "actors/cluster/rules/replica_choice.hpp"
+#include "actors/messages/storage_interfaces.hpp"
+#include "caucus/detail/handler_table.hpp"
+
+namespace caucus::cluster {
+
+/// The response to every request here. An error's code says whether the request may have been
+/// executed.
+template <class T>
+struct reply {
+  result<T> value;
+};
+template <class T>
+using replies = caf::result<reply<T>>;
+template <class T>
+using callback = std::function<void(result<T>)>;
+
+// -- to several actors --------------------------------------------------------------------------
+
+/// Once a tick, from `catalog_replica`.
+struct cluster_tick {};
+/// The node's copy of the catalog has changed: its nodes, its status, or these groups.
+struct catalog_changed {
+  std::vector<std::string> groups{};
+  bool is_everything = false; ///< Any group may have.
+};
+/// INTERNAL: a timer of the receiver itself.
+struct wake_up {
+  std::string group{};
+};
+/// What the log has of a replica, once `replica_storage` has written what was asked for.
+struct replica_stored {
+  persistence::recovered_group stored;
+  wal_release::fate fate = wal_release::fate::kept;
+};
+
+// -- rpc_endpoint -------------------------------------------------------------------------------
+
+/// A call to a node, which may be this one.
+struct rpc_request {
+  uint64_t to = 0;
+  call what{};
+  int64_t timeout_ns = 0;
+};
+
+using rpc_actor = interface<replies<call_answer>(rpc_request), caf::result<void>(group_received),
+                            caf::result<void>(wake_up)>;
+
+// -- request_router -----------------------------------------------------------------------------
+
+/// The way from one caller to one group. Only the router changes it.
+struct route {
+  std::string name{};
+  uint64_t incarnation = 0;
+  /// What the group has to understand. Empty for another program's client, which checks that and
+  /// closes its sessions itself.
+  std::span<const handler_row> messages{};
+  /// The cluster's own route, to the group's leader. It also reaches a closed group.
+  bool is_internal = false;
+  replica_choice replica{};
+  int64_t timeout_ns = 0;           ///< Grows while replicas take longer.
+  std::vector<uint64_t> sessions{}; ///< The newest.
+};
+struct routed_request {
+  std::shared_ptr<route> by;
+  call_request what{};
+};
+/// Nobody holds the route's handle any more.
+struct route_closed {
+  std::shared_ptr<route> by;
+};
+
+using router_actor =
+  interface<replies<call_answer>(routed_request), caf::result<void>(route_closed),
+            caf::result<void>(catalog_changed), caf::result<void>(wake_up)>;
+
+// -- catalog_replica ----------------------------------------------------------------------------
+
+/// Opens the replica that the log has, if any, and starts the ticks.
+struct catalog_start {
+  std::optional<persistence::recovered_group> stored{};
+  std::set<group_id> nameless{}; ///< Groups that are damaged so badly that their names are lost.
+};
+/// Creates the replica. With `voters` it may be one of the catalog's founders.
+struct catalog_found {
+  discovery_answer first;
+};
+/// Answered with the verdict's number once the copy shows what the command did. Sent only once.
+struct catalog_command {
+  std::variant<revision_query, found_cluster, node_command, group_command, member_reports,
+               replica_reports>
+    what;
+};
+/// Makes this node the catalog's only voter.
+struct catalog_recovery {
+  node_set gone{};
+};
+
+using catalog_replica_actor =
+  interface<replies<uint64_t>(catalog_command), replies<uint64_t>(catalog_recovery),
+            caf::result<void>(commands_executed), caf::result<void>(wake_up),
+            caf::result<void>(catalog_start), caf::result<void>(catalog_found),
+            caf::result<void>(replica_stored)>;
+
+// -- catalog_discovery --------------------------------------------------------------------------
+
+struct discovery_call {
+  uint64_t from = 0;
+  discovery_request what{};
+};
+/// A node that is alone needs no catalog before somebody uses it.
+struct catalog_wanted {};
+
+using discovery_actor =
+  interface<replies<call_answer>(discovery_call), caf::result<void>(cluster_tick),
+            caf::result<void>(catalog_wanted)>;
+
+// -- catalog_client -----------------------------------------------------------------------------
+
+/// Asks for an open group's incarnation. Without a name it only brings the copy up to date.
+struct lookup {
+  std::string name{};
+};
+/// What a program or an operator wants of the catalog. It is repeated until its timeout.
+struct catalog_request {
+  std::variant<lookup, node_command, group_command> what;
+  int64_t timeout_ns = 0;
+};
+/// Whether the catalog has heard of all groups that this node has.
+struct groups_reported {
+  bool are_all = false;
+};
+
+using catalog_client_actor =
+  interface<replies<uint64_t>(catalog_request), caf::result<void>(cluster_tick),
+            caf::result<void>(catalog_changed), caf::result<void>(groups_reported)>;
+
+// -- node_reporter, replica_manager -------------------------------------------------------------
+
+struct kind_offered {
+  std::string kind;
+  handler_table table;
+};
+/// The placed groups that the log has, and the ids of those that were deleted on this node.
+struct replicas_recovered {
+  std::vector<persistence::recovered_group> stored{};
+  std::set<group_id> deleted{};
+};
+/// A replica on this node has become its group's leader.
+struct replica_elected {
+  std::string name;
+};
+/// The catalog has recorded a generation that begins with this file of the data directory.
+struct replica_import {
+  std::string name;
+  uint64_t generation = 0;
+  std::string file;
+};
+
+using reporter_actor = one_way_actor<cluster_tick, catalog_changed, kind_offered>;
+using replica_manager_actor =
+  one_way_actor<catalog_changed, cluster_tick, replica_elected, replica_stored, wake_up,
+                kind_offered, replicas_recovered, replica_import>;
+
+// -- group_founder ------------------------------------------------------------------------------
+
+/// The program has opened a replica of one of its own groups.
+struct own_group_opened {
+  std::string name;
+  uint64_t generation = 0;
+  bool has_members = false; ///< Its descriptor names voters, and it hasn't forgotten a vote.
+  bool is_new = false;      ///< The data directory has never had the group.
+};
+
+using founder_actor =
+  one_way_actor<cluster_tick, catalog_changed, own_group_opened, replica_elected>;
+
+// -- placement_controller -----------------------------------------------------------------------
+
+using controller_actor = one_way_actor<cluster_tick, catalog_changed, wake_up>;
+
+// -- recovery_coordinator -----------------------------------------------------------------------
+
+/// Goes on with a lost group, or with the catalog, from its best survivor.
+struct recovery_request {
+  std::string name;
+  bool is_confirmed = false; ///< Otherwise it is a dry run.
+};
+/// A part of a backup. Answered with the number of bytes that the node has of it.
+struct backup_part {
+  uint64_t upload = 0; ///< Random, chosen by the sender.
+  uint64_t offset = 0;
+  std::string bytes{};
+};
+/// Begins a group with the backup that was uploaded. Answered with its incarnation.
+struct import_request {
+  group_command group;
+  uint64_t upload = 0;
+};
+
+using recovery_actor = interface<replies<recovery_plan>(recovery_request),
+                                 replies<uint64_t>(backup_part), replies<uint64_t>(import_request)>;
+
+} // namespace caucus::cluster
+
+CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_cluster, 700)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::reply<uint64_t>)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::reply<caucus::cluster::call_answer>)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::reply<caucus::cluster::recovery_plan>)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::cluster_tick)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_changed)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::wake_up)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::replica_stored)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::rpc_request)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::routed_request)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::route_closed)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_start)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_found)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_command)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_recovery)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::discovery_call)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_wanted)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_request)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::groups_reported)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::kind_offered)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::replicas_recovered)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::replica_elected)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::replica_import)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::own_group_opened)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::recovery_request)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::backup_part)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::import_request)
+CAUCUS_END_LOCAL_MESSAGES(caucus_cluster)

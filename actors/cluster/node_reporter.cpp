@@ -1,0 +1,163 @@
+#include "actors/cluster/node_reporter.hpp"
+
+#include "actors/messages/disowning.hpp"
+
+namespace caucus::cluster {
+
+namespace {
+
+/// A copy of a busy node's directory is recognized as old once it lacks so much time.
+constexpr int64_t storage_version_period_ns = int64_t{10} * 1'000'000'000;
+
+/// With all addresses, a command still fits into the smallest frame.
+constexpr size_t report_bytes_max = size_t{16} << 10;
+constexpr size_t reports_max = 16;
+
+/// @returns the bytes that it takes, about.
+size_t add_report(member_reports& to, const std::string& name, const member_news::item& x) {
+  const auto& members = *x.committed.members;
+  member_report report{name, x.generation, x.committed.id.value()};
+  for (const auto id : members.members())
+    (members.voters.contains(id) || members.staging.contains(id) ? report.voters : report.learners)
+      .insert(id.value());
+  for (const auto& [id, address] : members.addresses)
+    to.addresses.emplace(id.value(), to_string(address));
+  to.groups.push_back(report);
+  return name.size() + 8 * (4 + report.voters.size() + report.learners.size());
+}
+
+} // namespace
+
+node_reporter::behavior_type node_reporter::make_behavior() {
+  return {[this](cluster_tick) {
+            follow_nodes();
+            report();
+          },
+          [this](const catalog_changed& x) {
+            follow_nodes();
+            // If the record of a group is gone and the program has the group open, it comes back.
+            for (const auto& group : x.groups)
+              if (const auto replica = context_.node.routes.find(hash_group(group, 1));
+                  replica && !context_.copy->find(group))
+                send(replica, group_node_news{});
+          },
+          [this](const kind_offered& x) { kinds_.insert(x.kind); }};
+}
+
+void node_reporter::report() {
+  if (!context_.can_reach_catalog())
+    return;
+  const bool were_reported = are_groups_reported_;
+  report_members();
+  if (are_groups_reported_ != were_reported)
+    send(context_.client, groups_reported{are_groups_reported_});
+  if (are_groups_reported_)
+    announce();
+}
+
+bool node_reporter::is_worth_reporting(const std::string& group, const member_news::item& x,
+                                       const group_record* known) const {
+  if (!is_news(*context_.copy->all(), known, x.generation, x.committed.id.value()))
+    return false;
+  if (is_placed(x.generation)) // A replica that was dropped may have had a longer log.
+    return known == nullptr || known->history.is_unverified
+           || known->on(context_.self()) != nullptr;
+  // An empty replica on a wiped node only guesses that the cluster's founders are its members.
+  const auto gauge = context_.node.board.find(group);
+  return !context_.node.past->replaces() || !gauge || gauge->last != 0;
+}
+
+void node_reporter::report_members() {
+  if (reports_under_way_ != 0)
+    return;
+  auto news = context_.node.news.take();
+  std::vector<member_reports> commands;
+  size_t bytes = report_bytes_max;
+  are_groups_reported_ = true;
+  for (auto next = news.begin(); next != news.end();) {
+    const auto known = context_.copy->find(next->first);
+    if (!is_worth_reporting(next->first, next->second, known.get())) {
+      next = news.erase(next);
+      continue;
+    }
+    are_groups_reported_ = are_groups_reported_ && known;
+    // The end of a move may make it old news.
+    if (!known || !known->is_moving() || known->history.is_unverified) {
+      if (bytes >= report_bytes_max && commands.size() == reports_max)
+        break;
+      if (bytes >= report_bytes_max) {
+        commands.emplace_back();
+        bytes = 0;
+      }
+      bytes += add_report(commands.back(), next->first, next->second);
+    }
+    ++next;
+  }
+  context_.node.news.put_back(std::move(news)); // Until the copy shows them.
+  reports_under_way_ = commands.size();
+  for (auto& x : commands)
+    command({std::move(x)}, [this](const auto&) { --reports_under_way_; });
+}
+
+void node_reporter::advance_storage_version() {
+  auto& node = context_.node;
+  const bool is_first = written_version_ == 0;
+  if (!is_first && (now_ns() < next_version_ns_ || node.board.executed() == executed_then_))
+    return;
+  next_version_ns_ = now_ns() + storage_version_period_ns;
+  executed_then_ = node.board.executed();
+  written_version_ = std::max(written_version_, node.past->storage_version()) + 1;
+  write_storage_version(node, written_version_);
+}
+
+void node_reporter::announce() {
+  const auto& node = context_.node;
+  const auto all = context_.copy->all();
+  const auto* known = all->find(context_.self());
+  if (known == nullptr || is_announcing_)
+    return;
+  node_command now{node_verb::announce, context_.self(), to_string(node.own_address()), kinds_};
+  if (all->format >= 2 || node.gate->level() >= feature_level::founding) {
+    advance_storage_version();
+    now.storage = {node.past->own().value(), node.past->storage_version(), !node.room.is_there()};
+  }
+  if (known->state != node_state::joining && known->absence == node_absence::none
+      && known->address == now.text && known->kinds == now.kinds && known->storage == now.storage)
+    return;
+  is_announcing_ = true;
+  command({std::move(now)}, [this](const auto&) { is_announcing_ = false; });
+}
+
+void node_reporter::follow_nodes() {
+  auto& node = context_.node;
+  const auto all = context_.copy->all();
+  const auto status = context_.copy->status();
+  if (banned_.size() != all->removed.size() && status->is_loaded) {
+    const auto gauge = context_.catalog_gauge();
+    const auto members = gauge ? gauge->members() : nullptr;
+    for (const auto id : all->removed) // Not before the node has had the chance to hear of it.
+      if (!(members && members->is_member(node_id{id})) && banned_.insert(id).second)
+        send(node.supervisor, node_ban{node_id{id}});
+  }
+  if (!status->is_fresh() || all == logged_)
+    return;
+  const auto before = std::exchange(logged_, all);
+  if (!before)
+    return;
+  if (before->skipped != all->skipped) // The catalog may have forgotten what was reported.
+    node.routes.for_each([this](const replica_actor& x) { send(x, group_node_news{}); });
+  for (const auto& [id, was] : before->nodes) {
+    const auto* is = all->find(id);
+    if (all->removed.contains(id))
+      node.log().info("event=node_removed node=" + std::to_string(id)
+                      + (id == context_.self()
+                           ? R"( action="stop this process and delete its data directory")"
+                           : ""));
+    else if (is != nullptr && is->state != was.state
+             && (was.state != node_state::joining || is->has_joined))
+      node.log().info("event=node_" + std::string{to_string(is->state)}
+                      + " node=" + std::to_string(id));
+  }
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,20 @@
+#pragma once
+
+#include "actors/cluster/rpc_messages.hpp"
+
+namespace caucus::cluster {
+
+/// How a group without a majority would go on.
+struct recovery_plan {
+  std::map<uint64_t, log_summary> replicas{}; ///< Those that have answered, by node.
+  uint64_t survivor = 0;                      ///< The node with the newest log.
+  node_set lost{};                            ///< Voters whose data is gone.
+  node_set silent{};                          ///< The catalog's voters that the recovery removes.
+  bool is_done = false;
+};
+
+/// Chooses the survivor among `plan.replicas`, and fills in the rest. Fails if the group doesn't
+/// need a recovery, or nothing is left of it. Pure.
+result<recovery_plan> plan_recovery(recovery_plan plan);
+
+} // namespace caucus::cluster

@@ -1,0 +1,54 @@
+#pragma once
+
+#include "actors/cluster/catalog/records.hpp"
+
+#include <functional>
+#include <tuple>
+
+namespace caucus::cluster {
+
+/// Which replica of a group is asked: the same one until it fails, then the next. Pure.
+class replica_choice {
+public:
+  using is_connected = std::function<bool(uint64_t node)>;
+
+  /// Precondition: the group has a replica.
+  uint64_t choose(const group_record& group, uint64_t self, const is_connected& is_up) {
+    const auto is_passing = [&](const place& at) {
+      return at.is_arriving || (group.is_moving() && !group.wanted.contains(at.node));
+    };
+    if (const auto* at = group.on(node_); at != nullptr && (is_leader_ || !is_passing(*at)))
+      return node_;
+    std::vector<std::tuple<bool, bool, size_t>> ranked;
+    for (size_t i = 0; i < group.places.size(); ++i)
+      if (const auto& at = group.places[i]; is_up(at.node))
+        ranked.emplace_back(is_passing(at) || at.state == replica_state::missing, at.node != self,
+                            i);
+    std::sort(ranked.begin(), ranked.end());
+    is_leader_ = false;
+    node_ = group.places[ranked.empty() ? 0 : std::get<2>(ranked[failures_ % ranked.size()])].node;
+    return node_;
+  }
+
+  /// For requests that only the leader can answer, even one that is about to leave the group.
+  void follow_leader(uint64_t node) {
+    node_ = node;
+    is_leader_ = true;
+  }
+  void on_success() { failures_ = 0; }
+  /// Several requests may fail on one node: only the first of them moves on.
+  void on_failure(uint64_t node) {
+    if (node != node_)
+      return;
+    node_ = 0;
+    ++failures_;
+  }
+  [[nodiscard]] uint64_t current() const noexcept { return node_; }
+
+private:
+  uint64_t node_ = 0; ///< 0: to be chosen.
+  size_t failures_ = 0;
+  bool is_leader_ = false;
+};
+
+} // namespace caucus::cluster

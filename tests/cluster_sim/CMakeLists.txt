@@ -1,0 +1,43 @@
+find_package(CLI11 REQUIRED)
+
+# A copy of the cluster's rules with known bugs to switch on. It defines all that the library's rules do, so the linker
+# leaves those out.
+set(planted_dir ${CMAKE_CURRENT_BINARY_DIR}/planted)
+set(apply ${PROJECT_SOURCE_DIR}/apps/sim/plants/apply.py)
+file(GLOB rules CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/actors/cluster/*/*.cpp)
+file(GLOB plants CONFIGURE_DEPENDS plants/*.patch)
+list(TRANSFORM rules PREPEND ${planted_dir}/ OUTPUT_VARIABLE planted_rules)
+list(TRANSFORM rules PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE original_rules)
+add_custom_command(
+  OUTPUT ${planted_dir}/stamp
+  BYPRODUCTS ${planted_rules} ${planted_dir}/sim_plants.hpp
+  COMMAND ${Python3_EXECUTABLE} ${apply} --plants=${CMAKE_CURRENT_SOURCE_DIR}/plants ${PROJECT_SOURCE_DIR}
+          ${planted_dir} ${rules}
+  COMMAND ${CMAKE_COMMAND} -E touch ${planted_dir}/stamp
+  DEPENDS ${original_rules} ${plants} ${apply}
+  VERBATIM)
+add_custom_target(cluster_sim_plants DEPENDS ${planted_dir}/stamp)
+
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+add_executable(cluster_sim ${sources} ${planted_rules})
+caucus_unit(cluster_sim rules MATCHING "/planted/")
+caucus_unit(cluster_sim scenario)
+add_dependencies(cluster_sim cluster_sim_plants)
+target_include_directories(cluster_sim PRIVATE ${planted_dir} ${PROJECT_SOURCE_DIR})
+target_link_libraries(cluster_sim PRIVATE caucus::testing CLI11::CLI11 caucus_warnings)
+
+if(CAUCUS_SANITIZE)
+  set(seeds 10)
+  set(plants)
+else()
+  set(seeds 100)
+endif()
+foreach(first 1 101)
+  add_test(NAME "cluster sim: seeds from ${first}" COMMAND cluster_sim --first ${first} --seeds ${seeds})
+  set_tests_properties("cluster sim: seeds from ${first}" PROPERTIES LABELS actors TIMEOUT 1200)
+endforeach()
+foreach(plant IN LISTS plants)
+  get_filename_component(name ${plant} NAME_WE)
+  add_test(NAME "cluster sim: finds ${name}" COMMAND cluster_sim --plant ${name} --seeds 1000)
+  set_tests_properties("cluster sim: finds ${name}" PROPERTIES LABELS actors TIMEOUT 1200)
+endforeach()

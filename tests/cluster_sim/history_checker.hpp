@@ -1,0 +1,100 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <stdexcept>
+#include <string>
+
+namespace caucus::cluster_sim {
+
+/// The cluster has broken a promise.
+class violation : public std::runtime_error {
+public:
+  using std::runtime_error::runtime_error;
+};
+
+/// Judges the answers of journals. A history belongs to one incarnation of a group: only an
+/// operator's command may begin another one.
+class history_checker {
+public:
+  struct command {
+    std::string group;
+    uint64_t incarnation = 0;
+    std::string word{};
+    size_t acknowledged_before = 0; ///< Bytes of the history when the command was sent.
+    bool was_deleted_before = false;
+  };
+
+  command on_sent(const std::string& group, uint64_t incarnation) {
+    const auto& known = histories_[{group, incarnation}];
+    return {group, incarnation, "<" + std::to_string(++commands_) + ">", known.longest.size(),
+            known.is_deleted};
+  }
+
+  void on_acknowledged(const command& x, const std::string& words) {
+    auto& known = histories_[{x.group, x.incarnation}];
+    if (x.was_deleted_before)
+      fail(x, "acknowledges a command after its deletion");
+    else if (!words.starts_with(known.longest) && !known.longest.starts_with(words))
+      fail(x, "has two histories: " + known.longest + " and " + words);
+    else if (words.size() <= x.acknowledged_before)
+      fail(x, "has lost acknowledged commands");
+    else if (words.find(x.word) + x.word.size() != words.size())
+      fail(x, "has executed " + x.word + " twice");
+    if (words.size() > known.longest.size())
+      known.longest = words;
+    ++acknowledged_;
+  }
+
+  void on_not_executed(const command& x) {
+    histories_[{x.group, x.incarnation}].refused.insert(x.word);
+  }
+  void on_deleted(const std::string& group, uint64_t incarnation) {
+    histories_[{group, incarnation}].is_deleted = true;
+  }
+  /// The new incarnation has to begin with what was acknowledged before its backup was made.
+  void on_restored(const std::string& group, uint64_t incarnation, const std::string& words) {
+    auto& known = histories_[{group, incarnation}];
+    if (!known.longest.empty() && !known.longest.starts_with(words))
+      fail({group}, "lacks commands of its backup");
+    else if (known.longest.empty())
+      known.longest = words;
+  }
+
+  [[nodiscard]] std::string history_of(const std::string& group, uint64_t incarnation) {
+    return histories_[{group, incarnation}].longest;
+  }
+  [[nodiscard]] uint64_t acknowledged() const noexcept { return acknowledged_; }
+
+  /// Answers come inside actors, where nothing may be thrown. This throws for them.
+  void check() const {
+    if (!problem_.empty())
+      throw violation{problem_};
+  }
+  void check_refusals() const {
+    for (const auto& [key, known] : histories_)
+      for (const auto& word : known.refused)
+        if (known.longest.find(word) != std::string::npos)
+          throw violation{"group " + key.first + " has executed " + word + ", which it refused"};
+  }
+
+private:
+  struct history {
+    std::string longest;
+    std::set<std::string> refused;
+    bool is_deleted = false;
+  };
+
+  void fail(const command& x, const std::string& what) {
+    if (problem_.empty())
+      problem_ = "group " + x.group + " " + what;
+  }
+
+  std::map<std::pair<std::string, uint64_t>, history> histories_;
+  uint64_t commands_ = 0;
+  uint64_t acknowledged_ = 0;
+  std::string problem_;
+};
+
+} // namespace caucus::cluster_sim

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "caucus/node.hpp"
+
+namespace caucus::cluster_sim {
+
+/// Appends a word and answers with all words so far. So each answer shows the group's history.
+using journal_actor = interface<caf::result<std::string>(caf::put_atom, std::string)>;
+
+struct journal {
+  std::string words;
+
+  std::string operator()(caf::put_atom, const std::string& word) { return words += word; }
+};
+
+template <class F>
+auto inspect(F& f, journal& x) {
+  return versioned<1>(f, "journal", field("words", x.words));
+}
+
+inline auto make_journal() { return replicated<journal_actor, journal>().by_class(); }
+
+inline constexpr auto placed_kind = "journal";
+/// The group that each node's program opens itself.
+inline constexpr auto own_group = "own";
+
+} // namespace caucus::cluster_sim

@@ -1,0 +1,102 @@
+#include "tests/cluster_sim/machines.hpp"
+
+namespace caucus::cluster_sim {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+void shrink_limits(node_options& x) {
+  x.snapshot_entries = 12;
+  x.segment_bytes = 64 << 10;
+  x.spare_segments = 0;
+  x.proposal_timeout_ms = 4000;
+  x.drain_timeout_ms = 0; // No time passes while a node loses power.
+  x.join_groups = true;
+}
+
+} // namespace
+
+machines::machines(uint64_t seed, uint64_t founders, bool uses_init)
+  : virtual_nodes{{.nodes = founders,
+                   .seed = seed,
+                   .adjust = shrink_limits,
+                   .is_one_cluster = false, // A restored group has its name and terms again.
+                   .has_directory = true}},
+    uses_init_{uses_init} {
+  auto started = uses_init ? init() : result<void>{};
+  for (uint64_t key = 1; key <= founders && started && !uses_init; ++key)
+    started = start(key);
+  if (!started)
+    throw violation{"the cluster doesn't start: " + started.reason().what};
+  for (uint64_t key = 1; key <= founders; ++key)
+    run_program(key);
+}
+
+machines::~machines() {
+  while (!running_.empty())
+    power_off(*running_.begin());
+  advance(10s); // Handles outlive their nodes, and need time to end.
+}
+
+bool machines::try_start(uint64_t key, uint64_t via) {
+  tell(key, "starts, asking machine " + std::to_string(via));
+  const auto started = key <= size() && !uses_init_ ? start(key) : join(key, via);
+  if (started)
+    run_program(key);
+  else
+    tell(key, "doesn't start: " + started.reason().what);
+  return started.ok();
+}
+
+void machines::run_program(uint64_t key) {
+  node program{node_of(key).shared_from_this()};
+  running_.insert(key);
+  ids_[key] = program.id().value();
+  if (const auto offered = program.offer(placed_kind, make_journal()); !offered)
+    throw violation{offered.reason().what};
+  program.spawn_replicated(own_group, make_journal());
+}
+
+void machines::power_off(uint64_t key) {
+  tell(key, "loses power");
+  running_.erase(key);
+  crash(key);
+}
+
+void machines::wipe(uint64_t key) {
+  tell(key, "loses its disk");
+  disk(key).roll_back({});
+  change_directory_of(key);
+}
+
+void machines::put_back(uint64_t key, const testing::disk_image& old_copy) {
+  tell(key, "gets an old copy of its disk");
+  disk(key).roll_back(old_copy);
+  change_directory_of(key);
+}
+
+void machines::set_disk_full(uint64_t key, bool is_full) {
+  tell(key, is_full ? "has a full disk" : "has room");
+  disk(key).on_call([is_full](const testing::disk_call& call) -> std::optional<error> {
+    if (is_full && call.kind == testing::disk_call::kind::allocate)
+      return error{errc::no_space, "the disk is full"};
+    return std::nullopt;
+  });
+}
+
+void machines::pass(std::chrono::milliseconds time) {
+  network().redial();
+  advance(time);
+}
+
+bool machines::pass_until(const std::function<bool()>& is_reached, std::chrono::seconds limit) {
+  for (auto left = std::chrono::milliseconds{limit}; left > 0ms; left -= 500ms) {
+    if (run_until(is_reached, 500ms))
+      return true;
+    network().redial();
+  }
+  return false;
+}
+
+} // namespace caucus::cluster_sim

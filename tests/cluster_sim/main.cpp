@@ -1,0 +1,57 @@
+// Whole nodes with the real catalog, from a seed, in virtual time (docs/testing.md).
+
+#include "apps/sim/planted.hpp"
+#include "tests/cluster_sim/scenario.hpp"
+
+#include <CLI/CLI.hpp>
+
+#include <iostream>
+
+namespace {
+
+using namespace caucus::cluster_sim;
+
+/// What the seed's run has found; empty: nothing.
+std::string run_seed(uint64_t seed, tally& counts, bool shows_log) {
+  scenario one{seed, counts};
+  std::string found;
+  try {
+    one.run();
+  } catch (const std::exception& why) {
+    found = why.what();
+  }
+  if (shows_log)
+    std::cout << one.log();
+  return found;
+}
+
+} // namespace
+
+int main(int argc, char** argv) {
+  uint64_t first = 1;
+  uint64_t seeds = 1;
+  bool shows_log = false;
+  std::map<std::string, caucus::sim::plant> plants;
+  for (const auto& x : caucus::sim::plant_table)
+    plants.emplace(x.name, x.which);
+  CLI::App app{"Simulates whole clusters. Exit status 1: a promise was broken."};
+  app.add_option("--first", first, "the first seed");
+  app.add_option("--seeds", seeds, "how many");
+  app.add_flag("--log", shows_log, "print what the nodes log");
+  app.add_option("--plant", caucus::sim::planted, "a known bug; exit status 1 if no seed finds it")
+    ->transform(CLI::CheckedTransformer(plants));
+  CLI11_PARSE(app, argc, argv);
+
+  const bool has_plant = caucus::sim::planted != caucus::sim::plant::none;
+  tally counts;
+  uint64_t failures = 0;
+  for (auto seed = first; seed < first + seeds && !(has_plant && failures != 0); ++seed)
+    if (const auto found = run_seed(seed, counts, shows_log); !found.empty()) {
+      std::cout << "seed " << seed << ": " << found << std::endl;
+      ++failures;
+    }
+  for (const auto& [what, count] : counts)
+    std::cout << what << ": " << count << '\n';
+  std::cout << "failed seeds: " << failures << '\n';
+  return (failures != 0) == has_plant ? 0 : 1;
+}
