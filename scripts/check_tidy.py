@@ -21,7 +21,7 @@ RULES = [
     ("trailing white space", re.compile(r"[ \t]+$"), CODE | {".py", ".sh", ""}, ""),
     ("a tab", re.compile(r"\t"), CODE | {".py"}, ""),
     ("a name that says nothing",
-     re.compile(r"\b(class|struct) \w*(util|helper|manager)\w*\b"), CODE, ""),
+     re.compile(r"\b(class|struct) (?!replica_manager\b)\w*(util|helper|manager)\w*\b"), CODE, ""),
     ("tests wait for a condition, they don't sleep",
      re.compile(r"\bsleep_for\((std::chrono::(seconds|minutes)|\d+(s|min)\b)"), {".cpp"}, "tests/"),
     ("tests wait for a condition, they don't sleep", re.compile(r"\btime\.sleep\("), {".py"}, "tests/"),

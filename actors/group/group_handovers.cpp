@@ -80,6 +80,10 @@ bool group_replica::waits_for_leader(request_id request, outcome& refused) {
       refused = refusal(errc::not_leader);
       refused.leader = soft_.leader.value();
       break;
+    case errc::transfer_failed:
+      if (refused.detail == passed_answer::may_still_happen)
+        refused = refusal(errc::timeout, refused.detail);
+      break;
     default: break;
   }
   return false;

@@ -72,8 +72,11 @@ void world::start(sim_node& n) {
       trace_.is_read() ? to_string(*n.log.members()) : "");
   plan(event_kind::tick, now_us_ + 1 + timing_.below(options_.tick_us), n);
   step(n, raft::known_level{feature_level::newest});
-  if (n.wipes == 0)
+  if (n.wipes == 0) {
+    if (n.number % 2 == 0) // An empty replica may hear it from the catalog first.
+      step(n, raft::found_group{});
     step(n, raft::original{});
+  }
 }
 
 /// No snapshot can be read: never where nobody else has what was in it. Disks of the production

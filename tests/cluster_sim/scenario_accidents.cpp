@@ -27,6 +27,7 @@ void scenario::run() {
     begin_group();
   // Some runs meet their first accident while the cluster and its groups are being founded.
   const bool begins_calmly = !uses_init_ || random_.chance(80);
+  own_.fewest_voters = 1; // As for any new group.
   if (begins_calmly && !repair())
     return;
   for (int round = 0; round < 2; ++round) {

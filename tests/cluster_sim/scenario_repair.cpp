@@ -116,7 +116,8 @@ bool scenario::repair_catalog() {
     }
   }
   const auto has_catalog = [this](uint64_t key) {
-    return !wiped_.contains(cluster_.id_of(key)) && cluster_.catalog(key).all()->format >= 2;
+    return !wiped_.contains(cluster_.id_of(key)) && !is_removed(key)
+           && cluster_.catalog(key).all()->format >= 2;
   };
   if (!may_be_lost(catalog_.holders, catalog_.fewest_voters)
       || std::any_of(cluster_.running().begin(), cluster_.running().end(), has_catalog))

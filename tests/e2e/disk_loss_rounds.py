@@ -9,6 +9,7 @@ import argparse
 import random
 import shutil
 import tempfile
+import threading
 import time
 from collections import Counter
 from pathlib import Path
@@ -57,6 +58,12 @@ class DiskLoss(Rounds):
         wait_until("the groups to be protected", lambda: all(
             "event=feature_level level=5" in Path(f"{x.data}.log").read_text() for x in self.cluster.nodes), 60)
 
+    def await_load(self):
+        def written():
+            return sum(x.stat().st_size for x in self.records)
+        enough = written() + self.random.randrange(2000, 15000)
+        wait_until("commands", lambda: written() > enough, 120, poll=0.1)
+
     def lose_disks(self):
         places = self.cluster.groups()
         *wiped, down = self.random.sample(self.cluster.nodes, 3 if self.random.random() < 0.15 else 2)
@@ -69,7 +76,7 @@ class DiskLoss(Rounds):
         for node in wiped:
             self.start(node)
         if is_down:
-            time.sleep(self.random.uniform(0, 5))
+            threading.Event().wait(self.random.uniform(0, 5))  # So long the node is down.
             self.start(down)
         may_be_lost = {name for name, x in places.items() if len({y.id for y in wiped} & set(x["nodes"])) == 2}
         wait_until("the repair", lambda: self.give_up_lost(may_be_lost) or self.cluster.is_repaired(), 120, poll=0.5)
@@ -87,7 +94,7 @@ class DiskLoss(Rounds):
             self.upgrade(BUILD / "bin/placed_node")
         end = time.monotonic() + self.told.seconds
         while not self.done or time.monotonic() < end:
-            time.sleep(self.random.uniform(1, 5))
+            self.await_load()
             self.lose_disks()
             print(f"{dict(self.done)}, lost groups: {len(self.lost)}", flush=True)
         for node in self.cluster.nodes:
@@ -97,7 +104,8 @@ class DiskLoss(Rounds):
         for name in wait_until("the groups", self.cluster.groups, 60):
             self.cluster.tool("begin", name)
         assert len(self.cluster.groups()) + len(self.lost) == self.told.groups
-        total = sum(self.check(self.cluster.nodes[0], i + 1, record, self.lost) for i, record in enumerate(self.records))
+        total = sum(self.check(self.cluster.nodes[0], i + 1, record, self.lost)
+                    for i, record in enumerate(self.records))
         print(f"{total} commands, none lost or doubled; {len(self.lost)} groups had a majority wiped")
         assert total > 0
 

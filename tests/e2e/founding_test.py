@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A cluster is founded by one command, and accidents with disks found nothing again: with real processes and the tool."""
+"""A cluster is founded by one command, and lost disks found nothing again: with real processes and the tool."""
 import json
 import signal
 import unittest
@@ -80,13 +80,13 @@ class Founding(ProcessTest):
         for node in (one, two):
             start_again(node)
         self.assertEqual((one.id, two.id), (1, 2))
-        wait_until("the dry run", lambda: "Node 3 has the newest log" in x.tool("recover", "--catalog", status=None), 60)
+        wait_until("the dry run", lambda: "Node 3 has the newest" in x.tool("recover", "--catalog", status=None), 60)
         self.assertIn("caucus_catalog_has_majority 0", page(three, "/metrics")[1])
         x.tool("recover", "--catalog", "--yes")
         wait_until("the loss", lambda: "is lost" in x.tool("why", "tally/0", status=None), 60)
         wait_until("its metric", lambda: 'troubled{trouble="lost"} 1' in page(three, "/metrics")[1], 60)
         self.assertRegex(three.ask("add tally/0"), "^refused .*is lost")
-        wait_until("the dry run", lambda: "Nothing was changed" in x.tool("recover", "--group", "tally/0", status=None), 60)
+        wait_until("the dry run", lambda: "add --yes" in x.tool("recover", "--group", "tally/0", status=None), 60)
         x.tool("recover", "--group", "tally/0", "--yes")
         self.assertEqual(add(one, "tally/0"), "2")
         wait_until("three replicas", lambda: x.groups()["tally/0"]["nodes"] == [1, 2, 3], 60)

@@ -103,7 +103,8 @@ class PlacedCluster:
         return [x for x in self.nodes if x.process]
 
     def tool(self, *words, status=0, seconds=120):
-        nodes = [] if words[0] == "restore" and len(words) == 2 else ["--nodes", ",".join(x.address for x in self.running())]
+        is_offline = words[0] == "restore" and len(words) == 2
+        nodes = [] if is_offline else ["--nodes", ",".join(x.address for x in self.running())]
         done = subprocess.run([BUILD / "bin/caucus", *map(str, words), *nodes, *self.tool_options],
                               capture_output=True, text=True, timeout=seconds)
         assert status in (None, done.returncode), (words, done.returncode, done.stdout, done.stderr)

@@ -259,7 +259,7 @@ class Commands(StoreTest):
         found = self.command(other, "get", "key", "--prefix", "--json").stdout.splitlines()
         self.assertEqual({json.loads(line)["value"] for line in found}, {str(i) for i in range(50)})
 
-    def test_a_node_that_restores_the_backup_again_is_told_to_join(self):
+    def test_a_node_that_restores_the_backup_again_rejoins_instead(self):
         first = self.cluster(1)
         file = str(self.directory / "store.backup")
         self.put(first.nodes[0], "a", "old")
@@ -269,15 +269,10 @@ class Commands(StoreTest):
         wait_until("all nodes to know how to heal",
                    lambda: all("event=feature_level" in x.log.read_text() for x in cluster.nodes), 30)
         lost = cluster.nodes[2]
-
-        def start_empty():
-            lost.kill()
-            shutil.rmtree(lost.directory)
-            lost.start()
-        start_empty()
-        wait_until("the advice", lambda: "with --join instead of --restore" in lost.log.read_text(), 30)
-        lost.options = [*OPTIONS, "--join"]
-        start_empty()
+        lost.kill()
+        shutil.rmtree(lost.directory)
+        lost.start()
+        wait_until("it to drop the backup", lambda: "event=rejoins" in lost.log.read_text(), 30)
         wait_until("its vote", lambda: "event=votes_again" in lost.log.read_text(), 60)
         wait_until("the value", lambda: ask(lost.client, "GET", "/v1/data/a?raw").body == b"new", 30)
         whole = re.compile(r"event=snapshot_sent .* bytes=([1-9]\d*)/\1\n")

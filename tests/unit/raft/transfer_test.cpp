@@ -69,7 +69,7 @@ TEST_SUITE("raft/core: leadership transfer") {
       x.receive(2, heartbeat_reply{term_t{1}, {}});
       out = x.tick();
     }
-    CHECK(refused(out, 1) == errc::transfer_failed);
+    CHECK(refused(out, 1) == errc::timeout); // The target was told to campaign.
     CHECK(x.status().role == role::leader);
     CHECK(x.propose(200, "b").accepted.size() == 1);
   }
@@ -123,7 +123,7 @@ TEST_SUITE("raft/core: leadership transfer") {
     errc reason = errc::none;
     for (int i = 0; i < 20 && reason == errc::none; ++i)
       reason = refused(y.tick(), 1);
-    CHECK(reason == errc::transfer_failed);
+    CHECK(reason == errc::timeout); // The target was told to campaign.
   }
 
   TEST_CASE("a transfer's election passes over pre-vote and over loyalty to the leader") {
@@ -240,7 +240,7 @@ TEST_SUITE("raft/core: stepping down") {
     REQUIRE(out.transferred.size() == 1);
     CHECK(out.transferred[0].request == request_id{1});
     CHECK(out.transferred[0].leader == node_id{});
-    CHECK(refused(out, 7) == errc::transfer_failed);
+    CHECK(refused(out, 7) == errc::timeout); // The target was told to campaign.
   }
 
   TEST_CASE("nobody whose link has failed is the best target") {
