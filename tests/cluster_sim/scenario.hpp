@@ -86,6 +86,7 @@ private:
   bool was_catalog_recovered_ = false;
   uint64_t next_key_;
   uint64_t next_group_ = 0;
+  uint64_t deletions_under_way_ = 0;
   uint64_t going_ = 0; ///< The key of the machine that drains, leaves or is removed.
   cluster::node_request how_going_{};
 };

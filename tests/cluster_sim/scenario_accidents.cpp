@@ -192,9 +192,11 @@ void scenario::delete_group(const std::string& name) {
     return;
   cluster_.tell(key, "deletes " + name);
   groups_.at(name).is_deletion_requested = true;
+  ++deletions_under_way_;
   cluster_.service(key).submit(
     group_command{group_verb::erase, name},
     [this, name, incarnation = known->incarnation()](const result<uint64_t>& x) {
+      --deletions_under_way_;
       if (!x)
         return;
       checker_.on_deleted(name, incarnation);

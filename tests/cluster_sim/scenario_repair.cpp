@@ -59,6 +59,8 @@ bool scenario::repair() {
   }
   if (going_ != 0 && how_going_ == cluster::node_request::remove)
     static_cast<void>(cluster_.submit<uint64_t>(witness(), how_going_, cluster_.id_of(going_)));
+  // One that is late would hit the group that is restored under its name.
+  cluster_.pass_until([this] { return deletions_under_way_ == 0; }, 10s);
   check_own_group();
   for (const auto before = groups_; const auto& [name, notes] : before)
     repair_group(name);

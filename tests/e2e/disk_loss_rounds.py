@@ -2,8 +2,9 @@
 """Five nodes write to placed groups, a fifth of which are closed, while disks are wiped at random.
 
 Sometimes two disks are wiped while a third node is down. Every group must have all that it acknowledged, unless a
-majority of its replicas was wiped. Then it must count as lost, and is deleted. With --old, the cluster and its groups
-begin with that placed_node of an earlier release, and are upgraded under load first.
+majority of its replicas was wiped. Then it must count as lost. It is recovered, and checked again for the writers
+that start later. With --old, the cluster and its groups begin with that placed_node of an earlier release, and are
+upgraded under load first.
 """
 import argparse
 import random
@@ -22,7 +23,7 @@ from placed_cluster import PlacedCluster, Refused
 class DiskLoss(Rounds):
     def __init__(self, cluster, told):
         super().__init__(cluster, told)
-        self.lost = set()
+        self.lost = {}  # For each group, the last writer that may have lost commands in it.
         self.done = Counter()
 
     def start(self, node):
@@ -66,7 +67,7 @@ class DiskLoss(Rounds):
 
     def lose_disks(self):
         places = self.cluster.groups()
-        *wiped, down = self.random.sample(self.cluster.nodes, 3 if self.random.random() < 0.15 else 2)
+        *wiped, down = self.random.sample(self.cluster.nodes, 3 if self.random.random() < 0.05 or len(self.done) == 1 else 2)
         self.done[f"{len(wiped)} at once"] += 1
         is_down = len(wiped) == 2 or self.random.random() < 0.3
         if is_down:
@@ -78,15 +79,25 @@ class DiskLoss(Rounds):
         if is_down:
             threading.Event().wait(self.random.uniform(0, 5))  # So long the node is down.
             self.start(down)
+        self.cluster.wait_until_active(5)
+        for node in wiped:  # Until its report, the catalog takes its replicas for intact.
+            wait_until("a repaired replica", lambda: self.votes_again(node), 120, poll=0.2)
         may_be_lost = {name for name, x in places.items() if len({y.id for y in wiped} & set(x["nodes"])) == 2}
-        wait_until("the repair", lambda: self.give_up_lost(may_be_lost) or self.cluster.is_repaired(), 120, poll=0.5)
+        wait_until("the repair", lambda: self.recover_lost(may_be_lost) and self.cluster.is_repaired(), 120, poll=0.5)
 
-    def give_up_lost(self, may_be_lost):
-        for name, group in self.cluster.groups().items():
+    @staticmethod
+    def votes_again(node):
+        return "event=votes_again" in Path(f"{node.data}.log").read_text().rpartition("event=begins_empty")[2]
+
+    def recover_lost(self, may_be_lost):
+        """Whether each group has three replicas again."""
+        groups = self.cluster.groups()
+        for name, group in groups.items():
             if group["state"] == "lost":
                 assert name in may_be_lost, (name, group)
-                self.lost.add(name.removeprefix("tally/"))
-                self.cluster.tool("delete", name, "--yes", status=None)
+                self.lost[name.removeprefix("tally/")] = len(self.records)
+                self.cluster.tool("recover", "--group", name, "--yes", status=None)
+        return all(len(x["nodes"]) == 3 and not x["missing"] for x in groups.values())
 
     def run(self):
         self.begin()
@@ -103,9 +114,11 @@ class DiskLoss(Rounds):
             node.start()
         for name in wait_until("the groups", self.cluster.groups, 60):
             self.cluster.tool("begin", name)
-        assert len(self.cluster.groups()) + len(self.lost) == self.told.groups
-        total = sum(self.check(self.cluster.nodes[0], i + 1, record, self.lost)
-                    for i, record in enumerate(self.records))
+        assert len(self.cluster.groups()) == self.told.groups
+        total = 0
+        for writer, record in enumerate(self.records, 1):
+            lost = {group for group, last_writer in self.lost.items() if writer <= last_writer}
+            total += self.check(self.cluster.nodes[0], writer, record, lost)
         print(f"{total} commands, none lost or doubled; {len(self.lost)} groups had a majority wiped")
         assert total > 0
 

@@ -1,3 +1,4 @@
+#include "apps/caucus/cluster/asked_nodes.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_pages.hpp"
 #include "apps/caucus/text/page_table.hpp"
@@ -28,8 +29,15 @@ page_table places_of(const json& groups) {
 /// A node that is alone founds its catalog only when it is asked for it.
 node_answer ask_for_nodes(cluster_client& nodes) {
   auto told = or_fail(nodes.get("/v1/cluster"));
-  if (list_of(told.fields, "nodes").empty() && text_of(told.fields, "problem").empty())
+  if (!list_of(told.fields, "nodes").empty())
+    return told;
+  if (text_of(told.fields, "problem").empty())
     return or_fail(nodes.get("/v1/cluster?fresh=true"));
+  for (const auto& other : asked_nodes({}, nodes)) // The first one may have lost its disk.
+    if (auto better =
+          other.address ? nodes.get_from(*other.address, "/v1/cluster") : other.address.reason();
+        better && !list_of(better->fields, "nodes").empty())
+      return *std::move(better);
   return told;
 }
 
