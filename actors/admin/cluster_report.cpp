@@ -43,13 +43,27 @@ std::string catalog_problem(const node_context& node) {
     return "the catalog has stopped on this node: see its log, and restart it";
   const auto voters = catalog_voters::of(node);
   if (voters.all.empty())
-    return "this node hasn't read the cluster's catalog yet: that needs a majority of its voters";
+    return "this node hasn't read the cluster's catalog yet: that needs a majority of its voters. "
+           "If too many have lost their data, run 'caucus recover --catalog'";
   if (voters.have_majority())
     return {};
   return "the catalog needs a majority of the nodes "
          + membership::founded_by(gauge->members()->voters).members
          + ": until then nodes and groups can't be added, moved or deleted. If too many have lost "
            "their data, run 'caucus recover --catalog'";
+}
+
+/// Until such a node has announced its disk, the records say that it has its replicas.
+std::string describe_wiped(const node_context& node, const cluster::node_list& all) {
+  cluster::node_set wiped;
+  for (const auto& [id, x] : all.nodes) {
+    const auto met =
+      node_id{id} == node.options.id ? node.past->own() : node.peers->directory_of(node_id{id});
+    if (x.storage.id != 0 && cluster::is_alive(node, id) && met.value() != x.storage.id)
+      wiped.insert(id);
+  }
+  return wiped.empty() ? ""
+                       : "replicas are missing on the new disk of " + cluster::list_nodes(wiped);
 }
 
 /// Also those of which the asked node has no replica.
@@ -156,6 +170,7 @@ std::string cluster_report::nodes() const {
                     {"kinds", x.kinds},
                     {"progress", progress_of(id, x)},
                     {"is_full", x.storage.is_full}});
+  const auto troubled = describe_troubled(troubled_groups::of(node));
   return as_body({{"node", node.options.id.value()},
                   {"leader", gauge ? gauge->leader.load() : 0},
                   {"problem", catalog_problem(node)},
@@ -164,7 +179,7 @@ std::string cluster_report::nodes() const {
                   {"groups", copy.size()},
                   {"moving", all->moving},
                   {"obstacle", all->obstacle},
-                  {"unreachable", describe_troubled(troubled_groups::of(node))}});
+                  {"unreachable", troubled.empty() ? describe_wiped(node, *all) : troubled}});
 }
 
 std::string cluster_report::groups(const std::string& prefix, const std::string& after,

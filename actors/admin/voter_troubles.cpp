@@ -78,8 +78,8 @@ std::string remedy_for(const alike& x, std::string_view last) {
     case voter_trouble::cut_off: return "check the network of " + who;
     case voter_trouble::full: return "make room on the disk of " + who;
     case voter_trouble::voteless:
-      return "bring back the old directory of " + who
-             + R"( (if it is lost: "Lost majority" in docs/operating.md))";
+      return "go on without the data of " + who
+             + R"( ("Lost directory" in docs/operating.md, also if the old one is still there))";
     case voter_trouble::absent: return "start a program on " + who + " that opens the group";
     case voter_trouble::refused: return "look for peer_refused in the log of " + who;
     case voter_trouble::stopped:

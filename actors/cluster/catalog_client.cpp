@@ -95,6 +95,10 @@ void catalog_client::submit(uint64_t number, pending_request& x) {
   } else if (x.may_be_executed) {
     auto group = std::get<group_command>(x.request.what);
     group.mark = context_.copy->status()->mark;
+    // A deletion that arrives after its caller has given up mustn't hit a later group of that name.
+    if (const auto known = context_.copy->find(group.name);
+        group.verb == group_verb::erase && all->format >= 2)
+      group.revision = known ? revision_of(known->generation) : UINT64_MAX;
     for (const auto& [id, node] : all->nodes) // A node that has just been wiped can't found.
       if (!is_alive(context_.node, id) || context_.node.peers->is_blank(node_id{id}))
         group.silent.insert(id);

@@ -9,6 +9,8 @@ namespace {
 /// A copy of a busy node's directory is recognized as old once it lacks so much time.
 constexpr int64_t storage_version_period_ns = int64_t{10} * 1'000'000'000;
 
+constexpr uint64_t unannounced_versions_max = 1000;
+
 /// With all addresses, a command still fits into the smallest frame.
 constexpr size_t report_bytes_max = size_t{16} << 10;
 constexpr size_t reports_max = 16;
@@ -99,14 +101,18 @@ void node_reporter::report_members() {
     command({std::move(x)}, [this](const auto&) { --reports_under_way_; });
 }
 
-void node_reporter::advance_storage_version() {
+void node_reporter::advance_storage_version(const storage_record& recorded) {
   auto& node = context_.node;
   const bool is_first = written_version_ == 0;
   if (!is_first && (now_ns() < next_version_ns_ || node.board.executed() == executed_then_))
     return;
   next_version_ns_ = now_ns() + storage_version_period_ns;
   executed_then_ = node.board.executed();
-  written_version_ = std::max(written_version_, node.past->storage_version()) + 1;
+  // A new directory begins above all that the one before it can have written.
+  const auto inherited = recorded.id != node.past->own().value() && recorded.version != 0
+                           ? recorded.version + unannounced_versions_max
+                           : 0;
+  written_version_ = std::max({written_version_, node.past->storage_version(), inherited}) + 1;
   write_storage_version(node, written_version_);
 }
 
@@ -118,7 +124,9 @@ void node_reporter::announce() {
     return;
   node_command now{node_verb::announce, context_.self(), to_string(node.own_address()), kinds_};
   if (all->format >= 2 || node.gate->level() >= feature_level::founding) {
-    advance_storage_version();
+    advance_storage_version(known->storage);
+    if (node.past->storage_version() == 0) // Not before the first version is durable.
+      return;
     now.storage = {node.past->own().value(), node.past->storage_version(), !node.room.is_there()};
   }
   if (known->state != node_state::joining && known->absence == node_absence::none

@@ -18,7 +18,7 @@ private:
   void report_members();
   [[nodiscard]] bool is_worth_reporting(const std::string& group, const member_news::item& x,
                                         const group_record* known) const;
-  void advance_storage_version();
+  void advance_storage_version(const storage_record& recorded);
   void announce();
   void follow_nodes();
 

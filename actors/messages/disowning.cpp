@@ -26,11 +26,13 @@ void write_storage_version(node_context& node, uint64_t version) {
 }
 
 bool is_old_copy(node_context& node, directory_id recorded, uint64_t recorded_version) {
-  if (recorded != node.past->own() || recorded_version <= node.past->storage_version()
-      || recorded_version >= second_cluster_flag)
+  const auto version = node.past->storage_version();
+  const bool is_successor = recorded != node.past->own() && version == 0;
+  if (is_successor || recorded_version <= version || recorded_version >= second_cluster_flag)
     return false;
   disown(node, old_copy_flag | recorded_version,
-         "this node's data directory is an old copy, so it has forgotten votes and entries. Start "
+         "this node's data directory is an old copy, or another one has taken its place. So it "
+         "lacks votes and entries. Start "
          "the node again: it then catches up like a node with a new disk");
   return true;
 }

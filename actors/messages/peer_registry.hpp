@@ -273,8 +273,9 @@ private:
              + ", not node " + peer + ", once with --accept-directory=" + peer;
     if (said_nothing_yet(x))
       return ": node " + peer + " says hello again as its replacement";
-    return ", which took the place of this one: stop node " + peer
-           + ", wipe its directory and start it again";
+    return ", which took the place of this one. If all groups work without node " + peer
+           + ", stop it, wipe its directory and start it again. Otherwise keep it, and see \"Lost "
+             "directory\" in docs/operating.md";
   }
   /// It began empty and hears of its past by this refusal.
   [[nodiscard]] static bool said_nothing_yet(const identity& x) {

@@ -15,7 +15,7 @@ result<cluster::join_answer> ask_any_member(const node_context& node,
                                             const cluster::join_request& request) {
   error failures;
   for (const auto& where : node.options.join_at) {
-    const auto answer = ask_to_join(node, where, request);
+    auto answer = ask_to_join(node, where, request);
     if (answer)
       return answer;
     add_join_failure(failures, where, answer.reason());

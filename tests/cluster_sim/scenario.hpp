@@ -81,6 +81,8 @@ private:
   node_set wiped_; ///< Ids whose data was lost in this round.
   node_set full_;  ///< Keys.
   std::map<uint64_t, disk_copy> copies_;
+  std::vector<std::string> just_deleted_;
+  bool is_last_round_ = false;
   bool is_partitioned_ = false;
   bool is_own_group_lost_ = false;
   bool was_catalog_recovered_ = false;

@@ -31,6 +31,7 @@ void scenario::run() {
   if (begins_calmly && !repair())
     return;
   for (int round = 0; round < 2; ++round) {
+    is_last_round_ = round == 1;
     run_accidents(2s + 100ms * random_.below(50));
     if (!repair())
       break;
@@ -53,6 +54,9 @@ void scenario::run_accidents(std::chrono::milliseconds time) {
       clients_.write(any_of(cluster_.running()),
                      groups_.empty() || random_.chance(15) ? own_group : any_of(groups_).first,
                      [](const result<std::string>&) {});
+    for (const auto& name : std::exchange(just_deleted_, {})) // Some nodes may not have heard.
+      for (const auto key : cluster_.running())
+        clients_.write(key, name, [](const result<std::string>&) {});
     cluster_.pass(random_.chance(20) ? 5ms : 100ms);
     checker_.check();
   }
@@ -168,7 +172,7 @@ void scenario::steer() {
   if (choice <= 2 || groups_.empty())
     return begin_group();
   const auto name = any_of(groups_).first;
-  if (choice == 3)
+  if (choice == 3 || (choice == 4 && is_partitioned_))
     return delete_group(name);
   cluster_.tell(0, "closes " + name);
   cluster_.service(any_of(cluster_.running()))
@@ -200,6 +204,7 @@ void scenario::delete_group(const std::string& name) {
       if (!x)
         return;
       checker_.on_deleted(name, incarnation);
+      just_deleted_.push_back(name);
       ++counts_["deletions"];
     });
 }

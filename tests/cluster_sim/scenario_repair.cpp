@@ -62,6 +62,9 @@ bool scenario::repair() {
   // One that is late would hit the group that is restored under its name.
   cluster_.pass_until([this] { return deletions_under_way_ == 0; }, 10s);
   check_own_group();
+  // A group may have begun after its request was given up, or have come back with the catalog.
+  for (const auto& [name, record] : cluster_.catalog(witness()).list(placed_kind, "", SIZE_MAX))
+    groups_.try_emplace(name, group_notes{.is_deletion_requested = true});
   for (const auto before = groups_; const auto& [name, notes] : before)
     repair_group(name);
   finish_node_change();
@@ -168,6 +171,10 @@ void scenario::repair_group(const std::string& name) {
       groups_.erase(name);
     return;
   }
+  if (const auto closed = cluster_.catalog(witness()).find(name);
+      closed && closed->state == cluster::group_state::closed && !is_last_round_
+      && !may_be_lost(notes.holders, notes.fewest_voters))
+    return; // It has to be repaired without being opened.
   const auto answer = write_patiently(name);
   const auto record = cluster_.catalog(witness()).find(name);
   if (answer) {
@@ -275,12 +282,12 @@ void scenario::await_all_replicas() {
     }
     return true;
   };
+  // Replicas are reported as missing first. The catalog and the own group have no such record.
+  cluster_.pass(wiped_.empty() ? 0s : 3s);
   if (!cluster_.pass_until(is_whole, 60s))
     throw violation{"group " + lacking + " doesn't get all its replicas: "
                     + describe(cluster_.catalog(witness()).find(lacking)) + " "
                     + cluster_.catalog(witness()).all()->obstacle};
-  if (!wiped_.empty())
-    cluster_.pass(3s); // The catalog and the programs' own group have no record of their repair.
 }
 
 } // namespace caucus::cluster_sim

@@ -80,14 +80,8 @@ class DiskLoss(Rounds):
             threading.Event().wait(self.random.uniform(0, 5))  # So long the node is down.
             self.start(down)
         self.cluster.wait_until_active(5)
-        for node in wiped:  # Until its report, the catalog takes its replicas for intact.
-            wait_until("a repaired replica", lambda: self.votes_again(node), 120, poll=0.2)
         may_be_lost = {name for name, x in places.items() if len({y.id for y in wiped} & set(x["nodes"])) == 2}
         wait_until("the repair", lambda: self.recover_lost(may_be_lost) and self.cluster.is_repaired(), 120, poll=0.5)
-
-    @staticmethod
-    def votes_again(node):
-        return "event=votes_again" in Path(f"{node.data}.log").read_text().rpartition("event=begins_empty")[2]
 
     def recover_lost(self, may_be_lost):
         """Whether each group has three replicas again."""

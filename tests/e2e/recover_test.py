@@ -71,6 +71,16 @@ class Recovery(ProcessTest):
         node.answers["/v1/groups?limit=1000"] = (200, {"node": 1, "groups": [{"group": "orders", "leader": 0}]})
         self.assertIn("all nodes answer, so nothing is lost", self.recover("--nodes", node.address, status=1))
 
+    def test_nodes_that_answer_may_have_lost_their_data(self) -> None:
+        nodes = [FakeNode(), FakeNode()]
+        listed = [{"node": i, "address": x.address} for i, x in enumerate(nodes, 1)]
+        for i, node in enumerate(nodes, 1):
+            self.addCleanup(node.end)
+            node.answers["/v1/status"] = (200, {"node": i, "nodes": listed})
+            node.answers["/v1/groups?limit=1000"] = (
+                200, {"node": i, "groups": [{"group": "orders", "last": 7 * (i - 1), "last_term": i - 1}]})
+        self.assertIn("To go on with node 2", self.recover("--nodes", nodes[0].address))
+
     def test_what_is_no_data_directory_is_refused(self) -> None:
         for name in ("missing", "empty"):
             directory = self.directory / name

@@ -25,6 +25,8 @@ verdict catalog::operator()(const group_command& x) {
              : verdict{errc::no_such_group, "the cluster has no group '" + x.name + "'"};
   if (x.verb == move || x.verb == settle)
     return this->move(x, *known);
+  if (x.verb == erase && x.revision != 0 && x.revision != revision_of(known->generation))
+    return {errc::change_too_early, "group '" + x.name + "' was begun again meanwhile"};
   if (x.verb == erase)
     return this->erase(x.name, *known);
   if (!is_placed(known->generation))

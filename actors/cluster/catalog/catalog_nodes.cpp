@@ -108,6 +108,13 @@ void catalog::announce(const node_command& x) {
   if (x.storage.id != 0) {
     all_.format = 2;
     const auto known = node.storage.id == x.storage.id ? node.storage.version : 0;
+    const bool is_wiped = node.storage.id != 0 && node.storage.id != x.storage.id;
+    // At once, so that the cluster never looks whole before the node has reported its replicas.
+    for (const auto before = is_wiped ? groups_ : decltype(groups_){};
+         const auto& [name, group] : before)
+      if (const auto* at = group.on(x.node);
+          at != nullptr && at->is_voter() && is_placed(group.generation))
+        take(replica_report{name, group.incarnation(), at->since, replica_state::missing}, x.node);
     node.storage = x.storage;
     node.storage.version = std::max(known, x.storage.version);
   }

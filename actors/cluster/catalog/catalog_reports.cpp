@@ -17,7 +17,9 @@ void catalog::take(const member_report& x, const address_book& addresses) {
   const bool is_trusted = known != nullptr && !known->history.is_unverified;
   if (!is_news(all_, known, x.generation, x.configuration) || (is_trusted && known->is_moving()))
     return;
-  auto group = known != nullptr ? *known : group_record{.generation = x.generation};
+  auto group = known != nullptr && known->generation == x.generation
+                 ? *known
+                 : group_record{.generation = x.generation};
   group.configuration = x.configuration;
   if (!is_placed(x.generation) || !is_trusted)
     return replace_places(x, addresses, std::move(group));

@@ -57,7 +57,8 @@ struct group_command {
   std::string name{};
   /// `begin`, `restore`, `import`: the catalog's. `record`: the group's generation.
   uint64_t mark = 0;
-  uint64_t revision = 0; ///< `move`, `settle`, `recover`, `import`: of the record that was seen.
+  /// Of the record that was seen. `erase`: the one that began the group; 0: any.
+  uint64_t revision = 0;
   uint64_t replicas = 0;
   uint64_t configuration = 0; ///< `settle`, `note_voters`: in which the group has those voters.
   node_set nodes{};           ///< The voters; with `settle`, the learners that stay.

@@ -201,8 +201,10 @@ inline bool is_news(const node_list& all, const group_record* known, uint64_t ge
                     uint64_t configuration) {
   if (known == nullptr)
     return !is_placed(generation) || (all.format >= 2 && all.may_have_lost(generation));
-  return known->generation == generation && known->configuration < configuration
-         && known->state != group_state::deleting
+  if (known->generation != generation) // The lost part of the log may have begun the name again.
+    return known->history.is_unverified && known->generation < generation
+           && all.may_have_lost(generation);
+  return known->configuration < configuration && known->state != group_state::deleting
          && known->history.phase != group_phase::recovering;
 }
 

@@ -177,6 +177,8 @@ int run_group_wish(const cluster_line& x, const std::string& verb) {
   else
     std::cout << (verb == "delete" ? "deleted " + printable(x.group) + '\n'
                                    : places_of(json::array({told.fields})).text());
+  if (verb == "begin" && text_of(told.fields, "state") == "lost")
+    throw failure{1, "the group exists, and is lost (see caucus why)"};
   return 0;
 }
 

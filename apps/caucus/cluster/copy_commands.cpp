@@ -116,7 +116,8 @@ int run_restore(const cluster_line& x) {
                  "folder:\n\n"
               << printable_lines(commands)
               << "\nFrom then on start it without --restore. For other nodes or addresses, "
-                 "add\n--members 1=HOST:PORT,... to this command.\n";
+                 "add\n--members 1=HOST:PORT,... to this command. If your nodes have --join-at, "
+                 "start them\nas ever, and run 'caucus init --restore FOLDER' instead.\n";
     return 0;
   }
   auto table = empty_table();

@@ -23,6 +23,8 @@ std::string describe_plan(const json& plan) {
               + " has the newest log that is left. What only the nodes "
               + with_commas(list_of(plan, "lost"))
               + " had is lost, even if it was acknowledged. Nobody can tell how much that is.\n";
+  text += "If one of their old directories is still there, it may have more. Never start a node "
+          "with it after this recovery.\n";
   if (const auto& removed = list_of(plan, "removes"); !removed.empty())
     text += "These nodes are silent, and get removed for good: " + with_commas(removed)
             + ". If they still have their data, start them instead.\n";

@@ -89,7 +89,9 @@ void restore_group(const cluster_line& x, cluster_client& nodes, const std::stri
   const auto path = "/v1/groups/" + caucus::http::to_percent(group);
   const auto query = "?upload=" + std::to_string(std::random_device{}() + uint64_t{1});
   upload(nodes, receiver, path + "/upload" + query, file);
-  json like_before{{"replicas", x.replicas != 0 ? x.replicas : number_of(before, "replicas")}};
+  json like_before{{"replicas", x.replicas != 0
+                                  ? x.replicas
+                                  : static_cast<uint64_t>(number_of(before, "replicas"))}};
   if (before.contains("settings"))
     like_before["settings"] = before["settings"];
   or_fail(nodes.post_to(receiver, path + "/restore" + query, like_before));

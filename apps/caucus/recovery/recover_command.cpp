@@ -7,6 +7,7 @@
 #include "apps/caucus/text/printable.hpp"
 
 #include <iostream>
+#include <set>
 
 namespace caucus_tool {
 
@@ -55,6 +56,16 @@ void check_leaders(const std::map<uint64_t, std::string>& leaders,
   }
 }
 
+/// Whether a node has nothing of a group that another one has.
+bool has_wiped_node(const std::vector<survivor>& all) {
+  std::map<std::string, std::set<bool>> emptiness;
+  for (const auto& one : all)
+    for (const auto& [group, replica] : one.groups)
+      emptiness[group].insert(replica.last == 0);
+  return std::any_of(emptiness.begin(), emptiness.end(),
+                     [](const auto& x) { return x.second.size() == 2; });
+}
+
 who_is_left ask_nodes(const cluster_line& x) {
   auto nodes = x.open();
   who_is_left found;
@@ -69,7 +80,7 @@ who_is_left ask_nodes(const cluster_line& x) {
       found.silent.emplace(node.id, told.reason().what);
   }
   check_leaders(leaders, found.silent);
-  if (found.silent.empty())
+  if (found.silent.empty() && !has_wiped_node(found.survivors))
     throw failure{1, "all nodes answer, so nothing is lost; 'caucus status' tells what is wrong"};
   if (found.survivors.empty())
     throw failure{3, "no node answers for itself: " + found.silent.begin()->second};
@@ -173,7 +184,9 @@ int run_recover(const cluster_line& x) {
   const auto plan = recovery_plan::of(left.survivors);
   if (left.survivors.size() > 1 && plan.groups_lost == 0 && plan.groups_known > 0)
     throw failure{1, "these nodes are a majority of the members of every group: start them, and "
-                     "nothing is lost"};
+                     "nothing is lost. If they refuse each other, go on with the newest alone: "
+                     "caucus recover "
+                       + for_shell(left.survivors[plan.best].place) + " --yes"};
   const auto& best = left.survivors[plan.best];
   if (x.as_json)
     std::cout << printable_json(
@@ -189,7 +202,8 @@ int run_recover(const cluster_line& x) {
     std::cout << "Node " << best.node
               << " is the only member of its groups now. Start it without --restore; caucus-kv "
                  "also needs --members with this node alone.\n"
-                 "Empty the directories of the other nodes, start these with --join, and add them "
+                 "Empty the directories of the other nodes. With --join-at, start these as ever; "
+                 "they get new ids.\nOtherwise start them with --join, and add them "
                  "with caucus add-member GROUP ID=HOST:PORT.\nThen put them back into this node's "
                  "--members.\nNodes that come back with their old data are another cluster "
                  "now: don't let clients use them.\n";

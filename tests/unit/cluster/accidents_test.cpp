@@ -146,6 +146,52 @@ TEST_SUITE("cluster/accidents") {
     CHECK(x.add(group) == 3);
   }
 
+  TEST_CASE("disks that return after a recovery don't go on with the old history") {
+    placed_cluster x{5};
+    x.add(x.begin(1, "tally/a", {3, 4, 5}));
+    x.pass(2s);
+    std::map<uint64_t, disk_image> unmounted;
+    for (const uint64_t id : {4U, 5U}) {
+      x.crash(id);
+      unmounted[id] = x.disk(id).image();
+    }
+    x.replace_disk(4);
+    x.replace_disk(5);
+    REQUIRE(recover(x, 1, "tally/a", true));
+    CHECK(x.add(x.find(1, "tally/a")) == 2);
+    for (const auto& [id, image] : unmounted) {
+      x.crash(id);
+      x.disk(id).roll_back(image);
+    }
+    x.run(4);
+    x.run(5);
+    x.pass(10s);
+    CHECK(x.log(4).count("event=directory_is_old") == 1);
+    CHECK(x.add(x.find(4, "tally/a")) == 3);
+  }
+
+  TEST_CASE("a recovered catalog adopts a group that was begun again in the lost part of its log") {
+    placed_cluster x{5};
+    x.add(x.begin(1, "tally/a", {1, 2, 3}));
+    x.add(x.begin(1, "tally/b", {3, 4, 5})); // So these nodes aren't removed at once.
+    x.pass(2s);
+    x.crash(3);
+    REQUIRE(x.at(1).delete_group("tally/a"));
+    const auto next = x.begin(1, "tally/a", {1, 4, 5});
+    x.add(next);
+    x.add(next);
+    for (const uint64_t id : {1U, 2U, 4U, 5U})
+      x.crash(id);
+    x.run(3);
+    x.replace_disk(1);
+    x.replace_disk(2);
+    REQUIRE(x.must(recover(x, 3, directory_name, true)).is_done);
+    x.run(4);
+    x.run(5);
+    x.pass(15s);
+    CHECK(x.add(x.find(3, "tally/a")) == 3);
+  }
+
   TEST_CASE("a program's new group begins on the nodes that are left when the founder has gone") {
     placed_cluster x{1};
     x.add(x.begin(1, "tally/a"));

@@ -88,6 +88,26 @@ TEST_SUITE("cluster/catalog") {
     CHECK(x.all().stays(3));
   }
 
+  TEST_CASE("a late deletion does no harm to the next group of that name") {
+    auto x = founded(3);
+    const group_command begin{.name = "k/a", .mark = some_mark};
+    const group_command erase{
+      .verb = group_verb::erase, .name = "k/a", .revision = revision_of(x(begin).number)};
+    CHECK(x(erase).code == errc::none);
+    x(begin);
+    CHECK(x(erase).code == errc::change_too_early);
+    CHECK(x.find("k/a") != nullptr);
+  }
+
+  TEST_CASE("the replicas of a node count as missing as soon as it announces a new disk") {
+    auto x = founded(3);
+    x(node_command{node_verb::announce, 1, "founder:1", {"k"}, {.id = 7}});
+    x(group_command{.name = "k/a", .mark = some_mark});
+    CHECK(x.all().repairing == 0);
+    x(node_command{node_verb::announce, 1, "founder:1", {"k"}, {.id = 8}});
+    CHECK(x.all().repairing == 1);
+  }
+
   TEST_CASE("a late attempt to join does no harm to the node that has joined") {
     auto x = founded(1);
     x(node_command{node_verb::join, 0, "new:1"});

@@ -47,6 +47,7 @@ TEST_SUITE("cluster/placed_groups") {
     CHECK(is_refused_with(x.try_add(old), "'tally/a' was deleted"));
     x.run(3);
     CHECK(x.add(x.find(3, "tally/a")) == 2);
+    x.advance(2s); // It has missed the founding, so it votes only once it has caught up.
     x.crash(1);
     CHECK(x.add(next) == 3);
   }

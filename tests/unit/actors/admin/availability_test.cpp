@@ -207,7 +207,7 @@ TEST_CASE("a node that began empty has no vote until there is a leader") {
   CHECK(judge(x).why
         == "2 of 3 members are needed; node 3 has been silent for 40 s, node 2 has lost its data "
            "and has no vote yet.");
-  CHECK(judge(x).next_step.starts_with("Start node 3 again, or bring back the old directory"));
+  CHECK(judge(x).next_step.starts_with("Start node 3 again, or go on without the data"));
 }
 
 TEST_CASE("a leader whose state machine doesn't get on serves nobody") {
