@@ -66,6 +66,19 @@ members_answers ask_all_members(const client_options& options) {
   return answers;
 }
 
+/// The configuration that has this node already: with --join-at it adds itself.
+std::optional<uint64_t> find_added(const client_options& options, const caucus::member_change& x) {
+  const auto answers = ask_all_members(options);
+  const auto* now = answers.leaders();
+  if (now == nullptr || x.kind != caucus::member_change_kind::add)
+    return std::nullopt;
+  for (const auto& member : now->members)
+    if (member.node == x.node && member.address == x.address
+        && (member.role == "voter" || member.role == "staging"))
+      return now->configuration;
+  return std::nullopt;
+}
+
 } // namespace
 
 std::optional<caucus::freshness> to_freshness(std::string_view word) {
@@ -106,6 +119,9 @@ int run_members(const client_options& options, bool as_json) {
 int run_change(const client_options& options, caucus::change_members what) {
   caucus::outcome told;
   serving::change_patiently(options.timeout, [&] { return (told = ask(options, what)).reason; });
+  if (told.reason == caucus::errc::invalid_change)
+    if (const auto configuration = find_added(options, what.changes.front()))
+      told = {.kind = caucus::outcome_kind::committed, .index = *configuration};
   if (told.kind != caucus::outcome_kind::committed)
     return fail(told);
   std::cout << "configuration " << told.index << '\n';

@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """A cluster is founded by one command, and lost disks found nothing again: with real processes and the tool."""
 import json
+import re
 import signal
+import subprocess
 import unittest
 import urllib.error
 import urllib.request
 
-from e2e import ProcessTest, free_ports, wait_until
+from e2e import BUILD, PROGRAM, ProcessTest, free_ports, wait_until
 from placed_cluster import PlacedCluster, Refused
 
 QUICK = ["--caucus.tick-ms=50", "--caucus.election-ticks=20", "--caucus.quiesce-ticks=20",
@@ -151,6 +153,27 @@ class Founding(ProcessTest):
         x.tool("add-member", "ledger", f"2={stranger.address}")
         log = x.directory / "node-1.log"
         wait_until("the refusal", lambda: "founded separately" in log.read_text(), 60)
+
+    def test_a_counter_that_joins_adds_itself_and_may_be_added_again(self):
+        first, second, *clients = (f"127.0.0.1:{port}" for port in free_ports(4))
+
+        def serve(name, client, *options):
+            with open(self.directory / f"node-{name}.log", "w") as log:
+                process = subprocess.Popen([PROGRAM, "serve", "--data", self.directory / name, "--client", client,
+                                            "--segment-bytes", "1048576", *options], stdout=log, stderr=log)
+            self.addCleanup(lambda: (process.kill(), process.wait()))
+            return process
+
+        def tool(*words):
+            return subprocess.run([BUILD / "bin/caucus", *words, "--nodes", first], capture_output=True, text=True)
+        serve("1", clients[0], "--join-at", first, "--listen", first)
+        wait_until("the founding", lambda: tool("init").returncode == 0, 60)
+        serve("2", clients[1], "--join-at", f"{first},{second}", "--listen", second)
+        voter = re.compile(rf"(\d+) +{second} +voter")
+        member = wait_until("its vote", lambda: voter.search(tool("members", "counter").stdout), 60)[1] + f"={second}"
+        wait_until("the tool's yes", lambda: tool("add-member", "counter", member).returncode == 0, 60)
+        wait_until("the counter's yes", lambda: subprocess.run(
+            [PROGRAM, "add-member", member, "--nodes", ",".join(clients)], capture_output=True).returncode == 0, 60)
 
     def test_may_i_stop_counts_the_catalog(self):
         x = self.cluster().found(3)

@@ -4,6 +4,7 @@
 #include "apps/caucus/text/printable.hpp"
 #include "apps/serving/patient_change.hpp"
 
+#include <algorithm>
 #include <iostream>
 
 namespace caucus_tool {
@@ -53,6 +54,17 @@ json change_of(const cluster_line& x, const char* kind) {
   return {{"kind", kind}, {"node", member->id}, {"address", to_string(member->address)}};
 }
 
+/// Whether the change adds a voter that the group has already: with --join-at a node adds itself.
+bool has_added(const json& group, const json& change) {
+  const auto& members = list_of(group, "members");
+  return text_of(change, "kind") == "add"
+         && std::any_of(members.begin(), members.end(), [&](const json& x) {
+              return number_of(x, "node") == number_of(change, "node")
+                     && text_of(x, "address") == text_of(change, "address")
+                     && (text_of(x, "role") == "voter" || text_of(x, "role") == "staging");
+            });
+}
+
 } // namespace
 
 int run_members(const cluster_line& x) {
@@ -79,6 +91,11 @@ int run_change(const cluster_line& x, const char* kind) {
     last = nodes.post(x.group_path() + "/members", body);
     return last ? caucus::errc::none : last.reason().code;
   });
+  if (!last && last.reason().code == caucus::errc::invalid_change
+      && last.reason().what.find(" already") != std::string::npos)
+    if (auto group = nodes.get(x.group_path());
+        group && has_added(group->fields, body["changes"][0]))
+      last = std::move(group);
   const auto told = or_fail(std::move(last));
   if (x.as_json)
     std::cout << printable_json(told.text) << '\n';
