@@ -24,7 +24,7 @@ http::response to_response(const std::string& group, const availability& x) {
   return {.body = told.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
 }
 
-/// A placed group keeps the addresses that its members came with. The directory follows the nodes.
+/// A placed group keeps the addresses that its members came with. The catalog follows the nodes.
 void take_current_addresses(const node_context& node, group_members& of) {
   const auto directory = node.own_board.find(std::string{directory_name});
   const auto known = directory ? directory->members() : nullptr;

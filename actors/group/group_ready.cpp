@@ -110,7 +110,7 @@ void group_replica::note_vote() {
   if (!was_demoted_)
     node_->past->note_founding();
   node_->past->note_vote();
-  if (!node_->past->is_first() && is_shown())
+  if (!node_->past->is_first() && !node_->past->is_listening() && is_shown())
     node_->log().info("group=" + how_.descriptor.name + " event=votes_again");
 }
 

@@ -112,6 +112,10 @@ void inbound::hear_of_past(const transport::node_identity& from) {
 void inbound::agree(const transport::node_identity& with) {
   const auto known = with.said.knows;
   const bool knows_no_other = known == directory_id{} || !node_.past->is_news(known);
+  // This peer may have only just begun to listen. `node_supervisor::listen` ends it on both.
+  if (node_.gate->speaks() >= feature_level::founding && !node_.options.join
+      && !node_.past->has_founded())
+    node_.past->begin_listening();
   if (knows_no_other && node_.past->agree(with.node))
     become_first();
 }

@@ -13,6 +13,7 @@ constexpr std::chrono::milliseconds look_after{500};
 constexpr std::chrono::minutes refused_for{1};
 /// Peers dial a node that is away at least once a second (`transport_limits::backoff_max`).
 constexpr std::chrono::milliseconds listens_for{1500};
+constexpr std::chrono::milliseconds listening_step{50};
 
 } // namespace
 
@@ -31,7 +32,7 @@ node_supervisor::node_supervisor(caf::actor_config& cfg, spelling::run_queue* ho
 node_actor::behavior_type node_supervisor::make_behavior() {
   set_down_handler([this](caf::down_msg& down) { on_death(down); });
   if (node_->past && node_->past->is_listening())
-    delayed_send(this, listens_for, node_listened{});
+    delayed_send(this, listening_step, node_listened{});
   return {
     [this](const node_wal_failed& x) {
       if (!is_stopping_)
@@ -67,10 +68,23 @@ node_actor::behavior_type node_supervisor::make_behavior() {
     },
     [this](node_listened) {
       if (!is_stopping_)
-        runtime_.on_listened();
+        listen();
     },
     [this](node_stopping) { is_stopping_ = true; },
   };
+}
+
+/// The time begins anew with each peer that comes, so that all founders end it together. Otherwise
+/// the early ones would elect a leader, and the last one would be a newcomer.
+void node_supervisor::listen() {
+  if (node_->past->is_first() || node_->past->replaces())
+    return;
+  const auto met_before = met_.size();
+  met_.merge(node_->peers->connected());
+  listened_ = met_.size() == met_before ? listened_ + listening_step : std::chrono::milliseconds{};
+  if (listened_ >= listens_for && node_->past->is_listening())
+    runtime_.on_listened();
+  delayed_send(this, listening_step, node_listened{});
 }
 
 void node_supervisor::on_exit() { runtime_ = {}; }

@@ -37,6 +37,7 @@ public:
   void on_exit() override;
 
 private:
+  void listen();
   void on_death(const caf::down_msg& down);
   void learn(const node_members& x);
   /// @returns whether it is news.
@@ -63,6 +64,8 @@ private:
   std::map<caf::actor_addr, std::string> watched_;
   std::map<caf::actor_addr, group_id> replicas_;
   bool is_stopping_ = false;
+  std::set<node_id> met_; ///< While an empty node listens for former peers.
+  std::chrono::milliseconds listened_{0};
 };
 
 } // namespace caucus
