@@ -67,7 +67,8 @@ class DiskLoss(Rounds):
 
     def lose_disks(self):
         places = self.cluster.groups()
-        *wiped, down = self.random.sample(self.cluster.nodes, 3 if self.random.random() < 0.05 or len(self.done) == 1 else 2)
+        are_two = self.random.random() < 0.05 or len(self.done) == 1
+        *wiped, down = self.random.sample(self.cluster.nodes, 3 if are_two else 2)
         self.done[f"{len(wiped)} at once"] += 1
         is_down = len(wiped) == 2 or self.random.random() < 0.3
         if is_down:
