@@ -31,6 +31,17 @@ std::string describe_plan(const json& plan) {
   return text;
 }
 
+/// The group's record changes for a moment after one of its nodes is removed.
+caucus::result<node_answer> recover_at(cluster_client& nodes, const caucus::endpoint& node,
+                                       const std::string& path) {
+  for (int attempts_left = 10;; --attempts_left) {
+    auto answer = nodes.post_to(node, path, json::object());
+    if (answer || answer.reason().code != caucus::errc::configuration_mismatch
+        || attempts_left == 0)
+      return answer;
+  }
+}
+
 } // namespace
 
 int run_group_recovery(const cluster_line& x) {
@@ -39,7 +50,7 @@ int run_group_recovery(const cluster_line& x) {
   auto nodes = x.open();
   auto plan = or_fail(nodes.get(path, comparison_time));
   if (x.is_confirmed)
-    plan = or_fail(nodes.post_to(plan.from, path, json::object()));
+    plan = or_fail(recover_at(nodes, plan.from, path));
   // Only the survivor itself can recover the catalog.
   if (x.is_confirmed && !truth_of(plan.fields, "is_done"))
     plan = or_fail(nodes.post_to(or_fail(caucus::parse_endpoint(text_of(plan.fields, "address"))),

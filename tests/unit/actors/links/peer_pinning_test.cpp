@@ -258,11 +258,14 @@ TEST_CASE_FIXTURE(pinning_fixture, "O-08 a node that began empty hears that it h
     CHECK(node.past->is_blank());
     CHECK(listener.introduce(node_id{2}).replaces == directory_id{10});
   }
-  SUBCASE("from nobody: it is the first, once all have said so") {
+  SUBCASE("from nobody: it is the first, once all have said so and it has listened") {
     listener.on_peer_up(knowing(2, 0));
     sync();
     CHECK_FALSE(node.past->is_first());
     listener.on_peer_up(knowing(3, 11)); // Met since it began.
+    sync();
+    CHECK_FALSE(node.past->is_first()); // A node that isn't listed may still dial it.
+    listener.end_listening();
     sync();
     CHECK(node.past->is_first());
   }
