@@ -221,6 +221,18 @@ TEST_SUITE("cluster/accidents") {
       CHECK(x.comes_to(1, name, {1, 2, 5}));
   }
 
+  TEST_CASE("a node with a full disk hears of a deletion, and drops its replica") {
+    placed_cluster x{4, 1, [](node_options& with) {
+                       with.spare_segments = 0;
+                       with.compress_bytes_min = 0;
+                     }};
+    fill_disk(x, 4, x.begin(1, "tally/large", {1, 2, 4}));
+    REQUIRE(x.replicas_on(4) == 1);
+    REQUIRE(x.at(1).delete_group("tally/large"));
+    x.pass(2s);
+    CHECK(x.replicas_on(4) == 0);
+  }
+
   TEST_CASE("dead nodes are removed only while their groups keep three replicas") {
     placed_cluster x{5, 1, [](node_options& with) { with.remove_dead_after_ms = 2000; }};
     x.add(x.begin(1, "tally/a", {3, 4, 5}));
