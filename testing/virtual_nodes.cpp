@@ -123,9 +123,9 @@ std::shared_ptr<node_environment> virtual_nodes::make_environment(uint64_t id) {
   environment->spawn_connector = [this](caf::actor_system& system) {
     return system.spawn(finding, &published_);
   };
-  environment->ask_desk = [this](const endpoint& at, std::string_view desk,
-                                 const shared_bytes& request) {
-    return ask_desk(at.port, desk, request);
+  environment->call_service = [this](const endpoint& at, std::string_view service_name,
+                                     const shared_bytes& request) {
+    return call_service(at.port, service_name, request);
   };
   environment->log = logs_.at(id);
   environment->seed = how_.seed;
@@ -167,8 +167,8 @@ result<void> virtual_nodes::join(uint64_t key, uint64_t at) {
   return start_with(key, std::move(with));
 }
 
-result<shared_bytes> virtual_nodes::ask_desk(uint64_t at, std::string_view desk,
-                                             const shared_bytes& request) {
+result<shared_bytes> virtual_nodes::call_service(uint64_t at, std::string_view service_name,
+                                                 const shared_bytes& request) {
   if (plan_) { // In place of the node that has taken `caucus init`.
     const auto asked = caucus::cluster::read_entry_request(request.view());
     plan_->ids = {{asked->process, parse_endpoint(asked->address)->port}};
@@ -176,7 +176,7 @@ result<shared_bytes> virtual_nodes::ask_desk(uint64_t at, std::string_view desk,
   }
   const auto answer = std::make_shared<std::optional<result<shared_bytes>>>();
   if (is_running(at)) {
-    (*node_of(at).cluster_service())->admit(desk, request.view(), [answer](const auto& x) {
+    (*node_of(at).cluster_service())->admit(service_name, request.view(), [answer](const auto& x) {
       *answer = x;
     });
     run_until([&] { return answer->has_value(); }, std::chrono::seconds{1});

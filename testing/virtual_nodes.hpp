@@ -99,7 +99,8 @@ private:
 
   void add_machine(uint64_t id);
   result<void> start_with(uint64_t id, node_options with);
-  result<shared_bytes> ask_desk(uint64_t at, std::string_view desk, const shared_bytes& request);
+  result<shared_bytes> call_service(uint64_t at, std::string_view service_name,
+                                    const shared_bytes& request);
   std::shared_ptr<node_environment> make_environment(uint64_t id);
   /// That has passed, as other machines have it.
   [[nodiscard]] int64_t now_ns() const;

@@ -174,6 +174,7 @@ std::string cluster_report::nodes() const {
   return as_body({{"node", node.options.id.value()},
                   {"leader", gauge ? gauge->leader.load() : 0},
                   {"problem", catalog_problem(node)},
+                  {"lacks_majority", members && !catalog_voters::of(node).have_majority()},
                   {"nodes", std::move(list)},
                   {"removed", all->removed},
                   {"groups", copy.size()},

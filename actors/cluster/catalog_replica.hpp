@@ -28,6 +28,7 @@ private:
 
   // catalog_replica_reading.cpp: commands and the copy.
   void execute(const catalog_command& x, const callback<uint64_t>& on_done);
+  void spread_commit();
   void read_first();
   void read_changes();
   void take(changes& found);
@@ -51,6 +52,7 @@ private:
   uint64_t revision_ = 0;            ///< Of the copy.
   /// Commands that wait for the copy to have a revision, and their verdicts' numbers.
   std::multimap<uint64_t, std::pair<callback<uint64_t>, uint64_t>> waiting_;
+  uint64_t commits_to_spread_ = 0; ///< Since the read of `spread_commit` began; 0: there is none.
   bool is_reading_ = false;
   bool is_reading_first_ = false;
 

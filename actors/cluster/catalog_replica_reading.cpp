@@ -19,8 +19,8 @@ void catalog_replica::execute(const catalog_command& x, const callback<uint64_t>
       [this, on_done, is_urgent](const verdict& answer) {
         if (answer.code != errc::none)
           return on_done(error{answer.code, answer.why});
-        if (is_urgent) // The heartbeats of a read tell the other nodes of the commit a tick sooner.
-          execute({revision_query{}}, [](const auto&) {});
+        if (is_urgent)
+          spread_commit();
         if (answer.revision <= revision_)
           return on_done(answer.number);
         waiting_.emplace(answer.revision, std::pair{on_done, answer.number});
@@ -29,28 +29,40 @@ void catalog_replica::execute(const catalog_command& x, const callback<uint64_t>
       [on_done](const caf::error& why) { on_done(to_error(why)); });
 }
 
+/// The heartbeats of a read tell the other nodes of a commit a tick sooner. One read serves all
+/// commands that were answered before it began.
+void catalog_replica::spread_commit() {
+  if (commits_to_spread_++ != 0)
+    return;
+  execute({revision_query{}}, [this](const auto&) {
+    if (std::exchange(commits_to_spread_, 0) > 1)
+      spread_commit();
+  });
+}
+
 void catalog_replica::read_first() {
   if (std::exchange(is_reading_first_, true))
     return;
   const auto founding = context_.node.peers->founding().id.value();
   const bool founds =
     context_.copy->all()->founding != founding && status_.first_voters.contains(context_.self());
-  execute(founds ? catalog_command{found_cluster{founding, status_.first_nodes}}
-                 : catalog_command{revision_query{}},
-          [this, founding, life = life_](const result<uint64_t>& answer) {
-            if (life != life_)
-              return;
-            is_reading_first_ = false;
-            const auto all = context_.copy->all();
-            if (!answer || all->founding != founding)
-              return;
-            if (const auto* own = all->find(context_.self());
-                own != nullptr
-                && is_old_copy(context_.node, directory_id{own->storage.id}, own->storage.version))
-              return;
-            status_.first_read = revision_;
-            mark_loaded();
-          });
+  execute(
+    founds ? catalog_command{found_cluster{founding, status_.first_nodes}}
+           : catalog_command{revision_query{}},
+    [this, founding, life = life_](const result<uint64_t>& answer) {
+      if (life != life_)
+        return;
+      is_reading_first_ = false;
+      const auto all = context_.copy->all();
+      if (!answer || all->founding != founding)
+        return;
+      if (const auto* own = all->find(context_.self());
+          own != nullptr
+          && disown_if_old_copy(context_.node, directory_id{own->storage.id}, own->storage.version))
+        return;
+      status_.first_read = revision_;
+      mark_loaded();
+    });
 }
 
 void catalog_replica::mark_loaded() {

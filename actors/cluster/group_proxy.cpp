@@ -10,7 +10,7 @@ caf::strong_actor_ptr group_proxy::make(caf::actor_system& system, server serve)
                                                              &system, config, std::move(serve));
 }
 
-caf::strong_actor_ptr group_proxy::make_desk(caf::actor_system& system, desk serve) {
+caf::strong_actor_ptr group_proxy::make_handler(caf::actor_system& system, request_handler serve) {
   return make(system, [serve = std::move(serve)](const call_request& what,
                                                  const callback<call_answer>& done) {
     const auto* batch = std::get_if<command_batch>(&what);

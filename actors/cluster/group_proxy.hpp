@@ -11,11 +11,11 @@ public:
   using server = std::function<void(call_request, callback<call_answer>)>;
 
   /// Takes the payload of one command, and gives its reply.
-  using desk = std::function<void(std::string_view, callback<shared_bytes>)>;
+  using request_handler = std::function<void(std::string_view, callback<shared_bytes>)>;
 
   static caf::strong_actor_ptr make(caf::actor_system& system, server serve);
   /// For requests of processes that aren't nodes yet.
-  static caf::strong_actor_ptr make_desk(caf::actor_system& system, desk serve);
+  static caf::strong_actor_ptr make_handler(caf::actor_system& system, request_handler serve);
   group_proxy(caf::actor_config& config, server serve)
     : mailboxless_actor{config}, serve_{std::move(serve)} {}
 

@@ -6,9 +6,10 @@ namespace caucus::cluster {
 
 namespace {
 
-/// A copy of a busy node's directory is recognized as old once it lacks so much time.
+/// A busy node increases its storage's version this often, so older copies of it are recognized.
 constexpr int64_t storage_version_period_ns = int64_t{10} * 1'000'000'000;
 
+/// A directory can be at most so many versions ahead of the one that the catalog has recorded.
 constexpr uint64_t unannounced_versions_max = 1000;
 
 /// With all addresses, a command still fits into the smallest frame.
@@ -104,10 +105,10 @@ void node_reporter::report_members() {
 void node_reporter::advance_storage_version(const storage_record& recorded) {
   auto& node = context_.node;
   const bool is_first = written_version_ == 0;
-  if (!is_first && (now_ns() < next_version_ns_ || node.board.executed() == executed_then_))
+  if (!is_first && (now_ns() < next_version_ns_ || node.board.executed() == executed_at_version_))
     return;
   next_version_ns_ = now_ns() + storage_version_period_ns;
-  executed_then_ = node.board.executed();
+  executed_at_version_ = node.board.executed();
   // A new directory begins above all that the one before it can have written.
   const auto inherited = recorded.id != node.past->own().value() && recorded.version != 0
                            ? recorded.version + unannounced_versions_max

@@ -27,8 +27,8 @@ private:
   bool are_groups_reported_ = false;
   bool is_announcing_ = false;
 
-  uint64_t written_version_ = 0; ///< Of the storage; durable once `own_past` has it.
-  uint64_t executed_then_ = 0;   ///< Entries of all groups, when that version was written.
+  uint64_t written_version_ = 0;     ///< Of the storage; durable once `own_past` has it.
+  uint64_t executed_at_version_ = 0; ///< Entries of all groups, when that version was written.
   int64_t next_version_ns_ = 0;
 
   std::shared_ptr<const node_list> logged_; ///< Null until the copy is fresh.

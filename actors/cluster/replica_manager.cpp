@@ -156,7 +156,10 @@ void replica_manager::send_reports() {
   constexpr size_t bytes_max = size_t{16} << 10;
   if (reports_.empty() || !context_.has_announced_storage() || !context_.can_reach_catalog())
     return;
-  while (!reports_.empty() && commands_under_way_ < commands_max) {
+  // While a command is under way, reports collect for the next one.
+  constexpr size_t full_batch = bytes_max / sizeof(replica_report);
+  while (reports_.size() >= (commands_under_way_ == 0 ? 1 : full_batch)
+         && commands_under_way_ < commands_max) {
     replica_reports batch{context_.self(), context_.node.past->own().value()};
     std::vector<std::string> names;
     for (size_t bytes = 0; bytes < bytes_max && !reports_.empty();) {

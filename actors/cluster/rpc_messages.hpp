@@ -54,7 +54,7 @@ struct call {
 };
 
 /// A process that isn't a node yet sends this as a client's command, to this name.
-inline constexpr std::string_view join_desk_name = "caucus/join";
+inline constexpr std::string_view join_service_name = "caucus/join";
 struct join_request {
   std::string cluster{};
   uint64_t node = 0; ///< Its id, if it has joined before.
@@ -70,7 +70,7 @@ struct join_answer {
 
 /// Nodes of feature level 5 send this first, in the same way. Also those that wait for
 /// `caucus init` answer it.
-inline constexpr std::string_view entry_desk_name = "caucus/enter";
+inline constexpr std::string_view entry_service_name = "caucus/enter";
 struct entry_request {
   std::string cluster{};
   std::string address{};

@@ -213,9 +213,9 @@ caf::strong_actor_ptr service::make_handle(const std::string& name, uint64_t inc
 caf::strong_actor_ptr service::proxy_for_visitor(const std::string& name) {
   if (const auto group = copy().find(name); group && is_placed(group->generation))
     return make_proxy(name, group->incarnation(), {});
-  if (name != join_desk_name && name != entry_desk_name)
+  if (name != join_service_name && name != entry_service_name)
     return nullptr;
-  return group_proxy::make_desk(
+  return group_proxy::make_handler(
     system_, [this, name](std::string_view request, const callback<shared_bytes>& done) {
       admit(name, request, done);
     });

@@ -41,9 +41,10 @@ public:
   void submit(backup_part what, const callback<uint64_t>& done);
   void submit(import_request what, const callback<uint64_t>& done);
 
-  /// Answers a process that isn't a node yet (service_admission.cpp). `desk` is `join_desk_name` or
-  /// `entry_desk_name`.
-  void admit(std::string_view desk, std::string_view request, const callback<shared_bytes>& done);
+  /// Answers a process that isn't a node yet (service_admission.cpp). `service_name` is
+  /// `join_service_name` or `entry_service_name`.
+  void admit(std::string_view service_name, std::string_view request,
+             const callback<shared_bytes>& done);
 
   /// A typed handle, which may outlive the node.
   caf::strong_actor_ptr make_handle(const std::string& name, uint64_t incarnation,

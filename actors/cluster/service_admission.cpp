@@ -19,7 +19,7 @@ shared_bytes encoded(const Answer& x) {
 
 } // namespace
 
-void service::admit(std::string_view desk, std::string_view request,
+void service::admit(std::string_view service_name, std::string_view request,
                     const callback<shared_bytes>& done) {
   const auto answer = [&](const auto& asked, auto with) {
     if (!asked)
@@ -28,7 +28,7 @@ void service::admit(std::string_view desk, std::string_view request,
       return done(same.reason());
     (this->*with)(*asked, done);
   };
-  if (desk == join_desk_name)
+  if (service_name == join_service_name)
     answer(read_join_request(request), &service::answer_join);
   else
     answer(read_entry_request(request), &service::answer_entry);
@@ -53,7 +53,7 @@ void service::answer_join(const join_request& x, const callback<shared_bytes>& d
       + " was removed from the cluster for good: wipe its data directory to join as a new node"));
   if (x.node != 0)
     return done(encoded(admission_of(x.node)));
-  if (copy().all()->format >= 2) // Nodes that can read that format ask at the other desk.
+  if (copy().all()->format >= 2) // Nodes that can read that format ask the other service.
     return done(refusal_to_join("this cluster uses feature level 5: run a newer release on the new "
                                 "node, and don't give it a lower --feature-level"));
   give_new_id(x.address, [this, done](const result<uint64_t>& id) {

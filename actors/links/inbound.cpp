@@ -88,7 +88,7 @@ void inbound::hear_of_past(const transport::node_identity& from) {
   if (shows_older_cluster(from))
     disown_second_cluster(node_, from.node);
   if (from.founding.id == node_.peers->founding().id && !has_other_catalog(from)) {
-    static_cast<void>(is_old_copy(node_, from.said.recorded, from.said.recorded_version));
+    static_cast<void>(disown_if_old_copy(node_, from.said.recorded, from.said.recorded_version));
     has_heard_peer_ = has_heard_peer_ || from.said.recorded;
   }
   const auto before = from.said.knows;
@@ -128,7 +128,7 @@ void inbound::end_listening() {
 void inbound::become_first() {
   auto founding = membership::founded_by({node_.options.id});
   if (node_.options.join || node_.options.members.size() != 1 || !node_.peers->found(founding))
-    founding = {}; // Only a node that is alone has waited with it.
+    founding = {}; // All others have recorded their founding at their start.
   caf::anon_send(node_.wal, wal_pin_peer{{node_.options.id, {}}, founding, [this, founding] {
                                            if (founding.id)
                                              node_.links->adopt(founding);

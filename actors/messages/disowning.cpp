@@ -25,7 +25,7 @@ void write_storage_version(node_context& node, uint64_t version) {
   });
 }
 
-bool is_old_copy(node_context& node, directory_id recorded, uint64_t recorded_version) {
+bool disown_if_old_copy(node_context& node, directory_id recorded, uint64_t recorded_version) {
   const auto version = node.past->storage_version();
   const bool is_successor = recorded != node.past->own() && version == 0;
   if (is_successor || recorded_version <= version || recorded_version >= second_cluster_flag)

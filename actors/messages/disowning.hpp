@@ -19,7 +19,7 @@ void write_storage_version(node_context& node, uint64_t version);
 
 /// Compares the directory with what the catalog has recorded for this node. If the catalog knows a
 /// later version, of this directory or of one that has replaced it, the node is disowned.
-bool is_old_copy(node_context& node, directory_id recorded, uint64_t recorded_version);
+bool disown_if_old_copy(node_context& node, directory_id recorded, uint64_t recorded_version);
 /// `peer` knows an earlier directory of this node, which has founded groups without it.
 void disown_second_cluster(node_context& node, node_id peer);
 

@@ -88,9 +88,9 @@ result<void> waiting_node::open_port() {
   const visiting_client::setup how{
     .system = &system_,
     .find = [this](const std::string& name) -> result<caf::strong_actor_ptr> {
-      if (name != cluster::entry_desk_name)
+      if (name != cluster::entry_service_name)
         return error{errc::stopping, waiting_words};
-      return cluster::group_proxy::make_desk(
+      return cluster::group_proxy::make_handler(
         system_, [this](std::string_view request, const auto& done) { done(answer(request)); });
     },
     .frame_bytes_max = node_.options.frame_bytes_max};

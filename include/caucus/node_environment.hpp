@@ -56,10 +56,11 @@ struct node_environment {
   /// For `join_at`: brings a request to the member at this address, and waits for its answer. Null:
   /// over TCP.
   std::function<result<shared_bytes>(const endpoint&, const shared_bytes&)> ask_to_join{};
-  /// The same for all requests of a process that has no id yet; `desk` says which kind it is.
-  /// Precedes `ask_to_join`.
-  std::function<result<shared_bytes>(const endpoint&, std::string_view desk, const shared_bytes&)>
-    ask_desk{};
+  /// The same for all requests of a process that has no id yet; `service_name` says which kind it
+  /// is. Precedes `ask_to_join`.
+  std::function<result<shared_bytes>(const endpoint&, std::string_view service_name,
+                                     const shared_bytes&)>
+    call_service{};
   /// Called once when a start begins to wait for `caucus init`. May be null.
   std::function<void()> on_waiting{};
   /// Ends that wait. By default: SIGTERM or SIGINT has come, and is blocked. May be null.

@@ -115,6 +115,22 @@ class Rounds:
         return sum(least.values())
 
 
+def run_in_new_cluster(rounds, told, node_options=()):
+    """Also checks that no node has logged a failure."""
+    directory = Path(tempfile.mkdtemp(prefix="caucus-cluster-"))
+    print(f"seed {told.seed}; after a failure the logs stay in {directory}", flush=True)
+    cluster = PlacedCluster(directory, ["--caucus.segment-bytes=4194304", "--caucus.snapshot-entries=100",
+                                        *node_options])
+    try:
+        rounds(cluster, told).run()
+    finally:
+        cluster.end()
+    for log in directory.glob("*.log"):
+        for words in ("Sanitizer", "runtime error: ", "event=quarantined", "event=node_failed", "not_opened"):
+            assert words not in log.read_text(), (log, words)
+    shutil.rmtree(directory)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seconds", type=int, default=1800)
@@ -123,18 +139,7 @@ def main():
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 30))
     parser.add_argument("--untimed", action="store_true", help="for a busy machine")
     told, node_options = parser.parse_known_args()
-    directory = Path(tempfile.mkdtemp(prefix="caucus-cluster-"))
-    print(f"seed {told.seed}; after a failure the logs stay in {directory}", flush=True)
-    cluster = PlacedCluster(directory, ["--caucus.segment-bytes=4194304", "--caucus.snapshot-entries=100",
-                                        *node_options])
-    try:
-        Rounds(cluster, told).run()
-    finally:
-        cluster.end()
-    for log in directory.glob("*.log"):
-        for words in ("Sanitizer", "runtime error: ", "event=quarantined", "event=node_failed", "not_opened"):
-            assert words not in log.read_text(), (log, words)
-    shutil.rmtree(directory)
+    run_in_new_cluster(Rounds, told, node_options)
 
 
 if __name__ == "__main__":

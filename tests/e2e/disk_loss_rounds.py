@@ -8,16 +8,14 @@ upgraded under load first.
 """
 import argparse
 import random
-import shutil
-import tempfile
 import threading
 import time
 from collections import Counter
 from pathlib import Path
 
-from cluster_rounds import Rounds
+from cluster_rounds import Rounds, run_in_new_cluster
 from e2e import BUILD, free_ports, wait_until
-from placed_cluster import PlacedCluster, Refused
+from placed_cluster import Refused
 
 
 class DiskLoss(Rounds):
@@ -125,18 +123,7 @@ def main():
     parser.add_argument("--rate", type=int, default=40, help="commands a second and node")
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 30))
     parser.add_argument("--old", type=Path)
-    told = parser.parse_args()
-    directory = Path(tempfile.mkdtemp(prefix="caucus-disk-loss-"))
-    print(f"seed {told.seed}; after a failure the logs stay in {directory}", flush=True)
-    cluster = PlacedCluster(directory, ["--caucus.segment-bytes=4194304", "--caucus.snapshot-entries=100"])
-    try:
-        DiskLoss(cluster, told).run()
-    finally:
-        cluster.end()
-    for log in directory.glob("*.log"):
-        for words in ("Sanitizer", "runtime error: ", "event=quarantined", "event=node_failed", "not_opened"):
-            assert words not in log.read_text(), (log, words)
-    shutil.rmtree(directory)
+    run_in_new_cluster(DiskLoss, parser.parse_args())
 
 
 if __name__ == "__main__":

@@ -186,6 +186,9 @@ class Founding(ProcessTest):
         x.tool("begin", "tally/a", "--on", 3)
         x.nodes[2].process.send_signal(signal.SIGSTOP)  # It counts as connected for a moment, and moves nothing.
         self.assertNotIn("is removed", x.tool("leave", 3, "--no-wait", status=None))
+        x.nodes[0].wipe()
+        x.nodes[0].start()  # The tool asks this node first, whose empty copy of the catalog lists no node.
+        self.assertNotIn("is removed", x.tool("leave", 3, "--no-wait", "--timeout", 3000, status=None))
         x.nodes[2].process.send_signal(signal.SIGCONT)
         wait_until("the removal", lambda: "node 3 is removed" in x.tool("leave", 3, status=None), 60)
         self.assertEqual(json.loads(x.tool("nodes", "--json"))["removed"], [3])

@@ -259,12 +259,13 @@ class Commands(StoreTest):
         found = self.command(other, "get", "key", "--prefix", "--json").stdout.splitlines()
         self.assertEqual({json.loads(line)["value"] for line in found}, {str(i) for i in range(50)})
 
-    def test_a_node_that_restores_the_backup_again_rejoins_instead(self):
+    def restore_twice(self, options):
+        """A node of a restored cluster, which has lost its disk and has started with the backup again."""
         first = self.cluster(1)
         file = str(self.directory / "store.backup")
         self.put(first.nodes[0], "a", "old")
         self.assertEqual(self.command(first, "backup", file).returncode, 0)
-        cluster = self.cluster(3, [*OPTIONS, "--restore", file])
+        cluster = self.cluster(3, [*options, "--restore", file])
         self.put(cluster.wait_for_leader(), "a", "new")
         wait_until("all nodes to know how to heal",
                    lambda: all("event=feature_level" in x.log.read_text() for x in cluster.nodes), 30)
@@ -272,6 +273,14 @@ class Commands(StoreTest):
         lost.kill()
         shutil.rmtree(lost.directory)
         lost.start()
+        return cluster, lost
+
+    def test_below_level_5_a_node_that_restores_the_backup_again_is_told_to_join(self):
+        _, lost = self.restore_twice([*OPTIONS, "--feature-level", "4"])
+        wait_until("the advice", lambda: "with --join instead of --restore" in lost.log.read_text(), 30)
+
+    def test_a_node_that_restores_the_backup_again_rejoins_instead(self):
+        cluster, lost = self.restore_twice(OPTIONS)
         wait_until("it to drop the backup", lambda: "event=rejoins" in lost.log.read_text(), 30)
         wait_until("its vote", lambda: "event=votes_again" in lost.log.read_text(), 60)
         wait_until("the value", lambda: ask(lost.client, "GET", "/v1/data/a?raw").body == b"new", 30)

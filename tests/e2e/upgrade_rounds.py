@@ -5,11 +5,12 @@ usage: upgrade_rounds.py PROGRAM [OLD_PROGRAM] [--rounds 6] [--seed N]
 
 Each round restarts the nodes with the new release in a random order, then with the old one in
 another. Some new nodes hold the feature level. The last round ends with all nodes new, and none
-holds it. What was acknowledged is counted as in kill_rounds.py. Without OLD_PROGRAM,
-scripts/build_first_release builds it.
+holds it. What was acknowledged is counted as in kill_rounds.py. Then disks are lost. Without
+OLD_PROGRAM, scripts/build_first_release builds it.
 """
 import argparse
 import random
+import shutil
 import subprocess
 import time
 from pathlib import Path
@@ -40,6 +41,32 @@ class MixedCluster(Cluster):
         wait_until("all nodes to follow one leader", all_follow, 60)
 
 
+def wipe(nodes):
+    for node in nodes:
+        node.kill()
+        shutil.rmtree(node.directory)
+        node.log.unlink()
+    for node in nodes:
+        node.start()
+    for node in nodes:
+        node.logged("event=directory_replaced")
+
+
+def check_lost_disks(cluster, count):
+    """One empty node is healed. Two don't begin the group again beside the third."""
+    first, second, third = cluster.nodes
+    wipe([first])
+    first.logged("event=votes_again", 60)
+    wrong = [f"node {x['id']} has the count {x['count']} after the loss of a disk"
+             for x in cluster.wait_for_equal_replicas() if x["count"] != count]
+    wipe([second, third])
+    if cluster.command("add", 1, "--timeout", 5000).returncode == 0:
+        wrong.append("a command was acknowledged after the loss of two disks")
+    if cluster.status_of(first)["count"] != count:
+        wrong.append("the survivor has lost its count")
+    return wrong
+
+
 def run(arguments, rng, directory):
     old, new = arguments.old_program, arguments.program
     with MixedCluster(old, directory, 3, QUICK) as cluster:
@@ -61,7 +88,8 @@ def run(arguments, rng, directory):
                        lambda node=node: "event=feature_level" in node.log.read_text(errors="replace"), 20)
         cluster.wait_for_directory(Path(new).with_name("caucus"), 20)
         load.end()
-        wrong, _ = check_end(cluster, load)
+        wrong, count = check_end(cluster, load)
+        wrong += check_lost_disks(cluster, count)
         if any(load.counts()[1:]):
             wrong.append(f"commands have failed: {load.counts()}")
         for problem in wrong:

@@ -91,8 +91,7 @@ int run_change(const cluster_line& x, const char* kind) {
     last = nodes.post(x.group_path() + "/members", body);
     return last ? caucus::errc::none : last.reason().code;
   });
-  if (!last && last.reason().code == caucus::errc::invalid_change
-      && last.reason().what.find(" already") != std::string::npos)
+  if (!last && last.reason().code == caucus::errc::invalid_change)
     if (auto group = nodes.get(x.group_path());
         group && has_added(group->fields, body["changes"][0]))
       last = std::move(group);

@@ -81,9 +81,8 @@ int run_status(const cluster_line& x) {
       open += " on this node";
     if (const auto others = text_of(cluster->fields, "unreachable"); !others.empty())
       std::cout << printable(others) << '\n';
-    if (const auto problem = text_of(cluster->fields, "problem");
-        problem.find("majority") != std::string::npos)
-      std::cout << printable(problem) << '\n';
+    if (truth_of(cluster->fields, "lacks_majority"))
+      std::cout << printable(text_of(cluster->fields, "problem")) << '\n';
   }
   if (groups.empty()) {
     std::cout << open << ", none in trouble\n";
