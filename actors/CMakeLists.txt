@@ -21,7 +21,7 @@ target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSIO
 caucus_unit(caucus_actors groups MATCHING "^actors/(workers|messages|links|group|storage)/")
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(group_proxy|request_router|rpc_))")
-caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|rules)/" COLD)
-caucus_unit(caucus_actors cluster MATCHING "^actors/cluster/" COLD)
+caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|rules)/")
+caucus_unit(caucus_actors cluster MATCHING "^actors/cluster/")
 caucus_unit(caucus_actors admin MATCHING "^actors/admin/|page_source" COLD)
 caucus_unit(caucus_actors node COLD)
