@@ -89,7 +89,9 @@ void catalog_replica::open(persistence::recovered_group stored, bool is_new) {
   const auto& voters = descriptor_.members.voters;
   replica_host::opening how{catalog_table(), options_of_catalog(node.options), is_new,
                             !stored.last && !voters.empty() && *voters.begin() == node.options.id};
-  how.is_founder = is_new && !voters.empty(); // `catalog_discovery` has made sure of that.
+  // `catalog_discovery` lists this node only if it may found. A node that has joined later may have
+  // been a voter before it lost its disk.
+  how.is_founder = is_new && voters.contains(node.options.id);
   auto opened =
     stored.damaged ? result<void>{*stored.damaged} : context_.host.open_replica(stored, how);
   if (!opened && opened.reason().code == errc::wal_corrupt

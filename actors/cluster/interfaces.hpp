@@ -68,6 +68,10 @@ struct route {
   replica_choice replica{};
   int64_t timeout_ns = 0;           ///< Grows while replicas take longer.
   std::vector<uint64_t> sessions{}; ///< The newest.
+  /// Of the term of its first entry. Another epoch shows a recovery, even while this node's copy of
+  /// the catalog doesn't.
+  std::optional<uint64_t> epoch{};
+  bool has_seen_recovery = false;
 };
 struct routed_request {
   std::shared_ptr<route> by;

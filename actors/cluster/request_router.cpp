@@ -1,5 +1,6 @@
 #include "actors/cluster/request_router.hpp"
 
+#include "actors/cluster/replica_storage.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 
 namespace caucus::cluster {
@@ -20,6 +21,17 @@ bool hide_local(errc& reason) {
   if (is_local)
     reason = errc::no_leader;
   return is_local || reason == errc::storage_full;
+}
+
+/// No handle is told of a success on both sides of a recovery, which may have lost commands.
+void hide_recovered(route& by, outcome& x) {
+  if (x.kind != outcome_kind::committed || x.term == 0)
+    return;
+  by.epoch = by.epoch.value_or(epoch_of(x.term));
+  if (epoch_of(x.term) <= *by.epoch)
+    return;
+  by.has_seen_recovery = true;
+  x = {.kind = outcome_kind::unknown, .reason = errc::leadership_lost};
 }
 
 /// Notes in the route what the answer says, and makes the answer fit for the caller.
@@ -86,15 +98,23 @@ void request_router::forward(routed_request x, callback<call_answer> on_done) {
     if (auto usable = check_usable(*context_.copy->all(), by.name, group.get(), by.incarnation);
         !usable)
       return on_done(usable.reason());
+  if (by.has_seen_recovery)
+    return on_done(refusal_after_recovery(by.name));
   // A founder may begin empty until the mark is set. So nothing is acknowledged before.
   if (group->history.phase != group_phase::running && std::holds_alternative<command_batch>(x.what))
     return hold(std::move(x), std::move(on_done));
   const auto to = by.replica.choose(*group, context_.self(),
                                     [this](uint64_t id) { return is_alive(context_.node, id); });
   by.timeout_ns = std::max(by.timeout_ns, context_.timeouts_ns(by.is_internal ? 3 : 1));
+  const bool has_commands = !by.is_internal && std::holds_alternative<command_batch>(x.what);
   ask<call_answer>(
     context_.rpc, rpc_request{to, {by.name, group->generation, std::move(x.what)}, by.timeout_ns},
-    [this, kept = x.by, to, on_done = std::move(on_done)](result<call_answer> answer) {
+    [this, kept = x.by, to, has_commands,
+     on_done = std::move(on_done)](result<call_answer> answer) {
+      if (auto* all =
+            has_commands && answer ? std::get_if<std::vector<outcome>>(&*answer) : nullptr)
+        for (auto& one : *all)
+          hide_recovered(*kept, one);
       on_answer(*kept, to, std::move(answer), on_done);
     });
 }

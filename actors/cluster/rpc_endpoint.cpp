@@ -150,7 +150,11 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
         inspect_members(x, replica.group, on_done);
       } else if constexpr (is_any_of<T, log_inspection>) {
         const auto gauge = context_.node.board_for(x.generation).find(x.group);
-        on_done(gauge && !gauge->has_failed ? result<call_answer>{summary_of(*gauge)} : not_open());
+        // A removed node can't go on with the catalog, so others mustn't choose it.
+        const bool is_out =
+          is_directory(x.generation) && context_.copy->all()->removed.contains(context_.self());
+        on_done(gauge && !gauge->has_failed && !is_out ? result<call_answer>{summary_of(*gauge)}
+                                                       : not_open());
       } else if constexpr (!is_any_of<T, discovery_request>) {
         ask_replica<outcome>(replica.group, caf::make_message(std::move(what)), on_done);
       }

@@ -34,9 +34,15 @@ public:
 
   void on_acknowledged(const command& x, const std::string& words) {
     auto& known = histories_[{x.group, x.incarnation}];
+    // A node with an old copy of the catalog makes new handles with the number before a recovery.
+    for (auto later = histories_.upper_bound({x.group, x.incarnation});
+         !agree(known, words) && later != histories_.end() && later->first.first == x.group;
+         ++later)
+      if (!x.was_deleted_before && !later->second.longest.empty() && agree(later->second, words))
+        return on_acknowledged({x.group, later->first.second, x.word}, words);
     if (x.was_deleted_before)
       fail(x, "acknowledges a command after its deletion");
-    else if (!words.starts_with(known.longest) && !known.longest.starts_with(words))
+    else if (!agree(known, words))
       fail(x, "has two histories: " + known.longest + " and " + words);
     else if (words.size() <= x.acknowledged_before)
       fail(x, "has lost acknowledged commands");
@@ -86,6 +92,9 @@ private:
     bool is_deleted = false;
   };
 
+  static bool agree(const history& known, const std::string& words) {
+    return words.starts_with(known.longest) || known.longest.starts_with(words);
+  }
   void fail(const command& x, const std::string& what) {
     if (problem_.empty())
       problem_ = "group " + x.group + " " + what;

@@ -23,6 +23,7 @@ private:
     bool is_deletion_requested = false;
     node_set holders{};       ///< Ids that were in its record during this round.
     size_t fewest_voters = 0; ///< In this round.
+    node_set voteless{};      ///< Holders that a move has added, and that don't vote yet.
     std::optional<clients::backup> backup{};
   };
   /// A copy of a disk. Peers can tell that it is old once the node has started again.
@@ -44,6 +45,7 @@ private:
   void delete_group(const std::string& name);
   void change_nodes();
   void note_holders();
+  void check_log() const;
   [[nodiscard]] bool may_lose_disk(uint64_t key) const;
 
   // scenario_repair.cpp
@@ -59,7 +61,7 @@ private:
   void check_own_group();
   void await_all_replicas();
   result<std::string> write_patiently(const std::string& name);
-  [[nodiscard]] bool may_be_lost(const node_set& holders, size_t fewest_voters) const;
+  [[nodiscard]] bool may_be_lost(const group_notes& notes) const;
   [[nodiscard]] uint64_t witness() const;
 
   template <class Range>

@@ -40,11 +40,13 @@ uint64_t scenario::witness() const {
                        [this](uint64_t key) { return key != going_; });
 }
 
-bool scenario::may_be_lost(const node_set& holders, size_t fewest_voters) const {
+bool scenario::may_be_lost(const group_notes& notes) const {
   const auto lost = std::count_if(wiped_.begin(), wiped_.end(), [&](uint64_t id) {
-    return holders.empty() || holders.contains(id);
+    return notes.holders.empty() || notes.holders.contains(id);
   });
-  return lost != 0 && 2 * static_cast<size_t>(lost) >= fewest_voters;
+  const auto voteless = std::count_if(notes.voteless.begin(), notes.voteless.end(),
+                                      [&](uint64_t id) { return !wiped_.contains(id); });
+  return lost != 0 && 2 * static_cast<size_t>(lost + voteless) >= notes.fewest_voters;
 }
 
 bool scenario::repair() {
@@ -96,7 +98,7 @@ bool scenario::start_all() {
       restart(key);
     cluster_.pass(200ms);
   }
-  if (!off_.empty() && !may_be_lost(catalog_.holders, catalog_.fewest_voters))
+  if (!off_.empty() && !may_be_lost(catalog_))
     throw violation{"machine " + std::to_string(*off_.begin()) + " doesn't start"};
   return off_.empty();
 }
@@ -107,7 +109,7 @@ bool scenario::repair_catalog() {
     note_holders();
     if (read)
       return true;
-    if (!may_be_lost(catalog_.holders, catalog_.fewest_voters))
+    if (!may_be_lost(catalog_))
       continue;
     for (const auto key : cluster_.running()) {
       const auto plan = cluster_.submit<cluster::recovery_plan>(
@@ -124,7 +126,7 @@ bool scenario::repair_catalog() {
     return !wiped_.contains(cluster_.id_of(key)) && !is_removed(key)
            && cluster_.catalog(key).all()->format >= 2;
   };
-  if (!may_be_lost(catalog_.holders, catalog_.fewest_voters)
+  if (!may_be_lost(catalog_)
       || std::any_of(cluster_.running().begin(), cluster_.running().end(), has_catalog))
     throw violation{"the catalog doesn't serve again"};
   return false;
@@ -136,8 +138,11 @@ result<std::string> scenario::write_patiently(const std::string& name) {
   for (int i = 0; i < attempts && !answer; ++i) {
     auto record = cluster_.catalog(witness()).find(name);
     if (!is_own
-        && (!record || record->state == cluster::group_state::deleting
-            || cluster::is_lost(*cluster_.catalog(witness()).all(), *record)))
+        && (!record
+            || record->state == cluster::group_state::deleting
+            // A recovered catalog may take a group for lost until the nodes have reported it.
+            || (cluster::is_lost(*cluster_.catalog(witness()).all(), *record)
+                && (!was_catalog_recovered_ || i > 1))))
       break;
     if (record && record->state != cluster::group_state::open)
       static_cast<void>(
@@ -151,7 +156,7 @@ result<std::string> scenario::write_patiently(const std::string& name) {
 }
 
 void scenario::check_own_group() {
-  is_own_group_lost_ = is_own_group_lost_ || may_be_lost(own_.holders, own_.fewest_voters);
+  is_own_group_lost_ = is_own_group_lost_ || may_be_lost(own_);
   if (is_own_group_lost_)
     static_cast<void>(clients_.write_and_wait(witness(), own_group)); // It may not begin again.
   else if (const auto answer = write_patiently(own_group); !answer)
@@ -173,7 +178,7 @@ void scenario::repair_group(const std::string& name) {
   }
   if (const auto closed = cluster_.catalog(witness()).find(name);
       closed && closed->state == cluster::group_state::closed && !is_last_round_
-      && !may_be_lost(notes.holders, notes.fewest_voters))
+      && !may_be_lost(notes))
     return; // It has to be repaired without being opened.
   const auto answer = write_patiently(name);
   const auto record = cluster_.catalog(witness()).find(name);
@@ -183,7 +188,7 @@ void scenario::repair_group(const std::string& name) {
         notes.backup = clients_.make_backup(key, name);
     return;
   }
-  const bool may_be = may_be_lost(notes.holders, notes.fewest_voters);
+  const bool may_be = may_be_lost(notes);
   cluster_.tell(witness(), "finds " + name + " " + describe(record));
   if (!record && (notes.holders.empty() || may_be || was_catalog_recovered_))
     return static_cast<void>(groups_.erase(name)); // It never began, or its record was lost.

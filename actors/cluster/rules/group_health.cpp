@@ -73,6 +73,11 @@ std::string describe_deletion(const node_list& all, const std::string& name,
          + "; start those nodes, or remove them";
 }
 
+error refusal_after_recovery(const std::string& name) {
+  return {errc::no_such_group,
+          "group '" + name + "' was recovered, and may have lost commands: get a new handle"};
+}
+
 result<void> check_usable(const node_list& all, const std::string& name, const group_record* group,
                           uint64_t incarnation) {
   const auto refuse = [&](const char* why) {
@@ -81,9 +86,9 @@ result<void> check_usable(const node_list& all, const std::string& name, const g
   if (group == nullptr || group->state == group_state::deleting)
     return refuse("was deleted");
   if (group->incarnation() != incarnation)
-    return refuse(incarnation < group->generation
-                    ? "was deleted, and another group has its name now: get a new handle"
-                    : "was recovered, and may have lost commands: get a new handle");
+    return incarnation < group->generation
+             ? refuse("was deleted, and another group has its name now: get a new handle")
+             : refusal_after_recovery(name);
   if (group->state != group_state::open)
     return refuse("is closed");
   if (group->places.empty() || is_lost(all, *group))

@@ -36,4 +36,7 @@ result<void> check_fenced(const node_list& all, const group_record& group,
 /// "node 1, node 2"
 std::string list_nodes(const node_set& nodes);
 
+/// What a handle from before the group's recovery is told.
+error refusal_after_recovery(const std::string& name);
+
 } // namespace caucus::cluster

@@ -17,7 +17,8 @@ public:
     const auto is_passing = [&](const place& at) {
       return at.is_arriving || (group.is_moving() && !group.wanted.contains(at.node));
     };
-    if (const auto* at = group.on(node_); at != nullptr && (is_leader_ || !is_passing(*at)))
+    // A leader may not be in the record: that takes no reports of members while the group moves.
+    if (const auto* at = group.on(node_); is_leader_ || (at != nullptr && !is_passing(*at)))
       return node_;
     std::vector<std::tuple<bool, bool, size_t>> ranked;
     for (size_t i = 0; i < group.places.size(); ++i)
@@ -41,6 +42,7 @@ public:
     if (node != node_)
       return;
     node_ = 0;
+    is_leader_ = false;
     ++failures_;
   }
   [[nodiscard]] uint64_t current() const noexcept { return node_; }

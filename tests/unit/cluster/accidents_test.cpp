@@ -60,6 +60,42 @@ TEST_SUITE("cluster/accidents") {
     CHECK(x.run_until([&] { return x.books(1).find("tally/a")->voters().size() == 3; }));
   }
 
+  TEST_CASE("a handle ends with a recovery that its node's catalog hasn't heard of") {
+    placed_cluster x{7};
+    const auto old = x.begin(7, "tally/a", {4, 5, 6});
+    x.add(old);
+    x.pass(1s);
+    for (uint64_t id = 1; id <= 5; ++id)
+      x.network().cut(node_id{7}, node_id{id});
+    x.crash(5);
+    x.replace_disk(4);
+    x.replace_disk(5);
+    CHECK(x.must(recover(x, 1, "tally/a", true)).is_done);
+    CHECK(x.add(x.find(6, "tally/a")) == 2);
+    REQUIRE(x.books(7).find("tally/a")->history.recovered_at == 0);
+    CHECK_FALSE(x.try_add(old));
+    CHECK(is_refused_with(x.try_add(old), "get a new handle"));
+  }
+
+  TEST_CASE("a node that has joined and lost its disk has no vote in the catalog") {
+    placed_cluster x{3};
+    x.pass(3s);
+    x.run(4);
+    const auto catalog_of = [&](uint64_t id) {
+      return x.node_of(id).context().own_board.find(std::string{directory_name});
+    };
+    REQUIRE(
+      x.run_until([&] { return catalog_of(3) && catalog_of(3)->members()->is_voter(node_id{4}); }));
+    x.pass(1s);
+    for (const uint64_t id : {4U, 1U, 2U})
+      x.crash(id);
+    x.wipe(4);
+    x.run(4, 3);
+    x.pass(3s);
+    REQUIRE(catalog_of(4));
+    CHECK(catalog_of(4)->is_newcomer);
+  }
+
   TEST_CASE("a group whose only replica was wiped is lost until it is deleted") {
     placed_cluster x{3};
     const auto group = x.begin(1, "tally/a", {3});
