@@ -17,6 +17,8 @@ inline constexpr uint16_t directory = 3;
 inline constexpr uint16_t compression = 4;
 /// The catalog has format 2: it records each group's founding, and the state of its replicas.
 inline constexpr uint16_t founding = 5;
-inline constexpr uint16_t newest = founding;
+/// The key-value store may switch to version 2 of its rules (apps/kv/store_actor.hpp).
+inline constexpr uint16_t store_rules = 6;
+inline constexpr uint16_t newest = store_rules;
 
 } // namespace caucus::feature_level

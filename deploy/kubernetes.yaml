@@ -54,7 +54,7 @@ spec:
       labels: {app.kubernetes.io/name: caucus-kv}
     spec:
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 45
+      terminationGracePeriodSeconds: 86400 # How long preStop may wait for the other pods.
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -99,18 +99,21 @@ spec:
             httpGet: {path: /livez, port: peers}
             periodSeconds: 2
             failureThreshold: 300
+            terminationGracePeriodSeconds: 45
           livenessProbe:
             httpGet: {path: /livez, port: peers}
             timeoutSeconds: 5
+            terminationGracePeriodSeconds: 45
           readinessProbe:
             httpGet: {path: /readyz, port: peers}
             periodSeconds: 2
             timeoutSeconds: 2
           lifecycle:
-            # Until the Service sends new clients elsewhere. Then comes SIGTERM, at which a leader hands over.
+            # An update deletes a pod even while another one is down, so the node waits until the others can do without
+            # it, and until the Service sends new clients elsewhere. Then comes SIGTERM, at which a leader hands over.
             preStop:
               exec:
-                command: [sleep, "5"]
+                command: [sh, -c, "caucus may-i-stop --wait --nodes localhost:7101; sleep 5"]
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

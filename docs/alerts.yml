@@ -225,6 +225,16 @@ groups:
             Then nobody can connect to the node any more. Make a new one with `caucus cert node` and `--force`, and copy
             both files over the old ones. The node uses them without a restart.
 
+      - alert: CaucusCertificateFilesUnusable
+        expr: caucus_certificate_files_usable == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The TLS files of {{ $labels.instance }} have changed and can't be used"
+          description: >-
+            The node goes on with the old ones. Don't restart it. `caucus status` says what is wrong with the files.
+
       - alert: CaucusFewFilesLeft
         expr: (process_open_fds / process_max_fds > 0.8) and on (job, instance) caucus_node_info
         for: 5m

@@ -163,6 +163,7 @@ tests:
       - {series: 'caucus_disk_free_bytes{job="shop",instance="a"}', values: "5x80"}
       - {series: 'caucus_disk_size_bytes{job="shop",instance="a"}', values: "100x80"}
       - {series: 'caucus_certificate_expiry_timestamp_seconds{job="shop",instance="a"}', values: "866400x80"}
+      - {series: 'caucus_certificate_files_usable{job="shop",instance="a"}', values: "0x80"}
       - {series: 'process_open_fds{job="shop",instance="a"}', values: "90x80"}
       - {series: 'process_max_fds{job="shop",instance="a"}', values: "100x80"}
       - {series: 'caucus_catalog_has_majority{job="shop",instance="a"}', values: "0x80"}
@@ -194,6 +195,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="CaucusCatalogUnavailable"}', value: 1}
           - {labels: '{alertname="CaucusCertificateExpires"}', value: 1}
+          - {labels: '{alertname="CaucusCertificateFilesUnusable"}', value: 1}
           - {labels: '{alertname="CaucusCommandsFail"}', value: 1}
           - {labels: '{alertname="CaucusCommandsSlow"}', value: 1}
           - {labels: '{alertname="CaucusDiskAlmostFull"}', value: 1}

@@ -133,6 +133,15 @@ std::optional<std::chrono::system_clock::time_point> tcp_transport::certificate_
   return own_->current()->valid_until();
 }
 
+std::optional<tls::certificate_state> tcp_transport::certificate_state() {
+  return own_ ? std::optional{own_->state()} : std::nullopt;
+}
+
+void tcp_transport::expect_certificate_for(node_id id, const std::string& host) {
+  if (own_)
+    own_->expect({host, id});
+}
+
 void tcp_transport::apply_peers(const std::map<node_id, std::vector<endpoint>>& peers) {
   if (is_shut_down_)
     return;

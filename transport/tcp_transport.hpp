@@ -49,6 +49,8 @@ public:
   }
   [[nodiscard]] std::map<node_id, std::chrono::microseconds> round_trips() override;
   [[nodiscard]] std::optional<std::chrono::system_clock::time_point> certificate_end() override;
+  [[nodiscard]] std::optional<tls::certificate_state> certificate_state() override;
+  void expect_certificate_for(node_id id, const std::string& host) override;
   [[nodiscard]] endpoint local_endpoint() const override { return door_.local(); }
 
 private:

@@ -161,6 +161,12 @@ public:
   [[nodiscard]] virtual std::optional<std::chrono::system_clock::time_point> certificate_end() {
     return std::nullopt;
   }
+  /// Nothing without TLS.
+  [[nodiscard]] virtual std::optional<tls::certificate_state> certificate_state() {
+    return std::nullopt;
+  }
+  /// Others dial this node at `host`. Renewed certificates have to fit that, and its id.
+  virtual void expect_certificate_for(node_id, const std::string& /*host*/) {}
   /// The port that is listened on (for port 0).
   [[nodiscard]] virtual endpoint local_endpoint() const = 0;
 };

@@ -20,6 +20,7 @@ std::string_view name_of(unready_groups::lack x) {
     case majority: return "majority";
     case service: return "service";
     case membership: return "membership";
+    case state: return "state";
     case nothing: break;
   }
   return "";
@@ -91,10 +92,13 @@ void metrics_page::tell_node(metrics_text& to, bool is_ready) const {
   to.add_seconds({}, since_1970(started_));
   to.tell("caucus_node_ready", gauge, "1: the node can serve clients, as /readyz says.",
           is_ready ? 1 : 0);
-  if (const auto end = node_.links->certificate_end()) {
+  if (const auto certificate = node_.links->certificate_state()) {
     to.begin("caucus_certificate_expiry_timestamp_seconds", gauge,
              "When the node's certificate ends, since 1970.");
-    to.add_seconds({}, since_1970(*end));
+    to.add_seconds({}, since_1970(certificate->valid_until));
+    to.tell("caucus_certificate_files_usable", gauge,
+            "0: the TLS files have changed and can't be used.",
+            certificate->files_problem.empty() ? 1 : 0);
   }
 }
 

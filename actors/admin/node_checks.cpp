@@ -22,6 +22,7 @@ std::string_view describe(unready_groups::lack x) {
     case majority: return "can't reach a majority of its members";
     case membership: return "doesn't have this node as a member";
     case service: return "is out of service on this node";
+    case state: return "is catching up on this node, which doesn't vote yet";
     case nothing: break;
   }
   return "is ready";
@@ -37,6 +38,12 @@ std::string node_checks::fault_of_groups() const {
   return told;
 }
 
+/// Never a failed check: certificates often end together, and existing connections go on.
+std::string node_checks::certificate_warning() const {
+  const auto certificate = node_.links ? node_.links->certificate_state() : std::nullopt;
+  return certificate ? in_one_line(certificate->warning()) : "";
+}
+
 std::vector<node_checks::check> node_checks::look(question asked) const {
   const auto health = health_();
   std::vector<check> all{{"node", health.healthy ? "" : "the node has failed: " + health.reason}};
@@ -45,6 +52,9 @@ std::vector<node_checks::check> node_checks::look(question asked) const {
     all.push_back({"shutdown", stops ? "the node is stopping" : ""});
     all.push_back({"resources", health.trouble});
     all.push_back({"groups", fault_of_groups()});
+    // A program mostly waits for its groups, and who excludes those doesn't want to wait.
+    if (all.back().fault.empty())
+      all.back().fault = node_.unready.program_reason();
   }
   for (auto& x : all)
     x.fault = in_one_line(std::move(x.fault));
@@ -60,6 +70,8 @@ node_checks::condition node_checks::describe_condition() const {
       told.state = x.name == "node" ? "failed" : x.name == "shutdown" ? "stopping" : "not_ready";
     told.faults.push_back(std::move(x.fault));
   }
+  if (auto warning = certificate_warning(); !warning.empty())
+    told.faults.push_back(std::move(warning));
   return told;
 }
 
@@ -80,6 +92,8 @@ http::response node_checks::answer(question asked, std::string_view query) const
     lines += is_excluded ? " excluded: ok\n" : is_well ? " ok\n" : " failed: " + fault + "\n";
     faults += is_well ? "" : fault + "\n";
   }
+  if (const auto warning = certificate_warning(); !warning.empty())
+    lines += "[+]certificate warning: " + warning + "\n";
   const bool is_well = faults.empty();
   lines += asked == question::lives ? "livez" : "readyz";
   lines += is_well ? " check passed\n" : " check failed\n";

@@ -29,11 +29,8 @@ public:
   };
 
   [[nodiscard]] http::response answer(question asked, std::string_view query) const;
-  /// Why the node isn't ready, a sentence each.
-  [[nodiscard]] std::vector<std::string> what_is_missing() const {
-    return describe_condition().faults;
-  }
-  /// `ready`, `not_ready`, `stopping` or `failed`, and why.
+  [[nodiscard]] bool is_ready() const { return describe_condition().state == "ready"; }
+  /// `ready`, `not_ready`, `stopping` or `failed`, and why. Even a ready node may have a warning.
   struct condition {
     std::string_view state;
     std::vector<std::string> faults;
@@ -48,6 +45,7 @@ private:
 
   [[nodiscard]] std::vector<check> look(question asked) const;
   [[nodiscard]] std::string fault_of_groups() const;
+  [[nodiscard]] std::string certificate_warning() const;
 
   const node_context& node_;
   std::function<node_health()> health_;

@@ -42,6 +42,9 @@ std::string describe_risk(const stop_question& asked, const stop_risk& x) {
              + (x.reason.empty() ? "" : ": " + in_short(x.reason));
     case full: return others + " takes no entries, because its disk is full; make room there first";
     case stopping: return others + " is stopping; wait until it is back";
+    case tls:
+      return node + " couldn't connect to " + others + " again: "
+             + (x.reason.empty() ? "its certificate has expired" : in_one_line(x.reason));
     case few_voters:
       return x.voters == 1 ? node + " is the only voter of " + group
                            : group + " needs all of its " + std::to_string(x.voters) + " voters";
@@ -65,16 +68,23 @@ std::string agree(const stop_question& x, uint64_t groups) {
 } // namespace
 
 stop_advice advise(const stop_question& x, const stop_risks& found) {
+  if (!x.has_usable_certificate)
+    return {.why = "no: " + name_nodes({x.node}) + " might not come back: " + x.certificate_warning
+                   + "."};
   if (found.at_risk == 0 && found.groups < x.groups) // Some had another leader a moment ago.
     return {.why = "no: leaders or members are changing just now; ask again in a few seconds."};
   if (found.at_risk == 0 && x.returned != node_id{})
     return {.why = "no: " + name_nodes({x.returned})
                    + " has only just been connected; ask again in a few seconds."};
   if (found.at_risk == 0)
-    return {.may_stop = true, .why = agree(x, found.groups)};
+    return {.may_stop = true,
+            .why =
+              agree(x, found.groups)
+              + (x.certificate_warning.empty() ? "" : " Warning: " + x.certificate_warning + ".")};
   auto why = "no: " + describe_risk(x, found.worst);
-  const bool is_about_node =
-    found.worst.what == stop_risk::kind::full || found.worst.what == stop_risk::kind::stopping;
+  const bool is_about_node = found.worst.what == stop_risk::kind::full
+                             || found.worst.what == stop_risk::kind::stopping
+                             || found.worst.what == stop_risk::kind::tls;
   if (const auto more = found.at_risk - 1; more > 0 && !is_about_node)
     why += more == 1 ? "; 1 more group isn't safe either"
                      : "; " + std::to_string(more) + " more groups aren't safe either";

@@ -65,6 +65,10 @@ struct stop_page::inquiry {
 
   [[nodiscard]] stop_risks without_word_of(node_id leader, const error& why) const {
     stop_risks told;
+    if (why.code == errc::identity_mismatch && !question.peers.contains(leader)) {
+      told.add({.what = stop_risk::kind::tls, .nodes = {leader}, .reason = why.what});
+      return told;
+    }
     const auto leads = leaders.find(leader);
     if (leads == leaders.end())
       return told;
@@ -115,6 +119,10 @@ void stop_page::count_groups(inquiry& x) const {
   const auto self = node_.options.id;
   x.question.node = self;
   x.question.now_ms = node_.environment->wall_clock_ns() / ns_per_ms;
+  if (const auto certificate = node_.links->certificate_state()) {
+    x.question.certificate_warning = certificate->warning();
+    x.question.has_usable_certificate = certificate->allows_restart();
+  }
   // For this long, the leader of an idle group may go by what a node said before it was away.
   const auto settling_ns =
     static_cast<int64_t>(3 * node_.options.election_ticks * node_.options.tick_ms) * ns_per_ms;
@@ -189,6 +197,9 @@ std::vector<std::string> stop_page::choose_groups(survey& x) const {
   // Leaders of idle groups don't know: it has all that is committed, and answers.
   if (x.node != self && shares_group && !node_.room.is_there())
     x.found.add({.what = stop_risk::kind::full, .nodes = {self}});
+  if (const auto certificate = node_.links->certificate_state();
+      x.node != self && shares_group && certificate && certificate->has_expired)
+    x.found.add({.what = stop_risk::kind::tls, .nodes = {self}});
   return chosen;
 }
 

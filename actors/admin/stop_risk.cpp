@@ -21,8 +21,8 @@ constexpr int64_t wait_max_ms = int64_t{3600} * 1000;
 constexpr int64_t unknown_wait = std::numeric_limits<int64_t>::max();
 
 /// As they are on the wire, in the order of `stop_risk::kind`.
-constexpr std::array<std::string_view, 8> kind_names{"none",   "behind", "silent",   "leaderless",
-                                                     "untold", "full",   "stopping", "few_voters"};
+constexpr std::array<std::string_view, 9> kind_names{
+  "none", "behind", "silent", "leaderless", "untold", "full", "stopping", "tls", "few_voters"};
 
 /// A newer node may know other reasons, which are reasons all the same.
 risk_kind kind_named(std::string_view name) {

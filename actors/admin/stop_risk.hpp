@@ -37,6 +37,7 @@ struct stop_risk {
     untold,     ///< `nodes` lead it and don't tell how it is, for `reason`.
     full,       ///< `nodes` have no room for entries.
     stopping,   ///< `nodes` are stopping, too.
+    tls, ///< `nodes` take no new connections, for `reason`; empty: a certificate has expired.
     few_voters, ///< Until the node itself is back: the group has only `voters`.
   };
 
@@ -83,6 +84,8 @@ struct stop_question {
   voter_states peers{}; ///< Those in trouble, as far as it knows.
   int64_t now_ms = 0;
   node_id returned{}; ///< Connected only just before; its program may not have opened its groups.
+  std::string certificate_warning{};
+  bool has_usable_certificate = true; ///< Otherwise the node couldn't come back.
 };
 stop_advice advise(const stop_question& x, const stop_risks& found);
 

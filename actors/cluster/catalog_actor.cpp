@@ -7,24 +7,8 @@
 
 namespace caucus::cluster {
 
-namespace {
-
-/// Inspects a type that has gained fields in format 2. While those have their default values, the
-/// bytes are the ones of version 1, which older nodes can read.
-template <class F, class... Old, class... New>
-auto in_either_format(F& f, const char* name, bool needs_format_2, std::tuple<Old...> old_fields,
-                      New... new_fields) {
-  return std::apply(
-    [&](Old... each) {
-      if constexpr (spelling::is_saving<F>)
-        if (!needs_format_2)
-          return versioned<1>(f, name, each...);
-      return versioned<2>(f, name, each..., new_fields...);
-    },
-    old_fields);
-}
-
-} // namespace
+// Types that have gained fields in format 2 keep the bytes of version 1, which older nodes can
+// read, while those fields have their default values.
 
 template <class F>
 auto inspect(F& f, storage_record& x) {
@@ -33,17 +17,17 @@ auto inspect(F& f, storage_record& x) {
 }
 template <class F>
 auto inspect(F& f, node_record& x) {
-  return in_either_format(f, "node_record",
-                          x.storage != storage_record{} || x.absence != node_absence::none,
-                          std::tuple{field("address", x.address), field("state", x.state),
-                                     field("has_joined", x.has_joined), field("kinds", x.kinds),
-                                     field("replicas", x.replicas), field("learners", x.learners),
-                                     field("replicas_before", x.replicas_before)},
-                          since<2>("storage", x.storage), since<2>("absence", x.absence));
+  return versioned_when<2>(f, "node_record",
+                           x.storage != storage_record{} || x.absence != node_absence::none,
+                           std::tuple{field("address", x.address), field("state", x.state),
+                                      field("has_joined", x.has_joined), field("kinds", x.kinds),
+                                      field("replicas", x.replicas), field("learners", x.learners),
+                                      field("replicas_before", x.replicas_before)},
+                           since<2>("storage", x.storage), since<2>("absence", x.absence));
 }
 template <class F>
 auto inspect(F& f, place& x) {
-  return in_either_format(
+  return versioned_when<2>(
     f, "place", x.state != replica_state::intact || x.founder_storage != 0,
     std::tuple{field("node", x.node), field("since", x.since), field("is_arriving", x.is_arriving),
                field("is_learner", x.is_learner)},
@@ -57,18 +41,18 @@ auto inspect(F& f, group_history& x) {
 }
 template <class F>
 auto inspect(F& f, group_record& x) {
-  return in_either_format(f, "group_record", x.history != group_history{},
-                          std::tuple{field("generation", x.generation),
-                                     field("revision", x.revision), field("state", x.state),
-                                     field("replicas", x.replicas),
-                                     field("configuration", x.configuration),
-                                     field("places", x.places), field("founders", x.founders),
-                                     field("wanted", x.wanted), field("settings", x.settings)},
-                          since<2>("history", x.history));
+  return versioned_when<2>(f, "group_record", x.history != group_history{},
+                           std::tuple{field("generation", x.generation),
+                                      field("revision", x.revision), field("state", x.state),
+                                      field("replicas", x.replicas),
+                                      field("configuration", x.configuration),
+                                      field("places", x.places), field("founders", x.founders),
+                                      field("wanted", x.wanted), field("settings", x.settings)},
+                           since<2>("history", x.history));
 }
 template <class F>
 auto inspect(F& f, node_list& x) {
-  return in_either_format(
+  return versioned_when<2>(
     f, "node_list", x.format >= 2,
     std::tuple{field("founding", x.founding), field("nodes", x.nodes), field("removed", x.removed),
                field("highest_id", x.highest_id), field("moving", x.moving),
@@ -88,10 +72,10 @@ auto inspect(F& f, found_cluster& x) {
 }
 template <class F>
 auto inspect(F& f, node_command& x) {
-  return in_either_format(f, "node_command", x.storage != storage_record{},
-                          std::tuple{field("verb", x.verb), field("node", x.node),
-                                     field("text", x.text), field("kinds", x.kinds)},
-                          since<2>("storage", x.storage));
+  return versioned_when<2>(f, "node_command", x.storage != storage_record{},
+                           std::tuple{field("verb", x.verb), field("node", x.node),
+                                      field("text", x.text), field("kinds", x.kinds)},
+                           since<2>("storage", x.storage));
 }
 template <class F>
 auto inspect(F& f, replica_report& x) {

@@ -107,6 +107,7 @@ void group_replica::heed_notices(const std::vector<raft::entry_ptr>& appended) {
 
 void group_replica::note_vote() {
   gauge_->is_newcomer = was_newcomer_ = false;
+  note_lack();
   if (!was_demoted_)
     node_->past->note_founding();
   node_->past->note_vote();

@@ -29,10 +29,15 @@ void group_replica::note_lack() {
   const bool leads = soft_.role == raft::role::leader;
   // A placed replica is an outsider only while it moves, and its callers go to other nodes.
   const auto outside = is_placed(how_.descriptor.generation) ? nothing : membership;
+  // Until it votes, this node can't take the place of the next one that is stopped.
+  const bool catches_up =
+    !is_placed(how_.descriptor.generation)
+    && (how_.core.is_newcomer() || members_->staging.contains(node_->options.id));
   node_->unready.tell(how_.descriptor.name, fault_                             ? service
                                             : how_.core.describe().is_outsider ? outside
                                             : soft_.leader == node_id{}        ? leader
                                             : leads && !has_majority()         ? majority
+                                            : catches_up                       ? state
                                                                                : nothing);
 }
 

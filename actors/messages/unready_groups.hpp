@@ -15,8 +15,8 @@ namespace caucus {
 class unready_groups {
 public:
   /// What a group lacks here.
-  enum class lack : uint8_t { nothing, start, leader, majority, service, membership };
-  static constexpr size_t lacks = 6;
+  enum class lack : uint8_t { nothing, start, leader, majority, service, membership, state };
+  static constexpr size_t lacks = 7;
 
   struct summary {
     size_t all = 0;
@@ -34,6 +34,16 @@ public:
       return;
     groups_.emplace(group, now);
     ++by_lack_.at(static_cast<size_t>(now));
+  }
+
+  /// Why the node's program isn't ready, whatever its groups are. Empty: it is.
+  void set_program_reason(std::string reason) {
+    const std::lock_guard guard{mutex_};
+    program_reason_ = std::move(reason);
+  }
+  [[nodiscard]] std::string program_reason() const {
+    const std::lock_guard guard{mutex_};
+    return program_reason_;
   }
 
   /// Those behind this name, by name.
@@ -71,6 +81,7 @@ private:
   mutable std::mutex mutex_;
   std::map<std::string, lack> groups_;
   std::array<size_t, lacks> by_lack_{};
+  std::string program_reason_;
 };
 
 } // namespace caucus

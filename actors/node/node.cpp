@@ -1,5 +1,6 @@
 #include "caucus/node.hpp"
 
+#include "actors/node/group_founding.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/replicated/handler_kinds.hpp"
 #include "caucus/config.hpp"
@@ -68,6 +69,18 @@ void node::stop() { runtime_->stop(); }
 result<void> node::stop(std::chrono::milliseconds limit) { return runtime_->stop(limit); }
 
 node_health node::health() const { return runtime_->health(); }
+
+void node::set_not_ready(std::string reason) {
+  runtime_->unready().set_program_reason(std::move(reason));
+}
+
+uint16_t node::feature_level() const { return runtime_->context().gate->level(); }
+
+cluster_origin node::origin() const {
+  const auto founding = runtime_->context().peers->founding();
+  const auto name = membership::origin_name(founding);
+  return {founding.id.value(), !name.empty() && name != init_origin_name};
+}
 
 node_counters node::counters() const {
   auto& context = runtime_->context();

@@ -186,6 +186,10 @@ result<void> node_runtime::start_actors() {
   if (spoken_level(options) >= feature_level::founding && !options.join)
     context_->past->begin_listening();
   context_->gate = std::make_unique<feature_gate>(spoken_level(options), own_.level);
+  // `caucus init` has checked all nodes. So a disk that is lost before they have all met heals,
+  // too.
+  if (membership::origin_name(recovery_.founding) == init_origin_name)
+    context_->gate->assume(feature_level::founding);
   context_->supervisor = spawn_on<node_supervisor>(
     consensus_home(0), context_,
     node_supervisor::callbacks{
@@ -229,6 +233,7 @@ result<void> node_runtime::start_actors() {
     add_link(id);
   transport::node_identity self{hash_cluster_name(options.cluster), options.id, recovery_.directory,
                                 recovery_.boot, recovery_.founding};
+  context_->links->expect_certificate_for(options.id, context_->own_address().host);
   context_->links->serve(visitors());
   if (auto started = context_->links->start(self, inbound_); !started)
     return started.reason();

@@ -72,6 +72,7 @@ public:
   [[nodiscard]] node_health health() const;
   [[nodiscard]] const node_context& context() const noexcept { return *context_; }
   /// Those that the program has on the node's port.
+  [[nodiscard]] unready_groups& unready() noexcept { return context_->unready; }
   [[nodiscard]] mounted_pages& mounted() noexcept { return pages_.mounted(); }
 
   /// A group's machine on its way to its actor. Shared because closures must be copyable.

@@ -145,7 +145,7 @@ void node_runtime::stage_founding(bool begins_empty, bool has_just_begun) {
 void node_runtime::stage_initialized_cluster() {
   if (!recovery_.founding.id) { // Otherwise a backup has brought it.
     recovery_.founding =
-      membership::founded_by(ids_of(context_->options.members), {plan_.seed, "init"});
+      membership::founded_by(ids_of(context_->options.members), {plan_.seed, init_origin_name});
     log_->add(recovery_.founding);
   }
   if (std::any_of(recovery_.groups.begin(), recovery_.groups.end(),
@@ -189,6 +189,8 @@ void node_runtime::continue_old_copy() {
                           + " action=\"none: this node votes in each group again once the group's "
                             "leader has taken it in\"");
   forget_votes(recovery_, *log_);
+  for (const auto& peer : std::exchange(recovery_.peers, {})) // They may have new disks by now.
+    log_->add_forgotten(peer.node);
   own_.is_blank = true;
   own_.before = directory_id{~recovery_.directory.value()}; // Any other: it isn't the first.
   own_.storage_version = (own_.storage_version & ~old_copy_flag) + surely_unused;

@@ -24,6 +24,8 @@ public:
   [[nodiscard]] virtual bool is_leaderless() const = 0;
   [[nodiscard]] virtual uint64_t commit() const = 0;
   [[nodiscard]] virtual std::vector<member> members() const = 0;
+  /// Whether the store's rules are known to be of version 2.
+  [[nodiscard]] virtual bool has_rules_2() const { return false; }
 };
 
 } // namespace kv

@@ -23,6 +23,12 @@ store_caller::store_caller(caf::actor_system& system, store_actor store)
 
 store_caller::~store_caller() { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }
 
+void store_caller::after(std::chrono::milliseconds delay, std::function<void()> then) const {
+  call({[delay, then = std::move(then)](caf::event_based_actor* self) {
+    self->delayed_send(self, delay, store_call{[then](caf::event_based_actor*) { then(); }});
+  }});
+}
+
 void store_caller::call(store_call x) const { caf::anon_send(actor_, std::move(x)); }
 
 } // namespace kv

@@ -6,6 +6,7 @@
 #include <caucus/local_messages.hpp>
 #include <caucus/reading.hpp>
 
+#include <chrono>
 #include <functional>
 
 namespace kv {
@@ -42,6 +43,9 @@ public:
               [on_error](const caf::error& why) { on_error(why); });
     }});
   }
+
+  /// Runs `then` on the actor after the delay. Thread-safe.
+  void after(std::chrono::milliseconds delay, std::function<void()> then) const;
 
 private:
   void call(store_call x) const;

@@ -37,6 +37,14 @@ struct node_health {
   std::string trouble{};
 };
 
+/// Which founding a node belongs to.
+struct cluster_origin {
+  /// The same on all nodes. It changes when the cluster is restored or goes on from a survivor.
+  uint64_t founding = 0;
+  /// The cluster began with a backup or a survivor, so it may lack what was once acknowledged.
+  bool is_restored = false;
+};
+
 /// What a node has done since it started, for rates.
 struct node_counters {
   uint64_t log_batches = 0;     ///< Writes to the log.
@@ -144,7 +152,13 @@ public:
   /// program that can't wait ends with `std::_Exit`. Another call waits again.
   result<void> stop(std::chrono::milliseconds limit);
 
+  /// While `reason` isn't empty, `/readyz` fails with it: the program can't serve its clients yet.
+  void set_not_ready(std::string reason);
+
   [[nodiscard]] node_health health() const;
+  /// The feature level in force: all nodes speak it (docs/operating.md).
+  [[nodiscard]] uint16_t feature_level() const;
+  [[nodiscard]] cluster_origin origin() const;
   [[nodiscard]] node_counters counters() const;
   [[nodiscard]] node_id id() const;
   /// Where peers reach it: the port that was bound, if the options said 0.

@@ -10,6 +10,7 @@
 #include <iterator>
 #include <memory>
 #include <stdexcept>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -43,6 +44,7 @@ private:
   struct part {
     Key from; ///< Above all keys before, and not above any that is held.
     std::shared_ptr<T> held;
+    size_t elements = 0; ///< Counted for branches only.
   };
   using leaf = std::vector<std::shared_ptr<value_type>>;
   using branch = std::vector<part<leaf>>;
@@ -76,6 +78,13 @@ public:
     friend class shared_map;
     const_iterator(const part<branch>* in, size_t leaf, size_t at)
       : branch_{in}, leaf_{leaf}, at_{at} {}
+
+    [[nodiscard]] size_t place_in_branch() const {
+      auto before = at_;
+      for (size_t i = 0; i < leaf_; ++i)
+        before += (*branch_->held)[i].held->size();
+      return before;
+    }
 
     /// From behind the last element of a leaf to the next one's first.
     void skip_ends() {
@@ -123,6 +132,13 @@ public:
     const auto found = lower_bound(key);
     return found == end() || key < found->first ? end() : found;
   }
+  /// How many elements lie between two iterators. Takes one step for hundreds of elements.
+  [[nodiscard]] size_t distance(const_iterator first, const_iterator last) const {
+    size_t count = 0;
+    for (const auto* in = first.branch_; in != last.branch_; ++in)
+      count += in->elements;
+    return count + last.place_in_branch() - first.place_in_branch();
+  }
   [[nodiscard]] bool contains(const Key& key) const { return find(key) != end(); }
   /// A copy: what is there may go as soon as `operator[]` is asked for the same key.
   [[nodiscard]] Value at(const Key& key) const {
@@ -152,6 +168,7 @@ public:
     auto& elements = own_leaf(from);
     elements.erase(elements.begin() + static_cast<std::ptrdiff_t>(from.at));
     --size_;
+    --branches_[from.branch].elements;
     auto& leaves = *branches_[from.branch].held;
     join_neighbours(leaves, from.leaf, leaf_max);
     join_neighbours(branches_, from.branch, branch_max);
@@ -231,6 +248,7 @@ private:
     const auto added = into.insert(into.begin() + static_cast<std::ptrdiff_t>(to.at),
                                    std::make_shared<value_type>(std::move(x)));
     ++size_;
+    ++branches_[to.branch].elements;
     return (*added)->second;
   }
 
@@ -249,6 +267,7 @@ private:
     else
       own(branches_.back().held).push_back(std::move(next));
     ++size_;
+    ++branches_.back().elements;
     return branches_.back().held->back().held->back()->second;
   }
 
@@ -269,6 +288,10 @@ private:
     const auto middle = from.begin() + static_cast<std::ptrdiff_t>(max / 2);
     part<T> rest{key_of(*middle), nullptr};
     rest.held = std::make_shared<T>(std::move_iterator{middle}, std::move_iterator{from.end()});
+    if constexpr (std::is_same_v<T, branch>)
+      for (const auto& moved : *rest.held)
+        rest.elements += moved.held->size();
+    row[which].elements -= rest.elements;
     row.insert(row.begin() + static_cast<std::ptrdiff_t>(which) + 1, std::move(rest));
     from.erase(middle, from.end());
     if (at >= max / 2) {
@@ -296,6 +319,7 @@ private:
     auto& to = own(row[which].held);
     auto& from = own(row[next].held);
     to.insert(to.end(), std::move_iterator{from.begin()}, std::move_iterator{from.end()});
+    row[which].elements += row[next].elements;
     row.erase(row.begin() + static_cast<std::ptrdiff_t>(next));
   }
 

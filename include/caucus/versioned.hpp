@@ -18,6 +18,7 @@
 
 #include <cstdint>
 #include <string>
+#include <tuple>
 #include <type_traits>
 
 namespace caucus {
@@ -118,6 +119,21 @@ auto versioned(F& f, const char* name, Fields... fields) {
   static_assert(Version > 0, "caucus: versions are counted from 1");
   return spelling::object(f, name,
                           [&](auto& to) { return versions::walk<Version>(to, name, fields...); });
+}
+
+/// The same while a new version waits for older nodes: unless `is_in_force`, it writes the version
+/// before, without `new_fields`. It reads both.
+template <uint32_t Version, class F, class... Old, class... New>
+auto versioned_when(F& f, const char* name, bool is_in_force, std::tuple<Old...> old_fields,
+                    New... new_fields) {
+  return std::apply(
+    [&](Old... each) {
+      if constexpr (spelling::is_saving<F>)
+        if (!is_in_force)
+          return versioned<Version - 1>(f, name, each...);
+      return versioned<Version>(f, name, each..., new_fields...);
+    },
+    old_fields);
 }
 
 } // namespace caucus

@@ -15,8 +15,8 @@ endfunction()
 
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
              snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench readme examples descriptors
-             links volumes store store_recovery stops quarantine cert http metrics steering compression service
-             proxy)
+             links volumes store store_clients store_options store_recovery stops quarantine cert http metrics steering compression service
+             proxy tls_authorities tls_renewal)
   caucus_e2e_test(${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 caucus_e2e_test(tool TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tool_test.py)
@@ -50,6 +50,9 @@ set(wipe_rounds ${CMAKE_CURRENT_SOURCE_DIR}/wipe_rounds.py $<TARGET_FILE:caucus-
 caucus_e2e_test(wipe_rounds TIMEOUT 240 COMMAND ${wipe_rounds} --rounds ${rounds} --seed 1)
 caucus_e2e_test(upgrade_rounds TIMEOUT 3600 LABELS slow COMMAND
                 ${CMAKE_CURRENT_SOURCE_DIR}/upgrade_rounds.py $<TARGET_FILE:caucus-counter>)
+caucus_e2e_test(store_upgrade TIMEOUT 3600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/store_upgrade_test.py)
+caucus_e2e_test(speed_of_pages TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/store_pages.py)
+caucus_judge_speed("e2e: speed_of_pages")
 caucus_e2e_test(wipe_rounds_100 TIMEOUT 1800 LABELS slow COMMAND ${wipe_rounds})
 # Under a sanitizer its shadow and quarantine count as resident memory as well.
 set(catch_up ${CMAKE_CURRENT_SOURCE_DIR}/catch_up.py $<TARGET_FILE:caucus-counter>

@@ -55,7 +55,7 @@ class DiskLoss(Rounds):
             self.cluster.wait_until_active(5)
             assert node.ask("add tally/1").isdigit()
         wait_until("the groups to be protected", lambda: all(
-            "event=feature_level level=5" in Path(f"{x.data}.log").read_text() for x in self.cluster.nodes), 60)
+            "event=feature_level level=6" in Path(f"{x.data}.log").read_text() for x in self.cluster.nodes), 60)
 
     def await_load(self):
         def written():

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """deploy/kubernetes.yaml: Kubernetes' typed model knows each field, and its pods' commands make a cluster."""
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -106,6 +107,24 @@ class Kubernetes(ProcessTest):
             self.await_ready(pod)
             self.assertEqual(ask(pod.http, "GET", "/v1/data/a?raw").body, b"1")
 
+    def test_a_pod_is_not_stopped_while_another_one_is_down(self):
+        if not has_grpc():
+            self.skipTest("caucus-kv was built without gRPC")
+        down, _, updated = self.start_pods()
+        down.process.kill()
+        down.process.wait()
+        wait_until("its loss to be noticed", lambda: not ask(updated.peers, "GET", "/v1/may-stop").json()["may_stop"],
+                   60)
+        *shell, line = self.container.lifecycle.pre_stop._exec.command
+        line = re.sub(r"sleep \d+", "true", line.replace("localhost:7101", updated.peers))
+        with subprocess.Popen([*shell, line], stdout=subprocess.PIPE, text=True,
+                              env={**os.environ, "PATH": f"{BUILD / 'bin'}:{os.environ['PATH']}"}) as before_stop:
+            first = before_stop.stdout.readline()
+            self.start(down)
+            self.assertRegex(first, "^no: ")
+            self.assertRegex(before_stop.stdout.readlines()[-1], "^yes: ")
+        self.assertGreaterEqual(self.nodes.spec.template.spec.termination_grace_period_seconds, 3600)
+
     def test_the_pods_become_ready_and_a_leader_hands_over_at_its_stop(self):
         if not has_grpc():
             self.skipTest("caucus-kv was built without gRPC")
@@ -118,7 +137,7 @@ class Kubernetes(ProcessTest):
             return told.get("leader") == told["header"]["member_id"]
         leader = wait_until("a leader", lambda: next(filter(leads, pods), None), 60)
         leader.process.terminate()
-        self.assertEqual(leader.process.wait(self.nodes.spec.template.spec.termination_grace_period_seconds), 0)
+        self.assertEqual(leader.process.wait(self.container.liveness_probe.termination_grace_period_seconds), 0)
         events = [json.loads(x) for x in (leader.data / "events.jsonl").read_text().splitlines()]
         led = max(x["term"] for x in events if (x.get("group"), x.get("role")) == ("kv", "leader"))
         self.assertGreater(max(x["term"] for x in events if x.get("group") == "kv"), led)  # It saw the next term.

@@ -23,13 +23,17 @@ OPTIONS = [*QUICK, "--proposal-timeout-ms", "3000"]
 class Stream:
     """A watch: its messages, one after the other."""
 
-    def __init__(self, client, **wanted):
+    def __init__(self, client, headers=None, **wanted):
         self.link = http.client.HTTPConnection(client, timeout=20)
-        self.link.request("POST", "/v3/watch", json.dumps({"create_request": wanted}))
+        self.link.request("POST", "/v3/watch", json.dumps({"create_request": wanted}), headers or {})
         self.response = self.link.getresponse()
 
     def read(self):
         return json.loads(self.response.readline())["result"]
+
+    def read_past_creation(self):
+        assert self.read()["created"]
+        return self.read()
 
     def read_events(self, count):
         """(type, key, value), of as many messages as they come in."""

@@ -69,9 +69,19 @@ public:
     if (is_over_ || is_answered_)
       return 0;
     const auto waiting = waiting_ += text.size();
-    post(
-      [text = std::move(text)](connection& to) mutable { to.send_text(std::move(text), false); });
+    post([self = shared_from_this(), text = std::move(text)](connection& to) mutable {
+      self->enqueued_ += text.size();
+      to.send_text(std::move(text), false);
+    });
     return waiting;
+  }
+  [[nodiscard]] size_t waiting_bytes() const noexcept override { return waiting_; }
+  void abort() override {
+    if (!is_over_)
+      post([self = shared_from_this()](connection& of) {
+        if (!self->is_over_)
+          of.close();
+      });
   }
   void end() override {
     if (!is_answered_.exchange(true) && !is_over_)
@@ -91,7 +101,7 @@ public:
 
   // On the server's thread.
   void note_sent() {
-    waiting_ = 0;
+    waiting_ -= std::exchange(enqueued_, 0);
     progress();
   }
   void note_over() {
@@ -116,6 +126,7 @@ private:
   const beast::http::fields headers_;
   std::function<void()> run_;
   std::atomic<size_t> waiting_{0};
+  size_t enqueued_ = 0; ///< The part of `waiting_` that has reached the server's thread.
   std::atomic<bool> is_answered_{false};
   std::atomic<bool> is_over_{false};
 };

@@ -41,7 +41,7 @@ public:
   void close();
   /// The server asks from time to time: a timer for each step would cost more than the step.
   void close_if_late(clock::time_point now) {
-    if (now > deadline_)
+    if (now > deadline_ || (client_.encrypted && !client_.encrypted->is_still_trusted(now)))
       close();
   }
   ~connection() { hold(0, 0); }

@@ -25,6 +25,10 @@ public:
   /// Instead of `answer`: each text is a chunk of its own.
   /// @returns how many bytes wait to be sent; the client may be slow. 0 also once it has gone.
   virtual size_t write(std::string text) = 0;
+  /// How many bytes of the stream wait to be sent now.
+  [[nodiscard]] virtual size_t waiting_bytes() const noexcept { return 0; }
+  /// Closes the connection and drops what waits, unless the exchange is over.
+  virtual void abort() {}
   /// Ends the stream; the connection takes another request.
   virtual void end() = 0;
   /// `run` is called on the server's thread when all of a stream is sent, and when the client has

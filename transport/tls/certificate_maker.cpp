@@ -85,10 +85,13 @@ x509_ptr begin_certificate(const std::string& name, EVP_PKEY* key,
   return x;
 }
 
-result<certificate_maker::made> to_pem(X509* certificate, EVP_PKEY* key) {
+result<certificate_maker::made> to_pem(X509* certificate, EVP_PKEY* key,
+                                       const std::vector<X509*>& intermediates = {}) {
   const bio_ptr first{BIO_new(BIO_s_mem())};
   const bio_ptr second{BIO_new(BIO_s_mem())};
   if (!first || !second || PEM_write_bio_X509(first.get(), certificate) != 1
+      || std::any_of(intermediates.begin(), intermediates.end(),
+                     [&](X509* x) { return PEM_write_bio_X509(first.get(), x) != 1; })
       || PEM_write_bio_PKCS8PrivateKey(second.get(), key, nullptr, nullptr, 0, nullptr, nullptr)
            != 1)
     return failed_to("write a certificate");
@@ -200,7 +203,7 @@ result<certificate_maker::made> certificate_maker::make(const request& x) const 
     return std::move(done).reason();
   if (auto fine = authority_->check(leaf.get(), x.whom.is); !fine)
     return std::move(fine).reason();
-  return to_pem(leaf.get(), key.get());
+  return to_pem(leaf.get(), key.get(), authority_->intermediates());
 }
 
 } // namespace caucus::tls

@@ -33,8 +33,8 @@ public:
   };
 
   struct made {
-    std::string certificate;
-    std::string key; ///< Without a passphrase.
+    std::string certificate; ///< Followed by the intermediate authorities, if there are any.
+    std::string key;         ///< Without a passphrase.
     period valid;
   };
 
@@ -57,7 +57,7 @@ public:
   static result<certificate_maker> open(const file& certificate, const file& key,
                                         const passphrase& ask = {});
 
-  /// When the authority's certificate is good.
+  /// When the authority's certificate is good, and those above it.
   [[nodiscard]] period valid() const;
 
   /// Refuses what a node or client would refuse later, such as an authority that may not sign.

@@ -1,5 +1,7 @@
 #include "transport/tls/credentials.hpp"
 
+#include "transport/tls/trust.hpp"
+
 #include <ctime>
 #include <sys/stat.h>
 
@@ -9,6 +11,7 @@ namespace {
 
 using std::chrono::system_clock;
 constexpr std::chrono::seconds look_pause{1};
+constexpr std::chrono::seconds long_pause{10};
 constexpr std::chrono::hours warning_pause{24};
 constexpr std::chrono::hours end_is_near{30 * 24};
 
@@ -38,6 +41,7 @@ result<std::shared_ptr<credentials>> credentials::open(const identity_files& fil
     return std::move(read).reason();
   x->current_ = *std::move(read);
   x->warn_of_readers();
+  x->report_revocation_lists();
   x->look();
   return x;
 }
@@ -47,13 +51,34 @@ identity_ptr credentials::current() const {
   return current_;
 }
 
+certificate_state credentials::state(time_point now) const {
+  const std::lock_guard guard{mutex_};
+  const auto end = current_->valid_until();
+  certificate_state told{
+    .valid_until = end, .has_expired = end <= now, .files_problem = files_problem_};
+  if (end - now <= end_is_near)
+    told.expiry_warning = "tls-cert " + files_.certificate + " or its authority "
+                          + (told.has_expired ? "expired on " : "expires on ") + date_of(end)
+                          + ": renew it; no restart is needed";
+  return told;
+}
+
+void credentials::expect(expected_node self) {
+  const std::lock_guard guard{look_mutex_};
+  self_ = std::move(self);
+}
+
 void credentials::look(time_point now) {
   const std::lock_guard guard{look_mutex_};
   if (!is_over(looked_, look_pause, now))
     return;
+  // A program without a node looks only when it dials, so the files may have changed long ago.
+  const bool was_away = is_over(looked_, long_pause, now);
   looked_ = now;
   const auto there = look_at_files();
-  if (there == seen_ && there != read_)
+  const bool is_settled = there == seen_ || was_away;
+  // What was refused may become usable by itself: a certificate that isn't valid yet, for example.
+  if (is_settled && (there != read_ || !state(now).files_problem.empty()))
     read(there);
   seen_ = there;
   warn_of_end(now);
@@ -77,29 +102,43 @@ credentials::traces credentials::look_at_files() const {
 }
 
 void credentials::read(const traces& now) {
-  read_ = now;
+  const bool has_changed = std::exchange(read_, now) != now;
   const auto made = identity::read(files_);
-  if (!made)
-    return warn("the TLS files have changed and can't be used, the old ones stay in use: "
-                + made.reason().what);
-  {
-    const std::lock_guard guard{mutex_};
-    current_ = *made;
+  const auto fits = made ? (*made)->check_replaces(*current(), self_) : made.reason();
+  const auto problem =
+    fits ? ""
+         : "the TLS files have changed and can't be used, the old ones stay in use: "
+             + fits.reason().what;
+  std::unique_lock guard{mutex_};
+  const bool is_news = std::exchange(files_problem_, problem) != problem || has_changed;
+  if (fits)
+    std::exchange(current_, *made)->set_successor(*made);
+  guard.unlock();
+  if (!fits) {
+    if (is_news)
+      warn(problem);
+    return;
   }
   warned_.reset();
   report_({false, "the TLS files have changed and are in use; tls-cert " + files_.certificate
                     + " is valid until " + date_of((*made)->valid_until())});
   warn_of_readers();
+  report_revocation_lists();
+}
+
+void credentials::report_revocation_lists() const {
+  if (const auto lists = current()->authorities().revocation_lists(); lists > 0)
+    report_(
+      {false, "revocation lists in tls-ca " + files_.authorities + ": " + std::to_string(lists)});
 }
 
 void credentials::warn_of_end(time_point now) {
-  const auto end = current()->valid_until();
-  if (end - now > end_is_near || !is_over(warned_, warning_pause, now))
+  const auto told = state(now);
+  const bool has_just_expired = told.has_expired && warned_ && *warned_ < told.valid_until;
+  if (told.expiry_warning.empty() || !(has_just_expired || is_over(warned_, warning_pause, now)))
     return;
   warned_ = now;
-  warn("tls-cert " + files_.certificate
-       + (end > now ? " or its authority expires on " : " or its authority expired on ")
-       + date_of(end) + ": renew it; no restart is needed");
+  warn(told.expiry_warning);
 }
 
 void credentials::warn_of_readers() const {

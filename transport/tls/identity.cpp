@@ -1,6 +1,8 @@
 #include "transport/tls/identity.hpp"
 
+#include "transport/tls/peer_certificate.hpp"
 #include "transport/tls/pem_file.hpp"
+#include "transport/tls/trust.hpp"
 #include "transport/tls/verdict.hpp"
 
 #include <openssl/err.h>
@@ -13,7 +15,6 @@ namespace {
 
 using std::chrono::system_clock;
 using context_ptr = std::shared_ptr<ssl_ctx_st>;
-using verification_ptr = openssl_ptr<X509_STORE_CTX, X509_STORE_CTX_free>;
 
 error unfit(const std::string& what) { return {errc::invalid_option, what}; }
 
@@ -61,29 +62,15 @@ result<void> show(SSL_CTX* context, X509* own, const std::vector<x509_ptr>& all,
   return {};
 }
 
-/// Others will judge it like this; the time that it is good for, if they accept it.
-result<system_clock::time_point> check(SSL_CTX* context, X509* own, const std::string& name,
-                                       const std::string& authorities) {
-  STACK_OF(X509)* chain = nullptr;
-  SSL_CTX_get0_chain_certs(context, &chain);
-  const verification_ptr at{X509_STORE_CTX_new()};
-  if (!at || X509_STORE_CTX_init(at.get(), SSL_CTX_get_cert_store(context), own, chain) != 1)
-    throw std::bad_alloc{};
-  const bool is_sound = X509_verify_cert(at.get()) == 1;
-  const auto code = X509_STORE_CTX_get_error(at.get());
-  ERR_clear_error();
-  if (!is_sound)
-    return unfit(name + " " + describe_fault(code, own, authorities));
-  auto until = system_clock::time_point::max();
-  const auto* whole = X509_STORE_CTX_get0_chain(at.get());
-  for (int i = 0; i < sk_X509_num(whole); ++i) {
-    int days = 0;
-    int seconds = 0;
-    if (ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(sk_X509_value(whole, i))) == 1)
-      until = std::min(until, system_clock::now() + std::chrono::hours{24} * days
-                                + std::chrono::seconds{seconds});
+/// When one chain ends, a prolonged authority may give the certificate another.
+system_clock::time_point end_of(const trust& authorities, const chain& shown, const chain& used) {
+  auto until = used.valid_until();
+  for (;;) {
+    const auto later = authorities.verify(shown, until + std::chrono::seconds{1});
+    if (later.code != X509_V_OK || later.used.valid_until() <= until)
+      return until;
+    until = later.used.valid_until();
   }
-  return until;
 }
 
 } // namespace
@@ -115,18 +102,48 @@ result<identity_ptr> identity::read(const identity_files& from) {
   if (own == nullptr)
     return unfit(key_file->name() + " isn't the key of " + certificate->name());
   const auto context = make_context();
-  for (const auto& x : *trusted)
-    X509_STORE_add_cert(SSL_CTX_get_cert_store(context.get()), x.get());
-  if (auto shown = show(context.get(), own, *all, *key, certificate->name()); !shown)
-    return shown.reason();
-  const auto until = check(context.get(), own, certificate->name(), from.authorities);
-  if (!until)
-    return until.reason();
+  auto lists = authorities->revocation_lists();
+  if (!lists)
+    return lists.reason();
+  const auto judge = std::make_shared<const trust>(*trusted, *std::move(lists));
+  SSL_CTX_set1_cert_store(context.get(), judge->store());
+  if (auto taken = show(context.get(), own, *all, *key, certificate->name()); !taken)
+    return taken.reason();
+  chain shown;
+  shown.certificates.push_back(share(own));
+  for (const auto& x : *all)
+    shown.certificates.push_back(share(x.get()));
+  auto [code, used] = judge->verify(shown, system_clock::now()); // As others will.
+  if (code != X509_V_OK)
+    return unfit(certificate->name() + " " + describe_fault(code, own, from.authorities));
   const std::shared_ptr<identity> x{new identity};
   x->files_ = from;
   x->context_ = context;
-  x->valid_until_ = *until;
+  x->valid_until_ = end_of(*judge, shown, used);
+  x->authorities_ = judge;
+  x->own_chain_ = std::make_shared<const chain>(std::move(used));
   return identity_ptr{x};
+}
+
+result<void> identity::check_replaces(const identity& old,
+                                      const std::optional<expected_node>& node) const {
+  const auto name = "tls-cert " + files_.certificate;
+  for (const int purpose : {X509_PURPOSE_SSL_CLIENT, X509_PURPOSE_SSL_SERVER}) {
+    const auto fault = [&](const identity& x) {
+      return x.authorities().verify(x.own_chain(), std::nullopt, purpose).code;
+    };
+    if ((node || purpose == X509_PURPOSE_SSL_CLIENT) && fault(old) == X509_V_OK
+        && fault(*this) != X509_V_OK)
+      return unfit(name + " "
+                   + describe_fault(fault(*this), own_chain().leaf(), files_.authorities));
+  }
+  const peer_certificate before{old.own_chain().leaf(), name};
+  const peer_certificate now{own_chain().leaf(), name};
+  if (!node)
+    return before.allows_client() ? now.allows_client() : result<void>{};
+  if (auto allowed = now.allows_node(node->id); !allowed && before.allows_node(node->id))
+    return allowed;
+  return before.allows_host(node->host) ? now.allows_host(node->host) : result<void>{};
 }
 
 } // namespace caucus::tls

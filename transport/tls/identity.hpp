@@ -1,9 +1,12 @@
 #pragma once
 
+#include "base/ids.hpp"
 #include "base/result.hpp"
 
+#include <atomic>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 
 struct ssl_ctx_st;
@@ -19,11 +22,19 @@ struct identity_files {
   friend bool operator==(const identity_files&, const identity_files&) = default;
 };
 
+/// Whom somebody expects who dials.
+struct expected_node {
+  std::string host; ///< Name or address, as it was dialled.
+  node_id id;       ///< 0: any node.
+};
+
+struct chain;
+class trust;
 class identity;
 using identity_ptr = std::shared_ptr<const identity>;
 
 /// What the three files said when they were read: they fit together and were valid then. New
-/// sessions are made from it. Immutable, thread-safe.
+/// sessions are made from it. Thread-safe.
 class identity {
 public:
   /// The error names the option, the file and what is wrong with it.
@@ -36,12 +47,32 @@ public:
     return valid_until_;
   }
 
+  [[nodiscard]] const trust& authorities() const noexcept { return *authorities_; }
+  [[nodiscard]] const chain& own_chain() const noexcept { return *own_chain_; }
+
+  /// Fails if others would refuse this certificate for something that `old` was good for. `node`:
+  /// whose it has to be; nothing: a client's.
+  [[nodiscard]] result<void> check_replaces(const identity& old,
+                                            const std::optional<expected_node>& node) const;
+
+  /// Once, when renewed files are in use. Sessions then check their peers again.
+  void set_successor(identity_ptr next) const {
+    successor_ = std::move(next);
+    has_successor_ = true;
+  }
+  /// Null: this is the newest.
+  [[nodiscard]] identity_ptr successor() const { return has_successor_ ? successor_ : nullptr; }
+
 private:
   identity() = default;
 
   identity_files files_;
   std::shared_ptr<ssl_ctx_st> context_;
   std::chrono::system_clock::time_point valid_until_;
+  std::shared_ptr<const trust> authorities_;
+  std::shared_ptr<const chain> own_chain_;
+  mutable identity_ptr successor_;
+  mutable std::atomic<bool> has_successor_{false};
 };
 
 } // namespace caucus::tls

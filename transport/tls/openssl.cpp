@@ -2,8 +2,10 @@
 
 #include <openssl/err.h>
 
+#include <algorithm>
 #include <arpa/inet.h>
 #include <array>
+#include <ctime>
 
 namespace caucus::tls {
 
@@ -28,6 +30,22 @@ std::string take_openssl_error() {
   const char* reason = code != 0 ? ERR_reason_error_string(code) : nullptr;
   ERR_clear_error();
   return reason != nullptr ? reason : "OpenSSL doesn't say why";
+}
+
+x509_ptr share(X509* x) {
+  X509_up_ref(x);
+  return x509_ptr{x};
+}
+
+bool is_self_issued(X509* x) { return X509_self_signed(x, 0) == 1; }
+
+std::chrono::system_clock::time_point to_time_point(const ASN1_TIME* x) {
+  using std::chrono::system_clock;
+  // The year 9999 stands for "no end" (RFC 5280, 4.1.2.5), and is beyond this clock.
+  const auto latest = system_clock::to_time_t(system_clock::time_point::max()) - 1;
+  std::tm parts{};
+  ASN1_TIME_to_tm(x, &parts);
+  return system_clock::from_time_t(std::clamp<time_t>(timegm(&parts), 0, latest));
 }
 
 std::string subject_of(const X509* x) { return text_of(X509_get_subject_name(x)); }

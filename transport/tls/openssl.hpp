@@ -4,6 +4,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include <chrono>
 #include <memory>
 #include <string>
 
@@ -24,6 +25,7 @@ using openssl_ptr = std::unique_ptr<T, freed_by<Free>>;
 
 using x509_ptr = openssl_ptr<X509, X509_free>;
 using key_ptr = openssl_ptr<EVP_PKEY, EVP_PKEY_free>;
+using crl_ptr = openssl_ptr<X509_CRL, X509_CRL_free>;
 using bio_ptr = openssl_ptr<BIO, BIO_free>;
 using names_ptr = openssl_ptr<GENERAL_NAMES, GENERAL_NAMES_free>;
 
@@ -32,6 +34,12 @@ std::string take_openssl_error();
 
 /// What was written into memory.
 std::string text_in(BIO* x);
+
+/// Another owner of the certificate.
+x509_ptr share(X509* x);
+/// Whether it is a root: its subject has issued it.
+bool is_self_issued(X509* x);
+std::chrono::system_clock::time_point to_time_point(const ASN1_TIME* x);
 
 /// `CN=node 1`.
 std::string subject_of(const X509* x);

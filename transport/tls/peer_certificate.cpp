@@ -1,5 +1,6 @@
 #include "transport/tls/peer_certificate.hpp"
 
+#include "transport/tls/trust.hpp"
 #include "transport/tls/verdict.hpp"
 
 #include <algorithm>
@@ -45,8 +46,27 @@ peer_certificate::peer_certificate(const ssl_st* of, const std::string& authorit
   }
   name_ = "the certificate '" + subject_of(shown_.get()) + "'";
   if (const auto code = SSL_get_verify_result(of); code != X509_V_OK)
-    fault_ =
-      refused(name_ + " " + describe_fault(static_cast<int>(code), shown_.get(), authorities));
+    reject(static_cast<int>(code), authorities);
+  else
+    verified_ = std::make_shared<const chain>(chain::of(SSL_get0_verified_chain(of)));
+  read_holders();
+}
+
+peer_certificate::peer_certificate(x509_st* shown, std::string name)
+  : shown_{share(shown).release(), X509_free}, name_{std::move(name)} {
+  read_holders();
+}
+
+void peer_certificate::reject(int code, const std::string& authorities) {
+  fault_ = refusal(code, authorities);
+  verified_ = nullptr;
+}
+
+error peer_certificate::refusal(int code, const std::string& authorities) const {
+  return refused(name_ + " " + describe_fault(code, shown_.get(), authorities));
+}
+
+void peer_certificate::read_holders() {
   const auto names = names_of(shown_.get());
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i)
     if (const auto* x = sk_GENERAL_NAME_value(names.get(), i); x->type == GEN_URI)
@@ -81,13 +101,24 @@ result<void> peer_certificate::allows_host(std::string host) const {
     host.erase(zone);
   if (host.ends_with('.'))
     host.pop_back();
-  constexpr unsigned flags =
-    X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
-  if (X509_check_ip_asc(shown_.get(), host.c_str(), 0) == 1
-      || X509_check_host(shown_.get(), host.data(), host.size(), flags, nullptr) == 1)
+  if (X509_check_ip_asc(shown_.get(), host.c_str(), 0) == 1 || names_host(host))
     return {};
   return refused(name_ + " is for " + list_hosts() + ", not for " + host
                  + ", which was dialled: name that host in it as well");
+}
+
+bool peer_certificate::names_host(const std::string& host) const {
+  const auto has = [this](const std::string& name, unsigned flags) {
+    return X509_check_host(shown_.get(), name.data(), name.size(),
+                           X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | flags, nullptr)
+           == 1;
+  };
+  if (has(host, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
+    return true;
+  // OpenSSL's wildcards match no name with an underscore, which containers often have.
+  return host.find('_') != host.npos && std::count(host.begin(), host.end(), '.') >= 2
+         && host.front() != '.'
+         && has("*" + host.substr(host.find('.')), X509_CHECK_FLAG_NO_WILDCARDS);
 }
 
 std::string peer_certificate::list_hosts() const {

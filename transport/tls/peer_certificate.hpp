@@ -12,12 +12,23 @@ struct x509_st;
 
 namespace caucus::tls {
 
+struct chain;
+
 /// The certificate that the other side of a connection has shown, and what it is good for. The
 /// errors are sentences that both sides understand.
 class peer_certificate {
 public:
   /// After the handshake. `authorities`: the file that it was checked with.
   peer_certificate(const ssl_st* of, const std::string& authorities);
+  /// Of a certificate that is sound. `name` is what messages call it.
+  peer_certificate(x509_st* shown, std::string name);
+
+  /// The chain that the handshake has verified; null if the certificate is good for nothing.
+  [[nodiscard]] const chain* verified() const noexcept { return verified_.get(); }
+  /// From now on it is good for nothing. `code` is OpenSSL's.
+  void reject(int code, const std::string& authorities);
+  /// Why a certificate with that fault is good for nothing.
+  [[nodiscard]] error refusal(int code, const std::string& authorities) const;
 
   /// Whether that node may say hello with it.
   [[nodiscard]] result<void> allows_node(node_id who) const;
@@ -27,9 +38,12 @@ public:
   [[nodiscard]] result<void> allows_host(std::string host) const;
 
 private:
+  void read_holders();
+  [[nodiscard]] bool names_host(const std::string& host) const;
   [[nodiscard]] std::string list_hosts() const;
 
   std::shared_ptr<x509_st> shown_;
+  std::shared_ptr<const chain> verified_;
   error fault_; ///< Why it is good for nothing.
   std::string name_;
   std::vector<holder> holders_;

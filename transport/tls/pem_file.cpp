@@ -84,6 +84,20 @@ result<std::vector<x509_ptr>> pem_file::certificates() const {
   return all;
 }
 
+result<std::vector<crl_ptr>> pem_file::revocation_lists() const {
+  const auto from = open();
+  std::vector<crl_ptr> all;
+  bool was_asked = false;
+  while (crl_ptr x{PEM_read_bio_X509_CRL(from.get(), nullptr, note_passphrase, &was_asked)})
+    all.push_back(std::move(x));
+  const bool is_whole = is_end_of_blocks(ERR_peek_last_error());
+  const auto why = take_openssl_error();
+  if (!is_whole)
+    return error{errc::invalid_option,
+                 name_ + " has a damaged or unfinished revocation list (" + why + ")"};
+  return all;
+}
+
 result<key_ptr> pem_file::key() const {
   const auto from = open();
   bool was_asked = false;

@@ -17,6 +17,8 @@ public:
 
   /// All that it has; at least one.
   [[nodiscard]] result<std::vector<x509_ptr>> certificates() const;
+  /// Perhaps none.
+  [[nodiscard]] result<std::vector<crl_ptr>> revocation_lists() const;
   [[nodiscard]] result<key_ptr> key() const;
 
   /// `tls-cert FILE`.

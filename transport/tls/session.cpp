@@ -1,6 +1,6 @@
 #include "transport/tls/session.hpp"
 
-#include "transport/tls/openssl.hpp"
+#include "transport/tls/trust.hpp"
 
 #include <openssl/err.h>
 
@@ -127,6 +127,8 @@ session::status session::shake_hands() {
 
 session::status session::judge() {
   peer_.emplace(ssl_.get(), own_->files().authorities);
+  if (peer_->verified() != nullptr && own_->authorities().has_revoked(*peer_->verified()))
+    peer_->reject(X509_V_ERR_CERT_REVOKED, own_->files().authorities);
   if (whom_) {
     auto verdict = peer_->allows_node(whom_->id);
     if (verdict)
@@ -138,6 +140,46 @@ session::status session::judge() {
   }
   is_ready_ = true;
   return status::done;
+}
+
+/// Holding the lock.
+void session::follow_renewals() {
+  while (const auto next = is_ready_ ? own_->successor() : nullptr) {
+    const auto before = std::exchange(own_, next);
+    const auto* shown = peer_->verified();
+    if (shown == nullptr) // It was never trusted, and gets only what everybody gets.
+      continue;
+    const auto& authorities = own_->authorities();
+    const auto code = authorities.has_revoked(*shown)
+                        ? X509_V_ERR_CERT_REVOKED
+                        : authorities.verify(*shown, std::nullopt).code;
+    if (code == X509_V_OK) {
+      distrust_.reset();
+      continue;
+    }
+    const bool is_rotation =
+      authorities.verify(before->own_chain(), std::nullopt).code != X509_V_OK;
+    const auto now = std::chrono::steady_clock::now();
+    const auto end = code == X509_V_ERR_CERT_REVOKED ? now
+                     : distrust_                     ? distrust_->first
+                     : is_rotation                   ? now + rotation_grace
+                                                     : now;
+    distrust_.emplace(end, peer_->refusal(code, own_->files().authorities));
+  }
+}
+
+/// Holding the lock. As a rule it reads no clock.
+bool session::keeps_trust() {
+  follow_renewals();
+  if (!distrust_ || std::chrono::steady_clock::now() < distrust_->first)
+    return true;
+  failure_ = distrust_->second;
+  return false;
+}
+
+bool session::is_still_trusted(std::chrono::steady_clock::time_point now) {
+  const std::lock_guard guard{mutex_};
+  return keeps_trust() && (!distrust_ || now < distrust_->first);
 }
 
 session::progress session::read(std::span<std::byte> into) {
@@ -153,6 +195,8 @@ session::progress session::peek(std::span<std::byte> into) {
 
 /// Holding the lock.
 session::progress session::take(std::span<std::byte> into) {
+  if (!keeps_trust())
+    return {status::failed};
   ERR_clear_error();
   size_t bytes = 0;
   const auto returned = SSL_read_ex(ssl_.get(), into.data(), into.size(), &bytes);
@@ -187,6 +231,10 @@ ssize_t session::send(std::span<const iovec> parts) {
     data = gathered.data();
   }
   const std::lock_guard guard{mutex_};
+  if (!keeps_trust()) {
+    errno = EPROTO;
+    return -1;
+  }
   ERR_clear_error();
   size_t written = 0;
   if (const auto returned = SSL_write_ex(ssl_.get(), data, size, &written); returned != 1) {

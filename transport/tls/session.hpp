@@ -16,17 +16,15 @@ struct bio_st;
 
 namespace caucus::tls {
 
-/// Whom somebody expects who dials.
-struct expected_node {
-  std::string host; ///< Name or address, as it was dialled.
-  node_id id;       ///< 0: any node.
-};
-
 /// One encrypted connection. OpenSSL isn't thread-safe for one connection, so there is a lock.
 class session final : public transport::layer {
 public:
   /// A key should not encrypt more than 2^24.5 records (RFC 8446, 5.5).
   static constexpr uint64_t records_per_key = uint64_t{1} << 23;
+
+  /// If this process's certificate and its authority are replaced in one step, as cert-manager does
+  /// it, the peers' files follow within minutes. Their connections stay for so long.
+  static constexpr std::chrono::minutes rotation_grace{3};
 
   /// Whoever comes: `peer` says who that is.
   session(identity_ptr own, transport::ground over);
@@ -40,6 +38,10 @@ public:
   [[nodiscard]] bool is_ready() const noexcept override { return is_ready_; }
   /// Once the handshake is done.
   [[nodiscard]] const peer_certificate& peer() const noexcept { return *peer_; }
+
+  /// False once renewed files have revoked the peer's certificate, or lack its authority. Nothing
+  /// is read or sent then. A certificate that expires ends no connection.
+  bool is_still_trusted(std::chrono::steady_clock::time_point now);
 
   progress read(std::span<std::byte> into) override;
   [[nodiscard]] bool has_more() const override;
@@ -70,9 +72,11 @@ private:
   progress take(std::span<std::byte> into);
   void change_key();
   status judge();
+  void follow_renewals();
+  bool keeps_trust();
   status explain(int returned);
 
-  const identity_ptr own_;
+  identity_ptr own_; ///< The newest that the peer was checked with.
   const std::optional<expected_node> whom_;
   wire wire_;
   mutable std::mutex mutex_;
@@ -83,6 +87,8 @@ private:
   bool is_drained_ = false; ///< What is here is a record's beginning.
   uint64_t records_ = 0;    ///< Written with this key.
   error failure_;
+  /// When the connection ends because the peer is no longer trusted, and why.
+  std::optional<std::pair<std::chrono::steady_clock::time_point, error>> distrust_;
 };
 
 using session_ptr = std::shared_ptr<session>;

@@ -14,10 +14,15 @@ constexpr size_t authority_certificates_max = 100;
 /// As strict as OpenSSL's handshake is by default on Debian: RSA keys have 2048 bits.
 constexpr int handshake_security_level = 2;
 
-certificate_maker::time_point to_time_point(const ASN1_TIME* x) {
-  std::tm parts{};
-  ASN1_TIME_to_tm(x, &parts);
-  return std::chrono::system_clock::from_time_t(timegm(&parts));
+/// Of the certificates that fit, the one that lasts longest: an authority may have been prolonged.
+template <class Fits>
+X509* find_longest(const std::vector<x509_ptr>& all, const Fits& fits) {
+  X509* best = nullptr;
+  for (const auto& x : all)
+    if (fits(x.get()) && (best == nullptr || period_of(x.get()).end > period_of(best).end))
+      best = x.get();
+  ERR_clear_error(); // Of keys that can't be compared.
+  return best;
 }
 
 bio_ptr to_bio(const std::string& text) {
@@ -95,23 +100,39 @@ result<signing_authority> signing_authority::open(const certificate_maker::file&
   auto own = read_key(key, ask);
   if (!own)
     return std::move(own).reason();
-  const auto found = std::find_if(all->begin(), all->end(), [&](const auto& x) {
-    return EVP_PKEY_eq(X509_get0_pubkey(x.get()), own->get()) == 1;
-  });
-  ERR_clear_error(); // Of keys that can't be compared.
-  if (found == all->end())
+  auto* next =
+    find_longest(*all, [&](X509* x) { return EVP_PKEY_eq(X509_get0_pubkey(x), own->get()) == 1; });
+  if (next == nullptr)
     return error{errc::identity_mismatch, "the key in " + key.name + " doesn't belong to "
                                             + certificate.name
                                             + ": they come from two different authorities"};
   signing_authority x;
   x.file_ = certificate.name;
-  x.signer_ = static_cast<size_t>(found - all->begin());
-  x.all_ = *std::move(all);
+  while (next != nullptr && x.chain_.certificates.size() < all->size()) {
+    x.chain_.certificates.push_back(share(next));
+    const auto has_issued = [next](X509* above) {
+      return X509_check_issued(above, next) == X509_V_OK;
+    };
+    next = is_self_issued(next) ? nullptr : find_longest(*all, has_issued);
+  }
   x.key_ = *std::move(own);
   return x;
 }
 
-certificate_maker::period signing_authority::valid() const { return period_of(certificate()); }
+std::vector<X509*> signing_authority::intermediates() const {
+  std::vector<X509*> all;
+  for (const auto& x : chain_.certificates)
+    if (!is_self_issued(x.get()))
+      all.push_back(x.get());
+  return all;
+}
+
+certificate_maker::period signing_authority::valid() const {
+  certificate_maker::period common{.begin = {}, .end = chain_.valid_until()};
+  for (const auto& x : chain_.certificates)
+    common.begin = std::max(common.begin, period_of(x.get()).begin);
+  return common;
+}
 
 result<void> signing_authority::sign(X509* x) const {
   // Ed25519 and Ed448 bring a digest of their own.
@@ -123,12 +144,10 @@ result<void> signing_authority::sign(X509* x) const {
 }
 
 result<void> signing_authority::check(X509* signed_one, holder::role role) const {
-  const openssl_ptr<X509_STORE, X509_STORE_free> trusted{X509_STORE_new()};
-  for (const auto& x : all_)
-    X509_STORE_add_cert(trusted.get(), x.get());
+  const trust trusted{chain_.certificates, {}};
   const auto check_for = [&](int purpose) -> result<void> {
     const openssl_ptr<X509_STORE_CTX, X509_STORE_CTX_free> context{X509_STORE_CTX_new()};
-    if (!context || X509_STORE_CTX_init(context.get(), trusted.get(), signed_one, nullptr) != 1)
+    if (!context || X509_STORE_CTX_init(context.get(), trusted.store(), signed_one, nullptr) != 1)
       return error{errc::io_failed, "OpenSSL can't check a certificate: " + take_openssl_error()};
     auto* rules = X509_STORE_CTX_get0_param(context.get());
     X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_NO_CHECK_TIME);
@@ -139,13 +158,8 @@ result<void> signing_authority::check(X509* signed_one, holder::role role) const
     if (is_good)
       return {};
     const auto fault = X509_STORE_CTX_get_error(context.get());
-    const bool lacks_issuer = fault == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT
-                              || fault == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
-    return error{
-      errc::invalid_argument,
-      "nobody would accept a certificate signed by " + file_ + ": "
-        + X509_verify_cert_error_string(fault)
-        + (lacks_issuer ? "; append the certificate of the authority above it to the file" : "")};
+    return error{errc::invalid_argument, "nobody would accept a certificate signed by " + file_
+                                           + ": " + X509_verify_cert_error_string(fault)};
   };
   if (auto done = check_for(X509_PURPOSE_SSL_CLIENT); !done || role == holder::role::client)
     return done;

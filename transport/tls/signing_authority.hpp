@@ -1,7 +1,7 @@
 #pragma once
 
 #include "transport/tls/certificate_maker.hpp"
-#include "transport/tls/openssl.hpp"
+#include "transport/tls/trust.hpp"
 
 namespace caucus::tls {
 
@@ -12,7 +12,10 @@ public:
                                         const certificate_maker::file& key,
                                         const certificate_maker::passphrase& ask);
 
-  [[nodiscard]] X509* certificate() const noexcept { return all_[signer_].get(); }
+  [[nodiscard]] X509* certificate() const noexcept { return chain_.leaf(); }
+  /// Its own and those above it, except the root: what a certificate's holder has to show.
+  [[nodiscard]] std::vector<X509*> intermediates() const;
+  /// When all of its chain is good.
   [[nodiscard]] certificate_maker::period valid() const;
 
   [[nodiscard]] result<void> sign(X509* x) const;
@@ -22,8 +25,7 @@ public:
 
 private:
   std::string file_;
-  std::vector<x509_ptr> all_; ///< Of the file.
-  size_t signer_ = 0;         ///< The one that the key belongs to.
+  chain chain_; ///< From the certificate that the key belongs to, as far up as the file goes.
   key_ptr key_;
 };
 

@@ -20,6 +20,8 @@ std::string describe_fault(int code, const X509* certificate, const std::string&
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
       return "was issued by '" + issuer_of(certificate) + "', which is no authority in tls-ca "
              + authorities;
+    case X509_V_ERR_CERT_REVOKED:
+      return "or its authority is revoked, by a list in tls-ca " + authorities;
     case X509_V_ERR_INVALID_PURPOSE:
       return "isn't for both servers and clients (extended key usage), as Caucus needs it";
     default: return std::string{"isn't accepted: "} + X509_verify_cert_error_string(code);

@@ -26,6 +26,7 @@ struct cluster_line {
   bool is_dry_run = false;
   bool is_about_catalog = false;
   bool returns_at_once = false;
+  bool waits = false;
   std::string members;
   std::string level;
   uint64_t replicas = 0;

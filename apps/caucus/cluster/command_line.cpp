@@ -90,9 +90,11 @@ void describe_questions(describer& to) {
     ->excludes(trouble);
   add("why", "say why a group is unavailable, and what to do", run_why);
   to.add_group();
-  add("may-i-stop", "say whether a node can be stopped without harm; the exit status is 1 for no",
-      run_may_stop);
-  to.add_node("the node's id")->required();
+  auto* may_stop =
+    add("may-i-stop", "say whether a node can be stopped without harm; the exit status is 1 for no",
+        run_may_stop);
+  may_stop->add_flag("--wait", to.line().waits, "ask again until the answer is yes");
+  to.add_node("the node's id [default: the node at the one address in --nodes]");
   add("members", "list the members of a group, as its leader knows them if it answers",
       run_members);
   to.add_group();

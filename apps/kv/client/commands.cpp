@@ -185,6 +185,7 @@ int run_delete(const client_options& options, const std::string& key) {
 
 int run_watch(const client_options& options, const std::string& key, int64_t revision) {
   auto wanted = keys_of(key, options.is_prefix);
+  wanted["progress_notify"] = true; // So that a key that never changes can be resumed.
   http_client client{options.nodes, options.timeout};
   std::string over; ///< Why no other node can go on.
   const auto print = [&](const json& event) {
@@ -208,8 +209,11 @@ int run_watch(const client_options& options, const std::string& key, int64_t rev
       return true;
     is_heard = true;
     const auto result = read.value("result", json::object());
-    if (revision == 0 && result.contains("header"))
-      revision = std::stoll(revision_of(result)) + 1; // Where another node would have to begin.
+    const bool is_progress =
+      !result.contains("events") && !result.contains("created") && !result.contains("canceled");
+    if (result.contains("header")
+        && (revision == 0 || is_progress)) // Where another node would begin.
+      revision = std::max<int64_t>(revision, std::stoll(revision_of(result)) + 1);
     for (const auto& event : result.value("events", json::array()))
       print(event);
     if (result.value("canceled", false))

@@ -1,4 +1,5 @@
 #include "apps/kv/etcd/gateway.hpp"
+#include "transport/http/percent.hpp"
 
 #include <map>
 
@@ -8,6 +9,13 @@ bool check(const caucus::http::exchange_ptr& x, const std::string& wrong) {
   if (!wrong.empty())
     x->answer(answer_of({400, 3, wrong}));
   return wrong.empty();
+}
+
+requester requester_of(const caucus::http::exchange_ptr& x) {
+  return {.refuse = [x](const refusal& why) { x->answer(answer_of(why)); },
+          .disconnect = [x] { x->abort(); },
+          .keep_until_sent =
+            [x](std::shared_ptr<void> kept) { x->on_progress([x, kept = std::move(kept)] {}); }};
 }
 
 etcd_gateway::method etcd_gateway::find(std::string_view path) {
@@ -32,8 +40,8 @@ etcd_gateway::method etcd_gateway::find(std::string_view path) {
     {"cluster/member/update", &etcd_gateway::no_member},
     {"cluster/member/promote", &etcd_gateway::no_member},
     {"maintenance/status", &etcd_gateway::status},
-    {"maintenance/alarm", &etcd_gateway::nothing},
-    {"maintenance/defragment", &etcd_gateway::nothing},
+    {"maintenance/alarm", &etcd_gateway::alarm},
+    {"maintenance/defragment", &etcd_gateway::defragment},
     {"maintenance/hash", &etcd_gateway::unknown},
     {"maintenance/snapshot", &etcd_gateway::unknown},
     {"maintenance/transfer-leadership", &etcd_gateway::unknown},
@@ -68,6 +76,8 @@ bool etcd_gateway::serve(const caucus::http::exchange_ptr& x) const {
     x->answer({.type = ""});
   } else if (asked.method != "POST") {
     x->answer({.status = 405, .type = "", .headers = {{"Allow", "POST"}}});
+  } else if (cluster_->is_leaderless() && wants_leader(*x)) {
+    x->answer(answer_of(no_leader));
   } else {
     std::string wrong;
     const auto body = read_first(asked.body, wrong);
@@ -84,10 +94,31 @@ void etcd_gateway::serve_about(http_exchange x) const {
   else if (asked.path == "/version")
     x->answer({.body = R"({"etcdserver":")" + std::string{api_version} + R"(","etcdcluster":")"
                        + std::string{api_version} + R"("})"});
-  else if (cluster_->leader() != 0)
-    x->answer({.body = R"({"health":"true","reason":""})"});
   else
-    x->answer({.status = 503, .body = R"({"health":"false","reason":"no leader"})"});
+    serve_health(x);
+}
+
+void etcd_gateway::serve_health(http_exchange x) const {
+  const auto fail = [x](std::string_view reason) {
+    x->answer({.status = 503, .body = R"({"health":"false","reason":)" + to_text(reason) + "}"});
+  };
+  bool needs_leader = true;
+  bool needs_space = true;
+  for (const auto& [name, value] : caucus::http::parameters_of(x->asked().query)) {
+    needs_leader = needs_leader && !(name == "serializable" && value == "true");
+    needs_space = needs_space && !(name == "exclude" && value == "NOSPACE");
+  }
+  if (needs_leader && cluster_->leader() == 0)
+    return fail("no leader");
+  ask<store_about>(
+    store_->own,
+    [x, fail, needs_space](const answer_origin&, const store_about& about) {
+      if (needs_space && about.is_full())
+        fail("ALARM NOSPACE");
+      else
+        x->answer({.body = R"({"health":"true","reason":""})"});
+    },
+    [fail](const refusal& why) { fail(why.text); }, about_atom_v);
 }
 
 } // namespace kv

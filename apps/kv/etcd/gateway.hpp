@@ -7,7 +7,15 @@
 
 namespace kv {
 
-/// etcd's v3 API as JSON over HTTP: what each path does. Called on the HTTP server's thread.
+/// The client of the exchange. It is refused in etcd's words.
+requester requester_of(const caucus::http::exchange_ptr& x);
+
+/// Whether the client wants no service of a node without a leader.
+inline bool wants_leader(const caucus::http::exchange& x) {
+  return x.header("Grpc-Metadata-hasleader") == "true";
+}
+
+/// etcd's v3 API as JSON over HTTP: what each path does. Any thread.
 class etcd_gateway : public etcd_front {
 public:
   explicit etcd_gateway(const etcd_front& store) : etcd_front{store} {}
@@ -21,6 +29,7 @@ private:
 
   static method find(std::string_view path);
   void serve_about(http_exchange x) const;
+  void serve_health(http_exchange x) const;
 
   // gateway_keys.cpp
   void range(http_exchange x, const json& body) const;
@@ -42,7 +51,8 @@ private:
   // gateway_cluster.cpp
   void members(http_exchange x, const json& body) const;
   void status(http_exchange x, const json& body) const;
-  void nothing(http_exchange x, const json& body) const;
+  void alarm(http_exchange x, const json& body) const;
+  void defragment(http_exchange x, const json& body) const;
   void header(http_exchange x, const json& body) const;
   void no_member(http_exchange x, const json& body) const;
   void no_passwords(http_exchange x, const json& body) const;
@@ -52,6 +62,15 @@ private:
   template <class Answer, class Write, class... Request>
   void forward(const store_caller& to, http_exchange x, const Write& write,
                Request... request) const;
+  /// The same if the answer may be large.
+  template <class Answer, class Write, class... Request>
+  void forward_within_budget(const store_caller& to, http_exchange x, const Write& write,
+                             Request... request) const {
+    ask_within_budget<Answer>(
+      to, requester_of(x),
+      [x, write](const answer_origin& from, Answer& got) { x->answer({.body = write(from, got)}); },
+      std::move(request)...);
+  }
 };
 
 /// @returns whether the request was read; else it is refused with what is wrong.

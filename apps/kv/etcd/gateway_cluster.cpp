@@ -42,9 +42,12 @@ std::string write_status(const answer_origin& from, uint64_t leader, uint64_t co
   to.id("raftIndex", commit);
   to.id("raftTerm", from.term);
   to.id("raftAppliedIndex", commit);
-  if (leader == 0) {
+  if (leader == 0 || x.is_full()) {
     to.begin("errors", '[');
-    to.word({}, "etcdserver: no leader");
+    if (leader == 0)
+      to.word({}, no_leader.text);
+    if (x.is_full())
+      to.word({}, no_space_error(from.member));
     to.end(']');
   }
   to.end();
@@ -53,13 +56,16 @@ std::string write_status(const answer_origin& from, uint64_t leader, uint64_t co
 
 } // namespace
 
-void etcd_gateway::members(http_exchange x, const json&) const {
-  forward<store_about>(
-    store_->own, x,
-    [all = cluster_->members()](const answer_origin& from, const store_about& about) {
-      return write_members(from, all, about);
-    },
-    about_atom_v);
+void etcd_gateway::members(http_exchange x, const json& body) const {
+  std::string wrong;
+  const bool is_linearizable = json_fields{body, wrong}.flag("linearizable");
+  if (check(x, wrong))
+    forward<store_about>(
+      is_linearizable ? store_->shared : store_->own, x,
+      [cluster = cluster_](const answer_origin& from, const store_about& about) {
+        return write_members(from, cluster->members(), about);
+      },
+      about_atom_v);
 }
 
 void etcd_gateway::status(http_exchange x, const json&) const {
@@ -73,15 +79,34 @@ void etcd_gateway::status(http_exchange x, const json&) const {
 }
 
 void etcd_gateway::header(http_exchange x, const json&) const {
-  forward<leases_answer>(
+  forward<store_about>(
     store_->own, x,
-    [](const answer_origin& from, const leases_answer& now) {
+    [](const answer_origin& from, const store_about& now) {
       return write_header_alone(from, now.revision);
     },
-    leases_atom_v);
+    about_atom_v);
 }
 
-void etcd_gateway::nothing(http_exchange x, const json&) const { x->answer({.body = "{}"}); }
+void etcd_gateway::alarm(http_exchange x, const json& body) const {
+  std::string wrong;
+  const json_fields fields{body, wrong};
+  const auto action = fields.choice<alarm_action>("action", {"GET", "ACTIVATE", "DEACTIVATE"});
+  const auto type = fields.choice<alarm_type>("alarm", {"NONE", "NOSPACE", "CORRUPT"});
+  if (check(x, wrong))
+    ask_alarms(
+      action, type,
+      [x](const answer_origin& from, int64_t /*revision*/, bool is_on) {
+        x->answer({.body = !is_on ? "{}"
+                                  : R"({"alarms":[{"memberID":")" + std::to_string(from.member)
+                                      + R"(","alarm":"NOSPACE"}]})"});
+      },
+      requester_of(x).refuse);
+}
+
+void etcd_gateway::defragment(http_exchange x, const json&) const {
+  await_freed([x](const answer_origin&, const store_about&) { x->answer({.body = "{}"}); },
+              requester_of(x).refuse);
+}
 
 void etcd_gateway::no_member(http_exchange x, const json&) const {
   x->answer(answer_of({404, 5, "etcdserver: member not found"}));

@@ -24,13 +24,18 @@ void etcd_gateway::range(http_exchange x, const json& body) const {
   auto query = read_range(body, wrong);
   const bool is_own = json_fields{body, wrong}.flag("serializable");
   if (check(x, wrong))
-    forward<range_answer>(is_own ? store_->own : store_->shared, x, write_answer, std::move(query));
+    forward_within_budget<range_answer>(is_own ? store_->own : store_->shared, x, write_answer,
+                                        std::move(query));
 }
 
 void etcd_gateway::put(http_exchange x, const json& body) const {
   std::string wrong;
   auto request = read_put(body, wrong);
-  if (check(x, wrong) && check_size(x))
+  if (!check(x, wrong) || !check_size(x))
+    return;
+  if (request.wants_previous)
+    forward_within_budget<put_answer>(store_->shared, x, write_answer, std::move(request));
+  else
     forward<put_answer>(store_->shared, x, write_answer, std::move(request));
 }
 
@@ -38,26 +43,28 @@ void etcd_gateway::erase(http_exchange x, const json& body) const {
   std::string wrong;
   auto request = read_erase(body, wrong);
   if (check(x, wrong))
-    forward<erase_answer>(store_->shared, x, write_answer, std::move(request));
+    forward_within_budget<erase_answer>(store_->shared, x, write_answer, std::move(request));
 }
 
 void etcd_gateway::run(http_exchange x, const json& body) const {
   std::string wrong;
   auto request = read_transaction(body, wrong);
   if (check(x, wrong) && check_size(x))
-    forward<transaction_answer>(store_->shared, x, write_answer, std::move(request));
+    forward_within_budget<transaction_answer>(store_->shared, x, write_answer, std::move(request));
 }
 
 void etcd_gateway::compact(http_exchange x, const json& body) const {
   std::string wrong;
-  const auto revision = json_fields{body, wrong}.number("revision");
+  const json_fields fields{body, wrong};
+  const auto revision = fields.number("revision");
+  const bool is_physical = fields.flag("physical");
   if (check(x, wrong))
-    forward<lease_answer>(
-      store_->shared, x,
-      [](const answer_origin& from, const lease_answer& done) {
-        return write_header_alone(from, done.revision);
+    ask_compaction(
+      revision, is_physical,
+      [x](const answer_origin& from, int64_t newest) {
+        x->answer({.body = write_header_alone(from, newest)});
       },
-      compact_atom_v, revision);
+      requester_of(x).refuse);
 }
 
 } // namespace kv

@@ -4,6 +4,9 @@ namespace kv {
 
 namespace {
 
+/// In one request.
+constexpr size_t renewals_max = 10'000;
+
 std::string write_lease(const answer_origin& from, const lease_answer& x, bool wants_all) {
   json_text to;
   to.begin();
@@ -77,6 +80,8 @@ void etcd_gateway::keep_alive(http_exchange x, const json&) const {
     return;
   if (ids.empty())
     return x->end();
+  if (ids.size() > renewals_max)
+    return x->answer(answer_of(too_large));
   const auto say = [x, left = std::make_shared<size_t>(ids.size())](std::string message) {
     x->write(std::move(message));
     if (--*left == 0)
@@ -97,18 +102,14 @@ void etcd_gateway::time_to_live(http_exchange x, const json& body) const {
   const auto id = fields.number("ID");
   const bool wants_keys = fields.flag("keys");
   if (check(x, wrong))
-    forward<lease_answer>(
-      store_->shared, x,
-      [wants_keys](const answer_origin& from, lease_answer& found) {
-        if (!wants_keys)
-          found.keys.clear();
-        return write_lease(from, found, true);
-      },
-      lease_atom_v, id);
+    ask_time_to_live(id, wants_keys, requester_of(x),
+                     [x](const answer_origin& from, const lease_answer& found) {
+                       x->answer({.body = write_lease(from, found, true)});
+                     });
 }
 
 void etcd_gateway::leases(http_exchange x, const json&) const {
-  forward<leases_answer>(store_->own, x, &write_leases, leases_atom_v);
+  forward_within_budget<leases_answer>(store_->own, x, &write_leases, leases_atom_v);
 }
 
 } // namespace kv

@@ -144,10 +144,8 @@ size_t json_fields::index(std::string_view name,
       if (x->get_ref<const std::string&>() == names.begin()[i])
         return i;
   } else if (const auto number = x->is_number() ? to_number(*x) : std::nullopt) {
-    // One that doesn't exist counts as the default, as in etcd.
-    return *number >= 0 && static_cast<uint64_t>(*number) < names.size()
-             ? static_cast<size_t>(*number)
-             : 0;
+    if (*number >= 0 && static_cast<uint64_t>(*number) < names.size())
+      return static_cast<size_t>(*number);
   }
   refuse(name, "one of the names that the API has for it");
   return 0;

@@ -23,6 +23,9 @@ refusal refusal_of(fault x) {
     case fault::lease_taken: return {400, 9, "etcdserver: lease already exists"};
     case fault::ttl_too_long: return {400, 11, "etcdserver: too large lease TTL"};
     case fault::no_space: return {429, 8, "etcdserver: mvcc: database space exceeded"};
+    case fault::answer_too_large:
+      return {429, 8,
+              "caucus-kv: the answer is larger than --answer-mib: ask for fewer keys at a time"};
     case fault::none: break;
   }
   return {500, 13, "etcdserver: unknown error"};

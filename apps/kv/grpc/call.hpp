@@ -27,6 +27,9 @@ public:
   virtual void read(reader then) = 0;
   /// @returns how many bytes wait to be sent.
   virtual size_t write(std::string message) = 0;
+  [[nodiscard]] virtual size_t waiting_bytes() const = 0;
+  /// The end, at once: what waits is dropped.
+  virtual void cancel() = 0;
   /// The last message, and the end with success.
   virtual void answer(std::string message) = 0;
   /// The end, after all messages. `code` is gRPC's; 0: success.

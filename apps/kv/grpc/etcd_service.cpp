@@ -4,6 +4,13 @@
 
 namespace kv {
 
+requester requester_of(const rpc::call_ptr& x) {
+  return {.refuse = [x](const refusal& why) { end_with(x, why); },
+          .disconnect = [x] { x->cancel(); },
+          .keep_until_sent =
+            [x](std::shared_ptr<void> kept) { x->on_progress([kept = std::move(kept)] {}); }};
+}
+
 etcd_service::method etcd_service::find(std::string_view name) {
   static const std::map<std::string_view, method> methods{
     {"/etcdserverpb.KV/Range", &etcd_service::range},
@@ -17,8 +24,8 @@ etcd_service::method etcd_service::find(std::string_view name) {
     {"/etcdserverpb.Lease/LeaseLeases", &etcd_service::leases},
     {"/etcdserverpb.Cluster/MemberList", &etcd_service::members},
     {"/etcdserverpb.Maintenance/Status", &etcd_service::status},
-    {"/etcdserverpb.Maintenance/Alarm", &etcd_service::header},
-    {"/etcdserverpb.Maintenance/Defragment", &etcd_service::header},
+    {"/etcdserverpb.Maintenance/Alarm", &etcd_service::alarm},
+    {"/etcdserverpb.Maintenance/Defragment", &etcd_service::defragment},
     {"/etcdserverpb.Auth/Authenticate", &etcd_service::no_passwords},
     {"/etcdserverpb.Auth/AuthDisable", &etcd_service::header},
     {"/etcdserverpb.Auth/AuthStatus", &etcd_service::header},

@@ -5,8 +5,10 @@
 
 namespace kv {
 
-/// etcd's v3 API over gRPC: what each method does. Called on the gRPC server's thread, and outlives
-/// that server.
+/// The client of the call.
+requester requester_of(const rpc::call_ptr& x);
+
+/// etcd's v3 API over gRPC: what each method does. Any thread. It outlives the server.
 class etcd_service : public etcd_front {
 public:
   explicit etcd_service(const etcd_front& store) : etcd_front{store} {}
@@ -40,12 +42,23 @@ private:
   // service_cluster.cpp
   void members(grpc_call x, const std::string& message) const;
   void status(grpc_call x, const std::string& message) const;
+  void alarm(grpc_call x, const std::string& message) const;
+  void defragment(grpc_call x, const std::string& message) const;
   void header(grpc_call x, const std::string& message) const;
   void no_passwords(grpc_call x, const std::string& message) const;
 
   /// Asks the store, and answers with what `write` makes of it.
   template <class Answer, class Write, class... Request>
   void forward(const store_caller& to, grpc_call x, const Write& write, Request... request) const;
+  /// The same if the answer may be large.
+  template <class Answer, class Write, class... Request>
+  void forward_within_budget(const store_caller& to, grpc_call x, const Write& write,
+                             Request... request) const {
+    ask_within_budget<Answer>(
+      to, requester_of(x),
+      [x, write](const answer_origin& from, Answer& got) { x->answer(write(from, got)); },
+      std::move(request)...);
+  }
 };
 
 inline constexpr refusal unreadable_request{400, 3, "caucus-kv can't read this request"};

@@ -79,6 +79,7 @@ watch_create watch_of(const wire::WatchCreate& x) {
   for (const auto filter : x.filters()) {
     made.sees_puts = made.sees_puts && filter != 0;
     made.sees_deletes = made.sees_deletes && filter != 1;
+    made.has_unknown_filter = made.has_unknown_filter || filter > 1;
   }
   return made;
 }

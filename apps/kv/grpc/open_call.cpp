@@ -63,6 +63,17 @@ size_t open_call::write(std::string message) {
   return is_over_ ? 0 : waiting_bytes_;
 }
 
+size_t open_call::waiting_bytes() const {
+  const std::lock_guard guard{mutex_};
+  return is_over_ ? 0 : waiting_bytes_;
+}
+
+void open_call::cancel() {
+  const std::lock_guard guard{mutex_};
+  if (!is_over_)
+    wire_->context.TryCancel();
+}
+
 void open_call::answer(std::string message) {
   const std::lock_guard guard{mutex_};
   enqueue(std::move(message));

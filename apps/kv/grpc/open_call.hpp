@@ -36,6 +36,8 @@ public:
   [[nodiscard]] std::string metadata(const std::string& name) const override;
   void read(reader then) override;
   size_t write(std::string message) override;
+  [[nodiscard]] size_t waiting_bytes() const override;
+  void cancel() override;
   void answer(std::string message) override;
   void finish(int code, std::string_view text) override;
   void on_progress(std::function<void()> run) override;

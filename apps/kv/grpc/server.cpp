@@ -34,6 +34,9 @@ void set_limits(grpc::ServerBuilder& builder) {
   // etcd's clients ping every few seconds; by default gRPC hangs up on them for that.
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 1000);
+  // One connection can't take all calls. Its client waits with further ones.
+  builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS,
+                             static_cast<int>(server::calls_max / 4));
   builder.AddChannelArgument(GRPC_ARG_ENABLE_CHANNELZ, 0);
 }
 

@@ -36,18 +36,21 @@ std::string status_message(const answer_origin& from, uint64_t leader, uint64_t 
   to.set_applied(commit);
   if (leader == 0)
     to.add_errors(std::string{no_leader.text});
+  if (x.is_full())
+    to.add_errors(no_space_error(from.member));
   return to.SerializeAsString();
 }
 
 } // namespace
 
-void etcd_service::members(grpc_call x, const std::string& /*message*/) const {
-  forward<store_about>(
-    store_->own, x,
-    [all = cluster_->members()](const answer_origin& from, const store_about& about) {
-      return members_message(from, all, about);
-    },
-    about_atom_v);
+void etcd_service::members(grpc_call x, const std::string& message) const {
+  if (wire::Members asked; parse(x, message, asked))
+    forward<store_about>(
+      asked.is_linearizable() ? store_->shared : store_->own, x,
+      [cluster = cluster_](const answer_origin& from, const store_about& about) {
+        return members_message(from, cluster->members(), about);
+      },
+      about_atom_v);
 }
 
 void etcd_service::status(grpc_call x, const std::string& /*message*/) const {
@@ -58,6 +61,34 @@ void etcd_service::status(grpc_call x, const std::string& /*message*/) const {
       return status_message(from, leader, commit, about);
     },
     about_atom_v);
+}
+
+void etcd_service::alarm(grpc_call x, const std::string& message) const {
+  wire::Alarm asked;
+  if (!parse(x, message, asked))
+    return;
+  if (asked.action() > static_cast<uint32_t>(alarm_action::deactivate)
+      || asked.type() > static_cast<uint32_t>(alarm_type::corrupt))
+    return end_with(x, unreadable_request);
+  ask_alarms(
+    static_cast<alarm_action>(asked.action()), static_cast<alarm_type>(asked.type()),
+    [x](const answer_origin& from, int64_t revision, bool is_on) {
+      wire::AlarmsAnswer to;
+      fill_header(*to.mutable_header(), from, revision);
+      if (is_on) {
+        auto& listed = *to.add_alarms();
+        listed.set_member(from.member);
+        listed.set_type(static_cast<uint32_t>(alarm_type::no_space));
+      }
+      x->answer(to.SerializeAsString());
+    },
+    requester_of(x).refuse);
+}
+
+void etcd_service::defragment(grpc_call x, const std::string& /*message*/) const {
+  await_freed([x](const answer_origin& from,
+                  const store_about& about) { x->answer(header_to_wire(from, about.revision)); },
+              requester_of(x).refuse);
 }
 
 void etcd_service::header(grpc_call x, const std::string& /*message*/) const {

@@ -19,18 +19,23 @@ void etcd_service::range(grpc_call x, const std::string& message) const {
   auto query = from_wire(asked);
   if (!query)
     return end_with(x, {400, 3, "etcdserver: invalid sort option"});
-  forward<range_answer>(asked.is_local() ? store_->own : store_->shared, x, as_message,
-                        *std::move(query));
+  forward_within_budget<range_answer>(asked.is_local() ? store_->own : store_->shared, x,
+                                      as_message, *std::move(query));
 }
 
 void etcd_service::put(grpc_call x, const std::string& message) const {
-  if (wire::Put asked; parse(x, message, asked))
+  wire::Put asked;
+  if (!parse(x, message, asked))
+    return;
+  if (asked.wants_previous())
+    forward_within_budget<put_answer>(store_->shared, x, as_message, from_wire(asked));
+  else
     forward<put_answer>(store_->shared, x, as_message, from_wire(asked));
 }
 
 void etcd_service::erase(grpc_call x, const std::string& message) const {
   if (wire::Erase asked; parse(x, message, asked))
-    forward<erase_answer>(store_->shared, x, as_message, from_wire(asked));
+    forward_within_budget<erase_answer>(store_->shared, x, as_message, from_wire(asked));
 }
 
 void etcd_service::run(grpc_call x, const std::string& message) const {
@@ -42,12 +47,15 @@ void etcd_service::run(grpc_call x, const std::string& message) const {
   auto request = from_wire(asked);
   if (!request)
     return end_with(x, unreadable_request);
-  forward<transaction_answer>(store_->shared, x, as_message, *std::move(request));
+  forward_within_budget<transaction_answer>(store_->shared, x, as_message, *std::move(request));
 }
 
 void etcd_service::compact(grpc_call x, const std::string& message) const {
   if (wire::Compact asked; parse(x, message, asked))
-    forward<lease_answer>(store_->shared, x, as_header, compact_atom_v, asked.revision());
+    ask_compaction(
+      asked.revision(), asked.is_physical(),
+      [x](const answer_origin& from, int64_t newest) { x->answer(header_to_wire(from, newest)); },
+      requester_of(x).refuse);
 }
 
 } // namespace kv

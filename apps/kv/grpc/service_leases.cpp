@@ -94,21 +94,18 @@ void etcd_service::keep_alive(grpc_call x) const {
 
 void etcd_service::time_to_live(grpc_call x, const std::string& message) const {
   if (wire::Lease asked; parse(x, message, asked))
-    forward<lease_answer>(
-      store_->shared, x,
-      [wants_keys = asked.wants_keys()](const answer_origin& from, const lease_answer& found) {
-        auto to = lease_message(from, found);
-        to.set_granted_seconds(found.granted_s);
-        if (wants_keys)
-          for (const auto& key : found.keys)
-            to.add_keys(key);
-        return to.SerializeAsString();
-      },
-      lease_atom_v, asked.id());
+    ask_time_to_live(asked.id(), asked.wants_keys(), requester_of(x),
+                     [x](const answer_origin& from, const lease_answer& found) {
+                       auto to = lease_message(from, found);
+                       to.set_granted_seconds(found.granted_s);
+                       for (const auto& key : found.keys)
+                         to.add_keys(key);
+                       x->answer(to.SerializeAsString());
+                     });
 }
 
 void etcd_service::leases(grpc_call x, const std::string& /*message*/) const {
-  forward<leases_answer>(
+  forward_within_budget<leases_answer>(
     store_->own, x,
     [](const answer_origin& from, const leases_answer& all) {
       wire::LeasesAnswer to;

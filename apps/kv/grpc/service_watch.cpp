@@ -18,6 +18,8 @@ public:
 
   size_t write(const watch_reply& x) override { return to_->write(to_wire(x)); }
   void refuse(const refusal& why) override { end_with(to_, why); }
+  [[nodiscard]] size_t waiting_bytes() const override { return to_->waiting_bytes(); }
+  void disconnect() override { to_->cancel(); }
   void on_progress(std::function<void()> run) override { to_->on_progress(std::move(run)); }
   [[nodiscard]] bool is_over() const override { return to_->is_over(); }
   [[nodiscard]] bool needs_leader() const override { return needs_leader_; }

@@ -29,6 +29,16 @@ std::vector<cluster_view::member> cluster_news::members() const {
   return members_;
 }
 
+bool cluster_news::is_member() const {
+  const std::lock_guard guard{mutex_};
+  return is_member_ && now_.fault.empty();
+}
+
+void cluster_news::hear(const store_identity& x) {
+  cluster_ = x.id;
+  has_rules_2_ = true;
+}
+
 void cluster_news::hear(const caucus::group_changed& x) {
   const std::lock_guard guard{mutex_};
   if (now_.leader != 0)
@@ -38,6 +48,7 @@ void cluster_news::hear(const caucus::group_changed& x) {
 
 void cluster_news::hear(const caucus::group_members& x) {
   const std::lock_guard guard{mutex_};
+  is_member_ = x.is_member || x.is_leader;
   members_.clear();
   for (const auto& one : x.members)
     members_.push_back({one.node, one.address, one.role != "voter" && one.role != "leaving"});

@@ -11,9 +11,16 @@ namespace kv {
 
 bool grpc_port::is_built_in() { return true; }
 
-caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& where, const etcd_front& store) {
-  const auto server = std::make_shared<rpc::server>(
-    [service = etcd_service{store}](const rpc::call_ptr& x) { service.serve(x); });
+caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& where, const etcd_front& store,
+                                          std::shared_ptr<client_gate> gate) {
+  const auto service = std::make_shared<const etcd_service>(store);
+  const auto server =
+    std::make_shared<rpc::server>([service, gate = std::move(gate)](const rpc::call_ptr& x) {
+      if (gate->is_open() || x->method() == "/etcdserverpb.Maintenance/Status")
+        service->serve(x);
+      else
+        gate->pass([service, x] { service->serve(x); }, requester_of(x).refuse);
+    });
   const auto listening = server->listen(where);
   if (!listening)
     return listening.reason();
@@ -25,7 +32,8 @@ caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& where, const e
 bool grpc_port::is_built_in() { return false; }
 
 caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& /*where*/,
-                                          const etcd_front& /*store*/) {
+                                          const etcd_front& /*store*/,
+                                          std::shared_ptr<client_gate> /*gate*/) {
   return caucus::error{caucus::errc::invalid_option, "this program was built without gRPC"};
 }
 

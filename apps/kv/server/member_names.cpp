@@ -1,10 +1,9 @@
 #include "apps/kv/server/member_names.hpp"
 
+#include "actors/node/json_part.hpp"
 #include "apps/kv/http_address.hpp"
 #include "apps/serving/whole_number.hpp"
 #include "base/rng.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
@@ -14,7 +13,7 @@ namespace kv {
 
 namespace {
 
-using json = nlohmann::json;
+using caucus::json_part;
 
 caucus::error wrong(const std::string& what) { return {caucus::errc::invalid_option, what}; }
 
@@ -23,19 +22,22 @@ std::string lower(std::string x) {
   return x;
 }
 
-caucus::result<listed_node> read_node(const json& from) {
-  if (!from.is_object())
+caucus::result<listed_node> read_node(const json_part& from) {
+  if (from.is != json_part::type::object)
     return wrong("expected an object");
   std::array<std::string, 3> values;
   constexpr std::array<std::string_view, 3> names{"node_id", "rpc_url", "api_url"};
-  for (const auto& [key, value] : from.items()) {
+  for (const auto& field : from.parts) {
+    const auto& key = field.name;
     const auto found = std::find(names.begin(), names.end(), lower(key));
     if (found == names.end())
       return wrong("'" + key + "' is none of node_id, rpc_url and api_url");
     auto& to = values[static_cast<size_t>(found - names.begin())];
     if (!to.empty())
       return wrong(std::string{*found} + " is there twice");
-    to = value.is_string() ? value.get<std::string>() : value.dump();
+    if (field.is != json_part::type::text && field.is != json_part::type::number)
+      return wrong(std::string{*found} + ": expected a text");
+    to = field.text;
   }
   for (size_t i = 0; i < names.size(); ++i)
     if (values[i].empty())
@@ -79,20 +81,17 @@ std::string with_numbers(std::string_view members) {
   return text;
 }
 
-caucus::result<std::vector<listed_node>> read_node_list(const std::string& text) {
-  json read;
-  try {
-    read = json::parse(text, nullptr, true, true /* with comments */);
-  } catch (const json::exception& failed) { // Mostly it names line and column.
-    const std::string what = failed.what();
-    return wrong(what.substr(std::min(what.find("at line"), what.size())));
-  }
-  if (!read.is_array() || read.empty())
+caucus::result<std::vector<listed_node>> read_node_list(const caucus::saved_text& file) {
+  const auto read = caucus::read_json(file);
+  if (!read)
+    return wrong(read.reason().what);
+  if (read->is != json_part::type::list || read->parts.empty())
     return wrong("expected a list of nodes, [{\"node_id\", \"rpc_url\", \"api_url\"}, …]");
   std::vector<listed_node> all;
-  for (const auto& one : read) {
+  for (const auto& one : read->parts) {
     auto node = read_node(one);
-    const auto where = "node " + std::to_string(all.size() + 1) + " of the list: ";
+    const auto where =
+      file.place(one.at) + ": node " + std::to_string(all.size() + 1) + " of the list: ";
     if (!node)
       return wrong(where + node.reason().what);
     if (std::any_of(all.begin(), all.end(), [&](const auto& x) { return x.id == node->id; }))

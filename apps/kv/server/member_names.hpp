@@ -1,5 +1,7 @@
 #pragma once
 
+#include "actors/node/saved_text.hpp"
+
 #include <caucus/error.hpp>
 
 #include <string>
@@ -23,7 +25,7 @@ struct listed_node {
 };
 
 /// Reads `[{"node_id": "a", "rpc_url": "http://HOST:PORT", "api_url": "http://HOST:PORT"}, …]`. The
-/// error names the line, or the entry, and what is wrong there.
-caucus::result<std::vector<listed_node>> read_node_list(const std::string& text);
+/// error names the line and what is wrong there.
+caucus::result<std::vector<listed_node>> read_node_list(const caucus::saved_text& file);
 
 } // namespace kv

@@ -7,6 +7,7 @@
 #include "apps/kv/server/data_api.hpp"
 #include "apps/kv/server/grpc_port.hpp"
 #include "apps/kv/server/snapshot_api.hpp"
+#include "apps/kv/server/store_opener.hpp"
 #include "apps/kv/watch/watch_hub.hpp"
 #include "apps/serving/daemon.hpp"
 #include "base/rng.hpp"
@@ -87,9 +88,41 @@ bool is_alone_by_mistake(caf::actor_system& system, const caucus::group_actor& g
   return is_alone;
 }
 
+/// What a node says of itself needs no open gate. `snapshots` has to outlive the handler.
+caucus::http::request_handler route_http(const etcd_gateway& etcd, const snapshot_api& snapshots,
+                                         std::shared_ptr<client_gate> gate) {
+  const auto serve =
+    [&etcd, data = std::make_shared<const data_api>(etcd)](const caucus::http::exchange_ptr& x) {
+      if (!data->serve(x) && !etcd.serve(x))
+        x->answer({.status = 404, .type = "text/plain", .body = "Not Found\n"});
+    };
+  return [serve, &snapshots, gate = std::move(gate)](const caucus::http::exchange_ptr& x) {
+    const auto& path = x->asked().path;
+    if (snapshots.serve(x))
+      return;
+    if (gate->is_open() || path == "/version"
+        || (path.starts_with("/v3") && path.ends_with("/maintenance/status")))
+      serve(x);
+    else if (path == "/health")
+      x->answer(
+        {.status = 503,
+         .body = R"({"health":"false","reason":"no leader has brought this node up to date"})"});
+    else
+      gate->pass([serve, x] { serve(x); },
+                 path.starts_with("/v1") ? data_api::refuser(x) : requester_of(x).refuse);
+  };
+}
+
+void stop_and_wait(caf::actor_system& system, const caf::actor& actor) {
+  const caf::scoped_actor self{system};
+  self->send_exit(actor, caf::exit_reason::user_shutdown);
+  self->wait_for(actor);
+}
+
 /// Opens the ports for clients, and writes those that were to be any into `options`.
 caucus::result<grpc_port> listen(store_options& options, caucus::http::server& http,
-                                 const etcd_front& store) {
+                                 const etcd_front& store,
+                                 const std::shared_ptr<client_gate>& gate) {
   const auto refusal_at = [](const caucus::endpoint& where, const caucus::error& why) {
     return caucus::error{why.code, "can't serve clients at " + to_string(where) + ": " + why.what};
   };
@@ -100,7 +133,7 @@ caucus::result<grpc_port> listen(store_options& options, caucus::http::server& h
   client.port = listening->port;
   if (!options.grpc)
     return grpc_port{};
-  auto grpc = grpc_port::open(*options.grpc, store);
+  auto grpc = grpc_port::open(*options.grpc, store, gate);
   if (!grpc)
     return refusal_at(*options.grpc, grpc.reason());
   options.grpc->port = grpc->address.port;
@@ -113,6 +146,7 @@ int serve(caf::actor_system& system, store_options options,
   auto node = serving::start(system, told);
   if (!node)
     return node.reason().code == caucus::errc::stopping ? 0 : fail(node.reason().what);
+  node->set_not_ready(store_opener::not_ready);
   told.id = node->id(); // With --join-at these are known only now.
   told.members.emplace(told.id, node->address());
   const store_actor store = node->spawn_replicated(group_name, make_store());
@@ -125,26 +159,26 @@ int serve(caf::actor_system& system, store_options options,
                              "node, or back it up and restore that into empty directories");
   }
   const auto access = std::make_shared<const store_access>(system, store);
-  const auto news = std::make_shared<cluster_news>(
-    id_of(told.cluster), told.id.value(),
-    std::chrono::milliseconds{2 * told.tick_ms * told.election_ticks});
+  const std::chrono::milliseconds election_timeout{told.tick_ms * told.election_ticks};
+  const auto news =
+    std::make_shared<cluster_news>(id_of(told.cluster), told.id.value(), 2 * election_timeout);
   const auto follower = follow_group(system, *group, news);
   const auto own = caucus::reading(store, caucus::consistency::local);
   const caf::actor watches = system.spawn<watch_hub>(own, *group, news);
-  const etcd_gateway etcd{{access, news, watches}};
-  const data_api data{access, news};
+  const etcd_gateway etcd{{access, news, watches, answer_limits{options.answer_bytes_max}}};
   const snapshot_api snapshots{system, *group};
+  const auto gate = std::make_shared<client_gate>();
+  const caf::actor opener = system.spawn<store_opener>(
+    store_opener::parts{*node, store, news, gate, watches, election_timeout,
+                        std::chrono::milliseconds{told.proposal_timeout_ms}});
   auto http = std::make_unique<caucus::http::server>(
     caucus::http::server_limits{.body_bytes_max = size_t{4} << 20,
                                 .partial_bytes_max = size_t{1} << 30},
-    [&](const caucus::http::exchange_ptr& x) {
-      if (!data.serve(x) && !etcd.serve(x) && !snapshots.serve(x))
-        x->answer({.status = 404, .type = "text/plain", .body = "Not Found\n"});
-    });
+    route_http(etcd, snapshots, gate));
   reserved.clear();
   std::vector<caf::actor> helpers{watches, caf::actor_cast<caf::actor>(follower)};
   std::string problem;
-  auto grpc = listen(options, *http, etcd);
+  auto grpc = listen(options, *http, etcd, gate);
   if (grpc) {
     helpers.push_back(system.spawn(announcer, store, options));
     std::cout << "node " << told.id.value() << " of cluster " << told.cluster << ": peers "
@@ -157,7 +191,10 @@ int serve(caf::actor_system& system, store_options options,
   } else {
     problem = grpc.reason().what;
   }
-  serving::stop(*node, told); // What is under way is answered first.
+  caf::anon_send(watches, watch_close{stopping}); // Their clients go to other nodes at once.
+  serving::stop(*node, told);                     // What is under way is answered first.
+  stop_and_wait(system, opener);                  // It may be passing requests on.
+  gate->close(stopping);
   http.reset();
   if (grpc)
     grpc->serves.reset();

@@ -13,6 +13,7 @@ struct store_options {
   serving::serve_options serving;
   std::optional<caucus::endpoint> grpc; ///< Where clients of gRPC connect; none: nowhere.
   std::optional<store_limits> limits;   ///< For the whole cluster; none: as they are.
+  uint64_t answer_bytes_max = uint64_t{256} << 20;
 
   [[nodiscard]] std::vector<serving::client_address> for_clients() const;
 };

@@ -1,6 +1,7 @@
 #include "apps/kv/server/store_line.hpp"
 
 #include "apps/kv/http_address.hpp"
+#include "apps/kv/server/foreign_options.hpp"
 #include "apps/kv/server/grpc_port.hpp"
 #include "apps/kv/server/member_names.hpp"
 #include "apps/serving/daemon.hpp"
@@ -8,10 +9,8 @@
 #include "apps/serving/option_file.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <iostream>
 #include <numeric>
-#include <sstream>
 #include <stdexcept>
 
 namespace kv {
@@ -27,11 +26,12 @@ std::string with_port(const std::string& address, uint16_t port) {
 }
 
 void read_list(store_line& line) {
-  std::ifstream file{line.node_list};
-  std::ostringstream text;
-  if (!file || !(text << file.rdbuf()))
-    throw std::invalid_argument{"can't read --cluster-config-path " + line.node_list};
-  const auto nodes = read_node_list(text.str());
+  constexpr size_t list_bytes_max = size_t{1} << 20;
+  const auto file = caucus::saved_text::read(line.node_list, list_bytes_max);
+  if (!file)
+    throw std::invalid_argument{"can't read --cluster-config-path " + line.node_list + ": "
+                                + file.reason().what};
+  const auto nodes = read_node_list(*file);
   if (!nodes)
     throw std::invalid_argument{line.node_list + ": " + nodes.reason().what};
   std::string names;
@@ -55,7 +55,7 @@ void describe_other_spellings(CLI::App& app, store_line& line) {
     .add_option(
       "--cluster-config-path", line.node_list,
       "JSON file with all nodes, [{\"node_id\", \"rpc_url\", \"api_url\"}, …], instead of "
-      "--members and --client; options that are unknown are ignored then")
+      "--members and --client; --log-entry-path and other options of such stores are accepted then")
     ->type_name("FILE")
     ->group(group);
   app.add_option("--api-port", line.api_port, "port for clients, instead of that in --client")
@@ -105,8 +105,6 @@ void check_extras(const store_line& line, const CLI::App& app) {
       throw std::invalid_argument{
         "serve doesn't know " + x
         + (meant.empty() ? " (see caucus-kv serve --help)" : "; did you mean " + meant + "?")};
-    if (x.starts_with('-'))
-      std::cerr << "caucus-kv: " << x << " means nothing here and is ignored" << std::endl;
   }
 }
 
@@ -124,6 +122,7 @@ caucus::endpoint grpc_address(const std::string& text) {
 
 store_options read_options(store_line line, const CLI::App& app) {
   check_extras(line, app);
+  foreign_options foreign{app.remaining()};
   auto& node = line.node;
   const bool joins = !node.join_at.empty();
   node.id = joins && app.count("--id") == 0 ? 0 : node_number(line.id);
@@ -135,7 +134,7 @@ store_options read_options(store_line line, const CLI::App& app) {
   if (line.api_port != 0)
     node.client = with_port(node.client, line.api_port);
   if (node.data.empty())
-    node.data = "caucus-kv-" + (joins ? "joined" : line.id);
+    node.data = foreign.take_data_directory("caucus-kv-" + (joins ? "joined" : line.id));
   if (app.count("--members") && node.members.empty())
     throw std::invalid_argument{"--members is empty: list all nodes, 1=HOST:PORT,2=HOST:PORT,…"};
   if (node.members.empty() && node.cluster_file.empty() && !joins) // Alone.
@@ -147,6 +146,13 @@ store_options read_options(store_line line, const CLI::App& app) {
   }
   store_options options{serving::to_options(node, app, group_name), {}, {}};
   auto& told = options.serving.node;
+  foreign.take_times(told, app);
+  for (const auto& warning : foreign.warnings())
+    std::cerr << "caucus-kv: " << warning << std::endl;
+  if (line.rpc_port != 0 && !told.members.contains(told.id) && joins)
+    std::cerr << "caucus-kv: --rpc-port is ignored with --join-at: use --listen" << std::endl;
+  if (line.answer_mib != 0)
+    options.answer_bytes_max = line.answer_mib << 20;
   if (line.rpc_port != 0 && told.members.contains(told.id))
     told.listen = {told.listen.host.empty() ? told.members.at(told.id).host : told.listen.host,
                    line.rpc_port};
@@ -213,6 +219,12 @@ void describe_serve(CLI::App& app, store_line& line) {
                 "how long old revisions can be read, for the whole cluster [default 300]")
     ->type_name("N")
     ->transform(whole_number<uint64_t>(1));
+  app
+    .add_option("--answer-mib", line.answer_mib,
+                "size limit of one answer of this node [default 256]")
+    ->type_name("N")
+    ->transform(whole_number<uint64_t>(2))
+    ->check(CLI::Range(2, 2047));
   describe_other_spellings(app, line);
   serving::describe_node(app, line.node);
 }

@@ -15,6 +15,7 @@ struct store_line {
   uint64_t space_mib = 0;
   uint64_t history_mib = 0;
   uint64_t history_s = 0;
+  uint64_t answer_mib = 0;
 
   std::string node_list; ///< A file.
   uint16_t api_port = 0;

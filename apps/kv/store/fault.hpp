@@ -19,6 +19,7 @@ enum class fault : uint8_t {
   lease_taken, ///< A new lease with the id of another.
   ttl_too_long,
   no_space,
+  answer_too_large, ///< For the limit that came with the request.
 };
 
 } // namespace kv

@@ -4,6 +4,7 @@
 
 #include <caucus/shared_map.hpp>
 
+#include <algorithm>
 #include <vector>
 
 namespace kv {
@@ -23,5 +24,11 @@ struct revision_changes {
 };
 
 using history = caucus::shared_map<int64_t, revision_changes>;
+
+/// A revision can be read for `history_ms` after it was superseded, and for this long beyond that.
+/// An idle watcher hears of its progress at least as often, so it may be away for all `history_ms`.
+constexpr int64_t progress_period_ms(int64_t history_ms) {
+  return std::min<int64_t>(history_ms / 4, 600'000);
+}
 
 } // namespace kv

@@ -7,8 +7,10 @@ namespace kv {
 
 namespace {
 
-/// Revisions that a command frees at most. It makes one itself, so the history shrinks.
-constexpr int freed_max = 16;
+/// No store makes revisions faster.
+constexpr int64_t revisions_per_ms_max = 1000;
+/// What a restore adds at least, in case that the clock is behind the backup's.
+constexpr int64_t skipped_min = 1'000'000;
 
 /// Of what only the history has.
 uint64_t bytes_of(const change& x) {
@@ -63,11 +65,48 @@ fault key_space::check_revision(int64_t revision) const noexcept {
                                  : fault::none;
 }
 
-range_answer key_space::range(const range_query& query) const {
+template <class Take>
+void key_space::scan(const interval& keys, const old_records& changed, const Take& take) const {
+  auto now = keys_.lower_bound(keys.first);
+  auto old = changed.begin();
+  for (bool wants_more = true; wants_more;) {
+    const bool has_now = now != keys_.end() && !keys.is_past(now->first);
+    if (old != changed.end() && (!has_now || old->first <= now->first)) {
+      if (has_now && old->first == now->first)
+        ++now;
+      wants_more = !old->second || take(old->second);
+      ++old;
+    } else {
+      wants_more = has_now && take((now++)->second);
+    }
+  }
+}
+
+range_answer key_space::range(const range_query& query, uint64_t bytes_max) const {
   if (const auto refused = check_revision(query.revision); refused != fault::none)
     return {.refused = refused, .revision = revision()};
   const auto keys = interval_of(query.key, query.range_end);
-  auto answer = select(query, query.revision <= 0 ? all_in(keys) : all_in(keys, query.revision));
+  const auto changed = query.revision <= 0 ? old_records{} : changed_since(keys, query.revision);
+  const auto needed = records_needed(query);
+  const bool returns_all =
+    needed == SIZE_MAX ? query.limit <= 0 && !has_bounds(query) : query.target == sort_target::key;
+  std::vector<record_ptr> records;
+  uint64_t bytes = 0;
+  if (needed > 0)
+    scan(keys, changed, [&](const record_ptr& x) {
+      records.push_back(x);
+      if (returns_all && records.size() < needed) // Stops early if the answer will be refused.
+        bytes += bytes_of(*x) - (query.keys_only ? x->value.size() : 0);
+      return records.size() < needed && bytes <= bytes_max;
+    });
+  if (bytes > bytes_max)
+    return {.refused = fault::answer_too_large, .revision = revision()};
+  const bool has_all = records.size() < needed;
+  auto answer = select(query, std::move(records));
+  if (bytes_of(answer.records) > bytes_max)
+    return {.refused = fault::answer_too_large, .revision = revision()};
+  if (!has_all)
+    answer.count = count(keys, changed);
   answer.revision = revision();
   return answer;
 }
@@ -79,8 +118,8 @@ std::vector<record_ptr> key_space::all_in(const interval& keys) const {
   return found;
 }
 
-std::vector<record_ptr> key_space::all_in(const interval& keys, int64_t revision) const {
-  std::map<std::string_view, record_ptr> changed; // Since then, with what each held at that time.
+key_space::old_records key_space::changed_since(const interval& keys, int64_t revision) const {
+  old_records changed;
   const auto note = [&](const std::vector<change>& changes) {
     for (const auto& x : changes)
       if (keys.contains(x.key()))
@@ -89,23 +128,17 @@ std::vector<record_ptr> key_space::all_in(const interval& keys, int64_t revision
   for (auto x = history_.lower_bound(revision + 1); x != history_.end(); ++x)
     note(x->second.changes);
   note(uncommitted_);
-  auto now = all_in(keys);
-  if (changed.empty())
-    return now;
-  std::vector<record_ptr> then;
-  auto old = changed.begin();
-  const auto take_old_below = [&](const std::string* key) {
-    for (; old != changed.end() && (key == nullptr || old->first < *key); ++old)
-      if (old->second)
-        then.push_back(std::move(old->second));
-  };
-  for (auto& x : now) {
-    take_old_below(&x->key);
-    if (old == changed.end() || old->first != x->key)
-      then.push_back(std::move(x));
-  }
-  take_old_below(nullptr);
-  return then;
+  return changed;
+}
+
+int64_t key_space::count(const interval& keys, const old_records& changed) const {
+  if (keys.is_past(keys.first))
+    return 0;
+  auto found = static_cast<int64_t>(keys_.distance(
+    keys_.lower_bound(keys.first), keys.end ? keys_.lower_bound(*keys.end) : keys_.end()));
+  for (const auto& [key, old] : changed)
+    found += (old ? 1 : 0) - (keys_.contains(std::string{key}) ? 1 : 0);
+  return found;
 }
 
 record_ptr key_space::put(std::string key, std::string value, int64_t lease) {
@@ -146,19 +179,43 @@ fault key_space::compact(int64_t revision) {
   return fault::none;
 }
 
+void key_space::skip_revisions(int64_t time_ms) {
+  const auto newest = history_.find(revision_);
+  // A store that has never had a key tells no time. Its backup is taken for a year old.
+  constexpr int64_t year_ms = int64_t{366} * 24 * 3600 * 1000;
+  const auto passed_ms = newest == history_.end() ? year_ms : time_ms - newest->second.time_ms;
+  revision_ += std::max(passed_ms * revisions_per_ms_max, skipped_min);
+  compacted_ = revision_;
+  history_.clear();
+  recently_forgotten_.clear();
+  history_bytes_ = 0;
+  history_[revision_].time_ms = time_ms;
+}
+
 bool key_space::forget(const history_limits& limits) {
+  while (!recently_forgotten_.empty()
+         && recently_forgotten_.begin()->second.time_ms < limits.recent_ms)
+    recently_forgotten_.erase(int64_t{recently_forgotten_.begin()->first});
   for (int freed = 0; !history_.empty(); ++freed) {
     const auto oldest = history_.begin();
-    const auto [revision, made] = std::pair{oldest->first, oldest->second.time_ms};
-    const bool is_beyond = made < limits.oldest_ms || history_bytes_ > limits.bytes_max;
+    const auto revision = oldest->first;
     // The newest revision stays: who reads it wants to watch from there.
-    if (revision >= compacted_ && (!is_beyond || revision == revision_))
+    if (revision == revision_)
       return false;
-    if (freed == freed_max)
+    const auto aged_from =
+      (limits.ages_once_superseded ? std::next(oldest) : oldest)->second.time_ms;
+    if (revision >= compacted_ && aged_from >= limits.oldest_ms
+        && history_bytes_ <= limits.bytes_max)
+      return false;
+    if (freed == limits.freed_max)
       return true;
     for (const auto& x : oldest->second.changes)
       history_bytes_ -= bytes_of(x);
     compacted_ = std::max(compacted_, revision + 1);
+    if (oldest->second.time_ms >= limits.recent_ms)
+      recently_forgotten_[revision] = std::move(history_[revision]);
+    else
+      recently_forgotten_.clear(); // It has no gaps.
     history_.erase(revision);
   }
   return false;

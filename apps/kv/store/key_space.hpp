@@ -4,6 +4,8 @@
 #include "apps/kv/store/interval.hpp"
 #include "apps/kv/store/range_query.hpp"
 
+#include <map>
+
 namespace kv {
 
 /// Each record is stored once: what a change has made is what the next one replaced, or what the
@@ -27,6 +29,11 @@ struct stored_keys {
 struct history_limits {
   int64_t oldest_ms = INT64_MIN; ///< By the log's time.
   uint64_t bytes_max = UINT64_MAX;
+  /// A revision's age counts from when it was superseded, not from when it was made.
+  bool ages_once_superseded = false;
+  int freed_max = 16; ///< Revisions. A command makes only one, so the history shrinks.
+  /// Forgotten revisions that were made at this time or later stay in `recently_forgotten`.
+  int64_t recent_ms = INT64_MAX;
 };
 
 /// All keys, as they are and as they were back to the revision of the last compaction. A command
@@ -53,13 +60,22 @@ public:
 
   /// None if there is no such key.
   [[nodiscard]] record_ptr find(const std::string& key) const;
-  [[nodiscard]] range_answer range(const range_query& query) const;
+  /// Refused if its records have more than `bytes_max`. A page in the order of the keys takes as
+  /// long wherever it begins.
+  [[nodiscard]] range_answer range(const range_query& query, uint64_t bytes_max = UINT64_MAX) const;
   /// By their keys.
   [[nodiscard]] std::vector<record_ptr> all_in(const interval& keys) const;
   /// Why a revision can't be read; 0 or less is the newest.
   [[nodiscard]] fault check_revision(int64_t revision) const noexcept;
   /// What revisions from `compacted()` on have changed. Older ones may be there as well.
   [[nodiscard]] const history& changes() const noexcept { return history_; }
+  /// The revisions just before `changes()`, for open watches that haven't read them yet. They are
+  /// no part of the replicated state: snapshots lack them, and no command depends on them.
+  [[nodiscard]] const history& recently_forgotten() const noexcept { return recently_forgotten_; }
+  /// Whether the history has compacted revisions that `forget` hasn't freed yet.
+  [[nodiscard]] bool has_garbage() const {
+    return !history_.empty() && history_.begin()->first < compacted_;
+  }
 
   /// @returns what the key held before.
   record_ptr put(std::string key, std::string value, int64_t lease);
@@ -67,6 +83,10 @@ public:
   std::vector<record_ptr> erase(const interval& keys);
   /// Makes a revision of what has changed since the last call, if anything has.
   void commit(int64_t time_ms);
+
+  /// Goes on above all revisions that another store with the same past can have reached by now, and
+  /// compacts all before. For a store that was restored.
+  void skip_revisions(int64_t time_ms);
 
   /// What had been replaced or deleted by that revision can't be read any more. `forget` frees it.
   fault compact(int64_t revision);
@@ -76,10 +96,18 @@ public:
   bool forget(const history_limits& limits);
 
 private:
-  /// How things were at an older revision.
-  [[nodiscard]] std::vector<record_ptr> all_in(const interval& keys, int64_t revision) const;
+  /// What keys held at some revision, if they have changed since. None: the key didn't exist.
+  using old_records = std::map<std::string_view, record_ptr>;
+
+  [[nodiscard]] old_records changed_since(const interval& keys, int64_t revision) const;
+  [[nodiscard]] int64_t count(const interval& keys, const old_records& changed) const;
+  /// Calls `take` with each record in the order of the keys, until it returns false.
+  template <class Take>
+  void scan(const interval& keys, const old_records& changed, const Take& take) const;
+
   caucus::shared_map<std::string, record_ptr> keys_;
   history history_;
+  history recently_forgotten_;
   std::vector<change> uncommitted_;
   int64_t revision_ = 1;
   int64_t compacted_ = 0;

@@ -1,6 +1,7 @@
 #include "apps/kv/store/lease_table.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace kv {
 
@@ -8,14 +9,17 @@ namespace {
 
 constexpr int64_t ttl_s_min = 2;
 constexpr int64_t ttl_s_max = 9'000'000'000;
+/// A lease is prolonged for so many elections after its last renewal, by an election timeout each.
+constexpr int64_t prolongations_max = 3;
 
 } // namespace
 
-lease_table::lease_table(stored_leases from)
+lease_table::lease_table(stored_leases from, const lease_clock& clock)
   : leases_{std::move(from.leases)},
     now_ms_{from.now_ms},
     term_{from.term},
-    led_since_ms_{from.led_since_ms} {
+    led_since_ms_{from.led_since_ms},
+    clock_{clock} {
   for (const auto& [id, x] : leases_)
     checks_[{x.checked_ms, id}];
 }
@@ -23,11 +27,18 @@ lease_table::lease_table(stored_leases from)
 stored_leases lease_table::parts() const { return {leases_, now_ms_, term_, led_since_ms_}; }
 
 void lease_table::advance(const moment& now) {
-  now_ms_ = now.ms;
-  if (now.term == term_)
+  const bool is_new_term = std::exchange(term_, now.term) != now.term;
+  const auto gap_ms = now.ms - clock_.paused_ms - now_ms_;
+  // Within one term, a majority can have been frozen, or its disks full.
+  const bool has_paused = is_new_term || gap_ms > heartbeat_ms() + clock_.election_ms;
+  if (clock_.election_ms != 0 && has_paused && !leases_.empty()) {
+    clock_.paused_ms += gap_ms;
+    clock_.resumed_ms = now_ms_;
     return;
-  term_ = now.term;
-  led_since_ms_ = now.ms;
+  }
+  now_ms_ += gap_ms;
+  if (clock_.election_ms == 0 && is_new_term)
+    led_since_ms_ = now_ms_;
 }
 
 fault lease_table::grant(int64_t id, int64_t ttl_s) {
@@ -65,11 +76,15 @@ std::optional<lease> lease_table::find(int64_t id) const {
 }
 
 int64_t lease_table::end_ms(const lease& x) const {
-  return std::max(x.renewed_ms, led_since_ms_) + 1000 * x.ttl_s;
+  const auto end = std::max(x.renewed_ms, led_since_ms_) + 1000 * x.ttl_s;
+  if (clock_.resumed_ms < x.renewed_ms)
+    return end;
+  return std::clamp(clock_.resumed_ms + clock_.election_ms, end,
+                    end + prolongations_max * clock_.election_ms);
 }
 
 int64_t lease_table::ms_left(const lease& x) const {
-  return std::max<int64_t>(end_ms(x) - now_ms_, 0);
+  return std::clamp<int64_t>(end_ms(x) - now_ms_, 0, 1000 * x.ttl_s);
 }
 
 std::vector<int64_t> lease_table::ids() const {
@@ -110,7 +125,15 @@ std::optional<int64_t> lease_table::next_expired() {
 }
 
 std::optional<int64_t> lease_table::next_check_ms() const {
-  return checks_.empty() ? std::nullopt : std::optional{checks_.begin()->first.first};
+  if (checks_.empty())
+    return std::nullopt;
+  auto next = checks_.begin()->first.first;
+  // Only the time between two commands of one term counts. So they come quickly after an election,
+  // or short terms would never count.
+  if (clock_.election_ms != 0)
+    next = std::min(
+      next, now_ms_ + std::clamp(now_ms_ - clock_.resumed_ms, heartbeat_ms() / 8, heartbeat_ms()));
+  return next + clock_.paused_ms;
 }
 
 } // namespace kv

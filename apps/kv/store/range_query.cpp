@@ -10,10 +10,6 @@ bool is_within(int64_t x, int64_t min, int64_t max) {
   return (min == 0 || x >= min) && (max == 0 || x <= max);
 }
 
-bool has_bounds(const range_query& x) {
-  return x.modified_min != 0 || x.modified_max != 0 || x.created_min != 0 || x.created_max != 0;
-}
-
 /// By the target. What is equal there stays in the order of its keys, downwards too.
 template <class Member>
 void sort_by(std::vector<record_ptr>& records, sort_order order, Member member) {
@@ -40,6 +36,19 @@ record_ptr without_value(const record& x) {
 }
 
 } // namespace
+
+bool has_bounds(const range_query& x) {
+  return x.modified_min != 0 || x.modified_max != 0 || x.created_min != 0 || x.created_max != 0;
+}
+
+size_t records_needed(const range_query& query) {
+  if (query.count_only)
+    return 0;
+  const bool is_by_key = query.order == sort_order::none
+                         || (query.order == sort_order::ascend && query.target == sort_target::key);
+  return query.limit > 0 && is_by_key && !has_bounds(query) ? static_cast<size_t>(query.limit) + 1
+                                                            : SIZE_MAX;
+}
 
 range_answer select(const range_query& query, std::vector<record_ptr> records) {
   range_answer answer;

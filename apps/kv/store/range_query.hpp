@@ -34,7 +34,12 @@ struct range_answer {
   bool has_more = false; ///< The limit cut some off.
 };
 
-/// Applies the query's bounds, order and limit to all records of its range, which come by their
+/// Whether it wants only keys that were created or modified at certain revisions.
+bool has_bounds(const range_query& x);
+/// How many of the range's first records `select` needs for all but the count; `SIZE_MAX`: all.
+size_t records_needed(const range_query& query);
+
+/// Applies the query's bounds, order and limit to the records of its range, which come by their
 /// keys.
 range_answer select(const range_query& query, std::vector<record_ptr> records);
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace kv {
 
@@ -29,6 +30,13 @@ inline uint64_t bytes_of(const record& x) {
 struct record_ptr : std::shared_ptr<const record> {
   using std::shared_ptr<const record>::shared_ptr;
 };
+
+inline uint64_t bytes_of(const std::vector<record_ptr>& all) {
+  uint64_t bytes = 0;
+  for (const auto& x : all)
+    bytes += bytes_of(*x);
+  return bytes;
+}
 
 inline record_ptr make_record(record x) { return std::make_shared<record>(std::move(x)); }
 

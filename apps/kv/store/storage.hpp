@@ -49,13 +49,22 @@ auto inspect(F& f, stored_leases& x) {
 }
 
 template <class F>
+auto inspect(F& f, lease_clock& x) {
+  return caucus::versioned<1>(f, "lease_clock", caucus::field("election", x.election_ms),
+                              caucus::field("paused", x.paused_ms),
+                              caucus::field("resumed", x.resumed_ms));
+}
+
+template <class F>
 auto inspect(F& f, store& x) {
   stored_store parts;
   if constexpr (!F::is_loading)
     parts = x.parts();
-  auto failed = caucus::versioned<1>(f, "store", caucus::field("keys", parts.keys),
-                                     caucus::field("leases", parts.leases),
-                                     caucus::field("bytes max", parts.bytes_max));
+  auto failed = caucus::versioned_when<2>(f, "store", x.has_rules_2(),
+                                          std::tuple{caucus::field("keys", parts.keys),
+                                                     caucus::field("leases", parts.leases),
+                                                     caucus::field("bytes max", parts.bytes_max)},
+                                          caucus::since<2>("lease clock", parts.clock));
   if constexpr (F::is_loading)
     if (!failed)
       x = store{std::move(parts)};

@@ -56,24 +56,27 @@ fault visit(const transaction& x, Iterator& succeeds, const Use& use) {
 
 } // namespace
 
-store::store(stored_store from) : leases_{std::move(from.leases)}, bytes_max_{from.bytes_max} {
+store::store(stored_store from)
+  : leases_{std::move(from.leases), from.clock}, bytes_max_{from.bytes_max} {
   for (const auto& x : from.keys.records)
     leases_.attach(x->lease, x->key);
   keys_ = key_space{std::move(from.keys)};
 }
 
-stored_store store::parts() const { return {keys_.parts(), leases_.parts(), bytes_max_}; }
-
-range_answer store::range(const range_query& query) const {
-  if (const auto wrong = check(query); wrong != fault::none)
-    return {.refused = wrong};
-  return keys_.range(query);
+stored_store store::parts() const {
+  return {keys_.parts(), leases_.parts(), bytes_max_, leases_.clock()};
 }
 
-put_answer store::put(const moment& now, put_request x) {
+range_answer store::range(const range_query& query, uint64_t answer_max) const {
+  if (const auto wrong = check(query); wrong != fault::none)
+    return {.refused = wrong};
+  return keys_.range(query, answer_max);
+}
+
+put_answer store::put(const moment& now, put_request x, uint64_t answer_max) {
   leases_.advance(now);
-  for (const auto refused :
-       {check(x), is_full() ? fault::no_space : fault::none, check_lease(x), check_old(x)})
+  for (const auto refused : {check(x), is_full() ? fault::no_space : fault::none, check_lease(x),
+                             check_old(x), fit(x, answer_max)})
     if (refused != fault::none)
       return {.refused = refused};
   auto answer = do_put(std::move(x));
@@ -81,16 +84,17 @@ put_answer store::put(const moment& now, put_request x) {
   return answer;
 }
 
-erase_answer store::erase(const moment& now, const erase_request& x) {
+erase_answer store::erase(const moment& now, const erase_request& x, uint64_t answer_max) {
   leases_.advance(now);
-  if (const auto wrong = check(x); wrong != fault::none)
-    return {.refused = wrong};
+  for (const auto refused : {check(x), fit(x, answer_max)})
+    if (refused != fault::none)
+      return {.refused = refused};
   auto answer = do_erase(x);
   keys_.commit(now.ms);
   return answer;
 }
 
-transaction_answer store::run(const moment& now, transaction x) {
+transaction_answer store::run(const moment& now, transaction x, uint64_t answer_max) {
   leases_.advance(now);
   branches chosen;
   auto wrong = check(x);
@@ -100,6 +104,8 @@ transaction_answer store::run(const moment& now, transaction x) {
     choose(x, chosen);
     wrong = check_chosen(x, chosen);
   }
+  if (wrong == fault::none && answer_max != UINT64_MAX)
+    wrong = fit(x, chosen, answer_max);
   if (wrong != fault::none) {
     transaction_answer refused;
     refused.refused = wrong;
@@ -150,6 +156,55 @@ fault store::check_chosen(const transaction& x, const branches& chosen) const {
   return visit(x, succeeds, [this](const operation& one) {
     return one.kind == operation::kind::range ? keys_.check_revision(one.range.revision)
                                               : fault::none;
+  });
+}
+
+fault store::fit(const range_query& x, uint64_t& room) const {
+  if (room == UINT64_MAX)
+    return fault::none;
+  const auto answer = keys_.range(x, room);
+  room -= bytes_of(answer.records);
+  return answer.refused;
+}
+
+fault store::fit(const put_request& x, uint64_t& room) const {
+  return x.wants_previous ? fit(range_query{.key = x.key}, room) : fault::none;
+}
+
+fault store::fit(const erase_request& x, uint64_t& room) const {
+  return x.wants_previous ? fit(range_query{.key = x.key, .range_end = x.range_end}, room)
+                          : fault::none;
+}
+
+/// By the store as it is now, and by what the transaction puts before it reads.
+fault store::fit(const transaction& x, const branches& chosen, uint64_t room) const {
+  std::vector<const put_request*> puts;
+  bool has_written = false;
+  auto succeeds = chosen.begin();
+  return visit(x, succeeds, [&](const operation& one) {
+    if (one.kind != operation::kind::range) {
+      has_written = true;
+      if (one.kind == operation::kind::erase)
+        return fit(one.erase, room);
+      puts.push_back(&one.put);
+      return fit(one.put, room);
+    }
+    const auto keys = interval_of(one.range.key, one.range.range_end);
+    for (const auto* put : puts) {
+      const auto bytes =
+        keys.contains(put->key) ? put->key.size() + put->value.size() + record_overhead_bytes : 0;
+      if (bytes > room)
+        return fault::answer_too_large;
+      room -= bytes;
+    }
+    if (!has_written || one.range.revision > 0)
+      return fit(one.range, room);
+    // The writes may change which records a limit or a bound selects.
+    return fit(range_query{.key = one.range.key,
+                           .range_end = one.range.range_end,
+                           .keys_only = one.range.keys_only,
+                           .count_only = one.range.count_only},
+               room);
   });
 }
 

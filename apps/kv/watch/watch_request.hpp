@@ -18,6 +18,7 @@ struct watch_create {
   bool wants_previous = false;
   bool wants_progress = false;  ///< A message from time to time when nothing happens.
   bool takes_fragments = false; ///< A large message comes in parts.
+  bool has_unknown_filter = false;
 };
 
 /// A watch without a key begins with the lowest one.

@@ -15,7 +15,10 @@ public:
 
   /// @returns how many bytes wait to be sent; the client may be slow.
   virtual size_t write(const watch_reply& x) = 0;
-  /// Ends the stream.
+  [[nodiscard]] virtual size_t waiting_bytes() const = 0;
+  /// Ends the stream at once, and drops what waits.
+  virtual void disconnect() = 0;
+  /// Ends the stream after what waits.
   virtual void refuse(const refusal& why) = 0;
   /// `run` is called on any thread when all is sent, and when the stream is over.
   virtual void on_progress(std::function<void()> run) = 0;

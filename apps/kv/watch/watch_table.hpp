@@ -3,65 +3,75 @@
 #include "apps/kv/store/interval.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string>
-#include <unordered_map>
+#include <string_view>
 #include <vector>
 
 namespace kv {
 
-/// Who watches what. A watch of one key costs nothing when another key changes.
+/// Who watches what. Watches are filed under the prefix that all their keys share. So adding one,
+/// removing one and finding those of a key cost little, however many others there are.
 template <class Watch>
 class watch_table {
 public:
-  [[nodiscard]] bool empty() const noexcept { return ranges_.empty() && single_.empty(); }
+  [[nodiscard]] bool empty() const noexcept { return by_prefix_.empty(); }
 
+  /// `keys` has to stay where it is until the watch is removed.
   void add(const interval& keys, Watch* who) {
-    if (is_single(keys))
-      single_.emplace(keys.first, who);
-    else
-      ranges_.emplace_back(keys, who);
+    const auto prefix = prefix_of(keys);
+    by_prefix_[std::string{prefix}].emplace(who, &keys);
+    ++lengths_[prefix.size()];
   }
 
   void remove(const interval& keys, Watch* who) {
-    std::erase_if(ranges_, [who](const auto& x) { return x.second == who; });
-    if (!is_single(keys))
+    const auto prefix = prefix_of(keys);
+    const auto found = by_prefix_.find(prefix);
+    if (found == by_prefix_.end() || found->second.erase(who) == 0)
       return;
-    const auto [from, to] = single_.equal_range(keys.first);
-    const auto found = std::find_if(from, to, [who](const auto& x) { return x.second == who; });
-    if (found != to)
-      single_.erase(found);
+    if (found->second.empty())
+      by_prefix_.erase(found);
+    if (--lengths_[prefix.size()] == 0)
+      lengths_.erase(prefix.size());
   }
 
   template <class Use>
-  void for_each(const std::string& key, const Use& use) const {
-    const auto [from, to] = single_.equal_range(key);
-    for (auto x = from; x != to; ++x)
-      use(*x->second);
-    for (const auto& [keys, who] : ranges_)
-      if (keys.contains(key))
-        use(*who);
+  void for_each(std::string_view key, const Use& use) const {
+    for (auto length = lengths_.begin(); length != lengths_.end() && length->first <= key.size();
+         ++length)
+      if (const auto found = by_prefix_.find(key.substr(0, length->first));
+          found != by_prefix_.end())
+        for (const auto& [who, keys] : found->second)
+          if (keys->contains(key))
+            use(*who);
   }
 
   /// Takes all out.
   std::vector<Watch*> clear() {
     std::vector<Watch*> all;
-    for (const auto& x : ranges_)
-      all.push_back(x.second);
-    for (const auto& x : single_)
-      all.push_back(x.second);
-    ranges_.clear();
-    single_.clear();
+    for (const auto& filed : by_prefix_)
+      for (const auto& x : filed.second)
+        all.push_back(x.first);
+    by_prefix_.clear();
+    lengths_.clear();
     return all;
   }
 
 private:
-  static bool is_single(const interval& keys) {
-    return keys.end && keys.end->size() == keys.first.size() + 1 && keys.end->back() == '\0'
-           && keys.end->starts_with(keys.first);
+  static std::string_view prefix_of(const interval& keys) {
+    if (!keys.end)
+      return {};
+    const auto [first, end] =
+      std::mismatch(keys.first.begin(), keys.first.end(), keys.end->begin(), keys.end->end());
+    // All keys from "ab…" up to "ac" begin with "ab".
+    const bool is_next_byte =
+      first != keys.first.end() && keys.end->end() - end == 1
+      && static_cast<unsigned char>(*first) + 1 == static_cast<unsigned char>(*end);
+    return {keys.first.begin(), is_next_byte ? first + 1 : first};
   }
 
-  std::unordered_multimap<std::string, Watch*> single_;
-  std::vector<std::pair<interval, Watch*>> ranges_;
+  std::map<std::string, std::map<Watch*, const interval*>, std::less<>> by_prefix_;
+  std::map<size_t, size_t> lengths_; ///< How many watches have a prefix of each length.
 };
 
 } // namespace kv

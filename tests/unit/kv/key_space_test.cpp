@@ -52,6 +52,28 @@ struct model {
   }
 };
 
+/// A page is what sorting and cutting the whole range gives.
+void check_page(const key_space& keys, caucus::rng& random) {
+  const range_query whole{
+    .key = some_key(random),
+    .range_end = random.chance(50) ? some_key(random) : std::string(1, '\0'),
+    .revision =
+      std::max(keys.compacted(), keys.revision() - static_cast<int64_t>(random.below(8)))};
+  auto page = whole;
+  page.limit = static_cast<int64_t>(random.below(4));
+  page.order = static_cast<sort_order>(random.below(3));
+  page.target = random.chance(50) ? sort_target::key : sort_target::value;
+  page.count_only = random.chance(20);
+  page.modified_min = random.chance(20) ? whole.revision - 5 : 0;
+  const auto expected = select(page, keys.range(whole).records);
+  const auto found = keys.range(page, bytes_of(expected.records));
+  REQUIRE(found.records == expected.records);
+  REQUIRE(found.count == expected.count);
+  REQUIRE(found.has_more == expected.has_more);
+  if (!expected.records.empty())
+    REQUIRE(keys.range(page, bytes_of(expected.records) - 1).refused == fault::answer_too_large);
+}
+
 void run(uint64_t seed) {
   CAPTURE(seed);
   caucus::rng random{seed};
@@ -105,6 +127,7 @@ void run(uint64_t seed) {
       else
         REQUIRE(all_of(answer.records) == model::in({first, std::nullopt}, then));
     }
+    check_page(keys, random);
   }
 }
 

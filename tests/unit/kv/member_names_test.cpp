@@ -4,15 +4,23 @@
 
 using namespace kv;
 
+namespace {
+
+auto read_list(std::string_view bytes) {
+  return read_node_list(*caucus::saved_text::decode(bytes));
+}
+
+} // namespace
+
 TEST_CASE("a node's text stands for the same number wherever it is in the list") {
   CHECK(node_number("7") == 7);
   CHECK(node_number("node-1") != node_number("node-2"));
   CHECK(node_number("node-1") > 1'000'000'000);
-  const auto a = read_node_list(R"([
+  const auto a = read_list(R"([
 {"node_id": "node-1", "rpc_url": "http://h:1", "api_url": "h:2"},
 {"node_id": 2, "rpc_url": "[::1]:3/", "api_url": "HTTP://h:4/"}])");
-  const auto b = read_node_list("\xef\xbb\xbf[ // With a BOM, CRLF and other case.\r\n"
-                                R"({"NODE_ID": "node-1", "RPC_URL": "h:1", "API_URL": "h:2"}])");
+  const auto b = read_list("\xef\xbb\xbf[ // With a BOM, CRLF and other case.\r\n"
+                           R"({"NODE_ID": "node-1", "RPC_URL": "h:1", "API_URL": "h:2"}])");
   REQUIRE(a);
   REQUIRE(b);
   CHECK(a->at(0).id == node_number("node-1"));
@@ -31,13 +39,16 @@ TEST_CASE("what is no member stays as it is, to be refused") {
 
 TEST_CASE("a mistake in a list of nodes is named with its place") {
   const auto why = [](const char* text) {
-    const auto read = read_node_list(text);
+    const auto read = read_list(text);
     return read ? "" : read.reason().what;
   };
   const auto has = [&](const char* text, const char* part) {
     return why(text).find(part) != std::string::npos;
   };
-  CHECK(has("[{\n\"node_id\": 1,}]", "at line 2, column"));
+  CHECK(has("[{\n\"node_id\": 1,,}]", "line 2, column"));
+  CHECK(has("[\n{\"node_id\": null}]",
+            "line 2, column 1: node 1 of the list: node_id: expected a text"));
+  CHECK(has(R"([{"node_id": "a", "node_id": "b"}])", "twice"));
   CHECK(has("{}", "expected a list"));
   CHECK(has("[]", "expected a list"));
   CHECK(has(R"([{"node_id": 1, "rpc_url": "h:1"}])", "node 1 of the list: api_url is missing"));
@@ -46,4 +57,13 @@ TEST_CASE("a mistake in a list of nodes is named with its place") {
   CHECK(has(R"([{"node_id": 1, "rpc_url": "h:1", "api_url": "h:2"},
                 {"node_id": "1", "rpc_url": "h:3", "api_url": "h:4"}])",
             "node 2 of the list: its node_id is there already"));
+}
+
+TEST_CASE("a list of nodes is read as people type it") {
+  const auto read = read_list(R"([ # The first machine.
+{"node_id": "node-1 ", "rpc_url": " h:1 ", "api_url": "h:2",},
+])");
+  REQUIRE(read);
+  CHECK(read->at(0).id == node_number("node-1"));
+  CHECK(read->at(0).peer == "h:1");
 }

@@ -89,3 +89,77 @@ TEST_CASE("a transaction and its answer are whole, however deep they are") {
   CHECK(answer.answers[0].transaction.answers[2].range.records[0]->value == "1");
   CHECK(x.ask(3, changes_atom_v, int64_t{0})->changes.size() == 1);
 }
+
+TEST_CASE("with version 2 of the rules, an election doesn't give a lease its whole time again") {
+  store_world x;
+  x.ask(1, grant_atom_v, int64_t{7}, int64_t{10});
+  x.ask(1, put_request{.key = "a", .lease = 7});
+  x.nodes.advance(3s);
+  REQUIRE(x.ask(1, adopt_rules{.founding = 1, .election_ms = 1000}));
+  x.nodes.advance(3s);
+  for (uint64_t node = 1; node <= 3; ++node)
+    x.nodes.crash(node);
+  x.nodes.advance(60s);
+  for (uint64_t node = 1; node <= 3; ++node)
+    x.nodes.start(node);
+  CHECK(x.ask(1, lease_atom_v, int64_t{7})->ttl_s <= 4);
+  x.nodes.advance(3900ms);
+  CHECK(x.ask(2, range_query{.key = "a"})->count == 1);
+  x.nodes.advance(2s);
+  CHECK(x.ask(2, range_query{.key = "a"})->count == 0);
+}
+
+TEST_CASE("a revision's age counts from when it was superseded, once the rules say so") {
+  store_world x;
+  x.ask(1, store_limits{.history_ms = 4000});
+  for (const bool has_rules_2 : {false, true}) {
+    if (has_rules_2)
+      x.ask(1, adopt_rules{.founding = 1, .election_ms = 1000});
+    const auto read = x.ask(1, put_request{.key = "a"})->revision;
+    x.nodes.advance(10s);
+    x.ask(1, put_request{.key = "a"});
+    CHECK(x.ask(1, range_query{.key = "a", .revision = read})->refused
+          == (has_rules_2 ? fault::none : fault::compacted));
+    x.nodes.advance(6s);
+    x.ask(1, put_request{.key = "a"});
+    CHECK(x.ask(1, range_query{.key = "a", .revision = read})->refused == fault::compacted);
+  }
+}
+
+TEST_CASE("a store in another cluster goes on above all revisions, under another id") {
+  store_world x;
+  x.ask(1, put_request{.key = "a"});
+  x.ask(1, adopt_rules{.founding = 1, .election_ms = 1000});
+  x.ask(2, adopt_rules{.founding = 1, .is_restored = true, .election_ms = 1000});
+  const auto before = *x.ask(1, about_atom_v);
+  CHECK(before.revision == 2);
+  x.nodes.advance(10s);
+  x.ask(1, adopt_rules{.founding = 2, .election_ms = 1000});
+  for (int i = 0; i < 60; ++i) // Until there is a snapshot.
+    x.ask(1, announce_atom_v, uint64_t{1}, std::string{"a:1"});
+  x.nodes.crash(3);
+  x.nodes.start(3);
+  const auto after = *x.ask(3, about_atom_v);
+  CHECK(after.revision > 10'000'000);
+  CHECK(after.compacted == after.revision);
+  CHECK(after.identity.id != before.identity.id);
+  CHECK(x.ask(3, range_query{.key = "a"})->records.at(0)->modified == 2);
+}
+
+TEST_CASE("a command whose answer would exceed its limit has no effect") {
+  store_world x;
+  x.ask(1, put_request{.key = "a", .value = std::string(1000, 'x')});
+  operation put;
+  put.kind = operation::kind::put;
+  put.put = {.key = "b", .value = std::string(1000, 'x')};
+  operation read;
+  read.kind = operation::kind::range;
+  read.range = {.key = "a", .range_end = "c"};
+  const transaction both{{}, {put, read}, {}};
+  const erase_request erase{.key = "a", .wants_previous = true};
+  const put_request replace{.key = "a", .wants_previous = true};
+  CHECK(x.ask(1, within_atom_v, uint64_t{2000}, both)->refused == fault::answer_too_large);
+  CHECK(x.ask(1, within_atom_v, uint64_t{1000}, erase)->refused == fault::answer_too_large);
+  CHECK(x.ask(1, within_atom_v, uint64_t{1000}, replace)->refused == fault::answer_too_large);
+  CHECK(x.ask(1, within_atom_v, uint64_t{3000}, both)->revision == 3);
+}

@@ -1,8 +1,6 @@
-// The hub beside a replica whose answers about the past come late.
+// The hub beside replicas, and clients that are slow, greedy or ahead of their node.
 
-#include "apps/kv/watch/watch_hub.hpp"
-
-#include "tests/support/virtual_cluster.hpp"
+#include "tests/unit/kv/watched_store.hpp"
 
 #include <caf/send.hpp>
 #include <doctest/doctest.h>
@@ -38,29 +36,6 @@ caf::behavior late_replica(caf::event_based_actor* self, const std::shared_ptr<q
           [](const caucus::command_listener&) {}};
 }
 
-class lone_node final : public kv::cluster_view {
-public:
-  [[nodiscard]] kv::answer_origin origin() const override { return {}; }
-  [[nodiscard]] uint64_t leader() const override { return 1; }
-  [[nodiscard]] bool is_leaderless() const override { return false; }
-  [[nodiscard]] uint64_t commit() const override { return 1; }
-  [[nodiscard]] std::vector<member> members() const override { return {}; }
-};
-
-class revisions_told final : public kv::watch_sink {
-public:
-  std::vector<int64_t> all;
-
-  size_t write(const kv::watch_reply& x) override {
-    for (const auto& one : x.events)
-      all.push_back(one.now->modified);
-    return 0;
-  }
-  void refuse(const kv::refusal& /*why*/) override {}
-  void on_progress(std::function<void()> /*run*/) override {}
-  [[nodiscard]] bool is_over() const override { return false; }
-};
-
 } // namespace
 
 TEST_CASE("a watch that reuses an id skips nothing for the answer to its predecessor") {
@@ -68,18 +43,99 @@ TEST_CASE("a watch that reuses an id skips nothing for the answer to its predece
   const auto replica = world.system().spawn(late_replica, std::make_shared<questions>());
   const caf::actor hub = world.system().spawn<kv::watch_hub>(
     caf::actor_cast<kv::store_actor>(replica), caf::actor_cast<caucus::group_actor>(replica),
-    std::make_shared<lone_node>());
-  const auto client = std::make_shared<revisions_told>();
+    std::make_shared<kv::led_node>());
+  const auto client = std::make_shared<kv::recording_sink>();
   const auto since = [](int64_t revision) {
     return kv::watch_create{.id = 7, .keys = kv::interval_of("a", ""), .start_revision = revision};
   };
   caf::anon_send(hub, kv::watch_open{client, {since(5), kv::watch_cancel{7}, since(2)}});
   world.settle();
-  CHECK(client->all.empty());
+  CHECK(client->revisions().empty());
   caf::anon_send(replica, kv::watch_look{});
   world.settle();
-  CHECK(client->all == std::vector<int64_t>{2, 3, 4, 5, 6});
+  CHECK(client->revisions() == std::vector<int64_t>{2, 3, 4, 5, 6});
+  client->disconnect();
   for (const auto& x : {hub, replica})
     caf::anon_send_exit(x, caf::exit_reason::user_shutdown);
   world.settle();
 }
+
+namespace kv {
+
+using namespace std::chrono_literals;
+
+TEST_CASE("an open watch gets a revision that the history has no room for") {
+  watched_store x{{.history_bytes_max = 1000}};
+  x.put("old", std::string(5000, 'x'));
+  const auto client = x.watch(1, {watch_create{.keys = interval_of("a", "z")}});
+  x.send(erase_request{.key = "old"});
+  for (int i = 0; i < 3; ++i)
+    x.send(put_request{.key = "busy"});
+  x.send(compact_atom_v, int64_t{6});
+  x.nodes.advance(1s);
+  CHECK(client->revisions() == std::vector<int64_t>{3, 4, 5, 6});
+  CHECK(x.watch(1, {watch_create{.keys = interval_of("a", "z"), .start_revision = 3}})->canceled()
+        == 1);
+  x.nodes.advance(4s);
+  CHECK(x.ask<changes_answer>(changes_atom_v, int64_t{0}).oldest == 6); // Freed without a write.
+}
+
+TEST_CASE("no progress is told that lies before the start of a watch") {
+  watched_store x{{.history_ms = 2000}};
+  const auto client = x.watch(
+    2, {watch_create{.keys = interval_of("a", ""), .start_revision = 4, .wants_progress = true},
+        watch_progress{}});
+  x.put("b");
+  x.nodes.advance(3s);
+  CHECK(client->messages.size() == 1);
+  x.put("b");
+  x.nodes.advance(1s);
+  REQUIRE(client->messages.size() >= 3);
+  CHECK(client->messages[1].revision == 3);
+  CHECK(client->messages[2].revision == 3);
+}
+
+TEST_CASE("streams that never cancel their watches leave room for others") {
+  watched_store x{{}, {.watches = 100 * watch_limits::watch_bytes}};
+  const std::vector<watch_request> many(200, watch_create{.keys = interval_of("a", "")});
+  CHECK(x.watch(1, many)->canceled() >= 150);
+  for (int i = 0; i < 10; ++i)
+    CHECK(x.watch(1, many)->canceled() >= 175);
+  const auto other = x.watch(1, {watch_create{.keys = interval_of("a", "")}});
+  CHECK(other->revisions() == std::vector<int64_t>{});
+  const auto revision = x.put("a");
+  CHECK(other->revisions() == std::vector{revision});
+}
+
+TEST_CASE("little waits for a client that hangs, and it gets the rest when it goes on") {
+  watched_store x{{}, {.stream_waiting = 25'000}};
+  const auto client =
+    x.watch(1, std::vector<watch_request>(30, watch_create{.keys = interval_of("a", "")}));
+  client->hangs = true;
+  x.put("a", std::string(10'000, 'x'));
+  CHECK(client->revisions().size() == 3);
+  client->hangs = false;
+  client->go_on();
+  x.put("a");
+  CHECK(client->revisions().size() == 60);
+}
+
+TEST_CASE("clients that hang are disconnected when the node's memory for messages is used up") {
+  watched_store x{{}, {.all_waiting = 25'000}};
+  std::vector<std::shared_ptr<recording_sink>> clients;
+  for (int i = 0; i < 5; ++i) {
+    clients.push_back(x.watch(1, {watch_create{.keys = interval_of("large", "")}}));
+    clients.back()->hangs = i < 4;
+  }
+  const auto other = x.watch(1, {watch_create{.keys = interval_of("small", "")}});
+  x.put("large", std::string(10'000, 'x'));
+  x.put("small");
+  CHECK(clients[3]->revisions().empty());
+  CHECK(other->revisions().size() == 1);
+  x.nodes.advance(6s);
+  CHECK(clients[0]->is_over());
+  CHECK_FALSE(clients[4]->is_over());
+  CHECK(clients[4]->revisions().size() == 1);
+}
+
+} // namespace kv

@@ -4,7 +4,11 @@
 #include "apps/kv/watch/watch.hpp"
 #include "apps/kv/watch/watch_table.hpp"
 
+#include "base/rng.hpp"
+
 #include <doctest/doctest.h>
+
+#include <set>
 
 using namespace kv;
 
@@ -43,11 +47,13 @@ TEST_CASE("a body has as many requests as it has objects") {
 }
 
 TEST_CASE("a watch tells what it was asked for, from its revision on") {
-  watch x{1, 3, {.keys = interval_of("a", ""), .sees_deletes = false, .wants_previous = true}, 6};
-  CHECK_FALSE(x.add(5, {nullptr, make("a", "1", 5)}, {}, 7));
-  CHECK_FALSE(x.add(6, {make("a", "1", 5), nullptr}, {}, 7));
-  CHECK(x.add(7, {make("a", "1", 5), make("a", "2", 7)}, {}, 7));
-  const auto parts = x.take_message();
+  const watch x{
+    1, 3, {.keys = interval_of("a", ""), .sees_deletes = false, .wants_previous = true}, 6};
+  watch_messages messages{x, {}};
+  messages.add(5, {{nullptr, make("a", "1", 5)}});
+  messages.add(6, {{make("a", "1", 5), nullptr}, {nullptr, make("b", "1", 6)}});
+  messages.add(7, {{make("a", "1", 5), make("a", "2", 7)}});
+  const auto parts = messages.take(7);
   REQUIRE(parts.size() == 1);
   CHECK(write_line(parts[0])
         == R"({"result":{"header":{"revision":"7"},"watch_id":"3","events":[{"kv":{)"
@@ -56,39 +62,49 @@ TEST_CASE("a watch tells what it was asked for, from its revision on") {
            R"("key":"YQ==","create_revision":"2","mod_revision":"5","version":"1",)"
            R"("value":"MQ=="}}]}})"
            "\n");
-  CHECK_FALSE(x.has_message());
 }
 
-TEST_CASE("a large message comes in parts if the client takes them") {
+TEST_CASE("large changes are divided between revisions, and within one if the client takes that") {
+  const auto put = [](const char* key, int64_t revision) {
+    return change{nullptr, make(key, std::string(size_t{1} << 20, 'x'), revision)};
+  };
   for (const bool takes : {true, false}) {
-    watch x{1, 0, {.keys = interval_of("a", ""), .takes_fragments = takes}, 1};
-    for (int64_t revision = 2; revision < 7; ++revision)
-      x.add(revision, {nullptr, make("a", std::string(size_t{1} << 20, 'x'), revision)}, {}, 6);
-    const auto parts = x.take_message();
-    CHECK(parts.size() == (takes ? 3 : 1));
-    for (const auto& part : parts)
-      CHECK(write_line(part).ends_with("\"fragment\":true}}\n") == (&part != &parts.back()));
+    const watch x{1, 0, {.keys = interval_of("a", "c"), .takes_fragments = takes}, 1};
+    watch_messages messages{x, {}};
+    messages.add(2, {put("a", 2)});
+    messages.add(3, {put("a", 3), put("b", 3)});
+    messages.add(4, {put("a", 4)});
+    std::string told;
+    for (const auto& part : messages.take(9))
+      told += std::to_string(part.revision) + (part.is_fragment ? "+" : " ");
+    CHECK(told == (takes ? "2 3+3 9 " : "2 3 9 "));
   }
 }
 
 TEST_CASE("a change finds the watches of its key and of the ranges around it") {
-  watch_table<const char> table;
-  const char a = 'a';
-  const char b = 'b';
-  const char all = '*';
-  table.add(interval_of("a", ""), &a);
-  table.add(interval_of("b", ""), &b);
-  table.add(interval_of("a", "b"), &all);
-  const auto who = [&](const std::string& key) {
-    std::string found;
-    table.for_each(key, [&](char x) { found += x; });
-    return found;
+  caucus::rng random{1};
+  const auto some_key = [&] {
+    std::string key;
+    for (auto left = 1 + random.below(3); left > 0; --left)
+      key += std::string_view{"\0ab\xff", 4}[random.below(4)];
+    return key;
   };
-  CHECK(who("a") == "a*");
-  CHECK(who("aa") == "*");
-  CHECK(who("b") == "b");
-  table.remove(interval_of("a", ""), &a);
-  CHECK(who("a") == "*");
-  CHECK(table.clear().size() == 2);
+  std::vector<interval> ranges(300);
+  watch_table<const interval> table;
+  for (auto& x : ranges) {
+    x = interval_of(some_key(), random.chance(30) ? "" : some_key());
+    table.add(x, &x);
+  }
+  for (size_t removed = 0; removed < ranges.size(); ++removed) {
+    const auto key = some_key();
+    std::multiset<const interval*> found;
+    table.for_each(key, [&](const interval& x) { found.insert(&x); });
+    std::multiset<const interval*> expected;
+    for (auto i = removed; i < ranges.size(); ++i)
+      if (ranges[i].contains(key))
+        expected.insert(&ranges[i]);
+    REQUIRE(found == expected);
+    table.remove(ranges[removed], &ranges[removed]);
+  }
   CHECK(table.empty());
 }

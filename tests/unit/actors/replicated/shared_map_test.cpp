@@ -78,6 +78,11 @@ TEST_CASE("a shared map holds what a std::map holds, and so does each copy of it
       for (int i = 0; i < 4000; ++i)
         change(x, y, random, random.below(keys), phase % 2 == 0);
       copies.emplace_back(x, y);
+      const auto first = random.below(keys);
+      const auto last = first + random.below(keys);
+      CHECK(x.distance(x.lower_bound(first), x.lower_bound(last))
+            == static_cast<size_t>(std::distance(y.lower_bound(first), y.lower_bound(last))));
+      CHECK(x.distance(x.begin(), x.end()) == y.size());
       const auto key = random.below(keys);
       CHECK(x.contains(key) == y.contains(key));
       const auto next = x.lower_bound(key);

@@ -2,6 +2,7 @@
 
 #include "sample_authority.hpp"
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <poll.h>
@@ -247,6 +248,41 @@ TEST_SUITE("transport/tls/session") {
                                              + authority.path("ca.pem"))
                     != std::string::npos,
                   verdict.reason().what);
+  }
+
+  TEST_CASE("a connection ends with its authority, after a grace if all files change at once") {
+    sample_authority old_one;
+    sample_authority new_one{"another authority"};
+    const auto own = load(old_one.make());
+    const auto renewed = new_one.make();
+    pair_of_sessions x{load(old_one.make("peer")), own};
+    REQUIRE(x.shake_hands() == status::done);
+    const auto now = std::chrono::steady_clock::now();
+    SUBCASE("step by step") {
+      new_one.write("both.pem", old_one.read("ca.pem") + new_one.read("ca.pem"));
+      const auto between = load({renewed.certificate, renewed.key, new_one.path("both.pem")});
+      own->set_successor(between);
+      CHECK(x.far->is_still_trusted(now + 10 * session::rotation_grace));
+      between->set_successor(load(renewed));
+      std::array<std::byte, 1> into{};
+      CHECK(x.far->read(into).is == status::failed);
+      CHECK(x.far->failure().what.find("no authority in tls-ca") != std::string::npos);
+    }
+    SUBCASE("at once") {
+      own->set_successor(load(renewed));
+      CHECK(x.far->is_still_trusted(now));
+      CHECK_FALSE(x.far->is_still_trusted(now + 10 * session::rotation_grace));
+    }
+  }
+
+  TEST_CASE("a wildcard matches names with an underscore") {
+    sample_authority authority;
+    const auto own = load(
+      authority.make("node", {.names = "URI:caucus:node,DNS:*.kv_net.example,DNS:*.a.example"}));
+    for (const auto* host : {"a.kv_net.example", "A.KV_NET.example", "kv_1.a.example"})
+      CHECK(pair_of_sessions{own, own, {host, {}}}.shake_hands() == status::done);
+    for (const auto* host : {"a.b.kv_net.example", "kv_net.example", "kv_1.b.example"})
+      CHECK(pair_of_sessions{own, own, {host, {}}}.shake_hands() == status::failed);
   }
 }
 

@@ -1,0 +1,45 @@
+#include "apps/kv/etcd/bounded_request.hpp"
+
+#include <algorithm>
+
+namespace kv {
+
+namespace {
+
+constexpr uint64_t limit_growth = 8;
+/// Long enough for stalled clients to be disconnected.
+constexpr auto room_timeout = 2 * send_budget::stall_time;
+
+} // namespace
+
+bool bounded_request::take(fault refused) {
+  if (refused == fault::answer_too_large && bytes_ < limits_.bytes_max) {
+    bytes_ = std::min(limit_growth * bytes_, limits_.bytes_max);
+    if (!share_)
+      share_ = limits_.budget->open(client_.disconnect);
+    await_room({});
+    return false;
+  }
+  if (refused != fault::none) {
+    refuse(refusal_of(refused));
+    return false;
+  }
+  if (share_) {
+    share_->set_waiting(bytes_, send_budget::clock::now());
+    client_.keep_until_sent(std::move(share_));
+  }
+  return true;
+}
+
+void bounded_request::await_room(std::chrono::milliseconds waited) {
+  using namespace std::chrono_literals;
+  if (share_->reserve(bytes_, send_budget::clock::now()))
+    return ask_(shared_from_this(), bytes_, false);
+  if (waited >= room_timeout)
+    return refuse(too_many_requests);
+  const auto delay = std::clamp(waited / 4, 5ms, 250ms);
+  store_->own.after(
+    delay, [self = shared_from_this(), waited = waited + delay] { self->await_room(waited); });
+}
+
+} // namespace kv

@@ -1,0 +1,127 @@
+#include "apps/kv/server/foreign_options.hpp"
+
+#include "apps/serving/whole_number.hpp"
+#include "persistence/records/segment_header.hpp"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+
+namespace kv {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+struct path_option {
+  std::string_view name;
+  bool may_be_file;
+};
+
+/// The first that is given gets all data. They may be separate volumes.
+constexpr std::array<path_option, 4> path_options{{{"--log-entry-path", false},
+                                                   {"--snapshot-path", false},
+                                                   {"--raft-state-path", true},
+                                                   {"--log-metadata-path", true}}};
+
+bool has_log(const fs::path& directory) {
+  std::error_code failed;
+  for (fs::directory_iterator x{directory, failed}, end; !failed && x != end; x.increment(failed))
+    if (caucus::persistence::parse_segment_name(x->path().filename().string()))
+      return true;
+  return false;
+}
+
+fs::path directory_of(const fs::path& path, bool may_be_file) {
+  std::error_code ignored;
+  const bool is_file = fs::exists(path, ignored) ? !fs::is_directory(path, ignored)
+                                                 : may_be_file && path.has_extension();
+  return is_file ? path.parent_path() : path;
+}
+
+} // namespace
+
+foreign_options::foreign_options(const std::vector<std::string>& words) {
+  bool awaits_value = false;
+  for (const auto& word : words) {
+    const auto sign = word.find('=');
+    if (word.starts_with('-'))
+      options_.push_back(
+        {word, word.substr(0, sign), sign == word.npos ? "" : word.substr(sign + 1)});
+    else if (awaits_value)
+      options_.back().value = word;
+    else
+      options_.push_back({word, word, ""});
+    awaits_value = word.starts_with('-') && sign == word.npos;
+  }
+}
+
+foreign_options::option* foreign_options::find(std::string_view name) {
+  const auto found = std::find_if(options_.rbegin(), options_.rend(), [name](const option& x) {
+    return x.name == name && !x.value.empty();
+  });
+  return found == options_.rend() ? nullptr : &*found;
+}
+
+std::string foreign_options::take_data_directory(const std::string& name) {
+  std::vector<fs::path> candidates;
+  for (const auto& [option_name, may_be_file] : path_options)
+    if (auto* given = find(option_name)) {
+      given->is_taken = true;
+      candidates.push_back(directory_of(given->value, may_be_file) / name);
+    }
+  if (candidates.empty())
+    return name;
+  const auto in_use = std::find_if(candidates.begin(), candidates.end(), has_log);
+  if (in_use == candidates.end() && has_log(name)) {
+    directory_warning_ =
+      "the data stay in ./" + name
+      + ", outside the paths that are given: stop the node, and move that directory to "
+      + candidates.front().string();
+    return name;
+  }
+  auto chosen = (in_use == candidates.end() ? candidates.front() : *in_use).string();
+  std::error_code ignored; // The start says why it can't create the directory itself.
+  fs::create_directories(fs::path{chosen}.parent_path(), ignored);
+  if (candidates.size() > 1)
+    directory_warning_ =
+      "all data are kept in one directory, " + chosen + "; the other paths stay unused";
+  return chosen;
+}
+
+void foreign_options::take_times(caucus::node_options& into, const CLI::App& app) {
+  const auto take = [&](std::string_view name, std::string_view own_name, uint64_t unit_ms) {
+    auto* given = find(name);
+    const auto ms =
+      given != nullptr ? serving::parse_whole_number<uint64_t>(given->value) : std::nullopt;
+    if (!ms || app.count("--" + std::string{own_name}) > 0)
+      return;
+    auto changed = into;
+    // A heartbeat between two ticks comes at the earlier one.
+    given->is_taken = caucus::set_option(changed, own_name, std::to_string(*ms / unit_ms))
+                      && caucus::validate(changed);
+    if (given->is_taken)
+      into = std::move(changed);
+  };
+  take("--heartbeat", "heartbeat-ticks", into.tick_ms);
+  take("--api-timeout", "proposal-timeout-ms", 1);
+  if (auto* mode = find("--join-mode"); mode != nullptr && mode->value == "cluster-file")
+    mode->is_taken = true;
+}
+
+std::vector<std::string> foreign_options::warnings() const {
+  std::vector<std::string> all;
+  if (!directory_warning_.empty())
+    all.push_back(directory_warning_);
+  for (const auto& x : options_) {
+    const bool is_path = std::any_of(path_options.begin(), path_options.end(),
+                                     [&](const path_option& y) { return y.name == x.name; });
+    if (!x.is_taken)
+      all.push_back(x.written
+                    + (is_path && !x.value.empty() ? " is ignored: --data says where the data are"
+                                                   : " means nothing here and is ignored"));
+  }
+  return all;
+}
+
+} // namespace kv

@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""The store beside nodes of the release that had only version 1 of its rules, while replicas compare their states.
+
+CAUCUS_OLD_STORE names that release's caucus-kv. Without it, scripts/build_first_release builds one.
+"""
+import itertools
+import os
+import random
+import subprocess
+
+from e2e import ROOT, skips, wait_until
+from store_cluster import StoreCluster, ask, b64
+from store_test import OPTIONS, PROGRAM, StoreTest
+
+RELEASE = "90746fe"
+
+
+class Upgrade(StoreTest):
+    def old_program(self):
+        if "CAUCUS_OLD_STORE" in os.environ:
+            return os.environ["CAUCUS_OLD_STORE"]
+        built = subprocess.run([ROOT / "scripts/build_first_release", RELEASE, "caucus-kv"], stdout=subprocess.PIPE,
+                               text=True, check=False)
+        if built.returncode == skips.SKIPPED:
+            self.skipTest(f"the history doesn't have {RELEASE}")
+        self.assertEqual(built.returncode, 0)
+        return built.stdout.strip()
+
+    def work(self, cluster, dice):
+        """Commands of each kind whose rules have changed, through all nodes."""
+        for node in itertools.islice(itertools.cycle(cluster.nodes), 300):
+            key, lease = b64(f"key {dice.randrange(20)}"), dice.randrange(1, 6)
+            path, fields = dice.choice([
+                ("kv/put", {"key": key, "value": b64("x" * dice.choice([1, 100_000])), "prev_kv": True}),
+                ("kv/put", {"key": key, "lease": lease}), ("kv/deleterange", {"key": key, "prev_kv": True}),
+                ("kv/txn", {"success": [{"request_range": {"key": key}}]}), ("lease/grant", {"ID": lease, "TTL": 2}),
+                ("lease/timetolive", {"ID": lease, "keys": dice.random() < 0.5}), ("lease/keepalive", {"ID": lease}),
+                ("kv/compaction", {"revision": int(cluster.status(node)["header"]["revision"]) - 40})])
+            wait_until("an answer", lambda: ask(node.client, "POST", f"/v3/{path}", fields).status != 503, 60)
+
+    def test_the_rules_change_only_when_all_nodes_are_new(self):
+        old = self.old_program()
+        options = [*OPTIONS, "--compare-entries", "10", "--snapshot-entries", "200", "--history-seconds", "1",
+                   "--history-mib", "1"]
+        cluster = StoreCluster(old, self.directory, 3, options)
+        self.clusters.append(cluster)
+        cluster.start()
+        dice = random.Random(1)
+        self.work(cluster, dice)
+        self.put(cluster.nodes[0], "kept", "1")
+
+        def ids():
+            return {cluster.status(node)["header"]["cluster_id"] for node in cluster.nodes}
+        before = ids()
+        one, two, three = cluster.nodes
+        for node, program in ((one, PROGRAM), (two, PROGRAM), (one, old), (one, PROGRAM), (three, PROGRAM)):
+            self.assertEqual(ids(), before)
+            node.stop()
+            node.program = str(program)
+            node.start()
+            self.work(cluster, dice)
+        wait_until("the store's own id", lambda: len(ids()) == 1 and ids() != before, 60)
+        for node in cluster.nodes:  # Each replays entries of both versions.
+            node.kill()
+            node.start()
+            self.work(cluster, dice)
+            self.assertEqual(ask(node.client, "GET", "/v1/data/kept?raw").body, b"1")
+        for node in cluster.nodes:
+            self.assertNotIn("quarantined", node.log.read_text())
+
+
+if __name__ == "__main__":
+    skips.main(verbosity=2)
