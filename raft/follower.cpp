@@ -43,6 +43,10 @@ void core::accept_entries(node_id from, append_entries& x) {
     return;
   }
   if (!log_.terms().contains(x.prev)) {
+    // The gap may be what we dropped for lack of room. A rejection would make the leader send it
+    // all again at once, and so on without a pause.
+    if (!has_room_ && !x.entries.empty())
+      return;
     const auto hint = log_.terms().last_up_to(x.prev.index, x.prev.term);
     reply_when_durable(
       from,

@@ -140,14 +140,16 @@ void peer_page_line::close_when_idle() {
   const auto dialler = how_.dialler.lock();
   if (!dialler)
     return;
-  dialler->run_after(idle_max, [weak = weak_from_this()] {
+  const bool is_plain = how_.certificate == tls::identity_files{};
+  dialler->run_after(is_plain ? idle_max : encrypted_age_max, [weak = weak_from_this(), is_plain] {
     const auto self = weak.lock();
     if (!self)
       return;
     std::unique_lock guard{self->mutex_};
     if (self->has_ended_)
       return;
-    const bool is_idle = !std::exchange(self->was_used_, false) && self->questions_.empty();
+    const bool is_idle =
+      !(std::exchange(self->was_used_, false) && is_plain) && self->questions_.empty();
     self->has_ended_ = is_idle; // Whoever asks from now on gets another line.
     guard.unlock();
     if (is_idle)

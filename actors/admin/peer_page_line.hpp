@@ -28,6 +28,10 @@ public:
   static constexpr size_t questions_max = 256;
   static constexpr std::chrono::seconds idle_max{30};
 
+  /// With TLS, a line also shows whether a new connection would be accepted. So it ends this often
+  /// even if it is in use.
+  static constexpr std::chrono::seconds encrypted_age_max{2};
+
   explicit peer_page_line(setup how) : how_{std::move(how)} {}
 
   /// False: the line has ended, and `done` is as it was.

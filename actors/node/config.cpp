@@ -86,6 +86,8 @@ void take_numbers(const Part* told, node_options& x) {
 
 } // namespace
 
+config::~config() = default;
+
 config::config() {
   setup(*this);
   const auto name = spelling::option_name;

@@ -123,6 +123,10 @@ result<entry_answer> waiting_node::ask_for_id() {
     if (answer && answer->state == entry_state::member)
       return answer;
     may_wait_ = may_wait_ || answer;
+    if (!answer && answer.reason().code == errc::identity_mismatch
+        && !std::exchange(has_told_refusal_, true))
+      node_.log().warning("event=peer_refused address=" + to_string(where) + " reason=\""
+                          + on_one_line(answer.reason().what) + "\"");
     add_join_failure(failures, where,
                      answer ? error{errc::no_leader, "it has no cluster yet"} : answer.reason());
     if (failures.code == errc::invalid_change)

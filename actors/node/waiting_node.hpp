@@ -50,6 +50,7 @@ private:
   node_context& node_;
   const cluster::entry_answer self_;
   bool may_wait_ = false; ///< This process is in its own list, or a listed one waits, too.
+  bool has_told_refusal_ = false;
 
   std::mutex mutex_; ///< Guards what follows.
   std::condition_variable init_has_come_;

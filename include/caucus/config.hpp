@@ -23,6 +23,8 @@ class caf_file;
 class config : public caf::actor_system_config {
 public:
   config();
+  config(config&&) = default;
+  ~config() override; // In the library, so that programs needn't compile it.
 
   /// As CAF's own, which CAF's main calls, but more is understood, on the command line (`--id 2`,
   /// `--join=false`) and in the file (UTF-16, a byte-order mark, comments of any kind); and what

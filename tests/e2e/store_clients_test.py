@@ -182,11 +182,13 @@ class Conditions(StoreTest):
         for method in ("PUT", "DELETE"):
             for headers, status in (({"If_Match": '"999"'}, 412), ({"If_Match": f"W/{tag}"}, 412),
                                     ({"If_None_Match": "*"}, 412), ({"If_None_Match": tag}, 412),
-                                    ({"If_Match": "2"}, 400), ({"If_Unmodified_Since": "x"}, 400)):
-                self.assertEqual(request(node, method, key, b"2", **headers)[0], status, headers)
-            self.assertEqual(request(node, method, key + "?cas=0", b"2")[0], 400)
+                                    ({"If_Match": "2"}, 400), ({"If_Match": ""}, 400),
+                                    ({"If_Unmodified_Since": "x"}, 400)):
+                self.assertEqual(request(node, method, key, **headers)[0], status, headers)
+            self.assertEqual(request(node, method, key + "?cas=0")[0], 400)
         self.assertEqual(request(node, "POST", "/v1/data", b'{"k": "a", "v": "2", "prev": "0"}')[0], 400)
         self.assertEqual(request(node, "POST", "/v1/data", b'{"k": "a", "v": "2"}', If_None_Match="*")[0], 412)
+        self.assertEqual(request(node, "DELETE", key, b'{"prevValue": "0"}')[0], 400)
         self.assertEqual(request(node, "GET", key), (200, tag))
         self.assertEqual(request(node, "DELETE", key, If_Match=tag)[0], 200)
         self.assertEqual(request(node, "GET", key)[0], 404)

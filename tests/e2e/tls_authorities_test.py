@@ -6,7 +6,7 @@ import subprocess
 import time
 
 from certificates import DAY, CertificateTest
-from e2e import BUILD, skips
+from e2e import BUILD, skips, wait_until
 
 CLIENT = {"names": "URI:caucus:client", "usage": "clientAuth"}
 
@@ -81,6 +81,19 @@ class Authorities(CertificateTest):
         self.assertEqual(link.sock.recv(1), b"")
         one.logged("'CN=stolen' or its authority is revoked", 60)
         self.assertEqual([self.status_over(self.connect(one, x)) for x in ("stolen", "node", "other")], [403, 200, 200])
+
+        self.install(two, trusted=["ca", "revoked"])  # It obeys the list that names it, too.
+        two.logged("is revoked: make a new one", 60)
+        self.assertEqual(self.status_over(self.connect(two, "stolen")), 403)
+
+        lines = (self.directory / "revoked.pem").read_text().splitlines(keepends=True)
+        flipped = lines[-3][:-2] + ("A" if lines[-3][-2] != "A" else "B") + "\n"
+        for damaged in ([*lines[:-3], flipped, *lines[-2:]], ["  " + x for x in lines], lines[1:], lines[:-1]):
+            refusals = one.log.read_text().count("can't be used")
+            (self.directory / "damaged.pem").write_text("".join(damaged))
+            self.install(one, trusted=["ca", "damaged"])
+            wait_until("a refusal", lambda: one.log.read_text().count("can't be used") > refusals, 60)
+            self.assertEqual(self.status_over(self.connect(one, "stolen")), 403)
 
 
 if __name__ == "__main__":

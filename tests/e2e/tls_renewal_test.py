@@ -60,6 +60,21 @@ class Renewal(CertificateTest):
         self.install(node, "early")
         self.await_shown(node, "early")
 
+    def test_no_node_may_stop_while_only_some_have_the_new_authority(self):
+        self.authority("new")
+        self.certify("renewed", "new")
+        one, two, _ = self.start(3, "node").nodes
+        self.await_advice(one, True, "yes")
+        for node in (one, two):
+            self.install(node, "renewed", ["new"])
+        self.await_advice(one, False, "couldn't connect to node 3 again")
+        with subprocess.Popen([BUILD / "bin/caucus", "may-i-stop", "--wait", "--nodes", one.peer],
+                              stderr=subprocess.PIPE, text=True) as without_certificate:
+            lines = [without_certificate.stderr.readline() for _ in range(2)]
+            without_certificate.kill()
+        self.assertEqual(lines[0], lines[1])  # It goes on waiting.
+        self.assertIn("only encrypted connections", lines[0])
+
     def replace_under_load(self, steps):
         """Each step is done on one node after the other."""
         self.authority("new")

@@ -57,6 +57,9 @@ public:
     const auto value = headers_[{name.data(), name.size()}];
     return {value.data(), value.size()};
   }
+  [[nodiscard]] size_t count_headers(std::string_view name) const override {
+    return headers_.count({name.data(), name.size()});
+  }
   void answer(response x) override {
     if (!is_answered_.exchange(true) && !is_over_)
       post([x = std::move(x)](connection& to) { to.send(x); });

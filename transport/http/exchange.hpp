@@ -17,6 +17,10 @@ public:
   [[nodiscard]] virtual const request& asked() const noexcept = 0;
   /// What the client has sent under this name, in any case; empty if nothing.
   [[nodiscard]] virtual std::string_view header(std::string_view name) const = 0;
+  /// How often the client has sent this header, perhaps without a value.
+  [[nodiscard]] virtual size_t count_headers(std::string_view name) const {
+    return header(name).empty() ? 0 : 1;
+  }
   virtual void answer(response x) = 0;
 
   /// Before the first `write`: the stream's status, type and headers, if they aren't those of a

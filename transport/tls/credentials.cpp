@@ -60,6 +60,8 @@ certificate_state credentials::state(time_point now) const {
     told.expiry_warning = "tls-cert " + files_.certificate + " or its authority "
                           + (told.has_expired ? "expired on " : "expires on ") + date_of(end)
                           + ": renew it; no restart is needed";
+  if (current_->is_revoked() && told.files_problem.empty())
+    told.files_problem = "tls-cert " + files_.certificate + " is revoked: make a new one";
   return told;
 }
 
@@ -78,7 +80,7 @@ void credentials::look(time_point now) {
   const auto there = look_at_files();
   const bool is_settled = there == seen_ || was_away;
   // What was refused may become usable by itself: a certificate that isn't valid yet, for example.
-  if (is_settled && (there != read_ || !state(now).files_problem.empty()))
+  if (is_settled && (there != read_ || was_refused_))
     read(there);
   seen_ = there;
   warn_of_end(now);
@@ -103,12 +105,13 @@ credentials::traces credentials::look_at_files() const {
 
 void credentials::read(const traces& now) {
   const bool has_changed = std::exchange(read_, now) != now;
-  const auto made = identity::read(files_);
+  const auto made = identity::read(files_, current().get());
   const auto fits = made ? (*made)->check_replaces(*current(), self_) : made.reason();
   const auto problem =
     fits ? ""
          : "the TLS files have changed and can't be used, the old ones stay in use: "
              + fits.reason().what;
+  was_refused_ = !fits;
   std::unique_lock guard{mutex_};
   const bool is_news = std::exchange(files_problem_, problem) != problem || has_changed;
   if (fits)
@@ -120,6 +123,8 @@ void credentials::read(const traces& now) {
     return;
   }
   warned_.reset();
+  if ((*made)->is_revoked())
+    warn(state().files_problem);
   report_({false, "the TLS files have changed and are in use; tls-cert " + files_.certificate
                     + " is valid until " + date_of((*made)->valid_until())});
   warn_of_readers();

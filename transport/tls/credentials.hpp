@@ -81,6 +81,7 @@ private:
   traces read_{}; ///< When they were read, well or not.
   std::optional<time_point> warned_;
   std::optional<expected_node> self_;
+  bool was_refused_ = false;
 };
 
 using credentials_ptr = std::shared_ptr<credentials>;

@@ -75,7 +75,7 @@ system_clock::time_point end_of(const trust& authorities, const chain& shown, co
 
 } // namespace
 
-result<identity_ptr> identity::read(const identity_files& from) {
+result<identity_ptr> identity::read(const identity_files& from, const identity* in_use) {
   for (const auto& [option, path] :
        {std::pair{"tls-cert", &from.certificate}, std::pair{"tls-key", &from.key},
         std::pair{"tls-ca", &from.authorities}})
@@ -91,6 +91,9 @@ result<identity_ptr> identity::read(const identity_files& from) {
   const auto authorities = pem_file::read("tls-ca", from.authorities);
   if (!authorities)
     return authorities.reason();
+  auto lists = authorities->revocation_lists();
+  if (!lists)
+    return lists.reason();
   const auto all = certificate->certificates();
   const auto key = key_file->key();
   const auto trusted = authorities->certificates();
@@ -102,10 +105,10 @@ result<identity_ptr> identity::read(const identity_files& from) {
   if (own == nullptr)
     return unfit(key_file->name() + " isn't the key of " + certificate->name());
   const auto context = make_context();
-  auto lists = authorities->revocation_lists();
-  if (!lists)
-    return lists.reason();
   const auto judge = std::make_shared<const trust>(*trusted, *std::move(lists));
+  if (const auto& issuer = judge->issuer_of_unsound_list(); !issuer.empty())
+    return unfit(authorities->name() + " has a revocation list that its authority '" + issuer
+                 + "' hasn't signed: it is damaged, or of a former authority");
   SSL_CTX_set1_cert_store(context.get(), judge->store());
   if (auto taken = show(context.get(), own, *all, *key, certificate->name()); !taken)
     return taken.reason();
@@ -114,12 +117,15 @@ result<identity_ptr> identity::read(const identity_files& from) {
   for (const auto& x : *all)
     shown.certificates.push_back(share(x.get()));
   auto [code, used] = judge->verify(shown, system_clock::now()); // As others will.
-  if (code != X509_V_OK)
+  const bool is_revoked = code == X509_V_ERR_CERT_REVOKED && in_use != nullptr
+                          && X509_cmp(own, in_use->own_chain().leaf()) == 0;
+  if (code != X509_V_OK && !is_revoked)
     return unfit(certificate->name() + " " + describe_fault(code, own, from.authorities));
   const std::shared_ptr<identity> x{new identity};
   x->files_ = from;
   x->context_ = context;
   x->valid_until_ = end_of(*judge, shown, used);
+  x->is_revoked_ = is_revoked;
   x->authorities_ = judge;
   x->own_chain_ = std::make_shared<const chain>(std::move(used));
   return identity_ptr{x};
@@ -128,22 +134,26 @@ result<identity_ptr> identity::read(const identity_files& from) {
 result<void> identity::check_replaces(const identity& old,
                                       const std::optional<expected_node>& node) const {
   const auto name = "tls-cert " + files_.certificate;
-  for (const int purpose : {X509_PURPOSE_SSL_CLIENT, X509_PURPOSE_SSL_SERVER}) {
-    const auto fault = [&](const identity& x) {
-      return x.authorities().verify(x.own_chain(), std::nullopt, purpose).code;
-    };
-    if ((node || purpose == X509_PURPOSE_SSL_CLIENT) && fault(old) == X509_V_OK
-        && fault(*this) != X509_V_OK)
-      return unfit(name + " "
-                   + describe_fault(fault(*this), own_chain().leaf(), files_.authorities));
-  }
   const peer_certificate before{old.own_chain().leaf(), name};
   const peer_certificate now{own_chain().leaf(), name};
-  if (!node)
-    return before.allows_client() ? now.allows_client() : result<void>{};
-  if (auto allowed = now.allows_node(node->id); !allowed && before.allows_node(node->id))
-    return allowed;
-  return before.allows_host(node->host) ? now.allows_host(node->host) : result<void>{};
+  const auto fits = [&node](const peer_certificate& x) {
+    return node ? x.allows_node(node->id) : x.allows_client();
+  };
+  if (fits(before) && !fits(now))
+    return fits(now);
+  if (node && before.allows_host(node->host) && !now.allows_host(node->host))
+    return now.allows_host(node->host);
+  for (const int purpose : {X509_PURPOSE_SSL_CLIENT, X509_PURPOSE_SSL_SERVER}) {
+    const auto lacks = [purpose](const identity& x) {
+      return x.authorities().verify(x.own_chain(), std::nullopt, purpose).code
+             == X509_V_ERR_INVALID_PURPOSE;
+    };
+    if ((node || purpose == X509_PURPOSE_SSL_CLIENT) && !lacks(old) && lacks(*this))
+      return unfit(
+        name + " "
+        + describe_fault(X509_V_ERR_INVALID_PURPOSE, own_chain().leaf(), files_.authorities));
+  }
+  return {};
 }
 
 } // namespace caucus::tls

@@ -38,7 +38,8 @@ using identity_ptr = std::shared_ptr<const identity>;
 class identity {
 public:
   /// The error names the option, the file and what is wrong with it.
-  static result<identity_ptr> read(const identity_files& from);
+  /// The certificate of `in_use` may be revoked: the list that says so counts for others, too.
+  static result<identity_ptr> read(const identity_files& from, const identity* in_use = nullptr);
 
   [[nodiscard]] const identity_files& files() const noexcept { return files_; }
   [[nodiscard]] ssl_ctx_st* context() const noexcept { return context_.get(); }
@@ -47,6 +48,7 @@ public:
     return valid_until_;
   }
 
+  [[nodiscard]] bool is_revoked() const noexcept { return is_revoked_; }
   [[nodiscard]] const trust& authorities() const noexcept { return *authorities_; }
   [[nodiscard]] const chain& own_chain() const noexcept { return *own_chain_; }
 
@@ -69,6 +71,7 @@ private:
   identity_files files_;
   std::shared_ptr<ssl_ctx_st> context_;
   std::chrono::system_clock::time_point valid_until_;
+  bool is_revoked_ = false;
   std::shared_ptr<const trust> authorities_;
   std::shared_ptr<const chain> own_chain_;
   mutable identity_ptr successor_;

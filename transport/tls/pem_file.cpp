@@ -16,6 +16,7 @@ namespace {
 constexpr uintmax_t file_bytes_max = uintmax_t{1} << 20;
 constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
 constexpr std::string_view begin_mark = "-----BEGIN ";
+constexpr std::string_view list_mark = "X509 CRL-----"; ///< In a list's first and last line.
 
 /// Without it OpenSSL would ask on the terminal.
 int note_passphrase(char* /*into*/, int /*size*/, int /*is_new*/, void* was_asked) {
@@ -92,9 +93,17 @@ result<std::vector<crl_ptr>> pem_file::revocation_lists() const {
     all.push_back(std::move(x));
   const bool is_whole = is_end_of_blocks(ERR_peek_last_error());
   const auto why = take_openssl_error();
-  if (!is_whole)
+  // OpenSSL passes over what it doesn't take for a block, and so would revoke nobody.
+  size_t marks = 0;
+  for (auto at = text_.find(list_mark); at != text_.npos; at = text_.find(list_mark, at + 1))
+    ++marks;
+  if (text_.find('\0') != text_.npos)
     return error{errc::invalid_option,
-                 name_ + " has a damaged or unfinished revocation list (" + why + ")"};
+                 name_ + " has a binary part: convert that to PEM with openssl"};
+  if (marks != 2 * all.size() || (!is_whole && marks > 0))
+    return error{errc::invalid_option, name_
+                                         + " has a damaged, unfinished or indented revocation list"
+                                         + (is_whole ? "" : " (" + why + ")")};
   return all;
 }
 

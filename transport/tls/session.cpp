@@ -158,7 +158,7 @@ void session::follow_renewals() {
       continue;
     }
     const bool is_rotation =
-      authorities.verify(before->own_chain(), std::nullopt).code != X509_V_OK;
+      authorities.verify(before->own_chain(), std::nullopt).used.certificates.empty();
     const auto now = std::chrono::steady_clock::now();
     const auto end = code == X509_V_ERR_CERT_REVOKED ? now
                      : distrust_                     ? distrust_->first

@@ -52,6 +52,18 @@ trust::trust(const std::vector<x509_ptr>& authorities, std::vector<crl_ptr> revo
     if (!is_self_issued(x.get()) && !has_issuer_among(x.get(), authorities))
       X509_STORE_set_flags(store_.get(), X509_V_FLAG_PARTIAL_CHAIN);
   }
+  for (const auto& list : revocation_lists_) {
+    std::string named;
+    bool is_signed = false;
+    for (const auto& x : authorities)
+      if (X509_NAME_cmp(X509_get_subject_name(x.get()), X509_CRL_get_issuer(list.get())) == 0) {
+        named = subject_of(x.get());
+        is_signed = is_signed || X509_CRL_verify(list.get(), X509_get0_pubkey(x.get())) == 1;
+      }
+    if (!named.empty() && !is_signed)
+      unsound_issuer_ = named;
+  }
+  ERR_clear_error();
 }
 
 trust::verification trust::verify(const chain& shown, std::optional<time_point> at,
@@ -77,9 +89,8 @@ trust::verification trust::verify(const chain& shown, std::optional<time_point> 
     return {code == X509_V_OK ? X509_V_ERR_UNSPECIFIED : code, {}};
   }
   auto used = chain::of(X509_STORE_CTX_get0_chain(context.get()));
-  if (has_revoked(used))
-    return {X509_V_ERR_CERT_REVOKED, {}};
-  return {X509_V_OK, std::move(used)};
+  const auto code = has_revoked(used) ? X509_V_ERR_CERT_REVOKED : X509_V_OK;
+  return {code, std::move(used)};
 }
 
 bool trust::has_revoked(const chain& used) const {

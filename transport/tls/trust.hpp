@@ -29,9 +29,15 @@ public:
   [[nodiscard]] X509_STORE* store() const noexcept { return store_.get(); }
   [[nodiscard]] size_t revocation_lists() const noexcept { return revocation_lists_.size(); }
 
+  /// The issuer of a list that none of the trusted authorities of that name has signed; empty: all
+  /// lists are sound, or of intermediate authorities that aren't in the file.
+  [[nodiscard]] const std::string& issuer_of_unsound_list() const noexcept {
+    return unsound_issuer_;
+  }
+
   struct verification {
     int code = X509_V_OK; ///< OpenSSL's.
-    chain used;           ///< If it is `X509_V_OK`.
+    chain used;           ///< If it is `X509_V_OK` or `X509_V_ERR_CERT_REVOKED`.
   };
   /// Without `at`, periods of validity don't count. `purpose` is OpenSSL's; 0: any.
   [[nodiscard]] verification verify(const chain& shown, std::optional<time_point> at,
@@ -43,6 +49,7 @@ public:
 private:
   openssl_ptr<X509_STORE, X509_STORE_free> store_;
   std::vector<crl_ptr> revocation_lists_;
+  std::string unsound_issuer_;
 };
 
 } // namespace caucus::tls

@@ -43,21 +43,25 @@ int run_why(const cluster_line& x) {
 int run_may_stop(const cluster_line& x) {
   if (x.node == 0 && (x.nodes.empty() || x.nodes.find(',') != x.nodes.npos))
     throw failure{2, "NODE is required, unless --nodes is the address of that node alone"};
-  std::string printed;
-  for (int failures = 0;; std::this_thread::sleep_for(std::chrono::seconds{1})) {
+  constexpr int rounds_per_line = 10;
+  for (int round = 0, failures = 0;; ++round) {
     const auto told = ask_may_stop(x);
-    failures = told ? 0 : failures + 1;
-    if (failures >= (x.waits ? failures_max : 1))
+    // A node that refuses a certificate, or shows a wrong one, may still vote.
+    const bool is_running = told || told.reason().code == caucus::errc::identity_mismatch;
+    failures = is_running ? 0 : failures + 1;
+    if (!told && (!x.waits || failures == failures_max))
       throw failure{3, (x.node == 0 ? "the node" : "node " + std::to_string(x.node))
                          + " doesn't say: " + told.reason().what};
-    if (!told)
-      continue;
-    const auto line =
-      x.as_json ? printable_json(told->text) : printable(text_of(told->fields, "why"));
-    if (std::exchange(printed, line) != line)
-      std::cout << line << std::endl;
-    if (const bool may_stop = truth_of(told->fields, "may_stop"); may_stop || !x.waits)
+    const bool may_stop = told && truth_of(told->fields, "may_stop");
+    if (told && (may_stop || round % rounds_per_line == 0))
+      std::cout << (x.as_json ? printable_json(told->text)
+                              : printable(text_of(told->fields, "why")))
+                << std::endl;
+    else if (round % rounds_per_line == 0)
+      std::cerr << "caucus: " << printable(told.reason().what) << '\n';
+    if (may_stop || !x.waits)
       return may_stop ? 0 : 1;
+    std::this_thread::sleep_for(std::chrono::seconds{1});
   }
 }
 

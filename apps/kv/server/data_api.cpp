@@ -81,6 +81,8 @@ bool data_api::serve(const exchange_ptr& x) const {
                .headers = {{"Allow", has_key ? "GET, HEAD, PUT, DELETE" : "POST"}}});
   } else if (!is_raw || !wanted) {
     refuse(x, 400, (is_raw ? wanted.reason() : is_raw.reason()).what);
+  } else if (how == "DELETE" && !asked.body.empty()) {
+    refuse(x, 400, "DELETE takes no body; for a condition, use If-Match");
   } else if (how == "POST") {
     post(x, *wanted);
   } else if (how == "PUT") {

@@ -92,16 +92,24 @@ std::string foreign_options::take_data_directory(const std::string& name) {
 void foreign_options::take_times(caucus::node_options& into, const CLI::App& app) {
   const auto take = [&](std::string_view name, std::string_view own_name, uint64_t unit_ms) {
     auto* given = find(name);
-    const auto ms =
-      given != nullptr ? serving::parse_whole_number<uint64_t>(given->value) : std::nullopt;
-    if (!ms || app.count("--" + std::string{own_name}) > 0)
+    if (given == nullptr)
       return;
+    const auto own = "--" + std::string{own_name};
+    const auto ms = serving::parse_whole_number<uint64_t>(given->value);
+    if (!ms || app.count(own) > 0) {
+      given->why_ignored = ms ? own + " is given" : "expected a number of milliseconds";
+      return;
+    }
     auto changed = into;
     // A heartbeat between two ticks comes at the earlier one.
-    given->is_taken = caucus::set_option(changed, own_name, std::to_string(*ms / unit_ms))
-                      && caucus::validate(changed);
-    if (given->is_taken)
+    auto done = caucus::set_option(changed, own_name, std::to_string(*ms / unit_ms));
+    if (done)
+      done = caucus::validate(changed);
+    given->is_taken = done.ok();
+    if (done)
       into = std::move(changed);
+    else
+      given->why_ignored = done.reason().what;
   };
   take("--heartbeat", "heartbeat-ticks", into.tick_ms);
   take("--api-timeout", "proposal-timeout-ms", 1);
@@ -116,10 +124,10 @@ std::vector<std::string> foreign_options::warnings() const {
   for (const auto& x : options_) {
     const bool is_path = std::any_of(path_options.begin(), path_options.end(),
                                      [&](const path_option& y) { return y.name == x.name; });
+    const auto why = is_path && !x.value.empty() ? "--data says where the data are" : x.why_ignored;
     if (!x.is_taken)
       all.push_back(x.written
-                    + (is_path && !x.value.empty() ? " is ignored: --data says where the data are"
-                                                   : " means nothing here and is ignored"));
+                    + (why.empty() ? " means nothing here and is ignored" : " is ignored: " + why));
   }
   return all;
 }

@@ -29,6 +29,7 @@ private:
     std::string name;
     std::string value;
     bool is_taken = false;
+    std::string why_ignored{}; ///< Empty: the option means nothing here.
   };
 
   /// The last one of that name with a value; null if there is none.

@@ -45,20 +45,20 @@ caucus::result<precondition> precondition::read(const caucus::http::exchange& fr
   const auto& method = from.asked().method;
   if (method != "GET" && method != "HEAD")
     for (const std::string name : {"If-Unmodified-Since", "Content-Range", "If"})
-      if (!from.header(name).empty())
+      if (from.count_headers(name) > 0)
         return caucus::error{caucus::errc::invalid_argument,
                              name
                                + " isn't supported; for conditions, use If-Match or If-None-Match"};
   precondition x;
   for (auto [name, into] :
        {std::pair{"If-Match", &x.match_}, std::pair{"If-None-Match", &x.none_match_}}) {
-    if (from.header(name).empty())
+    if (from.count_headers(name) == 0)
       continue;
     *into = tags::parse(from.header(name), into == &x.none_match_);
-    if (!*into)
-      return caucus::error{caucus::errc::invalid_argument,
-                           std::string{name}
-                             + R"(: expected * or an ETag with its quotes, such as "7")"};
+    if (!*into || from.header(name).empty() || from.count_headers(name) > 1)
+      return caucus::error{
+        caucus::errc::invalid_argument,
+        std::string{name} + R"(: expected once, with * or an ETag with its quotes, such as "7")"};
   }
   return x;
 }

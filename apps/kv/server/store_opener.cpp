@@ -5,6 +5,8 @@
 
 #include <caucus/reading.hpp>
 
+#include <iostream>
+
 namespace kv {
 
 namespace {
@@ -27,16 +29,19 @@ caf::behavior store_opener::make_behavior() {
 
 void store_opener::on_tick() {
   const bool has_level = with_->node.feature_level() >= caucus::feature_level::store_rules;
-  if (!has_opened_ || (!has_rules_ && has_level))
-    read_store();
+  const bool is_leaderless = with_->news->is_leaderless();
+  if (!is_leaderless && (!has_opened_ || (!has_rules_ && has_level)))
+    read_fresh();
+  else if (!has_opened_ || !with_->news->has_rules_2()) // Another node may have the level first.
+    read_stale();
   if (has_opened_)
     return follow_membership();
   const auto now = client_gate::clock::now();
   with_->gate->refuse_waiting(now - with_->request_timeout, catching_up);
 }
 
-void store_opener::read_store() {
-  if (!with_->news->is_leaderless() && !std::exchange(is_reading_, true))
+void store_opener::read_fresh() {
+  if (!std::exchange(is_reading_, true))
     request(with_->store, caf::infinite, about_atom_v)
       .then(
         [this](const store_about& about) {
@@ -44,7 +49,10 @@ void store_opener::read_store() {
           on_fresh(about);
         },
         [this](const caf::error&) { is_reading_ = false; });
-  if (with_->news->is_leaderless() && !has_opened_ && !std::exchange(is_reading_stale_, true))
+}
+
+void store_opener::read_stale() {
+  if (!std::exchange(is_reading_stale_, true))
     request(own_, caf::infinite, about_atom_v)
       .then(
         [this](const store_about& about) {
@@ -81,12 +89,13 @@ void store_opener::on_fresh(const store_about& about) {
 /// Without a leader, a node that has had the state serves what it has.
 void store_opener::on_stale(const store_about& about) {
   const bool has_state = about.revision > 1 || about.addresses.contains(with_->node.id().value());
-  const bool awaits_rules =
-    about.has_rules_2() && about.identity.founding != with_->node.origin().founding;
+  const auto origin = with_->node.origin();
+  const bool awaits_rules = origin.is_restored && about.identity.founding != origin.founding;
   if (has_state && !awaits_rules && with_->news->is_member())
     open(about);
   else
-    with_->gate->refuse_waiting(client_gate::clock::now(), no_leader);
+    with_->gate->refuse_waiting(client_gate::clock::now(),
+                                with_->news->is_member() ? no_leader : not_serving);
 }
 
 void store_opener::adopt() {
@@ -100,7 +109,7 @@ void store_opener::adopt() {
     .then(
       [this] {
         is_adopting_ = false;
-        read_store();
+        read_fresh();
       },
       [this](const caf::error&) { is_adopting_ = false; });
 }
@@ -110,6 +119,10 @@ void store_opener::open(const store_about& about) {
     with_->news->hear(about.identity);
   if (std::exchange(has_opened_, true))
     return;
+  if (!about.has_rules_2() && with_->node.origin().is_restored)
+    std::cerr << "caucus-kv: this store was restored, and may repeat revisions until all its nodes "
+                 "run this release and are connected"
+              << std::endl;
   with_->node.set_not_ready({});
   with_->gate->open();
 }

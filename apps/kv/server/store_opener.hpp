@@ -35,7 +35,8 @@ public:
 
 private:
   void on_tick();
-  void read_store();
+  void read_fresh();
+  void read_stale();
   void on_fresh(const store_about& about);
   void on_stale(const store_about& about);
   void adopt();

@@ -11,6 +11,8 @@ namespace {
 constexpr int64_t revisions_per_ms_max = 1000;
 /// What a restore adds at least, in case that the clock is behind the backup's.
 constexpr int64_t skipped_min = 1'000'000;
+/// 2026-12-01. No store has skipped revisions before, so this stands for a backup of unknown age.
+constexpr int64_t first_skip_ms = 1'796'083'200'000;
 
 /// Of what only the history has.
 uint64_t bytes_of(const change& x) {
@@ -179,12 +181,11 @@ fault key_space::compact(int64_t revision) {
   return fault::none;
 }
 
-void key_space::skip_revisions(int64_t time_ms) {
+void key_space::skip_revisions(int64_t time_ms, bool may_have_changed) {
   const auto newest = history_.find(revision_);
-  // A store that has never had a key tells no time. Its backup is taken for a year old.
-  constexpr int64_t year_ms = int64_t{366} * 24 * 3600 * 1000;
-  const auto passed_ms = newest == history_.end() ? year_ms : time_ms - newest->second.time_ms;
-  revision_ += std::max(passed_ms * revisions_per_ms_max, skipped_min);
+  const auto since_ms =
+    may_have_changed || newest == history_.end() ? first_skip_ms : newest->second.time_ms;
+  revision_ += std::max((time_ms - since_ms) * revisions_per_ms_max, skipped_min);
   compacted_ = revision_;
   history_.clear();
   recently_forgotten_.clear();

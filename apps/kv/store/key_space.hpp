@@ -86,7 +86,8 @@ public:
 
   /// Goes on above all revisions that another store with the same past can have reached by now, and
   /// compacts all before. For a store that was restored.
-  void skip_revisions(int64_t time_ms);
+  /// `may_have_changed`: since then, so that its last change doesn't tell the backup's age.
+  void skip_revisions(int64_t time_ms, bool may_have_changed);
 
   /// What had been replaced or deleted by that revision can't be read any more. `forget` frees it.
   fault compact(int64_t revision);

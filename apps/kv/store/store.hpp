@@ -37,7 +37,8 @@ public:
     leases_.advance(now);
     leases_.start_clock(std::max<int64_t>(election_ms, 1));
   }
-  void skip_revisions(const moment& now) { keys_.skip_revisions(now.ms); }
+  /// By version 1 of the rules, a restored store serves before it has skipped.
+  void skip_revisions(const moment& now) { keys_.skip_revisions(now.ms, !has_rules_2()); }
 
   // These are refused if the records in their answers might have more than `answer_max` bytes.
   [[nodiscard]] range_answer range(const range_query& query,

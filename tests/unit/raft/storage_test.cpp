@@ -68,6 +68,18 @@ TEST_SUITE("raft/core: storage") {
     x.check_at_end();
   }
 
+  TEST_CASE("E-05 a follower whose disk is full doesn't ask again for the entries that it drops") {
+    lone_core x{{.term = 1, .log = make_log({1})}};
+    x.step(storage{false});
+    CHECK(x.receive(2, append(1, at(1, 1), {make_entry(2, 1)})).messages.empty());
+    CHECK(x.receive(2, append(1, at(2, 1), {make_entry(3, 1)})).messages.empty());
+    // The leader asks without entries after each heartbeat, and learns where the log ends.
+    const auto replies = sent<append_reply>(x.receive(2, append(1, at(3, 1), {})));
+    REQUIRE(replies.size() == 1);
+    CHECK_FALSE(replies[0].second.accepted);
+    CHECK(replies[0].second.hint == at(1, 1));
+  }
+
   TEST_CASE("E-05 nobody without room campaigns: by its timer, as a transfer's target, or asked") {
     core_options options;
     lone_core x{{.term = 1, .options = options}};
