@@ -152,8 +152,10 @@ void core::on(const peer_unreachable& x) {
 
 void core::on(const peer_reachable& x) {
   if (auto* leading = as<leader_role>())
-    if (auto* peer = leading->peers.find(x.peer))
+    if (auto* peer = leading->peers.find(x.peer); peer != nullptr && peer->is_unreachable) {
       peer->is_unreachable = false; // Awake until it is heard, which the leader slept without.
+      peer->is_heard_awake = false; // It may have come back with an empty disk.
+    }
 }
 
 void core::enter_term(term_t term) {

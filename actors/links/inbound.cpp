@@ -18,6 +18,9 @@ constexpr uint64_t crowded_part = 16;
 /// Then a group that has so many before it gets no more of what is said again anyway.
 constexpr uint32_t unlooked_max = 2;
 
+/// Stands for an earlier directory of this node that no peer remembers.
+constexpr directory_id forgotten_directory{~uint64_t{0}};
+
 /// What it takes of memory, about: of a heartbeat nearly all is what is around it.
 uint64_t cost(const raft::message& body) {
   uint64_t bytes = sizeof(raft::message);
@@ -95,6 +98,10 @@ void inbound::hear_of_past(const transport::node_identity& from) {
   if (!node_.past->is_news(before) || !node_.past->why_disowned().empty()
       || (node_.past->has_founded() && node_.gate->speaks() >= feature_level::founding))
     return;
+  replace_directory(before);
+}
+
+void inbound::replace_directory(directory_id before) {
   // Durable before any peer lets us in as the replacement: by then it knows this directory only.
   caf::anon_send(node_.wal, wal_pin_peer{{node_.options.id, before}, {}, [this, before] {
                                            if (!node_.past->is_news(before))
@@ -116,7 +123,13 @@ void inbound::agree(const transport::node_identity& with) {
   if (node_.gate->speaks() >= feature_level::founding && !node_.options.join
       && !node_.past->has_founded())
     node_.past->begin_listening();
-  if (knows_no_other && node_.past->agree(with.node))
+  if (!knows_no_other || !node_.past->agree(with.node))
+    return;
+  // With --join-at, an empty node asks its peers only if it has got an id that was in use. That
+  // none of them remembers it proves nothing: those that did may have lost their disks, too.
+  if (!node_.options.join_at.empty() && !node_.past->has_founded())
+    replace_directory(forgotten_directory);
+  else
     become_first();
 }
 

@@ -60,6 +60,7 @@ private:
   void hear_of_past(const transport::node_identity& from);
   void agree(const transport::node_identity& with);
   void become_first();
+  void replace_directory(directory_id before);
   void tell_groups();
   [[nodiscard]] bool has_other_catalog(const transport::node_identity& peer) const;
   /// Whether the peer proves that this node has founded a second cluster.

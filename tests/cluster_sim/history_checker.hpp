@@ -1,10 +1,12 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <set>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 namespace caucus::cluster_sim {
 
@@ -34,14 +36,11 @@ public:
 
   void on_acknowledged(const command& x, const std::string& words) {
     auto& known = histories_[{x.group, x.incarnation}];
-    // A node with an old copy of the catalog makes new handles with the number before a recovery.
-    for (auto later = histories_.upper_bound({x.group, x.incarnation});
-         !agree(known, words) && later != histories_.end() && later->first.first == x.group;
-         ++later)
-      if (!x.was_deleted_before && !later->second.longest.empty() && agree(later->second, words))
-        return on_acknowledged({x.group, later->first.second, x.word}, words);
+    // A new handle may have the number from before a recovery, and get its first answer after it.
     if (x.was_deleted_before)
       fail(x, "acknowledges a command after its deletion");
+    else if (!agree(known, words) && recovered_.contains(x.group))
+      return answers_of_later_.push_back({x, words});
     else if (!agree(known, words))
       fail(x, "has two histories: " + known.longest + " and " + words);
     else if (words.size() <= x.acknowledged_before)
@@ -59,6 +58,7 @@ public:
   void on_deleted(const std::string& group, uint64_t incarnation) {
     histories_[{group, incarnation}].is_deleted = true;
   }
+  void on_recovery_requested(const std::string& group) { recovered_.insert(group); }
   /// The new incarnation has to begin with what was acknowledged before its backup was made.
   void on_restored(const std::string& group, uint64_t incarnation, const std::string& words) {
     auto& known = histories_[{group, incarnation}];
@@ -78,7 +78,12 @@ public:
     if (!problem_.empty())
       throw violation{problem_};
   }
-  void check_refusals() const {
+  /// What can be judged only when all histories are known.
+  void check_at_end() const {
+    for (const auto& [x, words] : answers_of_later_)
+      if (!has_later_history(x, words))
+        throw violation{"group " + x.group + " has two histories: "
+                        + histories_.at({x.group, x.incarnation}).longest + " and " + words};
     for (const auto& [key, known] : histories_)
       for (const auto& word : known.refused)
         if (known.longest.find(word) != std::string::npos)
@@ -95,12 +100,20 @@ private:
   static bool agree(const history& known, const std::string& words) {
     return words.starts_with(known.longest) || known.longest.starts_with(words);
   }
+  [[nodiscard]] bool has_later_history(const command& x, const std::string& words) const {
+    return std::any_of(histories_.upper_bound({x.group, x.incarnation}),
+                       histories_.upper_bound({x.group, UINT64_MAX}), [&](const auto& later) {
+                         return !later.second.longest.empty() && agree(later.second, words);
+                       });
+  }
   void fail(const command& x, const std::string& what) {
     if (problem_.empty())
       problem_ = "group " + x.group + " " + what;
   }
 
   std::map<std::pair<std::string, uint64_t>, history> histories_;
+  std::set<std::string> recovered_;
+  std::vector<std::pair<command, std::string>> answers_of_later_;
   uint64_t commands_ = 0;
   uint64_t acknowledged_ = 0;
   std::string problem_;

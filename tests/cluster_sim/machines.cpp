@@ -85,6 +85,22 @@ void machines::set_disk_full(uint64_t key, bool is_full) {
   });
 }
 
+void machines::tell_catalogs() {
+  for (const auto key : running_) {
+    const auto gauge = node_of(key).context().own_board.find(std::string{directory_name});
+    const auto members = gauge ? gauge->members() : nullptr;
+    if (!members) {
+      tell(key, "has no catalog");
+      continue;
+    }
+    tell(key, "has the catalog: term " + std::to_string(gauge->term) + ", leader "
+                + std::to_string(gauge->leader) + ", committed " + std::to_string(gauge->committed)
+                + " of " + std::to_string(gauge->last) + ", voters "
+                + membership::founded_by(members->voters).members
+                + (gauge->is_newcomer ? ", no vote" : ""));
+  }
+}
+
 void machines::pass(std::chrono::milliseconds time) {
   network().redial();
   advance(time);

@@ -48,6 +48,8 @@ public:
   }
   /// The same as a line of the log, for whoever reads a failed run.
   void tell(uint64_t key, const std::string& what) { note(key, "SIMULATION " + what); }
+  /// Logs what each node knows of the catalog, whose own events aren't logged.
+  void tell_catalogs();
 
 private:
   void run_program(uint64_t key);

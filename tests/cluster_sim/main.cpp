@@ -21,7 +21,7 @@ std::string run_seed(uint64_t seed, tally& counts, bool shows_log) {
     found = why.what();
   }
   if (shows_log)
-    std::cout << one.log();
+    std::cout << one.final_log();
   return found;
 }
 

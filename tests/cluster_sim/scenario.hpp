@@ -15,7 +15,11 @@ public:
 
   /// Throws `violation`.
   void run();
-  [[nodiscard]] const std::string& log() const noexcept { return cluster_.log(); }
+  /// What the nodes have logged, and then the state of their catalogs.
+  const std::string& final_log() {
+    cluster_.tell_catalogs();
+    return cluster_.log();
+  }
 
 private:
   /// What the operator knows of a placed group.

@@ -39,7 +39,7 @@ void scenario::run() {
       break;
   }
   checker_.check();
-  checker_.check_refusals();
+  checker_.check_at_end();
   check_log();
   counts_["acknowledged commands"] += checker_.acknowledged();
 }

@@ -188,7 +188,10 @@ void scenario::repair_group(const std::string& name) {
         notes.backup = clients_.make_backup(key, name);
     return;
   }
-  const bool may_be = may_be_lost(notes);
+  // A recovered catalog counts a group as founded, also one that was only about to begin.
+  const bool may_be = may_be_lost(notes)
+                      || (was_catalog_recovered_ && record
+                          && checker_.history_of(name, record->incarnation()).empty());
   cluster_.tell(witness(), "finds " + name + " " + describe(record));
   if (!record && (notes.holders.empty() || may_be || was_catalog_recovered_))
     return static_cast<void>(groups_.erase(name)); // It never began, or its record was lost.
@@ -207,6 +210,7 @@ void scenario::revive_group(const std::string& name) {
   for (int i = 0; i < attempts; ++i) {
     if (notes.backup && random_.chance(50) && restore_group(name))
       return;
+    checker_.on_recovery_requested(name);
     const auto plan =
       cluster_.submit<cluster::recovery_plan>(witness(), cluster::recovery_request{name, true});
     cluster_.tell(witness(), "recovers " + name + ": " + describe(plan));

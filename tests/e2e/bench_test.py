@@ -24,7 +24,9 @@ class Bench(unittest.TestCase):
         self.data = pathlib.Path(where.name) / "data"
 
     def run_bench(self, *arguments, data=None):
-        return subprocess.run([str(PROGRAM), *arguments, "--data", str(data or self.data)],
+        # An election fails a measurement, and a busy machine mustn't cause one.
+        patient = [] if "failover" in arguments else ["--election-ticks", "50"]
+        return subprocess.run([str(PROGRAM), *arguments, *patient, "--data", str(data or self.data)],
                               capture_output=True, text=True, timeout=200, stdin=subprocess.DEVNULL)
 
     def test_each_point_is_one_object_and_verified(self):

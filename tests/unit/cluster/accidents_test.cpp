@@ -96,6 +96,34 @@ TEST_SUITE("cluster/accidents") {
     CHECK(catalog_of(4)->is_newcomer);
   }
 
+  TEST_CASE("wiped founders get no vote from one that has never met them") {
+    virtual_nodes x{{.nodes = 3, .has_directory = true}};
+    const auto catalog_of = [&](uint64_t id) {
+      return x.node_of(id).context().own_board.find(std::string{directory_name});
+    };
+    REQUIRE(x.init());
+    x.crash(1);
+    REQUIRE(x.run_until([&] { return catalog_of(2) && catalog_of(2)->committed > 0; }));
+    for (const uint64_t id : {2U, 3U}) {
+      x.crash(id);
+      x.disk(id).roll_back({});
+      x.change_directory_of(id);
+    }
+    REQUIRE(x.join(1, 1));
+    for (const uint64_t id : {2U, 3U}) {
+      x.advance(1s);
+      REQUIRE(x.join(id, 1));
+    }
+    for (int i = 0; i < 10; ++i) {
+      x.network().redial();
+      x.advance(1s);
+    }
+    for (const uint64_t id : {1U, 2U, 3U}) {
+      CHECK(catalog_of(id)->committed == 0);
+      CHECK(x.node_of(id).context().past->is_blank() == (id != 1));
+    }
+  }
+
   TEST_CASE("a group whose only replica was wiped is lost until it is deleted") {
     placed_cluster x{3};
     const auto group = x.begin(1, "tally/a", {3});
