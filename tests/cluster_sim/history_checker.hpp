@@ -37,10 +37,12 @@ public:
   void on_acknowledged(const command& x, const std::string& words) {
     auto& known = histories_[{x.group, x.incarnation}];
     // A new handle may have the number from before a recovery, and get its first answer after it.
+    if (!x.was_deleted_before && !agree(known, words) && recovered_.contains(x.group)) {
+      answers_of_later_.emplace_back(x, words);
+      return;
+    }
     if (x.was_deleted_before)
       fail(x, "acknowledges a command after its deletion");
-    else if (!agree(known, words) && recovered_.contains(x.group))
-      return answers_of_later_.push_back({x, words});
     else if (!agree(known, words))
       fail(x, "has two histories: " + known.longest + " and " + words);
     else if (words.size() <= x.acknowledged_before)
