@@ -137,17 +137,24 @@ void node_reporter::announce() {
   command({std::move(now)}, [this](const auto&) { is_announcing_ = false; });
 }
 
+void node_reporter::update_bans(const node_list& all) {
+  const auto gauge = context_.catalog_gauge();
+  const auto members = gauge ? gauge->members() : nullptr;
+  for (const auto id : all.removed) // Not before the node has had the chance to hear of it.
+    if (!(members && members->is_member(node_id{id})) && banned_.insert(id).second)
+      send(context_.node.supervisor, node_ban{node_id{id}});
+  // A recovered catalog may lack the removal, and wait for that node's replicas.
+  for (const auto& [id, record] : all.nodes)
+    if (context_.copy->status()->is_fresh() && banned_.erase(id) != 0)
+      send(context_.node.supervisor, node_ban{.peer = node_id{id}, .is_lifted = true});
+}
+
 void node_reporter::follow_nodes() {
   auto& node = context_.node;
   const auto all = context_.copy->all();
   const auto status = context_.copy->status();
-  if (banned_.size() != all->removed.size() && status->is_loaded) {
-    const auto gauge = context_.catalog_gauge();
-    const auto members = gauge ? gauge->members() : nullptr;
-    for (const auto id : all->removed) // Not before the node has had the chance to hear of it.
-      if (!(members && members->is_member(node_id{id})) && banned_.insert(id).second)
-        send(node.supervisor, node_ban{node_id{id}});
-  }
+  if (banned_ != all->removed && status->is_loaded)
+    update_bans(*all);
   if (!status->is_fresh() || all == logged_)
     return;
   const auto before = std::exchange(logged_, all);

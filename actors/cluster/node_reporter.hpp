@@ -20,6 +20,7 @@ private:
                                         const group_record* known) const;
   void advance_storage_version(const storage_record& recorded);
   void announce();
+  void update_bans(const node_list& all);
   void follow_nodes();
 
   std::set<std::string> kinds_;

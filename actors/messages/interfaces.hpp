@@ -259,9 +259,10 @@ struct node_find_unneeded {};
 struct node_let_in {
   node_id peer;
 };
-/// The cluster has removed this peer for good.
+/// The cluster has removed this peer for good, or a recovered catalog lists it again.
 struct node_ban {
   node_id peer;
+  bool is_lifted = false;
 };
 /// INTERNAL: former peers have had the time to dial this node.
 struct node_listened {};

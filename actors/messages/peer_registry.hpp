@@ -157,6 +157,10 @@ public:
     std::lock_guard guard{mutex_};
     banned_.insert(node);
   }
+  void lift_ban(node_id node) {
+    std::lock_guard guard{mutex_};
+    banned_.erase(node);
+  }
   [[nodiscard]] bool is_banned(node_id node) const {
     std::lock_guard guard{mutex_};
     return banned_.contains(node);

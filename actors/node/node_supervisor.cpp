@@ -63,6 +63,8 @@ node_actor::behavior_type node_supervisor::make_behavior() {
     },
     [this](const node_let_in& x) { node_->peers->let_in(x.peer); },
     [this](const node_ban& x) {
+      if (x.is_lifted)
+        return lift_ban(x.peer);
       node_->peers->ban(x.peer);
       begin_to_leave();
     },
@@ -117,6 +119,12 @@ void node_supervisor::learn(const node_members& x) {
   choose_level();
   if (!std::exchange(is_looking_, true))
     delayed_send(this, look_after, node_find_unneeded{});
+}
+
+void node_supervisor::lift_ban(node_id peer) {
+  node_->peers->lift_ban(peer);
+  for (const auto known = groups_; const auto& [id, group] : known) // For the peer's addresses.
+    learn(group);
 }
 
 bool node_supervisor::learn_place(node_id peer, const endpoint& address) {

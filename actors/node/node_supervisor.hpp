@@ -40,6 +40,7 @@ private:
   void listen();
   void on_death(const caf::down_msg& down);
   void learn(const node_members& x);
+  void lift_ban(node_id peer);
   /// @returns whether it is news.
   bool learn_place(node_id peer, const endpoint& address);
   void warn_of_address(node_id peer, const endpoint& now);
