@@ -119,7 +119,6 @@ void group_replica::announce_members() {
   auto core = how_.core.describe();
   members_ = core.members;
   was_demoted_ = was_demoted_ || !members_->is_voter(node_->options.id);
-  how_.awaits_catalog = how_.awaits_catalog && !members_->is_member(node_->options.id);
   gauge_->tell_members(members_);
   note_lack();
   const auto generation = how_.descriptor.generation;
@@ -176,6 +175,8 @@ void group_replica::settle(const raft::ready& todo) {
     else
       pending_.answer(refused.request, std::move(result));
   }
+  // Only now: the core may have refused them before it heard of the members.
+  how_.awaits_catalog = how_.awaits_catalog && !members_->is_member(node_->options.id);
   for (auto& handed_over : todo.transferred)
     pending_.answer(handed_over.request, {.kind = outcome_kind::committed,
                                           .term = soft_.term.value(),

@@ -272,6 +272,25 @@ TEST_SUITE("cluster/accidents") {
       CHECK(x.add(handles[i]) == i + 1);
   }
 
+  TEST_CASE("a command that comes just before a node founds its group may be tried again") {
+    placed_cluster x{3};
+    x.add(x.begin(1, "tally/a"));
+    x.at(1).spawn_replicated("own", make_writers_tally());
+    const auto group = x.must(x.at(1).group("own"));
+    const auto replica = x.node_of(1).context().routes.find(hash_group("own", 1));
+    const group_found found{.members = *x.node_of(1).context().board.find("tally/a")->members()};
+    std::optional<outcome> answer;
+    const auto send_both = [&](caf::event_based_actor* self, const group_actor& asked) {
+      self->request(asked, caf::infinite, open_session{}).then([&](const outcome& told) {
+        answer = told;
+      });
+      caf::anon_send(replica, found); // The replica takes it in the same turn.
+    };
+    x.system().spawn(send_both, group);
+    REQUIRE(x.run_until([&] { return answer.has_value(); }));
+    CHECK(answer->reason == errc::no_leader);
+  }
+
   TEST_CASE("a drain sends no replica to a full disk") {
     placed_cluster x{5, 1, [](node_options& with) {
                        with.spare_segments = 0;
