@@ -21,6 +21,11 @@ result<node_options> told_by(const std::vector<std::string>& options) {
   return x.node();
 }
 
+/// CAF 1.x has no sections in the form `[name]`.
+bool is_known_form(std::string_view text) {
+  return CAUCUS_CAF_VERSION < 1800 || !text.starts_with('[');
+}
+
 class config_file_fixture {
 public:
   config_file_fixture() { REQUIRE(::mkdtemp(directory_.data()) != nullptr); }
@@ -86,6 +91,10 @@ TEST_CASE_FIXTURE(config_file_fixture,
                                  "caucus = {\n  tick-ms=50\n  lease=true\n  pre-vote=false\n}\n"}) {
     CAPTURE(text);
     const auto options = told(text);
+    if (!is_known_form(text)) {
+      CHECK(refusal(text).find("line 1") != std::string::npos);
+      continue;
+    }
     REQUIRE_MESSAGE(options.ok(), options.reason().what);
     CHECK(options->tick_ms == 50);
     CHECK(options->lease);
@@ -106,6 +115,10 @@ TEST_CASE_FIXTURE(config_file_fixture, "the program's own sections count in each
   for (const auto* text : {"[shop]\ndoors=5", "shop { doors=5 }"}) {
     std::ofstream{file} << text;
     program_config x;
+    if (!is_known_form(text)) {
+      CHECK(x.parse({"--config-file=" + file}));
+      continue;
+    }
     REQUIRE_FALSE(x.parse({"--config-file=" + file}));
     CHECK(x.doors == 5);
     program_config y;
@@ -115,7 +128,10 @@ TEST_CASE_FIXTURE(config_file_fixture, "the program's own sections count in each
 }
 
 TEST_CASE_FIXTURE(config_file_fixture, "CAF's file is read as people save it") {
-  const std::string text = "data=\"here\" # mine\r\n\r\n[ caucus ]\r\n tick-ms = 50 ; fast\r\n";
+  const std::string text =
+    std::string{"data=\"here\" # mine\r\n\r\n"}
+    + (CAUCUS_CAF_VERSION < 1800 ? "[ caucus ]\r\n tick-ms = 50 ; fast\r\n"
+                                 : "caucus {\r\n tick-ms = 50 # fast\r\n}\r\n");
   std::string wide{"\xFF\xFE"};
   for (const char x : text)
     wide += {x, '\0'};
@@ -132,8 +148,13 @@ TEST_CASE_FIXTURE(config_file_fixture, "a mistake in CAF's file is named with it
           .starts_with("program.conf: line 2, column 8: this bracket isn't closed"));
   CHECK(
     refusal("data=\"x\"\ndata=\"y\"").starts_with("program.conf: line 2, column 1: 'data' stands"));
+  CHECK(refusal("\n=x").find("line 2") != std::string::npos);
+#if CAUCUS_CAF_VERSION < 1800 // Later, texts need no quotation marks.
   CHECK(refusal("\ndata=x").starts_with("program.conf: line 2: CAF can't read this"));
   CHECK(refusal("caucus {\n lease=truex }").starts_with("program.conf: line 2"));
+#else
+  CHECK(refusal("caucus {\n lease=truex }").starts_with("program.conf: "));
+#endif
   CHECK(told_by({"--config-file=" + directory_ + "/none"}).reason().what.find("none")
         != std::string::npos);
   CHECK(told_by({"--config-file=" + directory_}).reason().what.find("is it a file")
