@@ -172,7 +172,9 @@ result<shared_bytes> virtual_nodes::call_service(uint64_t at, std::string_view s
   if (plan_) { // In place of the node that has taken `caucus init`.
     const auto asked = caucus::cluster::read_entry_request(request.view());
     plan_->ids = {{asked->process, parse_endpoint(asked->address)->port}};
-    return shared_bytes::copy_of(to_bytes(caucus::cluster::entry_answer{.plan = *plan_}));
+    caucus::cluster::entry_answer answer;
+    answer.plan = *plan_;
+    return shared_bytes::copy_of(to_bytes(answer));
   }
   const auto answer = std::make_shared<std::optional<result<shared_bytes>>>();
   if (is_running(at)) {

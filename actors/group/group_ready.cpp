@@ -226,7 +226,7 @@ void group_replica::acknowledge_applied() {
 void group_replica::note_needs() {
   const bool has_waiting = !pending_.is_empty() || !queries_.is_empty() || unacknowledged_bytes_ > 0
                            || snapshots_.marking || snapshots_.schedule.is_wanted()
-                           || !asked_asleep_.empty();
+                           || !asked_asleep_.empty() || !held_.empty();
   const tick_roster::needs now{.core = how_.core.needs_ticks() && !fault_,
                                .leader = soft_.leader == node_id{} || is_leader_lost_,
                                .is_expected = has_waiting && !fault_};

@@ -254,11 +254,23 @@ std::optional<request_id> group_replica::admit(pending_proposals::proposal who) 
 }
 
 void group_replica::propose(raft::command body, pending_proposals::proposal who) {
-  if (holds_commands_ && !fault_)
-    return who.who.answer(refusal(errc::no_leader, "the catalog hasn't marked the new group yet"));
   input_bytes_ += body.payload.size();
-  if (auto request = admit(std::move(who)))
+  const auto request = admit(std::move(who));
+  if (request && holds_commands_)
+    held_.push_back({*request, std::move(body)});
+  else if (request)
     step(raft::propose{*request, std::move(body)});
+}
+
+/// Whoever has seen the first leader expects it to take commands, and the mark follows within
+/// moments. If it doesn't, the catalog may have no majority.
+void group_replica::refuse_held_if_late() {
+  held_ticks_ = held_.empty() ? 0 : held_ticks_ + 1;
+  if (held_ticks_ <= node_->options.election_ticks)
+    return;
+  for (const auto& held : std::exchange(held_, {}))
+    pending_.answer(held.request,
+                    refusal(errc::no_leader, "the catalog hasn't marked the new group yet"));
 }
 
 void group_replica::on_command(command& asked, caller who) {
@@ -351,6 +363,9 @@ void group_replica::look_for_room() {
 
 void group_replica::on_found(const group_found& x) {
   holds_commands_ = x.holds_commands;
+  if (!holds_commands_)
+    for (auto& held : std::exchange(held_, {}))
+      step(std::move(held));
   if (fault_ || !how_.core.is_empty_newcomer())
     return;
   if (!x.members.voters.empty()) { // FIFO puts it into the log before this replica's first vote.
@@ -390,6 +405,7 @@ void group_replica::on_tick(bool counts) {
     step(raft::campaign{}); // The others may not have opened the group at the last attempt.
   }
   refresh_now();
+  refuse_held_if_late();
   pending_.expire(waited_ns_);
   queries_.expire(waited_ns_);
   compare_clocks();

@@ -67,6 +67,7 @@ private:
   void on_received(group_received& batch);
   void look_for_room();
   void on_found(const group_found& x);
+  void refuse_held_if_late();
   void on_tick(bool counts);
   /// Asks a change of members; a leader that sleeps wakes first, for only then it can tell who is
   /// there.
@@ -214,6 +215,8 @@ private:
   tick_roster::place_ptr ticks_;
   tick_roster::needs told_needs_;
   std::vector<raft::input> asked_asleep_; ///< Changes of members, until the next tick.
+  std::vector<raft::propose> held_;       ///< While `holds_commands_`. They count for `admission`.
+  uint32_t held_ticks_ = 0;
   bool has_known_leader_ = false;
   bool is_leader_lost_ = false; ///< The link to it is, and it wasn't heard since.
   bool is_retiring_ = false;    ///< Its core was told to.

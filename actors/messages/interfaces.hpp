@@ -95,7 +95,7 @@ struct group_node_news {};
 struct group_found {
   membership::configuration members{};
   bool leads_first = false;
-  /// Until the next such message it refuses commands: the catalog hasn't marked the group yet.
+  /// Until the next such message commands wait: the catalog hasn't marked the group yet.
   bool holds_commands = false;
 };
 /// The catalog has the group on other nodes, and this one won't ask to be added.

@@ -291,6 +291,32 @@ TEST_SUITE("cluster/accidents") {
     CHECK(answer->reason == errc::no_leader);
   }
 
+  TEST_CASE("a command waits a moment for the catalog to mark its new group") {
+    placed_cluster x{3};
+    x.add(x.begin(1, "tally/a"));
+    for (uint64_t id = 1; id <= 3; ++id)
+      x.at(id).spawn_replicated("own", make_writers_tally());
+    x.pass(3s);
+    const auto replica = x.node_of(1).context().routes.find(hash_group("own", 1));
+    std::optional<outcome> answer;
+    const auto ask = [&](caf::event_based_actor* self, const group_actor& asked) {
+      self->request(asked, caf::infinite, open_session{}).then([&](const outcome& told) {
+        answer = told;
+      });
+    };
+    for (const bool is_marked_soon : {true, false}) {
+      answer.reset();
+      caf::anon_send(replica, group_found{.holds_commands = true});
+      x.system().spawn(ask, x.must(x.at(1).group("own")));
+      x.advance(100ms);
+      CHECK_FALSE(answer.has_value());
+      if (is_marked_soon)
+        caf::anon_send(replica, group_found{});
+      REQUIRE(x.run_until([&] { return answer.has_value(); }));
+      CHECK(answer->reason == (is_marked_soon ? errc::none : errc::no_leader));
+    }
+  }
+
   TEST_CASE("a drain sends no replica to a full disk") {
     placed_cluster x{5, 1, [](node_options& with) {
                        with.spare_segments = 0;
