@@ -7,9 +7,11 @@
 namespace caucus {
 
 void group_replica::read_clocks() {
-  const auto by_system = clock().now();
-  now_ = node_->now(by_system);
-  waited_ns_ = std::chrono::nanoseconds{by_system.time_since_epoch()}.count();
+  if (has_dispatchers_time_)
+    return;
+  const auto read = node_->read_clocks(clock().now());
+  now_ = read.now;
+  waited_ns_ = read.waited_ns;
 }
 
 /// Others' clocks show in the stamps of their entries, from which the log's time goes on here.

@@ -2,6 +2,7 @@
 
 #include "actors/group/group_replica.hpp"
 
+#include "actors/group/machine_host.hpp"
 #include "base/assert.hpp"
 
 namespace caucus {
@@ -66,11 +67,11 @@ void group_replica::execute(raft::ready& todo) {
     heed_notices(todo.persist->entries);
     if (soft_.role == raft::role::leader)
       how_.time->tell(how_.core.time());
-    send(node_->wal,
-         wal_append{group, *std::move(todo.persist), replica_actor{this}, std::move(installed)});
+    how_.outbox->append(
+      {group, *std::move(todo.persist), replica_actor{this}, std::move(installed)});
     make_snapshot_if_due();
   }
-  send_messages(todo);
+  how_.outbox->send(group, todo);
   for (auto& read : todo.reads)
     send(node_->reader, log_read_request{group, read, replica_actor{this}});
   for (auto& wanted : todo.snapshots_wanted)
@@ -96,12 +97,12 @@ void group_replica::heed_notices(const std::vector<raft::entry_ptr>& appended) {
     const bool is_old = x->id.index <= how_.core.describe().commit;
     if (is_old && node_->peers->is_connected(notice->node))
       continue;
-    send(node_->wal, wal_pin_peer{{notice->node, notice->directory}, {}, [node = node_, notice] {
-                                    if (node->peers->replace(notice->node, notice->directory))
-                                      node->links->disconnect(
-                                        notice->node, {errc::identity_mismatch,
+    tell_log(wal_pin_peer{{notice->node, notice->directory}, {}, [node = node_, notice] {
+                            if (node->peers->replace(notice->node, notice->directory))
+                              node->links->disconnect(notice->node,
+                                                      {errc::identity_mismatch,
                                                        "the peer has another data directory now"});
-                                  }});
+                          }});
   }
 }
 
@@ -175,7 +176,7 @@ void group_replica::settle(const raft::ready& todo) {
     else
       pending_.answer(refused.request, std::move(result));
   }
-  // Only now: the core may have refused them before it heard of the members.
+  // Only now: the core may have refused these requests before it heard of the members.
   how_.awaits_catalog = how_.awaits_catalog && !members_->is_member(node_->options.id);
   for (auto& handed_over : todo.transferred)
     pending_.answer(handed_over.request, {.kind = outcome_kind::committed,
@@ -191,25 +192,29 @@ void group_replica::settle(const raft::ready& todo) {
 }
 
 void group_replica::apply(std::vector<raft::entry_ptr> committed) {
-  auto work = std::make_shared<machine_work>();
+  machine_work work;
   for (auto& next : committed) {
     unacknowledged_bytes_ += next->cost();
     sessions_->heed(*next);
     if (auto asked = pending_.settle(next->id))
-      work->callers.push_back({next->id.index, std::move(asked->who), asked->asked_ns});
+      work.callers.push_back({next->id.index, std::move(asked->who), asked->asked_ns});
   }
   // The core limits what is under way to `apply_bytes_max`. Four acknowledgements in that many
   // bytes keep it going; one for every batch would wake this thread for nothing.
   if (unacknowledged_bytes_ >= node_->options.apply_bytes_max / 4) {
-    work->must_acknowledge = true;
+    work.must_acknowledge = true;
     unacknowledged_bytes_ = 0;
   }
   handed_out_ = committed.back()->id.index;
   gauge_->committed = handed_out_.value();
   gauge_->executed += committed.size();
   board().count_executed(committed.size());
-  work->entries = std::move(committed);
-  send(machine(), machine_apply{std::move(work)});
+  work.entries = std::move(committed);
+  const auto& to = machine();
+  if (host_->try_take(work))
+    how_.outbox->wake(*host_);
+  else
+    send(to, machine_apply{std::make_shared<machine_work>(std::move(work))});
 }
 
 /// A group sleeps only once its leader knows that all is executed, and what is executed may leave
@@ -250,21 +255,11 @@ void group_replica::mind_lost_peers() {
       on_peer_down(peer);
 }
 
-void group_replica::send_messages(raft::ready& todo) {
-  auto all = std::move(todo.messages);
-  all.reserve(all.size() + todo.heartbeats.size() + todo.heartbeat_replies.size());
-  for (const auto& x : todo.heartbeats)
-    all.push_back({x.to, raft::heartbeat{x.term, x.commit, x.context}});
-  for (const auto& x : todo.heartbeat_replies)
-    all.push_back({x.to, raft::heartbeat_reply{x.term, x.context, x.promise_ns}});
-  if (!all.empty())
-    send(node_->sender, transport_send{how_.descriptor.group, std::move(all)});
-}
-
 machine_actor& group_replica::machine() {
   if (!machine_) {
     machine_ =
       std::exchange(how_.spawn_machine, nullptr)(replica_actor{this}, how_.recovered_last.index);
+    host_ = dynamic_cast<machine_host*>(caf::actor_cast<caf::abstract_actor*>(machine_));
     monitor(machine_);
     if (const auto from = std::exchange(how_.loaded, std::nullopt))
       load_snapshot(*from);

@@ -59,7 +59,7 @@ replica_actor::behavior_type group_replica::make_behavior() {
     }
   });
   if (how_.is_new) // FIFO puts it into the log before this replica's first vote.
-    send(node_->wal, wal_describe{how_.descriptor});
+    tell_log(wal_describe{how_.descriptor});
   how_.descriptor.members = {}; // The core has them.
   announce_members();
   ticks_ = node_->ticks.enter(how_.descriptor.group, node_->options.id, replica_actor{this});
@@ -74,27 +74,23 @@ replica_actor::behavior_type group_replica::make_behavior() {
   });
   return {
     // First what comes most often: CAF tries one after the other.
-    [this](group_received& batch) { guarded([&] { on_received(batch); }); },
-    [this](const group_persisted& x) {
-      guarded([&] {
-        step(raft::persisted{x.upto});
-        snapshots_.persisted = x.upto;
-        forget_superseded();
-      });
-    },
-    [this](group_flush) {
-      is_armed_ = false;
-      guarded([&] { flush(); });
-    },
-    [this](group_tick x) {
-      const bool counts = ticks_->take_tick() || x.counts;
-      guarded([&] { on_tick(counts); });
-    },
     [this](command& asked) -> caf::result<outcome> {
       auto who = single_caller(asked.payload.size());
       guarded([&] { on_command(asked, std::move(who)); });
       return caf::delegated<outcome>{};
     },
+    [this](group_received& batch) {
+      guarded([&] {
+        for (auto& body : batch.messages)
+          on_received(batch.from, body);
+      });
+    },
+    [this](const group_persisted& x) { guarded([&] { on_persisted(x); }); },
+    [this](group_flush) {
+      is_armed_ = false;
+      guarded([&] { flush(); });
+    },
+    [this](group_tick x) { guarded([&] { on_tick(x); }); },
     [this](command_batch& asked) -> caf::result<std::vector<outcome>> {
       guarded([&] { on_command_batch(asked); });
       return caf::delegated<std::vector<outcome>>{};
@@ -201,7 +197,44 @@ replica_actor::behavior_type group_replica::make_behavior() {
   };
 }
 
+template <class F>
+bool group_replica::run_if_idle(const clock_reading& now, F&& work) {
+  if (!try_claim())
+    return false;
+  const bool may_run = is_quick();
+  if (may_run) {
+    now_ = now.now;
+    waited_ns_ = now.waited_ns;
+    has_dispatchers_time_ = true;
+    try {
+      guarded(work);
+    } catch (...) { // As the exception handler of `make_behavior` does for the mailbox.
+      send_exit(this, caf::make_error(caf::sec::runtime_error, describe_thrown()));
+    }
+    has_dispatchers_time_ = false;
+  }
+  release();
+  return may_run;
+}
+
+bool group_replica::try_handle(node_id from, std::span<transport::routed_message> messages,
+                               const clock_reading& now) {
+  return run_if_idle(now, [&] {
+    for (auto& message : messages)
+      on_received(from, message.body);
+  });
+}
+
+bool group_replica::try_handle(const group_persisted& x, const clock_reading& now) {
+  return run_if_idle(now, [&] { on_persisted(x); });
+}
+
+bool group_replica::try_handle(group_tick x, const clock_reading& now) {
+  return run_if_idle(now, [&] { on_tick(x); });
+}
+
 void group_replica::on_exit() {
+  how_.outbox->flush_log(); // Whoever hears of the end may ask the log what it has of the group.
   pending_.answer_all(refusal(errc::node_stopped));
   queries_.answer_all(refusal(errc::stopping));
   end_snapshot(refusal(errc::stopping));
@@ -220,6 +253,7 @@ void group_replica::on_exit() {
   how_.handle = nullptr;
   how_.spawn_machine = nullptr;
   machine_ = nullptr;
+  host_ = nullptr;
   listeners_.clear();
   events_.clear();
 }
@@ -262,8 +296,8 @@ void group_replica::propose(raft::command body, pending_proposals::proposal who)
     step(raft::propose{*request, std::move(body)});
 }
 
-/// Whoever has seen the first leader expects it to take commands, and the mark follows within
-/// moments. If it doesn't, the catalog may have no majority.
+/// Whoever has seen the first leader expects it to take commands, and the catalog records the
+/// group as founded within moments. If it doesn't, the catalog may have no majority.
 void group_replica::refuse_held_if_late() {
   held_ticks_ = held_.empty() ? 0 : held_ticks_ + 1;
   if (held_ticks_ <= node_->options.election_ticks)
@@ -308,27 +342,31 @@ void group_replica::on_command_batch(command_batch& asked) {
     on_command(asked.commands[i], std::move(callers[i]));
 }
 
-void group_replica::on_received(group_received& batch) {
-  if (batch.from == soft_.leader)
+void group_replica::on_received(node_id from, raft::message& body) {
+  if (from == soft_.leader)
     is_leader_lost_ = false;
-  search_.hear(batch.from);
-  for (auto& body : batch.messages) {
-    if (auto* append = std::get_if<raft::append_entries>(&body))
-      for (auto& entry : append->entries)
-        input_bytes_ += entry->cost();
-    bool is_change = false;
-    if (auto* proposal = std::get_if<raft::forward_proposal>(&body)) {
-      if (take_passed_on(batch.from, *proposal))
-        continue;
-      input_bytes_ += proposal->body.payload.size();
-      is_change = proposal->body.kind == raft::entry_kind::configuration;
-    }
-    raft::received in{batch.from, std::move(body)};
-    if (is_change)
-      ask_awake(std::move(in));
-    else
-      step(std::move(in));
+  search_.hear(from);
+  if (auto* append = std::get_if<raft::append_entries>(&body))
+    for (auto& entry : append->entries)
+      input_bytes_ += entry->cost();
+  bool is_change = false;
+  if (auto* proposal = std::get_if<raft::forward_proposal>(&body)) {
+    if (take_passed_on(from, *proposal))
+      return;
+    input_bytes_ += proposal->body.payload.size();
+    is_change = proposal->body.kind == raft::entry_kind::configuration;
   }
+  raft::received in{from, std::move(body)};
+  if (is_change)
+    ask_awake(std::move(in));
+  else
+    step(std::move(in));
+}
+
+void group_replica::on_persisted(const group_persisted& x) {
+  step(raft::persisted{x.upto});
+  snapshots_.persisted = x.upto;
+  forget_superseded();
 }
 
 void group_replica::on_peer_down(node_id peer) {
@@ -371,7 +409,7 @@ void group_replica::on_found(const group_found& x) {
   if (!x.members.voters.empty()) { // FIFO puts it into the log before this replica's first vote.
     auto described = how_.descriptor;
     described.members = x.members;
-    send(node_->wal, wal_describe{std::move(described), true});
+    tell_log(wal_describe{std::move(described), true});
   }
   step(raft::found_group{x.members});
   how_.leads_first = x.leads_first;
@@ -392,7 +430,8 @@ void group_replica::look_at_node() {
   note_stop();
 }
 
-void group_replica::on_tick(bool counts) {
+void group_replica::on_tick(group_tick x) {
+  const bool counts = ticks_->take_tick() || x.counts;
   look_for_room();
   if (how_.core.is_newcomer())
     step(raft::reached{node_->past->reached(), node_->past->may_found()});

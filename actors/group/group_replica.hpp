@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/group/group_events.hpp"
+#include "actors/group/group_outbox.hpp"
 #include "actors/group/leader_search.hpp"
 #include "actors/group/passed_handover.hpp"
 #include "actors/group/pending_proposals.hpp"
@@ -36,7 +37,8 @@ public:
     index_t damaged_end; ///< Of the newest that the log knows, if it is damaged; else 0.
     std::shared_ptr<admission> room;
     std::shared_ptr<group_time> time;
-    caf::strong_actor_ptr handle; ///< Whom outsiders know.
+    std::shared_ptr<group_outbox> outbox; ///< Of its worker.
+    caf::strong_actor_ptr handle;         ///< Whom outsiders know.
     std::function<machine_actor(const replica_actor&, index_t replay_until)> spawn_machine;
     const node_options* options =
       nullptr; ///< With the group's own settings; read at construction only.
@@ -59,16 +61,26 @@ public:
     return machine_ && soft_.leader != node_id{} && !snapshots_.is_making;
   }
 
+  // For the dispatcher: the replica handles the message on the calling thread if it is idle and
+  // quick. False: the message has to go through the mailbox. `now` was read after it had arrived.
+  bool try_handle(node_id from, std::span<transport::routed_message> messages,
+                  const clock_reading& now);
+  bool try_handle(const group_persisted& x, const clock_reading& now);
+  bool try_handle(group_tick x, const clock_reading& now);
+
 private:
   // Inputs (group_replica.cpp).
+  template <class F>
+  bool run_if_idle(const clock_reading& now, F&& work);
   void on_command(command& asked, caller who);
   void on_command_batch(command_batch& asked);
   [[nodiscard]] bool is_worth_compressing(size_t bytes) const;
-  void on_received(group_received& batch);
+  void on_received(node_id from, raft::message& body);
+  void on_persisted(const group_persisted& x);
   void look_for_room();
   void on_found(const group_found& x);
   void refuse_held_if_late();
-  void on_tick(bool counts);
+  void on_tick(group_tick x);
   /// Asks a change of members; a leader that sleeps wakes first, for only then it can tell who is
   /// there.
   void ask_awake(raft::input change);
@@ -175,7 +187,12 @@ private:
   void apply(std::vector<raft::entry_ptr> committed);
   void acknowledge_applied();
   void mind_lost_peers();
-  void send_messages(raft::ready& todo);
+  /// Sends the log a message that arrives behind this replica's earlier appends.
+  template <class Message>
+  void tell_log(Message what) {
+    how_.outbox->flush_log();
+    send(node_->wal, std::move(what));
+  }
   /// A peer's directory may have been replaced while this node was away.
   void heed_notices(const std::vector<raft::entry_ptr>& appended);
   void note_vote();
@@ -199,6 +216,7 @@ private:
   replica_snapshots snapshots_;
   std::shared_ptr<session_room> sessions_;
   machine_actor machine_;
+  machine_host* host_ = nullptr; ///< The actor behind `machine_`.
   std::set<leader_listener> listeners_;
   group_events events_;
   leader_changed published_;
@@ -215,13 +233,14 @@ private:
   tick_roster::place_ptr ticks_;
   tick_roster::needs told_needs_;
   std::vector<raft::input> asked_asleep_; ///< Changes of members, until the next tick.
-  std::vector<raft::propose> held_;       ///< While `holds_commands_`. They count for `admission`.
+  std::vector<raft::propose> held_; ///< While `holds_commands_`, for an election timeout at most.
   uint32_t held_ticks_ = 0;
   bool has_known_leader_ = false;
   bool is_leader_lost_ = false; ///< The link to it is, and it wasn't heard since.
   bool is_retiring_ = false;    ///< Its core was told to.
   std::optional<led_groups::standing> told_standing_;
   bool is_armed_ = false;
+  bool has_dispatchers_time_ = false; ///< While the dispatcher runs it: the clocks aren't read.
   bool holds_commands_ = false;
   bool was_demoted_ = false;         ///< So it isn't a founder, if it began as a newcomer.
   uint64_t log_bytes_when_full_ = 0; ///< What the node had appended by then; 0: there is room.

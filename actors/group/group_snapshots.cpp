@@ -137,7 +137,7 @@ void group_replica::on_snapshot_made(const group_snapshot_made& x) {
 }
 
 void group_replica::mark(kept_snapshot durable, const raft::snapshot_boundary& begins_after) {
-  send(node_->wal, wal_mark{how_.descriptor.group, {durable, begins_after}, replica_actor{this}});
+  tell_log(wal_mark{how_.descriptor.group, {durable, begins_after}, replica_actor{this}});
   durable.bytes = {};
   snapshots_.marking = std::move(durable);
   snapshots_.marking_cuts = begins_after.last.index;

@@ -41,17 +41,7 @@ machine_host::machine_host(caf::actor_config& cfg, spelling::run_queue* home, se
 machine_actor::behavior_type machine_host::make_behavior() {
   set_down_handler([this](caf::down_msg& down) { listeners_.remove(down.source); });
   return {
-    [this](machine_apply& batch) {
-      auto is_done = guarded([&] {
-        paced([&] { apply_all(*batch.work); });
-        tell_listeners();
-        if (batch.work->must_acknowledge)
-          send(how_.replica, group_applied{applied_});
-      });
-      if (!is_done)
-        for (auto& waiting : batch.work->callers)
-          waiting.who.answer(refusal(errc::node_stopped, "the state machine failed"));
-    },
+    [this](machine_apply& batch) { on_apply(*batch.work); },
     [this](machine_query& asked) {
       const at_work now{how_.place->is_at_work};
       if (!fault_)
@@ -83,6 +73,39 @@ machine_actor::behavior_type machine_host::make_behavior() {
     },
     [this](machine_stop) { quit(); },
   };
+}
+
+bool machine_host::try_take(machine_work& work) {
+  if (!try_claim())
+    return false;
+  taken_ = std::move(work);
+  return true;
+}
+
+caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, size_t messages) {
+  if (taken_) {
+    try {
+      on_apply(*taken_);
+    } catch (...) { // As CAF does with an exception of a handler.
+      send_exit(this, caf::make_error(caf::sec::runtime_error, describe_thrown()));
+    }
+    taken_.reset();
+    if (mailbox().try_block())
+      return awaiting_message;
+  }
+  return machine_actor::base::resume(host, messages);
+}
+
+void machine_host::on_apply(machine_work& batch) {
+  const bool is_done = guarded([&] {
+    paced([&] { apply_all(batch); });
+    tell_listeners();
+    if (batch.must_acknowledge)
+      send(how_.replica, group_applied{applied_});
+  });
+  if (!is_done)
+    for (auto& waiting : batch.callers)
+      waiting.who.answer(refusal(errc::node_stopped, "the state machine failed"));
 }
 
 template <class F>
@@ -129,10 +152,7 @@ void machine_host::on_exit() {
 }
 
 void machine_host::apply_all(machine_work& batch) {
-  // Declared outside the loop: at a throw, too, those who have their answer are woken.
-  std::optional<wake_bundle> wakes;
-  if (home())
-    wakes.emplace(system());
+  auto* wakes = worker::answered();
   const auto began = clock().now();
   outcome_counts::counts ended{};
   auto waiting = batch.callers.begin();
@@ -143,7 +163,7 @@ void machine_host::apply_all(machine_work& batch) {
     while (waiting != batch.callers.end() && waiting->index <= applied_) {
       if (waiting->index == applied_ && waiting->who.is_waiting()) {
         ++ended.at(static_cast<size_t>(outcome_counts::ending_of(result)));
-        waiting->who.answer(std::move(result), wakes ? &*wakes : nullptr);
+        waiting->who.answer(std::move(result), wakes);
       }
       ++waiting;
     }
@@ -235,11 +255,9 @@ outcome machine_host::execute(const raft::entry& next) {
 index_t machine_host::seen() const { return std::max(applied_, kept_.value_or(index_t{})); }
 
 void machine_host::answer_all(std::vector<question>& due) {
-  std::optional<wake_bundle> wakes;
-  if (home())
-    wakes.emplace(system());
+  auto* wakes = worker::answered();
   for (auto& x : due) {
-    x.who.answer(answer(x.payload), wakes ? &*wakes : nullptr);
+    x.who.answer(answer(x.payload), wakes);
     if (wakes)
       wakes->hand_over_if_late();
   }

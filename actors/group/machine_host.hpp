@@ -31,8 +31,14 @@ public:
   machine_actor::behavior_type make_behavior() override;
   const char* name() const override { return "machine"; }
   void on_exit() override;
+  resume_result resume(spelling::run_queue* host, size_t messages) override;
+
+  /// If the actor is idle, claims it and moves `work` into it, in place of a `machine_apply`. The
+  /// caller then has to `schedule` the actor.
+  [[nodiscard]] bool try_take(machine_work& work);
 
 private:
+  void on_apply(machine_work& batch);
   void apply_all(machine_work& batch);
   /// The whole batch at once: counting each command would cost more than many of them do.
   void measure(const machine_work& executed, caf::actor_clock::time_point began);
@@ -56,6 +62,7 @@ private:
   void paced(F&& work);
   void fail(error reason);
 
+  std::optional<machine_work> taken_; ///< Comes before the messages in the mailbox.
   setup how_;
   std::optional<index_t> kept_; ///< The machine's own state on disk holds everything up to here.
   raft::session_table sessions_;

@@ -1,6 +1,7 @@
 #include "actors/links/inbound.hpp"
 
 #include "actors/links/said_again.hpp"
+#include "actors/messages/delivery_cost.hpp"
 #include "actors/messages/disowning.hpp"
 #include "actors/workers/stand_in.hpp"
 
@@ -10,9 +11,6 @@ namespace caucus {
 
 namespace {
 
-/// Around each delivery: the mailbox's element, CAF's message, the credit.
-constexpr uint64_t delivery_bytes = 384;
-
 /// Beyond this part of the budget the workers are late: some 30,000 small deliveries.
 constexpr uint64_t crowded_part = 16;
 /// Then a group that has so many before it gets no more of what is said again anyway.
@@ -20,17 +18,6 @@ constexpr uint32_t unlooked_max = 2;
 
 /// Stands for an earlier directory of this node that no peer remembers.
 constexpr directory_id forgotten_directory{~uint64_t{0}};
-
-/// What it takes of memory, about: of a heartbeat nearly all is what is around it.
-uint64_t cost(const raft::message& body) {
-  uint64_t bytes = sizeof(raft::message);
-  if (auto* append = std::get_if<raft::append_entries>(&body))
-    for (auto& entry : append->entries)
-      bytes += entry->cost();
-  else if (auto* proposal = std::get_if<raft::forward_proposal>(&body))
-    bytes += proposal->body.payload.size();
-  return bytes;
-}
 
 /// Whether the peer has lost its directory and begun with the cluster's backup once more. It takes
 /// itself for a founder then, and never says that it is a replacement.
@@ -228,19 +215,36 @@ void inbound::on_frame_error(node_id peer) {
   node_.frame_errors.count(node_.peers->is_member(peer) ? peer : node_id{});
 }
 
-void inbound::on_messages(node_id from, std::vector<transport::routed_message> messages) {
+void inbound::on_messages(node_id from, message_list messages) {
   const stand_in for_idle_worker;
-  std::vector<raft::message> run;
-  for (size_t i = 0; i < messages.size(); ++i) {
-    run.push_back(std::move(messages[i].body));
-    if (i + 1 == messages.size() || messages[i + 1].group != messages[i].group)
-      deliver(from, messages[i].group, std::exchange(run, {}));
+  const auto is_call = [](const auto& x) { return x.group == calls_group; };
+  const bool is_late = is_crowded();
+  if (node_.dispatchers.size() == 1 && !is_late && std::ranges::none_of(messages, is_call)) {
+    dispatch(0, from, std::move(messages));
+    return;
   }
+  std::vector<message_list> by_worker(node_.dispatchers.size());
+  for (std::span rest{messages}; !rest.empty();) {
+    const auto run = first_run(rest);
+    rest = rest.subspan(run.size());
+    if (is_late || is_call(run.front()))
+      deliver_counted(from, {std::move_iterator{run.begin()}, std::move_iterator{run.end()}});
+    else
+      std::ranges::move(run, std::back_inserter(by_worker[node_.worker_of(run.front().group)]));
+  }
+  for (size_t worker = 0; worker < by_worker.size(); ++worker)
+    dispatch(worker, from, std::move(by_worker[worker]));
 }
 
-void inbound::deliver(node_id from, group_id group, std::vector<raft::message> messages) {
-  auto replica = node_.routes.find(group);
-  if (!replica && !(group == calls_group && node_.on_call)) {
+void inbound::dispatch(size_t worker, node_id from, message_list messages) {
+  if (auto credit = admit(messages, nullptr))
+    caf::anon_send(node_.dispatchers[worker],
+                   dispatch_received{from, std::move(messages), *std::move(credit)});
+}
+
+void inbound::deliver_counted(node_id from, message_list messages) {
+  const auto group = messages.front().group;
+  if (group == calls_group ? !node_.on_call : !node_.routes.find(group)) {
     drop(messages.size());
     return;
   }
@@ -248,22 +252,35 @@ void inbound::deliver(node_id from, group_id group, std::vector<raft::message> m
   // Peers that are faster than we would otherwise fill the mailboxes with heartbeats and votes,
   // which come too late to be of use and make the next ones later still.
   if (is_crowded() && waiting->load(std::memory_order_relaxed) >= unlooked_max)
-    drop(std::erase_if(messages, is_said_again));
-  if (messages.empty())
+    drop(std::erase_if(messages, [](const auto& x) { return is_said_again(x.body); }));
+  auto credit = admit(messages, waiting);
+  if (!credit)
     return;
-  uint64_t bytes = delivery_bytes;
-  for (auto& body : messages)
-    bytes += cost(body);
+  if (group == calls_group)
+    node_.on_call({from, take_bodies(messages), *std::move(credit)});
+  else
+    caf::anon_send(node_.dispatchers[node_.worker_of(group)],
+                   dispatch_received{from, std::move(messages), *std::move(credit)});
+}
+
+std::optional<std::shared_ptr<void>> inbound::admit(const message_list& messages,
+                                                    waiting_ptr waiting) {
+  if (messages.empty())
+    return std::nullopt;
+  const auto bytes = delivery_cost(messages);
   if (!node_.inbound->take(bytes)) {
     // Raft repairs what is lost; memory that is gone takes the process with it.
     drop(messages.size());
-    return;
+    return std::nullopt;
   }
-  group_received all{from, std::move(messages), credit_of(bytes, waiting)};
-  if (replica)
-    caf::anon_send(replica, std::move(all));
-  else
-    node_.on_call(std::move(all));
+  if (!waiting)
+    return credit_of(node_.inbound, bytes);
+  waiting->fetch_add(1, std::memory_order_relaxed);
+  return std::shared_ptr<void>{
+    nullptr, [budget = node_.inbound, bytes, waiting = std::move(waiting)](void*) {
+      budget->give_back(bytes);
+      waiting->fetch_sub(1, std::memory_order_relaxed);
+    }};
 }
 
 const inbound::waiting_ptr& inbound::waiting_of(group_id group) {
@@ -286,18 +303,6 @@ void inbound::drop(size_t messages) noexcept {
   node_.inbound_dropped.fetch_add(messages, std::memory_order_relaxed);
 }
 
-std::shared_ptr<void> inbound::credit_of(uint64_t bytes, waiting_ptr waiting) const {
-  waiting->fetch_add(1, std::memory_order_relaxed);
-  return {nullptr, [budget = node_.inbound, bytes, waiting = std::move(waiting)](void*) {
-            budget->give_back(bytes);
-            waiting->fetch_sub(1, std::memory_order_relaxed);
-          }};
-}
-
-std::shared_ptr<void> inbound::credit_of(uint64_t bytes) const {
-  return {nullptr, [budget = node_.inbound, bytes](void*) { budget->give_back(bytes); }};
-}
-
 void inbound::on_bulk(node_id from, transport::bulk_message message) {
   uint64_t bytes = 128;
   if (const auto* chunk = std::get_if<transport::snapshot_chunk>(&message.body))
@@ -309,7 +314,8 @@ void inbound::on_bulk(node_id from, transport::bulk_message message) {
     drop(1);
     return;
   }
-  caf::anon_send(node_.snapshots, snapshot_bulk{from, std::move(message), credit_of(bytes)});
+  caf::anon_send(node_.snapshots,
+                 snapshot_bulk{from, std::move(message), credit_of(node_.inbound, bytes)});
 }
 
 void inbound::on_bulk_ready(node_id peer) {

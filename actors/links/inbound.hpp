@@ -8,8 +8,8 @@
 
 namespace caucus {
 
-/// Where the transport's thread meets the actors: decides about hellos, puts messages straight into
-/// the mailboxes of the groups they are for, within a byte budget.
+/// Where the transport's thread meets the actors: decides about hellos, and passes each frame's
+/// messages to the dispatchers of their groups, within a byte budget.
 class inbound final : public transport::transport_listener {
 public:
   explicit inbound(node_context& node) : node_{node} {}
@@ -51,6 +51,7 @@ public:
   [[nodiscard]] size_t counted_groups() const noexcept { return waiting_.size(); }
 
 private:
+  using message_list = std::vector<transport::routed_message>;
   using waiting_ptr = std::shared_ptr<std::atomic<uint32_t>>;
   static constexpr size_t waiting_max_min = 64;
 
@@ -67,10 +68,12 @@ private:
   [[nodiscard]] bool shows_older_cluster(const transport::node_identity& peer) const;
   /// This node is of that peer's cluster from now on.
   void adopt(const transport::node_identity& from);
-  void deliver(node_id from, group_id group, std::vector<raft::message> messages);
-  /// Of bytes taken from the budget: given back when it goes.
-  [[nodiscard]] std::shared_ptr<void> credit_of(uint64_t bytes) const;
-  [[nodiscard]] std::shared_ptr<void> credit_of(uint64_t bytes, waiting_ptr waiting) const;
+  void dispatch(size_t worker, node_id from, message_list messages);
+  /// For messages of one group: counts the deliveries that the group hasn't read.
+  void deliver_counted(node_id from, message_list messages);
+  /// Takes the messages' bytes from the budget, until the returned credit is destroyed. Nothing:
+  /// there are none, or they are dropped. `waiting` may be null.
+  std::optional<std::shared_ptr<void>> admit(const message_list& messages, waiting_ptr waiting);
   const waiting_ptr& waiting_of(group_id group);
   /// So much waits that the workers are late.
   [[nodiscard]] bool is_crowded() const noexcept;
@@ -80,7 +83,8 @@ private:
   std::atomic<bool> has_heard_peer_{false};
   mutable std::mutex mutex_; ///< Peers come while the transport runs.
   std::map<node_id, peer_link_actor> links_;
-  /// Deliveries that a group hasn't looked at, of groups that are or were open. I/O thread.
+  /// Deliveries that a group hasn't looked at, of groups that are or were open. Only those are
+  /// counted that arrived while the workers were late. I/O thread.
   std::unordered_map<uint64_t, waiting_ptr> waiting_;
   size_t waiting_max_ = waiting_max_min; ///< Then those that are closed are forgotten.
 };

@@ -29,7 +29,9 @@ peer_link_actor::behavior_type peer_link::make_behavior() {
 
 template <class Message>
 void peer_link::tell_all(const Message& what) {
-  node_->routes.for_each([&](const replica_actor& replica) { send(replica, what); });
+  // Through the dispatchers, so that it arrives behind the peer's last messages.
+  for (const auto& dispatcher : node_->dispatchers)
+    send(dispatcher, what);
 }
 
 void peer_link::say(node_id about, const error& reason, std::string_view event) {

@@ -31,9 +31,14 @@ void pulse::tick() {
   node_->on_leaders.sum_up(now.count(), node_->board.size(), node_->unready, node_->log());
   // Its timeout is drawn from [n, 2n), and there should be time for one election more.
   const auto tries = static_cast<uint32_t>(3 * node_->options.election_ticks);
-  node_->ticks.for_each_due({pace_.groups(), tries}, [this](const replica_actor& who, bool counts) {
-    send(who, group_tick{counts});
-  });
+  std::vector<dispatch_ticks> due(node_->dispatchers.size());
+  node_->ticks.for_each_due({pace_.groups(), tries},
+                            [&](group_id group, const replica_actor& who, bool counts) {
+                              due[node_->worker_of(group)].all.push_back({who, {counts}});
+                            });
+  for (size_t worker = 0; worker < due.size(); ++worker)
+    if (!due[worker].all.empty())
+      send(node_->dispatchers[worker], std::move(due[worker]));
   // Of a disk that is full, or has room again, all must hear at once, sleepers, too.
   if (const bool has_room = node_->room.is_there(); std::exchange(knew_room_, has_room) != has_room)
     node_->ticks.for_each([this](const replica_actor& who) { send(who, group_tick{false}); });

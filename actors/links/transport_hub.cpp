@@ -10,6 +10,19 @@ transport_hub::transport_hub(caf::actor_config& cfg, spelling::run_queue* home,
 
 transport_actor::behavior_type transport_hub::make_behavior() {
   return {
+    [this](transport_send_all& turn) {
+      for (auto& [to, messages] : turn.all) {
+        auto& waiting = waiting_[to];
+        if (waiting.empty())
+          waiting = std::move(messages);
+        else
+          std::ranges::move(messages, std::back_inserter(waiting));
+      }
+      if (mailbox().empty())
+        flush();
+      else
+        arm();
+    },
     [this](transport_send& x) {
       for (auto& message : x.messages)
         waiting_[message.to].push_back({x.group, std::move(message.body)});
@@ -41,7 +54,8 @@ void transport_hub::flush() {
       continue;
     // Only these groups sent something that is lost now; a leader falls back to probing the peer.
     // Else a dead peer would cost each of thousands of leaders a message a tick.
-    std::vector<group_id> groups;
+    auto& groups = senders_;
+    groups.clear();
     uint64_t unrepeated = 0;
     for (auto& message : messages) {
       if (is_said_again(message.body))

@@ -29,6 +29,7 @@ private:
 
   node_context_ptr node_;
   std::map<node_id, std::vector<transport::routed_message>> waiting_;
+  std::vector<group_id> senders_; ///< Kept by `flush` for its capacity.
   bool is_armed_ = false;
 };
 

@@ -17,6 +17,8 @@ public:
     used_.fetch_sub(amount, std::memory_order_relaxed);
     return false;
   }
+  /// For what is moved out of something that was admitted, and is given back right afterwards.
+  void overdraw(uint64_t amount) noexcept { used_.fetch_add(amount, std::memory_order_relaxed); }
   void give_back(uint64_t amount) noexcept { used_.fetch_sub(amount, std::memory_order_relaxed); }
   [[nodiscard]] uint64_t max() const noexcept { return max_; }
   [[nodiscard]] uint64_t used() const noexcept { return used_.load(std::memory_order_relaxed); }

@@ -28,8 +28,7 @@ struct group_tick {
   bool counts = true;
 };
 
-/// Messages of one peer, straight from the transport's thread. `credit` is given back when they are
-/// done.
+/// Messages of one peer. `credit` is given back when they are done.
 struct group_received {
   node_id from;
   std::vector<raft::message> messages;
@@ -114,6 +113,36 @@ using replica_actor =
                group_make_snapshot, group_node_news, group_found, group_left_out, group_flush,
                group_fault>;
 
+// -- to a dispatcher
+// --------------------------------------------------------------------------------
+
+/// Messages of one frame, for any of the dispatcher's groups. `credit` is given back when they are
+/// done.
+struct dispatch_received {
+  node_id from;
+  std::vector<transport::routed_message> messages;
+  std::shared_ptr<void> credit;
+};
+/// An item of a list: one replica's message.
+template <class Message>
+struct for_replica {
+  replica_actor replica;
+  Message message;
+};
+/// What one sync has made durable.
+struct dispatch_persisted {
+  std::vector<for_replica<group_persisted>> all;
+};
+/// The replicas to which this tick of the node's timer is due.
+struct dispatch_ticks {
+  std::vector<for_replica<group_tick>> all;
+};
+/// INTERNAL: ends the worker's turn, and sends what the replicas have put into their outbox.
+struct dispatch_flush {};
+
+using dispatcher_actor = one_way_actor<dispatch_received, dispatch_persisted, dispatch_flush,
+                                       dispatch_ticks, group_peer_down, group_peer_up>;
+
 // -- to a machine
 // -----------------------------------------------------------------------------------
 
@@ -177,15 +206,24 @@ using machine_actor = one_way_actor<machine_apply, machine_query, machine_status
 // -- to the transport
 // -------------------------------------------------------------------------------
 
-/// What one ready of a group has for its peers.
+/// What one sender has for the peers.
 struct transport_send {
   group_id group;
   std::vector<raft::envelope> messages;
 };
+/// What groups have for one peer, in the order in which they sent it.
+struct peer_messages {
+  node_id to;
+  std::vector<transport::routed_message> messages;
+};
+/// What the groups of a worker have sent in one turn.
+struct transport_send_all {
+  std::vector<peer_messages> all;
+};
 /// INTERNAL: hands each peer's batch to its connection.
 struct transport_flush {};
 
-using transport_actor = one_way_actor<transport_send, transport_flush>;
+using transport_actor = one_way_actor<transport_send_all, transport_send, transport_flush>;
 
 // -- to the pulse
 // -----------------------------------------------------------------------------------
@@ -321,3 +359,11 @@ CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_found)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_left_out)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_listened)
 CAUCUS_END_LOCAL_MESSAGES(caucus_actors)
+
+CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_lists, 740)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_received)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_persisted)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_ticks)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_flush)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::transport_send_all)
+CAUCUS_END_LOCAL_MESSAGES(caucus_lists)

@@ -37,6 +37,13 @@ class catalog_copy;
 /// In place of a group's id, which is odd: the message is a part of a call between two nodes.
 inline constexpr group_id calls_group{2};
 
+/// One moment by all the clocks that a replica uses.
+struct clock_reading {
+  instant now;
+  /// For those who wait: after a suspension they have as much patience as before.
+  int64_t waited_ns = 0;
+};
+
 /// What the actors of one node share. Set up before any of them runs; immutable or thread-safe
 /// after.
 struct node_context {
@@ -86,6 +93,7 @@ struct node_context {
   snapshotter_actor snapshots;
   gc_actor collector;
   std::shared_ptr<const snapshot_store> store;
+  std::vector<dispatcher_actor> dispatchers; ///< One for each group worker.
   transport_actor sender;
   pulse_actor pulse;
   node_actor supervisor;
@@ -95,6 +103,10 @@ struct node_context {
   }
   [[nodiscard]] group_board& board_for(uint64_t generation) {
     return is_directory(generation) ? own_board : board;
+  }
+  /// The number of the worker, and of the dispatcher, that runs a group. A group's id is odd.
+  [[nodiscard]] size_t worker_of(group_id group) const {
+    return dispatchers.size() <= 1 ? 0 : group.value() / 2 % dispatchers.size();
   }
   /// Where the others reach this node.
   [[nodiscard]] endpoint own_address() const {
@@ -111,6 +123,9 @@ struct node_context {
     const auto& counted = environment->boot_clock_ns;
     const std::chrono::nanoseconds mono = by_system.time_since_epoch();
     return {.mono_ns = counted ? counted() : mono.count(), .wall_ns = environment->wall_clock_ns()};
+  }
+  [[nodiscard]] clock_reading read_clocks(caf::actor_clock::time_point by_system) const {
+    return {now(by_system), std::chrono::nanoseconds{by_system.time_since_epoch()}.count()};
   }
   /// Differences of this say how long something lasted, also if the wall clock was set meanwhile.
   [[nodiscard]] int64_t lasting_ns() const {

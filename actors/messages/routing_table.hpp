@@ -4,12 +4,13 @@
 
 #include <mutex>
 #include <shared_mutex>
+#include <span>
 #include <unordered_map>
 
 namespace caucus {
 
-/// Which replica of this node a group's messages go to. Read by the transport's thread for each
-/// frame, by the pulse for each tick; written when groups come and go.
+/// Which replica of this node a group's messages go to. Read by the dispatchers for each frame;
+/// written when groups come and go.
 class routing_table {
 public:
   void add(group_id group, replica_actor replica) {
@@ -34,11 +35,28 @@ public:
     return found == replicas_.end() ? replica_actor{} : found->second;
   }
 
+  /// Replaces `found` with what `find` returns for each run of messages of one group.
+  void find_all(std::span<const transport::routed_message> messages,
+                std::vector<replica_actor>& found) const {
+    found.clear();
+    std::shared_lock guard{mutex_};
+    for (size_t i = 0; i < messages.size(); ++i) {
+      if (i > 0 && messages[i].group == messages[i - 1].group)
+        continue;
+      const auto at = replicas_.find(messages[i].group);
+      found.push_back(at == replicas_.end() ? replica_actor{} : at->second);
+    }
+  }
+
   template <class F>
   void for_each(F&& visit) const {
+    for_each_group([&](group_id, const replica_actor& replica) { visit(replica); });
+  }
+  template <class F>
+  void for_each_group(F&& visit) const {
     std::shared_lock guard{mutex_};
     for (auto& [group, replica] : replicas_)
-      visit(replica);
+      visit(group, replica);
   }
 
 private:

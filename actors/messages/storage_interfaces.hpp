@@ -45,6 +45,12 @@ struct wal_append {
   replica_actor replica;
   std::optional<persistence::kept_snapshot> installed{}; ///< What `batch.snapshot` names.
 };
+/// What the replicas of a worker have appended in one turn. Answered with one dispatch_persisted
+/// after the sync that covers it.
+struct wal_append_all {
+  std::vector<wal_append> all;
+  dispatcher_actor dispatcher;
+};
 /// A group's birth. Written before whatever the same sender appends later.
 struct wal_describe {
   persistence::group_descriptor group;
@@ -99,8 +105,8 @@ struct wal_confirm {};
 struct wal_close {};
 
 using wal_writer_actor =
-  one_way_actor<wal_append, wal_describe, wal_mark, wal_pin_peer, wal_release, wal_usage,
-                wal_collect, wal_flush, wal_reserve, wal_confirm, wal_close>;
+  one_way_actor<wal_append_all, wal_append, wal_describe, wal_mark, wal_pin_peer, wal_release,
+                wal_usage, wal_collect, wal_flush, wal_reserve, wal_confirm, wal_close>;
 
 // -- to the log reader
 // ------------------------------------------------------------------------------
@@ -174,6 +180,7 @@ using snapshotter_actor =
 
 CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_storage, 450)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::wal_append)
+CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::wal_append_all)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::wal_describe)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::wal_mark)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::wal_pin_peer)

@@ -106,8 +106,8 @@ public:
       all_.erase(found);
   }
 
-  /// `visit(replica, counts)` for those to whom a tick is due and whose last one doesn't wait any
-  /// more. One that doesn't count is for what waits beside the core.
+  /// `visit(group, replica, counts)` for those to whom a tick is due and whose last one doesn't
+  /// wait any more. One that doesn't count is for what waits beside the core.
   template <class F>
   void for_each_due(const limits& at_a_time, F&& visit) {
     const std::lock_guard guard{mutex_};
@@ -136,7 +136,7 @@ public:
       if (!one->is_tick_waiting_.exchange(true, std::memory_order_relaxed)) {
         one->does_waiting_count_ = counts;
         one->tries_ += counts ? 1 : 0;
-        visit(one->who_, counts);
+        visit(one->group_, one->who_, counts);
       } else if (counts && !std::exchange(one->does_waiting_count_, true)) {
         one->is_tick_owed_.store(true, std::memory_order_relaxed);
         ++one->tries_;

@@ -348,6 +348,7 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
                            .damaged_end = begin.damaged_end,
                            .room = room,
                            .time = time,
+                           .outbox = outboxes_.at(context_->worker_of(group)),
                            .handle = handle,
                            .spawn_machine = std::move(spawn_machine),
                            .options = &options,
@@ -355,7 +356,7 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
                            .leads_first = parts.leads_first,
                            .is_successor = is_successor,
                            .awaits_catalog = parts.awaits_catalog};
-  auto* home = consensus_home(group.value());
+  auto* home = consensus_home(context_->worker_of(group));
   caf::actor_config config{home};
   auto replica =
     caf::actor_cast<replica_actor>(system_.spawn_class<group_replica, caf::no_spawn_options>(

@@ -1,6 +1,7 @@
 #include "actors/node/node_runtime.hpp"
 
 #include "actors/cluster/service.hpp"
+#include "actors/group/group_dispatcher.hpp"
 #include "actors/group/group_replica.hpp"
 #include "actors/group/machine_host.hpp"
 #include "actors/links/peer_link.hpp"
@@ -149,6 +150,15 @@ void node_runtime::start_workers() {
   watch_.start(std::move(shared));
 }
 
+void node_runtime::spawn_dispatchers() {
+  for (size_t i = 0; i < context_->options.workers; ++i) {
+    const auto& outbox = outboxes_.emplace_back(std::make_shared<group_outbox>());
+    const auto& dispatcher = context_->dispatchers.emplace_back(
+      spawn_on<group_dispatcher>(consensus_home(i), i, outbox, context_));
+    outbox->open({dispatcher, context_->wal, context_->sender});
+  }
+}
+
 spelling::run_queue* node_runtime::consensus_home(uint64_t shard) {
   return workers_.empty() ? nullptr : workers_[shard % workers_.size()]->home();
 }
@@ -206,6 +216,7 @@ result<void> node_runtime::start_actors() {
   });
   context_->sender = spawn_on<transport_hub>(consensus_home(0), context_);
   context_->wal = spawn_blocking<wal_writer>("caucus.wal", std::move(log_), context_);
+  spawn_dispatchers();
   context_->store = std::make_shared<const snapshot_store>(*directory_, reader_,
                                                            hash_cluster_name(options.cluster));
   context_->collector = spawn_blocking<gc>("caucus.gc", reader_, context_);
@@ -223,6 +234,8 @@ result<void> node_runtime::start_actors() {
                    node_watch{caf::actor_cast<caf::strong_actor_ptr>(who), std::move(name)});
   };
   watch(context_->sender, "transport");
+  for (const auto& dispatcher : context_->dispatchers)
+    watch(dispatcher, "dispatcher");
   watch(context_->wal, "wal_writer");
   watch(context_->reader, "log_reader");
   watch(context_->snapshots, "snapshotter");

@@ -5,6 +5,7 @@
 #include "actors/cluster/replica_host.hpp"
 #include "actors/cluster/rpc_messages.hpp"
 #include "actors/group/group_handle.hpp"
+#include "actors/group/group_outbox.hpp"
 #include "actors/group/machine_roster.hpp"
 #include "actors/links/inbound.hpp"
 #include "actors/messages/node_context.hpp"
@@ -134,6 +135,7 @@ private:
   [[nodiscard]] peer_places first_peers() const;
   void spawn_cluster();
   void start_workers();
+  void spawn_dispatchers();
   /// The node can't go on: all its groups are out of service, loudly. Any thread.
   void fail(const error& reason);
   /// One group can't: its replica is gone. Any thread.
@@ -216,9 +218,10 @@ private:
   bool is_rejoining_ = false;   ///< This start has discarded a second cluster.
   cluster::founding_plan plan_; ///< Of `caucus init`, if this start is its result.
   persistence::skipped_commands skipped_;
-  std::unordered_map<std::string, size_t> recovered_; ///< Which of its groups has a name.
-  worker_watch watch_;                                ///< Of the workers that actors share.
-  std::vector<std::unique_ptr<worker>> workers_;      ///< Consensus.
+  std::unordered_map<std::string, size_t> recovered_;   ///< Which of its groups has a name.
+  worker_watch watch_;                                  ///< Of the workers that actors share.
+  std::vector<std::unique_ptr<worker>> workers_;        ///< Consensus.
+  std::vector<std::shared_ptr<group_outbox>> outboxes_; ///< One for each dispatcher.
   std::unique_ptr<worker> machine_worker_;
   std::vector<std::unique_ptr<worker>> own_threads_; ///< Of one actor that blocks, each.
   inbound inbound_;

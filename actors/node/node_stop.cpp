@@ -116,6 +116,8 @@ void node_runtime::stop_services() {
   context_->links->stop();
   pages_.close();
   inbound_.release();
+  for (const auto& outbox : outboxes_)
+    outbox->close();
   caf::anon_send(context_->wal, wal_close{});
   auto end = [](const auto& who) { caf::anon_send_exit(who, caf::exit_reason::user_shutdown); };
   end(context_->pulse);
@@ -125,6 +127,8 @@ void node_runtime::stop_services() {
   end(context_->collector);
   for (auto& [peer, link] : links_)
     end(link);
+  for (const auto& dispatcher : context_->dispatchers)
+    end(dispatcher);
   end(context_->sender);
   end(context_->supervisor);
 }
@@ -208,6 +212,9 @@ void node_runtime::release_all() {
   context_->reader = nullptr;
   context_->snapshots = nullptr;
   context_->collector = nullptr;
+  for (const auto& outbox : outboxes_)
+    outbox->release();
+  context_->dispatchers.clear();
   context_->sender = nullptr;
   context_->pulse = nullptr;
   steering_ = nullptr;

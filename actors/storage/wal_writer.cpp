@@ -41,7 +41,11 @@ wal_writer_actor::behavior_type wal_writer::make_behavior() {
   send(this, wal_reserve{});
   send(this, wal_confirm{});
   return {
-    [this](const wal_append& x) { guarded([&] { on_append(x); }); },
+    [this](wal_append_all& turn) {
+      for (auto& x : turn.all)
+        guarded([&] { on_append(x, turn.dispatcher); });
+    },
+    [this](wal_append& x) { guarded([&] { on_append(x, {}); }); },
     [this](const wal_describe& x) {
       guarded([&] {
         if (x.changes_members)
@@ -95,29 +99,29 @@ void wal_writer::guarded(F&& work) {
   }
 }
 
-void wal_writer::on_append(const wal_append& x) {
+void wal_writer::on_append(wal_append& x, const dispatcher_actor& dispatcher) {
   // More in the batch that can't be written would make it one that no start accepts.
   if (!held_.empty() || (is_full_ && log_->staged_bytes() >= batch_bytes_target))
-    held_.push_back(x);
+    held_.push_back({std::move(x), dispatcher});
   else
-    stage(x);
+    stage(x, dispatcher);
 }
 
 void wal_writer::take_held() {
-  const auto take = [this](auto& held) {
+  const auto take = [this](auto& held, const auto& stage_one) {
     while (!held.empty() && !has_failed_ && log_->staged_bytes() < batch_bytes_target) {
-      const auto next = std::move(held.front());
+      auto next = std::move(held.front());
       held.pop_front();
-      stage(next);
+      stage_one(next);
     }
   };
-  take(held_marks_); // First, since they make room.
-  take(held_);
+  take(held_marks_, [this](const wal_mark& x) { stage(x); }); // First, since they make room.
+  take(held_, [this](held_append& x) { stage(x.append, x.dispatcher); });
   for (const auto& x : std::exchange(held_releases_, {}))
     release(x);
 }
 
-void wal_writer::stage(const wal_append& x) {
+void wal_writer::stage(wal_append& x, const dispatcher_actor& dispatcher) {
   const auto before = log_->staged_bytes();
   try {
     log_->add(x.group, x.batch, x.installed ? &*x.installed : nullptr);
@@ -131,7 +135,7 @@ void wal_writer::stage(const wal_append& x) {
   // whatever is written next. Else every command would cost the disk a second write.
   if (!x.batch.must_sync && log_->staged_bytes() < batch_bytes_target)
     return;
-  waiting_.replicas.push_back({x.replica, x.batch.seq});
+  add_waiting(x, dispatcher);
   must_sync_ = must_sync_ || x.batch.must_sync;
   if (log_->staged_bytes() < batch_bytes_target) {
     // What is large by itself isn't merged with what may be behind it: their syncs overlap.
@@ -145,6 +149,19 @@ void wal_writer::stage(const wal_append& x) {
     end_commit();
     flush();
   }
+}
+
+void wal_writer::add_waiting(wal_append& x, const dispatcher_actor& dispatcher) {
+  auto& lists = waiting_.replicas;
+  auto list = std::ranges::find(lists, dispatcher, &waiting_replicas::dispatcher);
+  if (list == lists.end())
+    list = lists.insert(list, {dispatcher, {}});
+  // One acknowledgement for each replica, with its newest batch: sequences of one replica ascend.
+  auto& all = list->persisted.all;
+  if (!all.empty() && all.back().replica == x.replica)
+    all.back().message.upto = x.batch.seq;
+  else
+    all.push_back({std::move(x.replica), {x.batch.seq}});
 }
 
 void wal_writer::on_mark(const wal_mark& x) {
@@ -329,11 +346,13 @@ void wal_writer::acknowledge(waiters told) {
   // Else the disk would wait for the worker's queue, or that for what `pinned` does.
   if (mailbox().empty() && !must_sync_ && told.pinned.empty())
     for_idle_worker.emplace();
-  // One acknowledgement for each replica, with its newest batch: sequences of one replica ascend.
-  const auto& replicas = told.replicas;
-  for (size_t i = 0; i < replicas.size(); ++i)
-    if (i + 1 == replicas.size() || replicas[i + 1].replica != replicas[i].replica)
-      send(replicas[i].replica, group_persisted{replicas[i].seq});
+  for (auto& [dispatcher, persisted] : told.replicas) {
+    if (dispatcher)
+      send(dispatcher, std::move(persisted));
+    else
+      for (const auto& x : persisted.all)
+        send(x.replica, x.message);
+  }
   for (const auto& x : told.marked)
     send(x.replica, group_marked{x.last});
   for (const auto& tell : told.pinned)

@@ -25,9 +25,15 @@ public:
   void on_exit() override;
 
 private:
-  struct waiting_replica {
-    replica_actor replica;
-    persist_seq seq;
+  /// Replicas that are told through one dispatcher, or each by itself if that is null.
+  struct waiting_replicas {
+    dispatcher_actor dispatcher;
+    dispatch_persisted persisted;
+  };
+
+  struct held_append {
+    wal_append append;
+    dispatcher_actor dispatcher;
   };
 
   struct marked_replica {
@@ -44,15 +50,16 @@ private:
 
   /// Who waits for one commit.
   struct waiters {
-    std::vector<waiting_replica> replicas;
+    std::vector<waiting_replicas> replicas;
     std::vector<marked_replica> marked;
     std::vector<std::function<void()>> pinned;
   };
 
-  void on_append(const wal_append& x);
+  void on_append(wal_append& x, const dispatcher_actor& dispatcher);
   void pin(const wal_pin_peer& x);
   void release(const wal_release& x);
-  void stage(const wal_append& x);
+  void stage(wal_append& x, const dispatcher_actor& dispatcher);
+  void add_waiting(wal_append& x, const dispatcher_actor& dispatcher);
   /// Goes on with what a full disk has held up.
   void take_held();
   void on_mark(const wal_mark& x);
@@ -97,7 +104,7 @@ private:
   node_context_ptr node_;
   waiters waiting_; ///< For what is staged.
   /// What came while a full disk kept a batch's worth waiting, in its order.
-  std::deque<wal_append> held_;
+  std::deque<held_append> held_;
   std::deque<wal_mark> held_marks_;
   std::vector<wal_release> held_releases_; ///< Behind both.
   /// Commits whose syncs are under way, the oldest first, and who waits for each.

@@ -25,6 +25,24 @@ public:
     return Base::enqueue(std::move(element), home_ ? home_ : host);
   }
 
+  /// Takes the actor for the calling thread if it is idle, which means that its mailbox is empty.
+  /// Whatever the caller then has it do keeps its place in the order of its messages. No other
+  /// thread runs the actor until `release` or `schedule` (docs/adr/0036).
+  [[nodiscard]] bool try_claim() { return this->mailbox().try_unblock(); }
+  /// Ends a claim. The actor is queued if a message has arrived meanwhile.
+  void release() {
+    if (!this->mailbox().try_block())
+      schedule();
+  }
+  /// Ends a claim by queuing the actor.
+  void schedule() {
+    caf::intrusive_ptr_add_ref(this->ctrl());
+    if (home_ != nullptr)
+      spelling::run_later(*home_, this);
+    else
+      spelling::run_later(this->home_system(), this);
+  }
+
 protected:
   /// Null: on no worker of ours.
   [[nodiscard]] spelling::run_queue* home() const noexcept { return home_; }

@@ -1,6 +1,6 @@
 #include "actors/workers/wake_bundle.hpp"
 
-#include <atomic>
+#include <utility>
 
 namespace caucus {
 
@@ -42,25 +42,34 @@ private:
 } // namespace
 
 void wake_bundle::exec_later(caf::resumable* job) {
+  std::unique_lock lock{mutex_};
   if (jobs_.empty())
-    since_ = clock::now();
+    since_.store(clock::now(), std::memory_order_relaxed);
   jobs_.push_back(job);
-  if (jobs_.size() >= jobs_max)
-    hand_over();
+  if (jobs_.size() < jobs_max)
+    return;
+  lock.unlock();
+  hand_over();
 }
 
 void wake_bundle::hand_over_if_late() {
-  if (!jobs_.empty() && clock::now() - since_ >= wait_max)
+  const auto since = since_.load(std::memory_order_relaxed);
+  if (since != never && clock::now() - since >= wait_max)
     hand_over();
 }
 
 void wake_bundle::hand_over() {
-  if (jobs_.size() <= 2)
-    for (auto* job : jobs_)
+  if (since_.load(std::memory_order_relaxed) == never)
+    return;
+  std::unique_lock lock{mutex_};
+  auto jobs = std::exchange(jobs_, {});
+  since_.store(never, std::memory_order_relaxed);
+  lock.unlock();
+  if (jobs.size() <= 2)
+    for (auto* job : jobs)
       spelling::run_later(system(), job);
   else
-    spelling::run_later(system(), new carrier{std::move(jobs_)});
-  jobs_.clear();
+    spelling::run_later(system(), new carrier{std::move(jobs)});
 }
 
 } // namespace caucus

@@ -1,5 +1,6 @@
 #include "actors/workers/worker.hpp"
 
+#include "actors/workers/deferred_wakes.hpp"
 #include "actors/workers/stand_in.hpp"
 #include "actors/workers/worker_watch.hpp"
 
@@ -30,7 +31,11 @@ thread_local worker::turn* worker::own_turn_ = nullptr;
 void worker::context_unit::exec_later(caf::resumable* job) { spelling::run_later(system(), job); }
 
 worker::worker(caf::actor_system& system, std::string name, supervision watched)
-  : home_{system, *this}, context_{system}, watched_{watched}, name_{std::move(name)} {
+  : home_{system, *this},
+    context_{system},
+    answered_{system},
+    watched_{watched},
+    name_{std::move(name)} {
   ::sem_init(&wake_, 0, 0);
 }
 
@@ -82,7 +87,7 @@ void worker::push(caf::resumable* job) {
   }
   // Who took `idle_` back has the queue, so nobody else runs `job` meanwhile.
   if (must_wake && !stand_in::takes(*job, [this] { run(); }))
-    ::sem_post(&wake_);
+    deferred_wakes::post(wake_);
   if (must_watch)
     watched_.by->wake();
 }
@@ -128,7 +133,7 @@ void worker::run() {
   const bool is_guest = stand_in::serving() != nullptr;
   const auto messages = is_guest ? stand_in::messages_per_turn : messages_per_turn;
   auto* const outer = std::exchange(own_turn_, is_guest ? nullptr : &now);
-  while (take(now))
+  while (take(now)) {
     for (size_t mine = 0; mine < now.jobs.size();) {
       auto* job = now.jobs[mine];
       switch (job->resume(&context_, messages)) {
@@ -138,7 +143,13 @@ void worker::run() {
       if (++mine < now.jobs.size()) // The only cost of being replaceable.
         mine = now.next.fetch_add(1, std::memory_order_relaxed);
     }
+    answered_.hand_over();
+  }
   own_turn_ = outer;
+}
+
+wake_bundle* worker::answered() noexcept {
+  return own_turn_ == nullptr ? nullptr : &own_turn_->of.answered_;
 }
 
 bool worker::is_aside() noexcept {
@@ -164,6 +175,7 @@ void worker::set_aside(turn& who, size_t next) {
   who.is_aside.store(true, std::memory_order_relaxed);
   server_ = nullptr;
   is_unserved_ = true;
+  answered_.hand_over();
 }
 
 void worker::replace_server(size_t threads) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/workers/wake_bundle.hpp"
 #include "caucus/detail/spelling/run_queue.hpp"
 
 #include <atomic>
@@ -50,6 +51,9 @@ public:
   static void step_aside();
   /// Whether the others go on without the actor that runs on this thread.
   static bool is_aside() noexcept;
+  /// Gathers the application's actors that the actors of this thread's worker answer. They are
+  /// woken together when the turn ends or is taken away. Null on a thread that is no worker's.
+  static wake_bundle* answered() noexcept;
 
   /// Where actors that live here are queued. Any thread.
   spelling::run_queue* home() noexcept { return &home_; }
@@ -112,6 +116,7 @@ private:
 
   home_unit home_;
   context_unit context_;
+  wake_bundle answered_;
   const supervision watched_;
   /// Posted by whoever takes `idle_` back. A semaphore, because it can be posted without the mutex:
   /// a thread woken under it would only wait again, for the mutex.

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cmath>
 #include <cstdio>
+#include <ctime>
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <thread>
@@ -34,8 +35,9 @@ void ask_again(caf::event_based_actor* self, const question& ask, running_turn* 
 }
 
 /// Answers a second, to so many actors that have one question outstanding each.
-result<double> measure(caf::actor_system& system, const question& ask, uint64_t clients,
-                       std::chrono::nanoseconds duration) {
+result<double> measure(way& how, uint64_t clients, std::chrono::nanoseconds duration) {
+  auto& system = *how.from;
+  const auto& ask = how.ask;
   running_turn now;
   now.alive = clients;
   for (uint64_t i = 0; i < clients; ++i)
@@ -44,8 +46,11 @@ result<double> measure(caf::actor_system& system, const question& ask, uint64_t 
   std::this_thread::sleep_for(duration / 4); // To get going.
   const auto before = now.answered.load();
   const auto begin = std::chrono::steady_clock::now();
+  const auto cpu_before = std::clock();
   std::this_thread::sleep_for(duration);
   const auto answered = now.answered.load() - before;
+  how.cpu_us.push_back(1e6 * static_cast<double>(std::clock() - cpu_before) / CLOCKS_PER_SEC
+                       / static_cast<double>(std::max<uint64_t>(answered, 1)));
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
   now.is_over = true;
   while (now.alive > 0)
@@ -78,8 +83,9 @@ result<void> measure_in_turns(std::vector<way>& ways, const bench_options& optio
   for (uint64_t round = 0; round < options.rounds; ++round)
     for (size_t i = 0; i < ways.size(); ++i) {
       auto& next = ways[(i + round) % ways.size()];
-      auto reached = next.run ? next.run(duration)
-                              : measure(*next.from, next.ask, options.clients.front(), duration);
+      auto reached = next.run
+                       ? next.run(duration)
+                       : measure(next, options.clients.front() * next.client_factor, duration);
       if (!reached)
         return error{reached.reason().code, next.name + ": " + reached.reason().what};
       next.reached.push_back(*reached);
@@ -94,9 +100,15 @@ bool report(const std::vector<way>& ways, const std::vector<target>& targets,
   for (const auto& x : ways) {
     const auto each = spread_of(x.reached);
     told["per_second"][x.name] = std::llround(each.median);
-    if (!options.json)
-      std::printf("%-22s %9.0f a second (%.0f to %.0f)\n", x.name.c_str(), each.median,
-                  each.quartile_low, each.quartile_high);
+    if (!x.cpu_us.empty())
+      told["cpu_us_each"][x.name] = spread_of(x.cpu_us).median;
+    if (options.json)
+      continue;
+    std::printf("%-26s %9.0f a second (%.0f to %.0f)", x.name.c_str(), each.median,
+                each.quartile_low, each.quartile_high);
+    if (!x.cpu_us.empty())
+      std::printf(", %.1f us of CPU time each", spread_of(x.cpu_us).median);
+    std::printf("\n");
   }
   for (const auto& [of, to, wanted] : targets) {
     const auto ratio = spread_of(paired_ratios(ways[of].reached, ways[to].reached));

@@ -49,13 +49,17 @@ result<bool> compare_groups(caf::actor_system& system, local_cluster& nodes,
   const auto replica_kib =
     (resident_kib() - kib_before) / static_cast<double>(options.groups * options.nodes);
   const auto payload = shared_bytes::copy_of(std::string(options.payload_bytes, 'x'));
-  std::vector<way> ways;
-  for (const auto count : {uint64_t{1}, options.groups / 10, options.groups})
-    ways.push_back({count == 1 ? "one group" : std::to_string(count) + " groups",
-                    asks_in_turn(std::span{*leaders}.first(count), payload), &system});
+  const auto way_of = [&](uint64_t count) -> way {
+    return {count == 1 ? "one group" : std::to_string(count) + " groups",
+            asks_in_turn(std::span{*leaders}.first(count), payload), &system};
+  };
+  std::vector<way> ways{way_of(1), way_of(options.groups / 10), way_of(options.groups),
+                        way_of(options.groups / 10)};
+  ways.back().name += ", 8 x clients";
+  ways.back().client_factor = 8;
   if (const auto measured = measure_in_turns(ways, options); !measured)
     return measured.reason();
-  const bool is_fast = report(ways, {{1, 0, 0.7}, {2, 0, 0.5}}, options);
+  const bool is_fast = report(ways, {{1, 0, 0.4}, {3, 0, 0.6}, {2, 1, 0.7}}, options);
   return report_memory(replica_kib, options) && is_fast;
 }
 

@@ -37,11 +37,17 @@ struct pinning_fixture {
     node.wal = world.system().spawn(
       [](wal_writer_actor::pointer,
          const std::shared_ptr<pins>& kept) -> wal_writer_actor::behavior_type {
-        return {[](const wal_append&) {},  [](const wal_describe&) {},
-                [](const wal_mark&) {},    [](const wal_usage&) {},
-                [](const wal_collect&) {}, [kept](const wal_pin_peer& x) { kept->push_back(x); },
-                [](wal_flush) {},          [](wal_reserve) {},
-                [](wal_confirm) {},        [](wal_close) {},
+        return {[](const wal_append_all&) {},
+                [](const wal_append&) {},
+                [](const wal_describe&) {},
+                [](const wal_mark&) {},
+                [](const wal_usage&) {},
+                [](const wal_collect&) {},
+                [kept](const wal_pin_peer& x) { kept->push_back(x); },
+                [](wal_flush) {},
+                [](wal_reserve) {},
+                [](wal_confirm) {},
+                [](wal_close) {},
                 [](const wal_release&) {}};
       },
       asked);

@@ -37,7 +37,7 @@ struct roster_fixture {
   /// Of which groups: those that get a tick that counts, or one that doesn't.
   std::vector<uint64_t> due(bool must_count = true) {
     std::vector<uint64_t> found;
-    ticks.for_each_due(limits, [&](const replica_actor& who, bool counts) {
+    ticks.for_each_due(limits, [&](group_id, const replica_actor& who, bool counts) {
       if (counts == must_count)
         found.push_back(groups.at(who.id()));
     });
@@ -212,7 +212,7 @@ TEST_CASE_FIXTURE(roster_fixture, "where many are awake deadlines and elections 
   enter(22, needs{});
   for (int round = 0; round < 5; ++round) {
     std::set<uint64_t> visited;
-    ticks.for_each_due(limits, [&](const replica_actor& who, bool counts) {
+    ticks.for_each_due(limits, [&](group_id, const replica_actor& who, bool counts) {
       const auto group = groups.at(who.id());
       visited.insert(group);
       CHECK((group != 22 || counts));

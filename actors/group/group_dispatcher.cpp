@@ -1,0 +1,96 @@
+#include "actors/group/group_dispatcher.hpp"
+
+#include "actors/group/group_replica.hpp"
+#include "actors/messages/delivery_cost.hpp"
+
+namespace caucus {
+
+namespace {
+
+constexpr size_t lists_per_turn = 16;
+
+/// Routes, ticks and the appends of an outbox name no other kind of replica.
+group_replica& replica_behind(const replica_actor& handle) {
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-static-cast-downcast)
+  return static_cast<group_replica&>(*caf::actor_cast<caf::abstract_actor*>(handle));
+}
+
+} // namespace
+
+group_dispatcher::group_dispatcher(caf::actor_config& cfg, spelling::run_queue* home, size_t worker,
+                                   std::shared_ptr<group_outbox> outbox, node_context_ptr node)
+  : on_worker{cfg, home}, worker_{worker}, outbox_{std::move(outbox)}, node_{std::move(node)} {}
+
+dispatcher_actor::behavior_type group_dispatcher::make_behavior() {
+  return {
+    [this](dispatch_received& frame) { take_turn([&] { deliver(frame); }); },
+    [this](dispatch_persisted& synced) { take_turn([&] { deliver(synced.all); }); },
+    [this](dispatch_flush) { outbox_->flush(); },
+    [this](dispatch_ticks& due) {
+      take_turn([&] { deliver(due.all); });
+      outbox_->flush_log();
+    },
+    [this](const group_peer_down& x) { tell_all(x); },
+    [this](const group_peer_up& x) { tell_all(x); },
+  };
+}
+
+void group_dispatcher::on_exit() {
+  outbox_->close();
+  receivers_.clear();
+}
+
+caf::resumable::resume_result group_dispatcher::resume(spelling::run_queue* host, size_t messages) {
+  return dispatcher_actor::base::resume(host, std::min(messages, lists_per_turn));
+}
+
+template <class F>
+void group_dispatcher::take_turn(F&& deliver_list) {
+  const bool must_flush = outbox_->postpone_flush();
+  deliver_list();
+  if (mailbox().empty())
+    outbox_->flush();
+  else if (must_flush)
+    send(this, dispatch_flush{});
+}
+
+void group_dispatcher::deliver(dispatch_received& frame) {
+  const auto now = node_->read_clocks(clock().now());
+  node_->routes.find_all(frame.messages, receivers_);
+  std::span rest{frame.messages};
+  for (const auto& replica : receivers_) {
+    const auto run = first_run(rest);
+    rest = rest.subspan(run.size());
+    if (!replica) {
+      node_->inbound_dropped.fetch_add(run.size(), std::memory_order_relaxed);
+    } else if (!replica_behind(replica).try_handle(frame.from, run, now)) {
+      auto credit = frame.credit;
+      if (receivers_.size() > 1) { // A replica that is stuck must not keep the whole frame's.
+        const auto bytes = delivery_cost(run);
+        node_->inbound->overdraw(bytes);
+        credit = credit_of(node_->inbound, bytes);
+      }
+      send(replica, group_received{frame.from, take_bodies(run), std::move(credit)});
+    }
+  }
+  receivers_.clear();
+}
+
+template <class Message>
+void group_dispatcher::deliver(std::vector<for_replica<Message>>& all) {
+  const auto now = node_->read_clocks(clock().now());
+  for (auto& item : all)
+    if (const auto replica = std::move(item.replica);
+        !replica_behind(replica).try_handle(item.message, now))
+      send(replica, item.message);
+}
+
+template <class Message>
+void group_dispatcher::tell_all(const Message& what) {
+  node_->routes.for_each_group([&](group_id group, const replica_actor& replica) {
+    if (node_->worker_of(group) == worker_)
+      send(replica, what);
+  });
+}
+
+} // namespace caucus

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "actors/group/group_outbox.hpp"
+#include "actors/messages/node_context.hpp"
+#include "actors/workers/on_worker.hpp"
+#include "actors/workers/stand_in.hpp"
+
+namespace caucus {
+
+/// Receives the lists that the network, the log and the timer have for the groups of one worker,
+/// and delivers each item to its replica. A replica that is idle handles the item at once, on this
+/// thread. The others find it in their mailboxes (docs/adr/0036).
+class group_dispatcher final : public on_worker<dispatcher_actor::base>, public runs_anywhere {
+public:
+  /// `worker`: the dispatcher's place in `node_context::dispatchers`.
+  group_dispatcher(caf::actor_config& cfg, spelling::run_queue* home, size_t worker,
+                   std::shared_ptr<group_outbox> outbox, node_context_ptr node);
+
+  dispatcher_actor::behavior_type make_behavior() override;
+  [[nodiscard]] const char* name() const override { return "dispatcher"; }
+  void on_exit() override;
+  /// It runs only replicas that are quick themselves.
+  [[nodiscard]] bool is_quick() const noexcept override { return true; }
+  /// A list is many messages' worth of work, so a turn has few of them.
+  resume_result resume(spelling::run_queue* host, size_t messages) override;
+
+private:
+  void deliver(dispatch_received& frame);
+  template <class Message>
+  void deliver(std::vector<for_replica<Message>>& all);
+  template <class Message>
+  void tell_all(const Message& what);
+  /// Runs `deliver_list`, and sees to it that the replicas' output is sent.
+  template <class F>
+  void take_turn(F&& deliver_list);
+
+  size_t worker_;
+  std::shared_ptr<group_outbox> outbox_;
+  node_context_ptr node_;
+  std::vector<replica_actor> receivers_; ///< Of the frame that is being delivered.
+};
+
+} // namespace caucus

@@ -1,0 +1,120 @@
+#include "actors/group/group_outbox.hpp"
+
+#include "actors/group/machine_host.hpp"
+#include "actors/workers/deferred_wakes.hpp"
+
+#include <caf/send.hpp>
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+/// So many appends that need no sync are sent without waiting for one that does.
+constexpr size_t hints_max = 1024;
+
+} // namespace
+
+void group_outbox::open(receivers to) {
+  const std::lock_guard guard{mutex_};
+  to_ = std::move(to);
+}
+
+void group_outbox::close() {
+  const std::lock_guard guard{mutex_};
+  is_closed_ = true;
+  send_all(true);
+}
+
+void group_outbox::release() {
+  const std::lock_guard guard{mutex_};
+  to_ = {};
+}
+
+void group_outbox::append(wal_append&& x) {
+  const std::lock_guard guard{mutex_};
+  if (appends_.empty())
+    appends_.reserve(appends_expected_);
+  must_sync_ = must_sync_ || x.batch.must_sync || appends_.size() >= hints_max;
+  appends_.push_back(std::move(x));
+  if (must_sync_ || is_closed_)
+    ask_for_flush();
+}
+
+void group_outbox::send(group_id group, raft::ready& todo) {
+  if (todo.messages.empty() && todo.heartbeats.empty() && todo.heartbeat_replies.empty())
+    return;
+  const std::lock_guard guard{mutex_};
+  for (auto& x : todo.messages)
+    add(group, x.to, std::move(x.body));
+  for (const auto& x : todo.heartbeats)
+    add(group, x.to, raft::heartbeat{x.term, x.commit, x.context});
+  for (const auto& x : todo.heartbeat_replies)
+    add(group, x.to, raft::heartbeat_reply{x.term, x.context, x.promise_ns});
+  ask_for_flush();
+}
+
+void group_outbox::add(group_id group, node_id to, raft::message&& body) {
+  auto list = std::ranges::find(messages_, to, &peer_messages::to);
+  if (list == messages_.end()) {
+    list = messages_.insert(list, {to, {}});
+    list->messages.reserve(messages_expected_);
+  }
+  list->messages.push_back({group, std::move(body)});
+}
+
+void group_outbox::wake(machine_host& claimed) {
+  const std::lock_guard guard{mutex_};
+  machines_.push_back(&claimed);
+  caf::intrusive_ptr_add_ref(claimed.ctrl());
+  ask_for_flush();
+}
+
+void group_outbox::ask_for_flush() {
+  if (is_closed_)
+    send_all(true);
+  else if (!std::exchange(is_flush_due_, true))
+    caf::anon_send(to_.dispatcher, dispatch_flush{});
+}
+
+bool group_outbox::postpone_flush() {
+  const std::lock_guard guard{mutex_};
+  return !std::exchange(is_flush_due_, true);
+}
+
+void group_outbox::flush(bool with_hints) {
+  const std::lock_guard guard{mutex_};
+  is_flush_due_ = false;
+  send_all(with_hints);
+}
+
+void group_outbox::flush_log() {
+  const std::lock_guard guard{mutex_};
+  send_appends();
+}
+
+void group_outbox::send_all(bool with_hints) {
+  if (must_sync_ || with_hints)
+    send_appends();
+  if (!messages_.empty()) {
+    messages_expected_ = messages_.front().messages.size();
+    caf::anon_send(to_.hub, transport_send_all{std::exchange(messages_, {})});
+  }
+  const deferred_wakes until_all_are_queued;
+  for (auto* machine : machines_) {
+    machine->schedule();
+    caf::intrusive_ptr_release(machine->ctrl());
+  }
+  machines_.clear();
+}
+
+void group_outbox::send_appends() {
+  must_sync_ = false;
+  if (appends_.empty())
+    return;
+  appends_expected_ = appends_.size();
+  caf::anon_send(to_.log, wal_append_all{std::exchange(appends_, {}), to_.dispatcher});
+}
+
+} // namespace caucus

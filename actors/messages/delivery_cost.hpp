@@ -1,0 +1,47 @@
+#pragma once
+
+#include "actors/messages/admission.hpp"
+#include "transport/transport.hpp"
+
+#include <span>
+
+namespace caucus {
+
+/// About the memory that received messages take while they wait in a mailbox.
+inline uint64_t delivery_cost(std::span<const transport::routed_message> messages) {
+  constexpr uint64_t overhead_bytes = 384; // The mailbox's element, CAF's message, the credit.
+  uint64_t bytes = overhead_bytes + messages.size() * sizeof(raft::message);
+  for (const auto& message : messages) {
+    if (const auto* append = std::get_if<raft::append_entries>(&message.body))
+      for (const auto& entry : append->entries)
+        bytes += entry->cost();
+    else if (const auto* proposal = std::get_if<raft::forward_proposal>(&message.body))
+      bytes += proposal->body.payload.size();
+  }
+  return bytes;
+}
+
+/// Gives `bytes` back to the budget when its last copy is destroyed.
+inline std::shared_ptr<void> credit_of(std::shared_ptr<budget> taken_from, uint64_t bytes) {
+  return {nullptr, [from = std::move(taken_from), bytes](void*) { from->give_back(bytes); }};
+}
+
+/// The messages at the front that belong to one group. Precondition: there is a message.
+inline std::span<transport::routed_message>
+first_run(std::span<transport::routed_message> messages) {
+  size_t count = 1;
+  while (count < messages.size() && messages[count].group == messages.front().group)
+    ++count;
+  return messages.first(count);
+}
+
+/// Moves the messages out, without the name of their group.
+inline std::vector<raft::message> take_bodies(std::span<transport::routed_message> messages) {
+  std::vector<raft::message> bodies;
+  bodies.reserve(messages.size());
+  for (auto& message : messages)
+    bodies.push_back(std::move(message.body));
+  return bodies;
+}
+
+} // namespace caucus
