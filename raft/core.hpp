@@ -59,6 +59,9 @@ public:
   /// What time it is by the log: a leader's next entry will say so.
   [[nodiscard]] const log_time& time() const noexcept { return time_; }
   [[nodiscard]] core_status describe() const;
+  /// Leader: the peer that lacks most of the log, and how many entries. A peer that hasn't answered
+  /// in this leadership may have all of them, and doesn't count.
+  [[nodiscard]] std::optional<std::pair<node_id, uint64_t>> greatest_lag() const noexcept;
   /// What a snapshot of the machine as of `index` must carry. Precondition: `index` is committed
   /// and not compacted; the last compacted one will do.
   [[nodiscard]] snapshot_boundary boundary_at(index_t index) const;
@@ -167,6 +170,7 @@ private:
 
   // -- replication.cpp ---------------------------------------------------------
   void tick_leader();
+  [[nodiscard]] bool are_heartbeats_needless() const noexcept;
   void send_heartbeats();
   void check_quorum();
   void advance_commit();

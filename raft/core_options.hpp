@@ -49,6 +49,8 @@ struct core_options {
   uint64_t seed = 1;                  ///< Mixed with group and node, so that equal seeds don't tie.
   /// A leader steps down if its disk does nothing for `election_ticks`, and for at least this long.
   uint32_t stall_ticks_min = 0;
+  /// A leader omits a round of heartbeats if appends have told all peers what that would.
+  bool omits_needless_heartbeats = false;
 };
 
 } // namespace caucus::raft

@@ -23,6 +23,18 @@ std::string_view to_string(progress_state x) noexcept {
   return "?";
 }
 
+std::optional<std::pair<node_id, uint64_t>> core::greatest_lag() const noexcept {
+  const progress* slowest = nullptr;
+  if (const auto* leading = as<leader_role>())
+    for (const auto& peer : leading->peers)
+      if ((peer.match != index_t{} || peer.is_in_touch())
+          && (slowest == nullptr || peer.match < slowest->match))
+        slowest = &peer;
+  if (slowest == nullptr)
+    return std::nullopt;
+  return std::pair{slowest->id, log_.last() - slowest->match};
+}
+
 core_status core::describe() const {
   core_status out{.self = options_.self,
                   .term = term_,

@@ -11,7 +11,10 @@ void core::tick_leader() {
   drop_departed();
   if (++leading.heartbeat_elapsed >= options_.heartbeat_ticks) {
     leading.heartbeat_elapsed = 0;
-    send_heartbeats();
+    if (!are_heartbeats_needless())
+      send_heartbeats();
+    for (auto& peer : leading.peers)
+      peer.has_advanced = peer.was_sent_append = false;
   }
   if (++leading.quorum_elapsed >= options_.election_ticks) {
     leading.quorum_elapsed = 0;
@@ -24,6 +27,20 @@ void core::tick_leader() {
   yield_to_priority();
   ask_for_state();
   tick_idle();
+}
+
+/// An append tells a peer that its leader lives and what is committed, and an acknowledgement shows
+/// that the link works. The peer may then hear nothing for two intervals, which must be well below
+/// the election timeout. Leases and reads need the answers to heartbeats themselves.
+bool core::are_heartbeats_needless() const noexcept {
+  if (!options_.omits_needless_heartbeats || options_.lease || waiting_reads() != 0
+      || options_.election_ticks < 4 * options_.heartbeat_ticks)
+    return false;
+  const auto& peers = std::get<leader_role>(role_).peers;
+  return std::all_of(peers.begin(), peers.end(), [this](const progress& x) {
+    return x.was_sent_append && x.has_advanced && x.state == progress_state::replicate
+           && x.commit_told == commit_;
+  });
 }
 
 void core::send_heartbeats() {
@@ -197,6 +214,7 @@ void core::send_append(progress& peer, std::vector<entry_ptr> entries, uint64_t 
   const auto proves = prev + entries.size();
   peer.sent = std::max(peer.sent, proves);
   peer.commit_told = commit_;
+  peer.was_sent_append = true;
   peer.is_nudge_due = false;
   if (peer.state == progress_state::probe) {
     peer.is_paused = true;

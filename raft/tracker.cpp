@@ -43,6 +43,7 @@ bool progress::acknowledge(index_t index) {
   if (index <= match) // Late or twice: never backwards (S-24).
     return false;
   match = index;
+  has_advanced = true;
   return true;
 }
 

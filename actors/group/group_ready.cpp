@@ -206,6 +206,7 @@ void group_replica::apply(std::vector<raft::entry_ptr> committed) {
     unacknowledged_bytes_ = 0;
   }
   handed_out_ = committed.back()->id.index;
+  awaits_machine_ = true;
   gauge_->committed = handed_out_.value();
   gauge_->executed += committed.size();
   board().count_executed(committed.size());
@@ -218,18 +219,27 @@ void group_replica::apply(std::vector<raft::entry_ptr> committed) {
 }
 
 /// A group sleeps only once its leader knows that all is executed, and what is executed may leave
-/// memory: the machine tells the rest of a burst when it is asked for it, once a tick.
+/// memory. The replica looks at its machine once a tick, which takes no message.
 void group_replica::acknowledge_applied() {
-  if (unacknowledged_bytes_ == 0 || fault_)
+  if (!awaits_machine_ || fault_)
     return;
-  unacknowledged_bytes_ = 0;
-  auto work = std::make_shared<machine_work>();
-  work->must_acknowledge = true;
-  send(machine(), machine_apply{std::move(work)});
+  const auto executed = host_->executed();
+  if (executed > snapshots_.applied)
+    on_applied(executed);
+}
+
+void group_replica::on_applied(index_t upto) {
+  step(raft::applied{upto});
+  snapshots_.applied = std::max(snapshots_.applied, upto);
+  if (upto >= handed_out_) {
+    awaits_machine_ = false;
+    unacknowledged_bytes_ = 0;
+  }
+  forget_superseded();
 }
 
 void group_replica::note_needs() {
-  const bool has_waiting = !pending_.is_empty() || !queries_.is_empty() || unacknowledged_bytes_ > 0
+  const bool has_waiting = !pending_.is_empty() || !queries_.is_empty() || awaits_machine_
                            || snapshots_.marking || snapshots_.schedule.is_wanted()
                            || !asked_asleep_.empty() || !held_.empty();
   const tick_roster::needs now{.core = how_.core.needs_ticks() && !fault_,

@@ -95,13 +95,7 @@ replica_actor::behavior_type group_replica::make_behavior() {
       guarded([&] { on_command_batch(asked); });
       return caf::delegated<std::vector<outcome>>{};
     },
-    [this](const group_applied& x) {
-      guarded([&] {
-        step(raft::applied{x.upto});
-        snapshots_.applied = x.upto;
-        forget_superseded();
-      });
-    },
+    [this](const group_applied& x) { guarded([&] { on_applied(x.upto); }); },
     [this](const open_session& asked) -> caf::result<outcome> {
       guarded([&] { on_open_session(asked); });
       return caf::delegated<outcome>{};

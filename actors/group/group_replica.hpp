@@ -186,6 +186,7 @@ private:
   void settle(const raft::ready& todo);
   void apply(std::vector<raft::entry_ptr> committed);
   void acknowledge_applied();
+  void on_applied(index_t upto);
   void mind_lost_peers();
   /// Sends the log a message that arrives behind this replica's earlier appends.
   template <class Message>
@@ -240,6 +241,7 @@ private:
   bool is_retiring_ = false;    ///< Its core was told to.
   std::optional<led_groups::standing> told_standing_;
   bool is_armed_ = false;
+  bool awaits_machine_ = false;       ///< It isn't known to have executed all that it was given.
   bool has_dispatchers_time_ = false; ///< While the dispatcher runs it: the clocks aren't read.
   bool holds_commands_ = false;
   bool was_demoted_ = false;         ///< So it isn't a founder, if it began as a newcomer.

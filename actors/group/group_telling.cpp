@@ -42,21 +42,10 @@ void group_replica::note_lack() {
 }
 
 void group_replica::note_lag() {
-  if (soft_.role != raft::role::leader) {
-    gauge_->lag = 0;
-    return;
-  }
-  auto core = how_.core.describe();
-  // Who hasn't answered since this node leads may have all.
-  std::erase_if(core.peers, [](auto& x) { return x.match == index_t{} && !x.answered_lately; });
-  const auto last_one = std::min_element(core.peers.begin(), core.peers.end(),
-                                         [](auto& a, auto& b) { return a.match < b.match; });
-  if (last_one == core.peers.end()) {
-    gauge_->lag = 0;
-    return;
-  }
-  gauge_->last_one = last_one->id.value();
-  gauge_->lag = core.last - last_one->match;
+  const auto greatest = how_.core.greatest_lag();
+  if (greatest)
+    gauge_->last_one.store(greatest->first.value(), std::memory_order_release);
+  gauge_->lag.store(greatest ? greatest->second : 0, std::memory_order_release);
 }
 
 void group_replica::publish(term_t term, node_id leader) {

@@ -99,6 +99,7 @@ caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, si
 void machine_host::on_apply(machine_work& batch) {
   const bool is_done = guarded([&] {
     paced([&] { apply_all(batch); });
+    executed_.store(applied_.value(), std::memory_order_release);
     tell_listeners();
     if (batch.must_acknowledge)
       send(how_.replica, group_applied{applied_});

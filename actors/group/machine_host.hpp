@@ -36,6 +36,10 @@ public:
   /// If the actor is idle, claims it and moves `work` into it, in place of a `machine_apply`. The
   /// caller then has to `schedule` the actor.
   [[nodiscard]] bool try_take(machine_work& work);
+  /// Up to where the machine has executed. Any thread.
+  [[nodiscard]] index_t executed() const noexcept {
+    return index_t{executed_.load(std::memory_order_acquire)};
+  }
 
 private:
   void on_apply(machine_work& batch);
@@ -63,6 +67,7 @@ private:
   void fail(error reason);
 
   std::optional<machine_work> taken_; ///< Comes before the messages in the mailbox.
+  std::atomic<uint64_t> executed_{0}; ///< `applied_` after the last whole batch.
   setup how_;
   std::optional<index_t> kept_; ///< The machine's own state on disk holds everything up to here.
   raft::session_table sessions_;

@@ -49,7 +49,8 @@ raft::core_options core_options(const node_context& node, const node_options& fr
           .tail_bytes_max = from.tail_bytes_max,
           .apply_bytes_max = from.apply_bytes_max,
           .seed = node.environment->seed,
-          .stall_ticks_min = static_cast<uint32_t>(stall_ms_min / from.tick_ms)};
+          .stall_ticks_min = static_cast<uint32_t>(stall_ms_min / from.tick_ms),
+          .omits_needless_heartbeats = true};
 }
 
 /// A group that begins anew writes its descriptor, and then that its vote is forgotten. A crash

@@ -25,7 +25,7 @@ result<void> local_cluster::start(const std::string& directory) {
   auto options = make_node_options(from_);
   if (!options)
     return options.reason();
-  options->lease = true;
+  options->lease = options->lease || from_.mode != bench_mode::groups;
   options->log_level = log_level::error; // They share the terminal with the results.
   const auto ports = free_ports(from_.nodes);
   if (!ports)
