@@ -37,6 +37,10 @@ function(caucus_unit target name)
     # Even where nothing is optimized, std::move and std::forward don't become functions.
     target_compile_options(${target} PRIVATE -ffold-simple-inlines)
   endif()
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    # Position-independent code may otherwise inline no function that another library could replace.
+    target_compile_options(${target} PRIVATE -fno-semantic-interposition)
+  endif()
   if(arg_COLD) # Debian's packages have the configuration None.
     set_source_files_properties(${unit} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release,RelWithDebInfo,None>:-O1>)
   elseif(arg_UNOPTIMIZED AND NOT CAUCUS_SANITIZE)

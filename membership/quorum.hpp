@@ -27,8 +27,8 @@ vote_result both(vote_result incoming, vote_result outgoing) noexcept;
 
 /// The highest index that a majority of `voters` has acknowledged. `acknowledged(id)` is 0 for a
 /// voter that never did. A template because a leader asks at every acknowledgement.
-template <class Acknowledged>
-index_t committed_index(const std::set<node_id>& voters, Acknowledged&& acknowledged) {
+template <class Voters, class Acknowledged>
+index_t committed_index_of(const Voters& voters, Acknowledged&& acknowledged) {
   if (voters.empty())
     return unbounded_index;
   constexpr size_t usual = 9; // Voters whose indexes fit on the stack.
@@ -42,6 +42,11 @@ index_t committed_index(const std::set<node_id>& voters, Acknowledged&& acknowle
   auto* middle = first + voters.size() / 2;
   std::nth_element(first, middle, last, std::greater<>{});
   return *middle;
+}
+
+template <class Acknowledged>
+index_t committed_index(const std::set<node_id>& voters, Acknowledged&& acknowledged) {
+  return committed_index_of(voters, acknowledged);
 }
 
 /// The smaller of both halves' (thesis §4.3): an entry commits when each half has it.

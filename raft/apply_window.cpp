@@ -6,6 +6,12 @@
 
 namespace caucus::raft {
 
+namespace {
+
+constexpr uint64_t merged_part = 64;
+
+} // namespace
+
 void apply_window::take(const log& from, index_t last, std::vector<entry_ptr>& out) {
   while (next() <= last && has_room() && from.is_in_memory(next())) {
     const auto before = out.size();
@@ -28,7 +34,11 @@ void apply_window::take(std::vector<entry_ptr> read, std::vector<entry_ptr>& out
 void apply_window::hand_out(index_t last, uint64_t bytes) {
   handed_ = last;
   bytes_ += bytes;
-  under_way_.push_back({last, bytes});
+  // Small batches are counted together, and so free their room a little later.
+  if (!under_way_.empty() && under_way_.back().bytes + bytes < bytes_max_ / merged_part)
+    under_way_.back() = {last, under_way_.back().bytes + bytes};
+  else
+    under_way_.push_back({last, bytes});
 }
 
 void apply_window::jump(index_t index) {

@@ -29,6 +29,7 @@ public:
   void jump(index_t index);
   /// The machine has executed everything up to `upto`.
   void acknowledge(index_t upto);
+  void shrink() noexcept { under_way_.shrink(); }
 
   [[nodiscard]] bool is_read_failed() const noexcept { return is_read_failed_; }
   void set_read_failed(bool x) noexcept { is_read_failed_ = x; }
@@ -45,7 +46,7 @@ private:
   index_t handed_; ///< applied <= handed.
   uint64_t bytes_max_;
   uint64_t bytes_ = 0; ///< Of the batches under way.
-  ring<batch> under_way_;
+  ring<batch, 1> under_way_;
   bool is_read_failed_ = false; ///< The last log read brought nothing; wait before the next.
 };
 

@@ -14,6 +14,15 @@ configurations::configurations(membership::numbered_configuration oldest,
     CAUCUS_ASSERT(known_[i].members != nullptr);
     CAUCUS_ASSERT(i == 0 || known_[i - 1].id < known_[i].id);
   }
+  note_latest();
+}
+
+void configurations::note_latest() {
+  const auto& members = *latest().members;
+  latest_id_ = latest().id;
+  voter_count_ =
+    members.is_joint() || members.voters.size() > voters_.size() ? 0 : members.voters.size();
+  std::copy_n(members.voters.begin(), voter_count_, voters_.begin());
 }
 
 const membership::numbered_configuration& configurations::as_of(index_t index) const {
@@ -37,6 +46,7 @@ bool configurations::is_voter_since(index_t committed, node_id node) const {
 void configurations::append(index_t id, membership::configuration members) {
   CAUCUS_ASSERT(id > latest().id);
   known_.push_back({id, std::make_shared<const membership::configuration>(std::move(members))});
+  note_latest();
 }
 
 bool configurations::truncate_from(index_t from) {
@@ -45,6 +55,7 @@ bool configurations::truncate_from(index_t from) {
     std::find_if(known_.begin(), known_.end(), [from](const auto& x) { return x.id >= from; });
   const bool is_any = first_gone != known_.end();
   known_.erase(first_gone, known_.end());
+  note_latest();
   return is_any;
 }
 
@@ -59,6 +70,7 @@ void configurations::restore(membership::numbered_configuration x) {
   CAUCUS_ASSERT(x.members != nullptr);
   known_.clear();
   known_.push_back(std::move(x));
+  note_latest();
 }
 
 } // namespace caucus::raft

@@ -2,6 +2,9 @@
 
 #include "membership/configuration.hpp"
 
+#include <algorithm>
+#include <array>
+#include <span>
 #include <vector>
 
 namespace caucus::raft {
@@ -18,6 +21,22 @@ public:
   [[nodiscard]] const membership::numbered_configuration& latest() const noexcept {
     return known_.back();
   }
+  // What each step asks of the latest, answered without a look at the heap where that is possible.
+  [[nodiscard]] index_t latest_id() const noexcept { return latest_id_; }
+  [[nodiscard]] bool is_joint() const noexcept {
+    return voter_count_ == 0 && latest().members->is_joint();
+  }
+  [[nodiscard]] bool is_voter(node_id node) const {
+    return std::ranges::count(plain_voters(), node) != 0 || latest().members->is_voter(node);
+  }
+  [[nodiscard]] bool is_member(node_id node) const {
+    return std::ranges::count(plain_voters(), node) != 0 || latest().members->is_member(node);
+  }
+  /// Empty if the latest is joint, or has many voters or none.
+  [[nodiscard]] std::span<const node_id> plain_voters() const noexcept {
+    return {voters_.data(), voter_count_};
+  }
+
   /// The one that was in force at `index`: what a snapshot as of it must carry. Precondition:
   /// `index` isn't before the oldest.
   [[nodiscard]] const membership::numbered_configuration& as_of(index_t index) const;
@@ -37,7 +56,12 @@ public:
 private:
   friend class invariants;
 
+  void note_latest();
+
   std::vector<membership::numbered_configuration> known_; ///< Ascending; never empty.
+  index_t latest_id_;
+  std::array<node_id, 5> voters_;
+  size_t voter_count_ = 0;
 };
 
 } // namespace caucus::raft

@@ -69,21 +69,21 @@ void core::step(input in, instant now) {
   if (std::exchange(is_fresh_, false))
     renew_promise(); // What an earlier life promised is forgotten, but not void.
   const bool was_asleep = is_asleep_;
-  const auto said = out_.messages.size();
+  const auto said = was_asleep ? output().messages.size() : 0;
   if (was_asleep)
     wake_for(in);
   std::visit([this](auto& x) { on(x); }, in);
   const bool is_of_link =
     std::holds_alternative<received>(in) || std::holds_alternative<peer_unreachable>(in);
-  const bool has_said_nothing = !is_of_link && out_.messages.size() == said;
-  if (was_asleep && !is_asleep_ && (has_said_nothing || is_search(in)))
+  const auto has_said_nothing = [&] { return !is_of_link && output().messages.size() == said; };
+  if (was_asleep && !is_asleep_ && (has_said_nothing() || is_search(in)))
     wake_leader();
   finish_change();
   note_departure();
   settle_newcomer();
   if (const auto now_soft = soft(); now_soft != told_soft_) {
     told_soft_ = now_soft;
-    out_.soft_changes.push_back(now_soft);
+    output().soft_changes.push_back(now_soft);
   }
 }
 
@@ -116,7 +116,7 @@ void core::on(const persisted& x) {
   durable_ = x.upto;
   stalled_ticks_ = 0;
   log_.mark_durable(durable_);
-  held_.release(durable_, out_.messages);
+  held_.release(durable_, output().messages);
   if (role() == role::candidate)
     ask_once_durable();
   else if (role() == role::leader)
@@ -204,7 +204,7 @@ void core::restart_election_timer() {
 }
 
 bool core::is_current_reply(node_id from, term_t term) {
-  if (!members().is_member(from) && !is_leaving_peer(from, term)) {
+  if (!configurations_.is_member(from) && !is_leaving_peer(from, term)) {
     ++noise_.not_member; // Not even its term counts (S-04, S-72).
     return false;
   }
@@ -241,7 +241,7 @@ persist_seq core::promise_after() const noexcept {
 void core::reply_when_durable(node_id to, message reply, index_t match) {
   auto after = std::max(promise_after(), log_.durable_after(match, next_seq_));
   if (after == persist_seq{})
-    out_.messages.push_back({to, std::move(reply)});
+    output().messages.push_back({to, std::move(reply)});
   else
     held_.hold(after, {to, std::move(reply)});
 }

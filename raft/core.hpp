@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/boxed.hpp"
 #include "base/instant.hpp"
 #include "base/rng.hpp"
 #include "membership/quorum.hpp"
@@ -35,6 +36,26 @@ public:
   [[nodiscard]] bool has_ready() const noexcept;
   /// What to do next; leaves nothing behind.
   [[nodiscard]] ready take_ready(instant now);
+
+  // In place of `take_ready`, for a shell with many cores. They all use one `ready` in turns, which
+  // stays in the CPU's cache and keeps the capacity of its vectors.
+
+  /// Before a step: takes the empty `spare`, unless the core has a `ready` already.
+  void borrow_ready(boxed<ready>& spare) noexcept {
+    if (!out_)
+      out_ = std::move(spare);
+  }
+  /// Adds what `take_ready` would.
+  void complete_ready(instant now);
+  /// What to do next. Precondition: `complete_ready` was just called, or `has_ready` is false.
+  [[nodiscard]] boxed<ready> return_ready() noexcept { return std::move(out_); }
+
+  /// Changes `core_options::tail_bytes_kept`.
+  void keep_tail(uint64_t bytes) noexcept { options_.tail_bytes_kept = bytes; }
+  /// For a core that sleeps: frees the entries that nobody waits for, and its empty queues.
+  void release_memory();
+  /// Asks the CPU to load what the next step reads outside this object.
+  void prefetch() const noexcept;
 
   /// Sleeps: needs no ticks until it is stepped with anything else (quiescence.cpp).
   [[nodiscard]] bool is_asleep() const noexcept { return is_asleep_; }
@@ -173,6 +194,13 @@ private:
   [[nodiscard]] bool are_heartbeats_needless() const noexcept;
   void send_heartbeats();
   void check_quorum();
+  /// `membership::committed_index` of the members in force.
+  template <class Acknowledged>
+  [[nodiscard]] index_t index_of_majority(Acknowledged&& acknowledged) const {
+    const auto voters = configurations_.plain_voters();
+    return voters.empty() ? membership::committed_index(members(), acknowledged)
+                          : membership::committed_index_of(voters, acknowledged);
+  }
   void advance_commit();
   [[nodiscard]] bool has_entries_to_send(const progress& peer) const noexcept;
   [[nodiscard]] bool wants_peer_read(const progress& peer) const noexcept;
@@ -189,10 +217,10 @@ private:
   [[nodiscard]] const membership::configuration& members() const noexcept {
     return *configurations_.latest().members;
   }
-  [[nodiscard]] index_t latest_id() const noexcept { return configurations_.latest().id; }
+  [[nodiscard]] index_t latest_id() const noexcept { return configurations_.latest_id(); }
   /// The latest change isn't committed, or its joint phase not left.
   [[nodiscard]] bool is_change_in_flight() const noexcept {
-    return latest_id() > commit_ || members().is_joint();
+    return latest_id() > commit_ || configurations_.is_joint();
   }
   /// Leader: appends the configuration that is asked for, or says why not.
   [[nodiscard]] result<entry_id> change_members(const membership::change_request& x);
@@ -333,6 +361,7 @@ private:
   void tick_storage();
 
   // -- core_ready.cpp ----------------------------------------------------------
+  [[nodiscard]] ready& output() { return out_ ? *out_ : out_.emplace(); }
   [[nodiscard]] hard_state hard() const noexcept { return {term_, voted_for_, commit_}; }
   [[nodiscard]] soft_state soft() const noexcept { return {term_, leader_, role()}; }
   [[nodiscard]] index_t applicable() const noexcept {
@@ -381,17 +410,17 @@ private:
   log_time time_;
   uint64_t time_due_tick_ = 0; ///< From then on the leader is asked for an entry that tells it.
 
-  std::optional<newcomer> newcomer_; ///< Until it votes like any other.
-  uint16_t level_ = 1;               ///< The feature level in force.
+  boxed<newcomer> newcomer_; ///< Until it votes like any other.
+  uint16_t level_ = 1;       ///< The feature level in force.
 
   bool was_outsider_ = false; ///< After the last step.
   index_t told_removed_by_;   ///< By a member; counts while it is newer than what our log says.
 
-  std::optional<handover> handover_; ///< Of our leadership, until its outcome is known.
+  boxed<handover> handover_; ///< Of our leadership, until its outcome is known.
   held_replies held_;
   std::vector<read_under_way> reads_; ///< At most one per target.
   std::vector<entry_ptr> read_to_apply_;
-  ready out_; ///< What the next ready says, as far as it is known already.
+  boxed<ready> out_; ///< What the next ready says, as far as it is known already.
   soft_state told_soft_;
   noise_counters noise_;
 };

@@ -1,4 +1,5 @@
 #include "base/assert.hpp"
+#include "base/prefetch.hpp"
 #include "raft/core.hpp"
 
 #include <algorithm>
@@ -6,12 +7,7 @@
 namespace caucus::raft {
 
 bool core::has_ready() const noexcept {
-  const bool is_nothing_said =
-    out_.messages.empty() && out_.heartbeats.empty() && out_.heartbeat_replies.empty()
-    && out_.accepted.empty() && out_.refused.empty() && out_.reads.empty()
-    && out_.reads_ready.empty() && out_.transferred.empty() && out_.soft_changes.empty()
-    && out_.snapshots_wanted.empty() && !out_.configuration && !out_.restore && !out_.left_after;
-  if (!is_nothing_said || log_.has_unwritten() || hard() != handed_hard_)
+  if ((out_ && !out_->is_empty()) || log_.has_unwritten() || hard() != handed_hard_)
     return true;
   const bool is_applicable = apply_.next() <= applicable() && apply_.has_room()
                              && (!read_to_apply_.empty() || log_.is_in_memory(apply_.next()));
@@ -26,6 +22,13 @@ bool core::has_ready() const noexcept {
 }
 
 ready core::take_ready(instant now) {
+  complete_ready(now);
+  auto taken = std::move(*out_);
+  out_->clear();
+  return taken;
+}
+
+void core::complete_ready(instant now) {
   now_ = now;
   if (role() == role::leader)
     send_round();
@@ -33,10 +36,7 @@ ready core::take_ready(instant now) {
     ask_leader();
   if (std::exchange(is_renewing_promise_, false))
     renew_promise(); // Counted from when the answer leaves: not earlier than its leader counts.
-  auto out = std::move(out_); // Its vectors are empty now, its options aren't.
-  out_.restore.reset();
-  out_.configuration.reset();
-  out_.left_after.reset();
+  auto& out = output();
   if (auto* leading = as<leader_role>())
     for (auto& peer : leading->peers)
       replicate(peer, out);
@@ -44,7 +44,33 @@ ready core::take_ready(instant now) {
   collect_committed(out);
   // Only now: what was sent, written and handed out above came from memory.
   log_.evict({options_.tail_bytes_max, options_.tail_bytes_kept}, spent());
-  return out;
+}
+
+void core::release_memory() {
+  log_.evict({options_.tail_bytes_max, 0}, spent());
+  log_.shrink();
+  apply_.shrink();
+  held_.shrink();
+  reads_.shrink_to_fit();
+  if (auto* leading = as<leader_role>()) {
+    leading->proposed.shrink();
+    leading->reads.shrink();
+    leading->lease_reads.shrink();
+    leading->right.shrink();
+    for (auto& peer : leading->peers)
+      peer.window.shrink();
+  } else if (auto* following = as<follower_role>()) {
+    following->forwarded.shrink();
+    following->reads.shrink();
+  }
+}
+
+void core::prefetch() const noexcept {
+  log_.prefetch(apply_.next());
+  held_.prefetch();
+  if (const auto* leading = as<leader_role>())
+    for (const auto& peer : leading->peers)
+      caucus::prefetch(&peer);
 }
 
 index_t core::spent() const noexcept {

@@ -140,7 +140,7 @@ void core::ask_for_votes() {
     // A refused vote stays refused in its term; what a pre-vote is told may change any moment.
     if (id != options_.self && members().is_voter(id)
         && (told == vote::missing || (told == vote::refused && ask.is_pre_vote)))
-      out_.messages.push_back({id, ask});
+      output().messages.push_back({id, ask});
   }
 }
 
@@ -208,7 +208,7 @@ void core::on_pre_vote(node_id from, const request_vote& x) {
   const bool is_possible = x.term > term_ || (x.term == term_ && is_free);
   if (is_possible && !is_leader_alive() && !is_promised() && is_up_to_date(x.last)
       && may_vote_for(from, x))
-    out_.messages.push_back(
+    output().messages.push_back(
       {from, vote_reply{.term = x.term, .is_pre_vote = true, .granted = true}});
   else
     reply_when_durable(

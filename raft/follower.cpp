@@ -105,7 +105,7 @@ void core::ask_for_time() {
     time_due_tick_ = ticks_ + options_.election_ticks / 2; // Mostly one comes by itself.
   } else if (ticks_ >= time_due_tick_) {
     time_due_tick_ = ticks_ + 4 * uint64_t{options_.election_ticks};
-    out_.messages.push_back(
+    output().messages.push_back(
       {leader_, forward_proposal{.request = {}, .body = {.kind = entry_kind::internal}}});
   }
 }
@@ -138,11 +138,11 @@ void core::on(node_id from, const heartbeat& x) {
       renew_promise();
       is_renewing_promise_ = true;
     }
-    out_.heartbeat_replies.push_back({.to = from,
-                                      .term = term_,
-                                      .commit = {},
-                                      .context = x.context,
-                                      .promise_ns = is_promise ? promise_ns() : 0});
+    output().heartbeat_replies.push_back({.to = from,
+                                          .term = term_,
+                                          .commit = {},
+                                          .context = x.context,
+                                          .promise_ns = is_promise ? promise_ns() : 0});
   }
 }
 

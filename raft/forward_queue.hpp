@@ -46,6 +46,8 @@ public:
     return false;
   }
 
+  void shrink() noexcept { waiting_.shrink(); }
+
 private:
   ring<proposal> waiting_;
   uint64_t bytes_ = 0;

@@ -31,11 +31,11 @@ void held_replies::hold(persist_seq after, envelope reply) {
 }
 
 void held_replies::release(persist_seq durable, std::vector<envelope>& out) {
-  auto stays = std::stable_partition(held_.begin(), held_.end(),
-                                     [=](const held& x) { return x.after <= durable; });
-  for (auto i = held_.begin(); i != stays; ++i)
-    out.push_back(std::move(i->reply));
-  held_.erase(held_.begin(), stays);
+  const auto is_due = [durable](const held& x) { return x.after <= durable; };
+  for (auto& x : held_)
+    if (is_due(x))
+      out.push_back(std::move(x.reply));
+  std::erase_if(held_, is_due);
 }
 
 } // namespace caucus::raft

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/prefetch.hpp"
 #include "raft/message.hpp"
 #include "raft/persist_batch.hpp"
 
@@ -18,6 +19,9 @@ public:
   /// The term moved on: nobody waits for the answers of the old one, and a new one must not vouch
   /// for them (S-07).
   void clear() noexcept { held_.clear(); }
+
+  void shrink() { held_.shrink_to_fit(); }
+  void prefetch() const noexcept { caucus::prefetch(held_.data()); }
 
   [[nodiscard]] size_t size() const noexcept { return held_.size(); }
 

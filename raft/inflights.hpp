@@ -25,6 +25,8 @@ public:
     bytes_ = 0;
   }
 
+  void shrink() noexcept { slots_.shrink(); }
+
   [[nodiscard]] size_t messages() const noexcept { return slots_.size(); }
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
 
@@ -34,7 +36,7 @@ private:
     uint64_t bytes = 0;
   };
 
-  ring<append> slots_; ///< Ascending by `last`.
+  ring<append, 2> slots_; ///< Ascending by `last`.
   uint64_t bytes_ = 0;
 };
 

@@ -38,6 +38,8 @@ public:
     rounds_.clear();
   }
 
+  void shrink() noexcept { rounds_.shrink(); }
+
 private:
   static constexpr size_t rounds_max = 64;
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/prefetch.hpp"
 #include "base/ring.hpp"
 #include "raft/recovered_state.hpp"
 #include "raft/term_runs.hpp"
@@ -45,6 +46,16 @@ public:
   /// Forgets persisted entries, oldest first, until the tail fits. Nobody waits for `spent` and
   /// what comes before.
   void evict(tail_limits limits, index_t spent);
+  /// Frees queues that are empty.
+  void shrink() noexcept {
+    tail_.shrink();
+    in_flight_.shrink();
+  }
+  /// Asks the CPU to load the entry, if it is in memory.
+  void prefetch(index_t index) const noexcept {
+    if (is_in_memory(index))
+      caucus::prefetch(in_memory(index).get());
+  }
 
   // -- changes ----------------------------------------------------------------
   /// Precondition: the entry's index is last() + 1.
@@ -84,15 +95,15 @@ private:
   }
 
   term_runs terms_;
-  ring<entry_ptr> tail_;
+  ring<entry_ptr, 2> tail_;
   index_t tail_first_; ///< last() + 1 if the tail is empty.
   uint64_t tail_bytes_ = 0;
   index_t persisted_; ///< Durable here. persisted <= handed.
   index_t handed_;    ///< Given to the disk. handed <= last.
   std::optional<index_t> truncate_from_;
-  std::optional<entry_id> restored_; ///< The disk wasn't told yet that the log begins anew,
-  persist_seq restored_with_;        ///< or with this batch, which is on its way.
-  ring<batch_in_flight> in_flight_;  ///< Ascending by seq, `last` never descends.
+  std::optional<entry_id> restored_;   ///< The disk wasn't told yet that the log begins anew,
+  persist_seq restored_with_;          ///< or with this batch, which is on its way.
+  ring<batch_in_flight, 2> in_flight_; ///< Ascending by seq, `last` never descends.
 };
 
 } // namespace caucus::raft

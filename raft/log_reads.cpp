@@ -63,7 +63,7 @@ void core::finish_peer_read(progress& peer, log_read_done& x) {
   uint64_t bytes = 0;
   for (const auto& e : x.entries)
     bytes += e->cost();
-  send_append(peer, std::move(x.entries), bytes, out_);
+  send_append(peer, std::move(x.entries), bytes, output());
 }
 
 } // namespace caucus::raft

@@ -44,11 +44,11 @@ void core::on(propose_change& x) {
     return;
   if (role() == role::leader) {
     if (auto place = change_members(x.change))
-      out_.accepted.push_back({x.request, *place});
+      output().accepted.push_back({x.request, *place});
     else
-      out_.refused.push_back({x.request, place.reason().code, leader_, place.reason().what});
+      output().refused.push_back({x.request, place.reason().code, leader_, place.reason().what});
   } else if (const auto reason = unforwardable(); reason != errc::none) {
-    out_.refused.push_back({x.request, reason, leader_});
+    output().refused.push_back({x.request, reason, leader_});
   } else {
     forward(x.request, {.kind = entry_kind::configuration,
                         .payload = shared_bytes::copy_of(membership::encode(x.change))});
@@ -138,10 +138,10 @@ void core::finish_change() {
   if (role() != role::leader || is_handing_over() || latest_id() > commit_
       || !has_committed_in_term())
     return;
-  if (members().is_joint()) {
+  if (configurations_.is_joint()) {
     if (members().auto_leave)
       append_configuration(*membership::leave_joint(members()));
-  } else if (!members().is_voter(options_.self)) {
+  } else if (!configurations_.is_voter(options_.self)) {
     // Not before this is committed: only we may know of it (thesis §4.2.2, S-70). From now on
     // others know all that we do.
     is_counted_on_ = false;
@@ -232,7 +232,7 @@ bool core::is_leaving_peer(node_id from, term_t term) const noexcept {
 
 void core::announce_configuration() {
   const auto& latest = configurations_.latest();
-  out_.configuration = {latest.members, latest.id, latest.id <= commit_};
+  output().configuration = {latest.members, latest.id, latest.id <= commit_};
 }
 
 index_t core::removal_of(node_id id) const {
@@ -254,7 +254,7 @@ bool core::is_outsider() const {
   if (role() == role::leader)
     return false;
   return is_removed()
-         || (!members().is_member(options_.self)
+         || (!configurations_.is_member(options_.self)
              && !configurations_.as_of(commit_).members->is_member(options_.self));
 }
 
@@ -270,7 +270,8 @@ bool core::refuse_as_outsider(request_id request) {
                      ? " is no member of the group yet"
                      : " is not in configuration " + std::to_string(id.value())
                          + (is_removed() ? ", which removed it" : ", the newest that it knows");
-  out_.refused.push_back({request, errc::not_member, leader_, self + why + ": ask another node"});
+  output().refused.push_back(
+    {request, errc::not_member, leader_, self + why + ": ask another node"});
   return true;
 }
 
@@ -280,7 +281,7 @@ void core::note_departure() {
     return;
   refuse_forwarded();
   refuse_reads();
-  out_.left_after = commit_;
+  output().left_after = commit_;
 }
 
 } // namespace caucus::raft

@@ -75,7 +75,7 @@ void core::note_log_of(node_id from, const request_vote& x) {
 }
 
 void core::show_log(node_id to) {
-  out_.messages.push_back(
+  output().messages.push_back(
     {to, request_vote{.term = term_ + 1, .last = log_.last_entry(), .is_pre_vote = true}});
 }
 
@@ -123,7 +123,7 @@ void core::give_notice() {
   newcomer_->notice_term = term_;
   newcomer_->notice_tick = ticks_ + 2 * uint64_t{options_.election_ticks};
   const newcomer_notice notice{options_.self, options_.directory, options_.replica};
-  out_.messages.push_back(
+  output().messages.push_back(
     {leader_, forward_proposal{.request = notice_request(),
                                .body = {.kind = entry_kind::internal, .payload = encode(notice)}}});
 }

@@ -48,9 +48,9 @@ void core::on(propose& x) {
   else if (reason == errc::none)
     reason = unforwardable();
   if (reason != errc::none)
-    out_.refused.push_back({x.request, reason, leader_});
+    output().refused.push_back({x.request, reason, leader_});
   else if (role() == role::leader)
-    out_.accepted.push_back({x.request, append_own(std::move(x.body))});
+    output().accepted.push_back({x.request, append_own(std::move(x.body))});
   else
     forward(x.request, std::move(x.body));
 }
@@ -61,11 +61,11 @@ void core::forward(request_id request, command body) {
   const auto bytes = body.payload.size() + sizeof(body);
   if (waiting.size() >= options_.forwarded_max
       || waiting.bytes() + bytes > options_.forwarded_bytes_max) {
-    out_.refused.push_back({request, errc::proposal_dropped, leader_});
+    output().refused.push_back({request, errc::proposal_dropped, leader_});
     return;
   }
   waiting.push({request, bytes, ticks_});
-  out_.messages.push_back({leader_, forward_proposal{request, std::move(body)}});
+  output().messages.push_back({leader_, forward_proposal{request, std::move(body)}});
 }
 
 void core::on(node_id from, forward_proposal& x) {
@@ -88,7 +88,7 @@ void core::on(node_id from, forward_proposal& x) {
   if (reply.refused == errc::none)
     if (auto* peer = std::get<leader_role>(role_).peers.find(from))
       peer->commit_due = reply.accepted.index;
-  out_.messages.push_back({from, std::move(reply)});
+  output().messages.push_back({from, std::move(reply)});
 }
 
 void core::on(node_id from, const forward_reply& x) {
@@ -104,15 +104,15 @@ void core::on(node_id from, const forward_reply& x) {
   if (!is_of_our_leader || !following->forwarded.remove(x.request))
     ++noise_.stale_reply; // Its caller was told already that nobody knows.
   else if (x.refused == errc::none)
-    out_.accepted.push_back({x.request, x.accepted});
+    output().accepted.push_back({x.request, x.accepted});
   else
-    out_.refused.push_back({x.request, x.refused, x.leader, x.detail});
+    output().refused.push_back({x.request, x.refused, x.leader, x.detail});
 }
 
 void core::refuse_forwarded() {
   if (auto* following = as<follower_role>())
     while (!following->forwarded.empty())
-      out_.refused.push_back({following->forwarded.pop().request, errc::leadership_lost, {}});
+      output().refused.push_back({following->forwarded.pop().request, errc::leadership_lost, {}});
 }
 
 /// On a link that loses messages without failing, an answer may never come.
@@ -121,7 +121,7 @@ void core::expire_forwarded() {
   const uint64_t patience = 2 * uint64_t{options_.election_ticks};
   while (following != nullptr && !following->forwarded.empty()
          && following->forwarded.oldest().sent_tick + patience <= ticks_)
-    out_.refused.push_back({following->forwarded.pop().request, errc::leadership_lost, {}});
+    output().refused.push_back({following->forwarded.pop().request, errc::leadership_lost, {}});
 }
 
 } // namespace caucus::raft

@@ -84,7 +84,7 @@ bool core::is_search(const input& x) const {
 /// heard, and be replaced as soon as there are two such followers.
 void core::wake_leader() {
   if (role() == role::follower && leader_ != node_id{})
-    out_.messages.push_back(
+    output().messages.push_back(
       {leader_, request_vote{.term = term_ + 1, .last = log_.last_entry(), .is_pre_vote = true}});
 }
 
@@ -140,7 +140,7 @@ void core::tick_idle() {
     return;
   leading.is_heartbeat_due = false;
   for (const auto& peer : leading.peers)
-    out_.messages.push_back({peer.id, quiesce{.term = term_, .last = log_.last_entry()}});
+    output().messages.push_back({peer.id, quiesce{.term = term_, .last = log_.last_entry()}});
   is_asleep_ = true;
 }
 
@@ -181,7 +181,7 @@ void core::call_for_leader() {
   const request_vote ask{.term = term_ + 1, .last = log_.last_entry(), .is_pre_vote = true};
   for (auto id : members().members())
     if (id != options_.self)
-      out_.messages.push_back({id, ask});
+      output().messages.push_back({id, ask});
 }
 
 } // namespace caucus::raft

@@ -58,6 +58,8 @@ public:
     return waiting_.pop_front();
   }
 
+  void shrink() noexcept { waiting_.shrink(); }
+
 private:
   ring<waiting> waiting_;
   size_t attempted_ = 0; ///< How many, from the front, have an attempt.

@@ -27,7 +27,7 @@ void core::check_lease_options() const {
 
 void core::on(const read& x) {
   if (x.consistency == consistency::stale) {
-    out_.reads_ready.push_back({x.request, std::max(apply_.applied(), log_.before().index)});
+    output().reads_ready.push_back({x.request, std::max(apply_.applied(), log_.before().index)});
     return;
   }
   if (refuse_as_outsider(x.request))
@@ -35,9 +35,9 @@ void core::on(const read& x) {
   auto* leading = as<leader_role>();
   auto* following = as<follower_role>();
   if (leader_ == node_id{}) {
-    out_.refused.push_back({x.request, errc::no_leader, {}});
+    output().refused.push_back({x.request, errc::no_leader, {}});
   } else if (waiting_reads() >= options_.reads_max) {
-    out_.refused.push_back({x.request, errc::proposal_dropped, leader_});
+    output().refused.push_back({x.request, errc::proposal_dropped, leader_});
   } else if (leading != nullptr) {
     leading->idle_ticks = 0;
     const bool is_by_lease =
@@ -77,7 +77,7 @@ void core::send_round() {
     const auto x = leading.lease_reads.pop();
     const auto lasts_ns = promise_ns() - options_.clock_drift_max_ns;
     if (!is_handing_over() && leading.right.holds(now_.mono_ns, lasts_ns))
-      out_.reads_ready.push_back({x.request, commit_});
+      output().reads_ready.push_back({x.request, commit_});
     else
       leading.reads.push(x);
   }
@@ -98,7 +98,7 @@ void core::send_round() {
   // A peer's commit never exceeds what is known to match there: the rest of its log may be another
   // leader's.
   for (const auto& peer : leading.peers)
-    out_.heartbeats.push_back(
+    output().heartbeats.push_back(
       {.to = peer.id, .term = term_, .commit = std::min(peer.match, commit_), .context = round});
   leading.is_heartbeat_due = false;
   leading.heartbeat_elapsed = 0;
@@ -137,9 +137,10 @@ void core::confirm_reads() {
   const auto confirmed = round_of_quorum(&progress::echoed);
   while (const auto x = leading.reads.pop_confirmed(confirmed))
     if (x->asker == node_id{})
-      out_.reads_ready.push_back({x->request, x->index});
+      output().reads_ready.push_back({x->request, x->index});
     else
-      out_.messages.push_back({x->asker, read_index_reply{.context = x->asked, .index = x->index}});
+      output().messages.push_back(
+        {x->asker, read_index_reply{.context = x->asked, .index = x->index}});
 }
 
 void core::on(node_id from, const read_index& x) {
@@ -147,10 +148,10 @@ void core::on(node_id from, const read_index& x) {
   if (!members().is_member(from)) {
     ++noise_.not_member;
   } else if (leading == nullptr) {
-    out_.messages.push_back(
+    output().messages.push_back(
       {from, read_index_reply{.context = x.context, .refused = errc::not_leader}});
   } else if (waiting_reads() >= options_.reads_max) {
-    out_.messages.push_back(
+    output().messages.push_back(
       {from, read_index_reply{.context = x.context, .refused = errc::proposal_dropped}});
   } else {
     leading->idle_ticks = 0;
@@ -177,7 +178,7 @@ void core::ask_leader() {
   following.reads.attempt(number, {});
   following.is_ask_due = false;
   following.asked_tick = ticks_;
-  out_.messages.push_back({leader_, read_index{number}});
+  output().messages.push_back({leader_, read_index{number}});
 }
 
 void core::on(node_id from, const read_index_reply& x) {
@@ -191,9 +192,9 @@ void core::on(node_id from, const read_index_reply& x) {
     ++noise_.stale_reply; // Asked in an earlier life, or answered already.
   for (; next; next = following->reads.pop_confirmed(x.context))
     if (x.refused == errc::none)
-      out_.reads_ready.push_back({next->request, x.index});
+      output().reads_ready.push_back({next->request, x.index});
     else
-      out_.refused.push_back({next->request, x.refused, {}});
+      output().refused.push_back({next->request, x.refused, {}});
   if (following != nullptr && following->reads.empty())
     following->is_ask_due = false;
 }
@@ -202,9 +203,9 @@ void core::on(node_id from, const read_index_reply& x) {
 
 void core::refuse_read(const read_queue::waiting& x) {
   if (x.asker == node_id{})
-    out_.refused.push_back({x.request, errc::read_unconfirmed, {}});
+    output().refused.push_back({x.request, errc::read_unconfirmed, {}});
   else
-    out_.messages.push_back(
+    output().messages.push_back(
       {x.asker, read_index_reply{.context = x.asked, .refused = errc::read_unconfirmed}});
 }
 

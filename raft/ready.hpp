@@ -105,6 +105,21 @@ struct ready {
   std::optional<configuration_news> configuration; ///< The newest, if there is news.
   /// We are no member any more: of entries after this one we may never hear.
   std::optional<index_t> left_after;
+
+  [[nodiscard]] bool is_empty() const noexcept {
+    return !persist && messages.empty() && heartbeats.empty() && heartbeat_replies.empty()
+           && committed.empty() && accepted.empty() && refused.empty() && reads_ready.empty()
+           && transferred.empty() && reads.empty() && snapshots_wanted.empty() && !restore
+           && soft_changes.empty() && !configuration && !left_after;
+  }
+  /// The vectors keep their capacity.
+  void clear() noexcept {
+    const auto clear_all = [](auto&... each) { (each.clear(), ...); };
+    const auto reset_all = [](auto&... each) { (each.reset(), ...); };
+    clear_all(messages, heartbeats, heartbeat_replies, committed, accepted, refused, reads_ready,
+              transferred, reads, snapshots_wanted, soft_changes);
+    reset_all(persist, restore, configuration, left_after);
+  }
 };
 
 } // namespace caucus::raft

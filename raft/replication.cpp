@@ -66,7 +66,7 @@ void core::check_quorum() {
 
 void core::advance_commit() {
   const auto& leading = std::get<leader_role>(role_);
-  auto majority = membership::committed_index(members(), [&](node_id id) {
+  auto majority = index_of_majority([&](node_id id) {
     if (id == options_.self) // Our own disk counts like any other's: when it's done (S-30).
       return log_.persisted();
     const auto* peer = leading.peers.find(id);

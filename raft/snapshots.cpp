@@ -58,7 +58,7 @@ void core::on(node_id from, const request_snapshot& x) {
   if (!members().is_member(from))
     ++noise_.not_member;
   else if (x.at_least <= apply_.applied()) // Else ours wouldn't help. It asks again in any case.
-    out_.snapshots_wanted.push_back({from, std::max(x.at_least, log_.before().index)});
+    output().snapshots_wanted.push_back({from, std::max(x.at_least, log_.before().index)});
 }
 
 // -- follower -------------------------------------------------------------------
@@ -81,7 +81,7 @@ void core::ask_for_state() {
     const auto turn = static_cast<std::ptrdiff_t>(ticks_ / patience) % count;
     whom = (leading->peers.begin() + turn)->id;
   }
-  out_.messages.push_back({whom, request_snapshot{log_.before().index}});
+  output().messages.push_back({whom, request_snapshot{log_.before().index}});
 }
 
 void core::on(snapshot_installed& x) {
@@ -92,7 +92,7 @@ void core::on(snapshot_installed& x) {
   // Our own log leads on from there, once it is durable that far.
   if (lacks_state() && log_.terms().contains(last) && last.index <= log_.persisted()) {
     apply_.jump(last.index);
-    out_.restore = last;
+    output().restore = last;
   }
   if (last.index > commit_) {
     if (log_.terms().contains(last)) {
@@ -130,7 +130,7 @@ void core::restore(snapshot_installed& x) {
   read_to_apply_.clear();
   apply_.jump(last.index);
   set_commit(last.index);
-  out_.restore = last;
+  output().restore = last;
   announce_configuration();
 }
 

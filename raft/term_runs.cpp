@@ -17,18 +17,21 @@ term_runs::term_runs(entry_id before, std::vector<term_run> runs, index_t last)
     CAUCUS_ASSERT(runs_[i - 1].first < runs_[i].first);
     CAUCUS_ASSERT(runs_[i - 1].term < runs_[i].term);
   }
+  note_newest();
 }
 
-entry_id term_runs::last_entry() const noexcept {
-  return runs_.empty() ? before_ : entry_id{last_, runs_.back().term};
+void term_runs::note_newest() noexcept {
+  newest_ = runs_.empty() ? term_run{before_.index, before_.term} : runs_.back();
 }
+
+entry_id term_runs::last_entry() const noexcept { return {last_, newest_.term}; }
 
 term_t term_runs::term_at(index_t index) const {
   CAUCUS_ASSERT(index >= before_.index && index <= last_);
   if (index == before_.index)
     return before_.term;
-  if (index >= runs_.back().first) // Nearly always the newest run is asked for.
-    return runs_.back().term;
+  if (index >= newest_.first) // Nearly always the newest run is asked for.
+    return newest_.term;
   auto after = std::upper_bound(runs_.begin(), runs_.end(), index,
                                 [](index_t i, const term_run& run) { return i < run.first; });
   return std::prev(after)->term;
@@ -54,8 +57,10 @@ entry_id term_runs::last_up_to(index_t limit, term_t term) const {
 void term_runs::append(term_t term) {
   CAUCUS_ASSERT(term >= last_entry().term);
   ++last_;
-  if (runs_.empty() || runs_.back().term != term)
+  if (runs_.empty() || newest_.term != term) {
     runs_.push_back({last_, term});
+    note_newest();
+  }
 }
 
 void term_runs::truncate_from(index_t from) {
@@ -63,6 +68,7 @@ void term_runs::truncate_from(index_t from) {
   while (!runs_.empty() && runs_.back().first >= from)
     runs_.pop_back();
   last_ = std::min(last_, from - 1);
+  note_newest();
 }
 
 void term_runs::compact(index_t upto) {
@@ -74,6 +80,7 @@ void term_runs::compact(index_t upto) {
     kept->first = upto + 1;
   }
   runs_.erase(runs_.begin(), kept);
+  note_newest();
 }
 
 } // namespace caucus::raft

@@ -38,9 +38,12 @@ public:
   void compact(index_t upto);
 
 private:
+  void note_newest() noexcept;
+
   entry_id before_;
   std::vector<term_run> runs_; ///< Ascending in both fields; the first starts at before + 1.
   index_t last_;
+  term_run newest_; ///< A copy of the last run, or `before_` if there is none.
 };
 
 } // namespace caucus::raft

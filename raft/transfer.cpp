@@ -48,7 +48,7 @@ void core::on(const step_down& x) {
   }
   become_follower(term_, {});
   if (x.request != request_id{})
-    out_.transferred.push_back({x.request, {}});
+    output().transferred.push_back({x.request, {}});
 }
 
 void core::on(const retire&) {
@@ -110,7 +110,7 @@ void core::hand_over() {
   // However late it comes: this message makes voters forget what they promised.
   leading.right.end();
   handover_->is_told = true;
-  out_.messages.push_back({handover_->target, timeout_now{term_}});
+  output().messages.push_back({handover_->target, timeout_now{term_}});
 }
 
 void core::tick_handover() {
@@ -170,7 +170,7 @@ void core::fail_handover() {
     if (role() == role::leader)
       refuse_transfer(request, errc::transfer_failed);
     else
-      out_.transferred.push_back({request, leader_});
+      output().transferred.push_back({request, leader_});
   handover_.reset();
 }
 
@@ -185,13 +185,13 @@ void core::settle_handover(node_id leader) {
   }
   for (const auto* waiting : {&handover_->requests, &handover_->step_downs})
     for (auto request : *waiting)
-      out_.transferred.push_back({request, leader});
+      output().transferred.push_back({request, leader});
   handover_.reset();
 }
 
 void core::refuse_transfer(request_id request, errc reason) {
   if (request != request_id{}) // Else nobody waits for it.
-    out_.refused.push_back({request, reason, leader_});
+    output().refused.push_back({request, reason, leader_});
 }
 
 /// The voter that would take over best: heard lately, of the highest priority, the furthest in its

@@ -26,9 +26,11 @@ public:
       bytes_ -= costs_.pop_front();
   }
 
+  void shrink() noexcept { costs_.shrink(); }
+
 private:
   index_t before_; ///< The entry before the first that is counted.
-  ring<uint32_t> costs_;
+  ring<uint32_t, 4> costs_;
   uint64_t bytes_ = 0;
 };
 

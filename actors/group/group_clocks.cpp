@@ -7,6 +7,7 @@
 namespace caucus {
 
 void group_replica::read_clocks() {
+  is_time_read_ = true;
   if (has_dispatchers_time_)
     return;
   const auto read = node_->read_clocks(clock().now());

@@ -58,7 +58,10 @@ void group_dispatcher::deliver(dispatch_received& frame) {
   const auto now = node_->read_clocks(clock().now());
   node_->routes.find_all(frame.messages, receivers_);
   std::span rest{frame.messages};
-  for (const auto& replica : receivers_) {
+  for (size_t i = 0; i < receivers_.size(); ++i) {
+    if (i + 1 < receivers_.size() && receivers_[i + 1])
+      replica_behind(receivers_[i + 1]).prefetch_object();
+    const auto replica = std::move(receivers_[i]);
     const auto run = first_run(rest);
     rest = rest.subspan(run.size());
     if (!replica) {
@@ -79,10 +82,13 @@ void group_dispatcher::deliver(dispatch_received& frame) {
 template <class Message>
 void group_dispatcher::deliver(std::vector<for_replica<Message>>& all) {
   const auto now = node_->read_clocks(clock().now());
-  for (auto& item : all)
-    if (const auto replica = std::move(item.replica);
-        !replica_behind(replica).try_handle(item.message, now))
-      send(replica, item.message);
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (i + 1 < all.size())
+      replica_behind(all[i + 1].replica).prefetch_object();
+    const auto replica = std::move(all[i].replica);
+    if (!replica_behind(replica).try_handle(all[i].message, now))
+      send(replica, all[i].message);
+  }
 }
 
 template <class Message>

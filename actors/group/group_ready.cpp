@@ -10,20 +10,23 @@ namespace caucus {
 namespace {
 
 /// Each generation counts its terms anew.
-std::string with_generation(const persistence::group_descriptor& x) {
+std::string with_generation(const group_replica::identity& x) {
   return is_placed(x.generation) ? x.name + "@" + std::to_string(revision_of(x.generation))
                                  : x.name;
 }
 
 } // namespace
 
+thread_local boxed<raft::ready> group_replica::spare_ready_;
+
 /// What was stepped since the last ready is flushed behind all that is queued already, and at once
 /// if nothing is: with thousands of groups, of which each has one message at a time, the way
 /// through the mailbox was a good part of the work.
 void group_replica::take_turn() {
+  is_time_read_ = is_time_read_ && inputs_ > 0;
   if (inputs_ == 0 || is_armed_)
     return;
-  if (mailbox().empty())
+  if (has_dispatchers_time_ || mailbox().empty())
     flush();
   if (inputs_ == 0)
     return;
@@ -32,13 +35,25 @@ void group_replica::take_turn() {
 }
 
 void group_replica::flush() {
-  inputs_ = 0;
+  const bool is_time_fresh = std::exchange(inputs_, 0) == 1; // Read after that input had arrived.
   input_bytes_ = 0;
-  if (!fault_ && how_.core.has_ready()) {
-    read_clocks();
-    auto todo = how_.core.take_ready(now_);
-    execute(todo);
+  if (!fault_) {
+    const bool has_ready = how_.core.has_ready();
+    if (has_ready && !is_time_fresh)
+      read_clocks();
+    if (has_ready) {
+      how_.core.borrow_ready(spare_ready_);
+      how_.core.complete_ready(now_);
+    }
+    auto todo = how_.core.return_ready();
+    if (has_ready) {
+      execute(*todo);
+      todo->clear();
+    }
+    if (todo)
+      spare_ready_ = std::move(todo);
   }
+  is_time_read_ = inputs_ > 0;
   if (!fault_ && was_newcomer_ && !how_.core.is_newcomer())
     note_vote();
   note_needs();
@@ -184,7 +199,8 @@ void group_replica::settle(const raft::ready& todo) {
                                           .leader = handed_over.leader.value()});
   for (auto& read : todo.reads_ready)
     queries_.set_ready(read.request, read.index);
-  settle_passed_on();
+  if (!passed_on_.empty())
+    settle_passed_on();
   if (todo.left_after) {
     pending_.abandon_after(*todo.left_after);
     queries_.refuse_after(*todo.left_after);
@@ -207,8 +223,7 @@ void group_replica::apply(std::vector<raft::entry_ptr> committed) {
   }
   handed_out_ = committed.back()->id.index;
   awaits_machine_ = true;
-  gauge_->committed = handed_out_.value();
-  gauge_->executed += committed.size();
+  gauge_->tell_executed(handed_out_, committed.size());
   board().count_executed(committed.size());
   work.entries = std::move(committed);
   const auto& to = machine();
@@ -225,10 +240,11 @@ void group_replica::acknowledge_applied() {
     return;
   const auto executed = host_->executed();
   if (executed > snapshots_.applied)
-    on_applied(executed);
+    on_applied({executed});
 }
 
-void group_replica::on_applied(index_t upto) {
+void group_replica::on_applied(const group_applied& x) {
+  const auto upto = x.upto;
   step(raft::applied{upto});
   snapshots_.applied = std::max(snapshots_.applied, upto);
   if (upto >= handed_out_) {
@@ -253,6 +269,7 @@ void group_replica::note_needs() {
   told_needs_ = now;
   if (falls_asleep) {
     pending_.release_if_empty();
+    how_.core.release_memory();
     mind_lost_peers();
   }
 }
@@ -262,7 +279,7 @@ void group_replica::note_needs() {
 void group_replica::mind_lost_peers() {
   for (auto peer : node_->lost.all())
     if (members_->is_member(peer))
-      on_peer_down(peer);
+      on_peer_down({peer});
 }
 
 machine_actor& group_replica::machine() {

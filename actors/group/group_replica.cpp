@@ -1,6 +1,8 @@
 #include "actors/group/group_replica.hpp"
 
+#include "actors/group/machine_host.hpp"
 #include "actors/workers/thrown.hpp"
+#include "base/prefetch.hpp"
 #include "persistence/records/compressed_command.hpp"
 
 #include <caf/actor_clock.hpp>
@@ -24,14 +26,14 @@ snapshot_schedule::limits limits_of(const node_options& from) {
 group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how,
                              node_context_ptr node)
   : on_worker{cfg, home},
-    how_{std::move(how)},
     node_{std::move(node)},
-    pending_{how_.boot, how_.metrics->outcomes},
-    snapshots_{.kept = std::move(how_.snapshots),
-               .schedule = snapshot_schedule{limits_of(*how_.options), how_.backlog}},
+    pending_{how.boot, how.metrics->outcomes},
+    compress_bytes_min_{how.options->compress_bytes_min},
+    snapshots_{.schedule = snapshot_schedule{limits_of(*how.options), how.backlog},
+               .kept = std::move(how.snapshots)},
+    how_{std::move(how)},
     sessions_{std::make_shared<session_room>(how_.options->sessions_max)},
-    search_{node_->election_timeout_ns()},
-    compress_bytes_min_{how_.options->compress_bytes_min} {
+    search_{node_->election_timeout_ns()} {
   published_.group = how_.descriptor.name;
   gauge_ = board().add(how_.descriptor.name);
   gauge_->tell_last(how_.recovered_last);
@@ -58,9 +60,8 @@ replica_actor::behavior_type group_replica::make_behavior() {
       return caf::make_error(caf::sec::runtime_error, describe_thrown());
     }
   });
-  if (how_.is_new) // FIFO puts it into the log before this replica's first vote.
-    tell_log(wal_describe{how_.descriptor});
-  how_.descriptor.members = {}; // The core has them.
+  if (how_.first_members) // FIFO puts it into the log before this replica's first vote.
+    tell_log(wal_describe{how_.descriptor.with(*std::exchange(how_.first_members, {}))});
   announce_members();
   ticks_ = node_->ticks.enter(how_.descriptor.group, node_->options.id, replica_actor{this});
   gauge_->is_newcomer = was_newcomer_ = how_.core.is_newcomer();
@@ -72,123 +73,7 @@ replica_actor::behavior_type group_replica::make_behavior() {
       step(raft::campaign{}); // There is nobody to wait for.
     flush();
   });
-  return {
-    // First what comes most often: CAF tries one after the other.
-    [this](command& asked) -> caf::result<outcome> {
-      auto who = single_caller(asked.payload.size());
-      guarded([&] { on_command(asked, std::move(who)); });
-      return caf::delegated<outcome>{};
-    },
-    [this](group_received& batch) {
-      guarded([&] {
-        for (auto& body : batch.messages)
-          on_received(batch.from, body);
-      });
-    },
-    [this](const group_persisted& x) { guarded([&] { on_persisted(x); }); },
-    [this](group_flush) {
-      is_armed_ = false;
-      guarded([&] { flush(); });
-    },
-    [this](group_tick x) { guarded([&] { on_tick(x); }); },
-    [this](command_batch& asked) -> caf::result<std::vector<outcome>> {
-      guarded([&] { on_command_batch(asked); });
-      return caf::delegated<std::vector<outcome>>{};
-    },
-    [this](const group_applied& x) { guarded([&] { on_applied(x.upto); }); },
-    [this](const open_session& asked) -> caf::result<outcome> {
-      guarded([&] { on_open_session(asked); });
-      return caf::delegated<outcome>{};
-    },
-    [this](const close_session& asked) -> caf::result<outcome> {
-      guarded([&] { on_close_session(asked); });
-      return caf::delegated<outcome>{};
-    },
-    [this](const cancel& asked) {
-      how_.room->give_question_back();
-      guarded([&] { pending_.cancel(current_sender(), asked.session, asked.sequence); });
-    },
-    [this](query& asked) -> caf::result<outcome> {
-      guarded([&] { on_query(asked); });
-      return caf::delegated<outcome>{};
-    },
-    [this](query_batch& asked) -> caf::result<std::vector<outcome>> {
-      guarded([&] { on_query_batch(asked); });
-      return caf::delegated<std::vector<outcome>>{};
-    },
-    [this](const change_members& asked) -> caf::result<outcome> {
-      guarded([&] { on_change_members(asked); });
-      return caf::delegated<outcome>{};
-    },
-    [this](const transfer_leadership& asked) -> caf::result<outcome> {
-      guarded([&] { on_transfer(asked); });
-      return caf::delegated<outcome>{};
-    },
-    [this](const step_down& asked) -> caf::result<outcome> {
-      guarded([&] { on_step_down(asked); });
-      return caf::delegated<outcome>{};
-    },
-    [this](const take_snapshot&) -> caf::result<outcome> {
-      guarded([&] { on_make_snapshot(single_caller(0)); });
-      return caf::delegated<outcome>{};
-    },
-    [this](const read_snapshot& asked) -> caf::result<outcome> {
-      guarded([&] { on_read_snapshot(asked, single_caller(snapshot_read_bytes_max)); });
-      return caf::delegated<outcome>{};
-    },
-    [this](members_request) -> caf::result<group_members> {
-      how_.room->give_question_back();
-      guarded([&] { on_members(); });
-      return caf::delegated<group_members>{};
-    },
-    [this](status_request) -> caf::result<group_status> {
-      on_status();
-      return caf::delegated<group_status>{};
-    },
-    [this](const leader_listener& listener) {
-      how_.room->give_question_back();
-      guarded([&] { on_listener(listener); });
-    },
-    [this](const group_listener& listener) {
-      how_.room->give_question_back();
-      guarded([&] { on_events_wanted(listener); });
-    },
-    [this](const command_listener& listener) {
-      how_.room->give_question_back();
-      guarded([&] { on_commands_wanted(listener); });
-    },
-    [this](group_log_read& x) { guarded([&] { step(std::move(x.done)); }); },
-    [this](const group_peer_down& x) { guarded([&] { on_peer_down(x.peer); }); },
-    [this](const group_peer_up& x) { guarded([&] { on_peer_up(x.peer); }); },
-    [this](group_node_news) {
-      guarded([&] {
-        look_at_node();
-        report_members();
-      });
-    },
-    [this](const group_found& x) { guarded([&] { on_found(x); }); },
-    [this](group_left_out) { how_.awaits_catalog = false; },
-    [this](const group_view& x) { guarded([&] { on_view(x); }); },
-    [this](const group_snapshot_made& x) { guarded([&] { on_snapshot_made(x); }); },
-    [this](const group_snapshot_received& x) { guarded([&] { on_snapshot_received(x); }); },
-    [this](const group_snapshot_sent& x) {
-      guarded([&] { step(raft::snapshot_sent{x.to, x.ok}); });
-    },
-    [this](const group_snapshot_damaged& x) { guarded([&] { on_snapshot_damaged(x); }); },
-    [this](const group_marked& x) { guarded([&] { on_marked(x.last); }); },
-    [this](const group_make_snapshot& x) {
-      guarded([&] {
-        // Else the next one will let them go; but a full disk has no next one.
-        if (x.last > snapshots_.newest().index || !node_->room.is_there())
-          make_snapshot();
-      });
-    },
-    [this](const group_fault& x) {
-      quarantine(x.reason);
-      if (x.reason.code == errc::node_stopped)
-        quit();
-    },
-  };
+  return shared_behavior();
 }
 
 template <class F>
@@ -197,6 +82,7 @@ bool group_replica::run_if_idle(const clock_reading& now, F&& work) {
     return false;
   const bool may_run = is_quick();
   if (may_run) {
+    prefetch_parts();
     now_ = now.now;
     waited_ns_ = now.waited_ns;
     has_dispatchers_time_ = true;
@@ -225,6 +111,57 @@ bool group_replica::try_handle(const group_persisted& x, const clock_reading& no
 
 bool group_replica::try_handle(group_tick x, const clock_reading& now) {
   return run_if_idle(now, [&] { on_tick(x); });
+}
+
+void group_replica::prefetch_object() const noexcept {
+  // The actor's control block lies before it. The members behind `setup::core` are seldom used.
+  const auto* const first = reinterpret_cast<const char*>(ctrl());
+  prefetch(first, static_cast<size_t>(reinterpret_cast<const char*>(&how_.boot) - first));
+}
+
+void group_replica::prefetch_parts() const noexcept {
+  how_.core.prefetch();
+  prefetch(gauge_.get());
+  if (soft_.role == raft::role::leader) {
+    pending_.prefetch();
+    prefetch(how_.time.get());
+  }
+  if (host_ != nullptr)
+    host_->prefetch_for_taking();
+}
+
+void group_replica::on_single_command(command& asked) {
+  on_command(asked, single_caller(asked.payload.size()));
+}
+
+void group_replica::on_received_batch(group_received& batch) {
+  for (auto& body : batch.messages)
+    on_received(batch.from, body);
+}
+
+void group_replica::on_flush(group_flush) {
+  is_armed_ = false;
+  flush();
+}
+
+void group_replica::on_cancel(const cancel& asked) {
+  how_.room->give_question_back();
+  pending_.cancel(current_sender(), asked.session, asked.sequence);
+}
+
+void group_replica::on_log_read(group_log_read& x) { step(std::move(x.done)); }
+
+void group_replica::on_node_news(group_node_news) {
+  look_at_node();
+  report_members();
+}
+
+void group_replica::on_left_out(group_left_out) { how_.awaits_catalog = false; }
+
+void group_replica::on_fault(const group_fault& x) {
+  quarantine(x.reason);
+  if (x.reason.code == errc::node_stopped)
+    quit();
 }
 
 void group_replica::on_exit() {
@@ -256,6 +193,7 @@ void group_replica::step(raft::input in) {
   if (fault_)
     return;
   refresh_now();
+  how_.core.borrow_ready(spare_ready_);
   how_.core.step(std::move(in), now_);
   if (++inputs_ >= inputs_per_ready || input_bytes_ >= bytes_per_ready)
     flush();
@@ -267,7 +205,7 @@ caller group_replica::single_caller(uint64_t payload_bytes) {
 }
 
 void group_replica::refresh_now() {
-  if (inputs_ == 0)
+  if (!is_time_read_)
     read_clocks();
 }
 
@@ -339,7 +277,8 @@ void group_replica::on_command_batch(command_batch& asked) {
 void group_replica::on_received(node_id from, raft::message& body) {
   if (from == soft_.leader)
     is_leader_lost_ = false;
-  search_.hear(from);
+  if (soft_.leader == node_id{})
+    search_.hear(from);
   if (auto* append = std::get_if<raft::append_entries>(&body))
     for (auto& entry : append->entries)
       input_bytes_ += entry->cost();
@@ -363,7 +302,8 @@ void group_replica::on_persisted(const group_persisted& x) {
   forget_superseded();
 }
 
-void group_replica::on_peer_down(node_id peer) {
+void group_replica::on_peer_down(group_peer_down x) {
+  const auto peer = x.peer;
   if (!members_->is_member(peer) && how_.core.is_asleep())
     return; // A peer of other groups only.
   is_leader_lost_ = is_leader_lost_ || peer == soft_.leader;
@@ -373,7 +313,8 @@ void group_replica::on_peer_down(node_id peer) {
   note_lack();
 }
 
-void group_replica::on_peer_up(node_id peer) {
+void group_replica::on_peer_up(group_peer_up x) {
+  const auto peer = x.peer;
   note_lack();
   if (soft_.role == raft::role::leader && !node_->lost.contains(peer))
     step(raft::peer_reachable{peer});
@@ -400,11 +341,8 @@ void group_replica::on_found(const group_found& x) {
       step(std::move(held));
   if (fault_ || !how_.core.is_empty_newcomer())
     return;
-  if (!x.members.voters.empty()) { // FIFO puts it into the log before this replica's first vote.
-    auto described = how_.descriptor;
-    described.members = x.members;
-    tell_log(wal_describe{std::move(described), true});
-  }
+  if (!x.members.voters.empty()) // FIFO puts it into the log before this replica's first vote.
+    tell_log(wal_describe{how_.descriptor.with(x.members), true});
   step(raft::found_group{x.members});
   how_.leads_first = x.leads_first;
   if (x.leads_first)
@@ -426,6 +364,7 @@ void group_replica::look_at_node() {
 
 void group_replica::on_tick(group_tick x) {
   const bool counts = ticks_->take_tick() || x.counts;
+  how_.core.keep_tail(node_->tail_bytes_kept.load(std::memory_order_relaxed));
   look_for_room();
   if (how_.core.is_newcomer())
     step(raft::reached{node_->past->reached(), node_->past->may_found()});

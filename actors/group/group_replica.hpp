@@ -25,29 +25,41 @@ namespace caucus {
 /// worker.
 class group_replica final : public on_worker<replica_actor::base>, public runs_anywhere {
 public:
+  /// A `persistence::group_descriptor` without the members, which the core has.
+  struct identity {
+    group_id group;
+    uint64_t generation = 0;
+    std::string name;
+    replica_uid uid;
+
+    [[nodiscard]] persistence::group_descriptor with(membership::configuration members) const {
+      return {group, generation, name, uid, std::move(members)};
+    }
+  };
+
   struct setup {
-    persistence::group_descriptor descriptor;
-    raft::core core;
-    boot_count boot;     ///< The node's start that this is.
-    bool is_new = false; ///< The descriptor isn't in the log yet.
-    raft::entry_id recovered_last;
-    std::vector<persistence::kept_snapshot> snapshots; ///< Newest first; the log knows them.
-    std::optional<persistence::kept_snapshot> loaded;  ///< That the machine begins with.
-    snapshot_schedule::backlog backlog;                ///< Behind that one.
-    index_t damaged_end; ///< Of the newest that the log knows, if it is damaged; else 0.
     std::shared_ptr<admission> room;
     std::shared_ptr<group_time> time;
     std::shared_ptr<group_outbox> outbox; ///< Of its worker.
     caf::strong_actor_ptr handle;         ///< Whom outsiders know.
-    std::function<machine_actor(const replica_actor&, index_t replay_until)> spawn_machine;
-    const node_options* options =
-      nullptr; ///< With the group's own settings; read at construction only.
-    std::shared_ptr<node_metrics> metrics;
     bool leads_first = false; ///< Of a new group: it doesn't wait for an election timeout.
     /// It took the place of a replica in the same data directory. Only its leader lets it vote.
     bool is_successor = false;
     /// It isn't a member yet, but the catalog may make it one. So its callers wait.
     bool awaits_catalog = false;
+    identity descriptor;
+    raft::core core;
+    boot_count boot;                                ///< The node's start that this is.
+    boxed<membership::configuration> first_members; ///< Only if the log doesn't have the group yet.
+    raft::entry_id recovered_last;
+    std::vector<persistence::kept_snapshot> snapshots; ///< Newest first; the log knows them.
+    boxed<persistence::kept_snapshot> loaded;          ///< That the machine begins with.
+    snapshot_schedule::backlog backlog;                ///< Behind that one.
+    index_t damaged_end; ///< Of the newest that the log knows, if it is damaged; else 0.
+    std::function<machine_actor(const replica_actor&, index_t replay_until)> spawn_machine;
+    const node_options* options =
+      nullptr; ///< With the group's own settings; read at construction only.
+    std::shared_ptr<node_metrics> metrics;
   };
 
   group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how,
@@ -56,6 +68,7 @@ public:
   replica_actor::behavior_type make_behavior() override;
   const char* name() const override { return "group"; }
   void on_exit() override;
+  resume_result resume(spelling::run_queue* host, size_t messages) override;
   /// The application is called to spawn the machine, log an election and drop a snapshot's view.
   [[nodiscard]] bool is_quick() const noexcept override {
     return machine_ && soft_.leader != node_id{} && !snapshots_.is_making;
@@ -67,12 +80,33 @@ public:
                   const clock_reading& now);
   bool try_handle(const group_persisted& x, const clock_reading& now);
   bool try_handle(group_tick x, const clock_reading& now);
+  /// Asks the CPU to load the replica. Reads nothing, so any thread may call it.
+  void prefetch_object() const noexcept;
 
 private:
+  // The behavior (group_behavior.cpp).
+  static replica_actor::behavior_type shared_behavior();
+  /// A handler that calls the member function `Handle`, guarded.
+  template <class Message, auto Handle>
+  static auto message_handler();
+  /// The same for a request, which is answered later.
+  template <class Message, auto Handle, class Answer>
+  static auto request_handler();
+
   // Inputs (group_replica.cpp).
   template <class F>
   bool run_if_idle(const clock_reading& now, F&& work);
+  /// Asks the CPU to load what the replica's members point to.
+  void prefetch_parts() const noexcept;
+  void on_single_command(command& asked);
   void on_command(command& asked, caller who);
+  void on_cancel(const cancel& asked);
+  void on_received_batch(group_received& batch);
+  void on_flush(group_flush);
+  void on_log_read(group_log_read& x);
+  void on_node_news(group_node_news);
+  void on_left_out(group_left_out);
+  void on_fault(const group_fault& x);
   void on_command_batch(command_batch& asked);
   [[nodiscard]] bool is_worth_compressing(size_t bytes) const;
   void on_received(node_id from, raft::message& body);
@@ -89,8 +123,8 @@ private:
   /// The node stops: gives leadership away when it is this group's turn (group_stopping.cpp).
   void note_stop();
   [[nodiscard]] led_groups::standing standing() const;
-  void on_peer_down(node_id peer);
-  void on_peer_up(node_id peer);
+  void on_peer_down(group_peer_down x);
+  void on_peer_up(group_peer_up x);
   /// Shows how far the last of the others is behind.
   void note_lag();
   /// Tells the timer what it is needed for.
@@ -116,7 +150,7 @@ private:
   void on_query_batch(query_batch& asked);
   void ask(std::vector<question> all, freshness how, uint64_t at_least, uint64_t timeout_ms);
   void on_change_members(const change_members& asked);
-  void on_members();
+  void on_members(members_request);
   [[nodiscard]] group_members tell_members() const;
   [[nodiscard]] group_status tell_status() const;
   /// Tells the handle how things stand, for those who ask once this is gone.
@@ -135,8 +169,10 @@ private:
 
   // Snapshots (group_snapshots.cpp).
   [[nodiscard]] snapshot_group named_group() const;
-  void on_make_snapshot(caller who);
-  void on_read_snapshot(const read_snapshot& asked, caller who);
+  void on_take_snapshot(const take_snapshot&);
+  void on_snapshot_wanted(const group_make_snapshot& x);
+  void on_snapshot_sent(const group_snapshot_sent& x);
+  void on_read_snapshot(const read_snapshot& asked);
   void make_snapshot_if_due();
   void make_snapshot();
   void answer_if_full();
@@ -144,7 +180,7 @@ private:
   void on_snapshot_made(const group_snapshot_made& x);
   /// Tells the log of one that is durable, and that it needs to begin after `begins_after` only.
   void mark(persistence::kept_snapshot durable, const raft::snapshot_boundary& begins_after);
-  void on_marked(raft::entry_id last);
+  void on_marked(const group_marked& x);
   void on_snapshot_damaged(const group_snapshot_damaged& x);
   void on_snapshot_received(const group_snapshot_received& x);
   void keep(persistence::kept_snapshot newest);
@@ -186,7 +222,7 @@ private:
   void settle(const raft::ready& todo);
   void apply(std::vector<raft::entry_ptr> committed);
   void acknowledge_applied();
-  void on_applied(index_t upto);
+  void on_applied(const group_applied& x);
   void mind_lost_peers();
   /// Sends the log a message that arrives behind this replica's earlier appends.
   template <class Message>
@@ -209,50 +245,56 @@ private:
   void guarded(F&& work);
   void take_turn();
 
-  setup how_;
+  /// The `ready` that this thread's replicas use in turns.
+  static thread_local boxed<raft::ready> spare_ready_;
+
+  // What most messages need comes first, up to `how_.core`: `prefetch_object` loads it.
   node_context_ptr node_;
   pending_proposals pending_;
-  std::map<request_id, passed_handover> passed_on_; ///< Of them, for the leader to do.
-  pending_queries queries_;
-  replica_snapshots snapshots_;
-  std::shared_ptr<session_room> sessions_;
   machine_actor machine_;
   machine_host* host_ = nullptr; ///< The actor behind `machine_`.
-  std::set<leader_listener> listeners_;
-  group_events events_;
-  leader_changed published_;
   group_board::gauge_ptr gauge_; ///< What everybody may know at all times.
   raft::soft_state soft_;
-  leader_search search_;
-  std::optional<error> fault_;
+  boxed<error> fault_;
   const uint64_t compress_bytes_min_;
   index_t handed_out_;                ///< The machine was given everything up to here.
   uint64_t unacknowledged_bytes_ = 0; ///< Given to it since it was last asked to tell.
-  uint32_t inputs_ = 0;               ///< Since the last ready.
-  uint64_t input_bytes_ = 0;
-  membership::configuration_ptr members_; ///< In force.
-  tick_roster::place_ptr ticks_;
+  uint64_t input_bytes_ = 0;          ///< Since the last ready.
+  uint32_t inputs_ = 0;
+  uint16_t knew_level_ = 1;
   tick_roster::needs told_needs_;
-  std::vector<raft::input> asked_asleep_; ///< Changes of members, until the next tick.
-  std::vector<raft::propose> held_; ///< While `holds_commands_`, for an election timeout at most.
-  uint32_t held_ticks_ = 0;
-  bool has_known_leader_ = false;
   bool is_leader_lost_ = false; ///< The link to it is, and it wasn't heard since.
-  bool is_retiring_ = false;    ///< Its core was told to.
-  std::optional<led_groups::standing> told_standing_;
   bool is_armed_ = false;
   bool awaits_machine_ = false;       ///< It isn't known to have executed all that it was given.
   bool has_dispatchers_time_ = false; ///< While the dispatcher runs it: the clocks aren't read.
+  bool is_time_read_ = false;         ///< For the inputs since the last ready.
   bool holds_commands_ = false;
-  bool was_demoted_ = false;         ///< So it isn't a founder, if it began as a newcomer.
-  uint64_t log_bytes_when_full_ = 0; ///< What the node had appended by then; 0: there is room.
-  bool knew_room_ = true;            ///< On the disk, as the core knows it.
-  uint16_t knew_level_ = 1;
-  uint16_t eager_ticks_ = 0; ///< At which it has campaigned to be the first leader.
   bool was_newcomer_ = false;
-  instant now_; ///< Read once a batch of inputs.
+  bool knew_room_ = true; ///< On the disk, as the core knows it.
+  instant now_;           ///< Read once a batch of inputs.
   /// The same moment for those who wait: after a suspension they have as much patience as before.
   int64_t waited_ns_ = 0;
+  tick_roster::place_ptr ticks_;
+  std::vector<raft::input> asked_asleep_; ///< Changes of members, until the next tick.
+  std::vector<raft::propose> held_; ///< While `holds_commands_`, for an election timeout at most.
+  std::map<request_id, passed_handover> passed_on_; ///< Of `pending_`, for the leader to do.
+  pending_queries queries_;
+  replica_snapshots snapshots_;
+  setup how_;
+
+  std::shared_ptr<session_room> sessions_;
+  std::set<leader_listener> listeners_;
+  group_events events_;
+  leader_changed published_;
+  leader_search search_;
+  membership::configuration_ptr members_; ///< In force.
+  uint64_t log_bytes_when_full_ = 0;      ///< What the node had appended by then; 0: there is room.
+  uint32_t held_ticks_ = 0;
+  uint16_t eager_ticks_ = 0; ///< At which it has campaigned to be the first leader.
+  std::optional<led_groups::standing> told_standing_;
+  bool has_known_leader_ = false;
+  bool is_retiring_ = false; ///< Its core was told to.
+  bool was_demoted_ = false; ///< So it isn't a founder, if it began as a newcomer.
 };
 
 template <class F>

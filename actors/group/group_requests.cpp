@@ -151,7 +151,8 @@ void group_replica::on_change_members(const change_members& asked) {
     ask_awake(raft::propose_change{*request, std::move(change)});
 }
 
-void group_replica::on_members() {
+void group_replica::on_members(members_request) {
+  how_.room->give_question_back();
   auto reply = reply_address::of(*current_mailbox_element(), how_.handle);
   reply.deliver(tell_members());
 }

@@ -12,7 +12,8 @@ using persistence::kept_snapshot;
 
 // -- making ---------------------------------------------------------------------
 
-void group_replica::on_make_snapshot(caller who) {
+void group_replica::on_take_snapshot(const take_snapshot&) {
+  auto who = single_caller(0);
   if (fault_) {
     who.answer(refusal_of_quarantined(fault_->what));
     return;
@@ -21,7 +22,8 @@ void group_replica::on_make_snapshot(caller who) {
   make_snapshot();
 }
 
-void group_replica::on_read_snapshot(const read_snapshot& asked, caller who) {
+void group_replica::on_read_snapshot(const read_snapshot& asked) {
+  auto who = single_caller(snapshot_read_bytes_max);
   if (fault_) {
     who.answer(refusal_of_quarantined(fault_->what));
     return;
@@ -143,7 +145,8 @@ void group_replica::mark(kept_snapshot durable, const raft::snapshot_boundary& b
   snapshots_.marking_cuts = begins_after.last.index;
 }
 
-void group_replica::on_marked(raft::entry_id last) {
+void group_replica::on_marked(const group_marked& x) {
+  const auto last = x.last;
   auto& marking = snapshots_.marking;
   if (fault_ || !marking || marking->at.last != last)
     return;
@@ -223,6 +226,16 @@ void group_replica::on_snapshot_damaged(const group_snapshot_damaged& x) {
     snapshots_.unwanted.push_back(x.last);
   kept.erase(kept.begin() + (found - kept.data()));
   make_snapshot();
+}
+
+void group_replica::on_snapshot_sent(const group_snapshot_sent& x) {
+  step(raft::snapshot_sent{x.to, x.ok});
+}
+
+void group_replica::on_snapshot_wanted(const group_make_snapshot& x) {
+  // Else the next one will let them go; but a full disk has no next one.
+  if (x.last > snapshots_.newest().index || !node_->room.is_there())
+    make_snapshot();
 }
 
 void group_replica::on_snapshot_received(const group_snapshot_received& x) {

@@ -8,6 +8,7 @@
 namespace caucus {
 
 void group_replica::on_listener(const leader_listener& listener) {
+  how_.room->give_question_back();
   if (!listeners_.insert(listener).second)
     return;
   monitor(listener);
@@ -65,6 +66,7 @@ void group_replica::publish(term_t term, node_id leader) {
 }
 
 void group_replica::on_events_wanted(const group_listener& listener) {
+  how_.room->give_question_back();
   if (!events_.add(listener))
     return;
   monitor(listener);
@@ -72,6 +74,7 @@ void group_replica::on_events_wanted(const group_listener& listener) {
 }
 
 void group_replica::on_commands_wanted(const command_listener& listener) {
+  how_.room->give_question_back();
   if (!fault_)
     send(machine(), machine_listen{listener});
 }

@@ -1,5 +1,6 @@
 #include "actors/group/machine_host.hpp"
 
+#include "actors/workers/running.hpp"
 #include "actors/workers/thrown.hpp"
 #include "actors/workers/wake_bundle.hpp"
 #include "persistence/records/compressed_command.hpp"
@@ -40,39 +41,53 @@ machine_host::machine_host(caf::actor_config& cfg, spelling::run_queue* home, se
 
 machine_actor::behavior_type machine_host::make_behavior() {
   set_down_handler([this](caf::down_msg& down) { listeners_.remove(down.source); });
-  return {
-    [this](machine_apply& batch) { on_apply(*batch.work); },
-    [this](machine_query& asked) {
-      const at_work now{how_.place->is_at_work};
-      if (!fault_)
-        paced([&] { answer_all(*asked.all); });
-      else
-        for (auto& x : *asked.all)
-          x.who.answer(refusal_of_quarantined(*fault_));
-    },
-    [this](machine_status& asked) { guarded([&] { tell_status(asked); }); },
-    [this](machine_take_view) {
-      const at_work now{how_.place->is_at_work};
-      if (!fault_)
-        take_view();
-    },
-    [this](const machine_restore& from) {
-      guarded([&] {
-        if (auto loaded = load(from); !loaded)
-          fail({loaded.reason().code, "loading the snapshot that ends at "
-                                        + std::to_string(from.index.value()) + ": "
-                                        + loaded.reason().what});
-        else
-          send(how_.replica, group_applied{applied_});
-        tell_listeners(); // Of what the snapshot has left out.
-      });
-    },
-    [this](const machine_listen& x) {
-      monitor(x.who); // Of one in another process no request tells that it's gone.
-      listeners_.add(x.who);
-    },
-    [this](machine_stop) { quit(); },
+  return shared_behavior();
+}
+
+machine_actor::behavior_type machine_host::shared_behavior() {
+  using self = running<machine_host>;
+  static const machine_actor::behavior_type shared{
+    [](machine_apply& batch) { self::actor().on_apply(*batch.work); },
+    [](machine_query& asked) { self::actor().on_query(asked); },
+    [](machine_status& asked) { self::actor().guarded([&] { self::actor().tell_status(asked); }); },
+    [](machine_take_view) { self::actor().on_take_view(); },
+    [](const machine_restore& from) { self::actor().on_restore(from); },
+    [](const machine_listen& x) { self::actor().on_listen(x); },
+    [](machine_stop) { self::actor().quit(); },
   };
+  return shared;
+}
+
+void machine_host::on_query(machine_query& asked) {
+  const at_work now{how_.place->is_at_work};
+  if (!fault_)
+    paced([&] { answer_all(*asked.all); });
+  else
+    for (auto& x : *asked.all)
+      x.who.answer(refusal_of_quarantined(*fault_));
+}
+
+void machine_host::on_take_view() {
+  const at_work now{how_.place->is_at_work};
+  if (!fault_)
+    take_view();
+}
+
+void machine_host::on_restore(const machine_restore& from) {
+  guarded([&] {
+    if (auto loaded = load(from); !loaded)
+      fail({loaded.reason().code, "loading the snapshot that ends at "
+                                    + std::to_string(from.index.value()) + ": "
+                                    + loaded.reason().what});
+    else
+      send(how_.replica, group_applied{applied_});
+    tell_listeners(); // Of what the snapshot has left out.
+  });
+}
+
+void machine_host::on_listen(const machine_listen& x) {
+  monitor(x.who); // Of one in another process no request tells that it's gone.
+  listeners_.add(x.who);
 }
 
 bool machine_host::try_take(machine_work& work) {
@@ -83,7 +98,13 @@ bool machine_host::try_take(machine_work& work) {
 }
 
 caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, size_t messages) {
+  prefetch(this);
   if (taken_) {
+    prefetch(how_.machine.get());
+    prefetch(how_.place.get());
+    prefetch(taken_->callers.data());
+    if (!taken_->entries.empty())
+      prefetch(taken_->entries.front().get());
     try {
       on_apply(*taken_);
     } catch (...) { // As CAF does with an exception of a handler.
@@ -93,6 +114,7 @@ caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, si
     if (mailbox().try_block())
       return awaiting_message;
   }
+  const running now{*this};
   return machine_actor::base::resume(host, messages);
 }
 

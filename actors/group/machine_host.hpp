@@ -5,6 +5,7 @@
 #include "actors/messages/node_context.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/own_pace.hpp"
+#include "base/prefetch.hpp"
 #include "caucus/state_machine.hpp"
 #include "raft/sessions.hpp"
 
@@ -36,13 +37,24 @@ public:
   /// If the actor is idle, claims it and moves `work` into it, in place of a `machine_apply`. The
   /// caller then has to `schedule` the actor.
   [[nodiscard]] bool try_take(machine_work& work);
+  /// Asks the CPU to load what `try_take` needs. Any thread.
+  void prefetch_for_taking() noexcept {
+    __builtin_prefetch(ctrl());
+    __builtin_prefetch(&mailbox());
+    prefetch(&taken_);
+  }
   /// Up to where the machine has executed. Any thread.
   [[nodiscard]] index_t executed() const noexcept {
     return index_t{executed_.load(std::memory_order_acquire)};
   }
 
 private:
+  static machine_actor::behavior_type shared_behavior();
   void on_apply(machine_work& batch);
+  void on_query(machine_query& asked);
+  void on_take_view();
+  void on_restore(const machine_restore& from);
+  void on_listen(const machine_listen& x);
   void apply_all(machine_work& batch);
   /// The whole batch at once: counting each command would cost more than many of them do.
   void measure(const machine_work& executed, caf::actor_clock::time_point began);

@@ -30,6 +30,10 @@ public:
   [[nodiscard]] bool is_empty() const noexcept { return unplaced_.empty() && placed_.empty(); }
   /// For a replica that falls asleep: its queues own no memory until the next caller comes.
   void release_if_empty() noexcept;
+  void prefetch() const noexcept {
+    unplaced_.prefetch();
+    placed_.prefetch();
+  }
 
   request_id add(proposal added);
 

@@ -2,6 +2,7 @@
 
 #include "actors/group/snapshot_schedule.hpp"
 #include "actors/messages/caller.hpp"
+#include "base/boxed.hpp"
 #include "persistence/records/kept_snapshot.hpp"
 
 #include <optional>
@@ -12,17 +13,17 @@ namespace caucus {
 /// What a replica knows of its group's snapshots: the two kept, the one being made, the one
 /// received.
 struct replica_snapshots {
+  snapshot_schedule schedule;
   std::vector<persistence::kept_snapshot>
     kept;                               ///< Newest first, without bytes; the log knows them.
   std::vector<raft::entry_id> unwanted; ///< Files that nobody needs: they go with the next.
   uint64_t newest_bytes = 0; ///< Content of the newest; 0: it wasn't made since the start.
-  snapshot_schedule schedule;
   bool is_making = false;
-  std::optional<persistence::kept_snapshot> marking;  ///< Made; the log is being told,
-  index_t marking_cuts;                               ///< and forgets its entries up to here.
-  std::optional<persistence::kept_snapshot> received; ///< From a peer; what it's good for, the core
-                                                      ///< says with its next ready.
-  std::vector<caller> callers;                        ///< Who asked for the one being made.
+  boxed<persistence::kept_snapshot> marking;  ///< Made; the log is being told,
+  index_t marking_cuts;                       ///< and forgets its entries up to here.
+  boxed<persistence::kept_snapshot> received; ///< From a peer; what it's good for, the core
+                                              ///< says with its next ready.
+  std::vector<caller> callers;                ///< Who asked for the one being made.
   /// Who asked while it was made: it may lack what was confirmed to them before.
   std::vector<caller> late_callers;
 

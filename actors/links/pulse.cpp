@@ -31,6 +31,7 @@ void pulse::tick() {
   node_->on_leaders.sum_up(now.count(), node_->board.size(), node_->unready, node_->log());
   // Its timeout is drawn from [n, 2n), and there should be time for one election more.
   const auto tries = static_cast<uint32_t>(3 * node_->options.election_ticks);
+  node_->tail_bytes_kept.store(tail_bytes_kept_of(node_->ticks.awake()), std::memory_order_relaxed);
   std::vector<dispatch_ticks> due(node_->dispatchers.size());
   node_->ticks.for_each_due({pace_.groups(), tries},
                             [&](group_id group, const replica_actor& who, bool counts) {

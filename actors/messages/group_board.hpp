@@ -35,8 +35,12 @@ struct group_gauge {
   mutable survey_note survey;              ///< Guarded by the mutex of `metrics_survey`.
 
   void tell_last(raft::entry_id x) {
-    last = x.index.value();
+    last.store(x.index.value(), std::memory_order_release);
     last_term.store(x.term.value(), std::memory_order_relaxed);
+  }
+  void tell_executed(index_t upto, uint64_t entries) {
+    committed.store(upto.value(), std::memory_order_release);
+    executed.store(executed.load(std::memory_order_relaxed) + entries, std::memory_order_release);
   }
   void tell_members(membership::configuration_ptr in_force) {
     const std::lock_guard guard{mutex_};

@@ -19,6 +19,7 @@
 #include "actors/messages/snapshot_transfers.hpp"
 #include "actors/messages/storage_interfaces.hpp"
 #include "actors/messages/storage_room.hpp"
+#include "actors/messages/tail_share.hpp"
 #include "actors/messages/tick_roster.hpp"
 #include "actors/messages/unready_groups.hpp"
 #include "base/generation.hpp"
@@ -63,6 +64,8 @@ struct node_context {
   led_groups led; ///< Filled when the node stops.
   routing_table routes;
   tick_roster ticks;
+  std::atomic<uint64_t> tail_bytes_kept{
+    tail_bytes_kept_of(0)}; ///< By each group; the pulse sets it.
   unready_groups unready;
   group_board board;
   group_board own_board; ///< The directory's replica, which isn't shown among the groups.

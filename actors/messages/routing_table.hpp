@@ -40,6 +40,10 @@ public:
                 std::vector<replica_actor>& found) const {
     found.clear();
     std::shared_lock guard{mutex_};
+    // Counting a reference waits for the memory. Without that, the cache misses overlap.
+    for (const auto& message : messages)
+      if (const auto at = replicas_.find(message.group); at != replicas_.end())
+        __builtin_prefetch(caf::actor_cast<caf::actor_control_block*>(at->second));
     for (size_t i = 0; i < messages.size(); ++i) {
       if (i > 0 && messages[i].group == messages[i - 1].group)
         continue;

@@ -5,7 +5,6 @@
 #include "actors/group/machine_host.hpp"
 #include "actors/node/group_founding.hpp"
 #include "actors/node/node_runtime.hpp"
-#include "actors/node/tail_share.hpp"
 
 #include <caf/send.hpp>
 
@@ -334,29 +333,34 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
       + " term=" + std::to_string(entry.term.value()) + " reason=\"skipped by an operator\"");
   auto core_of_group = core_options(*context_, options, group, parts.life, recovery_.directory,
                                     from_disk.descriptor.uid);
-  const auto share = share_of_tails(std::max(context_->board.size() + 1, stored_groups_));
-  core_of_group.tail_bytes_kept = share.bytes_kept;
-  core_of_group.tail_bytes_max = std::min(core_of_group.tail_bytes_max, share.bytes_max);
+  core_of_group.tail_bytes_kept = context_->tail_bytes_kept;
+  core_of_group.tail_bytes_max =
+    std::min(core_of_group.tail_bytes_max,
+             tail_bytes_max_of(std::max(context_->board.size() + 1, stored_groups_)));
   const auto time = std::make_shared<group_time>();
-  group_replica::setup how{.descriptor = std::move(from_disk.descriptor),
-                           .core = raft::core{core_of_group, std::move(state)},
-                           .boot = parts.life,
-                           .is_new = parts.is_new,
-                           .recovered_last = last_entry,
-                           .snapshots = std::move(begin.snapshots),
-                           .loaded = std::move(begin.loaded),
-                           .backlog = begin.backlog,
-                           .damaged_end = begin.damaged_end,
-                           .room = room,
-                           .time = time,
-                           .outbox = outboxes_.at(context_->worker_of(group)),
-                           .handle = handle,
-                           .spawn_machine = std::move(spawn_machine),
-                           .options = &options,
-                           .metrics = metrics,
-                           .leads_first = parts.leads_first,
-                           .is_successor = is_successor,
-                           .awaits_catalog = parts.awaits_catalog};
+  auto& described = from_disk.descriptor;
+  group_replica::setup how{
+    .room = room,
+    .time = time,
+    .outbox = outboxes_.at(context_->worker_of(group)),
+    .handle = handle,
+    .leads_first = parts.leads_first,
+    .is_successor = is_successor,
+    .awaits_catalog = parts.awaits_catalog,
+    .descriptor = {group, described.generation, described.name, described.uid},
+    .core = raft::core{core_of_group, std::move(state)},
+    .boot = parts.life,
+    .recovered_last = last_entry,
+    .snapshots = std::move(begin.snapshots),
+    .backlog = begin.backlog,
+    .damaged_end = begin.damaged_end,
+    .spawn_machine = std::move(spawn_machine),
+    .options = &options,
+    .metrics = metrics};
+  if (parts.is_new)
+    how.first_members = std::move(described.members);
+  if (begin.loaded)
+    how.loaded = *std::move(begin.loaded);
   auto* home = consensus_home(context_->worker_of(group));
   caf::actor_config config{home};
   auto replica =

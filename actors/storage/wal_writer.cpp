@@ -2,6 +2,7 @@
 
 #include "actors/workers/stand_in.hpp"
 #include "base/assert.hpp"
+#include "base/prefetch.hpp"
 
 namespace caucus {
 
@@ -42,6 +43,10 @@ wal_writer_actor::behavior_type wal_writer::make_behavior() {
   send(this, wal_confirm{});
   return {
     [this](wal_append_all& turn) {
+      for (const auto& x : turn.all) {
+        log_->prefetch(x.group);
+        prefetch(x.batch.entries.data());
+      }
       for (auto& x : turn.all)
         guarded([&] { on_append(x, turn.dispatcher); });
     },

@@ -1,6 +1,7 @@
 #include "persistence/log/log_index.hpp"
 
 #include "base/assert.hpp"
+#include "base/prefetch.hpp"
 
 #include <algorithm>
 
@@ -8,6 +9,8 @@ namespace caucus::persistence {
 
 void log_index::apply(const log_changes& changes, log_position batch) {
   const std::lock_guard guard{mutex_};
+  if (changes.items.size() > 2)
+    prefetch(changes);
   for (const auto& change : changes.items) {
     auto* found = groups_.find(change.group);
     const bool is_new =
@@ -24,6 +27,17 @@ void log_index::apply(const log_changes& changes, log_position batch) {
     CAUCUS_ASSERT(found != nullptr);
     apply(*found, change, changes.runs_of(change), batch);
   }
+}
+
+/// Each pass loads what the next one reads, and the cache misses of a pass overlap.
+void log_index::prefetch(const log_changes& changes) const noexcept {
+  for (const auto& change : changes.items)
+    caucus::prefetch(groups_.find(change.group));
+  for (const auto& change : changes.items)
+    if (const auto* log = groups_.find(change.group); log != nullptr && !log->rows().empty()) {
+      caucus::prefetch(&log->rows().back());
+      caucus::prefetch(log->runs().data());
+    }
 }
 
 void log_index::apply(group_log& log, const log_change& change,

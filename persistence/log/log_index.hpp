@@ -82,6 +82,7 @@ public:
   void forget_upto(uint64_t segment);
 
 private:
+  void prefetch(const log_changes& changes) const noexcept;
   void apply(group_log& log, const log_change& change, std::span<const raft::term_run> runs,
              log_position batch);
   [[nodiscard]] const group_log* find(group_id group) const;

@@ -2,6 +2,7 @@
 
 #include "base/assert.hpp"
 #include "base/generation.hpp"
+#include "base/prefetch.hpp"
 #include "persistence/log/damaged_groups.hpp"
 #include "persistence/log/wal_state.hpp"
 #include "persistence/records/entries_codec.hpp"
@@ -88,6 +89,13 @@ void wal::state::stage_entries(const known_group& known, std::span<const raft::e
 wal::wal(std::unique_ptr<state> opened) : state_{std::move(opened)} {}
 
 wal::~wal() = default;
+
+void wal::prefetch(group_id group) const noexcept {
+  if (const auto found = state_->groups.find(group); found != state_->groups.end()) {
+    __builtin_prefetch(&found->second.descriptor.uid);
+    caucus::prefetch(&found->second.hard, sizeof(state::known_group) - sizeof(group_descriptor));
+  }
+}
 
 void wal::add(group_id group, const raft::persist_batch& batch, const kept_snapshot* installed) {
   auto& st = *state_;

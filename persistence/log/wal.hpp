@@ -60,6 +60,9 @@ public:
   /// Replaces an older one.
   void add(const membership::founding& x);
 
+  /// Asks the CPU to load what `add` reads of the group.
+  void prefetch(group_id group) const noexcept;
+
   [[nodiscard]] size_t staged_bytes() const noexcept;
 
   /// One write of everything staged and, if `must_sync`, one sync that covers it and all batches
