@@ -8,6 +8,8 @@ namespace caucus {
 namespace {
 
 constexpr size_t lists_per_turn = 16;
+/// A longer list is left to the worker's thread, so that the network and the log go on meanwhile.
+constexpr size_t direct_items_max = 256;
 
 /// Routes, ticks and the appends of an outbox name no other kind of replica.
 group_replica& replica_behind(const replica_actor& handle) {
@@ -33,6 +35,22 @@ dispatcher_actor::behavior_type group_dispatcher::make_behavior() {
     [this](const group_peer_down& x) { tell_all(x); },
     [this](const group_peer_up& x) { tell_all(x); },
   };
+}
+
+bool group_dispatcher::try_claim_for(const dispatch_received& frame) {
+  return frame.messages.size() <= direct_items_max && try_claim();
+}
+
+bool group_dispatcher::try_claim_for(const dispatch_persisted& synced) {
+  return synced.all.size() <= direct_items_max && try_claim();
+}
+
+void group_dispatcher::handle_claimed(dispatch_received& frame) noexcept {
+  run_claimed([&] { take_turn([&] { deliver(frame); }); });
+}
+
+void group_dispatcher::handle_claimed(dispatch_persisted& synced) noexcept {
+  run_claimed([&] { take_turn([&] { deliver(synced.all); }); });
 }
 
 void group_dispatcher::on_exit() {

@@ -3,14 +3,15 @@
 #include "actors/group/group_outbox.hpp"
 #include "actors/messages/node_context.hpp"
 #include "actors/workers/on_worker.hpp"
-#include "actors/workers/stand_in.hpp"
 
 namespace caucus {
 
 /// Receives the lists that the network, the log and the timer have for the groups of one worker,
 /// and delivers each item to its replica. A replica that is idle handles the item at once, on this
 /// thread. The others find it in their mailboxes (docs/adr/0036).
-class group_dispatcher final : public on_worker<dispatcher_actor::base>, public runs_anywhere {
+class group_dispatcher final : public on_worker<dispatcher_actor::base>,
+                               public direct_receiver<dispatch_received>,
+                               public direct_receiver<dispatch_persisted> {
 public:
   /// `worker`: the dispatcher's place in `node_context::dispatchers`.
   group_dispatcher(caf::actor_config& cfg, spelling::run_queue* home, size_t worker,
@@ -19,8 +20,10 @@ public:
   dispatcher_actor::behavior_type make_behavior() override;
   [[nodiscard]] const char* name() const override { return "dispatcher"; }
   void on_exit() override;
-  /// It runs only replicas that are quick themselves.
-  [[nodiscard]] bool is_quick() const noexcept override { return true; }
+  [[nodiscard]] bool try_claim_for(const dispatch_received& frame) override;
+  [[nodiscard]] bool try_claim_for(const dispatch_persisted& synced) override;
+  void handle_claimed(dispatch_received& frame) noexcept override;
+  void handle_claimed(dispatch_persisted& synced) noexcept override;
   /// A list is many messages' worth of work, so a turn has few of them.
   resume_result resume(spelling::run_queue* host, size_t messages) override;
 

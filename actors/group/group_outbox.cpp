@@ -24,7 +24,7 @@ void group_outbox::open(receivers to) {
 void group_outbox::close() {
   const std::lock_guard guard{mutex_};
   is_closed_ = true;
-  send_all(true);
+  send_all();
 }
 
 void group_outbox::release() {
@@ -73,9 +73,9 @@ void group_outbox::wake(machine_host& claimed) {
 
 void group_outbox::ask_for_flush() {
   if (is_closed_)
-    send_all(true);
+    send_all();
   else if (!std::exchange(is_flush_due_, true))
-    caf::anon_send(to_.dispatcher, dispatch_flush{});
+    caf::anon_send(to_.dispatcher.actor(), dispatch_flush{});
 }
 
 bool group_outbox::postpone_flush() {
@@ -83,10 +83,19 @@ bool group_outbox::postpone_flush() {
   return !std::exchange(is_flush_due_, true);
 }
 
-void group_outbox::flush(bool with_hints) {
-  const std::lock_guard guard{mutex_};
+void group_outbox::flush() {
+  std::unique_lock lock{mutex_};
   is_flush_due_ = false;
-  send_all(with_hints);
+  if (must_sync_)
+    send_appends();
+  wake_machines();
+  if (messages_.empty())
+    return;
+  auto messages = take_messages();
+  auto* const hub = to_.hub.claim_or_send(messages);
+  lock.unlock();
+  if (hub != nullptr)
+    hub->handle_claimed(messages);
 }
 
 void group_outbox::flush_log() {
@@ -94,13 +103,19 @@ void group_outbox::flush_log() {
   send_appends();
 }
 
-void group_outbox::send_all(bool with_hints) {
-  if (must_sync_ || with_hints)
-    send_appends();
-  if (!messages_.empty()) {
-    messages_expected_ = messages_.front().messages.size();
-    caf::anon_send(to_.hub, transport_send_all{std::exchange(messages_, {})});
-  }
+void group_outbox::send_all() {
+  send_appends();
+  wake_machines();
+  if (!messages_.empty())
+    caf::anon_send(to_.hub.actor(), take_messages());
+}
+
+transport_send_all group_outbox::take_messages() {
+  messages_expected_ = messages_.front().messages.size();
+  return {std::exchange(messages_, {})};
+}
+
+void group_outbox::wake_machines() {
   const deferred_wakes until_all_are_queued;
   for (auto* machine : machines_) {
     machine->schedule();

@@ -17,9 +17,9 @@ class machine_host;
 class group_outbox {
 public:
   struct receivers {
-    dispatcher_actor dispatcher;
+    persisted_address dispatcher;
     wal_writer_actor log;
-    transport_actor hub;
+    transport_address hub;
   };
 
   /// Before any replica runs.
@@ -38,15 +38,17 @@ public:
 
   /// Keeps items from asking for a flush. True if the caller now has to see to one.
   [[nodiscard]] bool postpone_flush();
-  /// `with_hints`: also appends that need no sync, and have found no company.
-  void flush(bool with_hints = false);
+  /// May write to sockets.
+  void flush();
   /// For a replica that is about to send the log a message which must not overtake its appends.
   void flush_log();
 
 private:
   // Under the mutex.
   void ask_for_flush();
-  void send_all(bool with_hints);
+  void send_all();
+  void wake_machines();
+  [[nodiscard]] transport_send_all take_messages();
   void send_appends();
   void add(group_id group, node_id to, raft::message&& body);
 

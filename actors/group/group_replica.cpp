@@ -81,19 +81,16 @@ bool group_replica::run_if_idle(const clock_reading& now, F&& work) {
   if (!try_claim())
     return false;
   const bool may_run = is_quick();
-  if (may_run) {
+  run_claimed([&] {
+    if (!may_run)
+      return;
     prefetch_parts();
     now_ = now.now;
     waited_ns_ = now.waited_ns;
     has_dispatchers_time_ = true;
-    try {
-      guarded(work);
-    } catch (...) { // As the exception handler of `make_behavior` does for the mailbox.
-      send_exit(this, caf::make_error(caf::sec::runtime_error, describe_thrown()));
-    }
+    guarded(work);
     has_dispatchers_time_ = false;
-  }
-  release();
+  });
   return may_run;
 }
 

@@ -11,7 +11,6 @@
 #include "actors/messages/group_time.hpp"
 #include "actors/messages/node_context.hpp"
 #include "actors/workers/on_worker.hpp"
-#include "actors/workers/stand_in.hpp"
 #include "actors/workers/thrown.hpp"
 #include "raft/core.hpp"
 #include "raft/session_command.hpp"
@@ -23,7 +22,7 @@ namespace caucus {
 /// The shell around one replica's core: turns messages into inputs, executes each ready, and keeps
 /// who waits for what. All inputs that queued up meanwhile share one ready. Lives on a Caucus
 /// worker.
-class group_replica final : public on_worker<replica_actor::base>, public runs_anywhere {
+class group_replica final : public on_worker<replica_actor::base> {
 public:
   /// A `persistence::group_descriptor` without the members, which the core has.
   struct identity {
@@ -69,10 +68,6 @@ public:
   const char* name() const override { return "group"; }
   void on_exit() override;
   resume_result resume(spelling::run_queue* host, size_t messages) override;
-  /// The application is called to spawn the machine, log an election and drop a snapshot's view.
-  [[nodiscard]] bool is_quick() const noexcept override {
-    return machine_ && soft_.leader != node_id{} && !snapshots_.is_making;
-  }
 
   // For the dispatcher: the replica handles the message on the calling thread if it is idle and
   // quick. False: the message has to go through the mailbox. `now` was read after it had arrived.
@@ -94,6 +89,11 @@ private:
   static auto request_handler();
 
   // Inputs (group_replica.cpp).
+  /// Whether the next message runs no code of the application but its logger. The application is
+  /// called to spawn the machine, log an election and drop a snapshot's view.
+  [[nodiscard]] bool is_quick() const noexcept {
+    return machine_ && soft_.leader != node_id{} && !snapshots_.is_making;
+  }
   template <class F>
   bool run_if_idle(const clock_reading& now, F&& work);
   /// Asks the CPU to load what the replica's members point to.

@@ -3,7 +3,6 @@
 #include "actors/links/said_again.hpp"
 #include "actors/messages/delivery_cost.hpp"
 #include "actors/messages/disowning.hpp"
-#include "actors/workers/stand_in.hpp"
 
 #include <caf/send.hpp>
 
@@ -216,7 +215,6 @@ void inbound::on_frame_error(node_id peer) {
 }
 
 void inbound::on_messages(node_id from, message_list messages) {
-  const stand_in for_idle_worker;
   const auto is_call = [](const auto& x) { return x.group == calls_group; };
   const bool is_late = is_crowded();
   if (node_.dispatchers.size() == 1 && !is_late && std::ranges::none_of(messages, is_call)) {
@@ -238,8 +236,7 @@ void inbound::on_messages(node_id from, message_list messages) {
 
 void inbound::dispatch(size_t worker, node_id from, message_list messages) {
   if (auto credit = admit(messages, nullptr))
-    caf::anon_send(node_.dispatchers[worker],
-                   dispatch_received{from, std::move(messages), *std::move(credit)});
+    node_.dispatchers[worker].deliver({from, std::move(messages), *std::move(credit)});
 }
 
 void inbound::deliver_counted(node_id from, message_list messages) {
@@ -259,7 +256,7 @@ void inbound::deliver_counted(node_id from, message_list messages) {
   if (group == calls_group)
     node_.on_call({from, take_bodies(messages), *std::move(credit)});
   else
-    caf::anon_send(node_.dispatchers[node_.worker_of(group)],
+    caf::anon_send(node_.dispatchers[node_.worker_of(group)].actor(),
                    dispatch_received{from, std::move(messages), *std::move(credit)});
 }
 

@@ -31,7 +31,7 @@ template <class Message>
 void peer_link::tell_all(const Message& what) {
   // Through the dispatchers, so that it arrives behind the peer's last messages.
   for (const auto& dispatcher : node_->dispatchers)
-    send(dispatcher, what);
+    send(dispatcher.actor(), what);
 }
 
 void peer_link::say(node_id about, const error& reason, std::string_view event) {

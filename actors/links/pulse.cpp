@@ -39,7 +39,7 @@ void pulse::tick() {
                             });
   for (size_t worker = 0; worker < due.size(); ++worker)
     if (!due[worker].all.empty())
-      send(node_->dispatchers[worker], std::move(due[worker]));
+      send(node_->dispatchers[worker].actor(), std::move(due[worker]));
   // Of a disk that is full, or has room again, all must hear at once, sleepers, too.
   if (const bool has_room = node_->room.is_there(); std::exchange(knew_room_, has_room) != has_room)
     node_->ticks.for_each([this](const replica_actor& who) { send(who, group_tick{false}); });

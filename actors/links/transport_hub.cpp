@@ -10,19 +10,7 @@ transport_hub::transport_hub(caf::actor_config& cfg, spelling::run_queue* home,
 
 transport_actor::behavior_type transport_hub::make_behavior() {
   return {
-    [this](transport_send_all& turn) {
-      for (auto& [to, messages] : turn.all) {
-        auto& waiting = waiting_[to];
-        if (waiting.empty())
-          waiting = std::move(messages);
-        else
-          std::ranges::move(messages, std::back_inserter(waiting));
-      }
-      if (mailbox().empty())
-        flush();
-      else
-        arm();
-    },
+    [this](transport_send_all& turn) { on_send_all(turn); },
     [this](transport_send& x) {
       for (auto& message : x.messages)
         waiting_[message.to].push_back({x.group, std::move(message.body)});
@@ -39,6 +27,20 @@ caf::resumable::resume_result transport_hub::resume(spelling::run_queue* host, s
   // Other schedulers may run single messages on purpose, or know no limit.
   const size_t waiting = home() == nullptr ? 0 : mailbox().size();
   return transport_actor::base::resume(host, waiting + messages);
+}
+
+void transport_hub::on_send_all(transport_send_all& turn) {
+  for (auto& [to, messages] : turn.all) {
+    auto& waiting = waiting_[to];
+    if (waiting.empty())
+      waiting = std::move(messages);
+    else
+      std::ranges::move(messages, std::back_inserter(waiting));
+  }
+  if (mailbox().empty())
+    flush();
+  else
+    arm();
 }
 
 void transport_hub::arm() {

@@ -4,6 +4,7 @@
 // in storage_interfaces.hpp. All are local to the process: none of these actors is ever published.
 
 #include "actors/messages/caller.hpp"
+#include "actors/messages/direct_address.hpp"
 #include "actors/messages/machine_image.hpp"
 #include "actors/messages/pending_status.hpp"
 #include "actors/messages/snapshot_plan.hpp"
@@ -142,6 +143,8 @@ struct dispatch_flush {};
 
 using dispatcher_actor = one_way_actor<dispatch_received, dispatch_persisted, dispatch_flush,
                                        dispatch_ticks, group_peer_down, group_peer_up>;
+using received_address = direct_address<dispatcher_actor, dispatch_received>;
+using persisted_address = direct_address<dispatcher_actor, dispatch_persisted>;
 
 // -- to a machine
 // -----------------------------------------------------------------------------------
@@ -224,6 +227,7 @@ struct transport_send_all {
 struct transport_flush {};
 
 using transport_actor = one_way_actor<transport_send_all, transport_send, transport_flush>;
+using transport_address = direct_address<transport_actor, transport_send_all>;
 
 // -- to the pulse
 // -----------------------------------------------------------------------------------

@@ -96,7 +96,7 @@ struct node_context {
   snapshotter_actor snapshots;
   gc_actor collector;
   std::shared_ptr<const snapshot_store> store;
-  std::vector<dispatcher_actor> dispatchers; ///< One for each group worker.
+  std::vector<received_address> dispatchers; ///< One for each group worker.
   transport_actor sender;
   pulse_actor pulse;
   node_actor supervisor;

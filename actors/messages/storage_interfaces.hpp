@@ -49,7 +49,7 @@ struct wal_append {
 /// after the sync that covers it.
 struct wal_append_all {
   std::vector<wal_append> all;
-  dispatcher_actor dispatcher;
+  persisted_address dispatcher;
 };
 /// A group's birth. Written before whatever the same sender appends later.
 struct wal_describe {

@@ -151,11 +151,13 @@ void node_runtime::start_workers() {
 }
 
 void node_runtime::spawn_dispatchers() {
+  const bool has_threads = !workers_.empty(); // Else the test's scheduler decides what runs when.
   for (size_t i = 0; i < context_->options.workers; ++i) {
     const auto& outbox = outboxes_.emplace_back(std::make_shared<group_outbox>());
-    const auto& dispatcher = context_->dispatchers.emplace_back(
-      spawn_on<group_dispatcher>(consensus_home(i), i, outbox, context_));
-    outbox->open({dispatcher, context_->wal, context_->sender});
+    const dispatcher_actor dispatcher =
+      spawn_on<group_dispatcher>(consensus_home(i), i, outbox, context_);
+    context_->dispatchers.emplace_back(dispatcher, has_threads);
+    outbox->open({{dispatcher, has_threads}, context_->wal, {context_->sender, has_threads}});
   }
 }
 
@@ -235,7 +237,7 @@ result<void> node_runtime::start_actors() {
   };
   watch(context_->sender, "transport");
   for (const auto& dispatcher : context_->dispatchers)
-    watch(dispatcher, "dispatcher");
+    watch(dispatcher.actor(), "dispatcher");
   watch(context_->wal, "wal_writer");
   watch(context_->reader, "log_reader");
   watch(context_->snapshots, "snapshotter");

@@ -128,7 +128,7 @@ void node_runtime::stop_services() {
   for (auto& [peer, link] : links_)
     end(link);
   for (const auto& dispatcher : context_->dispatchers)
-    end(dispatcher);
+    end(dispatcher.actor());
   end(context_->sender);
   end(context_->supervisor);
 }

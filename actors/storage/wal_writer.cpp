@@ -1,6 +1,5 @@
 #include "actors/storage/wal_writer.hpp"
 
-#include "actors/workers/stand_in.hpp"
 #include "base/assert.hpp"
 #include "base/prefetch.hpp"
 
@@ -42,14 +41,7 @@ wal_writer_actor::behavior_type wal_writer::make_behavior() {
   send(this, wal_reserve{});
   send(this, wal_confirm{});
   return {
-    [this](wal_append_all& turn) {
-      for (const auto& x : turn.all) {
-        log_->prefetch(x.group);
-        prefetch(x.batch.entries.data());
-      }
-      for (auto& x : turn.all)
-        guarded([&] { on_append(x, turn.dispatcher); });
-    },
+    [this](wal_append_all& turn) { guarded([&] { on_append_all(turn); }); },
     [this](wal_append& x) { guarded([&] { on_append(x, {}); }); },
     [this](const wal_describe& x) {
       guarded([&] {
@@ -104,7 +96,25 @@ void wal_writer::guarded(F&& work) {
   }
 }
 
-void wal_writer::on_append(wal_append& x, const dispatcher_actor& dispatcher) {
+void wal_writer::on_append_all(wal_append_all& turn) {
+  for (const auto& x : turn.all) {
+    log_->prefetch(x.group);
+    prefetch(x.batch.entries.data());
+  }
+  const bool was_armed = std::exchange(is_armed_, true); // The flush is decided on below.
+  for (auto& x : turn.all)
+    if (!has_failed_)
+      on_append(x, turn.dispatcher);
+  is_armed_ = was_armed;
+  if (is_armed_ || !must_sync_ || has_failed_)
+    return;
+  if (mailbox().empty())
+    flush();
+  else
+    arm();
+}
+
+void wal_writer::on_append(wal_append& x, const persisted_address& dispatcher) {
   // More in the batch that can't be written would make it one that no start accepts.
   if (!held_.empty() || (is_full_ && log_->staged_bytes() >= batch_bytes_target))
     held_.push_back({std::move(x), dispatcher});
@@ -126,7 +136,7 @@ void wal_writer::take_held() {
     release(x);
 }
 
-void wal_writer::stage(wal_append& x, const dispatcher_actor& dispatcher) {
+void wal_writer::stage(wal_append& x, const persisted_address& dispatcher) {
   const auto before = log_->staged_bytes();
   try {
     log_->add(x.group, x.batch, x.installed ? &*x.installed : nullptr);
@@ -156,9 +166,10 @@ void wal_writer::stage(wal_append& x, const dispatcher_actor& dispatcher) {
   }
 }
 
-void wal_writer::add_waiting(wal_append& x, const dispatcher_actor& dispatcher) {
+void wal_writer::add_waiting(wal_append& x, const persisted_address& dispatcher) {
   auto& lists = waiting_.replicas;
-  auto list = std::ranges::find(lists, dispatcher, &waiting_replicas::dispatcher);
+  auto list = std::ranges::find_if(
+    lists, [&](const auto& y) { return y.dispatcher.actor() == dispatcher.actor(); });
   if (list == lists.end())
     list = lists.insert(list, {dispatcher, {}});
   // One acknowledgement for each replica, with its newest batch: sequences of one replica ascend.
@@ -347,13 +358,13 @@ bool wal_writer::commit() {
 }
 
 void wal_writer::acknowledge(waiters told) {
-  std::optional<stand_in> for_idle_worker;
-  // Else the disk would wait for the worker's queue, or that for what `pinned` does.
-  if (mailbox().empty() && !must_sync_ && told.pinned.empty())
-    for_idle_worker.emplace();
+  // Else the disk would wait for the replicas.
+  const bool has_time = mailbox().empty() && !must_sync_ && told.pinned.empty();
   for (auto& [dispatcher, persisted] : told.replicas) {
-    if (dispatcher)
-      send(dispatcher, std::move(persisted));
+    if (dispatcher.actor() && has_time)
+      dispatcher.deliver(std::move(persisted));
+    else if (dispatcher.actor())
+      send(dispatcher.actor(), std::move(persisted));
     else
       for (const auto& x : persisted.all)
         send(x.replica, x.message);

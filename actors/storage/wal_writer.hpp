@@ -27,13 +27,13 @@ public:
 private:
   /// Replicas that are told through one dispatcher, or each by itself if that is null.
   struct waiting_replicas {
-    dispatcher_actor dispatcher;
+    persisted_address dispatcher;
     dispatch_persisted persisted;
   };
 
   struct held_append {
     wal_append append;
-    dispatcher_actor dispatcher;
+    persisted_address dispatcher;
   };
 
   struct marked_replica {
@@ -55,11 +55,12 @@ private:
     std::vector<std::function<void()>> pinned;
   };
 
-  void on_append(wal_append& x, const dispatcher_actor& dispatcher);
+  void on_append_all(wal_append_all& turn);
+  void on_append(wal_append& x, const persisted_address& dispatcher);
   void pin(const wal_pin_peer& x);
   void release(const wal_release& x);
-  void stage(wal_append& x, const dispatcher_actor& dispatcher);
-  void add_waiting(wal_append& x, const dispatcher_actor& dispatcher);
+  void stage(wal_append& x, const persisted_address& dispatcher);
+  void add_waiting(wal_append& x, const persisted_address& dispatcher);
   /// Goes on with what a full disk has held up.
   void take_held();
   void on_mark(const wal_mark& x);

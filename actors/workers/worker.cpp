@@ -1,7 +1,6 @@
 #include "actors/workers/worker.hpp"
 
 #include "actors/workers/deferred_wakes.hpp"
-#include "actors/workers/stand_in.hpp"
 #include "actors/workers/worker_watch.hpp"
 
 #include <limits>
@@ -85,8 +84,7 @@ void worker::push(caf::resumable* job) {
     if (is_unserved_)
       replace_server(willing_threads_max);
   }
-  // Who took `idle_` back has the queue, so nobody else runs `job` meanwhile.
-  if (must_wake && !stand_in::takes(*job, [this] { run(); }))
+  if (must_wake)
     deferred_wakes::post(wake_);
   if (must_watch)
     watched_.by->wake();
@@ -100,14 +98,6 @@ bool worker::take(turn& now) {
     now.is_aside.store(false, std::memory_order_relaxed);
   }
   server_ = nullptr;
-  auto* guest = stand_in::serving();
-  if (guest != nullptr && !guest->goes_on_with(queue_)) {
-    // Our own thread has slept all along, and has the queue again.
-    idle_ = queue_.empty() && !stopping_;
-    if (!idle_)
-      ::sem_post(&wake_);
-    return false;
-  }
   while (queue_.empty()) {
     if (stopping_) {
       is_unserved_ = true; // Whoever is aside still may have something for the queue.
@@ -124,19 +114,17 @@ bool worker::take(turn& now) {
   now.jobs.swap(queue_);
   now.next.store(1, std::memory_order_relaxed); // The first can't be taken away.
   ++turns_;
-  server_ = guest == nullptr ? &now : nullptr; // A guest can't become a spare: it is never late.
+  server_ = &now;
   return true;
 }
 
 void worker::run() {
   turn now{*this};
-  const bool is_guest = stand_in::serving() != nullptr;
-  const auto messages = is_guest ? stand_in::messages_per_turn : messages_per_turn;
-  auto* const outer = std::exchange(own_turn_, is_guest ? nullptr : &now);
+  own_turn_ = &now;
   while (take(now)) {
     for (size_t mine = 0; mine < now.jobs.size();) {
       auto* job = now.jobs[mine];
-      switch (job->resume(&context_, messages)) {
+      switch (job->resume(&context_, messages_per_turn)) {
         case caf::resumable::resume_later: push(job); break;
         default: caf::intrusive_ptr_release(job); break;
       }
@@ -145,7 +133,7 @@ void worker::run() {
     }
     answered_.hand_over();
   }
-  own_turn_ = outer;
+  own_turn_ = nullptr;
 }
 
 wake_bundle* worker::answered() noexcept {
@@ -222,7 +210,7 @@ bool worker::look() {
     return true;
   if (is_unserved_) {
     replace_server(threads_max);
-  } else if (server_ != nullptr // Else its thread has yet to run, or a stand-in runs.
+  } else if (server_ != nullptr // Else its thread has yet to run.
              && server_->next.compare_exchange_strong(next, nothing_left,
                                                       std::memory_order_relaxed)) {
     set_aside(*server_, next);
