@@ -44,6 +44,13 @@ public:
   /// Whether the node votes in any that may be in force in the end, given what is committed.
   [[nodiscard]] bool is_voter_since(index_t committed, node_id node) const;
 
+  /// Replaces each with the equal one that `share` returns for it.
+  template <class Share>
+  void share_all(Share&& share) {
+    for (auto& x : known_)
+      x.members = share(x.members);
+  }
+
   /// Precondition: `id` is greater than all before.
   void append(index_t id, membership::configuration members);
   /// Those whose entries are at or after `from` are gone. @returns whether there were any.

@@ -64,7 +64,7 @@ core::core(core_options options, recovered_state from_disk)
   told_soft_ = soft();
 }
 
-void core::step(input in, instant now) {
+void core::step_in_place(input& in, instant now) {
   now_ = now;
   if (std::exchange(is_fresh_, false))
     renew_promise(); // What an earlier life promised is forgotten, but not void.

@@ -30,7 +30,9 @@ public:
 
   /// Never fails and never blocks: what makes no sense is counted and dropped. Throws
   /// `invariant_violation` if a rule of Raft itself is broken; the core is unusable then.
-  void step(input in, instant now);
+  void step(input in, instant now) { step_in_place(in, now); }
+  /// The same without moving `in` first. It may be left empty.
+  void step_in_place(input& in, instant now);
 
   /// Whether `take_ready` would bring anything.
   [[nodiscard]] bool has_ready() const noexcept;
@@ -52,6 +54,11 @@ public:
 
   /// Changes `core_options::tail_bytes_kept`.
   void keep_tail(uint64_t bytes) noexcept { options_.tail_bytes_kept = bytes; }
+  /// Replaces each of its configurations with the equal one that `share` returns for it.
+  template <class Share>
+  void share_configurations(Share&& share) {
+    configurations_.share_all(share);
+  }
   /// For a core that sleeps: frees the entries that nobody waits for, and its empty queues.
   void release_memory();
   /// Asks the CPU to load what the next step reads outside this object.

@@ -14,8 +14,8 @@ public:
     : capacity_{frame_header_bytes + body_bytes_max},
       data_{std::make_unique_for_overwrite<std::byte[]>(capacity_)} {}
 
-  /// Called by the packer.
-  void write(const char* bytes, size_t size) {
+  /// Called by the packer, mostly with a size that the compiler knows.
+  [[gnu::always_inline]] void write(const char* bytes, size_t size) {
     CAUCUS_ASSERT(size <= capacity_ - size_);
     std::memcpy(data_.get() + size_, bytes, size);
     size_ += size;

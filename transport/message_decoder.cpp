@@ -11,6 +11,9 @@ namespace {
 
 /// A frame's memory is kept for payloads that are at least this part of it.
 constexpr size_t window_share = 4;
+/// A guess at the number of a frame's messages spares most frames the growth of their vector.
+constexpr size_t usual_message_bytes = 64;
+constexpr size_t reserved_max = 128;
 
 std::optional<raft::entry_kind> read_kind(msgpack_reader& in) {
   const auto kind = in.read_uint();
@@ -130,6 +133,7 @@ message_decoder::decode(bytes body, const std::shared_ptr<const void>& owner) {
   body_ = body;
   owner_ = &owner;
   std::vector<routed_message> messages;
+  messages.reserve(std::min(body.size() / usual_message_bytes, reserved_max));
   msgpack_reader in{body};
   while (in.remaining() > 0)
     if (!decode_item(in, messages) || !in.ok() || messages.size() > frame_messages_max)

@@ -132,6 +132,7 @@ void group_replica::note_vote() {
 }
 
 void group_replica::announce_members() {
+  how_.core.share_configurations(node_->configurations);
   auto core = how_.core.describe();
   members_ = core.members;
   was_demoted_ = was_demoted_ || !members_->is_voter(node_->options.id);

@@ -24,15 +24,15 @@ snapshot_schedule::limits limits_of(const node_options& from) {
 } // namespace
 
 group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how,
-                             node_context_ptr node)
+                             beginning first, node_context_ptr node)
   : on_worker{cfg, home},
     node_{std::move(node)},
     pending_{how.boot, how.metrics->outcomes},
-    compress_bytes_min_{how.options->compress_bytes_min},
-    snapshots_{.schedule = snapshot_schedule{limits_of(*how.options), how.backlog},
-               .kept = std::move(how.snapshots)},
+    compress_bytes_min_{first.options->compress_bytes_min},
+    snapshots_{.schedule = snapshot_schedule{limits_of(*first.options), first.backlog},
+               .kept = std::move(first.snapshots)},
     how_{std::move(how)},
-    sessions_{std::make_shared<session_room>(how_.options->sessions_max)},
+    sessions_{std::make_shared<session_room>(first.options->sessions_max)},
     search_{node_->election_timeout_ns()} {
   published_.group = how_.descriptor.name;
   gauge_ = board().add(how_.descriptor.name);
@@ -191,7 +191,7 @@ void group_replica::step(raft::input in) {
     return;
   refresh_now();
   how_.core.borrow_ready(spare_ready_);
-  how_.core.step(std::move(in), now_);
+  how_.core.step_in_place(in, now_);
   if (++inputs_ >= inputs_per_ready || input_bytes_ >= bytes_per_ready)
     flush();
 }
@@ -286,11 +286,10 @@ void group_replica::on_received(node_id from, raft::message& body) {
     input_bytes_ += proposal->body.payload.size();
     is_change = proposal->body.kind == raft::entry_kind::configuration;
   }
-  raft::received in{from, std::move(body)};
   if (is_change)
-    ask_awake(std::move(in));
+    ask_awake(raft::received{from, std::move(body)});
   else
-    step(std::move(in));
+    step(raft::received{from, std::move(body)});
 }
 
 void group_replica::on_persisted(const group_persisted& x) {

@@ -51,17 +51,20 @@ public:
     boot_count boot;                                ///< The node's start that this is.
     boxed<membership::configuration> first_members; ///< Only if the log doesn't have the group yet.
     raft::entry_id recovered_last;
-    std::vector<persistence::kept_snapshot> snapshots; ///< Newest first; the log knows them.
-    boxed<persistence::kept_snapshot> loaded;          ///< That the machine begins with.
-    snapshot_schedule::backlog backlog;                ///< Behind that one.
-    index_t damaged_end; ///< Of the newest that the log knows, if it is damaged; else 0.
+    boxed<persistence::kept_snapshot> loaded; ///< That the machine begins with.
+    index_t damaged_end; ///< Of the newest snapshot that the log knows, if it is damaged; else 0.
     std::function<machine_actor(const replica_actor&, index_t replay_until)> spawn_machine;
-    const node_options* options =
-      nullptr; ///< With the group's own settings; read at construction only.
     std::shared_ptr<node_metrics> metrics;
   };
 
-  group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how,
+  /// What only the constructor reads.
+  struct beginning {
+    const node_options* options = nullptr;             ///< With the group's own settings.
+    std::vector<persistence::kept_snapshot> snapshots; ///< Newest first; the log knows them.
+    snapshot_schedule::backlog backlog;                ///< Behind `setup::loaded`.
+  };
+
+  group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how, beginning first,
                 node_context_ptr node);
 
   replica_actor::behavior_type make_behavior() override;

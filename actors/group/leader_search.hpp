@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/boxed.hpp"
 #include "base/ids.hpp"
 #include "raft/ready.hpp"
 
@@ -18,42 +19,47 @@ public:
   void follow(const raft::soft_state& x, int64_t now_ns) {
     if (x.leader != node_id{}) {
       *this = leader_search{patience_ns_};
-    } else if (x.role != raft::role::follower && !is_on_) {
-      is_on_ = true;
+    } else if (x.role != raft::role::follower && !peers_) {
+      peers_.emplace();
       since_ns_ = now_ns;
     }
   }
-  [[nodiscard]] bool is_on() const noexcept { return is_on_; }
+  [[nodiscard]] bool is_on() const noexcept { return peers_.has_value(); }
   void hear(node_id peer) {
-    if (is_on_)
-      heard_.insert(peer);
+    if (peers_)
+      peers_->heard.insert(peer);
   }
 
   /// `asked`: the voters that are connected. To be called now and then.
   /// @returns whether somebody has been silent for so long that people should know, once.
   bool look(const std::set<node_id>& asked, int64_t now_ns) {
+    if (!peers_)
+      return false;
     std::set<node_id> silent;
     for (const auto id : asked)
-      if (!heard_.contains(id))
+      if (!peers_->heard.contains(id))
         silent.insert(id);
-    if (silent != silent_) {
-      silent_ = std::move(silent);
+    if (silent != peers_->silent) {
+      peers_->silent = std::move(silent);
       since_ns_ = now_ns;
     }
-    return !silent_.empty() && now_ns - since_ns_ >= 2 * patience_ns_
+    return !peers_->silent.empty() && now_ns - since_ns_ >= 2 * patience_ns_
            && !std::exchange(is_told_, true);
   }
   [[nodiscard]] bool is_silent(node_id peer, int64_t now_ns) const {
-    return is_on_ && now_ns - since_ns_ >= patience_ns_ && silent_.contains(peer);
+    return peers_ && now_ns - since_ns_ >= patience_ns_ && peers_->silent.contains(peer);
   }
 
 private:
+  struct answers {
+    std::set<node_id> heard;  ///< Since the search began.
+    std::set<node_id> silent; ///< Connected, and not heard.
+  };
+
   int64_t patience_ns_;
-  bool is_on_ = false;
+  boxed<answers> peers_; ///< While the search is on.
+  int64_t since_ns_ = 0; ///< Since when the same peers are silent.
   bool is_told_ = false;
-  std::set<node_id> heard_;  ///< Since the search began.
-  std::set<node_id> silent_; ///< Connected, and not heard,
-  int64_t since_ns_ = 0;     ///< since then.
 };
 
 } // namespace caucus

@@ -98,7 +98,6 @@ bool machine_host::try_take(machine_work& work) {
 }
 
 caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, size_t messages) {
-  prefetch(this);
   if (taken_) {
     prefetch(how_.machine.get());
     prefetch(how_.place.get());

@@ -16,6 +16,7 @@
 #include "actors/messages/peer_counts.hpp"
 #include "actors/messages/peer_registry.hpp"
 #include "actors/messages/routing_table.hpp"
+#include "actors/messages/shared_configurations.hpp"
 #include "actors/messages/snapshot_transfers.hpp"
 #include "actors/messages/storage_interfaces.hpp"
 #include "actors/messages/storage_room.hpp"
@@ -70,6 +71,7 @@ struct node_context {
   group_board board;
   group_board own_board; ///< The directory's replica, which isn't shown among the groups.
   member_news news;
+  shared_configurations configurations;
   /// Takes the messages for `calls_group`, on the transport's thread. Null: they are dropped.
   std::function<void(group_received)> on_call;
   /// Hears that a replica here has become its group's leader, on the replica's thread. May be null.

@@ -351,11 +351,8 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
     .core = raft::core{core_of_group, std::move(state)},
     .boot = parts.life,
     .recovered_last = last_entry,
-    .snapshots = std::move(begin.snapshots),
-    .backlog = begin.backlog,
     .damaged_end = begin.damaged_end,
     .spawn_machine = std::move(spawn_machine),
-    .options = &options,
     .metrics = metrics};
   if (parts.is_new)
     how.first_members = std::move(described.members);
@@ -365,7 +362,8 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
   caf::actor_config config{home};
   auto replica =
     caf::actor_cast<replica_actor>(system_.spawn_class<group_replica, caf::no_spawn_options>(
-      config, home, std::move(how), context_));
+      config, home, std::move(how),
+      group_replica::beginning{&options, std::move(begin.snapshots), begin.backlog}, context_));
   census_.add(replica);
   handle_actor->attach(replica);
   return {

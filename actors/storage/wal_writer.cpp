@@ -15,6 +15,12 @@ constexpr size_t overlapping_bytes_min = 64 << 10;
 /// Until a full disk is looked at again.
 constexpr std::chrono::milliseconds full_pause{500};
 
+/// Its beginning: the CPU loads the rest of a large one by itself.
+void prefetch_payload(const raft::entry& x) {
+  constexpr size_t bytes_max = 256;
+  prefetch(x.body.payload.data(), std::min(x.body.payload.size(), bytes_max));
+}
+
 } // namespace
 
 wal_writer::wal_writer(caf::actor_config& cfg, spelling::run_queue* home,
@@ -101,10 +107,15 @@ void wal_writer::on_append_all(wal_append_all& turn) {
     log_->prefetch(x.group);
     prefetch(x.batch.entries.data());
   }
+  for (const auto& x : turn.all)
+    if (!x.batch.entries.empty())
+      prefetch(x.batch.entries.front().get());
   const bool was_armed = std::exchange(is_armed_, true); // The flush is decided on below.
-  for (auto& x : turn.all)
-    if (!has_failed_)
-      on_append(x, turn.dispatcher);
+  for (size_t i = 0; i < turn.all.size() && !has_failed_; ++i) {
+    if (i + 1 < turn.all.size() && !turn.all[i + 1].batch.entries.empty())
+      prefetch_payload(*turn.all[i + 1].batch.entries.front());
+    on_append(turn.all[i], turn.dispatcher);
+  }
   is_armed_ = was_armed;
   if (is_armed_ || !must_sync_ || has_failed_)
     return;

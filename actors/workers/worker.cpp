@@ -2,6 +2,7 @@
 
 #include "actors/workers/deferred_wakes.hpp"
 #include "actors/workers/worker_watch.hpp"
+#include "base/prefetch.hpp"
 
 #include <limits>
 #include <pthread.h>
@@ -14,6 +15,9 @@ namespace {
 
 /// Messages an actor may handle before the next one's turn.
 constexpr size_t messages_per_turn = 256;
+
+/// About what CAF has in an actor, and the first of the actor's own members.
+constexpr size_t job_bytes = 1280;
 
 /// For those that step aside by themselves. After a start thousands of machines load their states:
 /// a thread, a file and a buffer for each would be too much. Only where nothing goes on for a
@@ -124,6 +128,8 @@ void worker::run() {
   while (take(now)) {
     for (size_t mine = 0; mine < now.jobs.size();) {
       auto* job = now.jobs[mine];
+      if (mine + 1 < now.jobs.size())
+        prefetch(now.jobs[mine + 1], job_bytes);
       switch (job->resume(&context_, messages_per_turn)) {
         case caf::resumable::resume_later: push(job); break;
         default: caf::intrusive_ptr_release(job); break;

@@ -250,7 +250,8 @@ restarted nodes have all acknowledged commands.
               network, through the nodes' port, and there with TLS if a certificate for 127.0.0.1
               is given.
   groups      runs all nodes in one process. Compares the commands that one group executes with
-              those of a tenth of the groups and of all. Also tells the memory of an idle replica.
+              those of a tenth of the groups, of all, and of a tenth with eight times the clients.
+              Also tells the memory of an idle replica, before and after that load.
   large       runs all nodes in one process. Compares large commands of random bytes with one plain
               writer for each node, and with commands of JSON. Only here commands are compressed.
 

@@ -71,6 +71,14 @@ result<std::vector<group_actor>> local_cluster::open_groups(size_t count) {
   return leaders;
 }
 
+void local_cluster::wait_for_sleep() const {
+  constexpr uint64_t spare_ticks = 5;
+  constexpr uint64_t groups_per_tick = 2000; // With more awake, each is ticked less often.
+  const auto options = *make_node_options(from_);
+  const auto ticks = (options.quiesce_ticks + spare_ticks) * (1 + from_.groups / groups_per_tick);
+  std::this_thread::sleep_for(std::chrono::milliseconds{ticks * options.tick_ms});
+}
+
 result<group_actor> local_cluster::wait_for_leader(const std::string& name) {
   caf::scoped_actor self{system_};
   const auto deadline = std::chrono::steady_clock::now() + patience;

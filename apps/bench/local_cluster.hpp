@@ -22,6 +22,9 @@ public:
   /// Opens more groups, whose leaders are on any of the nodes. Returns each leader's handle.
   result<std::vector<group_actor>> open_groups(size_t count);
 
+  /// Waits for as long as idle groups take to fall asleep.
+  void wait_for_sleep() const;
+
   group_actor bytes;
   std::vector<counter_actor> counters;  ///< The replicated actor "typed" on each node.
   std::vector<std::string> directories; ///< Of each node.

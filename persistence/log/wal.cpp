@@ -91,10 +91,8 @@ wal::wal(std::unique_ptr<state> opened) : state_{std::move(opened)} {}
 wal::~wal() = default;
 
 void wal::prefetch(group_id group) const noexcept {
-  if (const auto found = state_->groups.find(group); found != state_->groups.end()) {
-    __builtin_prefetch(&found->second.descriptor.uid);
-    caucus::prefetch(&found->second.hard, sizeof(state::known_group) - sizeof(group_descriptor));
-  }
+  if (const auto found = state_->groups.find(group); found != state_->groups.end())
+    caucus::prefetch(&found->second);
 }
 
 void wal::add(group_id group, const raft::persist_batch& batch, const kept_snapshot* installed) {
@@ -151,14 +149,14 @@ void wal::add(const group_descriptor& group) {
   auto& st = *state_;
   if (const auto found = st.groups.find(group.group); found != st.groups.end()) {
     const auto& known = found->second;
-    if (known.damage.empty() && known.descriptor == group)
+    if (known.damage.empty() && known.descriptor.whole() == group)
       return;
     CAUCUS_ASSERT(!known.damage.empty() || known.descriptor.uid != group.uid);
     st.forget(group.group);
   }
   CAUCUS_ASSERT(!st.deleted.contains(group.group)); // A group's id is never used again.
   auto& known = st.groups[group.group];
-  known.descriptor = group;
+  known.descriptor = st.share(group);
   const auto body = encode_body(group);
   st.buffer.add(record_kind::group_created, group.group, group.uid, body);
   st.usage.replace(known.places.created, st.place_of(record_header_bytes + body.size()));
@@ -180,7 +178,7 @@ recovered_group wal::recall(group_id group) const {
   const auto& known = state_->groups.at(group);
   auto log = state_->index->describe(group);
   CAUCUS_ASSERT(log && log->last == known.last);
-  return {.descriptor = known.descriptor,
+  return {.descriptor = known.descriptor.whole(),
           .hard = known.hard,
           .begins_after = known.begins_after,
           .runs = std::move(log->runs),

@@ -139,7 +139,7 @@ void wal::state::begin_collection(uint64_t segment) {
 }
 
 void wal::state::stage_checkpoint(known_group& known) {
-  group_checkpoint now{known.descriptor, known.hard, known.last, known.begins_after,
+  group_checkpoint now{known.descriptor.whole(), known.hard, known.last, known.begins_after,
                        known.snapshots};
   const auto begin = buffer.bytes();
   buffer.add(record_kind::checkpoint, known.descriptor.group, known.descriptor.uid,
@@ -157,7 +157,7 @@ void wal::state::stage_checkpoint(known_group& known) {
 void wal::add_new_beginning(group_id group, const membership::configuration& members) {
   auto* known = state_->writable(group);
   CAUCUS_ASSERT(known != nullptr);
-  known->descriptor.members = members;
+  known->descriptor.members = state_->share(members);
   state_->stage_checkpoint(*known);
 }
 

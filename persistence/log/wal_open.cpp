@@ -112,7 +112,7 @@ void wal::state::know(const recovered_log& found, const segment_catalog& catalog
 
 void wal::state::know(const recovered_group& group) {
   auto& known = groups[group.descriptor.group];
-  known.descriptor = group.descriptor;
+  known.descriptor = share(group.descriptor);
   known.hard = group.hard;
   known.last = group.last;
   known.begins_after = group.begins_after;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "membership/configuration_pool.hpp"
 #include "persistence/log/log_recovery.hpp"
 #include "persistence/log/segment_usage.hpp"
 #include "persistence/log/segment_writer.hpp"
@@ -15,9 +16,22 @@ namespace caucus::persistence {
 
 /// The inside of a `wal`: for wal.cpp, which writes, and wal_open.cpp, which builds it.
 struct wal::state {
+  /// A `group_descriptor` that shares its members with other groups.
+  struct shared_descriptor {
+    group_id group;
+    replica_uid uid;
+    uint64_t generation = 0;
+    std::string name;
+    membership::configuration_ptr members;
+
+    [[nodiscard]] group_descriptor whole() const {
+      return {group, generation, name, uid, members ? *members : membership::configuration{}};
+    }
+  };
+
   /// All including what is staged.
   struct known_group {
-    group_descriptor descriptor;
+    shared_descriptor descriptor;
     raft::hard_state hard;
     index_t last;
     raft::snapshot_boundary begins_after;
@@ -73,6 +87,7 @@ struct wal::state {
   batch_place appended;                 ///< Of the newest batch.
   std::deque<unsynced_batch> under_way; ///< Their syncs are, the oldest's first.
   std::unordered_map<group_id, known_group> groups;
+  membership::configuration_pool first_members;
   std::unordered_map<group_id, group_tombstone> deleted;
   std::map<node_id, directory_id> peers;
   membership::founding founding;
@@ -85,6 +100,12 @@ struct wal::state {
   uint64_t needed_in = 0;        ///< ... this batch.
   std::unique_ptr<file> removed; ///< See `take_removed`.
 
+  [[nodiscard]] shared_descriptor share(const group_descriptor& x) {
+    return {x.group, x.uid, x.generation, x.name, share(x.members)};
+  }
+  [[nodiscard]] membership::configuration_ptr share(const membership::configuration& x) {
+    return first_members.share(std::make_shared<const membership::configuration>(x));
+  }
   void know(const recovered_log& found, const segment_catalog& catalog);
   void know(const recovered_group& group);
   /// Goes on behind what recovery found (segment 0: nothing) and makes this start's epoch durable.

@@ -99,10 +99,12 @@ class Bench(unittest.TestCase):
         self.assertIn(done.returncode, (0, 1), done.stderr)
         speed, memory = map(json.loads, done.stdout.splitlines())
         rates = speed["per_second"]
-        self.assertEqual(list(rates), ["one group", "4 groups", "40 groups"])
+        self.assertEqual(list(rates), ["one group", "4 groups", "40 groups", "4 groups, 8 x clients"])
         self.assertEqual([(x["of"], x["to"], x["wanted"]) for x in speed["ratios"]],
-                         [("4 groups", "one group", 0.7), ("40 groups", "one group", 0.5)])
-        self.assertEqual(memory["passed"], memory["idle_replica_kib"] <= 6)
+                         [("4 groups", "one group", 0.4), ("4 groups, 8 x clients", "one group", 0.6),
+                          ("40 groups", "4 groups", 0.7)])
+        self.assertEqual(list(speed["cpu_us_each"]), list(rates))
+        self.assertEqual(memory["passed"], max(memory["idle_replica_kib"], memory["idle_replica_kib_after_load"]) <= 6)
         self.assertEqual(done.returncode, 0 if all(x["passed"] for x in [*speed["ratios"], memory]) else 1)
         self.assertEqual(list(self.data.iterdir()), [], "something was left behind")
 
