@@ -52,8 +52,11 @@ public:
   /// What to do next. Precondition: `complete_ready` was just called, or `has_ready` is false.
   [[nodiscard]] boxed<ready> return_ready() noexcept { return std::move(out_); }
 
-  /// Changes `core_options::tail_bytes_kept`.
-  void keep_tail(uint64_t bytes) noexcept { options_.tail_bytes_kept = bytes; }
+  /// Changes `core_options::tail_bytes_kept`, and frees what a burst has left of the log's queues.
+  void keep_tail(uint64_t bytes) noexcept {
+    options_.tail_bytes_kept = bytes;
+    log_.shrink();
+  }
   /// Replaces each of its configurations with the equal one that `share` returns for it.
   template <class Share>
   void share_configurations(Share&& share) {

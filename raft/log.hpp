@@ -46,7 +46,7 @@ public:
   /// Forgets persisted entries, oldest first, until the tail fits. Nobody waits for `spent` and
   /// what comes before.
   void evict(tail_limits limits, index_t spent);
-  /// Frees queues that are empty.
+  /// Frees the blocks of queues that are nearly empty.
   void shrink() noexcept {
     tail_.shrink();
     in_flight_.shrink();
@@ -95,7 +95,7 @@ private:
   }
 
   term_runs terms_;
-  ring<entry_ptr, 2> tail_;
+  ring<entry_ptr, 4> tail_;
   index_t tail_first_; ///< last() + 1 if the tail is empty.
   uint64_t tail_bytes_ = 0;
   index_t persisted_; ///< Durable here. persisted <= handed.

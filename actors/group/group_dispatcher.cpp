@@ -17,6 +17,32 @@ group_replica& replica_behind(const replica_actor& handle) {
   return static_cast<group_replica&>(*caf::actor_cast<caf::abstract_actor*>(handle));
 }
 
+/// Calls `deliver(i, claimed)` for each position of a list, where `claimed` is null if the replica
+/// has to get a message. Each replica is claimed one step early, and loaded into the CPU's cache
+/// two steps early. `handle_at(i)` may be empty.
+template <class HandleAt, class Deliver>
+void for_each_claimed(size_t count, HandleAt handle_at, Deliver deliver) {
+  const auto replica_at = [&](size_t i) {
+    return i < count && handle_at(i) ? &replica_behind(handle_at(i)) : nullptr;
+  };
+  const auto claim = [&](size_t i) {
+    auto* const replica = replica_at(i);
+    const bool is_claimed = replica != nullptr && replica->try_claim_if_quick();
+    if (auto* const ahead = replica_at(i + 1))
+      ahead->prefetch_object();
+    return is_claimed ? replica : nullptr;
+  };
+  auto* next = claim(0);
+  for (size_t i = 0; i < count; ++i) {
+    auto* const claimed = next;
+    // A message must be in its mailbox before the same replica can be claimed for a later one.
+    next = claimed != nullptr ? claim(i + 1) : nullptr;
+    deliver(i, claimed);
+    if (claimed == nullptr)
+      next = claim(i + 1);
+  }
+}
+
 } // namespace
 
 group_dispatcher::group_dispatcher(caf::actor_config& cfg, spelling::run_queue* home, size_t worker,
@@ -76,37 +102,44 @@ void group_dispatcher::deliver(dispatch_received& frame) {
   const auto now = node_->read_clocks(clock().now());
   node_->routes.find_all(frame.messages, receivers_);
   std::span rest{frame.messages};
-  for (size_t i = 0; i < receivers_.size(); ++i) {
-    if (i + 1 < receivers_.size() && receivers_[i + 1])
-      replica_behind(receivers_[i + 1]).prefetch_object();
-    const auto replica = std::move(receivers_[i]);
-    const auto run = first_run(rest);
-    rest = rest.subspan(run.size());
-    if (!replica) {
-      node_->inbound_dropped.fetch_add(run.size(), std::memory_order_relaxed);
-    } else if (!replica_behind(replica).try_handle(frame.from, run, now)) {
-      auto credit = frame.credit;
-      if (receivers_.size() > 1) { // A replica that is stuck must not keep the whole frame's.
-        const auto bytes = delivery_cost(run);
-        node_->inbound->overdraw(bytes);
-        credit = credit_of(node_->inbound, bytes);
-      }
-      send(replica, group_received{frame.from, take_bodies(run), std::move(credit)});
-    }
+  for_each_claimed(
+    receivers_.size(), [this](size_t i) -> const auto& { return receivers_[i]; },
+    [&](size_t i, group_replica* claimed) {
+      const auto replica = std::move(receivers_[i]);
+      const auto run = first_run(rest);
+      rest = rest.subspan(run.size());
+      if (claimed != nullptr)
+        claimed->handle_claimed(frame.from, run, now);
+      else if (replica)
+        enqueue_run(replica, frame, run);
+      else
+        node_->inbound_dropped.fetch_add(run.size(), std::memory_order_relaxed);
+    });
+}
+
+void group_dispatcher::enqueue_run(const replica_actor& replica, const dispatch_received& frame,
+                                   std::span<transport::routed_message> run) {
+  auto credit = frame.credit;
+  if (run.size() < frame.messages.size()) { // A replica that is stuck must not keep the frame's.
+    const auto bytes = delivery_cost(run);
+    node_->inbound->overdraw(bytes);
+    credit = credit_of(node_->inbound, bytes);
   }
-  receivers_.clear();
+  send(replica, group_received{frame.from, take_bodies(run), std::move(credit)});
 }
 
 template <class Message>
 void group_dispatcher::deliver(std::vector<for_replica<Message>>& all) {
   const auto now = node_->read_clocks(clock().now());
-  for (size_t i = 0; i < all.size(); ++i) {
-    if (i + 1 < all.size())
-      replica_behind(all[i + 1].replica).prefetch_object();
-    const auto replica = std::move(all[i].replica);
-    if (!replica_behind(replica).try_handle(all[i].message, now))
-      send(replica, all[i].message);
-  }
+  for_each_claimed(
+    all.size(), [&](size_t i) -> const auto& { return all[i].replica; },
+    [&](size_t i, group_replica* claimed) {
+      const auto replica = std::move(all[i].replica);
+      if (claimed != nullptr)
+        claimed->handle_claimed(all[i].message, now);
+      else
+        send(replica, all[i].message);
+    });
 }
 
 template <class Message>

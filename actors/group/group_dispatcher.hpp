@@ -29,6 +29,8 @@ public:
 
 private:
   void deliver(dispatch_received& frame);
+  void enqueue_run(const replica_actor& replica, const dispatch_received& frame,
+                   std::span<transport::routed_message> run);
   template <class Message>
   void deliver(std::vector<for_replica<Message>>& all);
   template <class Message>

@@ -76,44 +76,49 @@ replica_actor::behavior_type group_replica::make_behavior() {
   return shared_behavior();
 }
 
-template <class F>
-bool group_replica::run_if_idle(const clock_reading& now, F&& work) {
+bool group_replica::try_claim_if_quick() {
   if (!try_claim())
     return false;
-  const bool may_run = is_quick();
+  if (!is_quick()) {
+    release();
+    return false;
+  }
+  prefetch_parts();
+  return true;
+}
+
+template <class F>
+void group_replica::run_for_dispatcher(const clock_reading& now, F&& work) noexcept {
   run_claimed([&] {
-    if (!may_run)
-      return;
-    prefetch_parts();
     now_ = now.now;
     waited_ns_ = now.waited_ns;
     has_dispatchers_time_ = true;
     guarded(work);
     has_dispatchers_time_ = false;
   });
-  return may_run;
 }
 
-bool group_replica::try_handle(node_id from, std::span<transport::routed_message> messages,
-                               const clock_reading& now) {
-  return run_if_idle(now, [&] {
+void group_replica::handle_claimed(node_id from, std::span<transport::routed_message> messages,
+                                   const clock_reading& now) noexcept {
+  run_for_dispatcher(now, [&] {
     for (auto& message : messages)
       on_received(from, message.body);
   });
 }
 
-bool group_replica::try_handle(const group_persisted& x, const clock_reading& now) {
-  return run_if_idle(now, [&] { on_persisted(x); });
+void group_replica::handle_claimed(const group_persisted& x, const clock_reading& now) noexcept {
+  run_for_dispatcher(now, [&] { on_persisted(x); });
 }
 
-bool group_replica::try_handle(group_tick x, const clock_reading& now) {
-  return run_if_idle(now, [&] { on_tick(x); });
+void group_replica::handle_claimed(group_tick x, const clock_reading& now) noexcept {
+  run_for_dispatcher(now, [&] { on_tick(x); });
 }
 
-void group_replica::prefetch_object() const noexcept {
-  // The actor's control block lies before it. The members behind `setup::core` are seldom used.
-  const auto* const first = reinterpret_cast<const char*>(ctrl());
-  prefetch(first, static_cast<size_t>(reinterpret_cast<const char*>(&how_.boot) - first));
+void group_replica::prefetch_object() noexcept {
+  prefetch_line(ctrl());
+  prefetch(&mailbox());
+  prefetch_between(&node_, &snapshots_.kept);
+  prefetch_between(&how_, &how_.boot);
 }
 
 void group_replica::prefetch_parts() const noexcept {

@@ -72,14 +72,17 @@ public:
   void on_exit() override;
   resume_result resume(spelling::run_queue* host, size_t messages) override;
 
-  // For the dispatcher: the replica handles the message on the calling thread if it is idle and
-  // quick. False: the message has to go through the mailbox. `now` was read after it had arrived.
-  bool try_handle(node_id from, std::span<transport::routed_message> messages,
-                  const clock_reading& now);
-  bool try_handle(const group_persisted& x, const clock_reading& now);
-  bool try_handle(group_tick x, const clock_reading& now);
+  // For the dispatcher.
+
   /// Asks the CPU to load the replica. Reads nothing, so any thread may call it.
-  void prefetch_object() const noexcept;
+  void prefetch_object() noexcept;
+  /// Claims the replica if it is idle and quick. One of the next three then has to follow.
+  [[nodiscard]] bool try_claim_if_quick();
+  /// These end the claim. `now` was read after the message had arrived.
+  void handle_claimed(node_id from, std::span<transport::routed_message> messages,
+                      const clock_reading& now) noexcept;
+  void handle_claimed(const group_persisted& x, const clock_reading& now) noexcept;
+  void handle_claimed(group_tick x, const clock_reading& now) noexcept;
 
 private:
   // The behavior (group_behavior.cpp).
@@ -98,7 +101,7 @@ private:
     return machine_ && soft_.leader != node_id{} && !snapshots_.is_making;
   }
   template <class F>
-  bool run_if_idle(const clock_reading& now, F&& work);
+  void run_for_dispatcher(const clock_reading& now, F&& work) noexcept;
   /// Asks the CPU to load what the replica's members point to.
   void prefetch_parts() const noexcept;
   void on_single_command(command& asked);

@@ -39,8 +39,8 @@ public:
   [[nodiscard]] bool try_take(machine_work& work);
   /// Asks the CPU to load what `try_take` needs. Any thread.
   void prefetch_for_taking() noexcept {
-    __builtin_prefetch(ctrl());
-    __builtin_prefetch(&mailbox());
+    prefetch_line(ctrl());
+    prefetch_line(&mailbox());
     prefetch(&taken_);
   }
   /// Up to where the machine has executed. Any thread.

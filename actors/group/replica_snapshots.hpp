@@ -13,20 +13,6 @@ namespace caucus {
 /// What a replica knows of its group's snapshots: the two kept, the one being made, the one
 /// received.
 struct replica_snapshots {
-  snapshot_schedule schedule;
-  std::vector<persistence::kept_snapshot>
-    kept;                               ///< Newest first, without bytes; the log knows them.
-  std::vector<raft::entry_id> unwanted; ///< Files that nobody needs: they go with the next.
-  uint64_t newest_bytes = 0; ///< Content of the newest; 0: it wasn't made since the start.
-  bool is_making = false;
-  boxed<persistence::kept_snapshot> marking;  ///< Made; the log is being told,
-  index_t marking_cuts;                       ///< and forgets its entries up to here.
-  boxed<persistence::kept_snapshot> received; ///< From a peer; what it's good for, the core
-                                              ///< says with its next ready.
-  std::vector<caller> callers;                ///< Who asked for the one being made.
-  /// Who asked while it was made: it may lack what was confirmed to them before.
-  std::vector<caller> late_callers;
-
   /// Files that an installed snapshot has taken the place of. Until the log has begun anew durably
   /// a start may need them, and until the machine has loaded the new one it may still open them.
   struct superseded {
@@ -34,9 +20,25 @@ struct replica_snapshots {
     persist_seq log_restart;
     index_t loaded;
   };
+
+  // What each ready looks at comes before `kept`.
+  snapshot_schedule schedule;
+  bool is_making = false;
+  boxed<persistence::kept_snapshot> marking; ///< Made; the log is being told,
+  index_t marking_cuts;                      ///< and forgets its entries up to here.
   std::vector<superseded> old;
   persist_seq persisted; ///< What the disk and the machine have told.
   index_t applied;
+
+  std::vector<persistence::kept_snapshot>
+    kept;                               ///< Newest first, without bytes; the log knows them.
+  std::vector<raft::entry_id> unwanted; ///< Files that nobody needs: they go with the next.
+  uint64_t newest_bytes = 0; ///< Content of the newest; 0: it wasn't made since the start.
+  boxed<persistence::kept_snapshot> received; ///< From a peer; what it's good for, the core
+                                              ///< says with its next ready.
+  std::vector<caller> callers;                ///< Who asked for the one being made.
+  /// Who asked while it was made: it may lack what was confirmed to them before.
+  std::vector<caller> late_callers;
 
   [[nodiscard]] raft::entry_id newest() const {
     return kept.empty() ? raft::entry_id{} : kept.front().at.last;

@@ -1,7 +1,9 @@
 #pragma once
 
 #include "actors/messages/interfaces.hpp"
+#include "base/prefetch.hpp"
 
+#include <array>
 #include <mutex>
 #include <shared_mutex>
 #include <span>
@@ -40,15 +42,17 @@ public:
                 std::vector<replica_actor>& found) const {
     found.clear();
     std::shared_lock guard{mutex_};
-    // Counting a reference waits for the memory. Without that, the cache misses overlap.
-    for (const auto& message : messages)
-      if (const auto at = replicas_.find(message.group); at != replicas_.end())
-        __builtin_prefetch(caf::actor_cast<caf::actor_control_block*>(at->second));
-    for (size_t i = 0; i < messages.size(); ++i) {
-      if (i > 0 && messages[i].group == messages[i - 1].group)
-        continue;
-      const auto at = replicas_.find(messages[i].group);
-      found.push_back(at == replicas_.end() ? replica_actor{} : at->second);
+    // Counting a reference waits for the memory. So each step's cache misses overlap only if the
+    // steps are taken for several groups at a time.
+    constexpr size_t at_a_time = 16;
+    std::array<const replica_actor*, at_a_time> places{};
+    for (size_t next = 0; next < messages.size();) {
+      size_t count = 0;
+      for (; next < messages.size() && count < at_a_time; ++next)
+        if (next == 0 || messages[next].group != messages[next - 1].group)
+          places[count++] = locate(messages[next].group);
+      for (const auto* place : std::span{places}.first(count))
+        found.push_back(place == nullptr ? replica_actor{} : *place);
     }
   }
 
@@ -64,6 +68,15 @@ public:
   }
 
 private:
+  /// Also asks the CPU to load the replica's reference count.
+  [[nodiscard]] const replica_actor* locate(group_id group) const {
+    const auto at = replicas_.find(group);
+    if (at == replicas_.end())
+      return nullptr;
+    prefetch_line(caf::actor_cast<caf::actor_control_block*>(at->second));
+    return &at->second;
+  }
+
   mutable std::shared_mutex mutex_;
   std::unordered_map<group_id, replica_actor> replicas_;
 };

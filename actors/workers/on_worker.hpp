@@ -28,10 +28,14 @@ public:
 
   /// Takes the actor for the calling thread if it is idle, which means that its mailbox is empty.
   /// Whatever the caller then has it do keeps its place in the order of its messages. No other
-  /// thread runs the actor until `run_claimed` or `schedule` (docs/adr/0036).
+  /// thread runs the actor until `release` or `schedule` (docs/adr/0036).
   [[nodiscard]] bool try_claim() { return this->mailbox().try_unblock(); }
-  /// Runs `work` as a handler of the claimed actor, and ends the claim. An exception ends the
-  /// actor. It is queued if a message has arrived meanwhile.
+  /// Ends a claim. The actor is queued if a message has arrived meanwhile.
+  void release() {
+    if (!this->mailbox().try_block())
+      schedule();
+  }
+  /// Runs `work` as a handler of the claimed actor, and releases it. An exception ends the actor.
   template <class F>
   void run_claimed(F&& work) noexcept {
     try {
@@ -39,8 +43,7 @@ public:
     } catch (...) {
       this->send_exit(this, caf::make_error(caf::sec::runtime_error, describe_thrown()));
     }
-    if (!this->mailbox().try_block())
-      schedule();
+    release();
   }
   /// Ends a claim by queuing the actor.
   void schedule() {

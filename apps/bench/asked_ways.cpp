@@ -89,6 +89,8 @@ result<void> measure_in_turns(std::vector<way>& ways, const bench_options& optio
       if (!reached)
         return error{reached.reason().code, next.name + ": " + reached.reason().what};
       next.reached.push_back(*reached);
+      if (next.calm_down)
+        next.calm_down();
     }
   return {};
 }

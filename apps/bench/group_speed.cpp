@@ -58,14 +58,16 @@ result<bool> compare_groups(caf::actor_system& system, local_cluster& nodes,
   if (!leaders)
     return leaders.reason();
   const auto idle_replica_kib = [&] {
-    nodes.wait_for_sleep();
+    nodes.wait_for_sleep(options.groups);
     return (resident_kib() - kib_before) / static_cast<double>(options.groups * options.nodes);
   };
   const auto new_kib = idle_replica_kib();
   const auto payload = shared_bytes::copy_of(std::string(options.payload_bytes, 'x'));
   const auto way_of = [&](uint64_t count) -> way {
-    return {count == 1 ? "one group" : std::to_string(count) + " groups",
-            asks_in_turn(std::span{*leaders}.first(count), payload), &system};
+    return {.name = count == 1 ? "one group" : std::to_string(count) + " groups",
+            .ask = asks_in_turn(std::span{*leaders}.first(count), payload),
+            .from = &system,
+            .calm_down = [&nodes, count] { nodes.wait_for_sleep(count - 1); }};
   };
   std::vector<way> ways{way_of(1), way_of(options.groups / 10), way_of(options.groups),
                         way_of(options.groups / 10)};

@@ -71,11 +71,13 @@ result<std::vector<group_actor>> local_cluster::open_groups(size_t count) {
   return leaders;
 }
 
-void local_cluster::wait_for_sleep() const {
+void local_cluster::wait_for_sleep(uint64_t groups) const {
+  if (groups == 0)
+    return;
   constexpr uint64_t spare_ticks = 5;
   constexpr uint64_t groups_per_tick = 2000; // With more awake, each is ticked less often.
   const auto options = *make_node_options(from_);
-  const auto ticks = (options.quiesce_ticks + spare_ticks) * (1 + from_.groups / groups_per_tick);
+  const auto ticks = (options.quiesce_ticks + spare_ticks) * (1 + groups / groups_per_tick);
   std::this_thread::sleep_for(std::chrono::milliseconds{ticks * options.tick_ms});
 }
 

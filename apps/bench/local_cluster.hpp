@@ -22,8 +22,8 @@ public:
   /// Opens more groups, whose leaders are on any of the nodes. Returns each leader's handle.
   result<std::vector<group_actor>> open_groups(size_t count);
 
-  /// Waits for as long as idle groups take to fall asleep.
-  void wait_for_sleep() const;
+  /// Waits for as long as so many idle groups take to fall asleep.
+  void wait_for_sleep(uint64_t groups) const;
 
   group_actor bytes;
   std::vector<counter_actor> counters;  ///< The replicated actor "typed" on each node.

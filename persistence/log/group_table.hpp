@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/assert.hpp"
 #include "base/ids.hpp"
 #include "base/rng.hpp"
 
@@ -9,9 +10,10 @@
 
 namespace caucus::persistence {
 
-/// A value for each of some groups. Made for recovery, which looks up the group of each record of a
-/// log: with thousands of groups nothing of the last one's is in the CPU's caches any more, and
-/// this misses them once where a node-based map does three times. Values stay where they are.
+/// A value for each of some groups. Made for the writer and for recovery, which look up the group
+/// of each record: with thousands of groups nothing of the last one's is in the CPU's caches any
+/// more, and this misses them once where a node-based map does three times. Values stay where they
+/// are.
 template <class T>
 class group_table {
 public:
@@ -21,6 +23,13 @@ public:
   [[nodiscard]] T* find(group_id group) noexcept { return slots_[place_of(group)].value.get(); }
   [[nodiscard]] const T* find(group_id group) const noexcept {
     return slots_[place_of(group)].value.get();
+  }
+
+  /// Precondition: the group is here.
+  [[nodiscard]] T& at(group_id group) {
+    auto* const found = find(group);
+    CAUCUS_ASSERT(found != nullptr);
+    return *found;
   }
 
   /// In place of the one that was there.

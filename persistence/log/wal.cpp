@@ -90,10 +90,7 @@ wal::wal(std::unique_ptr<state> opened) : state_{std::move(opened)} {}
 
 wal::~wal() = default;
 
-void wal::prefetch(group_id group) const noexcept {
-  if (const auto found = state_->groups.find(group); found != state_->groups.end())
-    caucus::prefetch(&found->second);
-}
+void wal::prefetch(group_id group) const noexcept { caucus::prefetch(state_->groups.find(group)); }
 
 void wal::add(group_id group, const raft::persist_batch& batch, const kept_snapshot* installed) {
   auto& st = *state_;
@@ -147,15 +144,15 @@ void wal::add(group_id group, const raft::persist_batch& batch, const kept_snaps
 
 void wal::add(const group_descriptor& group) {
   auto& st = *state_;
-  if (const auto found = st.groups.find(group.group); found != st.groups.end()) {
-    const auto& known = found->second;
+  if (auto* const found = st.groups.find(group.group); found != nullptr) {
+    const auto& known = *found;
     if (known.damage.empty() && known.descriptor.whole() == group)
       return;
     CAUCUS_ASSERT(!known.damage.empty() || known.descriptor.uid != group.uid);
     st.forget(group.group);
   }
   CAUCUS_ASSERT(!st.deleted.contains(group.group)); // A group's id is never used again.
-  auto& known = st.groups[group.group];
+  auto& known = st.groups.put(group.group, {});
   known.descriptor = st.share(group);
   const auto body = encode_body(group);
   st.buffer.add(record_kind::group_created, group.group, group.uid, body);
@@ -165,10 +162,10 @@ void wal::add(const group_descriptor& group) {
 
 void wal::add_deleted(group_id group) {
   auto& st = *state_;
-  const auto found = st.groups.find(group);
-  if (found == st.groups.end())
+  auto* const found = st.groups.find(group);
+  if (found == nullptr)
     return;
-  const auto& descriptor = found->second.descriptor;
+  const auto& descriptor = found->descriptor;
   st.stage(group_tombstone{group, descriptor.generation, descriptor.name}, descriptor.uid);
   st.changes.erase(group);
   st.forget(group);
@@ -217,8 +214,8 @@ result<void> wal::save_postponed() {
   CAUCUS_ASSERT(st.buffer.is_empty() && st.under_way.empty());
   auto due = std::exchange(st.postponed, {});
   std::erase_if(due, [&](const auto& x) { // It has begun anew since, or is gone.
-    const auto found = st.groups.find(x.descriptor.group);
-    return found == st.groups.end() || found->second.damage.empty();
+    auto* const found = st.groups.find(x.descriptor.group);
+    return found == nullptr || found->damage.empty();
   });
   return set_damaged_apart(st.files, due, *this);
 }

@@ -54,19 +54,18 @@ bool wal::can_collect() const noexcept {
 void wal::carry(const carried& x) {
   auto& st = *state_;
   CAUCUS_ASSERT(st.under_way.empty()); // Of which the index doesn't know yet.
-  const auto found = st.groups.find(x.group);
-  if (found == st.groups.end() || found->second.descriptor.uid != x.uid
-      || x.segment >= st.usage.newest())
+  auto* const found = st.groups.find(x.group);
+  if (found == nullptr || found->descriptor.uid != x.uid || x.segment >= st.usage.newest())
     return;
   if (x.snapshot)
-    st.carry_snapshot(found->second, *x.snapshot, x.segment);
+    st.carry_snapshot(*found, *x.snapshot, x.segment);
   if (x.entries.empty())
     return;
   // What was read may begin before the log does now.
-  const auto begin = found->second.begins_after.last.index + 1;
+  const auto begin = found->begins_after.last.index + 1;
   const auto first = std::max(begin, x.entries.front()->id.index);
   for (const auto& there : st.index->live_in(x.segment, x.group, first, x.entries.back()->id.index))
-    st.carry_entries(found->second, there, x.entries);
+    st.carry_entries(*found, there, x.entries);
 }
 
 void wal::state::carry_entries(known_group& known, const log_index::stretch& there,
@@ -106,9 +105,9 @@ bool wal::carry_metadata(size_t bytes_max) {
   const auto begin = st.buffer.bytes();
   const auto is_full = [&] { return st.buffer.bytes() - begin >= bytes_max; };
   for (; !todo.groups.empty() && !is_full(); todo.groups.pop_back())
-    if (const auto found = st.groups.find(todo.groups.back());
-        found != st.groups.end() && found->second.needs(oldest))
-      st.stage_checkpoint(found->second);
+    if (auto* const found = st.groups.find(todo.groups.back());
+        found != nullptr && found->needs(oldest))
+      st.stage_checkpoint(*found);
   for (; !todo.tombstones.empty() && !is_full(); todo.tombstones.pop_back())
     st.stage(group_tombstone{st.deleted.at(todo.tombstones.back())}, {});
   if (!todo.groups.empty() || !todo.tombstones.empty())
@@ -130,9 +129,10 @@ void wal::state::begin_collection(uint64_t segment) {
     return;
   collection = {
     .segment = segment, .since = usage.newest(), .carries_node = node_place.segment == segment};
-  for (const auto& [id, group] : groups)
+  groups.for_each([&](group_id id, const known_group& group) {
     if (group.needs(segment))
       collection.groups.push_back(id);
+  });
   if (collection.carries_node)
     for (const auto& [id, tombstone] : deleted)
       collection.tombstones.push_back(id);

@@ -111,7 +111,7 @@ void wal::state::know(const recovered_log& found, const segment_catalog& catalog
 }
 
 void wal::state::know(const recovered_group& group) {
-  auto& known = groups[group.descriptor.group];
+  auto& known = groups.put(group.descriptor.group, {});
   known.descriptor = share(group.descriptor);
   known.hard = group.hard;
   known.last = group.last;

@@ -7,12 +7,12 @@
 namespace caucus::persistence {
 
 wal::state::known_group* wal::state::writable(group_id group) {
-  const auto found = groups.find(group);
-  if (found == groups.end() && deleted.contains(group))
+  auto* const found = groups.find(group);
+  if (found == nullptr && deleted.contains(group))
     return nullptr;
-  CAUCUS_ASSERT_MSG(found != groups.end(), "group " + std::to_string(group.value()));
-  CAUCUS_ASSERT(found->second.damage.empty());
-  return &found->second;
+  CAUCUS_ASSERT_MSG(found != nullptr, "group " + std::to_string(group.value()));
+  CAUCUS_ASSERT(found->damage.empty());
+  return found;
 }
 
 void wal::add(group_id group, const snapshot_mark& mark) {

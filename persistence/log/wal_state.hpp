@@ -86,7 +86,7 @@ struct wal::state {
   log_changes changes;                  ///< Of what is staged.
   batch_place appended;                 ///< Of the newest batch.
   std::deque<unsynced_batch> under_way; ///< Their syncs are, the oldest's first.
-  std::unordered_map<group_id, known_group> groups;
+  group_table<known_group> groups;
   membership::configuration_pool first_members;
   std::unordered_map<group_id, group_tombstone> deleted;
   std::map<node_id, directory_id> peers;
