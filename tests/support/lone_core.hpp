@@ -140,6 +140,7 @@ public:
   [[nodiscard]] raft::snapshot_boundary boundary_at(uint64_t index) const {
     return core_.boundary_at(index_t{index});
   }
+  [[nodiscard]] raft::core& core() { return core_; }
   [[nodiscard]] bool has_ready() const { return core_.has_ready(); }
 
   instant now{.mono_ns = 0, .wall_ns = 1000};

@@ -40,6 +40,27 @@ TEST_SUITE("base/ring") {
     }
   }
 
+  TEST_CASE("behaves like a deque while it moves between its own slots and the heap") {
+    rng dice{6};
+    ring<uint64_t, 2> x;
+    std::deque<uint64_t> plain;
+    for (int step = 0; step < 20000; ++step) {
+      if (plain.empty() || dice.chance(40)) {
+        plain.push_back(dice.next());
+        x.push_back(plain.back());
+      } else {
+        REQUIRE(x.pop_front() == plain.front());
+        plain.pop_front();
+      }
+      if (dice.chance(30))
+        x.shrink();
+      const auto copy = x;
+      REQUIRE(copy.size() == plain.size());
+      for (size_t i = 0; i < plain.size(); ++i)
+        REQUIRE(copy[i] == plain[i]);
+    }
+  }
+
   TEST_CASE("lets go of what was taken out") {
     ring<std::shared_ptr<int>> x;
     auto value = std::make_shared<int>(1);

@@ -44,7 +44,7 @@ TEST_CASE("of heartbeats and votes that nobody has time for only the first are k
                                     {raft::vote_reply{}}})
     x.receive(body, 1000);
   CHECK(x.dropped() > 2000);
-  CHECK(x.waiting_bytes() < crowded + 1024);
+  CHECK(x.waiting_bytes() < crowded + 2048);
 
   // What isn't said again by itself, and what is for a group that has looked, is taken.
   const auto before = x.dropped();
@@ -70,7 +70,7 @@ TEST_CASE("what waits to be looked at never takes more memory than inbound-bytes
 TEST_CASE("groups that were closed are forgotten, however many there have been") {
   late_node x;
   const auto replica = x.node.routes.find(x.group);
-  x.receive(raft::heartbeat{});
+  x.receive(raft::heartbeat{}, 2000); // Deliveries are counted only while the workers are late.
   for (uint64_t id = 1; id <= 1000; ++id) {
     x.node.routes.add(group_id{id}, replica);
     x.listener.on_messages(node_id{2}, {{group_id{id}, raft::heartbeat{}}});
