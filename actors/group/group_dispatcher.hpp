@@ -8,7 +8,7 @@ namespace caucus {
 
 /// Receives the lists that the network, the log and the timer have for the groups of one worker,
 /// and delivers each item to its replica. A replica that is idle handles the item at once, on this
-/// thread. The others find it in their mailboxes (docs/adr/0036).
+/// thread. The others find it in their mailboxes (docs/adr/0037).
 class group_dispatcher final : public on_worker<dispatcher_actor::base>,
                                public direct_receiver<dispatch_received>,
                                public direct_receiver<dispatch_persisted> {

@@ -9,7 +9,7 @@ namespace caucus {
 class machine_host;
 
 /// Gathers what the replicas of one worker have for the log, for the peers and for their machines.
-/// Each of these stages gets one list for each turn of the worker (docs/adr/0036). The first item
+/// Each of these stages gets one list for each turn of the worker (docs/adr/0037). The first item
 /// asks the worker's dispatcher for a flush, which comes behind all replicas that are queued.
 ///
 /// Thread-safe, because a replica that is late keeps running beside the others. Lists are sent

@@ -6,7 +6,7 @@
 namespace caucus {
 
 /// An actor that handles a message on its sender's thread if it is idle. That saves the mailbox and
-/// often waking a thread (docs/adr/0036).
+/// often waking a thread (docs/adr/0037).
 template <class Message>
 class direct_receiver {
 public:

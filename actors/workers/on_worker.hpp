@@ -28,7 +28,7 @@ public:
 
   /// Takes the actor for the calling thread if it is idle, which means that its mailbox is empty.
   /// Whatever the caller then has it do keeps its place in the order of its messages. No other
-  /// thread runs the actor until `release` or `schedule` (docs/adr/0036).
+  /// thread runs the actor until `release` or `schedule` (docs/adr/0037).
   [[nodiscard]] bool try_claim() { return this->mailbox().try_unblock(); }
   /// Ends a claim. The actor is queued if a message has arrived meanwhile.
   void release() {
@@ -38,6 +38,8 @@ public:
   /// Runs `work` as a handler of the claimed actor, and releases it. An exception ends the actor.
   template <class F>
   void run_claimed(F&& work) noexcept {
+    if (home_ == nullptr) // Unlike a worker's, the host of the actor's last turn may be gone.
+      this->context(spelling::scheduler_queue(this->home_system()));
     try {
       work();
     } catch (...) {

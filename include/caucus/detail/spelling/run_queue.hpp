@@ -30,6 +30,11 @@ inline void run_later(caf::actor_system& system, caf::resumable* job) {
   system.scheduler().enqueue(job);
 }
 
+/// Queues jobs at the application's scheduler, from any thread.
+inline run_queue* scheduler_queue(caf::actor_system& system) {
+  return system.dummy_execution_unit();
+}
+
 /// What can be queued beside actors.
 class counted_job : public caf::resumable, public caf::ref_counted {
 public:
@@ -69,6 +74,8 @@ inline void run_later(run_queue& here, caf::resumable* job) { here.delay(job); }
 inline void run_later(caf::actor_system& system, caf::resumable* job) {
   system.scheduler().schedule(job);
 }
+
+inline run_queue* scheduler_queue(caf::actor_system& system) { return &system.scheduler(); }
 
 class counted_job : public caf::resumable, public caf::ref_counted {
 public:

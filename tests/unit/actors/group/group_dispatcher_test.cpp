@@ -16,8 +16,8 @@ constexpr size_t group_count = 40;
 std::string name_of(size_t group) { return "group-" + std::to_string(group); }
 
 /// Three nodes with many groups, each of which has executed a command.
-struct crowded_cluster : elected_cluster {
-  explicit crowded_cluster(uint64_t workers = 1)
+struct many_groups_cluster : elected_cluster {
+  explicit many_groups_cluster(uint64_t workers = 1)
     : elected_cluster{{.adjust = [workers](node_options& x) { x.workers = workers; }}} {
     for (size_t i = 0; i < group_count; ++i)
       for (uint64_t id = 1; id <= size(); ++id)
@@ -42,7 +42,7 @@ struct crowded_cluster : elected_cluster {
 
 TEST_CASE("with any number of workers, all get groups and all replicas execute all commands") {
   for (const uint64_t workers : {1, 2, 3}) {
-    crowded_cluster cluster{workers};
+    many_groups_cluster cluster{workers};
     cluster.command_each();
     cluster.advance(1s);
     std::set<size_t> used;
@@ -56,7 +56,7 @@ TEST_CASE("with any number of workers, all get groups and all replicas execute a
 }
 
 TEST_CASE("a replica that is stuck keeps only its own messages' share of the inbound budget") {
-  crowded_cluster cluster;
+  many_groups_cluster cluster;
   cluster.settle();
   auto& node = const_cast<node_context&>(cluster.node_of(1).context());
   auto& stuck = dynamic_cast<group_replica&>(
@@ -91,7 +91,7 @@ TEST_CASE("a commit index that no append takes along reaches the log with the ne
 }
 
 TEST_CASE("the death of a dispatcher takes the node out of service, and the node still stops") {
-  crowded_cluster cluster;
+  many_groups_cluster cluster;
   caf::anon_send_exit(cluster.node_of(1).context().dispatchers.front().actor(),
                       caf::exit_reason::kill);
   cluster.settle();
