@@ -72,7 +72,7 @@ public:
   void on_exit() override;
   resume_result resume(spelling::run_queue* host, size_t messages) override;
 
-  // For the dispatcher.
+  // For the dispatcher (group_claims.cpp).
 
   /// Asks the CPU to load the replica. Reads nothing, so any thread may call it.
   void prefetch_object() noexcept;
@@ -94,7 +94,7 @@ private:
   template <class Message, auto Handle, class Answer>
   static auto request_handler();
 
-  // Inputs (group_replica.cpp).
+  // Claims (group_claims.cpp).
   /// Whether the next message runs no code of the application but its logger. The application is
   /// called to spawn the machine, log an election and drop a snapshot's view.
   [[nodiscard]] bool is_quick() const noexcept {
@@ -104,6 +104,8 @@ private:
   void run_for_dispatcher(const clock_reading& now, F&& work) noexcept;
   /// Asks the CPU to load what the replica's members point to.
   void prefetch_parts() const noexcept;
+
+  // Inputs (group_replica.cpp).
   void on_single_command(command& asked);
   void on_command(command& asked, caller who);
   void on_cancel(const cancel& asked);

@@ -1,25 +1,13 @@
 #include "actors/storage/wal_writer.hpp"
 
 #include "base/assert.hpp"
-#include "base/prefetch.hpp"
 
 namespace caucus {
 
 namespace {
 
-/// A batch this large is written at once, though more may be queued: it bounds memory and latency.
-constexpr size_t batch_bytes_target = 4 << 20;
-/// A smaller one waits for a sync that is under way: merged with what comes meanwhile it costs
-/// less (measured: docs/adr/0014).
-constexpr size_t overlapping_bytes_min = 64 << 10;
 /// Until a full disk is looked at again.
 constexpr std::chrono::milliseconds full_pause{500};
-
-/// Its beginning: the CPU loads the rest of a large one by itself.
-void prefetch_payload(const raft::entry& x) {
-  constexpr size_t bytes_max = 256;
-  prefetch(x.body.payload.data(), std::min(x.body.payload.size(), bytes_max));
-}
 
 } // namespace
 
@@ -100,114 +88,6 @@ void wal_writer::guarded(F&& work) {
   } catch (const std::exception& broken) {
     fail({errc::invariant_violated, std::string{"the log's writer: "} + broken.what()});
   }
-}
-
-void wal_writer::on_append_all(wal_append_all& turn) {
-  for (const auto& x : turn.all) {
-    log_->prefetch(x.group);
-    prefetch(x.batch.entries.data());
-  }
-  for (const auto& x : turn.all)
-    if (!x.batch.entries.empty())
-      prefetch(x.batch.entries.front().get());
-  const bool was_armed = std::exchange(is_armed_, true); // The flush is decided on below.
-  for (size_t i = 0; i < turn.all.size() && !has_failed_; ++i) {
-    if (i + 1 < turn.all.size() && !turn.all[i + 1].batch.entries.empty())
-      prefetch_payload(*turn.all[i + 1].batch.entries.front());
-    on_append(turn.all[i], turn.dispatcher);
-  }
-  is_armed_ = was_armed;
-  if (is_armed_ || !must_sync_ || has_failed_)
-    return;
-  if (mailbox().empty())
-    flush();
-  else
-    arm();
-}
-
-void wal_writer::on_append(wal_append& x, const persisted_address& dispatcher) {
-  // More in the batch that can't be written would make it one that no start accepts.
-  if (!held_.empty() || (is_full_ && log_->staged_bytes() >= batch_bytes_target))
-    held_.push_back({std::move(x), dispatcher});
-  else
-    stage(x, dispatcher);
-}
-
-void wal_writer::take_held() {
-  const auto take = [this](auto& held, const auto& stage_one) {
-    while (!held.empty() && !has_failed_ && log_->staged_bytes() < batch_bytes_target) {
-      auto next = std::move(held.front());
-      held.pop_front();
-      stage_one(next);
-    }
-  };
-  take(held_marks_, [this](const wal_mark& x) { stage(x); }); // First, since they make room.
-  take(held_, [this](held_append& x) { stage(x.append, x.dispatcher); });
-  for (const auto& x : std::exchange(held_releases_, {}))
-    release(x);
-}
-
-void wal_writer::stage(wal_append& x, const persisted_address& dispatcher) {
-  const auto before = log_->staged_bytes();
-  try {
-    log_->add(x.group, x.batch, x.installed ? &*x.installed : nullptr);
-  } catch (const invariant_violation& broken) { // Of this group alone; nothing was staged.
-    send(x.replica, group_fault{{errc::invariant_violated, broken.what()}});
-    return;
-  }
-  const auto added = log_->staged_bytes() - before;
-  node_->log_bytes.fetch_add(added, std::memory_order_relaxed);
-  // A commit index alone is a hint for the next start that nobody waits for: it goes with
-  // whatever is written next. Else every command would cost the disk a second write.
-  if (!x.batch.must_sync && log_->staged_bytes() < batch_bytes_target)
-    return;
-  add_waiting(x, dispatcher);
-  must_sync_ = must_sync_ || x.batch.must_sync;
-  if (log_->staged_bytes() < batch_bytes_target) {
-    // What is large by itself isn't merged with what may be behind it: their syncs overlap.
-    if (added < overlapping_bytes_min || !may_overlap() || !begin_commit())
-      arm();
-    return;
-  }
-  flush();
-  // What can't be written yet keeps this thread, and so the next in the mailbox, waiting.
-  while (!under_way_.empty() && log_->staged_bytes() >= batch_bytes_target) {
-    end_commit();
-    flush();
-  }
-}
-
-void wal_writer::add_waiting(wal_append& x, const persisted_address& dispatcher) {
-  auto& lists = waiting_.replicas;
-  auto list = std::ranges::find_if(
-    lists, [&](const auto& y) { return y.dispatcher.actor() == dispatcher.actor(); });
-  if (list == lists.end())
-    list = lists.insert(list, {dispatcher, {}});
-  // One acknowledgement for each replica, with its newest batch: sequences of one replica ascend.
-  auto& all = list->persisted.all;
-  if (!all.empty() && all.back().replica == x.replica)
-    all.back().message.upto = x.batch.seq;
-  else
-    all.push_back({std::move(x.replica), {x.batch.seq}});
-}
-
-void wal_writer::on_mark(const wal_mark& x) {
-  if (is_full_ && log_->staged_bytes() >= batch_bytes_target)
-    held_marks_.push_back(x);
-  else
-    stage(x);
-}
-
-void wal_writer::stage(const wal_mark& x) {
-  try {
-    log_->add(x.group, x.mark);
-  } catch (const invariant_violation& broken) {
-    send(x.replica, group_fault{{errc::invariant_violated, broken.what()}});
-    return;
-  }
-  waiting_.marked.push_back({x.replica, x.mark.snapshot.at.last});
-  must_sync_ = true;
-  arm();
 }
 
 void wal_writer::on_collect(const wal_collect& x) {

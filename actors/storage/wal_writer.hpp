@@ -25,6 +25,13 @@ public:
   void on_exit() override;
 
 private:
+  /// A batch this large is written at once, though more may be queued: it bounds memory and
+  /// latency.
+  static constexpr size_t batch_bytes_target = 4 << 20;
+  /// A smaller one waits for a sync that is under way: merged with what comes meanwhile it costs
+  /// less (measured: docs/adr/0014).
+  static constexpr size_t overlapping_bytes_min = 64 << 10;
+
   /// Replicas that are told through one dispatcher, or each by itself if that is null.
   struct waiting_replicas {
     persisted_address dispatcher;

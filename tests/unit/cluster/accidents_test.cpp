@@ -14,7 +14,7 @@ result<cluster::recovery_plan> recover(placed_cluster& x, uint64_t key, std::str
 }
 
 void fill_disk(placed_cluster& x, uint64_t key, const writers_actor& group) {
-  x.pass(500ms); // Until the node replicates. Else it would get all the entries below at once.
+  x.pass(1s); // Until the node replicates. Else it would get all the entries below at once.
   x.disk(key).on_call([](const disk_call& call) -> std::optional<error> {
     return call.kind == disk_call::kind::allocate ? std::optional{error{errc::no_space, "full"}}
                                                   : std::nullopt;
