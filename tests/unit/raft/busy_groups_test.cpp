@@ -82,7 +82,7 @@ TEST_SUITE("raft/core: busy groups") {
   TEST_CASE("cores that share one ready get their own output, and return the same buffer") {
     boxed<raft::ready> spare;
     const auto* const buffer = &spare.emplace();
-    for (const uint64_t leader : {2, 3}) {
+    for (const uint64_t leader : {2U, 3U}) {
       lone_core x{{}};
       x.core().borrow_ready(spare);
       x.feed(raft::received{node_id{leader}, append(1, {}, {make_entry(1, 1)})});

@@ -41,7 +41,7 @@ struct many_groups_cluster : elected_cluster {
 } // namespace
 
 TEST_CASE("with any number of workers, all get groups and all replicas execute all commands") {
-  for (const uint64_t workers : {1, 2, 3}) {
+  for (const uint64_t workers : {1U, 2U, 3U}) {
     many_groups_cluster cluster{workers};
     cluster.command_each();
     cluster.advance(1s);

@@ -7,7 +7,7 @@ using namespace caucus;
 TEST_CASE("entries in memory are bounded for a node, however many groups it has") {
   constexpr uint64_t mib = uint64_t{1} << 20;
   CHECK(tail_bytes_max_of(1) == 512 * mib); // Its own limit counts.
-  for (const size_t groups : {1, 100, 1000, 4000})
+  for (const size_t groups : {1U, 100U, 1000U, 4000U})
     CHECK(groups * tail_bytes_max_of(groups) <= 512 * mib); // After a start.
   CHECK(10'000 * tail_bytes_max_of(10'000) <= 1280 * mib);
   uint64_t one_by_one = 0;
