@@ -16,7 +16,7 @@ THROUGHPUT_RATIO_MIN = 8
 CPU_RATIO_MIN = 10
 # Ours over canonical/raft's: clients, figure, its name, the limit, and whether that is a lower one.
 CRAFT_TARGETS = ((1, "p50", "p50", 1.25, False), (1, "cpu", "CPU per operation", 1.4, False),
-                 (1000, "ops", "throughput", 3, True))
+                 (1000, "ops", "throughput", 6, True))
 DISTURBED_CORES = 0.15
 
 

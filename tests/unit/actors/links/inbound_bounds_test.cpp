@@ -44,7 +44,7 @@ TEST_CASE("of heartbeats and votes that nobody has time for only the first are k
                                     {raft::vote_reply{}}})
     x.receive(body, 1000);
   CHECK(x.dropped() > 2000);
-  CHECK(x.waiting_bytes() < crowded + 2048);
+  CHECK(x.waiting_bytes() < crowded + 1024);
 
   // What isn't said again by itself, and what is for a group that has looked, is taken.
   const auto before = x.dropped();
