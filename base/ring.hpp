@@ -13,8 +13,8 @@
 namespace caucus {
 
 /// A first-in-first-out queue with random access in one block that is reused: steady traffic
-/// allocates nothing. Gives memory back as it drains. While no more than `Inline` elements are
-/// queued, the block lies in the ring itself, which saves a cache miss for each use.
+/// allocates nothing. Gives memory back as it drains. The first block has `Inline` slots and lies
+/// in the ring itself, which saves a cache miss for each use. `shrink` returns to that block.
 template <class T, size_t Inline = 0>
 class ring {
   static_assert(Inline == 0 || std::has_single_bit(Inline));

@@ -31,8 +31,8 @@ struct progress {
   bool was_silent = false;        ///< It let that round pass; neither: it had no whole one yet.
   bool is_heard_awake = false;    ///< Since the leader woke, or was elected.
   bool is_unreachable = false;    ///< Its link failed, and it hasn't been heard since.
-  bool has_advanced = false;      ///< Its `match` has, since heartbeats were last due.
-  bool was_sent_append = false;   ///< In the same time.
+  bool has_advanced = false;      ///< `match` has grown since heartbeats were last due.
+  bool was_sent_append = false;   ///< An append was sent since heartbeats were last due.
   bool is_nudge_due = false;      ///< Replicating: ask whether what was sent has arrived.
   bool is_read_failed = false;    ///< The last log read brought nothing; wait before the next.
   index_t commit_due;             ///< A commit that reaches it is told at once: the peer has a

@@ -22,9 +22,9 @@ void group_replica::run_for_dispatcher(const clock_reading& now, F&& work) noexc
   run_claimed([&] {
     now_ = now.now;
     waited_ns_ = now.waited_ns;
-    has_dispatchers_time_ = true;
+    is_run_by_dispatcher_ = true;
     guarded(work);
-    has_dispatchers_time_ = false;
+    is_run_by_dispatcher_ = false;
   });
 }
 

@@ -8,7 +8,7 @@ namespace caucus {
 
 void group_replica::read_clocks() {
   is_time_read_ = true;
-  if (has_dispatchers_time_)
+  if (is_run_by_dispatcher_)
     return;
   const auto read = node_->read_clocks(clock().now());
   now_ = read.now;

@@ -10,7 +10,7 @@ namespace caucus {
 namespace {
 
 /// Each generation counts its terms anew.
-std::string with_generation(const group_replica::identity& x) {
+std::string with_generation(const persistence::group_identity& x) {
   return is_placed(x.generation) ? x.name + "@" + std::to_string(revision_of(x.generation))
                                  : x.name;
 }
@@ -26,7 +26,7 @@ void group_replica::take_turn() {
   is_time_read_ = is_time_read_ && inputs_ > 0;
   if (inputs_ == 0 || is_armed_)
     return;
-  if (has_dispatchers_time_ || mailbox().empty())
+  if (is_run_by_dispatcher_ || mailbox().empty())
     flush();
   if (inputs_ == 0)
     return;
@@ -37,21 +37,18 @@ void group_replica::take_turn() {
 void group_replica::flush() {
   const bool is_time_fresh = std::exchange(inputs_, 0) == 1; // Read after that input had arrived.
   input_bytes_ = 0;
-  if (!fault_) {
-    const bool has_ready = how_.core.has_ready();
-    if (has_ready && !is_time_fresh)
+  if (!fault_ && how_.core.has_ready()) {
+    if (!is_time_fresh)
       read_clocks();
-    if (has_ready) {
-      how_.core.borrow_ready(spare_ready_);
-      how_.core.complete_ready(now_);
-    }
+    how_.core.borrow_ready(spare_ready_);
+    how_.core.complete_ready(now_);
     auto todo = how_.core.return_ready();
-    if (has_ready) {
-      execute(*todo);
-      todo->clear();
-    }
-    if (todo)
-      spare_ready_ = std::move(todo);
+    execute(*todo);
+    todo->clear();
+    spare_ready_ = std::move(todo);
+  } else if (!fault_) {
+    if (auto unused = how_.core.return_ready())
+      spare_ready_ = std::move(unused);
   }
   is_time_read_ = inputs_ > 0;
   if (!fault_ && was_newcomer_ && !how_.core.is_newcomer())

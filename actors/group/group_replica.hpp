@@ -24,29 +24,17 @@ namespace caucus {
 /// worker.
 class group_replica final : public on_worker<replica_actor::base> {
 public:
-  /// A `persistence::group_descriptor` without the members, which the core has.
-  struct identity {
-    group_id group;
-    uint64_t generation = 0;
-    std::string name;
-    replica_uid uid;
-
-    [[nodiscard]] persistence::group_descriptor with(membership::configuration members) const {
-      return {group, generation, name, uid, std::move(members)};
-    }
-  };
-
   struct setup {
     std::shared_ptr<admission> room;
     std::shared_ptr<group_time> time;
-    std::shared_ptr<group_outbox> outbox; ///< Of its worker.
+    std::shared_ptr<group_outbox> outbox; ///< Shared by the replicas of one worker.
     caf::strong_actor_ptr handle;         ///< Whom outsiders know.
     bool leads_first = false; ///< Of a new group: it doesn't wait for an election timeout.
     /// It took the place of a replica in the same data directory. Only its leader lets it vote.
     bool is_successor = false;
     /// It isn't a member yet, but the catalog may make it one. So its callers wait.
     bool awaits_catalog = false;
-    identity descriptor;
+    persistence::group_identity descriptor;
     raft::core core;
     boot_count boot;                                ///< The node's start that this is.
     boxed<membership::configuration> first_members; ///< Only if the log doesn't have the group yet.
@@ -273,9 +261,9 @@ private:
   tick_roster::needs told_needs_;
   bool is_leader_lost_ = false; ///< The link to it is, and it wasn't heard since.
   bool is_armed_ = false;
-  bool awaits_machine_ = false;       ///< It isn't known to have executed all that it was given.
-  bool has_dispatchers_time_ = false; ///< While the dispatcher runs it: the clocks aren't read.
-  bool is_time_read_ = false;         ///< For the inputs since the last ready.
+  bool awaits_machine_ = false;       ///< The machine may not have reached `handed_out_`.
+  bool is_run_by_dispatcher_ = false; ///< The dispatcher has read the clocks already.
+  bool is_time_read_ = false;         ///< `now_` is set for the current batch of inputs.
   bool holds_commands_ = false;
   bool was_newcomer_ = false;
   bool knew_room_ = true; ///< On the disk, as the core knows it.

@@ -105,11 +105,7 @@ caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, si
     prefetch(taken_->callers.data());
     if (!taken_->entries.empty())
       prefetch(taken_->entries.front().get());
-    try {
-      on_apply(*taken_);
-    } catch (...) { // As CAF does with an exception of a handler.
-      send_exit(this, caf::make_error(caf::sec::runtime_error, describe_thrown()));
-    }
+    run_as_handler([this] { on_apply(*taken_); });
     taken_.reset();
     if (mailbox().try_block())
       return awaiting_message;

@@ -17,7 +17,7 @@ public:
     used_.fetch_sub(amount, std::memory_order_relaxed);
     return false;
   }
-  /// For what is moved out of something that was admitted, and is given back right afterwards.
+  /// Takes `amount` even beyond the limit. For a part of a charge that is about to be given back.
   void overdraw(uint64_t amount) noexcept { used_.fetch_add(amount, std::memory_order_relaxed); }
   void give_back(uint64_t amount) noexcept { used_.fetch_sub(amount, std::memory_order_relaxed); }
   [[nodiscard]] uint64_t max() const noexcept { return max_; }

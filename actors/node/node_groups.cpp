@@ -338,24 +338,22 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
     std::min(core_of_group.tail_bytes_max,
              tail_bytes_max_of(std::max(context_->board.size() + 1, stored_groups_)));
   const auto time = std::make_shared<group_time>();
-  auto& described = from_disk.descriptor;
-  group_replica::setup how{
-    .room = room,
-    .time = time,
-    .outbox = outboxes_.at(context_->worker_of(group)),
-    .handle = handle,
-    .leads_first = parts.leads_first,
-    .is_successor = is_successor,
-    .awaits_catalog = parts.awaits_catalog,
-    .descriptor = {group, described.generation, described.name, described.uid},
-    .core = raft::core{core_of_group, std::move(state)},
-    .boot = parts.life,
-    .recovered_last = last_entry,
-    .damaged_end = begin.damaged_end,
-    .spawn_machine = std::move(spawn_machine),
-    .metrics = metrics};
+  group_replica::setup how{.room = room,
+                           .time = time,
+                           .outbox = outboxes_.at(context_->worker_of(group)),
+                           .handle = handle,
+                           .leads_first = parts.leads_first,
+                           .is_successor = is_successor,
+                           .awaits_catalog = parts.awaits_catalog,
+                           .descriptor = persistence::group_identity::of(from_disk.descriptor),
+                           .core = raft::core{core_of_group, std::move(state)},
+                           .boot = parts.life,
+                           .recovered_last = last_entry,
+                           .damaged_end = begin.damaged_end,
+                           .spawn_machine = std::move(spawn_machine),
+                           .metrics = metrics};
   if (parts.is_new)
-    how.first_members = std::move(described.members);
+    how.first_members = std::move(from_disk.descriptor.members);
   if (begin.loaded)
     how.loaded = *std::move(begin.loaded);
   auto* home = consensus_home(context_->worker_of(group));

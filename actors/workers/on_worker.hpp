@@ -40,11 +40,7 @@ public:
   void run_claimed(F&& work) noexcept {
     if (home_ == nullptr) // Unlike a worker's, the host of the actor's last turn may be gone.
       this->context(spelling::scheduler_queue(this->home_system()));
-    try {
-      work();
-    } catch (...) {
-      this->send_exit(this, caf::make_error(caf::sec::runtime_error, describe_thrown()));
-    }
+    run_as_handler(work);
     release();
   }
   /// Ends a claim by queuing the actor.
@@ -57,6 +53,16 @@ public:
   }
 
 protected:
+  /// An exception of `work` ends the actor, as CAF does with an exception of a handler.
+  template <class F>
+  void run_as_handler(F&& work) noexcept {
+    try {
+      work();
+    } catch (...) {
+      this->send_exit(this, caf::make_error(caf::sec::runtime_error, describe_thrown()));
+    }
+  }
+
   /// Null: on no worker of ours.
   [[nodiscard]] spelling::run_queue* home() const noexcept { return home_; }
 

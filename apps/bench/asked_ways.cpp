@@ -1,14 +1,16 @@
 #include "apps/bench/asked_ways.hpp"
 
 #include "apps/bench/paired_rounds.hpp"
+#include "apps/bench/proc_usage.hpp"
 
+#include <array>
 #include <atomic>
 #include <cmath>
 #include <cstdio>
-#include <ctime>
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <thread>
+#include <unistd.h>
 
 namespace caucus::bench {
 
@@ -46,10 +48,11 @@ result<double> measure(way& how, uint64_t clients, std::chrono::nanoseconds dura
   std::this_thread::sleep_for(duration / 4); // To get going.
   const auto before = now.answered.load();
   const auto begin = std::chrono::steady_clock::now();
-  const auto cpu_before = std::clock();
+  const std::array this_process{::getpid()};
+  const auto cpu_us_before = read_usage(this_process).cpu_us;
   std::this_thread::sleep_for(duration);
   const auto answered = now.answered.load() - before;
-  how.cpu_us.push_back(1e6 * static_cast<double>(std::clock() - cpu_before) / CLOCKS_PER_SEC
+  how.cpu_us.push_back(static_cast<double>(read_usage(this_process).cpu_us - cpu_us_before)
                        / static_cast<double>(std::max<uint64_t>(answered, 1)));
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
   now.is_over = true;
@@ -89,8 +92,8 @@ result<void> measure_in_turns(std::vector<way>& ways, const bench_options& optio
       if (!reached)
         return error{reached.reason().code, next.name + ": " + reached.reason().what};
       next.reached.push_back(*reached);
-      if (next.calm_down)
-        next.calm_down();
+      if (next.after_turn)
+        next.after_turn();
     }
   return {};
 }

@@ -34,9 +34,9 @@ struct way {
   caf::actor_system* from = nullptr; ///< Whose actors ask.
   /// Instead of those two, for a way without actors: its rate over so long a time.
   std::function<result<double>(std::chrono::nanoseconds)> run{};
-  uint64_t client_factor = 1;        ///< So many times the usual number of clients ask.
-  std::function<void()> calm_down{}; ///< After each of its turns: what would disturb the next ends.
-  std::vector<double> reached{};     ///< Answers a second, by round.
+  uint64_t client_factor = 1;         ///< So many times the usual number of clients ask.
+  std::function<void()> after_turn{}; ///< Waits until the nodes are quiet again.
+  std::vector<double> reached{};      ///< Answers a second, by round.
   std::vector<double> cpu_us{}; ///< Of this process for each answer, by round. Empty with `run`.
 };
 

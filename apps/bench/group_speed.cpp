@@ -67,7 +67,7 @@ result<bool> compare_groups(caf::actor_system& system, local_cluster& nodes,
     return {.name = count == 1 ? "one group" : std::to_string(count) + " groups",
             .ask = asks_in_turn(std::span{*leaders}.first(count), payload),
             .from = &system,
-            .calm_down = [&nodes, count] { nodes.wait_for_sleep(count - 1); }};
+            .after_turn = [&nodes, count] { nodes.wait_for_sleep(count - 1); }};
   };
   std::vector<way> ways{way_of(1), way_of(options.groups / 10), way_of(options.groups),
                         way_of(options.groups / 10)};

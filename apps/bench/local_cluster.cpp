@@ -1,6 +1,7 @@
 #include "apps/bench/local_cluster.hpp"
 
 #include "actors/messages/message_instances.hpp"
+#include "actors/messages/tick_roster.hpp"
 #include "apps/bench/bench_machine.hpp"
 #include "apps/bench/free_ports.hpp"
 #include "apps/bench/run_directory.hpp"
@@ -25,6 +26,8 @@ result<void> local_cluster::start(const std::string& directory) {
   auto options = make_node_options(from_);
   if (!options)
     return options.reason();
+  // Other modes measure queries by lease. `groups` keeps the default, which lets busy groups omit
+  // heartbeats.
   options->lease = options->lease || from_.mode != bench_mode::groups;
   options->log_level = log_level::error; // They share the terminal with the results.
   const auto ports = free_ports(from_.nodes);
@@ -75,7 +78,7 @@ void local_cluster::wait_for_sleep(uint64_t groups) const {
   if (groups == 0)
     return;
   constexpr uint64_t spare_ticks = 5;
-  constexpr uint64_t groups_per_tick = 2000; // With more awake, each is ticked less often.
+  constexpr uint64_t groups_per_tick = tick_roster::limits{}.led;
   const auto options = *make_node_options(from_);
   const auto ticks = (options.quiesce_ticks + spare_ticks) * (1 + groups / groups_per_tick);
   std::this_thread::sleep_for(std::chrono::milliseconds{ticks * options.tick_ms});

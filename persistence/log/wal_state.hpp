@@ -17,16 +17,10 @@ namespace caucus::persistence {
 /// The inside of a `wal`: for wal.cpp, which writes, and wal_open.cpp, which builds it.
 struct wal::state {
   /// A `group_descriptor` that shares its members with other groups.
-  struct shared_descriptor {
-    group_id group;
-    replica_uid uid;
-    uint64_t generation = 0;
-    std::string name;
+  struct shared_descriptor : group_identity {
     membership::configuration_ptr members;
 
-    [[nodiscard]] group_descriptor whole() const {
-      return {group, generation, name, uid, members ? *members : membership::configuration{}};
-    }
+    [[nodiscard]] group_descriptor whole() const { return with(*members); }
   };
 
   /// All including what is staged.
@@ -101,7 +95,7 @@ struct wal::state {
   std::unique_ptr<file> removed; ///< See `take_removed`.
 
   [[nodiscard]] shared_descriptor share(const group_descriptor& x) {
-    return {x.group, x.uid, x.generation, x.name, share(x.members)};
+    return {group_identity::of(x), share(x.members)};
   }
   [[nodiscard]] membership::configuration_ptr share(const membership::configuration& x) {
     return first_members.share(std::make_shared<const membership::configuration>(x));

@@ -17,6 +17,21 @@ struct group_descriptor {
   friend bool operator==(const group_descriptor&, const group_descriptor&) = default;
 };
 
+/// A `group_descriptor` without the members, for code that keeps those elsewhere.
+struct group_identity {
+  group_id group;
+  uint64_t generation = 0;
+  std::string name;
+  replica_uid uid;
+
+  [[nodiscard]] static group_identity of(const group_descriptor& x) {
+    return {x.group, x.generation, x.name, x.uid};
+  }
+  [[nodiscard]] group_descriptor with(membership::configuration members) const {
+    return {group, generation, name, uid, std::move(members)};
+  }
+};
+
 /// A group that must not run here, and why.
 struct damaged_group {
   group_descriptor descriptor; ///< Without a name if no record says it.
