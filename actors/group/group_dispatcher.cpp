@@ -2,6 +2,7 @@
 
 #include "actors/group/group_replica.hpp"
 #include "actors/messages/delivery_cost.hpp"
+#include "actors/messages/message_runs.hpp"
 
 namespace caucus {
 

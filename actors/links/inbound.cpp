@@ -3,6 +3,7 @@
 #include "actors/links/said_again.hpp"
 #include "actors/messages/delivery_cost.hpp"
 #include "actors/messages/disowning.hpp"
+#include "actors/messages/message_runs.hpp"
 
 #include <caf/send.hpp>
 

@@ -26,22 +26,4 @@ inline std::shared_ptr<void> credit_of(std::shared_ptr<budget> taken_from, uint6
   return {nullptr, [from = std::move(taken_from), bytes](void*) { from->give_back(bytes); }};
 }
 
-/// The messages at the front that belong to one group. Precondition: there is a message.
-inline std::span<transport::routed_message>
-first_run(std::span<transport::routed_message> messages) {
-  size_t count = 1;
-  while (count < messages.size() && messages[count].group == messages.front().group)
-    ++count;
-  return messages.first(count);
-}
-
-/// Moves the messages out, without the name of their group.
-inline std::vector<raft::message> take_bodies(std::span<transport::routed_message> messages) {
-  std::vector<raft::message> bodies;
-  bodies.reserve(messages.size());
-  for (auto& message : messages)
-    bodies.push_back(std::move(message.body));
-  return bodies;
-}
-
 } // namespace caucus

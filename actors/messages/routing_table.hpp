@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/messages/interfaces.hpp"
+#include "actors/messages/message_runs.hpp"
 #include "base/prefetch.hpp"
 
 #include <array>
@@ -46,11 +47,12 @@ public:
     // steps are taken for several groups at a time.
     constexpr size_t at_a_time = 16;
     std::array<const replica_actor*, at_a_time> places{};
-    for (size_t next = 0; next < messages.size();) {
+    while (!messages.empty()) {
       size_t count = 0;
-      for (; next < messages.size() && count < at_a_time; ++next)
-        if (next == 0 || messages[next].group != messages[next - 1].group)
-          places[count++] = locate(messages[next].group);
+      for (; !messages.empty() && count < at_a_time; ++count) {
+        places[count] = locate(messages.front().group);
+        messages = messages.subspan(first_run(messages).size());
+      }
       for (const auto* place : std::span{places}.first(count))
         found.push_back(place == nullptr ? replica_actor{} : *place);
     }

@@ -24,22 +24,28 @@ void wal_writer::on_append_all(wal_append_all& turn) {
   for (const auto& x : turn.all)
     if (!x.batch.entries.empty())
       prefetch(x.batch.entries.front().get());
-  const bool was_armed = std::exchange(is_armed_, true); // The flush is decided on below.
   for (size_t i = 0; i < turn.all.size() && !has_failed_; ++i) {
     if (i + 1 < turn.all.size() && !turn.all[i + 1].batch.entries.empty())
       prefetch_payload(*turn.all[i + 1].batch.entries.front());
-    on_append(turn.all[i], turn.dispatcher);
+    stage_or_hold(turn.all[i], turn.dispatcher);
   }
-  is_armed_ = was_armed;
-  if (is_armed_ || !must_sync_ || has_failed_)
-    return;
-  if (mailbox().empty())
+  if (!is_armed_ && must_sync_ && !has_failed_ && mailbox().empty())
     flush();
   else
+    arm_if_sync_is_due();
+}
+
+void wal_writer::on_append(wal_append& x) {
+  stage_or_hold(x, {});
+  arm_if_sync_is_due();
+}
+
+void wal_writer::arm_if_sync_is_due() {
+  if (must_sync_ && !has_failed_)
     arm();
 }
 
-void wal_writer::on_append(wal_append& x, const persisted_address& dispatcher) {
+void wal_writer::stage_or_hold(wal_append& x, const persisted_address& dispatcher) {
   // More in the batch that can't be written would make it one that no start accepts.
   if (!held_.empty() || (is_full_ && log_->staged_bytes() >= batch_bytes_target))
     held_.push_back({std::move(x), dispatcher});
@@ -56,7 +62,10 @@ void wal_writer::take_held() {
     }
   };
   take(held_marks_, [this](const wal_mark& x) { stage(x); }); // First, since they make room.
-  take(held_, [this](held_append& x) { stage(x.append, x.dispatcher); });
+  take(held_, [this](held_append& x) {
+    stage(x.append, x.dispatcher);
+    arm_if_sync_is_due();
+  });
   for (const auto& x : std::exchange(held_releases_, {}))
     release(x);
 }
@@ -79,8 +88,8 @@ void wal_writer::stage(wal_append& x, const persisted_address& dispatcher) {
   must_sync_ = must_sync_ || x.batch.must_sync;
   if (log_->staged_bytes() < batch_bytes_target) {
     // What is large by itself isn't merged with what may be behind it: their syncs overlap.
-    if (added < overlapping_bytes_min || !may_overlap() || !begin_commit())
-      arm();
+    if (added >= overlapping_bytes_min && may_overlap())
+      begin_commit();
     return;
   }
   flush();

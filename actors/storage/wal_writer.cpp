@@ -36,7 +36,7 @@ wal_writer_actor::behavior_type wal_writer::make_behavior() {
   send(this, wal_confirm{});
   return {
     [this](wal_append_all& turn) { guarded([&] { on_append_all(turn); }); },
-    [this](wal_append& x) { guarded([&] { on_append(x, {}); }); },
+    [this](wal_append& x) { guarded([&] { on_append(x); }); },
     [this](const wal_describe& x) {
       guarded([&] {
         if (x.changes_members)

@@ -63,9 +63,11 @@ private:
   };
 
   void on_append_all(wal_append_all& turn);
-  void on_append(wal_append& x, const persisted_address& dispatcher);
+  void on_append(wal_append& x);
   void pin(const wal_pin_peer& x);
   void release(const wal_release& x);
+  void stage_or_hold(wal_append& x, const persisted_address& dispatcher);
+  /// Commits only what is large. The caller sees to a flush for the rest.
   void stage(wal_append& x, const persisted_address& dispatcher);
   void add_waiting(wal_append& x, const persisted_address& dispatcher);
   /// Goes on with what a full disk has held up.
@@ -74,6 +76,7 @@ private:
   void stage(const wal_mark& x);
   void on_collect(const wal_collect& x);
   void arm();
+  void arm_if_sync_is_due();
   void flush();
   /// Whether what is staged is worth a sync beside this thread, and there may be one now.
   [[nodiscard]] bool may_overlap() const;
