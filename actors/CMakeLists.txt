@@ -22,6 +22,6 @@ caucus_unit(caucus_actors groups MATCHING "^actors/(workers|messages|links|group
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(group_proxy|request_router|rpc_))")
 caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|rules)/")
-caucus_unit(caucus_actors cluster MATCHING "^actors/cluster/")
+caucus_unit(caucus_actors cluster MATCHING "^actors/cluster/" COLD)
 caucus_unit(caucus_actors admin MATCHING "^actors/admin/|page_source" COLD)
 caucus_unit(caucus_actors node COLD)
