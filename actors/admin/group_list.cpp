@@ -21,6 +21,7 @@ group_list::group describe_gauge(const std::string& name, const group_gauge& x) 
           .leader = x.leader,
           .term = x.term,
           .committed = x.committed,
+          .applied = x.applied,
           .last = x.last,
           .last_term = x.last_term,
           .executed = x.executed};
@@ -66,6 +67,7 @@ std::string group_list::to_json() const {
                    {"leader", x.leader},
                    {"term", x.term},
                    {"committed", x.committed},
+                   {"applied", x.applied},
                    {"last", x.last},
                    {"last_term", x.last_term},
                    {"executed", x.executed},

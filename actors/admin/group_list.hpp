@@ -22,9 +22,10 @@ struct group_list {
     uint64_t leader = 0;
     uint64_t term = 0;
     uint64_t committed = 0;
+    uint64_t applied = 0;
     uint64_t last = 0;
     uint64_t last_term = 0;
-    uint64_t executed = 0;
+    uint64_t executed = 0; ///< A count of entries since the node started, not an index.
     std::string problem{}; ///< To follow the name.
   };
 

@@ -2,6 +2,7 @@
 
 #include "actors/admin/page_errors.hpp"
 #include "actors/admin/sentences.hpp"
+#include "actors/cluster/catalog_copy.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -76,6 +77,8 @@ void group_pages::explain(const page_visit& x) {
   const auto asked = std::make_shared<inquiry>();
   asked->visit = x;
   asked->reports = begin_reports();
+  const auto record = node_.catalog ? node_.catalog->find(x.name) : nullptr;
+  asked->reports.is_placed = record && is_placed(record->generation);
   read_own(x.name, [this, asked](result<group_page> own) {
     asked->reports.told.emplace(asked->reports.asked, std::move(own));
     ask_others(asked);

@@ -29,9 +29,10 @@ voter_state state_told(const group_page& x) {
 }
 
 /// Why there is no page of a node that is connected, or was when the asked one failed.
-voter_state state_refused(const error& why) {
+voter_state state_refused(const error& why, bool is_placed) {
   switch (why.code) {
-    case errc::no_such_group: return {.trouble = voter_trouble::absent};
+    case errc::no_such_group:
+      return {.trouble = is_placed ? voter_trouble::unplaced : voter_trouble::absent};
     case errc::timeout: return {.trouble = voter_trouble::mute};
     case errc::unreachable: return {.trouble = voter_trouble::silent};
     case errc::invariant_violated:
@@ -71,15 +72,17 @@ struct voter_reader {
     const auto page = from.told.find(id);
     voter_state state{.trouble = voter_trouble::silent};
     if (id == from.asked || (link != from.links.end() && link->second.is_connected))
-      state = page == from.told.end() ? voter_state{} : state_refused(page->second.reason());
+      state = page == from.told.end() ? voter_state{}
+                                      : state_refused(page->second.reason(), from.is_placed);
     else if (link != from.links.end())
       state = {.trouble =
                  link->second.refusal.empty() ? voter_trouble::silent : voter_trouble::refused,
                .since_ms = link->second.since_ms,
                .reason = link->second.refusal};
     const auto* heard = heard_by_leader(id);
-    const bool is_sure =
-      state.trouble == voter_trouble::absent || state.trouble == voter_trouble::stopped;
+    const bool is_sure = state.trouble == voter_trouble::absent
+                         || state.trouble == voter_trouble::unplaced
+                         || state.trouble == voter_trouble::stopped;
     // Else only the asked node doesn't reach it.
     return heard != nullptr && heard->is_active && !is_sure ? voter_state{} : state;
   }

@@ -18,6 +18,7 @@ struct group_reports {
 
   node_id asked;
   int64_t now_ms = 0;
+  bool is_placed = false;                       ///< According to the asked node's catalog.
   std::map<node_id, result<group_page>> told{}; ///< Also by the asked node itself.
   std::map<node_id, peer_link_state> links{};   ///< Of the asked node to the others.
 

@@ -61,6 +61,7 @@ std::string describe(const alike& x) {
     case voter_trouble::voteless:
       return does("has lost its data and has", "have lost their data and have") + " no vote yet";
     case voter_trouble::absent: return does("hasn't", "haven't") + " opened the group";
+    case voter_trouble::unplaced: return does("has", "have") + " no replica of the group yet";
     case voter_trouble::refused: return who + " and this one refuse each other: " + x.detail;
     case voter_trouble::stopped: return "the group has stopped on " + who + ": " + x.detail;
     case voter_trouble::none: break;
@@ -81,6 +82,9 @@ std::string remedy_for(const alike& x, std::string_view last) {
       return "go on without the data of " + who
              + R"( ("Lost directory" in docs/operating.md, also if the old one is still there))";
     case voter_trouble::absent: return "start a program on " + who + " that opens the group";
+    case voter_trouble::unplaced:
+      return "check in 'caucus status' that " + who
+             + " can reach a majority of the catalog's voters";
     case voter_trouble::refused: return "look for peer_refused in the log of " + who;
     case voter_trouble::stopped:
       return x.detail.empty() ? "remove the cause and restart " + who

@@ -20,6 +20,7 @@ enum class voter_trouble : uint8_t {
   full,     ///< Its disk has no room for entries; it still votes.
   voteless, ///< Its directory was lost: it votes once there is a leader.
   absent,   ///< Its program hasn't opened the group.
+  unplaced, ///< It hasn't made its replica of a placed group.
   refused,  ///< The asked node and this one don't accept each other, for `reason`.
   stopped,  ///< Its replica can't go on, for `reason`.
 };

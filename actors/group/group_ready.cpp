@@ -245,6 +245,7 @@ void group_replica::on_applied(const group_applied& x) {
   const auto upto = x.upto;
   step(raft::applied{upto});
   snapshots_.applied = std::max(snapshots_.applied, upto);
+  gauge_->applied.store(snapshots_.applied.value(), std::memory_order_release);
   if (upto >= handed_out_) {
     awaits_machine_ = false;
     unacknowledged_bytes_ = 0;

@@ -290,6 +290,7 @@ kept_snapshot group_replica::load_received(raft::entry_id last) {
   load_snapshot(got);
   pending_.pass(last.index);
   handed_out_ = last.index;
+  gauge_->committed = handed_out_.value();
   sessions_->free_after(last.index);
   return got;
 }

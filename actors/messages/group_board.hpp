@@ -27,6 +27,7 @@ struct group_gauge {
   std::atomic<uint64_t> leader{0};         ///< 0: none is known.
   std::atomic<uint64_t> leader_changes{0}; ///< Since the node started.
   std::atomic<uint64_t> committed{0};      ///< Up to this index; given to the machine.
+  std::atomic<uint64_t> applied{0};        ///< The machine has come this far, or a little further.
   std::atomic<uint64_t> last{0};           ///< Index of the newest entry here.
   std::atomic<uint64_t> last_term{0};      ///< Its term.
   std::atomic<uint64_t> executed{0};       ///< Entries given to the machine since the node started.

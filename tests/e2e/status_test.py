@@ -59,6 +59,7 @@ class Status(ProcessTest):
     def test_a_node_without_its_majority_names_the_groups_in_trouble(self) -> None:
         wait_until("a leader's first entry", lambda: self.read(1, "/v1/status")["executed"] > 0, 20)
         self.assertGreater(self.read(1, "/v1/groups")["groups"][0]["executed"], 0)
+        wait_until("its applied index", lambda: self.read(1, "/v1/groups")["groups"][0]["applied"] > 0, 20)
         wait_until("the disk's size", lambda: self.read(1, "/v1/status")["disk"]["size_bytes"] > 0, 20)
         for node in (2, 3):
             self.nodes.node(node).kill()

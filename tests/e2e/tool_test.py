@@ -70,14 +70,15 @@ class Questions(FakeNodes):
                                 "is_connected": False, "since_ms": NOW_MS - 40_000, "state": "silent",
                                 "problems": ["node 2 has been silent for 40 s: " + "Connection refused, " * 9]})
         node.answers["/v1/status"] = (200, status)
-        group = {"group": "orders", "role": "follower", "leader": 0, "term": 4, "committed": 120, "executed": 100,
-                 "problem": "has no leader"}
-        long = {**group, "group": "g" * 90}
-        node.answers["/v1/groups?limit=20&only=trouble"] = (200, {"open": 3, "groups": [group, long], "next": None})
+        group = {"group": "orders", "role": "follower", "leader": 0, "term": 4, "committed": 120, "executed": 7,
+                 "problem": "has no leader"}  # As an older node describes it.
+        groups = [{**group, "applied": 100}, {**group, "group": "old"}, {**group, "group": "g" * 90}]
+        node.answers["/v1/groups?limit=20&only=trouble"] = (200, {"open": 3, "groups": groups, "next": None})
         told = self.done("status", "--nodes", node.address)
         self.assertRegex(told, r"(?m)^1 +127\.0\.0\.1:\d+ +ready +.*, 2 h ago$")
         self.assertRegex(told, r"(?m)^2 +store-1\S+ +silent +.*, 40 s ago\n      node 2 has been silent for 40 s: Conn")
         self.assertRegex(told, r"(?m)^orders +follower +4 +none +120 +100\n +has no leader$")
+        self.assertRegex(told, r"(?m)^old +follower +4 +none +120 +120$")
         self.assertIn("caucus why orders", told)
         self.assertLessEqual(max(map(len, told.splitlines())), 100)
 

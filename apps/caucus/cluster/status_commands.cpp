@@ -24,9 +24,11 @@ std::string leader_named(const json& x) {
 page_table groups_in(const json& groups) {
   page_table table{{"GROUP", "ROLE", "TERM", "LEADER", "COMMIT", "APPLIED"}};
   for (const auto& x : groups) {
+    // Older nodes report only what they have given to the state machine.
+    const auto applied = number_of(x, x.contains("applied") ? "applied" : "committed");
     table.add({text_of(x, "group"), text_of(x, "role"), std::to_string(number_of(x, "term")),
                leader_named(x), std::to_string(number_of(x, "committed")),
-               std::to_string(number_of(x, "executed"))});
+               std::to_string(applied)});
     if (const auto problem = text_of(x, "problem"); !problem.empty())
       table.add_note(problem);
   }

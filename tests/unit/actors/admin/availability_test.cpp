@@ -67,6 +67,17 @@ TEST_CASE("a node that reaches nobody doesn't claim that the others are dead") {
          "Start node 2 or 3 again. If they run, check the network of node 1. " + lost);
 }
 
+TEST_CASE("a node without its replica of a placed group needs the catalog, not another program") {
+  auto x = facts({1, 2, 3}, 0);
+  x.voters[node_id{2}].trouble = voter_trouble::unplaced;
+  x.voters[node_id{3}] = silent_for(40);
+  expect(x, false,
+         "2 of 3 members are needed; node 3 has been silent for 40 s, node 2 has no replica of the "
+         "group yet.",
+         "Start node 3 again, or check in 'caucus status' that node 2 can reach a majority of the "
+         "catalog's voters.");
+}
+
 TEST_CASE("if all missing nodes are needed, all are to be started") {
   auto x = facts({1, 2, 3, 4, 5}, 0);
   x.voters[node_id{3}] = silent_for(200);

@@ -129,6 +129,8 @@ TEST_CASE("why a connected node has no page says what is wrong there") {
   CHECK(with(errc::timeout) == voter_trouble::mute);
   CHECK(with(errc::wal_corrupt) == voter_trouble::stopped);
   CHECK(with(errc::version_mismatch) == voter_trouble::none); // An older release.
+  x.is_placed = true;
+  CHECK(with(errc::no_such_group) == voter_trouble::unplaced);
   x.links[node_id{3}] = {.is_connected = false, .since_ms = 1, .refusal = "two nodes 3?"};
   CHECK(with(errc::unreachable) == voter_trouble::refused);
 }

@@ -1,5 +1,6 @@
 // Snapshots in whole nodes: sent to who needs one, however the network and disks are.
 
+#include "actors/admin/group_list.hpp"
 #include "tests/unit/actors/group/snapshot_cluster.hpp"
 
 namespace caucus::testing {
@@ -21,6 +22,24 @@ TEST_CASE("who was away while the log was cut gets a snapshot and catches up") {
     REQUIRE(cluster.start(away).ok());
     REQUIRE(cluster.run_until([&] { return cluster.is_level(away); }));
   }
+}
+
+TEST_CASE("the list of groups has the right indexes after a snapshot was received or loaded") {
+  snapshot_cluster cluster;
+  const auto away = cluster.away_while_log_is_cut();
+  const auto check_list = [&] {
+    REQUIRE(cluster.start(away).ok());
+    REQUIRE(cluster.run_until([&] { return cluster.is_level(away); }));
+    cluster.advance(200ms); // A replica looks at its machine once a tick.
+    const auto listed = group_list::of(cluster.node_of(away).context(), {}).groups.at(0);
+    CHECK(listed.committed == cluster.status(away).commit);
+    CHECK(listed.applied == cluster.status(away).applied);
+    CHECK(listed.executed < listed.applied);
+  };
+  check_list(); // No entry follows the snapshot.
+  cluster.crash(away);
+  cluster.propose(3);
+  check_list();
 }
 
 TEST_CASE("both ends of a transfer show how far it has come, until it ends") {
