@@ -181,15 +181,27 @@ class Founding(ProcessTest):
         self.assertIn("catalog would lose its majority", wait_until(
             "a no", lambda: not (told := x.tool("may-i-stop", 2, status=None)).startswith("yes") and told, 60))
 
-    def test_leave_says_removed_only_when_the_catalog_has_recorded_it(self):
+    def test_why_names_the_catalog_if_a_wiped_node_cannot_make_its_replica(self):
         x = self.cluster().found(3)
+        x.tool("begin", "tally/a")
+        add(x.nodes[2], "tally/a")
+        x.nodes[0].kill()
+        x.nodes[1].wipe()
+        x.nodes[1].launch()
+        wait_until("the advice", lambda: "node 2 can reach a majority of the catalog's voters"
+                   in page(x.nodes[2], "/v1/groups/tally%2Fa/why")[1], 60)
+
+    def test_leave_says_removed_only_when_the_catalog_has_recorded_it(self):
+        x = self.cluster().found(4)  # Without node 3 the catalog must still survive the loss of a disk.
         x.tool("begin", "tally/a", "--on", 3)
         x.nodes[2].process.send_signal(signal.SIGSTOP)  # It counts as connected for a moment, and moves nothing.
         self.assertNotIn("is removed", x.tool("leave", 3, "--no-wait", status=None))
+        x.nodes[3].process.send_signal(signal.SIGSTOP)  # Without a majority nobody gives node 1 the catalog.
         x.nodes[0].wipe()
         x.nodes[0].start()  # The tool asks this node first, whose empty copy of the catalog lists no node.
         self.assertNotIn("is removed", x.tool("leave", 3, "--no-wait", "--timeout", 3000, status=None))
-        x.nodes[2].process.send_signal(signal.SIGCONT)
+        for node in x.nodes[2:]:
+            node.process.send_signal(signal.SIGCONT)
         wait_until("the removal", lambda: "node 3 is removed" in x.tool("leave", 3, status=None), 60)
         self.assertEqual(json.loads(x.tool("nodes", "--json"))["removed"], [3])
 
