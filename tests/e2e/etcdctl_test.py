@@ -41,14 +41,16 @@ class Etcdctl(WithEtcdctl):
         process = subprocess.Popen(self.command(words, at), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                    stderr=subprocess.STDOUT, bufsize=0, env=ENVIRONMENT)
         self.addCleanup(lambda: (process.kill(), process.wait(), process.stdout.close()))
+        process.printed = []
         return process
 
     def lines(self, process, count):
-        found = []
         for _ in range(count):
-            self.assertTrue(select.select([process.stdout], [], [], 30)[0], f"nothing after {found}")
-            found.append(process.stdout.readline().decode().strip())
-        return found
+            self.assertTrue(select.select([process.stdout], [], [], 30)[0], f"nothing after {process.printed}")
+            line = process.stdout.readline().decode()
+            self.assertTrue(line, f"etcdctl has ended after {process.printed}")
+            process.printed.append(line.strip())
+        return process.printed[-count:]
 
     def wait_for_keys(self, prefix, count):
         wait_until(f"{count} keys",

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """caucus-kv with python3-etcd3, whose messages are compiled from etcd's own definitions."""
+import concurrent.futures
 import os
 import queue
 import random
 import socket
 import subprocess
 import sys
+import threading
 
 from e2e import QUICK, free_ports, skips, wait_until
 from grpc_cluster import STORE, GrpcTest
@@ -156,6 +158,35 @@ class Grpc(GrpcTest):
         self.assertEqual([(told.watch_id, x.type, x.kv.key, x.kv.mod_revision, x.prev_kv.value) for x in told.events],
                          [(1, 1, b"b", 4, b"1")])
         self.assertEqual(cluster.nodes[0].stop(), 0)  # An open stream doesn't keep it.
+
+    def test_a_watch_that_begins_while_its_node_stops_is_told_to_try_another(self):
+        """etcd's client opens a watch again after UNAVAILABLE, and gives it up after CANCELLED."""
+        cluster = self.cluster(1, PATIENT)
+        node = cluster.nodes[0]
+
+        def watch_until_stopped(watch, watching, stopped):
+            codes = set()
+            while not stopped.is_set():
+                try:
+                    for _ in watch(iter([self.create(b"a")]), timeout=120):
+                        watching.put(True)
+                except grpc.RpcError as ended:
+                    codes.add(ended.code())
+            return codes
+
+        for _ in range(5):
+            watching, stopped = queue.Queue(), threading.Event()
+            watch = rpc_pb2_grpc.WatchStub(self.channel(cluster.grpc[0])).Watch
+            with concurrent.futures.ThreadPoolExecutor(16) as pool:
+                clients = [pool.submit(watch_until_stopped, watch, watching, stopped) for _ in range(16)]
+                try:
+                    for _ in clients:
+                        watching.get(timeout=120)
+                    self.assertEqual(node.stop(), 0)
+                finally:
+                    stopped.set()
+            self.assertEqual(set().union(*(x.result() for x in clients)), {grpc.StatusCode.UNAVAILABLE})
+            node.start()
 
     def test_progress_is_never_behind_the_events_nor_ahead_of_them(self):
         cluster = self.cluster(1, PATIENT)

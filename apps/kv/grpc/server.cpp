@@ -1,5 +1,6 @@
 #include "apps/kv/grpc/server.hpp"
 
+#include "apps/kv/grpc/lent_sockets.hpp"
 #include "apps/kv/grpc/open_call.hpp"
 #include "transport/acceptor.hpp"
 #include "transport/io_thread.hpp"
@@ -58,12 +59,16 @@ public:
   ~impl() {
     accepting_.stop([this] { acceptor_.stop(); });
     std::unique_lock guard{mutex_};
+    released_.wait_for(guard, last_answers, [this] { return calls_ <= awaited_calls; });
     is_stopping_ = true;
     guard.unlock();
-    server_->Shutdown(std::chrono::system_clock::now() + last_answers);
+    // gRPC answers a call that arrives during its shutdown with CANCELLED, after which etcd's
+    // clients give up a watch. If the connection ends instead, they go to another node.
+    sockets_.hang_up();
+    server_->Shutdown(std::chrono::system_clock::now());
     guard.lock();
     // No step may start on a queue that is shut down.
-    all_released_.wait(guard, [this] { return calls_ == 0; });
+    released_.wait(guard, [this] { return calls_ == 0; });
     guard.unlock();
     queue_->Shutdown();
     thread_.join();
@@ -81,8 +86,10 @@ public:
       socket.set_option(transport::tcp::no_delay{true}, failed);
       socket.set_option(transport::tcp::socket::keep_alive{true}, failed);
       socket.native_non_blocking(true, failed);
-      if (!failed)
-        grpc::AddInsecureChannelFromFd(server_.get(), socket.release());
+      if (failed)
+        return;
+      sockets_.add(socket.native_handle());
+      grpc::AddInsecureChannelFromFd(server_.get(), socket.release());
     });
     accepting_.start("kv.grpc.accept");
     return acceptor_.local();
@@ -116,8 +123,8 @@ private:
 
   void on_released() override {
     const std::lock_guard guard{mutex_};
-    if (--calls_ == 0)
-      all_released_.notify_all();
+    if (--calls_ <= awaited_calls)
+      released_.notify_all();
   }
 
   const call_handler handler_;
@@ -127,8 +134,9 @@ private:
   std::thread thread_;
   caucus::transport::io_thread accepting_;
   caucus::transport::acceptor acceptor_{*accepting_.io()};
-  std::mutex mutex_; ///< Guards what follows.
-  std::condition_variable all_released_;
+  lent_sockets sockets_; ///< The accepting thread's, until that has stopped.
+  std::mutex mutex_;     ///< Guards what follows.
+  std::condition_variable released_;
   size_t calls_ = 0; ///< With those that are awaited.
   bool is_stopping_ = false;
 };

@@ -15,7 +15,7 @@ public:
   static constexpr int message_bytes_max = 2 << 20;
 
   explicit server(call_handler handler);
-  /// Cancels all calls. Waits for a handler that runs.
+  /// Ends all connections, with the calls that aren't answered soon. Waits for a handler that runs.
   ~server();
   server(const server&) = delete;
   server& operator=(const server&) = delete;
