@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Disks that are full, or fail, under real processes: strace answers their system calls in the kernel's place."""
+import contextlib
 import os
+import re
 import signal
 import unittest
 
@@ -11,16 +13,30 @@ SMALL = [*QUICK, "--segment-bytes", "262144"]
 IN_FLIGHT = 200
 
 
-def injecting(fault):
+def injecting(fault, trace):
     """-D: strace is the node's grandchild, so that signals reach the node itself."""
-    return ["strace", "-D", "-I1", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fallocate,fdatasync", "-e", f"inject={fault}"]
+    return ["strace", "-D", "-I1", "-f", "-qq", "-o", str(trace), "-e", "trace=fallocate,fdatasync", "-e", f"inject={fault}"]
 
 
-def end_injection(node):
-    with open(f"/proc/{node.process.pid}/status", encoding="ascii") as status:
+def end_injection(node, trace):
+    """Ends strace while the node is stopped. strace replaces a call by an invalid one and then sets its result. If it
+    ended in between, the node would get ENOSYS and take its disk for broken."""
+    pid = node.process.pid
+    with open(f"/proc/{pid}/status", encoding="ascii") as status:
         tracer = next(int(line.split()[1]) for line in status if line.startswith("TracerPid:"))
-    os.kill(tracer, signal.SIGINT)  # It detaches.
-    wait_until("the end of the faults", lambda: not os.path.exists(f"/proc/{tracer}"), 20)
+    assert tracer != 0, node.log_tail()
+
+    def all_threads_are_stopped():
+        stopped = re.findall(r"^(\d+) +--- stopped by SIGSTOP", trace.read_text(), re.MULTILINE)
+        return set(os.listdir(f"/proc/{pid}/task")) <= set(stopped)
+
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        wait_until("the node's threads to stop", all_threads_are_stopped, 60)
+        os.kill(tracer, signal.SIGKILL)
+        wait_until("the end of the faults", lambda: not os.path.exists(f"/proc/{tracer}"), 60)
+    finally:
+        os.kill(pid, signal.SIGCONT)
 
 
 class BadDisk(ProcessTest):
@@ -48,7 +64,7 @@ class BadDisk(ProcessTest):
         """Node 1 leads and its disk has the fault."""
         cluster = self.cluster(options=SMALL)
         bad = cluster.node(1)
-        bad.prefix = injecting(fault)
+        bad.prefix = injecting(fault, self.directory / "trace")
         cluster.start()
         cluster.leader(60)
         cluster.command("transfer", "1")
@@ -65,8 +81,10 @@ class BadDisk(ProcessTest):
         wait_until("another leader", lambda: cluster.leader() is not full, 20)
         count += self.add_until(cluster, iter([False, True]).__next__)
         self.assertIn("No space left on device", full.log.read_text())
-        end_injection(full)
-        wait_until("room", lambda: self.logged(full, "event=disk_has_room"), 20)
+        end_injection(full, self.directory / "trace")
+        with contextlib.suppress(TimeoutError):
+            wait_until("room", lambda: self.logged(full, "event=disk_has_room") or not full.is_running(), 60)
+        self.assertTrue(self.logged(full, "event=disk_has_room"), full.log_tail(10))
         cluster.wait_for_equal_replicas()
         for status in cluster.statuses():
             self.assertEqual(status["count"], count)
