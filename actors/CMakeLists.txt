@@ -19,6 +19,8 @@ target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSIO
 # Of an inline function that several units have, the linker keeps the copy that it meets first. The optimized units come
 # first in the archive for that reason.
 caucus_unit(caucus_actors groups MATCHING "^actors/(workers|messages|links|group|storage)/")
+caucus_unit(caucus_actors streams MATCHING "^actors/(tables|messaging)/")
+caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/message_relay)")
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(group_proxy|request_router|rpc_))")
 caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|rules)/")

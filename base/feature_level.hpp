@@ -19,6 +19,8 @@ inline constexpr uint16_t compression = 4;
 inline constexpr uint16_t founding = 5;
 /// The key-value store may switch to version 2 of its rules (apps/kv/store_actor.hpp).
 inline constexpr uint16_t store_rules = 6;
-inline constexpr uint16_t newest = store_rules;
+/// Kinds of named actors may be created, and replicated actors send each other messages.
+inline constexpr uint16_t named_actors = 7;
+inline constexpr uint16_t newest = named_actors;
 
 } // namespace caucus::feature_level

@@ -52,7 +52,7 @@ void answer<void>::fail() const { throw std::runtime_error{"no result: " + to_st
 class cluster::state {
 public:
   explicit state(const cluster_options& how)
-    : nodes{{.nodes = how.nodes, .seed = how.seed, .adjust = how.adjust}},
+    : nodes{{.nodes = how.nodes, .seed = how.seed, .adjust = how.adjust, .has_directory = true}},
       asker{nodes.system().spawn(asking, 0)} {
     for (uint64_t id = 1; id <= how.nodes; ++id)
       start(id);
@@ -71,7 +71,17 @@ public:
       throw std::runtime_error{to_string(started.reason())};
     for (auto& [name, actor] : actors)
       open(id, name);
+    for (const auto& [kind, offer] : offers)
+      make_offer(id, offer);
     nodes.settle();
+  }
+
+  caucus::node node_of(uint64_t id) { return caucus::node{nodes.node_of(id).shared_from_this()}; }
+
+  void make_offer(uint64_t id, const std::function<result<void>(caucus::node&)>& offer) {
+    auto node = node_of(id);
+    if (const auto offered = offer(node); !offered)
+      throw std::invalid_argument{offered.reason().what};
   }
 
   void open(uint64_t id, const std::string& name) {
@@ -95,6 +105,7 @@ public:
 
   virtual_nodes nodes;
   std::map<std::string, replicated_actor> actors;
+  std::map<std::string, std::function<result<void>(caucus::node&)>> offers; ///< By kind.
   caf::actor asker;
 };
 
@@ -120,6 +131,19 @@ std::shared_ptr<const handles_by_node> cluster::replace(const std::string& name,
     throw std::invalid_argument{"there is no replicated actor " + name};
   found->second.table = table;
   return found->second.handles;
+}
+
+void cluster::add_offer(const std::string& kind, std::function<result<void>(caucus::node&)> offer) {
+  if (!state_->offers.contains(kind))
+    for (uint64_t id = 1; id <= state_->nodes.size(); ++id)
+      if (state_->nodes.is_running(id))
+        state_->make_offer(id, offer);
+  state_->offers.insert_or_assign(kind, std::move(offer));
+}
+
+caucus::node cluster::node(uint64_t id) {
+  state_->check(id, true);
+  return state_->node_of(id);
 }
 
 void cluster::post(const caf::strong_actor_ptr& to, caf::message what, caf::behavior listener) {
@@ -171,16 +195,25 @@ bool cluster::run_until(const std::function<bool()>& condition, std::chrono::mil
 }
 
 uint64_t cluster::leader(const std::string& name) {
-  if (!state_->actors.contains(name))
+  const bool is_placed = state_->offers.contains(name.substr(0, name.find('/')));
+  if (!is_placed && !state_->actors.contains(name))
     throw std::invalid_argument{"there is no replicated actor " + name};
   auto& nodes = state_->nodes;
-  std::map<uint64_t, group_actor> replicas;
-  for (uint64_t id = 1; id <= nodes.size(); ++id)
-    if (nodes.is_running(id)) // The group is there: no machine is made.
-      if (auto group = nodes.node_of(id).create_group(name, [] { return nullptr; }))
-        replicas.emplace(id, *std::move(group));
   uint64_t found = 0;
-  run_until([&] { return (found = nodes.leader(replicas)) != 0; });
+  run_until([&] {
+    std::map<uint64_t, group_actor> replicas;
+    uint64_t voters = 0;
+    for (uint64_t id = 1; id <= nodes.size(); ++id) {
+      if (!nodes.is_running(id))
+        continue;
+      if (auto group = nodes.node_of(id).find_group(name))
+        replicas.emplace(id, *std::move(group));
+      const auto gauge = nodes.node_of(id).context().board.find(name);
+      if (const auto members = gauge ? gauge->members() : nullptr)
+        voters = std::max<uint64_t>(voters, members->voters.size());
+    }
+    return (found = nodes.leader(replicas, voters)) != 0;
+  });
   return found;
 }
 

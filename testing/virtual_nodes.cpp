@@ -278,11 +278,12 @@ group_status virtual_nodes::status(const group_actor& group) {
   return *answer;
 }
 
-uint64_t virtual_nodes::leader(const std::map<uint64_t, group_actor>& replicas) {
+uint64_t virtual_nodes::leader(const std::map<uint64_t, group_actor>& replicas, uint64_t voters) {
   std::map<std::pair<uint64_t, uint64_t>, uint64_t> followers; // By (term, leader).
   for (const auto& [id, replica] : replicas) {
     auto seen = status(replica);
-    if (seen.leader != 0 && ++followers[{seen.term, seen.leader}] > how_.nodes / 2
+    if (seen.leader != 0
+        && ++followers[{seen.term, seen.leader}] > (voters != 0 ? voters : how_.nodes) / 2
         && is_running(seen.leader))
       return seen.leader;
   }

@@ -68,8 +68,9 @@ public:
   [[nodiscard]] bool is_running(uint64_t id) const { return nodes_.contains(id); }
   [[nodiscard]] group_status status(const group_actor& group);
   /// The node that leads in the highest term and is followed by a majority, by what the replicas of
-  /// a group say, each under its node's id; 0: none.
-  [[nodiscard]] uint64_t leader(const std::map<uint64_t, group_actor>& replicas);
+  /// a group say, each under its node's id; 0: none. `voters` 0: all nodes vote.
+  [[nodiscard]] uint64_t leader(const std::map<uint64_t, group_actor>& replicas,
+                                uint64_t voters = 0);
   /// What the node has logged, over all its starts.
   [[nodiscard]] const recording_logger& log(uint64_t id) const { return *logs_.at(id); }
   /// What all nodes have logged, in order: seconds since the start, node, line.

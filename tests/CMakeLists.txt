@@ -162,6 +162,9 @@ add_test(NAME "cluster: 1000 groups for 30 minutes" COMMAND test_cluster --test-
 set_tests_properties("cluster: 1000 groups for 30 minutes" PROPERTIES LABELS slow TIMEOUT 3600
                      ENVIRONMENT "CAUCUS_SEEDS=1;CAUCUS_GROUPS=1000;CAUCUS_SECONDS=1800")
 
+caucus_unit_tests(named LINK caucus::testing LABELS actors UNITS recovery_test)
+target_compile_definitions(test_named PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+
 add_subdirectory(cluster_sim)
 
 # The tests that users write, and that what they write them with keeps its word.

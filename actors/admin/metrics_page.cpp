@@ -1,5 +1,6 @@
 #include "actors/admin/metrics_page.hpp"
 
+#include "actors/admin/actor_stats.hpp"
 #include "actors/admin/catalog_health.hpp"
 #include "actors/admin/metrics_process.hpp"
 
@@ -76,6 +77,7 @@ http::response metrics_page::answer(bool is_ready) {
   tell_groups(told);
   tell_catalog(told, node_);
   tell_commands(told);
+  tell_actor_stats(told, node_);
   tell_storage(told);
   tell_process(told);
   return {.type = "text/plain; version=0.0.4; charset=utf-8", .body = told.text()};

@@ -1,5 +1,6 @@
 #include "actors/admin/node_pages.hpp"
 
+#include "actors/admin/actor_stats.hpp"
 #include "actors/admin/group_list.hpp"
 #include "actors/admin/home_page.hpp"
 #include "actors/admin/page_errors.hpp"
@@ -65,6 +66,7 @@ std::vector<node_pages::page> node_pages::all_pages() {
     {"/v1/groups", [this](const auto& x) { list_groups(x); }},
     {"/v1/groups/*", [this](const auto& x) { groups_.show(x); }},
     {"/v1/groups/*/why", [this](const auto& x) { groups_.explain(x); }},
+    {"/v1/actor-stats", [this](const auto& x) { x.answer({.body = actor_stats_json(node_)}); }},
     {"/v1/may-stop", [this](const auto& x) { stop_.show(x); }},
   };
 }

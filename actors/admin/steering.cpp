@@ -51,7 +51,7 @@ bool steering::is_refused(const http::exchange_ptr& x, std::string_view method) 
 
 bool steering::serve(const http::exchange_ptr& x) const {
   const std::string_view path = x->asked().path;
-  if (serve_cluster(x) || serve_recovery(x))
+  if (serve_cluster(x) || serve_recovery(x) || serve_messages(x))
     return true;
   if (path == level_path) {
     if (!is_refused(x, "POST"))

@@ -16,10 +16,12 @@ class service;
 /// What changes something over HTTP, and backups:
 ///
 ///     POST /v1/groups/NAME/transfer, step-down, snapshot, members
-///   POST /v1/groups/NAME/begin, close, delete, hold, release
-///   POST /v1/groups/NAME/recover, upload, restore; GET /v1/groups/NAME/recover
-///   POST /v1/nodes/ID/drain, leave, remove, keep
-///   GET  /v1/cluster, /v1/cluster/groups
+///     POST /v1/groups/NAME/retry-dead-letters, discard-dead-letters; GET …/dead-letters
+///     POST /v1/groups/NAME/hold-messages, renew-hold, release-messages
+///     POST /v1/groups/NAME/begin, close, delete, hold, release
+///     POST /v1/groups/NAME/recover, upload, restore; GET /v1/groups/NAME/recover
+///     POST /v1/nodes/ID/drain, leave, remove, keep
+///     GET  /v1/cluster, /v1/cluster/groups
 ///     POST /v1/log-level
 ///     GET  /v1/groups/NAME/backup
 ///
@@ -35,6 +37,8 @@ public:
     steering_actor desk;
     result<caucus::cluster::service*> cluster;
     std::function<result<caucus::cluster::group_command>(std::string_view body)> read_begin;
+    /// Whether the group is open here, and has a typed interface.
+    std::function<bool(const std::string& name)> is_replicated_actor{};
   };
 
   explicit steering(setup how) : how_{std::move(how)} {}
@@ -49,6 +53,8 @@ private:
   bool serve_cluster(const http::exchange_ptr& x) const;
   /// The ways out of a lost majority (steering_recovery.cpp).
   bool serve_recovery(const http::exchange_ptr& x) const;
+  /// Dead letters and the holds of backups (steering_messages.cpp).
+  bool serve_messages(const http::exchange_ptr& x) const;
   void show_cluster(const http::exchange_ptr& x) const;
   void change_level(const http::exchange_ptr& x) const;
   void change_group(const http::exchange_ptr& x, std::string_view name,

@@ -61,6 +61,7 @@ steering_actor::behavior_type steering_desk::make_behavior() {
     [this](const steering_change& x) {
       std::visit([&](const auto& what) { ask(x, what); }, x.what);
     },
+    [this](const steering_call& x) { call(x); },
     [this](const steering_backup& x) { begin(x.what); },
     [this](const steering_taken& x) {
       if (std::exchange(x.what->is_waiting, false))
@@ -83,6 +84,19 @@ void steering_desk::ask(const steering_change& asked, const Change& what) {
                                 : refused_request(told));
       },
       [x = asked.x](const caf::error& why) { x->answer(refused_request(why)); });
+}
+
+void steering_desk::call(const steering_call& asked) {
+  const auto send_request = [&](const auto& what) {
+    request(asked.group, patience(), what)
+      .then(
+        [x = asked.x, to_json = asked.to_json](const outcome& told) {
+          x->answer(is_done(told) ? json_answer(to_json(told.reply.view()))
+                                  : refused_request(told));
+        },
+        [x = asked.x](const caf::error& why) { x->answer(refused_request(why)); });
+  };
+  std::visit(send_request, asked.what);
 }
 
 /// A snapshot has all that this replica has executed when it is asked for. That is all that was

@@ -18,6 +18,14 @@ struct steering_change {
   group_change what;
 };
 
+/// A command or a query for a group's machine.
+struct steering_call {
+  http::exchange_ptr x;
+  group_actor group;
+  std::variant<command, query> what;
+  std::function<std::string(std::string_view reply)> to_json;
+};
+
 /// A backup on its way to whoever has asked for it.
 struct sent_backup {
   http::exchange_ptr x;
@@ -38,7 +46,8 @@ struct steering_taken {
   std::shared_ptr<sent_backup> what;
 };
 
-using steering_actor = one_way_actor<steering_change, steering_backup, steering_taken>;
+using steering_actor =
+  one_way_actor<steering_change, steering_call, steering_backup, steering_taken>;
 
 /// Asks the node's replicas for what came over HTTP, whose thread mustn't wait, and answers when
 /// they have. No request waits for ever. Of a backup no more than a mebibyte is in memory.
@@ -54,6 +63,7 @@ private:
 
   template <class Change>
   void ask(const steering_change& asked, const Change& what);
+  void call(const steering_call& asked);
   [[nodiscard]] std::chrono::milliseconds patience() const;
 
   void begin(const backup_ptr& x);
@@ -70,4 +80,5 @@ CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_steering, 485)
 CAUCUS_LOCAL_MESSAGE(caucus_steering, caucus::steering_change)
 CAUCUS_LOCAL_MESSAGE(caucus_steering, caucus::steering_backup)
 CAUCUS_LOCAL_MESSAGE(caucus_steering, caucus::steering_taken)
+CAUCUS_LOCAL_MESSAGE(caucus_steering, caucus::steering_call)
 CAUCUS_END_LOCAL_MESSAGES(caucus_steering)

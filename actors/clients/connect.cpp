@@ -1,6 +1,7 @@
 #include "caucus/connect.hpp"
 
 #include "actors/clients/port_connector.hpp"
+#include "actors/clients/remote_shards.hpp"
 #include "actors/clients/shown_certificate.hpp"
 #include "actors/replicated/connected_handle.hpp"
 #include "actors/replicated/handler_kinds.hpp"
@@ -104,6 +105,16 @@ caf::strong_actor_ptr open_connection(caf::actor_system& system, const std::stri
     return make_port_connector(system,
                                {name, transport::client_dialler::shared(), reach_max, *own, *by});
   });
+}
+
+std::shared_ptr<kind_client> open_kind(caf::actor_system& system, const std::string& kind,
+                                       connection to) {
+  const auto messages = to.messages;
+  if (kind.empty() || kind.size() > 64 || kind.find('/') != std::string::npos)
+    return kind_client::refusing(system, messages,
+                                 {errc::invalid_argument, "a kind has 1 to 64 bytes without '/'"});
+  return std::make_shared<kind_client>(system, messages,
+                                       make_remote_shards(system, kind, std::move(to)));
 }
 
 } // namespace caucus

@@ -1,7 +1,9 @@
 #pragma once
 
 #include "actors/cluster/catalog/records.hpp"
+#include "actors/messages/shard_names.hpp"
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 
@@ -55,6 +57,13 @@ public:
       found.emplace_back(*at);
     return found;
   }
+  /// How many shards the named actors of this kind have; 0: it has none.
+  [[nodiscard]] uint32_t shard_count(const std::string& kind) const {
+    const auto first = list(shard_prefix(kind), "", 1);
+    return first.empty() ? 0 : parse_shard_name(first.front().first).value_or(shard_id{}).count;
+  }
+  /// Grows with each change of a group. Takes no lock.
+  [[nodiscard]] uint64_t version() const noexcept { return version_; }
   /// Calls `visit(name, record)` for all groups, without holding the lock that commands need.
   template <class F>
   void for_each(const F& visit) const {
@@ -79,10 +88,12 @@ public:
       groups_.insert_or_assign(name, std::move(group));
     else
       groups_.erase(name);
+    ++version_;
   }
   void set(group_map groups) {
     const std::lock_guard guard{mutex_};
     groups_.swap(groups);
+    ++version_;
   }
 
 private:
@@ -90,6 +101,7 @@ private:
   std::shared_ptr<const catalog_status> status_ = std::make_shared<catalog_status>();
   std::shared_ptr<const node_list> all_ = std::make_shared<node_list>();
   group_map groups_;
+  std::atomic<uint64_t> version_{0};
 };
 
 } // namespace caucus::cluster

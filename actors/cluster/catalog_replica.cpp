@@ -181,6 +181,8 @@ void catalog_replica::on_tick() {
   send(context_.client, cluster_tick{});
   send(context_.founder, cluster_tick{});
   send(context_.controller, cluster_tick{});
+  send(context_.kinds, cluster_tick{});
+  send(context_.relay, cluster_tick{});
 }
 
 } // namespace caucus::cluster

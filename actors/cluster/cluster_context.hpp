@@ -37,6 +37,8 @@ struct cluster_context {
   founder_actor founder{};
   controller_actor controller{};
   recovery_actor recovery{};
+  kind_founder_actor kinds{};
+  relay_actor relay{};
 
   [[nodiscard]] uint64_t self() const { return node.options.id.value(); }
   [[nodiscard]] int64_t timeouts_ns(int64_t count) const {

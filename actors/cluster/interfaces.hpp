@@ -7,6 +7,7 @@
 #include "actors/cluster/rpc_messages.hpp"
 #include "actors/cluster/rules/recovery_choice.hpp"
 #include "actors/cluster/rules/replica_choice.hpp"
+#include "actors/messages/actor_board.hpp"
 #include "actors/messages/storage_interfaces.hpp"
 #include "caucus/detail/handler_table.hpp"
 
@@ -187,6 +188,29 @@ struct own_group_opened {
 using founder_actor =
   one_way_actor<cluster_tick, catalog_changed, own_group_opened, replica_elected>;
 
+// -- kind_founder -------------------------------------------------------------------------------
+
+/// The program offers named actors. The command creates their shards if the cluster has none.
+struct shards_wanted {
+  group_command command;
+};
+/// Answered with the number of shards, once the node's copy of the catalog has the kind.
+struct shards_awaited {
+  std::string kind;
+};
+
+using kind_founder_actor =
+  with_one_way<interface<replies<uint64_t>(shards_awaited)>, shards_wanted, cluster_tick>;
+
+// -- message_relay ------------------------------------------------------------------------------
+
+/// A replica on this node has new messages for other groups.
+struct messages_waiting {
+  std::weak_ptr<actor_gauge> sender;
+};
+
+using relay_actor = one_way_actor<messages_waiting, cluster_tick, wake_up>;
+
 // -- placement_controller -----------------------------------------------------------------------
 
 using controller_actor = one_way_actor<cluster_tick, catalog_changed, wake_up>;
@@ -242,4 +266,7 @@ CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::own_group_opened)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::recovery_request)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::backup_part)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::import_request)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::shards_wanted)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::shards_awaited)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::messages_waiting)
 CAUCUS_END_LOCAL_MESSAGES(caucus_cluster)

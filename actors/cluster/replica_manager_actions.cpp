@@ -48,6 +48,8 @@ replica_host::opening replica_manager::opening_of(const std::string& group_name,
   replica_host::opening how{offered_.at(kind_of(group_name)), context_.node.options};
   // Of thousands of groups most have a command now and then: heartbeats would cost more than those.
   how.options.quiesce_ticks = std::min<uint64_t>(how.options.quiesce_ticks, 2);
+  if (const auto shard = how.table.is_sharded ? parse_shard_name(group_name) : std::nullopt)
+    how.options = options_of_shard(std::move(how.options), shard->count);
   if (group != nullptr && !group->settings.empty())
     if (auto own = with_settings(how.options, group->settings))
       how.options = *std::move(own);

@@ -3,8 +3,11 @@
 #include "actors/cluster/catalog_client.hpp"
 #include "actors/cluster/catalog_discovery.hpp"
 #include "actors/cluster/catalog_replica.hpp"
+#include "actors/cluster/catalog_shards.hpp"
 #include "actors/cluster/group_founder.hpp"
 #include "actors/cluster/group_proxy.hpp"
+#include "actors/cluster/kind_founder.hpp"
+#include "actors/cluster/message_relay.hpp"
 #include "actors/cluster/node_reporter.hpp"
 #include "actors/cluster/placement_controller.hpp"
 #include "actors/cluster/recovery_coordinator.hpp"
@@ -13,7 +16,6 @@
 #include "actors/cluster/rpc_endpoint.hpp"
 #include "actors/cluster/rules/group_settings.hpp"
 #include "actors/cluster/rules/placement.hpp"
-#include "actors/replicated/connected_handle.hpp"
 #include "actors/replicated/replicated_machine.hpp"
 
 #include <caf/send.hpp>
@@ -50,6 +52,8 @@ service::service(const setup& how)
   context_.founder = spawn(std::type_identity<group_founder>{}, how.own_thread);
   context_.controller = spawn(std::type_identity<placement_controller>{}, how.own_thread);
   context_.recovery = spawn(std::type_identity<recovery_coordinator>{}, how.own_thread);
+  context_.kinds = spawn(std::type_identity<kind_founder>{}, how.own_thread);
+  context_.relay = spawn(std::type_identity<message_relay>{}, how.group_worker);
 
   how.node.catalog = context_.copy;
   how.node.on_call = [this](group_received x) { caf::anon_send(context_.rpc, std::move(x)); };
@@ -80,6 +84,8 @@ void service::stop() {
   *is_stopped_ = true;
   for (const auto& actor : actors_)
     caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
+  const std::lock_guard guard{mutex_};
+  kind_clients_.clear(); // Their clients end once the program has let go of its handles.
 }
 
 void service::note_own_group(own_group_opened x) const {
@@ -100,15 +106,50 @@ result<void> service::offer(const std::string& kind, const handler_table& table)
       "the cluster can't delete a state that keeps itself (applied_index): use spawn_replicated");
   const std::lock_guard guard{mutex_};
   if (const auto known = offered_.find(kind); known != offered_.end())
-    return known->second == table.rows.data() ? result<void>{}
-                                              : refuse("another type is offered under this name");
+    return known->second == std::pair{table.rows.data(), table.is_sharded}
+             ? result<void>{}
+             : refuse("another type is offered under this name");
   if (offered_.size() >= kinds_max)
     return refuse("a node offers at most " + std::to_string(kinds_max) + " kinds");
-  offered_.emplace(kind, table.rows.data());
+  offered_.emplace(kind, std::pair{table.rows.data(), table.is_sharded});
   caf::anon_send(context_.replicas, kind_offered{kind, table});
   caf::anon_send(context_.reporter, kind_offered{kind, table});
   caf::anon_send(context_.discovery, catalog_wanted{});
   return {};
+}
+
+result<void> service::offer_actors(const std::string& kind, handler_table table,
+                                   const kind_options& how) {
+  if (how.shards == 0 || how.shards > shards_max)
+    return error{errc::invalid_argument,
+                 "a kind has 1 to " + std::to_string(shards_max) + " shards"};
+  if (auto valid = check_kind(kind); !valid)
+    return valid;
+  group_command command{.verb = group_verb::begin_shards,
+                        .name = shard_name(kind, {0, how.shards}),
+                        .replicas = how.replicas,
+                        .settings = how.settings};
+  table.is_sharded = true;
+  auto offered = check(command);
+  if (offered)
+    offered = offer(kind, table);
+  if (offered)
+    caf::anon_send(context_.kinds, shards_wanted{std::move(command)});
+  return offered;
+}
+
+result<void> service::check_beside_shards(const std::string& name) const {
+  const auto kind = kind_of(name);
+  const auto count = copy().shard_count(kind);
+  const auto shard = parse_shard_name(name);
+  if (shard && (count == 0 || count == shard->count))
+    return {}; // An operator brings a deleted shard back.
+  const std::lock_guard guard{mutex_};
+  const auto offered = offered_.find(kind);
+  if (count == 0 && (offered == offered_.end() || !offered->second.second))
+    return {};
+  return error{errc::invalid_argument,
+               "the kind '" + kind + "' has named actors, which need no group of their own"};
 }
 
 result<void> service::check(const group_command& x) const {
@@ -119,8 +160,12 @@ result<void> service::check(const group_command& x) const {
       && context_.node.board.find(x.name))
     return error{errc::invalid_change, "this node's program opens the group '" + x.name
                                          + "' itself: take it out of the program first"};
-  if (x.verb != group_verb::begin && x.verb != group_verb::import)
+  if (x.verb == group_verb::begin || x.verb == group_verb::import) {
+    if (auto allowed = check_beside_shards(x.name); !allowed)
+      return allowed;
+  } else if (x.verb != group_verb::begin_shards) {
     return {};
+  }
   if (replicas_of(x) > membership::members_max || (x.replicas != 0 && x.replicas < x.nodes.size()))
     return error{errc::invalid_argument,
                  "a group has at most 128 replicas, and at least as many as nodes are named"};
@@ -188,31 +233,44 @@ void service::submit(import_request what, const callback<uint64_t>& done) {
   post<uint64_t>(context_.recovery, std::move(what), done);
 }
 
-caf::strong_actor_ptr service::make_proxy(const std::string& name, uint64_t incarnation,
-                                          std::span<const handler_row> messages) {
-  const auto by = std::make_shared<route>(route{name, incarnation, messages});
-  const auto router = context_.router;
-  const std::shared_ptr<void> closer{
-    nullptr, [router, by](void*) { caf::anon_send(router, route_closed{by}); }};
-  return group_proxy::make(system_, [router, by, closer, is_stopped = is_stopped_](
-                                      call_request what, callback<call_answer> done) {
-    if (*is_stopped)
-      return done(has_stopped());
-    ask_from_outside<call_answer>(router, routed_request{by, std::move(what)}, std::move(done));
-  });
-}
-
 caf::strong_actor_ptr service::make_handle(const std::string& name, uint64_t incarnation,
                                            std::span<const handler_row> messages) {
-  return make_handle_of(system_, messages,
-                        {caf::actor_cast<group_actor>(make_proxy(name, incarnation, messages)),
-                         std::chrono::milliseconds{context_.node.options.proposal_timeout_ms}, true,
-                         context_.node.environment->boot_clock_ns});
+  return handles().make_handle(name, incarnation, messages);
+}
+
+handle_factory service::handles() const {
+  return {&system_, context_.router, is_stopped_,
+          std::chrono::milliseconds{context_.node.options.proposal_timeout_ms},
+          context_.node.environment->boot_clock_ns};
+}
+
+std::shared_ptr<kind_client> service::reach_kind(const std::string& kind,
+                                                 std::span<const handler_row> messages) {
+  const std::lock_guard guard{mutex_};
+  if (const auto known = kind_clients_.find({kind, messages.data()}); known != kind_clients_.end())
+    return known->second;
+  if (const auto valid = check_kind(kind); !valid)
+    return kind_client::refusing(system_, messages, valid.reason());
+  auto made = std::make_shared<kind_client>(
+    system_, messages,
+    make_catalog_shards(kind, messages, handles(), context_.copy, context_.kinds));
+  if (!*is_stopped_ && kind_clients_.size() < kinds_max)
+    kind_clients_.emplace(std::pair{kind, messages.data()}, made);
+  return made;
+}
+
+std::function<void(const actor_board::gauge_ptr&)> service::line_to_relay() const {
+  return [relay = caf::actor_cast<caf::weak_actor_ptr>(context_.relay)](const auto& sender) {
+    if (const auto to = caf::actor_cast<relay_actor>(relay))
+      caf::anon_send(to, messages_waiting{sender});
+  };
 }
 
 caf::strong_actor_ptr service::proxy_for_visitor(const std::string& name) {
   if (const auto group = copy().find(name); group && is_placed(group->generation))
-    return make_proxy(name, group->incarnation(), {});
+    return handles().make_proxy(name, group->incarnation(), {});
+  if (const auto kind = kind_of(name); name == shard_prefix(kind))
+    return make_shard_counter(system_, kind, context_.copy);
   if (name != join_service_name && name != entry_service_name)
     return nullptr;
   return group_proxy::make_handler(

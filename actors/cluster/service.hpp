@@ -1,6 +1,8 @@
 #pragma once
 
 #include "actors/cluster/cluster_context.hpp"
+#include "actors/cluster/handle_factory.hpp"
+#include "caucus/named_actors.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -31,6 +33,7 @@ public:
   void stop();
 
   result<void> offer(const std::string& kind, const handler_table& table);
+  result<void> offer_actors(const std::string& kind, handler_table table, const kind_options& how);
   void note_own_group(own_group_opened x) const;
 
   /// `done` hears the incarnation of the group, if there is one.
@@ -49,6 +52,11 @@ public:
   /// A typed handle, which may outlive the node.
   caf::strong_actor_ptr make_handle(const std::string& name, uint64_t incarnation,
                                     std::span<const handler_row> messages);
+  /// The client behind the handles of a kind's named actors. It may outlive the node, too.
+  std::shared_ptr<kind_client> reach_kind(const std::string& kind,
+                                          std::span<const handler_row> messages);
+  /// For `machine_services::on_messages`.
+  [[nodiscard]] std::function<void(const actor_board::gauge_ptr&)> line_to_relay() const;
   /// What another program talks to; null if the name isn't the cluster's business.
   caf::strong_actor_ptr proxy_for_visitor(const std::string& name);
 
@@ -56,12 +64,13 @@ public:
 
 private:
   [[nodiscard]] result<void> check(const group_command& x) const;
+  /// A kind has either shards or placed groups.
+  [[nodiscard]] result<void> check_beside_shards(const std::string& name) const;
   /// Limits how many requests wait.
   template <class T, class Actor, class Request>
   void post(const Actor& whom, Request what, const callback<T>& done);
   void post(catalog_request what, const callback<uint64_t>& done);
-  caf::strong_actor_ptr make_proxy(const std::string& name, uint64_t incarnation,
-                                   std::span<const handler_row> messages);
+  [[nodiscard]] handle_factory handles() const;
 
   void answer_join(const join_request& x, const callback<shared_bytes>& done);
   void answer_entry(const entry_request& x, const callback<shared_bytes>& done);
@@ -76,8 +85,9 @@ private:
   std::vector<caf::actor> actors_;
   std::shared_ptr<budget> requests_;
   std::shared_ptr<std::atomic<bool>> is_stopped_ = std::make_shared<std::atomic<bool>>(false);
-  std::mutex mutex_; ///< Guards what follows.
-  std::map<std::string, const handler_row*> offered_;
+  mutable std::mutex mutex_;                                           ///< Guards what follows.
+  std::map<std::string, std::pair<const handler_row*, bool>> offered_; ///< Rows, and `is_sharded`.
+  std::map<std::pair<std::string, const handler_row*>, std::shared_ptr<kind_client>> kind_clients_;
 };
 
 } // namespace caucus::cluster

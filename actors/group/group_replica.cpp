@@ -1,5 +1,6 @@
 #include "actors/group/group_replica.hpp"
 
+#include "actors/messages/shard_names.hpp"
 #include "actors/workers/thrown.hpp"
 #include "persistence/records/compressed_command.hpp"
 
@@ -13,10 +14,16 @@ namespace {
 constexpr uint32_t inputs_per_ready = 512;
 constexpr uint64_t bytes_per_ready = 1 << 20;
 
-snapshot_schedule::limits limits_of(const node_options& from) {
-  return {.log_bytes = from.snapshot_log_bytes,
-          .entries = from.snapshot_entries,
-          .interval_ns = static_cast<int64_t>(from.snapshot_interval_ms) * 1'000'000};
+snapshot_schedule::limits limits_of(const node_options& from, const std::string& group) {
+  // A start replays the logs of all shards, and each command there may read a file (ADR 0038).
+  constexpr uint32_t percent_of_shard = 25;
+  snapshot_schedule::limits limits{.log_bytes = from.snapshot_log_bytes,
+                                   .entries = from.snapshot_entries,
+                                   .interval_ns =
+                                     static_cast<int64_t>(from.snapshot_interval_ms) * 1'000'000};
+  if (parse_shard_name(group))
+    limits.snapshot_percent = percent_of_shard;
+  return limits;
 }
 
 } // namespace
@@ -27,7 +34,8 @@ group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, 
     node_{std::move(node)},
     pending_{how.boot, how.metrics->outcomes},
     compress_bytes_min_{first.options->compress_bytes_min},
-    snapshots_{.schedule = snapshot_schedule{limits_of(*first.options), first.backlog},
+    snapshots_{.schedule =
+                 snapshot_schedule{limits_of(*first.options, how.descriptor.name), first.backlog},
                .kept = std::move(first.snapshots)},
     how_{std::move(how)},
     sessions_{std::make_shared<session_room>(first.options->sessions_max)},

@@ -12,9 +12,10 @@ namespace caucus {
 class snapshot_schedule {
 public:
   struct limits {
-    uint64_t log_bytes = 0;  ///< At least that much log, and four times the last snapshot.
+    uint64_t log_bytes = 0;  ///< At least that much log, and a multiple of the last snapshot.
     uint64_t entries = 0;    ///< Or that many entries; 0: however many.
     int64_t interval_ns = 0; ///< Not sooner after the last one.
+    uint32_t snapshot_percent = 400; ///< That multiple.
   };
 
   /// What a start finds. Without it a node that is restarted often would never make one.
@@ -37,7 +38,8 @@ public:
 
   /// One is due, or will be with time alone.
   [[nodiscard]] bool is_wanted() const noexcept {
-    const auto bytes = std::max(limits_.log_bytes, 4 * snapshot_bytes_);
+    const auto bytes =
+      std::max(limits_.log_bytes, snapshot_bytes_ * limits_.snapshot_percent / 100);
     return is_on_ && (bytes_ >= bytes || (limits_.entries != 0 && entries_ >= limits_.entries));
   }
   [[nodiscard]] bool is_due(int64_t now_ns) const noexcept {

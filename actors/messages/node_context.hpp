@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/messages/actor_board.hpp"
 #include "actors/messages/admission.hpp"
 #include "actors/messages/catalog_facts.hpp"
 #include "actors/messages/clock_check.hpp"
@@ -70,6 +71,7 @@ struct node_context {
   unready_groups unready;
   group_board board;
   group_board own_board; ///< The directory's replica, which isn't shown among the groups.
+  std::shared_ptr<actor_board> actors = std::make_shared<actor_board>(); ///< Shared with machines.
   member_news news;
   shared_configurations configurations;
   /// Takes the messages for `calls_group`, on the transport's thread. Null: they are dropped.

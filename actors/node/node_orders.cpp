@@ -1,4 +1,5 @@
 #include "actors/cluster/service.hpp"
+#include "actors/named/kind_client.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "caucus/node.hpp"
 
@@ -23,8 +24,14 @@ result<uint64_t> await_order(node_runtime& node, Order... what) {
   const auto is_there = [&] {
     return answer.wait_for(std::chrono::seconds{0}) == std::future_status::ready;
   };
-  while (environment.is_cooperative && !is_there())
+  // In virtual time no other thread can bring an answer that is overdue.
+  const auto minutes_max = 2 + node.context().options.proposal_timeout_ms / 60'000;
+  for (uint64_t minutes = 0; environment.is_cooperative && !is_there(); ++minutes) {
+    if (minutes == minutes_max)
+      return error{errc::timeout, "the node hasn't answered within " + std::to_string(minutes)
+                                    + " minutes of virtual time"};
     environment.wait_until(is_there, std::chrono::minutes{1});
+  }
   return answer.get();
 }
 
@@ -35,6 +42,19 @@ result<void> without_value(const result<uint64_t>& x) { return x ? result<void>{
 result<void> node::offer_kind(const std::string& kind, const handler_table& table) {
   const auto service = runtime_->cluster_service();
   return service ? (*service)->offer(kind, table) : service.reason();
+}
+
+result<void> node::offer_named(const std::string& kind, handler_table table,
+                               const kind_options& how) {
+  const auto service = runtime_->cluster_service();
+  return service ? (*service)->offer_actors(kind, table, how) : service.reason();
+}
+
+std::shared_ptr<kind_client> node::reach_kind(const std::string& kind,
+                                              std::span<const handler_row> messages) {
+  const auto service = runtime_->cluster_service();
+  return service ? (*service)->reach_kind(kind, messages)
+                 : kind_client::refusing(runtime_->system(), messages, service.reason());
 }
 
 result<caf::strong_actor_ptr> node::reach(const std::string& name, const group_options* how,

@@ -1,5 +1,6 @@
 // A third part of node_runtime: replicated actors in front of their groups.
 
+#include "actors/named/shard_machine.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/replicated/replicated_machine.hpp"
 
@@ -77,11 +78,12 @@ machine_factory node_runtime::replicated_factory(const std::string& name,
                                                  const handler_table& table,
                                                  const node_options& options) {
   const auto line = line_to_runner(name);
-  return make_machine(
+  return (table.is_sharded ? make_shard_machine : make_machine)(
     table,
     {.on_effects = [line](const auto& cancelled) { line->tell(effects_changed{cancelled}); },
      .on_digest = [line](const auto& found) { line->tell(found); },
-     .compare_entries = compare_entries(options, table.state)},
+     .compare_entries = compare_entries(options, table.state),
+     .services = machine_services_},
     name);
 }
 

@@ -10,6 +10,7 @@
 #include "actors/node/group_founding.hpp"
 #include "actors/node/node_supervisor.hpp"
 #include "actors/node/required_state.hpp"
+#include "actors/replicated/machine_services.hpp"
 #include "actors/storage/gc.hpp"
 #include "actors/storage/log_fetcher.hpp"
 #include "actors/storage/snapshotter.hpp"
@@ -114,6 +115,11 @@ result<void> node_runtime::open_peer_port() {
 }
 
 void node_runtime::spawn_cluster() {
+  const auto services = std::make_shared<machine_services>(machine_services{
+    std::make_shared<scratch_space>(directory_, context_->options.actor_memory_bytes),
+    context_->actors,
+    {}});
+  machine_services_ = services;
   if (context_->gate->speaks() < feature_level::directory)
     return;
   const auto watch = [this](const caf::actor& who) {
@@ -128,6 +134,7 @@ void node_runtime::spawn_cluster() {
   }
   cluster_ = std::make_shared<cluster::service>(
     cluster::service::setup{system_, *context_, *this, own, consensus_home(0), watch, plan_});
+  services->on_messages = cluster_->line_to_relay();
 }
 
 void node_runtime::start_workers() {

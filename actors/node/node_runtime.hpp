@@ -72,6 +72,7 @@ public:
   void give_nothing_away() { context_->led.forgo(); }
   [[nodiscard]] node_health health() const;
   [[nodiscard]] const node_context& context() const noexcept { return *context_; }
+  [[nodiscard]] caf::actor_system& system() const noexcept { return system_; }
   /// Those that the program has on the node's port.
   [[nodiscard]] unready_groups& unready() noexcept { return context_->unready; }
   [[nodiscard]] mounted_pages& mounted() noexcept { return pages_.mounted(); }
@@ -227,6 +228,7 @@ private:
   inbound inbound_;
   actor_census census_;
   std::shared_ptr<cluster::service> cluster_;
+  std::shared_ptr<const machine_services> machine_services_;
   std::map<node_id, peer_link_actor> links_;
 
   mutable std::mutex mutex_; ///< Guards what follows.

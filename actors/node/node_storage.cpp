@@ -7,6 +7,7 @@
 #include "actors/node/node_runtime.hpp"
 #include "actors/node/required_state.hpp"
 #include "actors/storage/backup_reader.hpp"
+#include "actors/tables/scratch_space.hpp"
 
 namespace caucus {
 
@@ -59,7 +60,8 @@ result<void> node_runtime::open_storage(backups& from) {
     return tidied.reason();
   if (const auto names = directory_->list())
     for (const auto& name : *names)
-      if (name.starts_with(upload_prefix) && name.ends_with(".tmp"))
+      if ((name.starts_with(upload_prefix) || name.starts_with(scratch_prefix))
+          && name.ends_with(".tmp"))
         static_cast<void>(directory_->remove(name)); // It only takes room.
   has_founded_ = has_founded_group(recovery_, options.id);
   sort_recovered();

@@ -73,7 +73,12 @@ void node_runtime::serve_steering() {
                     .node = context_,
                     .desk = steering_,
                     .cluster = cluster_service(),
-                    .read_begin = read_begin_body});
+                    .read_begin = read_begin_body,
+                    .is_replicated_actor =
+                      [this](const std::string& name) {
+                        const std::lock_guard guard{mutex_};
+                        return lines_.contains(name); // Made before the group, unlike its handle.
+                      }});
   pages_.steer_by([made](const http::exchange_ptr& x) { return made->serve(x); });
 }
 

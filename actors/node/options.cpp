@@ -95,16 +95,19 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 6},
+   &o::feature_level, 0, 7},
   {"moves-per-second", "replicas that begin to move away from draining nodes each second",
    &o::moves_per_second, 1, 10000},
   {"join-groups", "with --join-at: the node adds itself to the groups that its program opens",
    &o::join_groups, 0, 1},
   {"remove-dead-after-ms", "a node that is silent for so long is removed; 0: never",
    &o::remove_dead_after_ms, 0, uint64_t{366} * 24 * 3600 * 1000},
+  {"actor-memory-bytes",
+   "memory for the states of named actors and for undelivered messages; the rest is in files",
+   &o::actor_memory_bytes, 4096, uint64_t{1} << 40},
 });
 
-static_assert(feature_level::newest == 6, "so says the table");
+static_assert(feature_level::newest == 7, "so says the table");
 
 /// No numbers, and given as `data` is.
 constexpr auto tls_files = std::to_array<std::pair<std::string_view, std::string o::*>>(

@@ -24,6 +24,11 @@ public:
   void take(effects& asked);
   /// What had this id, if it is there; it is done, or taken back.
   std::optional<effect> remove(uint64_t id);
+  /// Null if it is done, or was taken back.
+  [[nodiscard]] const effect* find(uint64_t id) const {
+    const auto found = left_.find(id);
+    return found == left_.end() ? nullptr : &found->second;
+  }
   /// Which actor a watching effect means, unless it knows one already.
   void note_found(uint64_t id, std::string who);
   /// Those after an id, in their order, up to about so many bytes.

@@ -1,19 +1,26 @@
 #include "actors/replicated/own_commands.hpp"
 
+#include "actors/tables/record.hpp"
+
 namespace caucus {
 
-namespace {
-
-template <class T>
-shared_bytes encode_own(own_command kind, const T& value) {
+std::string named_prefix(std::string_view actor) {
   std::string bytes{own_prefix};
-  bytes.push_back(static_cast<char>(kind));
-  if (archive_writer{bytes}(value))
-    throw std::runtime_error{"one of Caucus's own commands can't be written"};
-  return shared_bytes::copy_of(bytes);
+  bytes.push_back(static_cast<char>(own_command::named));
+  tables::append_length(bytes, actor.size());
+  return bytes.append(actor);
 }
 
-} // namespace
+std::optional<std::pair<std::string_view, std::string_view>> split_named(std::string_view bytes) {
+  if (bytes.size() <= own_prefix.size() || !bytes.starts_with(own_prefix)
+      || bytes[own_prefix.size()] != static_cast<char>(own_command::named))
+    return std::nullopt;
+  bytes.remove_prefix(own_prefix.size() + 1);
+  const auto length = tables::take_length(bytes);
+  if (!length || *length > bytes.size())
+    return std::nullopt;
+  return std::pair{bytes.substr(0, *length), bytes.substr(*length)};
+}
 
 bool is_own(const shared_bytes& command, own_command kind) {
   const auto text = command.view();

@@ -19,6 +19,16 @@ enum class own_command : char {
   effects_after = 3,
   compare = 4,
   found = 5,
+  // From feature level 7 on.
+  named = 6,              ///< The name of an actor, and then a command or a query for it.
+  deliver = 7,            ///< `messaging::delivery`
+  settle = 8,             ///< `messaging::settlement`
+  resolve = 9,            ///< `messaging::resolution`
+  hold = 10,              ///< `messaging::hold`
+  dead_letters = 11,      ///< `messaging::dead_letter_order`
+  outgoing = 12,          ///< A query: `messaging::outgoing_query`
+  list_dead_letters = 13, ///< A query: the first id
+  list_names = 14,        ///< A query, in the form of a request of `name_list_actor`
 };
 
 /// Which actor an effect that watches means.
@@ -30,6 +40,20 @@ template <class F>
 auto inspect(F& f, found_actor& x) {
   return f(x.id, x.who);
 }
+
+template <class T>
+shared_bytes encode_own(own_command kind, const T& value) {
+  std::string bytes{own_prefix};
+  bytes.push_back(static_cast<char>(kind));
+  if (archive_writer{bytes}(value))
+    throw std::runtime_error{"one of Caucus's own commands can't be written"};
+  return shared_bytes::copy_of(bytes);
+}
+
+/// What stands before a request for this actor of a shard.
+std::string named_prefix(std::string_view actor);
+/// The actor's name and the request for it; nothing if the bytes don't begin with such a prefix.
+std::optional<std::pair<std::string_view, std::string_view>> split_named(std::string_view bytes);
 
 [[nodiscard]] bool is_own(const shared_bytes& command, own_command kind);
 

@@ -41,6 +41,8 @@ caf::strong_actor_ptr make_reading_handle(const caf::strong_actor_ptr& of, readi
   auto* actor = of ? of->get() : nullptr;
   if (const auto* other = dynamic_cast<reading_handle*>(actor))
     return make_reading_handle(other->original(), terms);
+  if (const auto* source = dynamic_cast<reading_source*>(actor))
+    return source->reading(terms);
   if (dynamic_cast<typed_handle*>(actor) == nullptr)
     throw std::invalid_argument{
       "caucus::reading needs a handle that spawn_replicated or connect returned in this process"};

@@ -4,6 +4,15 @@
 
 namespace caucus {
 
+/// A handle that makes its own variants for `caucus::reading`.
+class reading_source {
+public:
+  [[nodiscard]] virtual caf::strong_actor_ptr reading(reading_terms terms) const = 0;
+
+protected:
+  ~reading_source() = default;
+};
+
 /// Another way to a replicated actor's handle, which says how its queries are to be answered.
 /// Thread-safe, without a mailbox.
 class reading_handle final : public mailboxless_actor {

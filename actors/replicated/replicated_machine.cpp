@@ -1,30 +1,16 @@
 #include "actors/replicated/replicated_machine.hpp"
 
-#include "actors/workers/thrown.hpp"
+#include "actors/replicated/hashing_sink.hpp"
+#include "actors/replicated/state_bytes.hpp"
 #include "caucus/detail/handler_values.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cstring>
-#include <new>
 
 namespace caucus {
 
 namespace {
-
-/// FNV-1a over what is written, so that a digest takes no memory of the state's size.
-class hashing_sink final : public archive_sink {
-public:
-  caf::error take(std::string_view bytes) override {
-    for (const char c : bytes)
-      hash_ = (hash_ ^ static_cast<unsigned char>(c)) * 1099511628211u;
-    return {};
-  }
-  [[nodiscard]] uint64_t hash() const noexcept { return rng::mix(hash_); }
-
-private:
-  uint64_t hash_ = 14695981039346656037u;
-};
 
 /// Hands on to a snapshot; keeps what it said of a failure.
 class passing_sink final : public archive_sink {
@@ -79,6 +65,8 @@ result<void> write_all(const state_operations& of, const void* state, archive_si
 /// What stands before the state: what the last command's handler knew, and how many bytes of
 /// effects follow.
 using snapshot_head = std::array<uint64_t, 4>;
+/// Set in the last of these if the group's messages stand between the effects and the state.
+constexpr uint64_t has_messages_flag = uint64_t{1} << 63;
 
 std::string bytes_of(const outbox& x) {
   std::string bytes;
@@ -91,11 +79,12 @@ std::string bytes_of(const outbox& x) {
 class state_view final : public snapshot_view {
 public:
   state_view(const state_operations& of, const void* state, const apply_context& last,
-             const outbox& left)
+             const outbox& left, const messaging::message_state* messages)
     : of_{of},
       effects_{bytes_of(left)},
       head_{last.index.value(), last.term.value(), static_cast<uint64_t>(last.wall_ns),
-            effects_.size()} {
+            effects_.size() | (messages != nullptr ? has_messages_flag : 0)},
+      messages_{messages != nullptr ? messages->take_view() : nullptr} {
     if (of.copy != nullptr)
       copy_ = of.copy(state);
     else if (auto failed = of.save(state, bytes_, nullptr))
@@ -107,6 +96,8 @@ public:
       return done;
     if (auto done = into.write(std::as_bytes(std::span{effects_})); !done)
       return done;
+    if (auto done = messages_ ? messages_->write(into) : result<void>{}; !done)
+      return done;
     if (!copy_)
       return into.write(std::as_bytes(std::span{bytes_}));
     passing_sink passing{into};
@@ -117,39 +108,19 @@ private:
   state_operations of_;
   std::string effects_;
   snapshot_head head_;
+  std::unique_ptr<snapshot_view> messages_;
   state_operations::pointer copy_;
   std::string bytes_;
 };
 
-/// In piece by piece: the length may be a lie.
 result<outbox> read_outbox(snapshot_source& from, uint64_t size) {
-  constexpr uint64_t piece = uint64_t{1} << 20;
-  std::string bytes;
-  while (bytes.size() < size) {
-    const auto before = bytes.size();
-    bytes.resize(before + std::min(piece, size - before));
-    if (auto done = read_exactly(from, std::as_writable_bytes(std::span{bytes}).subspan(before));
-        !done)
-      return done.reason();
-  }
-  outbox left;
-  archive_reader reader{bytes};
-  if (auto failed = reader(left); failed || !reader.at_end())
+  const auto bytes = messaging::read_bytes(from, size);
+  if (!bytes)
+    return bytes.reason();
+  auto left = messaging::try_decode<outbox>(*bytes);
+  if (!left)
     return error{errc::malformed, "its effects don't decode"};
-  return left;
-}
-
-struct request {
-  const handler_row* row = nullptr;
-  std::string_view arguments;
-};
-
-request read_request(const handler_table& table, const shared_bytes& bytes) {
-  uint32_t id = 0;
-  if (bytes.size() < sizeof id)
-    return {};
-  std::memcpy(&id, bytes.data(), sizeof id);
-  return {table.find(id), bytes.view().substr(sizeof id)};
+  return *std::move(left);
 }
 
 shared_bytes request_bytes(const handler_row& row, std::string_view arguments) {
@@ -159,9 +130,10 @@ shared_bytes request_bytes(const handler_row& row, std::string_view arguments) {
 
 } // namespace
 
-shared_bytes encode_request(const handler_row& row, const spelling::content& asked) {
+shared_bytes encode_request(const handler_row& row, const spelling::content& asked,
+                            std::string_view prefix) {
   thread_local std::string bytes; // Keeps its memory from request to request.
-  bytes.assign(reinterpret_cast<const char*>(&row.id), sizeof row.id);
+  bytes.assign(prefix).append(reinterpret_cast<const char*>(&row.id), sizeof row.id);
   if (auto failed = row.write_arguments(asked, bytes))
     throw std::invalid_argument{to_string(failed)};
   return shared_bytes::copy_of(bytes);
@@ -173,138 +145,61 @@ bool has_clear_names(const handler_table& table) {
   });
 }
 
-apply_result replicated_machine::apply(const apply_context& context, const shared_bytes& command) {
-  const auto before = std::exchange(last_, context).index;
-  due_.reset();
-  auto reply = apply_one(command);
-  if (!is_own(command, own_command::compare)) // Else comparing would go on by itself.
-    compare_if_due(before);
-  return reply;
-}
-
-apply_result replicated_machine::apply_one(const shared_bytes& command) {
-  if (command.view().starts_with(own_prefix))
-    return apply_own(command.view().substr(own_prefix.size()));
+apply_result replicated_machine::apply_request(const shared_bytes& command) {
   if (effects_.is_full()) // On every replica alike.
     return error{errc::machine_busy,
                  "too many messages are waiting for actors that don't accept them, the first for "
                    + effects_.first_receiver()};
-  const auto [row, arguments] = read_request(table_, command);
-  return execute(row, arguments);
+  const auto call = read_request(command.view());
+  require_command(call.row);
+  const auto reply = execute(call);
+  return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
 }
 
-apply_result replicated_machine::execute(const handler_row* row, std::string_view arguments) {
-  // Another program's replicas may know it: who doesn't must not go on with a state of its own.
-  if (row == nullptr || !row->is_command)
-    throw unreadable_command{"this program has no handler for a command in the log"
-                             + (row ? ": " + row->name + " is a query here" : std::string{})};
-  effects asked{last_, effects_.next_id()};
-  auto result = run(*row, arguments, asked);
-  const bool has_changed = !asked.asked().empty() || !asked.cancelled().empty();
-  effects_.take(asked);
-  if (has_changed && tells_.on_effects)
-    tells_.on_effects(asked.cancelled());
-  return shared_bytes::copy_of(result);
+state_operations::pointer replicated_machine::copy_state() const {
+  if (table_.state.copy != nullptr)
+    return table_.state.copy(state_.get());
+  std::string bytes;
+  auto copy = table_.state.make(group_);
+  if (auto failed = table_.state.save(state_.get(), bytes, nullptr))
+    throw std::runtime_error{to_string(failed)};
+  load_state(table_.state, copy.get(), bytes);
+  return copy;
 }
 
-std::string replicated_machine::run(const handler_row& row, std::string_view arguments,
-                                    effects& asked) {
+result<std::string> replicated_machine::execute(const invocation& x) {
+  // Only the handler knows whom it sends to, so the command may have to be taken back.
+  const bool may_be_refused =
+    x.is_from_outside && messages_ && messages_->outgoing().has_full_queue();
+  auto before = may_be_refused || table_.thrown == on_throw::reject ? copy_state() : nullptr;
+  effects asked{{last_, group_, x.position}, effects_.next_id()};
   std::string result;
-  const auto run_handler = [&] {
-    row.run(state_.get(), asked, arguments, result);
-    for (const auto& x : asked.asked())
-      if (x.kind != effect::kind::send && table_.find_command(x.message) == nullptr)
-        throw std::logic_error{"it asks to be sent " + x.message
-                               + ", which isn't a command of its interface"};
-  };
-  if (table_.thrown == on_throw::quarantine) {
-    run_handler();
+  try {
+    x.row->run(state_.get(), asked, x.arguments, result);
+    check_own_messages(asked);
+    if (asked.is_erased())
+      throw std::logic_error{"only a named actor can erase itself"};
+  } catch (...) {
+    if (table_.thrown == on_throw::quarantine)
+      throw;
+    result = result_of_thrown(*x.row);
+    state_ = std::move(before);
     return result;
   }
-  auto before = table_.state.copy(state_.get());
-  try {
-    run_handler();
-  } catch (const unreadable_command&) {
-    throw;
-  } catch (const std::bad_alloc&) { // This replica's trouble, not the command's.
-    throw;
-  } catch (...) {
-    state_ = std::move(before);
-    asked = effects{last_, effects_.next_id()};
-    result.clear();
-    handlers::write_error(
-      caf::make_error(caf::sec::runtime_error, row.name + " threw: " + describe_thrown()), result);
-  }
+  if (may_be_refused)
+    if (auto admitted = admit_messages(asked); !admitted) {
+      state_ = std::move(before);
+      return admitted.reason();
+    }
+  take_effects(asked, {}, group_);
   return result;
 }
 
-apply_result replicated_machine::apply_own(std::string_view command) {
-  if (command.empty())
-    return shared_bytes{};
-  switch (static_cast<own_command>(command.front())) {
-    case own_command::arrived:
-      for (const auto id : read_own<std::vector<uint64_t>>(command))
-        effects_.remove(id);
-      return shared_bytes{};
-    case own_command::due:
-      due_ = effects_.remove(read_own<uint64_t>(command));
-      if (due_)
-        return execute(table_.find_command(due_->message), due_->arguments);
-      return shared_bytes{};
-    case own_command::found: {
-      auto found = read_own<found_actor>(command);
-      effects_.note_found(found.id, std::move(found.who));
-      return shared_bytes{};
-    }
-    case own_command::compare: {
-      const auto vote = read_own<digest_vote>(command);
-      if (vote.format == format_ && votes_.is_outvoted_by(vote))
-        throw std::runtime_error{"after entry " + std::to_string(vote.index)
-                                 + " its state differed from that of most replicas: a handler uses "
-                                   "something that differs between them"};
-      return shared_bytes{};
-    }
-    default: throw unreadable_command{"this program is older than a command in the log"};
-  }
-}
-
-void replicated_machine::compare_if_due(index_t before) {
-  const auto every = tells_.compare_entries;
-  const auto now = last_.index.value();
-  if (every == 0 || now / every == before.value() / every)
-    return;
-  if (last_.is_replay) // Perhaps by another program than the one that voted.
-    return;
-  const auto found = digest();
-  votes_.note_own(now, found);
-  if (tells_.on_digest)
-    tells_.on_digest({.index = now, .digest = found, .format = format_});
-}
-
-apply_result replicated_machine::answer_own(std::string_view question) const {
-  constexpr size_t answer_bytes = size_t{1} << 20;
-  std::string told;
-  if (question.empty()) {
-    if (auto failed = table_.state.save(state_.get(), told, nullptr))
-      return error{errc::machine_failed, to_string(failed)};
-  } else if (question.front() != static_cast<char>(own_command::effects_after)
-             || archive_writer{told}(effects_.after(read_own<uint64_t>(question), answer_bytes))) {
-    return error{errc::rejected_by_machine,
-                 "this program doesn't know the query; start its newest version on this node"};
-  }
-  return shared_bytes::copy_of(told);
-}
-
-void replicated_machine::skip(const shared_bytes& command) {
-  // Else the next leader would have it executed once more.
-  if (is_own(command, own_command::due))
-    effects_.remove(read_own<uint64_t>(command.view().substr(own_prefix.size())));
-}
-
-uint64_t replicated_machine::format_of(const state_operations& of) {
-  std::string outline;
-  hashing_sink hash;
-  return of.outline(outline) || hash.take(outline) ? 0 : hash.hash();
+std::string replicated_machine::evaluate(const invocation& x) const {
+  effects about{{last_, group_, x.position}, effects_.next_id()};
+  std::string result;
+  x.row->run(state_.get(), about, x.arguments, result);
+  return result;
 }
 
 std::optional<shared_bytes> replicated_machine::heard_as(const shared_bytes& command) const {
@@ -315,18 +210,19 @@ std::optional<shared_bytes> replicated_machine::heard_as(const shared_bytes& com
   return request_bytes(*table_.find_command(due_->message), due_->arguments);
 }
 
-apply_result replicated_machine::query(const shared_bytes& question) const {
-  if (question.view().starts_with(own_prefix))
-    return answer_own(question.view().substr(own_prefix.size()));
-  const auto [row, arguments] = read_request(table_, question);
-  if (row == nullptr || row->is_command)
+apply_result replicated_machine::answer_request(const shared_bytes& question) const {
+  if (question.view() == own_prefix) {
+    std::string state;
+    if (auto failed = table_.state.save(state_.get(), state, nullptr))
+      return error{errc::machine_failed, to_string(failed)};
+    return shared_bytes::copy_of(state);
+  }
+  const auto call = read_request(question.view());
+  if (call.row == nullptr || call.row->is_command)
     return error{
       errc::rejected_by_machine,
       "this program has no handler for the query; start its newest version on this node"};
-  effects about{last_, effects_.next_id()};
-  std::string result;
-  row->run(state_.get(), about, arguments, result);
-  return shared_bytes::copy_of(result);
+  return shared_bytes::copy_of(evaluate(call));
 }
 
 uint64_t replicated_machine::digest() const {
@@ -335,7 +231,7 @@ uint64_t replicated_machine::digest() const {
     throw std::runtime_error{"the effects have no digest"};
   if (auto done = write_all(table_.state, state_.get(), hash); !done)
     throw std::runtime_error{done.reason().what};
-  return hash.hash();
+  return hash.hash() + (messages_ ? messages_->digest() : 0);
 }
 
 std::string replicated_machine::describe() const {
@@ -349,16 +245,20 @@ std::optional<index_t> replicated_machine::applied_index() const {
 }
 
 std::unique_ptr<snapshot_view> replicated_machine::take_view() const {
-  return std::make_unique<state_view>(table_.state, state_.get(), last_, effects_);
+  return std::make_unique<state_view>(table_.state, state_.get(), last_, effects_, messages_.get());
 }
 
 result<void> replicated_machine::restore(snapshot_source& from) {
   snapshot_head head{};
   if (auto done = read_exactly(from, std::as_writable_bytes(std::span{head})); !done)
     return done;
-  auto left = read_outbox(from, head[3]);
+  auto left = read_outbox(from, head[3] & ~has_messages_flag);
   if (!left)
     return left.reason();
+  messages_.reset();
+  if ((head[3] & has_messages_flag) != 0)
+    if (auto done = messages().restore(from); !done)
+      return done;
   passing_source passing{from};
   // What keeps itself can't be there twice, and replaces what it has.
   auto fresh = table_.state.applied_index ? state_ : table_.state.make({});
@@ -370,6 +270,7 @@ result<void> replicated_machine::restore(snapshot_source& from) {
   last_ = {index_t{head[0]}, term_t{head[1]}, static_cast<int64_t>(head[2])};
   if (tells_.on_effects)
     tells_.on_effects({});
+  publish();
   return {};
 }
 

@@ -1,12 +1,12 @@
 #include "actors/replicated/typed_handle.hpp"
 
+#include "actors/replicated/command_check.hpp"
 #include "actors/replicated/handler_kinds.hpp"
 #include "actors/replicated/replicated_machine.hpp"
 #include "actors/workers/thrown.hpp"
 #include "caucus/outcome_error.hpp"
 
 #include <algorithm>
-#include <cstring>
 
 namespace caucus {
 
@@ -71,24 +71,9 @@ void typed_handle::handle(caf::mailbox_element_ptr element, spelling::run_queue*
 void typed_handle::ask(caf::mailbox_element_ptr element, spelling::run_queue* host,
                        reading_terms terms) {
   if (const auto* row = table_.find(element->content()))
-    pass_on(*element, *row, terms);
+    pass_on(*element, *row, terms, {}, ctrl());
   else
     answer_distant(element, host);
-}
-
-bool typed_handle::can_read(const command& x) const {
-  uint32_t id = 0;
-  if (x.payload.size() < sizeof id)
-    return false;
-  std::memcpy(&id, x.payload.data(), sizeof id);
-  const auto* row = table_.find(id);
-  if (!row)
-    return x.payload == encode_nothing();
-  try { // The application's `inspect`, on CAF's I/O thread.
-    return row->is_command && row->can_read(x.payload.view().substr(sizeof id));
-  } catch (...) {
-    return false;
-  }
 }
 
 bool typed_handle::refuse_unreadable(caf::mailbox_element& asked) {
@@ -97,7 +82,7 @@ bool typed_handle::refuse_unreadable(caf::mailbox_element& asked) {
     return true;
   };
   const auto judge = [this](const command& x) {
-    return can_read(x)
+    return can_read(table_, x.payload)
              ? refusal(errc::proposal_dropped, "sent together with a command that can't be read")
              : refusal(errc::invalid_proposal,
                        "this node's program can't read the command: it has another "
@@ -106,12 +91,13 @@ bool typed_handle::refuse_unreadable(caf::mailbox_element& asked) {
   const auto& content = asked.content();
   if (content.match_elements<command>()) {
     const auto& one = content.get_as<command>(0);
-    return !can_read(one) && refuse(judge(one));
+    return !can_read(table_, one.payload) && refuse(judge(one));
   }
   if (!content.match_elements<command_batch>())
     return false;
   const auto& all = content.get_as<command_batch>(0).commands;
-  if (std::all_of(all.begin(), all.end(), [this](const command& x) { return can_read(x); }))
+  if (std::all_of(all.begin(), all.end(),
+                  [this](const command& x) { return can_read(table_, x.payload); }))
     return false;
   std::vector<outcome> told;
   std::transform(all.begin(), all.end(), std::back_inserter(told), judge);
@@ -160,9 +146,9 @@ void typed_handle::answer_without_group(caf::mailbox_element& asked) {
                                                 : caf::sec::request_receiver_down));
 }
 
-void typed_handle::pass_on(caf::mailbox_element& asked, const handler_row& row,
-                           reading_terms terms) {
-  auto reply = reply_address::of(asked, caf::strong_actor_ptr{ctrl()}, &row);
+void typed_handle::pass_on(caf::mailbox_element& asked, const handler_row& row, reading_terms terms,
+                           std::string_view prefix, caf::strong_actor_ptr answering) {
+  auto reply = reply_address::of(asked, std::move(answering), &row);
   const auto sender = asked.sender ? asked.sender->id() : 0;
   auto to = client();
   if (!to) {
@@ -175,7 +161,7 @@ void typed_handle::pass_on(caf::mailbox_element& asked, const handler_row& row,
   }
   shared_bytes bytes;
   try { // The application's `inspect`, on its sender's thread.
-    bytes = encode_request(row, asked.content());
+    bytes = encode_request(row, asked.content(), prefix);
   } catch (...) {
     reply.deliver(
       refusal(errc::rejected_by_machine,

@@ -31,6 +31,10 @@ public:
 
   /// A message, of which queries are answered by these terms.
   void ask(caf::mailbox_element_ptr element, spelling::run_queue* host, reading_terms terms);
+  /// The same for a message whose row is known. `prefix` goes before its bytes, and the answer
+  /// appears to come from `answering`.
+  void pass_on(caf::mailbox_element& asked, const handler_row& row, reading_terms terms,
+               std::string_view prefix, caf::strong_actor_ptr answering);
   /// Its group can't go on here: it ends, for whoever monitors it, and says why to who asks.
   void fail(error why);
   /// The same for one without a node of its own, whose replicas have all stopped: who asks is still
@@ -44,7 +48,6 @@ protected:
 
 private:
   void handle(caf::mailbox_element_ptr element, spelling::run_queue* host) override;
-  void pass_on(caf::mailbox_element& asked, const handler_row& row, reading_terms terms);
   void finish_client();
   /// Answers for a group that could not be opened.
   void answer_without_group(caf::mailbox_element& asked);
@@ -54,10 +57,8 @@ private:
   [[nodiscard]] client_actor client() const;
   [[nodiscard]] bool has_failed() const;
   [[nodiscard]] std::string why_not() const;
-  /// Whether a command from a program without a node is one that this program can read: a replica
-  /// that can't stops.
-  [[nodiscard]] bool can_read(const command& x) const;
-  /// Answers those commands, and all that came with them; false if there are none.
+  /// Answers commands from elsewhere that this program can't read, and all that came with them;
+  /// false if there are none.
   bool refuse_unreadable(caf::mailbox_element& asked);
   void answer_distant(caf::mailbox_element_ptr& asked, spelling::run_queue* host);
 

@@ -49,6 +49,7 @@ constexpr number_option number_options[] = {
   {"rounds", &bench_options::rounds, 1, 10'000},
   {"bytes", &bench_options::bytes, 1 << 20, uint64_t{1} << 40},
   {"groups", &bench_options::groups, 1, 100'000},
+  {"actors", &bench_options::actors, 1000, 1'000'000'000},
   {"rate", &bench_options::rate, 1, 1'000'000},
   {"id", &bench_options::id, 1, 9},
 };
@@ -64,6 +65,8 @@ constexpr std::pair<std::string_view, bench_mode> sub_commands[] = {
   {"remote", bench_mode::remote},
   {"groups", bench_mode::groups},
   {"large", bench_mode::large},
+  {"actors", bench_mode::actors},
+  {"actor-scale", bench_mode::actor_scale},
   {"node", bench_mode::node},
 };
 
@@ -148,6 +151,12 @@ void take_defaults_of_mode(bench_options& x) {
     x.clients = {64};
     x.payload_bytes = 64 << 10;
   }
+  if (x.mode == bench_mode::actors || x.mode == bench_mode::actor_scale) {
+    x.rounds = 5;
+    x.seconds = 60;
+    x.clients = {1000};
+    x.actors = 10'000'000;
+  }
   if (x.mode == bench_mode::recovery)
     x.rounds = 7;
   if (x.mode == bench_mode::restart) {
@@ -225,6 +234,10 @@ usage: caucus-bench          --data DIR [--clients 1,64,256,1000] [--payload 256
                              [--seconds 30] [--rounds 5] [--nodes 3] [--json] [--keep]
        caucus-bench large    --data DIR [--clients 64] [--payload 65536] [--seconds 14]
                              [--rounds 7] [--nodes 3] [--json] [--keep]
+       caucus-bench actors   --data DIR [--actors 10000000] [--clients 1000] [--seconds 60]
+                             [--rounds 5] [--nodes 3] [--json] [--keep]
+       caucus-bench actor-scale --data DIR [--actors 10000000] [--clients 1000] [--seconds 60]
+                             [--json] [--keep]
 
 Without a command it measures throughput and latency. It starts a new cluster for each number of
 clients. Each client is an actor in the leader's process and has one command outstanding. It gets
@@ -254,8 +267,13 @@ restarted nodes have all acknowledged commands.
               Also tells the memory of an idle replica, before and after that load.
   large       runs all nodes in one process. Compares large commands of random bytes with one plain
               writer for each node, and with commands of JSON. Only here commands are compressed.
+  actors      runs all nodes in one process. Compares commands to one replicated actor with commands
+              to random named actors among a hundredth of --actors and among all, and with
+              transfers. With one client it compares a named actor with a placed group.
+  actor-scale fills the nodes with a tenth of --actors, then with all. Measures the time per command
+              and per snapshot byte, the nodes' memory, and a restart after SIGKILL under load.
 
-replicated, remote, groups and large compare several ways to ask. These take turns and share
+replicated, remote, groups, large and actors compare several ways to ask. These take turns and share
 --seconds, and use the first number of --clients. A ratio comes with its 95 % interval, which needs
 several rounds. Its verdict says "probably" if the target lies within that interval.
 
@@ -271,6 +289,7 @@ several rounds. Its verdict says "probably" if the target lies within that inter
                  to copy
   --rate N       commands a second, of all clients that send at a fixed rate
   --groups N     number of groups on each node; at least 20 for groups
+  --actors N     number of named actors, each with 100 bytes of state
   --tls-cert FILE, --tls-key FILE, --tls-ca FILE
                  the nodes encrypt their connections; the certificate must name 127.0.0.1
   --json         print one JSON object a line

@@ -20,6 +20,8 @@ enum class bench_mode : uint8_t {
   remote,
   groups,
   large,
+  actors,
+  actor_scale,
   node,
   help,
 };
@@ -33,6 +35,7 @@ struct bench_options {
   uint64_t rounds = 20;
   uint64_t bytes = uint64_t{1} << 30; ///< Of the log that is recovered or freed, of the snapshot.
   uint64_t groups = 0; ///< Of each node; for the hidden `node` command 0: the one, "bench".
+  uint64_t actors = 0; ///< Named actors; for the hidden `node` command not 0: it runs some.
   uint64_t rate = 200; ///< Commands a second, of clients that ask at a pace.
   std::string state = "shared"; ///< What a snapshot is made of: `shared`, `map` or `sized`.
   std::string data;             ///< The runs make their own directories in it.

@@ -64,6 +64,8 @@ result<void> cluster::start() {
       words.emplace_back("--groups");
       words.push_back(std::to_string(options_->groups));
     }
+    if (options_->actors > 0)
+      words.insert(words.end(), {"--actors", std::to_string(options_->actors)});
     if (options_->has_named_groups)
       words.emplace_back("--named-groups");
     if (!options_->tls_cert.empty())

@@ -26,9 +26,10 @@ result<void> local_cluster::start(const std::string& directory) {
   auto options = make_node_options(from_);
   if (!options)
     return options.reason();
-  // Other modes measure queries by lease. `groups` keeps the default, which lets busy groups omit
-  // heartbeats.
-  options->lease = options->lease || from_.mode != bench_mode::groups;
+  // Other modes measure queries by lease. Those with many groups keep the default, which lets busy
+  // groups omit heartbeats.
+  options->lease =
+    options->lease || (from_.mode != bench_mode::groups && from_.mode != bench_mode::actors);
   options->log_level = log_level::error; // They share the terminal with the results.
   const auto ports = free_ports(from_.nodes);
   if (!ports)

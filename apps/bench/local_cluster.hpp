@@ -25,6 +25,8 @@ public:
   /// Waits for as long as so many idle groups take to fall asleep.
   void wait_for_sleep(uint64_t groups) const;
 
+  [[nodiscard]] std::span<node> nodes() noexcept { return nodes_; }
+
   group_actor bytes;
   std::vector<counter_actor> counters;  ///< The replicated actor "typed" on each node.
   std::vector<std::string> directories; ///< Of each node.

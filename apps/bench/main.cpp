@@ -1,6 +1,8 @@
 // caucus-bench: throughput, latency, cost and failover time of a cluster on this machine, and
 // what its log does beside what the disk can do.
 
+#include "apps/bench/actor_scale.hpp"
+#include "apps/bench/actor_speed.hpp"
 #include "apps/bench/failover.hpp"
 #include "apps/bench/group_speed.hpp"
 #include "apps/bench/interference.hpp"
@@ -38,6 +40,8 @@ int main(int argc, char** argv) {
     case bench_mode::remote: passed = measure_remote(*options); break;
     case bench_mode::groups: passed = measure_groups(*options); break;
     case bench_mode::large: passed = measure_large(*options); break;
+    case bench_mode::actors: passed = measure_actors(*options); break;
+    case bench_mode::actor_scale: passed = measure_actor_scale(*options); break;
     case bench_mode::throughput: passed = measure_throughput(*options); break;
   }
   if (!passed) {

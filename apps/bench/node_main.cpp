@@ -1,5 +1,6 @@
 #include "apps/bench/node_main.hpp"
 
+#include "apps/bench/actor_node.hpp"
 #include "apps/bench/bench_machine.hpp"
 #include "apps/bench/load_client.hpp"
 #include "apps/bench/many_groups.hpp"
@@ -148,8 +149,10 @@ void obey(caf::actor_system& system, many_groups& groups) {
 
 /// Opens what the node serves and obeys the driver.
 result<void> serve(caf::actor_system& system, node& started, many_groups* many,
-                   bool has_named_groups) {
-  if (has_named_groups) {
+                   const bench_options& options) {
+  if (options.actors != 0)
+    return serve_actors(system, started);
+  if (options.has_named_groups) {
     named_groups groups{system, started};
     say("ready");
     for (std::string line; std::getline(std::cin, line);)
@@ -195,8 +198,7 @@ int node_main(const bench_options& options) {
     say("failed " + started.reason().what);
     return 1;
   }
-  if (auto served = serve(system, *started, many ? &*many : nullptr, options.has_named_groups);
-      !served) {
+  if (auto served = serve(system, *started, many ? &*many : nullptr, options); !served) {
     say("failed " + served.reason().what);
     return 1;
   }

@@ -7,6 +7,7 @@
 #include "caucus/detail/handler_thunks.hpp"
 #include "caucus/detail/sent_rows.hpp"
 #include "caucus/detail/spelling/common_messages.hpp"
+#include "caucus/named_actors.hpp"
 #include "caucus/outcome_error.hpp"
 #include "caucus/reading.hpp"
 
@@ -35,6 +36,10 @@ caf::strong_actor_ptr open_connection(caf::actor_system& system, connection to);
 caf::strong_actor_ptr open_connection(caf::actor_system& system, const std::string& name,
                                       connection to);
 
+/// To the named actors of this kind.
+std::shared_ptr<kind_client> open_kind(caf::actor_system& system, const std::string& kind,
+                                       connection to);
+
 /// An ordinary handle of the replicated actor `name`, at once. Each address is the HOST:PORT (or
 /// several, with commas between them) of a node, as the members know each other: nothing else has
 /// to be opened or published there. It talks to one of them, the first that answers, and goes on
@@ -55,6 +60,22 @@ template <class Interface>
                      patience,
                      handlers::rows_of_sent(static_cast<signatures*>(nullptr)),
                      {}}));
+}
+
+/// The same for the named actors of a kind: `connect_actors<T>(system, "account", nodes)["alice"]`
+/// is a handle. Keep the result, because it has a connection for each shard that it has used.
+template <class Interface>
+[[nodiscard]] named_actors<Interface>
+connect_actors(caf::actor_system& system, const std::string& kind,
+               std::vector<std::string> addresses,
+               std::chrono::milliseconds patience = std::chrono::seconds{10}) {
+  using signatures = signatures_of<Interface, handlers::list>;
+  return named_actors<Interface>{
+    open_kind(system, kind,
+              {std::move(addresses),
+               patience,
+               handlers::rows_of_sent(static_cast<signatures*>(nullptr)),
+               {}})};
 }
 
 /// The same for an actor that programs have published themselves, by

@@ -4,6 +4,7 @@
 #include "caucus/state_machine.hpp"
 
 #include <chrono>
+#include <string_view>
 
 namespace caucus {
 
@@ -13,8 +14,17 @@ namespace caucus {
 class context {
 public:
   explicit context(const apply_context& of) : of_{of}, random_{seed_of(of)} {}
+  /// `position`: of the message in its entry, if that has several.
+  context(const apply_context& of, std::string_view name, uint64_t position)
+    : of_{of},
+      name_{name},
+      random_{position == 0 ? seed_of(of) : rng::mix(seed_of(of) + position)} {}
 
-  /// The command's place in the log: grows with each command, never repeats.
+  /// The name of the named actor, or of the group. Valid until the handler returns.
+  [[nodiscard]] std::string_view name() const noexcept { return name_; }
+
+  /// The command's place in the log: grows with each command. Only messages from other replicated
+  /// actors (`effects::tell`) may share one.
   [[nodiscard]] uint64_t index() const noexcept { return of_.index.value(); }
   [[nodiscard]] uint64_t term() const noexcept { return of_.term.value(); }
   /// When the leader took the command, by the log: runs evenly and never backwards, and differs
@@ -42,6 +52,7 @@ private:
   }
 
   apply_context of_;
+  std::string_view name_;
   mutable rng random_;
 };
 

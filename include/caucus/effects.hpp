@@ -1,16 +1,18 @@
 #pragma once
 
-// What a command wants to happen outside: a message to an actor, a command of its own later, or
-// one when an actor is gone. A handler that wants any takes `caucus::effects&` as its second
-// parameter, where others take the context:
+// What a command wants to happen outside: a message to a replicated or an ordinary actor, a command
+// of its own later, or one when an actor is gone. A handler that wants any takes `caucus::effects&`
+// as its second parameter, where others take the context:
 //
 //     .command([](orders& x, caucus::effects& out, pay_atom, std::string shop, int64_t cents) {
 //       x.paid += cents;
 //       out.send(shop, paid_atom_v, out.next_id(), cents);
 //     })
 
+#include "caucus/actor_address.hpp"
 #include "caucus/context.hpp"
 #include "caucus/detail/handler_values.hpp"
+#include "caucus/detail/message_choice.hpp"
 
 #include <vector>
 
@@ -38,7 +40,39 @@ auto inspect(F& f, effect& x) {
   return spelling::each(f, x.id, x.kind, x.to, x.due, x.message, x.arguments, x.who);
 }
 
-/// Asks for effects. They happen once the command is committed, started by the leader alone: at
+/// Says how the answer to `effects::ask` comes back: as a command of the actor that has asked.
+/// Valid until the handler returns.
+template <class Result>
+class pending_answer {
+public:
+  pending_answer(std::vector<handlers::addressed_message>& all, size_t position)
+    : all_{&all}, position_{position} {}
+
+  /// The result comes as the command `xs..., result`. Without this it is dropped.
+  template <class... Ts>
+  pending_answer then(const Ts&... xs) const {
+    if constexpr (std::is_void_v<Result>)
+      (*all_)[position_].on_result = handlers::encode_message(xs...);
+    else
+      (*all_)[position_].on_result = handlers::encode_message<Result>(xs...);
+    return *this;
+  }
+  /// An error comes as the command `xs..., std::string`. Without this the message becomes a dead
+  /// letter.
+  template <class... Ts>
+  pending_answer or_else(const Ts&... xs) const {
+    (*all_)[position_].on_error = handlers::encode_message<std::string>(xs...);
+    return *this;
+  }
+
+private:
+  std::vector<handlers::addressed_message>* all_;
+  size_t position_;
+};
+
+/// Asks for effects. `tell` and `ask` reach other replicated actors exactly once.
+///
+/// The others happen once the command is committed, started by the leader alone: at
 /// least once, also if that one is lost meanwhile, and for each receiver in the order in which they
 /// were asked for. Who must not do a thing twice remembers the ids that it has seen.
 ///
@@ -50,8 +84,36 @@ auto inspect(F& f, effect& x) {
 class effects : public context {
 public:
   effects(const apply_context& of, uint64_t next_id) : context{of}, next_id_{next_id} {}
+  effects(const context& about, uint64_t next_id) : context{about}, next_id_{next_id} {}
 
-  /// The id that the next effect will have: 1, 2, 3 … over the actor's whole life.
+  /// A message to another replicated actor. It is executed exactly once, after all that this actor
+  /// has sent there before, however long that takes. If it fails, it becomes a dead letter.
+  template <class Interface, class... Ts>
+  void tell(actor_address<Interface> to, Ts&&... xs) {
+    ask(std::move(to), std::forward<Ts>(xs)...);
+  }
+  /// The same, with an answer:
+  ///
+  ///     out.ask(bob, deposit_atom_v, cents).then(paid_atom_v, id).or_else(failed_atom_v, id);
+  template <class Interface, class... Ts>
+  auto ask(actor_address<Interface> to, Ts&&... xs) {
+    if constexpr (handlers::understands<Interface, Ts...>) {
+      using chosen = handlers::chosen_message<Interface, Ts...>;
+      const auto encode = [](const auto&... args) { return handlers::encode_message(args...); };
+      messages_.push_back(
+        {std::move(to.kind), std::move(to.name), chosen::convert(encode, std::forward<Ts>(xs)...)});
+      return pending_answer<typename chosen::result>{messages_, messages_.size() - 1};
+    } else {
+      static_assert(sizeof(Interface) == 0,
+                    "caucus: these arguments fit no message of the receiver, or several");
+    }
+  }
+  /// Only for a named actor: after this command its state is forgotten, and its timers and watches
+  /// are cancelled. Its messages are still delivered.
+  void erase() noexcept { is_erased_ = true; }
+
+  /// The id that the next effect will have: 1, 2, 3 … over the actor's whole life. Those of a named
+  /// actor grow too, but have gaps.
   [[nodiscard]] uint64_t next_id() const noexcept { return next_id_; }
 
   /// A message to an actor. Whatever it answers means that it has it.
@@ -79,6 +141,9 @@ public:
   // For whoever executes the command.
   [[nodiscard]] std::vector<effect>& asked() noexcept { return asked_; }
   [[nodiscard]] const std::vector<uint64_t>& cancelled() const noexcept { return cancelled_; }
+  [[nodiscard]] std::vector<uint64_t>& cancelled() noexcept { return cancelled_; }
+  [[nodiscard]] std::vector<handlers::addressed_message>& messages() noexcept { return messages_; }
+  [[nodiscard]] bool is_erased() const noexcept { return is_erased_; }
 
 private:
   template <class... Ts>
@@ -100,6 +165,8 @@ private:
   uint64_t next_id_;
   std::vector<effect> asked_;
   std::vector<uint64_t> cancelled_;
+  std::vector<handlers::addressed_message> messages_;
+  bool is_erased_ = false;
 };
 
 } // namespace caucus

@@ -5,6 +5,7 @@
 #include "caucus/group_options.hpp"
 #include "caucus/http.hpp"
 #include "caucus/messages.hpp"
+#include "caucus/named_actors.hpp"
 #include "caucus/options.hpp"
 #include "caucus/outcome_error.hpp"
 #include "caucus/reading.hpp"
@@ -92,6 +93,33 @@ public:
   /// After a mistake in the handlers: the compiler has said which.
   handlers::refused spawn_replicated(const std::string&, const handlers::refused&) { return {}; }
 
+  // Named actors (named_actors.hpp). None of these blocks.
+
+  /// This program can run named actors of this kind. Call it at each start. The first offer in a
+  /// cluster creates the kind's shards, once enough nodes offer it.
+  template <class Type>
+  result<void> offer_actors(const std::string& kind, const Type& type,
+                            const kind_options& how = {}) {
+    return offer_named(kind, type.table(), how);
+  }
+  /// After a mistake in the handlers: the compiler has said which.
+  result<void> offer_actors(const std::string&, const handlers::refused&,
+                            const kind_options& = {}) {
+    return {};
+  }
+  /// All actors of a kind, which this node needn't offer itself.
+  template <class Interface>
+  [[nodiscard]] named_actors<Interface> actors(const std::string& kind) {
+    using signatures = signatures_of<Interface, handlers::list>;
+    return named_actors<Interface>{
+      reach_kind(kind, handlers::rows_of_sent(static_cast<signatures*>(nullptr)))};
+  }
+  /// A handle of the actor with this name, which exists as soon as it is used.
+  template <class Interface>
+  [[nodiscard]] Interface actor(const std::string& kind, std::string_view name) {
+    return actors<Interface>(kind)[name];
+  }
+
   // Groups that the cluster places (docs/cluster.md). Their names are KIND/NAME. All of these but
   // `offer` block until the cluster's catalog has answered, at most `proposal-timeout-ms`.
 
@@ -172,6 +200,9 @@ private:
   caf::strong_actor_ptr open_replicated(const std::string& name, const handler_table& table);
 
   result<void> offer_kind(const std::string& kind, const handler_table& table);
+  result<void> offer_named(const std::string& kind, handler_table table, const kind_options& how);
+  std::shared_ptr<kind_client> reach_kind(const std::string& kind,
+                                          std::span<const handler_row> messages);
   /// `how` null: the group has to be there.
   result<caf::strong_actor_ptr> reach(const std::string& name, const group_options* how,
                                       std::span<const handler_row> messages);

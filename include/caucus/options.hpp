@@ -114,6 +114,7 @@ struct node_options {
   /// How this node connects to the others. It takes both kinds of connections from them.
   caucus::peer_transport peer_transport = caucus::peer_transport::tcp;
   bool join_groups = false;
+  uint64_t actor_memory_bytes = 256 << 20;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.

@@ -11,6 +11,7 @@
 
 #include "caucus/detail/spelling/common_messages.hpp"
 #include "caucus/detail/testing_answer.hpp"
+#include "caucus/node.hpp"
 #include "caucus/options.hpp"
 #include "caucus/outcome_error.hpp"
 #include "caucus/replicated.hpp"
@@ -82,6 +83,22 @@ public:
     return handles<typename Type::handle_type>{replace(name, type.table())};
   }
 
+  /// As `node::offer_actors`, on every node, and again whenever one starts. A second offer of a
+  /// kind is a newer version of the program, which each node runs from its next start on.
+  template <class Type>
+  void offer_actors(const std::string& kind, const Type& type, const kind_options& how = {}) {
+    add_offer(kind, [=](caucus::node& on) { return on.offer_actors(kind, type, how); });
+  }
+  /// The same for `node::offer`: a kind of placed groups.
+  template <class Type>
+  void offer(const std::string& kind, const Type& type) {
+    add_offer(kind, [=](caucus::node& on) { return on.offer(kind, type); });
+  }
+  /// A running node, for `actor`, `actors`, `begin_group`, `find_group`, `drain` and the like. Time
+  /// passes while its functions wait. Its handles refuse once it has stopped; neither it nor they
+  /// may outlive the cluster.
+  [[nodiscard]] caucus::node node(uint64_t id);
+
   /// Sends a message and lets time pass until it is answered, a minute at most. A replicated actor
   /// answers sooner, be it that no leader was found. Any typed actor can be asked; arguments are
   /// converted as in a call.
@@ -114,8 +131,8 @@ public:
   /// Lets time pass until the condition holds; false if it doesn't within `limit`.
   bool run_until(const std::function<bool()>& condition,
                  std::chrono::milliseconds limit = std::chrono::minutes{1});
-  /// The node that leads this replicated actor, and that a majority follows. Lets time pass until
-  /// there is one; 0 if there is none within a minute.
+  /// The node that leads this replicated actor or placed group, and that a majority follows. Lets
+  /// time pass until there is one; 0 if there is none within a minute.
   uint64_t leader(const std::string& name);
 
   /// Effects find this actor of the test's own at HOST:PORT from now on, as if another process had
@@ -153,6 +170,7 @@ private:
   std::shared_ptr<const handles_by_node> spawn(const std::string& name, const handler_table& table);
   std::shared_ptr<const handles_by_node> replace(const std::string& name,
                                                  const handler_table& table);
+  void add_offer(const std::string& kind, std::function<result<void>(caucus::node&)> offer);
   void set_published(const std::string& address, const caf::strong_actor_ptr& who);
   void post(const caf::strong_actor_ptr& to, caf::message what, caf::behavior listener);
 

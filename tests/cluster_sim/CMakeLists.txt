@@ -1,10 +1,11 @@
 find_package(CLI11 REQUIRED)
 
-# A copy of the cluster's rules with known bugs to switch on. It defines all that the library's rules do, so the linker
-# leaves those out.
+# A copy of the rules of the cluster, of messages and of tables, with known bugs to switch on. It defines all that the
+# library's own units do, so the linker leaves those out.
 set(planted_dir ${CMAKE_CURRENT_BINARY_DIR}/planted)
 set(apply ${PROJECT_SOURCE_DIR}/apps/sim/plants/apply.py)
-file(GLOB rules CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/actors/cluster/*/*.cpp)
+file(GLOB rules CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/actors/cluster/*/*.cpp
+     ${PROJECT_SOURCE_DIR}/actors/messaging/*.cpp ${PROJECT_SOURCE_DIR}/actors/tables/*.cpp)
 file(GLOB plants CONFIGURE_DEPENDS plants/*.patch)
 list(TRANSFORM rules PREPEND ${planted_dir}/ OUTPUT_VARIABLE planted_rules)
 list(TRANSFORM rules PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE original_rules)
@@ -36,6 +37,12 @@ foreach(first 1 101)
   add_test(NAME "cluster sim: seeds from ${first}" COMMAND cluster_sim --first ${first} --seeds ${seeds})
   set_tests_properties("cluster sim: seeds from ${first}" PROPERTIES LABELS actors TIMEOUT 1200)
 endforeach()
+math(EXPR transfer_seeds "${seeds} / 10")
+add_test(NAME "cluster sim: transfers" COMMAND cluster_sim --accounts 200 --seeds ${transfer_seeds})
+set_tests_properties("cluster sim: transfers" PROPERTIES LABELS actors TIMEOUT 1200)
+add_test(NAME "cluster sim: transfers among 100000 accounts for 20 minutes"
+         COMMAND cluster_sim --accounts 100000 --seconds 1200)
+set_tests_properties("cluster sim: transfers among 100000 accounts for 20 minutes" PROPERTIES LABELS slow TIMEOUT 3600)
 # Rare orders of accidents that the first seeds don't reach.
 foreach(seed 3995 6863 10334 16808)
   add_test(NAME "cluster sim: seed ${seed}" COMMAND cluster_sim --first ${seed} --seeds 1)
@@ -43,6 +50,10 @@ foreach(seed 3995 6863 10334 16808)
 endforeach()
 foreach(plant IN LISTS plants)
   get_filename_component(name ${plant} NAME_WE)
-  add_test(NAME "cluster sim: finds ${name}" COMMAND cluster_sim --plant ${name} --seeds 500)
+  set(scenario)
+  if(name MATCHES "^(cut|numbering|table)_")
+    set(scenario --accounts 200)
+  endif()
+  add_test(NAME "cluster sim: finds ${name}" COMMAND cluster_sim --plant ${name} --seeds 500 ${scenario})
   set_tests_properties("cluster sim: finds ${name}" PROPERTIES LABELS actors TIMEOUT 1200)
 endforeach()

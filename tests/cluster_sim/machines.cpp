@@ -17,13 +17,22 @@ void shrink_limits(node_options& x) {
 
 } // namespace
 
-machines::machines(uint64_t seed, uint64_t founders, bool uses_init)
+program journal_program() {
+  return {shrink_limits, [](node& on) {
+            if (const auto offered = on.offer(placed_kind, make_journal()); !offered)
+              throw violation{offered.reason().what};
+            on.spawn_replicated(own_group, make_journal());
+          }};
+}
+
+machines::machines(uint64_t seed, uint64_t founders, bool uses_init, program what)
   : virtual_nodes{{.nodes = founders,
                    .seed = seed,
-                   .adjust = shrink_limits,
+                   .adjust = what.adjust,
                    .is_one_cluster = false, // A restored group has its name and terms again.
                    .has_directory = true}},
-    uses_init_{uses_init} {
+    uses_init_{uses_init},
+    program_{std::move(what)} {
   auto started = uses_init ? init() : result<void>{};
   for (uint64_t key = 1; key <= founders && started && !uses_init; ++key)
     started = start(key);
@@ -50,12 +59,10 @@ bool machines::try_start(uint64_t key, uint64_t via) {
 }
 
 void machines::run_program(uint64_t key) {
-  node program{node_of(key).shared_from_this()};
+  node started{node_of(key).shared_from_this()};
   running_.insert(key);
-  ids_[key] = program.id().value();
-  if (const auto offered = program.offer(placed_kind, make_journal()); !offered)
-    throw violation{offered.reason().what};
-  program.spawn_replicated(own_group, make_journal());
+  ids_[key] = started.id().value();
+  program_.on_start(started);
 }
 
 void machines::power_off(uint64_t key) {

@@ -9,12 +9,21 @@ namespace caucus::cluster_sim {
 
 using cluster::node_set;
 
+/// What runs on the machines.
+struct program {
+  std::function<void(node_options&)> adjust;
+  std::function<void(node&)> on_start;
+};
+
+/// Offers the kind of the journals, and opens a journal of its own.
+program journal_program();
+
 /// The machines of one simulated cluster, and what can happen to them. A machine has a key, which
 /// is also its port; the cluster chooses the ids.
 class machines : public testing::virtual_nodes {
 public:
   /// `uses_init`: as with `caucus init`. Otherwise the founders have `--members`.
-  machines(uint64_t seed, uint64_t founders, bool uses_init);
+  machines(uint64_t seed, uint64_t founders, bool uses_init, program what = journal_program());
   ~machines();
   machines(const machines&) = delete;
   machines& operator=(const machines&) = delete;
@@ -55,6 +64,7 @@ private:
   void run_program(uint64_t key);
 
   const bool uses_init_;
+  const program program_;
   node_set running_;
   std::map<uint64_t, uint64_t> ids_;
 };

@@ -2,6 +2,7 @@
 
 #include "apps/sim/planted.hpp"
 #include "tests/cluster_sim/scenario.hpp"
+#include "tests/cluster_sim/transfer_scenario.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -12,8 +13,7 @@ namespace {
 using namespace caucus::cluster_sim;
 
 /// What the seed's run has found; empty: nothing.
-std::string run_seed(uint64_t seed, tally& counts, bool shows_log) {
-  scenario one{seed, counts};
+std::string run_seed(auto&& one, bool shows_log) {
   std::string found;
   try {
     one.run();
@@ -31,12 +31,16 @@ int main(int argc, char** argv) {
   uint64_t first = 1;
   uint64_t seeds = 1;
   bool shows_log = false;
+  transfer_scenario::size transfers{.accounts = 0};
   std::map<std::string, caucus::sim::plant> plants;
   for (const auto& x : caucus::sim::plant_table)
     plants.emplace(x.name, x.which);
   CLI::App app{"Simulates whole clusters. Exit status 1: a promise was broken."};
   app.add_option("--first", first, "the first seed");
   app.add_option("--seeds", seeds, "how many");
+  app.add_option("--accounts", transfers.accounts,
+                 "instead of placed groups: so many named actors transfer money");
+  app.add_option("--seconds", transfers.seconds, "with --accounts: of accidents, in virtual time");
   app.add_flag("--log", shows_log, "print what the nodes log");
   app.add_option("--plant", caucus::sim::planted, "a known bug; exit status 1 if no seed finds it")
     ->transform(CLI::CheckedTransformer(plants));
@@ -46,12 +50,19 @@ int main(int argc, char** argv) {
   tally counts;
   uint64_t failures = 0;
   for (auto seed = first; seed < first + seeds && !(has_plant && failures != 0); ++seed)
-    if (const auto found = run_seed(seed, counts, shows_log); !found.empty()) {
+    if (const auto found = transfers.accounts != 0
+                             ? run_seed(transfer_scenario{seed, transfers, counts}, shows_log)
+                             : run_seed(scenario{seed, counts}, shows_log);
+        !found.empty()) {
       std::cout << "seed " << seed << ": " << found << std::endl;
       ++failures;
     }
   for (const auto& [what, count] : counts)
     std::cout << what << ": " << count << '\n';
+  if (transfers.accounts != 0 && failures == 0 && !counts.contains("restored backups")) {
+    std::cout << "no backup was completed, so nothing is known about them\n";
+    return 1;
+  }
   std::cout << "failed seeds: " << failures << '\n';
   return (failures != 0) == has_plant ? 0 : 1;
 }

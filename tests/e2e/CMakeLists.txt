@@ -16,7 +16,7 @@ endfunction()
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
              snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench readme examples descriptors
              links volumes store store_clients store_options store_recovery stops quarantine cert http metrics steering compression service
-             proxy tls_authorities tls_renewal)
+             accounts proxy tls_authorities tls_renewal)
   caucus_e2e_test(${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 caucus_e2e_test(tool TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tool_test.py)
@@ -72,7 +72,7 @@ caucus_e2e_test(member_rounds TIMEOUT 240 COMMAND ${member_rounds} --transfers $
                 --seed 1 --untimed)
 caucus_e2e_test(demo TIMEOUT 240 COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo.py --increments ${changes}000
                 --program $<TARGET_FILE:caucus-counter>)
-foreach(program bank_client poison_node two_counters fragile_counter placed_node)
+foreach(program bank_client poison_node two_counters fragile_counter placed_node accounts_load)
   add_executable(${program} ${program}.cpp)
   caucus_unit(${program} all UNOPTIMIZED)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
@@ -95,7 +95,11 @@ caucus_e2e_test(disk_loss_rounds TIMEOUT 300 COMMAND ${disk_loss_rounds} --secon
 caucus_e2e_test(disk_loss_rounds_20_minutes TIMEOUT 2400 LABELS slow COMMAND ${disk_loss_rounds})
 set(cluster_rounds ${CMAKE_CURRENT_SOURCE_DIR}/cluster_rounds.py)
 caucus_e2e_test(cluster_rounds TIMEOUT 300 COMMAND ${cluster_rounds} --seconds 10 --groups 20 --seed 1 --untimed)
+set(transfer_rounds ${CMAKE_CURRENT_SOURCE_DIR}/transfer_rounds.py)
+caucus_e2e_test(transfer_rounds TIMEOUT 900 COMMAND ${transfer_rounds} --seconds 10 --accounts 2000 --clients 4 --backups 1
+                --seed 1)
 # Minutes: left out of scripts/test, run with ctest -L slow.
+caucus_e2e_test(transfer_rounds_20_minutes TIMEOUT 3600 LABELS slow COMMAND ${transfer_rounds})
 caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store_rounds} --seconds 1800)
 caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds}
                 --caucus.moves-per-second=40) # At the default rate, nine nodes need more than two cores.

@@ -4,7 +4,6 @@ import contextlib
 import os
 import re
 import signal
-import unittest
 
 from e2e import QUICK, ProcessTest, skips, wait_until
 from slow_sync_test import strace_problem

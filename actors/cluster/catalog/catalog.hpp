@@ -42,6 +42,7 @@ private:
 
   // catalog_groups.cpp
   verdict begin(const group_command& x);
+  verdict begin_shards(const group_command& x);
   verdict record(const group_command& x);
   verdict found(const std::string& name, group_record group, group_phase phase);
   verdict erase(const std::string& name, group_record group);

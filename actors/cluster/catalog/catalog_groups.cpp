@@ -1,6 +1,7 @@
 #include "actors/cluster/catalog/catalog.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "actors/cluster/rules/placement.hpp"
+#include "actors/messages/shard_names.hpp"
 
 namespace caucus::cluster {
 
@@ -11,6 +12,8 @@ const group_record* catalog::find(const std::string& name) const {
 
 verdict catalog::operator()(const group_command& x) {
   using enum group_verb;
+  if (x.verb == begin_shards)
+    return this->begin_shards(x);
   const auto* known = find(x.name);
   if (known != nullptr && known->state == group_state::deleting && x.verb != erase)
     return {x.verb == begin || x.verb == import ? errc::change_too_early : errc::no_such_group,
@@ -55,6 +58,28 @@ verdict catalog::begin(const group_command& x) {
                 .founders = *std::move(chosen),
                 .settings = x.settings},
                group_phase::founding);
+}
+
+verdict catalog::begin_shards(const group_command& x) {
+  const auto kind = kind_of(x.name);
+  const auto first = parse_shard_name(x.name);
+  if (!first)
+    return {errc::invalid_change, "'" + x.name + "' isn't the name of a shard"};
+  if (const auto other = groups_.lower_bound(kind + "/");
+      other != groups_.end() && kind_of(other->first) == kind)
+    return parse_shard_name(other->first)
+             ? done()
+             : verdict{errc::invalid_change, "the kind '" + kind + "' has the placed group '"
+                                               + other->first + "', so it can't have named actors"};
+  auto next = x;
+  next.verb = group_verb::begin;
+  for (uint32_t number = 0; number < first->count; ++number) {
+    next.name = shard_name(kind, {number, first->count});
+    // Whether there are enough nodes is the same for all shards: only the first can be refused.
+    if (auto begun = begin(next); begun.code != errc::none)
+      return begun;
+  }
+  return done();
 }
 
 verdict catalog::record(const group_command& x) {

@@ -50,6 +50,8 @@ enum class group_verb : uint8_t {
   recover,     ///< A lost group goes on from the survivor in `nodes`.
   import,      ///< A new generation begins with a backup on the node in `nodes`.
   note_voters, ///< A move has stopped halfway, with these voters.
+  // From feature level 7 on:
+  begin_shards, ///< Creates all shards of a kind that has no group. The name is that of the first.
 };
 
 struct group_command {

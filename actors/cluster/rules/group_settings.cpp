@@ -26,6 +26,13 @@ result<node_options> with_settings(node_options options,
   return options;
 }
 
+node_options options_of_shard(node_options options, uint32_t shards) {
+  constexpr uint64_t share_min = uint64_t{1} << 20;
+  for (auto* bytes : {&options.snapshot_log_bytes, &options.tail_bytes_max})
+    *bytes = std::max(*bytes / shards, std::min(*bytes, share_min));
+  return options;
+}
+
 result<void> check_kind(const std::string& kind) {
   if (kind.empty() || kind.size() > 64 || kind.find('/') != std::string::npos || kind == "caucus")
     return error{errc::invalid_argument,

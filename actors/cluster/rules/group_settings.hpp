@@ -13,6 +13,10 @@ result<node_options> with_settings(node_options options,
 
 /// `KIND/NAME`
 result<void> check_group_name(const std::string& name);
+/// The shards of a kind divide what one group may have: the log that a start replays, and the
+/// entries in memory.
+node_options options_of_shard(node_options options, uint32_t shards);
+
 result<void> check_kind(const std::string& kind);
 
 } // namespace caucus::cluster

@@ -1,8 +1,8 @@
 #include "apps/caucus/cluster/cluster_backup.hpp"
 
 #include "actors/node/backup_index.hpp"
+#include "apps/caucus/actors/message_holds.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/cluster/group_pages.hpp"
 #include "apps/caucus/text/printable.hpp"
 #include "persistence/disk/file.hpp"
 
@@ -40,14 +40,16 @@ std::vector<caucus::endpoint> holders_of(const json& group, const json& cluster)
 
 /// Nothing if the group was deleted meanwhile.
 std::optional<backup_info> fetch_group(const cluster_line& x, cluster_client& nodes,
-                                       const json& group, std::vector<caucus::endpoint> holders) {
+                                       const json& group, std::vector<caucus::endpoint> holders,
+                                       message_holds& holds) {
   using namespace std::chrono;
   const auto path = "/v1/groups/" + text_of(group, "encoded");
   const auto until = steady_clock::now() + std::min<milliseconds>(milliseconds{x.timeout_ms}, 20s);
   const auto attempt = [&] {
     return fetch_backup(
       [&] { return nodes.open_stream(path + "/backup", std::exchange(holders, {})); },
-      x.files.front() + "/" + unfinished_name, true, milliseconds{x.timeout_ms});
+      x.files.front() + "/" + unfinished_name, true, milliseconds{x.timeout_ms},
+      [&] { holds.renew_if_due(); });
   };
   bool is_held = false;
   auto written = attempt();
@@ -60,6 +62,7 @@ std::optional<backup_info> fetch_group(const cluster_line& x, cluster_client& no
       is_held = true;
     }
     std::this_thread::sleep_for(100ms);
+    holds.renew_if_due();
     written = attempt();
   }
   if (is_held) // If this fails, the group only stays in memory.
@@ -86,7 +89,8 @@ void write_index(caucus::persistence::directory& folder,
 } // namespace
 
 result<backup_info> fetch_backup(const stream_opener& open, const std::string& file,
-                                 bool may_replace, std::chrono::milliseconds silence) {
+                                 bool may_replace, std::chrono::milliseconds silence,
+                                 const std::function<void()>& between_parts) {
   std::unique_ptr<node_connection> connection;
   return caucus::write_backup(file, may_replace, [&](uint64_t) -> result<caucus::shared_bytes> {
     if (!connection) {
@@ -95,6 +99,8 @@ result<backup_info> fetch_backup(const stream_opener& open, const std::string& f
         return std::move(opened).reason();
       connection = *std::move(opened);
     }
+    if (between_parts)
+      between_parts();
     auto part = connection->read_some(std::chrono::steady_clock::now() + silence);
     if (!part)
       return caucus::error{part.reason().code, "the node was lost: " + part.reason().what};
@@ -109,21 +115,30 @@ int run_cluster_backup(const cluster_line& x) {
     throw failure{1, "no backup: " + path + " isn't empty; name a new folder"};
   auto nodes = x.open();
   const auto cluster = or_fail(nodes.get("/v1/cluster?fresh=true"));
-  const auto listed = or_fail(groups_of_cluster(nodes, cluster.from));
   const auto folder = or_fail(caucus::persistence::open_posix_directory(path));
   or_no_backup(folder->remove("lock")); // The folder itself stays locked.
   std::vector<backed_up_group> groups;
   uint64_t bytes = 0;
-  for (const auto& group : list_of(listed.fields, "groups")) {
+  message_holds holds{x, nodes};
+  auto listed = holds.hold_all();
+  // Closed groups have no holds, so they are copied while all others still have theirs.
+  const auto first_open = std::stable_partition(listed.begin(), listed.end(), [](const json& one) {
+    return text_of(one, "state") == "closed";
+  });
+  for (auto next = listed.begin(); next != listed.end(); ++next) {
+    if (next == first_open)
+      holds.check_closed(listed);
+    const auto& group = *next;
     const auto state = text_of(group, "state");
     if (state == "lost")
       std::cerr << "caucus: left out, because it is lost: " << printable(text_of(group, "group"))
                 << '\n';
     if (state == "lost" || state == "deleting")
       continue;
-    const auto written = fetch_group(x, nodes, group, holders_of(group, cluster.fields));
+    const auto written = fetch_group(x, nodes, group, holders_of(group, cluster.fields), holds);
     if (!written)
       continue;
+    holds.release(group);
     backed_up_group kept{
       written->group_name, written->id,
       truth_of(group, "is_placed") ? static_cast<uint64_t>(number_of(group, "replicas")) : 0,
@@ -133,9 +148,9 @@ int run_cluster_backup(const cluster_line& x) {
     groups.push_back(std::move(kept));
     bytes += written->file_bytes;
     if (groups.size() % 1000 == 0)
-      std::cerr << groups.size() << " of " << list_of(listed.fields, "groups").size()
-                << " groups\n";
+      std::cerr << groups.size() << " of " << listed.size() << " groups\n";
   }
+  holds.check_unneeded();
   write_index(*folder, groups);
   std::cout << "groups: " << groups.size() << ", bytes: " << bytes
             << ", folder: " << printable(path) << '\n';

@@ -9,7 +9,8 @@ using stream_opener = std::function<caucus::result<std::unique_ptr<node_connecti
 /// Writes a group's backup as a node sends it. Nobody is asked if the file can't be written.
 caucus::result<caucus::backup_info> fetch_backup(const stream_opener& open, const std::string& file,
                                                  bool may_replace,
-                                                 std::chrono::milliseconds silence);
+                                                 std::chrono::milliseconds silence,
+                                                 const std::function<void()>& between_parts = {});
 
 struct checked_folder {
   size_t groups = 0;

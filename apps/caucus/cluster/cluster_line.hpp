@@ -32,6 +32,9 @@ struct cluster_line {
   uint64_t replicas = 0;
   std::vector<uint64_t> places;
   std::vector<std::string> settings; ///< NAME=NUMBER
+  uint64_t dead_letter = 0;          ///< 0: none was named.
+  bool retries = false;
+  bool discards = false;
 
   /// Throws `failure`, as the others here.
   [[nodiscard]] cluster_client open() const;

@@ -192,6 +192,24 @@ void describe_wishes(describer& to) {
   erase->add_flag("--yes", to.line().is_confirmed, "without this nothing is deleted");
 }
 
+void describe_actors(describer& to) {
+  to.add("actors", "show the kinds of named actors, their busiest shards and undelivered messages",
+         run_actors);
+  to.add_access();
+  to.add_json();
+  auto* letters =
+    to.add("dead-letters", "list, retry or discard the messages between actors that have failed",
+           run_dead_letters);
+  letters->add_option("GROUP", to.line().group, "only those that this group keeps");
+  auto* id = letters->add_option("ID", to.line().dead_letter, "only this one")
+               ->transform(whole_number<uint64_t>(1));
+  auto* retry = letters->add_flag("--retry", to.line().retries, "send them again, as new messages");
+  letters->add_flag("--discard", to.line().discards, "forget them for good")->excludes(retry);
+  letters->add_flag("--all", to.line().lists_all, "retry or discard without an ID")->excludes(id);
+  to.add_access(wish_timeout_ms);
+  to.add_json();
+}
+
 void describe_copies(describer& to) {
   to.add("snapshot", "make a snapshot of a group now, on its leader's node", run_snapshot);
   to.add_group();
@@ -283,6 +301,7 @@ void describe_cluster(CLI::App& app, command& chosen) {
   describe_questions(to);
   describe_changes(to);
   describe_wishes(to);
+  describe_actors(to);
   describe_copies(to);
   describe_recovery(to);
 }

@@ -41,6 +41,9 @@ int run_node_wish(const cluster_line& x, const std::string& verb);
 /// `verb`: begin, close or delete.
 int run_group_wish(const cluster_line& x, const std::string& verb);
 int run_cluster_backup(const cluster_line& x);
+/// The kinds of named actors, and the messages between actors.
+int run_actors(const cluster_line& x);
+int run_dead_letters(const cluster_line& x);
 /// Prints what changes, until it is ended.
 int run_watch(const cluster_line& x);
 

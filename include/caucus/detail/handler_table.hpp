@@ -68,6 +68,7 @@ struct handler_table {
   state_operations state;
   on_throw thrown = on_throw::quarantine;
   bool has_own_thread = false;
+  bool is_sharded = false; ///< A group runs many named actors of this type, not one actor.
 
   [[nodiscard]] const handler_row* find(const spelling::content& asked) const;
   [[nodiscard]] const handler_row* find(uint32_t id) const;
@@ -82,6 +83,8 @@ struct state_digest {
   uint64_t format = 0; ///< Only digests of the same format can be compared.
 };
 
+struct machine_services;
+
 /// Hears from a replicated actor's machine, on its thread.
 struct machine_listener {
   /// There are new effects, and some were taken back.
@@ -89,6 +92,7 @@ struct machine_listener {
   /// How the state looks after every `compare_entries` entries; 0: never.
   std::function<void(const state_digest&)> on_digest{};
   uint64_t compare_entries = 0;
+  std::shared_ptr<const machine_services> services{}; ///< Null: the machine runs without a node.
 };
 
 /// Runs a table's handlers as a state machine. `actor`: its name, for a state that keeps itself.

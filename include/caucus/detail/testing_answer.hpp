@@ -1,9 +1,8 @@
 #pragma once
 
-// What a test hears of its requests, and which message of an interface a request is. Comes with
-// testing.hpp.
+// What a test hears of its requests. Comes with testing.hpp.
 
-#include "caucus/compat.hpp"
+#include "caucus/detail/message_choice.hpp"
 
 #include <caf/behavior.hpp>
 #include <caf/deep_to_string.hpp>
@@ -102,34 +101,7 @@ private:
   std::shared_ptr<std::optional<Result>> result_ = std::make_shared<std::optional<Result>>();
 };
 
-/// The messages of an interface as overloads of a function: what fits is chosen as by a call, so
-/// that `ask(account, deposit_atom_v, 100)` finds `deposit(int64_t)`.
-template <class Signature>
-struct message_of;
-
-template <class Result, class... Args>
-struct message_of<spelling::signature<Result, Args...>> {
-  using result = Result;
-
-  static message_of choose(Args...);
-  template <class... Ts>
-  static caf::message make(Ts&&... xs) {
-    return caf::make_message(static_cast<Args>(std::forward<Ts>(xs))...);
-  }
-};
-
-template <class... Signatures>
-struct messages_of : message_of<Signatures>... {
-  using message_of<Signatures>::choose...;
-};
-
-template <class Interface, class... Ts>
-concept understands = requires(Ts&&... xs) {
-  signatures_of<Interface, messages_of>::choose(std::forward<Ts>(xs)...);
-};
-
-template <class Interface, class... Ts>
-using chosen_message =
-  decltype(signatures_of<Interface, messages_of>::choose(std::declval<Ts>()...));
+using handlers::chosen_message;
+using handlers::understands;
 
 } // namespace caucus::testing

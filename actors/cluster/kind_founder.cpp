@@ -1,0 +1,88 @@
+#include "actors/cluster/kind_founder.hpp"
+
+namespace caucus::cluster {
+
+kind_founder::behavior_type kind_founder::make_behavior() {
+  return {[this](shards_awaited& x) -> replies<uint64_t> {
+            const auto timeout_ms = static_cast<int64_t>(context_.node.options.proposal_timeout_ms);
+            waiting_.push_back(
+              {std::move(x.kind), now_ns() + timeout_ms * 1'000'000, responder<uint64_t>()});
+            answer_waiting();
+            return later<uint64_t>();
+          },
+          [this](shards_wanted& x) {
+            const auto kind = kind_of(x.command.name);
+            wanted_.try_emplace(kind, wanted_kind{std::move(x.command), now_ns()});
+          },
+          [this](cluster_tick) {
+            create_missing();
+            answer_waiting();
+          }};
+}
+
+void kind_founder::create_missing() {
+  if (!context_.copy->status()->is_fresh())
+    return;
+  // Once only: shards that an operator deletes don't come back before the program's next start.
+  std::erase_if(wanted_,
+                [this](const auto& x) { return context_.copy->shard_count(x.first) != 0; });
+  if (context_.node.gate->level() < feature_level::named_actors || context_.copy->all()->format < 2)
+    return;
+  for (auto& [kind, x] : wanted_)
+    if (!x.is_sent && !expects_offers(kind, x))
+      create(kind, x);
+}
+
+bool kind_founder::expects_offers(const std::string& kind, const wanted_kind& x) {
+  const auto all = context_.copy->all();
+  return now_ns() - x.since_ns < context_.timeouts_ns(3)
+         && std::ranges::any_of(all->nodes, [&](const auto& node) {
+              return node.second.stays() && !node.second.kinds.contains(kind);
+            });
+}
+
+void kind_founder::create(const std::string& kind, wanted_kind& x) {
+  x.is_sent = true;
+  ask<uint64_t>(context_.client, catalog_request{x.command, context_.timeouts_ns(3)},
+                [this, kind](const result<uint64_t>& answer) {
+                  const auto found = wanted_.find(kind);
+                  if (found == wanted_.end())
+                    return answer_waiting();
+                  found->second.is_sent = false;
+                  if (answer)
+                    return answer_waiting();
+                  const auto& why = answer.reason().what;
+                  if (std::exchange(found->second.obstacle, why) != why)
+                    context_.node.log().warning("event=kind_not_created kind=" + kind + " reason=\""
+                                                + why + "\"");
+                });
+}
+
+void kind_founder::answer_waiting() {
+  for (auto& x : std::exchange(waiting_, {})) {
+    const auto count =
+      context_.copy->status()->is_loaded ? context_.copy->shard_count(x.kind) : uint32_t{0};
+    if (count != 0)
+      x.done(uint64_t{count});
+    else if (now_ns() >= x.deadline_ns)
+      x.done(error{errc::no_such_group, why_missing(x.kind)});
+    else
+      waiting_.push_back(std::move(x));
+  }
+}
+
+std::string kind_founder::why_missing(const std::string& kind) const {
+  const auto missing = "this node knows no named actors of the kind '" + kind + "': ";
+  const auto wanted = wanted_.find(kind);
+  if (!context_.can_reach_catalog())
+    return missing + "it can't read the cluster's catalog (see caucus nodes)";
+  if (context_.node.gate->level() < feature_level::named_actors)
+    return missing
+           + "they need feature level 7, which is in force once all nodes run this release "
+             "and are connected";
+  if (wanted != wanted_.end() && !wanted->second.obstacle.empty())
+    return missing + wanted->second.obstacle;
+  return missing + "enough nodes must call offer_actors (caucus nodes lists their kinds)";
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,52 @@
+#pragma once
+
+// Which shard a named actor belongs to. The hash and the names of the groups are formats: they
+// never change (docs/typed_format.md).
+
+#include "base/result.hpp"
+#include "base/rng.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace caucus {
+
+inline constexpr uint32_t shards_max = 1024;
+
+/// A shard has one of `count` equal ranges of the hash. So it could be split into shards `2 *
+/// number` and `2 * number + 1` of `2 * count`.
+struct shard_id {
+  uint32_t number = 0;
+  uint32_t count = 0;
+
+  friend bool operator==(const shard_id&, const shard_id&) = default;
+};
+
+/// The upper half of FNV-1a, after the finalizer of SplitMix64.
+inline uint32_t hash_actor_name(std::string_view name) {
+  uint64_t hash = 0xcbf29ce484222325U;
+  for (const char c : name)
+    hash = (hash ^ static_cast<uint8_t>(c)) * 0x100000001b3U;
+  return static_cast<uint32_t>(rng::mix(hash) >> 32);
+}
+
+inline shard_id shard_for(uint32_t name_hash, uint32_t count) {
+  return {static_cast<uint32_t>(uint64_t{name_hash} * count >> 32), count};
+}
+
+/// `account/@`: how the names of a kind's shards begin.
+inline std::string shard_prefix(std::string_view kind) { return std::string{kind} + "/@"; }
+
+/// `account/@3-of-32`.
+inline std::string shard_name(std::string_view kind, shard_id shard) {
+  return shard_prefix(kind) + std::to_string(shard.number) + "-of-" + std::to_string(shard.count);
+}
+
+/// Nothing unless `shard_name` gives this name.
+std::optional<shard_id> parse_shard_name(std::string_view group);
+
+/// Refuses a name that is empty, too long or not UTF-8. The error doesn't quote it.
+result<void> check_actor_name(std::string_view name);
+
+} // namespace caucus

@@ -1,0 +1,102 @@
+// Lists the names of a kind: asks each shard for its first page, and merges them.
+
+#include "actors/named/named_handle.hpp"
+#include "actors/replicated/own_commands.hpp"
+#include "caucus/detail/sent_rows.hpp"
+#include "caucus/named_actors.hpp"
+#include "caucus/outcome_error.hpp"
+
+#include <caf/event_based_actor.hpp>
+
+namespace caucus {
+
+namespace {
+
+constexpr uint32_t listed_names_max = 1000;
+
+using name_set = std::set<std::string>;
+
+const handler_row& row_of_name_list() {
+  static const auto row = [] {
+    using signatures = signatures_of<name_list_actor, handlers::list>;
+    auto made = handlers::rows_of_sent(static_cast<signatures*>(nullptr)).front();
+    made.id = 0; // No command of the kind has this id, so the client takes it for a query.
+    return made;
+  }();
+  return row;
+}
+
+/// One request, until all shards have answered.
+struct name_listing {
+  std::shared_ptr<kind_client> kind;
+  reply_address reply;
+  std::string prefix;
+  std::string after;
+  uint32_t limit = 0;
+  name_set found{};
+  size_t missing = 0;
+};
+
+void gather_names(caf::event_based_actor* self, const std::shared_ptr<name_listing>& x) {
+  const auto prefix = std::string{own_prefix} + static_cast<char>(own_command::list_names);
+  const auto hashes = x->kind->hashes_of_shards();
+  x->missing = hashes.size();
+  for (const auto hash : hashes) {
+    const auto shard = named_handle::make(x->kind, {prefix, hash, {}, &row_of_name_list()});
+    self
+      ->request(caf::actor_cast<caf::actor>(shard), caf::infinite, caf::get_atom{}, x->prefix,
+                x->after, x->limit)
+      .then(
+        [x](name_set& names) {
+          x->found.merge(names);
+          while (x->found.size() > x->limit)
+            x->found.erase(std::prev(x->found.end()));
+          if (--x->missing == 0)
+            x->reply.deliver(caf::make_message(std::move(x->found)));
+        },
+        // A page without one shard's names would say that they don't exist.
+        [x](const caf::error& why) { x->reply.deliver(caf::make_message(why)); });
+  }
+}
+
+class name_list final : public mailboxless_actor {
+public:
+  name_list(caf::actor_config& config, std::shared_ptr<kind_client> kind)
+    : mailboxless_actor{config}, kind_{std::move(kind)} {}
+
+  const char* name() const override { return "name_list"; }
+
+private:
+  void handle(caf::mailbox_element_ptr request, spelling::run_queue* /*host*/) override {
+    const auto& content = request->content();
+    if (!row_of_name_list().matches(content))
+      return refuse_with(*request, caf::make_error(caf::sec::unexpected_message));
+    const auto limit = content.get_as<uint32_t>(3);
+    if (limit == 0 || limit > listed_names_max)
+      return refuse_with(
+        *request, make_response_error(errc::invalid_proposal, "a page has 1 to 1,000 names"));
+    const auto listing = std::make_shared<name_listing>(
+      name_listing{kind_, reply_address::of(*request, ctrl()), content.get_as<std::string>(1),
+                   content.get_as<std::string>(2), limit});
+    kind_->when_ready([listing](const result<void>& ready) {
+      if (ready)
+        listing->kind->system().spawn(gather_names, listing);
+      else
+        listing->reply.deliver(
+          caf::make_message(make_response_error(ready.reason().code, ready.reason().what)));
+    });
+  }
+
+  const std::shared_ptr<kind_client> kind_;
+};
+
+} // namespace
+
+caf::strong_actor_ptr make_name_list(const std::shared_ptr<kind_client>& kind) {
+  auto& system = kind->system();
+  caf::actor_config config;
+  return caf::make_actor<name_list, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
+                                                           &system, config, kind);
+}
+
+} // namespace caucus

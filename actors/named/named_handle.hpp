@@ -1,0 +1,35 @@
+#pragma once
+
+#include "actors/named/kind_client.hpp"
+#include "actors/replicated/reading_handle.hpp"
+
+namespace caucus {
+
+/// What users hold of a named actor. It passes each request to the client of the actor's shard, on
+/// the sender's thread. Thread-safe.
+class named_handle final : public mailboxless_actor, public reading_source {
+public:
+  struct target {
+    std::string prefix{}; ///< Of each request's bytes. It has the actor's name.
+    uint32_t hash = 0;    ///< Selects the shard.
+    reading_terms terms{};
+    const handler_row* only_row = nullptr; ///< Takes the place of the kind's interface.
+    std::string objection{};               ///< To the name; then every request is refused.
+  };
+
+  static caf::strong_actor_ptr make(std::shared_ptr<kind_client> kind, target to);
+  named_handle(caf::actor_config& config, std::shared_ptr<kind_client> kind, target to)
+    : mailboxless_actor{config}, kind_{std::move(kind)}, to_{std::move(to)} {}
+
+  const char* name() const override { return "named_actor"; }
+  [[nodiscard]] caf::strong_actor_ptr reading(reading_terms terms) const override;
+
+private:
+  void handle(caf::mailbox_element_ptr element, spelling::run_queue* host) override;
+  void pass_on(caf::mailbox_element& request, const handler_row& row);
+
+  const std::shared_ptr<kind_client> kind_;
+  const target to_;
+};
+
+} // namespace caucus

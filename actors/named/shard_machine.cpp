@@ -1,0 +1,261 @@
+#include "actors/named/shard_machine.hpp"
+
+#include "actors/replicated/state_bytes.hpp"
+#include "caucus/named_actors.hpp"
+
+namespace caucus {
+
+namespace {
+
+constexpr uint32_t shard_snapshot_version = 1;
+constexpr uint32_t names_in_page_max = 1000;
+
+std::string key_of_actor(std::string_view name) {
+  return messaging::make_key(messaging::key_space::actor).append(name);
+}
+
+class shard_view final : public snapshot_view {
+public:
+  shard_view(std::string head, std::unique_ptr<snapshot_view> rest)
+    : head_{std::move(head)}, rest_{std::move(rest)} {}
+
+  result<void> write(snapshot_sink& into) const override {
+    auto written = messaging::write_section(into, head_);
+    return written ? rest_->write(into) : written;
+  }
+
+private:
+  std::string head_;
+  std::unique_ptr<snapshot_view> rest_;
+};
+
+shard_id require_shard(const std::string& group) {
+  const auto shard = parse_shard_name(group);
+  if (!shard)
+    throw std::invalid_argument{"it is a placed group, but this program offers its kind as named "
+                                "actors: use offer, not offer_actors"};
+  return *shard;
+}
+
+} // namespace
+
+shard_machine::shard_machine(const handler_table& table, machine_listener tells,
+                             const std::string& group)
+  : actor_machine{table, std::move(tells), group},
+    kind_{group.substr(0, group.find('/'))},
+    shard_{require_shard(group)},
+    format_{format_of(table.state)} {
+  messages();
+  publish();
+}
+
+bool shard_machine::has_name(std::string_view actor) const {
+  return shard_for(hash_actor_name(actor), shard_.count) == shard_;
+}
+
+bool shard_machine::is_receiver(const handlers::addressed_message& x) const {
+  return x.kind == kind_ && has_name(x.name) && check_actor_name(x.name);
+}
+
+apply_result shard_machine::apply_request(const shared_bytes& command) {
+  const auto named = split_named(command.view());
+  auto call = named ? read_request(named->second) : invocation{};
+  require_command(call.row);
+  call.actor = named->first;
+  if (!has_name(call.actor))
+    return error{errc::rejected_by_machine, "the actor belongs to another shard than " + group_};
+  const auto reply = execute(call);
+  return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
+}
+
+state_operations::pointer shard_machine::load(const tables::record_table::value& stored) const {
+  auto state = table_.state.make({});
+  if (stored)
+    load_state(table_.state, state.get(), *stored);
+  return state;
+}
+
+result<std::string> shard_machine::execute(const invocation& x) {
+  const auto key = key_of_actor(x.actor);
+  const auto before = messages_->table().find(key);
+  const auto state = load(before);
+  effects asked{{last_, x.actor, x.position}, effects_.next_id()};
+  std::string result;
+  tables::record_table::value after;
+  try {
+    x.row->run(state.get(), asked, x.arguments, result);
+    check_own_messages(asked);
+    if (!asked.is_erased() && table_.state.save(state.get(), after.emplace(), nullptr))
+      throw std::runtime_error{"its state can't be written"};
+  } catch (...) {
+    return result_of_thrown(*x.row);
+  }
+  if (auto admitted = admit(x, asked, after ? after->size() : 0); !admitted)
+    return admitted.reason();
+  store(key, before, std::move(after));
+  if (!asked.asked().empty() || !asked.cancelled().empty() || asked.is_erased())
+    assign_effects(asked, std::string{x.actor});
+  take_effects(asked, kind_, x.actor);
+  return result;
+}
+
+result<void> shard_machine::admit(const invocation& x, effects& asked, size_t state_bytes) const {
+  if (state_bytes > actor_state_bytes_max)
+    return error{errc::rejected_by_machine,
+                 "after " + x.row->name + " the actor's state would have "
+                   + std::to_string(state_bytes) + " bytes, and a named actor has at most "
+                   + std::to_string(actor_state_bytes_max)};
+  for (const auto& message : asked.messages())
+    if (auto objection = messaging::objection_to(message); !objection.empty())
+      return error{errc::rejected_by_machine, std::move(objection)};
+  if (!x.is_from_outside)
+    return {};
+  const auto is_send = [](const effect& one) { return one.kind == effect::kind::send; };
+  if (effects_.is_full() && std::ranges::any_of(asked.asked(), is_send))
+    return error{errc::machine_busy,
+                 "too many messages are waiting for actors that don't accept them, the first for "
+                   + effects_.first_receiver()};
+  return admit_messages(asked);
+}
+
+void shard_machine::store(const std::string& key, const tables::record_table::value& before,
+                          tables::record_table::value after) {
+  if (std::exchange(written_format_, format_) != format_)
+    format_history_ = rng::mix(rng::mix(format_history_ ^ format_) ^ last_.index.value());
+  actors_ = actors_ + (after ? 1 : 0) - (before ? 1 : 0);
+  messages_->table().replace(key, before, std::move(after));
+  if (gauge_) {
+    gauge_->actors.store(actors_, std::memory_order_relaxed);
+    gauge_->commands.fetch_add(1, std::memory_order_relaxed);
+  }
+}
+
+void shard_machine::assign_effects(effects& asked, const std::string& actor) {
+  for (const auto& x : asked.asked()) {
+    owners_.emplace(x.id, actor);
+    owned_.emplace(actor, x.id);
+  }
+  auto& cancelled = asked.cancelled();
+  std::erase_if(cancelled, [&](uint64_t id) { return !owned_.contains({actor, id}); });
+  if (asked.is_erased()) {
+    const auto first_new = effects_.next_id();
+    for (auto at = owned_.lower_bound({actor, 0}); at != owned_.end() && at->first == actor; ++at) {
+      const auto id = at->second;
+      const auto& one = id >= first_new ? asked.asked().at(id - first_new) : *effects_.find(id);
+      if (one.kind != effect::kind::send)
+        cancelled.push_back(id);
+    }
+  }
+  for (const auto id : cancelled)
+    forget_effect(id);
+}
+
+std::string shard_machine::forget_effect(uint64_t id) {
+  auto owner = owners_.extract(id);
+  if (!owner)
+    return {};
+  owned_.erase({owner.mapped(), id});
+  return std::move(owner.mapped());
+}
+
+std::string shard_machine::evaluate(const invocation& x) const {
+  const auto state = load(messages_->table().find(key_of_actor(x.actor)));
+  effects about{{last_, x.actor, x.position}, effects_.next_id()};
+  std::string result;
+  x.row->run(state.get(), about, x.arguments, result);
+  return result;
+}
+
+apply_result shard_machine::answer_request(const shared_bytes& question) const {
+  if (is_own(question, own_command::list_names))
+    return shared_bytes::copy_of(list_names(question.view().substr(own_prefix.size() + 1)));
+  const auto named = split_named(question.view());
+  if (!named || !has_name(named->first))
+    return error{errc::rejected_by_machine,
+                 group_ + " is a shard: ask one of its actors, with a handle from node::actor"};
+  auto call = read_request(named->second);
+  if (call.row == nullptr || call.row->is_command)
+    return error{
+      errc::rejected_by_machine,
+      "this program has no handler for the query; start its newest version on this node"};
+  call.actor = named->first;
+  return shared_bytes::copy_of(evaluate(call));
+}
+
+std::string shard_machine::list_names(std::string_view request) const {
+  uint32_t row = 0;
+  std::string prefix;
+  std::string after;
+  uint32_t limit = 0;
+  std::tie(row, prefix, after, limit) =
+    messaging::decode<std::tuple<uint32_t, std::string, std::string, uint32_t>>(request);
+  limit = std::min(limit, names_in_page_max);
+  const auto wanted = key_of_actor(prefix);
+  std::set<std::string> names;
+  messages_->table().scan(std::max(wanted, key_of_actor(after) + '\0'), [&](auto key, auto) {
+    if (names.size() >= limit || !key.starts_with(wanted))
+      return false;
+    names.emplace_hint(names.end(), key.substr(1));
+    return true;
+  });
+  std::string result;
+  handlers::write_value(result, names);
+  return result;
+}
+
+uint64_t shard_machine::digest() const {
+  return messages_->digest() + tables::digest_of("", messaging::encode(effects_, owners_));
+}
+
+std::string shard_machine::describe() const {
+  return R"({"actors":)" + std::to_string(actors_) + "}";
+}
+
+std::unique_ptr<snapshot_view> shard_machine::take_view() const {
+  return std::make_unique<shard_view>(
+    messaging::encode(shard_snapshot_version, shard_.number, shard_.count, last_.index.value(),
+                      last_.term.value(), last_.wall_ns, actors_, written_format_, format_history_,
+                      effects_, owners_),
+    messages_->take_view());
+}
+
+result<void> shard_machine::restore(snapshot_source& from) {
+  const auto head = messaging::read_section(from);
+  if (!head)
+    return head.reason();
+  archive_reader reader{*head};
+  uint32_t version = 0;
+  shard_id shard;
+  uint64_t index = 0;
+  uint64_t term = 0;
+  int64_t wall_ns = 0;
+  if (reader(version) || version != shard_snapshot_version)
+    return error{errc::version_mismatch, "it isn't a shard's, or a newer release has written it"};
+  if (reader(shard.number, shard.count, index, term, wall_ns, actors_, written_format_,
+             format_history_, effects_, owners_)
+      || !reader.at_end())
+    return error{errc::malformed, "its head doesn't decode"};
+  if (shard != shard_) // Its actors would seem to be gone.
+    return error{errc::malformed, "it is one of the shard " + shard_name(kind_, shard)};
+  if (auto restored = messages_->restore(from); !restored)
+    return restored;
+  last_ = {index_t{index}, term_t{term}, wall_ns};
+  owned_.clear();
+  for (const auto& [id, actor] : owners_)
+    owned_.emplace(actor, id);
+  if (tells_.on_effects)
+    tells_.on_effects({});
+  publish();
+  if (gauge_)
+    gauge_->actors = actors_;
+  return {};
+}
+
+machine_factory make_shard_machine(const handler_table& table, machine_listener tells,
+                                   const std::string& group) {
+  return [table, tells = std::move(tells), group] {
+    return std::make_unique<shard_machine>(table, tells, group);
+  };
+}
+
+} // namespace caucus

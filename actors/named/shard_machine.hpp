@@ -1,0 +1,58 @@
+#pragma once
+
+#include "actors/messages/shard_names.hpp"
+#include "actors/replicated/actor_machine.hpp"
+
+#include <set>
+
+namespace caucus {
+
+/// Runs the named actors of one shard. An actor's state is its bytes in the table: each call loads
+/// an object from them, and a command stores it again (ADR 0038). So an exception or a refusal
+/// leaves nothing behind, and what a replica has in memory can't influence a result.
+class shard_machine final : public actor_machine {
+public:
+  /// Throws unless `group` is the name of a shard.
+  shard_machine(const handler_table& table, machine_listener tells, const std::string& group);
+
+  [[nodiscard]] uint64_t digest() const override;
+  [[nodiscard]] std::string describe() const override;
+  [[nodiscard]] std::unique_ptr<snapshot_view> take_view() const override;
+  result<void> restore(snapshot_source& from) override;
+
+private:
+  apply_result apply_request(const shared_bytes& command) override;
+  [[nodiscard]] apply_result answer_request(const shared_bytes& question) const override;
+  result<std::string> execute(const invocation& x) override;
+  [[nodiscard]] std::string evaluate(const invocation& x) const override;
+  [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const override;
+  std::string forget_effect(uint64_t id) override;
+  [[nodiscard]] uint64_t digest_format() const override { return format_history_; }
+
+  [[nodiscard]] bool has_name(std::string_view actor) const;
+  [[nodiscard]] state_operations::pointer load(const tables::record_table::value& stored) const;
+  /// Whether the outcome of a handler may become a part of the state.
+  [[nodiscard]] result<void> admit(const invocation& x, effects& asked, size_t state_bytes) const;
+  /// Notes whose the new effects are, and cancels only those of this actor.
+  void assign_effects(effects& asked, const std::string& actor);
+  void store(const std::string& key, const tables::record_table::value& before,
+             tables::record_table::value after);
+  [[nodiscard]] std::string list_names(std::string_view request) const;
+
+  std::string kind_;
+  shard_id shard_;
+  uint64_t actors_ = 0;
+  std::map<uint64_t, std::string> owners_;           ///< Of the effects, by their ids.
+  std::set<std::pair<std::string, uint64_t>> owned_; ///< The same by actor.
+  uint64_t format_;                                  ///< In which this program writes states.
+  /// During an upgrade replicas write the same state in different formats, and those bytes stay.
+  /// These two tell such replicas apart, so that they aren't compared.
+  uint64_t written_format_ = 0;
+  uint64_t format_history_ = 0;
+};
+
+/// Like `make_machine`.
+machine_factory make_shard_machine(const handler_table& table, machine_listener tells,
+                                   const std::string& group);
+
+} // namespace caucus

@@ -1,0 +1,93 @@
+#pragma once
+
+#include "actors/messages/actor_board.hpp"
+#include "actors/messaging/message_state.hpp"
+#include "actors/replicated/outbox.hpp"
+#include "actors/replicated/own_commands.hpp"
+#include "caucus/detail/handler_table.hpp"
+
+namespace caucus {
+
+/// What the machines of a single replicated actor and of a shard have in common: effects, messages
+/// between actors, and the comparison of replicas. A subclass keeps the state and runs handlers.
+///
+/// A reply is a result as `handlers::read_result` reads it, also if that is the handler's error: it
+/// is the same on every replica.
+class actor_machine : public state_machine {
+public:
+  apply_result apply(const apply_context& context, const shared_bytes& command) final;
+  void skip(const shared_bytes& command) final;
+  void pass(const apply_context& context) final { last_ = context; }
+  [[nodiscard]] apply_result query(const shared_bytes& question) const final;
+
+protected:
+  /// One call of a handler.
+  struct invocation {
+    const handler_row* row = nullptr;
+    std::string_view arguments{};
+    std::string_view actor{}; ///< In a shard.
+    /// Only commands from outside are refused because too many messages wait. Otherwise two groups
+    /// that are full of messages for each other would stay so.
+    bool is_from_outside = false;
+    uint64_t position = 0; ///< In a delivery, from 1.
+  };
+
+  actor_machine(const handler_table& table, machine_listener tells, std::string group);
+
+  /// A command or a query of a client.
+  virtual apply_result apply_request(const shared_bytes& command) = 0;
+  [[nodiscard]] virtual apply_result answer_request(const shared_bytes& question) const = 0;
+  /// Runs a command's handler. An error: it was refused, and has changed nothing.
+  virtual result<std::string> execute(const invocation& x) = 0;
+  /// Runs a query's handler. Throws what that throws.
+  [[nodiscard]] virtual std::string evaluate(const invocation& x) const = 0;
+  /// Whether the receiver of a message is an actor of this group.
+  [[nodiscard]] virtual bool is_receiver(const handlers::addressed_message& x) const = 0;
+  /// An effect is done. @returns the named actor that has asked for it.
+  virtual std::string forget_effect(uint64_t /*id*/) { return {}; }
+  /// Only the digests of replicas that agree in this number can be compared.
+  [[nodiscard]] virtual uint64_t digest_format() const = 0;
+
+  /// The row and the arguments of a request; no row if this program has none.
+  [[nodiscard]] invocation read_request(std::string_view bytes) const;
+  /// Throws `unreadable_command` unless this is a command's row.
+  static void require_command(const handler_row* row);
+  /// Throws if the handler wants to be sent something that isn't a command of its interface.
+  void check_own_messages(effects& asked) const;
+  /// Within a `catch` block: the result that tells a caller of the exception. Failures of this
+  /// replica alone are thrown on.
+  static std::string result_of_thrown(const handler_row& row);
+  /// The refusal of a command from outside that would add to a full queue.
+  [[nodiscard]] result<void> admit_messages(effects& asked) const;
+  /// Adds what a handler has asked for to the replicated state.
+  void take_effects(effects& asked, std::string_view sender_kind, std::string_view sender_name);
+
+  /// Made at its first use, since most groups never need it.
+  messaging::message_state& messages();
+  /// After each change of the state: updates the gauge, and tells the relay of new messages.
+  void publish();
+  /// A hash of how states of this type are laid out.
+  static uint64_t format_of(const state_operations& of);
+
+  handler_table table_;
+  machine_listener tells_;
+  std::string group_;
+  outbox effects_;
+  std::unique_ptr<messaging::message_state> messages_;
+  actor_board::gauge_ptr gauge_; ///< Null without `messages_`, or without a node.
+  apply_context last_;           ///< Of the newest command that this life has executed.
+  std::optional<effect> due_;    ///< Whose message that was, if its time had come.
+
+private:
+  apply_result apply_own(std::string_view command);
+  apply_result apply_due(uint64_t id);
+  apply_result apply_messaging(own_command kind, std::string_view command);
+  messaging::execution execute_message(const messaging::envelope& x, uint64_t position);
+  /// Once there have been so many entries.
+  void compare_if_due(index_t before);
+
+  digest_votes votes_;
+  bool has_news_for_relay_ = false;
+};
+
+} // namespace caucus

@@ -1,0 +1,68 @@
+#pragma once
+
+// One key and its value, as scratch files and snapshots have them (docs/typed_format.md).
+
+#include "base/crc32c.hpp"
+#include "base/rng.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace caucus::tables {
+
+struct record {
+  std::string_view key;
+  std::optional<std::string_view> value; ///< Nothing: the key is erased.
+};
+
+inline uint32_t checksum_of(std::string_view bytes) {
+  return crc32c(std::as_bytes(std::span{bytes}));
+}
+
+/// A table's digest is the sum of these, so it doesn't depend on where the records are.
+inline uint64_t digest_of(std::string_view key, std::string_view value) {
+  return rng::mix(uint64_t{checksum_of(key)} << 32 | checksum_of(value));
+}
+
+inline void append_length(std::string& to, uint64_t length) {
+  for (; length >= 0x80; length >>= 7)
+    to.push_back(static_cast<char>(length | 0x80));
+  to.push_back(static_cast<char>(length));
+}
+
+inline std::optional<uint64_t> take_length(std::string_view& from) {
+  uint64_t length = 0;
+  for (unsigned shift = 0; shift < 35 && !from.empty(); shift += 7) {
+    const auto next = static_cast<unsigned char>(from.front());
+    from.remove_prefix(1);
+    length |= uint64_t{next & 0x7fU} << shift;
+    if (next < 0x80)
+      return length;
+  }
+  return std::nullopt;
+}
+
+inline void append_record(std::string& to, const record& x) {
+  append_length(to, x.key.size());
+  append_length(to, x.value ? x.value->size() + 1 : 0);
+  to.append(x.key).append(x.value.value_or(""));
+}
+
+/// Removes the first record from the bytes. Nothing: they don't begin with a whole one.
+inline std::optional<record> take_record(std::string_view& from) {
+  const auto key_bytes = take_length(from);
+  const auto tagged_bytes = take_length(from);
+  if (!key_bytes || !tagged_bytes)
+    return std::nullopt;
+  const auto value_bytes = *tagged_bytes == 0 ? 0 : *tagged_bytes - 1;
+  if (from.size() < *key_bytes + value_bytes)
+    return std::nullopt;
+  record found{from.substr(0, *key_bytes), std::nullopt};
+  if (*tagged_bytes != 0)
+    found.value = from.substr(*key_bytes, value_bytes);
+  from.remove_prefix(*key_bytes + value_bytes);
+  return found;
+}
+
+} // namespace caucus::tables

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "persistence/disk/file.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <memory>
+#include <string_view>
+
+namespace caucus {
+
+/// Scratch files lose their names at once. A start removes those that a crash has left.
+inline constexpr std::string_view scratch_prefix = "scratch-";
+
+/// The memory and the files that the record tables of one node share. Nothing in these files is
+/// needed after a restart. Thread-safe.
+class scratch_space {
+public:
+  scratch_space(std::weak_ptr<persistence::directory> directory, uint64_t memory_bytes)
+    : directory_{std::move(directory)}, memory_bytes_{memory_bytes} {}
+
+  void add_table() noexcept { ++tables_; }
+  void remove_table() noexcept { --tables_; }
+  /// What one table may keep in memory. Half of the budget is left for the copies that snapshots
+  /// are written from.
+  [[nodiscard]] uint64_t share_bytes() const noexcept {
+    return memory_bytes_ / 2 / std::max<uint64_t>(tables_.load(std::memory_order_relaxed), 1);
+  }
+
+  /// An empty file, whose blocks are freed when it is closed.
+  result<std::unique_ptr<persistence::file>> make_file() {
+    const auto directory = directory_.lock();
+    if (!directory)
+      return error{errc::stopping, "the node is stopped"};
+    const auto name = std::string{scratch_prefix} + std::to_string(++files_) + ".tmp";
+    auto file = directory->create(name);
+    if (file)
+      static_cast<void>(directory->remove(name)); // Otherwise the next start does.
+    return file;
+  }
+
+private:
+  std::weak_ptr<persistence::directory> directory_; ///< Weak, so that a stop releases its lock.
+  uint64_t memory_bytes_;
+  std::atomic<uint64_t> tables_{0};
+  std::atomic<uint64_t> files_{0};
+};
+
+} // namespace caucus

@@ -1,0 +1,116 @@
+#include "actors/tables/sorted_run.hpp"
+
+namespace caucus::tables {
+
+namespace {
+
+constexpr uint64_t run_block_bytes = 2048;
+constexpr size_t run_blocks_read_max = 64;
+constexpr uint64_t run_write_bytes = uint64_t{256} << 10;
+
+} // namespace
+
+size_t sorted_run::block_of(std::string_view key) const {
+  const auto behind = std::partition_point(blocks_.begin(), blocks_.end(), [&](const block& x) {
+    return std::string_view{first_keys_}.substr(x.key_offset, x.key_bytes) <= key;
+  });
+  return behind == blocks_.begin() ? 0 : static_cast<size_t>(behind - blocks_.begin()) - 1;
+}
+
+std::string_view sorted_run::read(size_t first, size_t end, std::string& buffer) const {
+  const auto offset = offset_of(first);
+  const auto size = offset_of(end) - offset;
+  if (!file_)
+    return std::string_view{unwritten_}.substr(offset, size);
+  buffer.resize(size);
+  const auto got = file_->read_at(offset, std::as_writable_bytes(std::span{buffer}));
+  if (!got)
+    throw read_failure{got.reason().what};
+  const std::string_view bytes{buffer};
+  for (auto i = first; i < end; ++i) {
+    const auto one = bytes.substr(offset_of(i) - offset, offset_of(i + 1) - offset_of(i));
+    if (*got != size || checksum_of(one) != blocks_[i].checksum)
+      throw read_failure{"a scratch file in the data directory is damaged: check the disk; a "
+                         "restart writes the file again"};
+  }
+  return bytes;
+}
+
+std::optional<record> sorted_run::find(std::string_view key, std::string& buffer) const {
+  const auto number = block_of(key);
+  auto rest = read(number, number + 1, buffer);
+  while (const auto next = take_record(rest))
+    if (const auto order = next->key.compare(key); order >= 0)
+      return order == 0 ? next : std::nullopt;
+  return std::nullopt;
+}
+
+result<void> sorted_run::builder::add(const record& x) {
+  if (!std::exchange(is_block_open_, true)) {
+    run_.blocks_.push_back(
+      {run_.bytes_, run_.first_keys_.size(), static_cast<uint32_t>(x.key.size())});
+    run_.first_keys_.append(x.key);
+  }
+  const auto before = run_.unwritten_.size();
+  append_record(run_.unwritten_, x);
+  run_.bytes_ += run_.unwritten_.size() - before;
+  keys_.push_back(checksum_of(x.key));
+  if (run_.bytes_ - run_.blocks_.back().offset < run_block_bytes)
+    return {};
+  end_block();
+  const bool is_due =
+    space_ != nullptr
+    && run_.unwritten_.size() >= std::min(run_write_bytes, space_->share_bytes() / 8);
+  return is_due ? write() : result<void>{};
+}
+
+void sorted_run::builder::end_block() {
+  if (!std::exchange(is_block_open_, false))
+    return;
+  const std::string_view bytes{run_.unwritten_};
+  auto& last = run_.blocks_.back();
+  last.checksum = checksum_of(bytes.substr(bytes.size() - (run_.bytes_ - last.offset)));
+}
+
+result<void> sorted_run::builder::write() {
+  if (!run_.file_) {
+    auto made = space_->make_file();
+    if (!made)
+      return made.reason();
+    run_.file_ = *std::move(made);
+  }
+  auto written = run_.file_->write_at(run_.bytes_ - run_.unwritten_.size(),
+                                      std::as_bytes(std::span{run_.unwritten_}));
+  run_.unwritten_.clear();
+  return written;
+}
+
+result<run_ptr> sorted_run::builder::finish() {
+  end_block();
+  if (run_.file_)
+    if (auto written = write(); !written)
+      return written.reason();
+  run_.filter_ = key_filter{keys_};
+  run_.unwritten_.shrink_to_fit();
+  run_.blocks_.shrink_to_fit();
+  run_.first_keys_.shrink_to_fit();
+  return run_ptr{std::make_shared<const sorted_run>(std::move(run_))};
+}
+
+sorted_run::cursor::cursor(const sorted_run& run, std::string_view from)
+  : run_{run}, next_block_{run.block_of(from)} {
+  do
+    advance();
+  while (current_ && current_->key < from);
+}
+
+void sorted_run::cursor::advance() {
+  if (rest_.empty() && next_block_ < run_.blocks_.size()) {
+    const auto end = std::min(next_block_ + blocks_at_once_, run_.blocks_.size());
+    rest_ = run_.read(std::exchange(next_block_, end), end, buffer_);
+    blocks_at_once_ = std::min(2 * blocks_at_once_, run_blocks_read_max);
+  }
+  current_ = take_record(rest_);
+}
+
+} // namespace caucus::tables

@@ -1,0 +1,101 @@
+#pragma once
+
+#include "actors/tables/key_filter.hpp"
+#include "actors/tables/record.hpp"
+#include "actors/tables/scratch_space.hpp"
+
+#include <stdexcept>
+#include <vector>
+
+namespace caucus::tables {
+
+/// A scratch file can't be read. That is this replica's trouble, never a command's.
+struct read_failure : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+/// Records in the order of their keys, in a scratch file with a sparse index, or in memory if they
+/// are few. Immutable, and so thread-safe. Reading throws `read_failure`.
+class sorted_run {
+public:
+  class builder;
+  class cursor;
+
+  /// False if the run certainly has no record with a key of this checksum.
+  [[nodiscard]] bool may_contain(uint32_t key) const { return filter_.may_contain(key); }
+  /// The record points into `buffer`, or into the run.
+  [[nodiscard]] std::optional<record> find(std::string_view key, std::string& buffer) const;
+
+  [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
+  [[nodiscard]] uint64_t file_bytes() const noexcept { return file_ ? bytes_ : 0; }
+  [[nodiscard]] uint64_t memory_bytes() const noexcept {
+    return unwritten_.size() + first_keys_.size() + blocks_.size() * sizeof(block)
+           + filter_.memory_bytes();
+  }
+
+private:
+  struct block {
+    uint64_t offset = 0;
+    uint64_t key_offset = 0; ///< Of its first key, in `first_keys_`.
+    uint32_t key_bytes = 0;
+    uint32_t checksum = 0;
+  };
+
+  /// The last block that begins at or before the key, or the first one.
+  [[nodiscard]] size_t block_of(std::string_view key) const;
+  [[nodiscard]] uint64_t offset_of(size_t number) const {
+    return number < blocks_.size() ? blocks_[number].offset : bytes_;
+  }
+  /// The checked bytes of the blocks from `first` up to but without `end`.
+  std::string_view read(size_t first, size_t end, std::string& buffer) const;
+
+  std::unique_ptr<persistence::file> file_; ///< Null: all bytes are in `unwritten_`.
+  std::string unwritten_;
+  uint64_t bytes_ = 0;
+  std::vector<block> blocks_;
+  std::string first_keys_;
+  key_filter filter_;
+};
+
+using run_ptr = std::shared_ptr<const sorted_run>;
+
+class sorted_run::builder {
+public:
+  /// Without a scratch space the run stays in memory.
+  explicit builder(scratch_space* space) : space_{space} {}
+
+  /// Keys must ascend.
+  result<void> add(const record& x);
+  result<run_ptr> finish();
+
+private:
+  void end_block();
+  result<void> write();
+
+  scratch_space* space_;
+  sorted_run run_;
+  std::vector<uint32_t> keys_;
+  bool is_block_open_ = false;
+};
+
+/// Reads a run from the first key that isn't below `from`.
+class sorted_run::cursor {
+public:
+  cursor(const sorted_run& run, std::string_view from);
+  cursor(const cursor&) = delete;
+  cursor& operator=(const cursor&) = delete;
+
+  /// Nothing at the end. Valid until `advance`.
+  [[nodiscard]] const std::optional<record>& current() const noexcept { return current_; }
+  void advance();
+
+private:
+  const sorted_run& run_;
+  size_t next_block_;
+  size_t blocks_at_once_ = 1; ///< Grows, so that both short and long scans are cheap.
+  std::string buffer_;
+  std::string_view rest_;
+  std::optional<record> current_;
+};
+
+} // namespace caucus::tables

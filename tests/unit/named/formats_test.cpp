@@ -1,0 +1,65 @@
+// Golden files of named actors and their messages (docs/typed_format.md). They never change: a new
+// format gets new files. CAUCUS_WRITE_GOLDEN=1 writes those that are missing.
+
+#include "tests/unit/named/lone_machines.hpp"
+
+#include <filesystem>
+#include <fstream>
+
+namespace notebooks {
+
+std::vector<std::byte> golden(const string& name, const std::vector<std::byte>& made) {
+  const auto path = std::filesystem::path{CAUCUS_SOURCE_DIR} / "tests/unit/named/golden" / name;
+  if (std::getenv("CAUCUS_WRITE_GOLDEN") != nullptr && !exists(path))
+    std::ofstream{path, std::ios::binary}.write(reinterpret_cast<const char*>(made.data()),
+                                                static_cast<std::streamsize>(made.size()));
+  std::vector<std::byte> bytes(file_size(path));
+  std::ifstream{path, std::ios::binary}.read(reinterpret_cast<char*>(bytes.data()),
+                                             static_cast<std::streamsize>(bytes.size()));
+  return bytes;
+}
+
+/// Commands of every kind, which leave something in every part of the state.
+std::vector<shared_bytes> sample_commands(const lone_machine& x) {
+  using namespace messaging;
+  const envelope plain{
+    {"book", "alice", handlers::encode_message(note_atom_v, string{"b"})}, "", "ledger"};
+  auto unreadable = plain;
+  unreadable.is_unreadable = true;
+  return {x.request("alice", note_atom_v, string{"a"}),
+          x.request("alice", later_atom_v, uint32_t{60}, string{"c"}),
+          x.request("bob", ask_atom_v, string{"book:alice"}, string{"d"}),
+          x.request("bob", tell_atom_v, string{"nobody"}, string{"e"}),
+          encode_own(own_command::resolve, resolution{1, true, 1}),
+          encode_own(own_command::deliver, delivery{77, 0, 1, {plain, unreadable, unreadable}}),
+          encode_own(own_command::dead_letters, dead_letter_order{false, 1, 1}),
+          encode_own(own_command::settle, settlement{{3, {5, 1, false}}}),
+          encode_own(own_command::hold, hold{hold_action::begin, 7, 1})};
+}
+
+TEST_CASE("the commands and snapshots of shards, and of groups with messages, keep their bytes") {
+  for (const auto& [group, file] : {std::pair<string, string>{"book/@0-of-1", "shard_1"},
+                                    {"ledger", "group_with_messages_1"}}) {
+    lone_machine written{group};
+    testing::memory_sink log;
+    for (const auto& command : sample_commands(written)) {
+      REQUIRE(messaging::write_section(log, command.view()).ok());
+      REQUIRE(written.apply(command).ok());
+    }
+    CHECK(golden(file + ".commands", log.bytes) == log.bytes);
+    const auto snapshot = golden(file + ".snapshot", written.snapshot());
+    CHECK(snapshot == written.snapshot());
+
+    lone_machine read{group};
+    REQUIRE(read.restore(snapshot).ok());
+    CHECK(read.machine->digest() == written.machine->digest());
+    CHECK(read.read("alice") == (group == "ledger" ? "a#sent=1" : "ab"));
+    CHECK(read.gauge().undelivered == 2);
+    CHECK(read.gauge().dead_letters == (group == "ledger" ? 2 : 1));
+    for (size_t size = 0; size < snapshot.size(); ++size)
+      CHECK_FALSE(
+        read.restore({snapshot.begin(), snapshot.begin() + static_cast<ptrdiff_t>(size)}).ok());
+  }
+}
+
+} // namespace notebooks

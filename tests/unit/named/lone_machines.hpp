@@ -1,0 +1,122 @@
+#pragma once
+
+#include "actors/named/shard_machine.hpp"
+#include "actors/replicated/machine_services.hpp"
+#include "actors/replicated/replicated_machine.hpp"
+#include "caucus/payload.hpp"
+#include "testing/disk/memory_directory.hpp"
+#include "tests/support/memory_snapshot.hpp"
+#include "tests/unit/named/notebook.hpp"
+
+#include <doctest/doctest.h>
+
+namespace notebooks {
+
+using namespace caucus;
+
+/// One machine without a node: a shard if its name says so. The test is its log and its relay.
+class lone_machine {
+public:
+  explicit lone_machine(string group, uint64_t memory_bytes = 1 << 20,
+                        handler_table table = make_notebook().table())
+    : group_{std::move(group)}, table_{table}, directory_{*disk.open()} {
+    table_.is_sharded = parse_shard_name(group_).has_value();
+    services_ = std::make_shared<machine_services>(
+      machine_services{std::make_shared<scratch_space>(directory_, memory_bytes),
+                       std::make_shared<actor_board>(),
+                       {}});
+    begin_anew();
+  }
+
+  void begin_anew() {
+    machine.reset();
+    machine = (table_.is_sharded ? make_shard_machine
+                                 : make_machine)(table_, {.services = services_}, group_)();
+  }
+  apply_result apply(const shared_bytes& command) {
+    now.index = now.index + 1;
+    now.wall_ns += 1'000'000;
+    return machine->apply(now, command);
+  }
+  template <class... Args>
+  [[nodiscard]] shared_bytes request(const string& actor, const Args&... args) const {
+    return shared_bytes::copy_of((table_.is_sharded ? named_prefix(actor) : "")
+                                 + string{payload_of<notebook_actor>(args...).view()});
+  }
+  template <class... Args>
+  apply_result command(const string& actor, const Args&... args) {
+    return apply(request(actor, args...));
+  }
+  string read(const string& actor) {
+    return *answer_of<string>(*machine->query(request(actor, read_atom_v)));
+  }
+  template <class Answer, class Command>
+  Answer own(own_command kind, const Command& x) {
+    return messaging::decode<Answer>(apply(encode_own(kind, x))->view());
+  }
+
+  messaging::outgoing_page outgoing(const messaging::outgoing_query& cursors = {}) {
+    return messaging::decode<messaging::outgoing_page>(
+      machine->query(encode_own(own_command::outgoing, cursors))->view());
+  }
+  std::vector<messaging::dead_letter> dead_letters() {
+    return messaging::decode<std::vector<messaging::dead_letter>>(
+      machine->query(encode_own(own_command::list_dead_letters, uint64_t{0}))->view());
+  }
+  /// Tells it that all destinations exist, and that kinds have one shard.
+  void resolve_all() {
+    for (const auto& x : outgoing().batches)
+      REQUIRE(
+        apply(encode_own(own_command::resolve, messaging::resolution{x.queue, true, 1})).ok());
+  }
+  /// The first batch for this group.
+  std::optional<messaging::outgoing_batch> batch_for(const lone_machine& receiver) {
+    resolve_all();
+    for (auto& x : outgoing().batches)
+      if (x.destination == receiver.group_)
+        return std::move(x);
+    return std::nullopt;
+  }
+  messaging::receipt take(const messaging::outgoing_batch& x) {
+    return own<messaging::receipt>(own_command::deliver, x.content);
+  }
+  apply_result settle(const messaging::outgoing_batch& x, const messaging::receipt& receipt) {
+    return apply(encode_own(own_command::settle, messaging::settlement{{x.queue, receipt}}));
+  }
+  /// Until nothing waits for the receiver.
+  void deliver_to(lone_machine& receiver) {
+    while (const auto next = batch_for(receiver))
+      REQUIRE(settle(*next, receiver.take(*next)).ok());
+  }
+
+  [[nodiscard]] std::vector<std::byte> snapshot() const {
+    testing::memory_sink sink;
+    REQUIRE(machine->take_view()->write(sink).ok());
+    return sink.bytes;
+  }
+  /// As a restored or recovered group, it goes on in a later term.
+  result<void> restore(std::vector<std::byte> bytes) {
+    testing::memory_source source{std::move(bytes)};
+    now.term = now.term + 1;
+    return machine->restore(source);
+  }
+  [[nodiscard]] const actor_gauge& gauge() const { return *services_->board->all().at(0); }
+
+  testing::memory_disk disk;
+  apply_context now{index_t{1}, term_t{1}, 1'000'000'000};
+
+private:
+  string group_;
+  handler_table table_;
+  std::shared_ptr<persistence::directory> directory_;
+  std::shared_ptr<machine_services> services_;
+
+public:
+  std::unique_ptr<state_machine> machine;
+};
+
+inline bool says(const apply_result& x, std::string_view words) {
+  return !x && x.reason().what.find(words) != string::npos;
+}
+
+} // namespace notebooks

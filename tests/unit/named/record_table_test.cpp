@@ -1,0 +1,140 @@
+#include "actors/tables/record_table.hpp"
+#include "testing/disk/memory_directory.hpp"
+#include "tests/support/memory_snapshot.hpp"
+
+#include <doctest/doctest.h>
+
+namespace caucus::tables {
+
+struct table_on_disk {
+  explicit table_on_disk(uint64_t memory_bytes = 4096)
+    : table{std::make_shared<scratch_space>(directory, memory_bytes)} {}
+
+  void set(const std::string& key, const record_table::value& value) {
+    table.replace(key, table.find(key), value);
+  }
+  void fill(size_t count) {
+    for (size_t i = 0; i < count; ++i)
+      set("key" + std::to_string(i), std::string(100, 'x'));
+  }
+  void fail_at(enum testing::disk_call::kind kind, errc code) {
+    disk.on_call([=](const testing::disk_call& x) -> std::optional<error> {
+      return x.kind == kind ? std::optional{error{code, "the disk fails"}} : std::nullopt;
+    });
+  }
+
+  testing::memory_disk disk;
+  std::shared_ptr<persistence::directory> directory = *disk.open();
+  record_table table;
+};
+
+std::vector<std::byte> bytes_of(const table_content& x) {
+  testing::memory_sink sink;
+  REQUIRE(x.write(sink).ok());
+  return sink.bytes;
+}
+
+void compare_scan(const record_table& table, const std::map<std::string, std::string>& model,
+                  const std::string& from) {
+  auto expected = model.lower_bound(from);
+  bool is_equal = true;
+  table.scan(from, [&](auto key, auto value) {
+    is_equal = expected != model.end() && key == expected->first && value == expected->second;
+    return is_equal && (++expected, true);
+  });
+  REQUIRE((is_equal && expected == model.end()));
+}
+
+TEST_CASE("a table is a sorted map, whatever its memory") {
+  for (uint64_t seed = 1; seed <= 5; ++seed) {
+    CAPTURE(seed);
+    rng random{seed};
+    std::map<std::string, std::string> model;
+    table_on_disk small{4096 * seed};
+    table_on_disk large{1 << 30};
+    for (int step = 1; step <= 3000; ++step) {
+      const auto key = std::string(1, static_cast<char>(random.below(3) * 127))
+                       + std::to_string(random.below(200 * seed));
+      const auto known = model.find(key);
+      REQUIRE(small.table.find(key)
+              == (known != model.end() ? record_table::value{known->second} : std::nullopt));
+      record_table::value value;
+      if (random.chance(70))
+        model[key] = value.emplace(random.below(random.chance(2) ? 5000 : 60), 'a' + step % 26);
+      else
+        model.erase(key);
+      small.set(key, value);
+      large.set(key, value);
+      if (step % 500 != 0)
+        continue;
+      compare_scan(small.table, model, key);
+      const auto bytes = bytes_of(small.table.content());
+      REQUIRE(bytes == bytes_of(large.table.content()));
+      testing::memory_source source{bytes};
+      if (random.chance(50))
+        REQUIRE(small.table.restore(source).ok());
+      REQUIRE(small.table.digest() == large.table.digest());
+      REQUIRE(small.table.size() == model.size());
+    }
+    CHECK(small.table.file_bytes() > 0);
+    CHECK(large.table.file_bytes() == 0);
+    CHECK(small.disk.names().empty());
+  }
+}
+
+TEST_CASE("a table keeps its memory and its number of runs small") {
+  table_on_disk x{64 << 10};
+  x.fill(20'000);
+  CHECK(x.table.file_bytes() > 2'000'000);
+  CHECK(x.table.memory_bytes() < 150'000);
+  CHECK(x.table.content().runs.size() <= 6);
+}
+
+TEST_CASE("a copy of a table's content stays as it was") {
+  table_on_disk x;
+  x.fill(300);
+  const auto copy = x.table.content();
+  const auto before = bytes_of(copy);
+  for (size_t i = 0; i < 300; ++i)
+    x.set("key" + std::to_string(i), "changed");
+  CHECK(bytes_of(copy) == before);
+  CHECK(bytes_of(x.table.content()) != before);
+}
+
+TEST_CASE("on a full disk a table keeps its changes in memory, and writes them later") {
+  table_on_disk x;
+  x.fail_at(testing::disk_call::kind::write, errc::no_space);
+  x.fill(500);
+  CHECK(x.table.memory_bytes() > 50'000);
+  CHECK(x.table.find("key7") == std::string(100, 'x'));
+  x.disk.on_call({});
+  x.fill(600);
+  CHECK(x.table.memory_bytes() < 10'000);
+  CHECK(x.table.size() == 600);
+}
+
+TEST_CASE("a scratch file that can't be read is a failure, never an absent key") {
+  table_on_disk x;
+  x.fill(500);
+  x.fail_at(testing::disk_call::kind::read, errc::io_failed);
+  CHECK_THROWS_AS(static_cast<void>(x.table.find("key0")), read_failure);
+  testing::memory_sink sink;
+  CHECK_FALSE(x.table.content().write(sink).ok());
+}
+
+TEST_CASE("a table refuses a snapshot that is cut short or out of order") {
+  table_on_disk x;
+  x.set("a", "1");
+  x.set("b", "2");
+  const auto bytes = bytes_of(x.table.content());
+  for (size_t size = 0; size < bytes.size(); ++size) {
+    testing::memory_source source{{bytes.begin(), bytes.begin() + static_cast<ptrdiff_t>(size)}};
+    CHECK_FALSE(x.table.restore(source).ok());
+  }
+  auto swapped = bytes;
+  std::swap(swapped[6], swapped[10]);
+  testing::memory_source source{swapped};
+  CHECK(x.table.restore(source).reason().code == errc::malformed);
+}
+
+} // namespace caucus::tables
