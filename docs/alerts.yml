@@ -215,6 +215,24 @@ groups:
           summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its room left"
           description: "Make room before it is full: delete other files on this file system, or enlarge it."
 
+      - alert: CaucusMessagesWait
+        expr: caucus_oldest_undelivered_message_seconds > 300
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A message between actors has waited for {{ $value | humanizeDuration }}, says {{ $labels.instance }}"
+          description: "`caucus actors` names the sender. Its receiver may be closed, lost, or without a majority."
+
+      - alert: CaucusDeadLetters
+        expr: sum by (job) (caucus_dead_letters) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Messages between actors that have failed: {{ $value }}"
+          description: "`caucus dead-letters` lists them with their reasons, and retries or discards them."
+
       - alert: CaucusCertificateExpires
         expr: caucus_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels:

@@ -29,6 +29,8 @@ tests:
       - {series: 'caucus_disk_free_bytes{job="shop",instance="a"}', values: "50x80"}
       - {series: 'caucus_disk_size_bytes{job="shop",instance="a"}', values: "100x80"}
       - {series: 'caucus_certificate_expiry_timestamp_seconds{job="shop",instance="a"}', values: "9999999x80"}
+      - {series: 'caucus_oldest_undelivered_message_seconds{job="shop",instance="a"}', values: "0 40 0.1x78"}
+      - {series: 'caucus_dead_letters{job="shop",instance="a"}', values: "0x80"}
       - {series: 'process_open_fds{job="shop",instance="a"}', values: "50x80"}
       - {series: 'process_max_fds{job="shop",instance="a"}', values: "100x80"}
       - {series: 'process_open_fds{job="other",instance="x"}', values: "99x80"}
@@ -36,6 +38,19 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 10m, exp_samples: [{labels: "{}", value: 0}]}
       - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 40m, exp_samples: [{labels: "{}", value: 0}]}
+
+  - name: messages between actors wait or fail
+    interval: 30s
+    input_series:
+      - {series: 'caucus_oldest_undelivered_message_seconds{job="shop",instance="a"}', values: "0+30x20"}
+      - {series: 'caucus_dead_letters{job="shop",instance="a"}', values: "0 1x19"}
+      - {series: 'caucus_dead_letters{job="shop",instance="b"}', values: "2x20"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="CaucusDeadLetters"}', value: 1}
+          - {labels: '{alertname="CaucusMessagesWait"}', value: 1}
 
   - name: a dead node, told once by those that are left, and groups that need it
     interval: 30s

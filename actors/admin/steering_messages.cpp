@@ -123,7 +123,9 @@ bool steering::serve_messages(const http::exchange_ptr& x) const {
   if (is_refused(x, verb == message_verb::list ? "GET" : "POST"))
     return true;
   const auto name = http::from_percent(matched->first).value_or("");
-  const auto group = how_.find(name);
+  const auto group = name != directory_name
+                       ? how_.find(name)
+                       : error{errc::no_such_group, "the catalog exchanges no messages"};
   auto call = call_for(x, verb);
   if (!call) {
     x->answer(refused_request(400, call.reason()));

@@ -28,9 +28,32 @@ void kind_founder::create_missing() {
                 [this](const auto& x) { return context_.copy->shard_count(x.first) != 0; });
   if (context_.node.gate->level() < feature_level::named_actors || context_.copy->all()->format < 2)
     return;
+  if (wanted_.empty() || may_lack_shards())
+    return;
   for (auto& [kind, x] : wanted_)
     if (!x.is_sent && !expects_offers(kind, x))
       create(kind, x);
+}
+
+bool kind_founder::may_lack_shards() {
+  constexpr int64_t reporting_timeouts = 5;
+  const auto all = context_.copy->all();
+  if (all->skipped.empty())
+    return false;
+  const auto is_away = [&](const auto& x) {
+    return !all->is_gone(x.first) && !is_alive(context_.node, x.first);
+  };
+  if (!context_.can_reach_catalog() || std::ranges::any_of(all->nodes, is_away))
+    all_connected_since_ns_ = 0;
+  else if (all_connected_since_ns_ == 0)
+    all_connected_since_ns_ = now_ns();
+  // New shards would hide the old ones, which the catalog adopts once their nodes report them.
+  const auto is_unknown = [&](const auto& x) {
+    return x->is_shard && !context_.copy->find(x->group);
+  };
+  const auto gauges = context_.node.actors->all();
+  return all_connected_since_ns_ == 0 || std::ranges::any_of(gauges, is_unknown)
+         || now_ns() - all_connected_since_ns_ < context_.timeouts_ns(reporting_timeouts);
 }
 
 bool kind_founder::expects_offers(const std::string& kind, const wanted_kind& x) {
@@ -82,6 +105,9 @@ std::string kind_founder::why_missing(const std::string& kind) const {
              "and are connected";
   if (wanted != wanted_.end() && !wanted->second.obstacle.empty())
     return missing + wanted->second.obstacle;
+  if (wanted != wanted_.end() && !context_.copy->all()->skipped.empty())
+    return missing
+           + "since the catalog was recovered, a new kind waits until all nodes are connected";
   return missing + "enough nodes must call offer_actors (caucus nodes lists their kinds)";
 }
 

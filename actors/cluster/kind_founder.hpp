@@ -31,11 +31,14 @@ private:
   void create(const std::string& kind, wanted_kind& x);
   /// Whether nodes that should get shards may still be about to offer the kind.
   [[nodiscard]] bool expects_offers(const std::string& kind, const wanted_kind& x);
+  /// Whether a recovered catalog may lack shards that nodes have on their disks.
+  [[nodiscard]] bool may_lack_shards();
   void answer_waiting();
   [[nodiscard]] std::string why_missing(const std::string& kind) const;
 
   std::map<std::string, wanted_kind> wanted_;
   std::vector<waiter> waiting_;
+  int64_t all_connected_since_ns_ = 0; ///< 0: some node isn't.
 };
 
 } // namespace caucus::cluster

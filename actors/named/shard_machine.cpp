@@ -85,7 +85,9 @@ result<std::string> shard_machine::execute(const invocation& x) {
   try {
     x.row->run(state.get(), asked, x.arguments, result);
     check_own_messages(asked);
-    if (!asked.is_erased() && table_.state.save(state.get(), after.emplace(), nullptr))
+    if (!asked.is_erased())
+      after.emplace().reserve(before ? before->size() : 0);
+    if (after && table_.state.save(state.get(), *after, nullptr))
       throw std::runtime_error{"its state can't be written"};
   } catch (...) {
     return result_of_thrown(*x.row);

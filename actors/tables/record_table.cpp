@@ -48,11 +48,16 @@ void table_content::merge(std::string_view from, size_t first_run,
   std::deque<sorted_run::cursor> cursors; // The newest first.
   for (auto i = runs.size(); i > first_run; --i)
     cursors.emplace_back(*runs[i - 1], from);
-  for (auto change = changes.lower_bound(from);;) {
+  std::vector<record> sorted;
+  for (const auto& [key, value] : changes)
+    if (key >= from)
+      sorted.push_back({key, value});
+  std::ranges::sort(sorted, {}, &record::key);
+  for (auto change = sorted.begin();;) {
     std::optional<record> next;
     sorted_run::cursor* source = nullptr;
-    if (change != changes.end())
-      next = record{change->first, change->second};
+    if (change != sorted.end())
+      next = *change;
     for (auto& x : cursors) {
       if (next && x.current() && x.current()->key == next->key)
         x.advance(); // A newer record hides this one.
@@ -121,16 +126,18 @@ void record_table::replace(std::string_view key, const value& before, value afte
   size_ = size_ + (after ? 1 : 0) - (before ? 1 : 0);
   digest_ += (after ? digest_of(key, *after) : 0) - (before ? digest_of(key, *before) : 0);
   auto& changes = content_.changes;
-  auto change = changes.lower_bound(key);
-  if (change != changes.end() && change->first == key)
+  auto change = changes.find(key);
+  if (change != changes.end())
     changes_bytes_ -= memory_of(key, change->second);
   else
-    change = changes.emplace_hint(change, key, std::nullopt);
+    change = changes.emplace(key, std::nullopt).first;
   if (!after && !may_be_in_runs(key)) {
     changes.erase(change);
     return;
   }
   changes_bytes_ += memory_of(key, after);
+  if (after && after->capacity() > after->size() + change_overhead_bytes / 4)
+    after->shrink_to_fit(); // Only its size is counted.
   change->second = std::move(after);
   // A full disk is no reason to stop: the node soon takes no more entries (ADR 0013).
   if (space_ && changes_bytes_ > unflushed_bytes_ + space_->share_bytes())

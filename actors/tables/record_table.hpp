@@ -4,14 +4,20 @@
 #include "caucus/snapshot.hpp"
 
 #include <functional>
-#include <map>
+#include <unordered_map>
 
 namespace caucus::tables {
 
+/// Lets a map of strings be searched with a view.
+struct key_hash : std::hash<std::string_view> {
+  using is_transparent = void;
+};
+
 /// What a table has at one moment. A copy shares the runs, and stays as it is.
 struct table_content {
-  /// The newest changes. No value: the key is erased.
-  std::map<std::string, std::optional<std::string>, std::less<>> changes;
+  /// The newest changes. No value: the key is erased. Not sorted, because a tree costs each command
+  /// a dozen cache misses, and only merges need the order.
+  std::unordered_map<std::string, std::optional<std::string>, key_hash, std::equal_to<>> changes;
   std::vector<run_ptr> runs; ///< The oldest and largest first.
 
   /// Visits the newest record of each key that isn't below `from`, also if it says "erased", until

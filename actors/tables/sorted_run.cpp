@@ -10,10 +10,23 @@ constexpr uint64_t run_write_bytes = uint64_t{256} << 10;
 
 } // namespace
 
+uint64_t sorted_run::abbreviate(std::string_view key) const {
+  uint64_t number = 0;
+  for (auto at = shared_bytes_; at < shared_bytes_ + sizeof number; ++at)
+    number = number << 8 | (at < key.size() ? static_cast<uint8_t>(key[at]) : 0);
+  return number;
+}
+
 size_t sorted_run::block_of(std::string_view key) const {
-  const auto behind = std::partition_point(blocks_.begin(), blocks_.end(), [&](const block& x) {
-    return std::string_view{first_keys_}.substr(x.key_offset, x.key_bytes) <= key;
-  });
+  auto first = blocks_.begin();
+  auto end = blocks_.end();
+  if (key.starts_with(std::string_view{first_keys_}.substr(0, shared_bytes_))) {
+    const auto alike = std::ranges::equal_range(abbreviations_, abbreviate(key));
+    end = first + (alike.end() - abbreviations_.begin());
+    first += alike.begin() - abbreviations_.begin();
+  }
+  const auto behind =
+    std::partition_point(first, end, [&](const block& x) { return first_key(x) <= key; });
   return behind == blocks_.begin() ? 0 : static_cast<size_t>(behind - blocks_.begin()) - 1;
 }
 
@@ -90,6 +103,15 @@ result<run_ptr> sorted_run::builder::finish() {
   if (run_.file_)
     if (auto written = write(); !written)
       return written.reason();
+  if (!run_.blocks_.empty()) {
+    const auto lowest = run_.first_key(run_.blocks_.front());
+    const auto highest = run_.first_key(run_.blocks_.back());
+    run_.shared_bytes_ =
+      static_cast<size_t>(std::ranges::mismatch(lowest, highest).in1 - lowest.begin());
+  }
+  run_.abbreviations_.reserve(run_.blocks_.size());
+  for (const auto& x : run_.blocks_)
+    run_.abbreviations_.push_back(run_.abbreviate(run_.first_key(x)));
   run_.filter_ = key_filter{keys_};
   run_.unwritten_.shrink_to_fit();
   run_.blocks_.shrink_to_fit();

@@ -29,8 +29,8 @@ public:
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
   [[nodiscard]] uint64_t file_bytes() const noexcept { return file_ ? bytes_ : 0; }
   [[nodiscard]] uint64_t memory_bytes() const noexcept {
-    return unwritten_.size() + first_keys_.size() + blocks_.size() * sizeof(block)
-           + filter_.memory_bytes();
+    return unwritten_.size() + first_keys_.size()
+           + blocks_.size() * (sizeof(block) + sizeof(uint64_t)) + filter_.memory_bytes();
   }
 
 private:
@@ -41,6 +41,11 @@ private:
     uint32_t checksum = 0;
   };
 
+  [[nodiscard]] std::string_view first_key(const block& x) const {
+    return std::string_view{first_keys_}.substr(x.key_offset, x.key_bytes);
+  }
+  /// The eight bytes behind the shared ones, as a number that has their order.
+  [[nodiscard]] uint64_t abbreviate(std::string_view key) const;
   /// The last block that begins at or before the key, or the first one.
   [[nodiscard]] size_t block_of(std::string_view key) const;
   [[nodiscard]] uint64_t offset_of(size_t number) const {
@@ -54,6 +59,10 @@ private:
   uint64_t bytes_ = 0;
   std::vector<block> blocks_;
   std::string first_keys_;
+  /// How many bytes all first keys have in common at their front.
+  size_t shared_bytes_ = 0;
+  /// Of the first keys. A search goes through these, which saves most of its cache misses.
+  std::vector<uint64_t> abbreviations_;
   key_filter filter_;
 };
 

@@ -9,6 +9,7 @@ import urllib.request
 
 from accounts_cluster import AccountsCluster, Client
 from e2e import BUILD, QUICK_CAF, ProcessTest, skips, wait_until
+from slow_sync_test import strace_problem
 
 ALICES_SHARD = "account/@24-of-32"
 BOBS_SHARD = "account/@13-of-32"
@@ -37,6 +38,10 @@ class Accounts(ProcessTest):
     def wait_for_balance(self, name, cents):
         wait_until(f"{cents} cents for {name}", lambda: self.client.ask(f"balance {name}") == str(cents), 120)
 
+    def term_of(self, group):
+        return max(json.loads(http(x, "/v1/groups/" + urllib.parse.quote(group, safe=""))[1])["term"]
+                   for x in self.nodes.running())
+
     def metric(self, name):
         pages = [http(x, "/metrics")[1] for x in self.nodes.running()]
         return sum(float(line.split()[-1]) for page in pages for line in page.splitlines() if line.startswith(name))
@@ -57,15 +62,15 @@ class Accounts(ProcessTest):
         self.client.end()
 
     def test_messages_to_a_shard_that_is_restored_alone_become_dead_letters(self):
+        term = self.term_of(ALICES_SHARD)
         self.assertEqual(self.client.ask("transfer alice bob 1"), "999")
         self.wait_for_balance("bob", 1)
         self.nodes.tool("backup", BOBS_SHARD, self.directory / "bob.backup")
         self.assertEqual(self.client.ask("transfer alice bob 2"), "997")  # Lost with the shard.
-        self.assertEqual(self.client.ask("transfer bob alice 1").isdigit(), True)
+        self.assertRegex(self.client.ask("transfer bob alice 1"), "^[02]$")
         self.wait_for_balance("alice", 998)
         self.wait_for_balance("bob", 2)
         self.nodes.wait_for_delivery()
-        term = json.loads(http(self.nodes.nodes[0], f"/v1/groups/{urllib.parse.quote(ALICES_SHARD, safe='')}")[1])["term"]
         self.nodes.tool("delete", BOBS_SHARD, "--yes")
         for cents, left in ((10, 988), (20, 968)):
             self.assertEqual(self.client.ask(f"transfer alice bob {cents}"), str(left))
@@ -75,11 +80,11 @@ class Accounts(ProcessTest):
         self.nodes.tool("restore", self.directory / "bob.backup", "--yes")
         self.nodes.wait_for_delivery()
         letters = json.loads(self.nodes.tool("dead-letters", "--json"))["dead_letters"]
-        if not letters and term:
+        if self.term_of(ALICES_SHARD) != term:
             self.skipTest("an election of the sender began a new stream, of which nothing is in doubt")
         self.assertEqual([(x["group"], x["from"], x["to"], x["message"], x["is_in_doubt"]) for x in letters],
                          [(ALICES_SHARD, "account/alice", "account/bob", "deposit(int64)", True)] * 2)
-        self.assertIn("may have been executed", self.nodes.tool("dead-letters", ALICES_SHARD))
+        self.assertIn("in doubt", self.nodes.tool("dead-letters", ALICES_SHARD))
         self.assertIn("say --all", self.nodes.tool("dead-letters", "--discard", status=2))
         self.assertEqual(self.nodes.tool("dead-letters", ALICES_SHARD, 2, "--retry"), "sent again: 1\n")
         self.assertIn("no dead letter 2", self.nodes.tool("dead-letters", ALICES_SHARD, 2, "--retry", status=1))
@@ -90,12 +95,15 @@ class Accounts(ProcessTest):
         self.assertEqual(self.nodes.tool("dead-letters", "--discard", "--all"), "discarded: 1\n")
 
     def test_messages_go_on_after_the_tool_of_a_backup_is_killed(self):
+        problem = strace_problem()
+        if problem:
+            self.skipTest(problem)
         nodes = ",".join(x.address for x in self.nodes.nodes)
         folder = self.directory / "backup"
-        # The tool gets SIGXFSZ when it writes its first file, which is after all groups are held.
-        killed = subprocess.run(["prlimit", "--fsize=1", "--core=0", BUILD / "bin/caucus", "backup-cluster", folder,
-                                 "--nodes", nodes], capture_output=True, timeout=120)
-        self.assertEqual(killed.returncode, -signal.SIGXFSZ, killed.stderr)
+        # The tool is killed when it names its first file, which is after all groups are held.
+        killed = subprocess.run(["strace", "-o", "/dev/null", "-e", "inject=/^rename:signal=KILL", BUILD / "bin/caucus",
+                                 "backup-cluster", folder, "--nodes", nodes], capture_output=True, timeout=120)
+        self.assertEqual(killed.returncode, -signal.SIGKILL, killed.stderr)
         self.assertEqual(self.client.ask("transfer alice bob 30"), "970")
         self.wait_for_balance("bob", 30)
         self.nodes.tool("restore", folder, status=1)

@@ -108,6 +108,20 @@ class Bench(unittest.TestCase):
         self.assertEqual(done.returncode, 0 if all(x["passed"] for x in [*speed["ratios"], memory]) else 1)
         self.assertEqual(list(self.data.iterdir()), [], "something was left behind")
 
+    def test_named_actors_are_measured_beside_one_actor(self):
+        done = self.run_bench("actors", "--actors", "1000", "--clients", "8", "--seconds", "1", "--rounds", "1", "--json")
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        rates = json.loads(done.stdout)["per_second"]
+        self.assertEqual(list(rates), ["one replicated actor", "10 named actors", "1000 named actors", "transfers"])
+        self.assertGreater(rates["transfers"], 0)
+
+    def test_many_named_actors_are_measured_with_a_restart(self):
+        done = self.run_bench("actor-scale", "--actors", "2000", "--clients", "8", "--seconds", "1", "--json")
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        figures = json.loads(done.stdout)
+        for name in ("command_ratio", "snapshot_byte_ratio", "peak_resident_mib", "restart_seconds"):
+            self.assertGreater(figures[name], 0, name)
+
     def test_large_commands_are_measured_beside_the_disk(self):
         done = self.run_bench("large", "--nodes", "1", "--clients", "4", "--seconds", "2", "--rounds", "1", "--json")
         self.assertIn(done.returncode, (0, 1), done.stderr)

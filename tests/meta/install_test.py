@@ -139,6 +139,13 @@ class InstallTest(unittest.TestCase):
             "-o", "counter", cwd=folder)
         self.assertEqual(run(folder / "counter", timeout=60, cwd=folder), "count 1\n")
 
+    def test_the_named_actors_in_the_guide(self):
+        actor = program_in("README.md").split("void caf_main")[0]
+        program = self.build("group", "named", counter_hpp=actor, main_cpp=program_in("docs/guide.md", "## Named actors"))
+        for first, second, third in ((1, 1, 2), (3, 2, 4)):
+            self.assertEqual(run(program, "--data=named-data", timeout=60, cwd=self.scratch),
+                             f"/home {first}\n/shop {second}\n/home {third}\n")
+
     def test_the_test_in_the_guide(self):
         actor = program_in("README.md").split("void caf_main")[0]
         program = self.build("tested", counter_hpp=actor, main_cpp=program_in("docs/guide.md", "## Test it"))

@@ -71,9 +71,9 @@ int list_dead_letters(const cluster_line& x, cluster_client& nodes) {
     table.add({text_of(letter, "group"), std::to_string(number_of(letter, "id")),
                clock_time(number_of(letter, "since_ms")), text_of(letter, "from"),
                text_of(letter, "to"), text_of(letter, "message")});
-    table.add_note(
-      text_of(letter, "reason")
-      + (truth_of(letter, "is_in_doubt") ? "; in doubt: it may have been executed" : ""));
+    table.add_note(text_of(letter, "reason"));
+    if (truth_of(letter, "is_in_doubt"))
+      table.add_note("in doubt: the receiver may have executed it before it lost its state");
   }
   std::cout << (table.is_empty() ? "no dead letters\n" : table.text())
             << (has_more ? "there are more: retry or discard these, or name a group\n" : "");

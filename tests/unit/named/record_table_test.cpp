@@ -53,8 +53,10 @@ TEST_CASE("a table is a sorted map, whatever its memory") {
     table_on_disk small{4096 * seed};
     table_on_disk large{1 << 30};
     for (int step = 1; step <= 3000; ++step) {
-      const auto key = std::string(1, static_cast<char>(random.below(3) * 127))
-                       + std::to_string(random.below(200 * seed));
+      const auto key =
+        std::string(seed * seed - 1, 'k') // Long common fronts, and short keys.
+        + std::string(1 + 9 * random.below(2), static_cast<char>(random.below(3) * 127))
+        + std::to_string(random.below(200 * seed));
       const auto known = model.find(key);
       REQUIRE(small.table.find(key)
               == (known != model.end() ? record_table::value{known->second} : std::nullopt));
