@@ -42,6 +42,7 @@ tests:
   - name: messages between actors wait or fail
     interval: 30s
     input_series:
+      - {series: 'caucus_node_info{job="shop",instance="a",node="1"}', values: "1x20"}
       - {series: 'caucus_oldest_undelivered_message_seconds{job="shop",instance="a"}', values: "0+30x20"}
       - {series: 'caucus_dead_letters{job="shop",instance="a"}', values: "0 1x19"}
       - {series: 'caucus_dead_letters{job="shop",instance="b"}', values: "2x20"}

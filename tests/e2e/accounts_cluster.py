@@ -28,6 +28,11 @@ class AccountsNode(PlacedNode):
         except OSError:
             return False
 
+    def leaders(self):
+        """Of the groups that it has, as far as it knows."""
+        with urllib.request.urlopen(f"http://{self.address}/v1/groups", timeout=60) as page:
+            return {x["leader"] for x in json.load(page)["groups"]}
+
     def stop(self):
         self.process.send_signal(signal.SIGTERM)
         super().stop()

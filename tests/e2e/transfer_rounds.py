@@ -49,11 +49,16 @@ class Accidents:
                 and all(not x["missing"] and not x["moves_to"] for x in self.cluster.groups().values())
                 and all(x.is_ready() for x in self.cluster.nodes))
 
+    def wait_until_deposed(self, victims):
+        others = [x for x in self.cluster.nodes if x not in victims]
+        wait_until("other leaders", lambda: not {x.id for x in victims} & {y for x in others for y in x.leaders()},
+                   120, poll=0.2)
+
     def kill(self, node):
         victims = [node, self.random.choice([x for x in self.cluster.nodes if x is not node])]
         for victim in victims:
             victim.kill()
-        time.sleep(self.random.uniform(0, 2))
+        self.wait_until_deposed(victims)
         for victim in victims:
             victim.start()
 
@@ -63,7 +68,7 @@ class Accidents:
 
     def cut_off(self, node):
         node.process.send_signal(signal.SIGSTOP)
-        time.sleep(self.random.uniform(1.5, 3))
+        self.wait_until_deposed([node])
         node.process.send_signal(signal.SIGCONT)
 
     def drain(self, node):

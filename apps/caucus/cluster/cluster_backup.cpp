@@ -151,6 +151,7 @@ int run_cluster_backup(const cluster_line& x) {
       std::cerr << groups.size() << " of " << listed.size() << " groups\n";
   }
   holds.check_unneeded();
+  std::ranges::sort(groups, {}, &backed_up_group::name);
   write_index(*folder, groups);
   std::cout << "groups: " << groups.size() << ", bytes: " << bytes
             << ", folder: " << printable(path) << '\n';
