@@ -12,6 +12,7 @@
 #include <array>
 #include <cinttypes>
 #include <cstdio>
+#include <cstdlib>
 
 namespace caucus::testing {
 
@@ -83,6 +84,17 @@ virtual_nodes::~virtual_nodes() {
     stop(nodes_.begin()->first);
   published_.clear();
   settle();
+  // The actor system's destructor waits for all actors, and nobody would run them then. Clients
+  // with unanswered requests need time to give up.
+  const auto have_ended = [this] { return system_.registry().running() == 0; };
+  if (run_until(have_ended, std::chrono::hours{1}))
+    return;
+  std::fprintf(stderr,
+               "caucus::testing: %zu actors still run at the end of the cluster, which would wait "
+               "for them for ever. Destroy handles, and end the test's own actors, before the "
+               "cluster.\n",
+               static_cast<size_t>(system_.registry().running()));
+  std::abort();
 }
 
 void virtual_nodes::trace(std::string_view event) { trace_ = mix_text(trace_, event); }

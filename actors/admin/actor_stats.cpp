@@ -29,6 +29,7 @@ std::string actor_stats_json(const node_context& node) {
                       {"is_shard", x->is_shard},
                       {"is_leader", is_led_here(node, x->group)},
                       {"is_delivering", x->has_level.load()},
+                      {"is_held", x->is_held.load()},
                       {"actors", x->actors.load()},
                       {"commands", x->commands.load()},
                       {"memory_bytes", x->memory_bytes.load()},

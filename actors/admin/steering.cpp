@@ -1,6 +1,7 @@
 #include "actors/admin/steering.hpp"
 
 #include "actors/admin/other_sites.hpp"
+#include "actors/admin/page_visit.hpp"
 #include "actors/admin/refused_request.hpp"
 #include "actors/cluster/service.hpp"
 #include "base/ascii_case.hpp"
@@ -97,6 +98,14 @@ void steering::change_group(const http::exchange_ptr& x, std::string_view name,
     return x->answer(refused_request(why.code == errc::no_such_group ? 404 : 503, why));
   }
   if (what == backup_verb) {
+    // An older tool copies one group after the other without holds, which doubles and loses
+    // messages.
+    if (const auto gauge = how_.node->actors->find(*decoded);
+        gauge && gauge->has_level && page_visit{x}.parameter("with-messages") != "true")
+      return x->answer(refused_request(
+        409, {errc::invalid_argument,
+              "this group exchanges messages with others, so a consistent backup needs this "
+              "release's caucus; for its file alone, add ?with-messages=true"}));
     caf::anon_send(how_.desk, steering_backup{std::make_shared<sent_backup>(
                                 sent_backup{.x = x, .group = *group, .name = *decoded})});
     return;

@@ -3,6 +3,7 @@
 #include "actors/clients/port_connector.hpp"
 #include "actors/clients/remote_shards.hpp"
 #include "actors/clients/shown_certificate.hpp"
+#include "actors/messages/shard_names.hpp"
 #include "actors/replicated/connected_handle.hpp"
 #include "actors/replicated/handler_kinds.hpp"
 #include "actors/workers/boot_clock.hpp"
@@ -72,13 +73,14 @@ caf::actor make_port_connector(caf::actor_system& system, port_connector::setup 
 
 caf::strong_actor_ptr open_with(caf::actor_system& system, connection& to,
                                 const result<void>& ready,
-                                const std::function<caf::actor()>& make_connector) {
+                                const std::function<caf::actor()>& make_connector,
+                                bool follows_name = false) {
   auto addresses =
     ready ? parse_addresses(to.addresses) : result<std::vector<endpoint>>{ready.reason()};
   if (!addresses)
     return make_refusing_handle(system, to.messages, addresses.reason());
-  return make_connected_handle(
-    system, {*std::move(addresses), to.messages, to.patience, make_connector(), boot_clock_ns});
+  return make_connected_handle(system, {*std::move(addresses), to.messages, to.patience,
+                                        make_connector(), boot_clock_ns, follows_name});
 }
 
 } // namespace
@@ -101,10 +103,13 @@ caf::strong_actor_ptr open_connection(caf::actor_system& system, const std::stri
   const auto by = chosen_transport(system);
   if (ready && !by)
     ready = by.reason();
-  return open_with(system, to, ready, [&] {
-    return make_port_connector(system,
-                               {name, transport::client_dialler::shared(), reach_max, *own, *by});
-  });
+  return open_with(
+    system, to, ready,
+    [&] {
+      return make_port_connector(system,
+                                 {name, transport::client_dialler::shared(), reach_max, *own, *by});
+    },
+    parse_shard_name(name).has_value());
 }
 
 std::shared_ptr<kind_client> open_kind(caf::actor_system& system, const std::string& kind,

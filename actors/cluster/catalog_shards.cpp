@@ -68,7 +68,8 @@ caf::strong_actor_ptr make_shard_counter(caf::actor_system& system, std::string 
     const auto* batch = std::get_if<query_batch>(&what);
     if (count == 0) // Another node may know better.
       return done(
-        error{errc::no_leader, "this node knows no named actors of the kind '" + kind + "'"});
+        error{errc::no_leader, "this node knows no named actors of the kind '" + kind
+                                 + "' (if nodes offer it, their logs say what it waits for)"});
     if (std::holds_alternative<handlers_request>(what))
       return done(call_answer{handler_kinds{{}, {shard_count_rows().front().id}, query_bytes_max}});
     if (batch == nullptr)

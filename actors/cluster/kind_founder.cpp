@@ -2,6 +2,17 @@
 
 namespace caucus::cluster {
 
+namespace {
+
+constexpr auto level_text = "named actors need feature level 7, which is in force once all nodes "
+                            "are connected, run this release, and have no lower feature-level";
+constexpr auto after_recovery_text =
+  "since the catalog was recovered, a new kind waits until all nodes are connected";
+/// While a cluster starts, a kind waits for so many election timeouts without a warning.
+constexpr int64_t unremarkable_timeouts = 8;
+
+} // namespace
+
 kind_founder::behavior_type kind_founder::make_behavior() {
   return {[this](shards_awaited& x) -> replies<uint64_t> {
             const auto timeout_ms = static_cast<int64_t>(context_.node.options.proposal_timeout_ms);
@@ -24,15 +35,30 @@ void kind_founder::create_missing() {
   if (!context_.copy->status()->is_fresh())
     return;
   // Once only: shards that an operator deletes don't come back before the program's next start.
-  std::erase_if(wanted_,
-                [this](const auto& x) { return context_.copy->shard_count(x.first) != 0; });
-  if (context_.node.gate->level() < feature_level::named_actors || context_.copy->all()->format < 2)
-    return;
-  if (wanted_.empty() || may_lack_shards())
-    return;
+  std::erase_if(wanted_, [this](const auto& x) { return is_created(x.first); });
+  const bool has_level =
+    context_.node.gate->level() >= feature_level::named_actors && context_.copy->all()->format >= 2;
+  const bool may_create = !wanted_.empty() && has_level && !may_lack_shards();
   for (auto& [kind, x] : wanted_)
-    if (!x.is_sent && !expects_offers(kind, x))
+    if (may_create && !x.is_sent && !expects_offers(kind, x))
       create(kind, x);
+    else if (!may_create && now_ns() - x.since_ns > context_.timeouts_ns(unremarkable_timeouts))
+      note_obstacle(kind, x, has_level ? after_recovery_text : level_text);
+}
+
+bool kind_founder::is_created(const std::string& kind) const {
+  const auto count = context_.copy->shard_count(kind);
+  const auto present = context_.copy->list(shard_prefix(kind), "", count).size();
+  if (present < count)
+    context_.node.log().warning("event=shards_missing kind=" + kind
+                                + " missing=" + std::to_string(count - present)
+                                + " action=\"restore them, or begin them empty\"");
+  return count != 0;
+}
+
+void kind_founder::note_obstacle(const std::string& kind, wanted_kind& x, const std::string& why) {
+  if (std::exchange(x.obstacle, why) != why)
+    context_.node.log().warning("event=kind_not_created kind=" + kind + " reason=\"" + why + "\"");
 }
 
 bool kind_founder::may_lack_shards() {
@@ -74,10 +100,7 @@ void kind_founder::create(const std::string& kind, wanted_kind& x) {
                   found->second.is_sent = false;
                   if (answer)
                     return answer_waiting();
-                  const auto& why = answer.reason().what;
-                  if (std::exchange(found->second.obstacle, why) != why)
-                    context_.node.log().warning("event=kind_not_created kind=" + kind + " reason=\""
-                                                + why + "\"");
+                  note_obstacle(kind, found->second, answer.reason().what);
                 });
 }
 
@@ -100,14 +123,9 @@ std::string kind_founder::why_missing(const std::string& kind) const {
   if (!context_.can_reach_catalog())
     return missing + "it can't read the cluster's catalog (see caucus nodes)";
   if (context_.node.gate->level() < feature_level::named_actors)
-    return missing
-           + "they need feature level 7, which is in force once all nodes run this release "
-             "and are connected";
+    return missing + level_text;
   if (wanted != wanted_.end() && !wanted->second.obstacle.empty())
     return missing + wanted->second.obstacle;
-  if (wanted != wanted_.end() && !context_.copy->all()->skipped.empty())
-    return missing
-           + "since the catalog was recovered, a new kind waits until all nodes are connected";
   return missing + "enough nodes must call offer_actors (caucus nodes lists their kinds)";
 }
 

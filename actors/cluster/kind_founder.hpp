@@ -28,6 +28,9 @@ private:
   };
 
   void create_missing();
+  /// Warns if some of its shards are missing.
+  [[nodiscard]] bool is_created(const std::string& kind) const;
+  void note_obstacle(const std::string& kind, wanted_kind& x, const std::string& why);
   void create(const std::string& kind, wanted_kind& x);
   /// Whether nodes that should get shards may still be about to offer the kind.
   [[nodiscard]] bool expects_offers(const std::string& kind, const wanted_kind& x);

@@ -140,7 +140,7 @@ void message_relay::on_page(const sender_ptr& x, messaging::outgoing_page page) 
 }
 
 void message_relay::propose(const sender_ptr& x, shared_bytes payload,
-                            std::function<void(bool)> then) {
+                            const std::function<void(bool)>& then) {
   request(x->replica, caf::infinite, caucus::command{.payload = std::move(payload)})
     .then([then](const outcome& answer) { then(answer.kind == outcome_kind::committed); },
           [then](const caf::error&) { then(false); });

@@ -66,7 +66,7 @@ private:
   void take_turn();
   void read(const sender_ptr& x);
   void on_page(const sender_ptr& x, messaging::outgoing_page page);
-  void propose(const sender_ptr& x, shared_bytes payload, std::function<void(bool)> then);
+  void propose(const sender_ptr& x, shared_bytes payload, const std::function<void(bool)>& then);
   void settle(const sender_ptr& x);
   static queue_progress& progress_of(const shipment& x);
   /// The queue is read again: at once, or after the next tick.

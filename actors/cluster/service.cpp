@@ -269,6 +269,9 @@ std::function<void(const actor_board::gauge_ptr&)> service::line_to_relay() cons
 caf::strong_actor_ptr service::proxy_for_visitor(const std::string& name) {
   if (const auto group = copy().find(name); group && is_placed(group->generation))
     return handles().make_proxy(name, group->incarnation(), {});
+  if (const auto shard = parse_shard_name(name);
+      shard && shard->count == copy().shard_count(kind_of(name)))
+    return handles().make_proxy(name, 0, {}); // It says that the shard was deleted.
   if (const auto kind = kind_of(name); name == shard_prefix(kind))
     return make_shard_counter(system_, kind, context_.copy);
   if (name != join_service_name && name != entry_service_name)

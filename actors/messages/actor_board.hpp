@@ -24,6 +24,7 @@ struct actor_gauge {
   std::atomic<uint64_t> dead_letters{0};
   /// Its log shows that all nodes have spoken the feature level of messages.
   std::atomic<bool> has_level{false};
+  std::atomic<bool> is_held{false}; ///< By a backup, as of the last entry.
   /// The relay has been told of new messages, and hasn't looked yet. The relay resets it.
   std::atomic<bool> is_relay_told{false};
 
@@ -46,6 +47,12 @@ public:
     const std::lock_guard guard{mutex_};
     gauges_.insert_or_assign(group, gauge);
     return gauge;
+  }
+  /// Null unless the group is a shard, or exchanges messages.
+  [[nodiscard]] gauge_ptr find(const std::string& group) {
+    const std::lock_guard guard{mutex_};
+    const auto found = gauges_.find(group);
+    return found == gauges_.end() ? nullptr : found->second.lock();
   }
   /// In the order of the groups' names.
   [[nodiscard]] std::vector<gauge_ptr> all() {

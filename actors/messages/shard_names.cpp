@@ -2,8 +2,6 @@
 
 #include "caucus/named_actors.hpp"
 
-#include <charconv>
-
 namespace caucus {
 
 namespace {
@@ -28,20 +26,6 @@ size_t utf8_length(std::string_view text) {
 }
 
 } // namespace
-
-std::optional<shard_id> parse_shard_name(std::string_view group) {
-  const auto slash = group.find("/@");
-  const auto dash = group.rfind('-');
-  if (slash == std::string_view::npos || dash == std::string_view::npos || slash != group.find('/'))
-    return std::nullopt;
-  shard_id found;
-  const auto* end = group.data() + group.size();
-  std::from_chars(group.data() + slash + 2, end, found.number);
-  std::from_chars(group.data() + dash + 1, end, found.count);
-  const bool is_valid = found.number < found.count && found.count <= shards_max
-                        && shard_name(group.substr(0, slash), found) == group;
-  return is_valid ? std::optional{found} : std::nullopt;
-}
 
 result<void> check_actor_name(std::string_view name) {
   if (name.empty() || name.size() > actor_name_bytes_max)

@@ -6,6 +6,7 @@
 #include "base/result.hpp"
 #include "base/rng.hpp"
 
+#include <charconv>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -44,7 +45,19 @@ inline std::string shard_name(std::string_view kind, shard_id shard) {
 }
 
 /// Nothing unless `shard_name` gives this name.
-std::optional<shard_id> parse_shard_name(std::string_view group);
+inline std::optional<shard_id> parse_shard_name(std::string_view group) {
+  const auto slash = group.find("/@");
+  const auto dash = group.rfind('-');
+  if (slash == std::string_view::npos || dash == std::string_view::npos || slash != group.find('/'))
+    return std::nullopt;
+  shard_id found;
+  const auto* end = group.data() + group.size();
+  std::from_chars(group.data() + slash + 2, end, found.number);
+  std::from_chars(group.data() + dash + 1, end, found.count);
+  const bool is_valid = found.number < found.count && found.count <= shards_max
+                        && shard_name(group.substr(0, slash), found) == group;
+  return is_valid ? std::optional{found} : std::nullopt;
+}
 
 /// Refuses a name that is empty, too long or not UTF-8. The error doesn't quote it.
 result<void> check_actor_name(std::string_view name);

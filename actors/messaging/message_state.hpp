@@ -35,6 +35,9 @@ public:
   result<void> settle(const apply_context& now, const settlement& receipts);
   void resolve(const apply_context& now, const resolution& x);
   [[nodiscard]] bool change_hold(const apply_context& now, const hold& x);
+  [[nodiscard]] bool is_held(const apply_context& now) const;
+  /// Makes a dead letter.
+  void bury(const apply_context& now, envelope x, std::string reason, bool is_in_doubt);
   /// @returns the number of dead letters that it has concerned.
   uint64_t obey(const apply_context& now, const dead_letter_order& x);
 
@@ -57,12 +60,10 @@ public:
   result<void> restore(snapshot_source& from);
 
 private:
-  [[nodiscard]] bool is_held(const apply_context& now) const;
   /// Refuses during a hold. Otherwise it forgets the expired holds, whose backups then fail.
   result<void> pass_holds(const apply_context& now);
   /// Sends the answer, if the sender has asked for this one.
   void conclude(const apply_context& now, envelope x, const execution& outcome);
-  void bury(const apply_context& now, envelope x, std::string reason, bool is_in_doubt);
   [[nodiscard]] std::string save() const;
 
   tables::record_table table_;

@@ -5,6 +5,7 @@
 #include "actors/replicated/replicated_machine.hpp"
 
 #include <algorithm>
+#include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 #include <cstring>
@@ -161,11 +162,25 @@ shared_bytes node_runtime::read_state(const std::string& name, uint32_t version)
   shared_bytes state;
   if (!group)
     return state;
-  caf::scoped_actor self{system_};
-  self
-    ->request(group, std::chrono::milliseconds{context_->options.proposal_timeout_ms},
-              query{.how = freshness::stale, .payload = encode_nothing()})
-    .receive([&](const outcome& told) { state = told.reply; }, [](const caf::error&) {});
+  const std::chrono::milliseconds timeout{context_->options.proposal_timeout_ms};
+  const query whole{.how = freshness::stale, .payload = encode_nothing()};
+  if (context_->environment->is_cooperative) { // No other thread would run the replica.
+    const auto answer = std::make_shared<std::optional<shared_bytes>>();
+    system_.spawn(
+      [=](caf::event_based_actor* self, const group_actor& asked) {
+        self->request(asked, timeout, whole)
+          .then([answer](const outcome& told) { *answer = told.reply; },
+                [answer](const caf::error&) { answer->emplace(); });
+      },
+      group);
+    context_->environment->wait_until([&] { return answer->has_value(); }, timeout);
+    state = answer->value_or(shared_bytes{});
+  } else {
+    caf::scoped_actor {
+      system_
+      } -> request(group, timeout, whole)
+        .receive([&](const outcome& told) { state = told.reply; }, [](const caf::error&) {});
+  }
   uint32_t found = 0;
   if (version != 0 && state.size() >= sizeof found)
     std::memcpy(&found, state.data(), sizeof found);

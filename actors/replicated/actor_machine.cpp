@@ -152,6 +152,12 @@ apply_result actor_machine::apply_due(uint64_t id) {
   const auto* row = table_.find_command(due_->message);
   require_command(row);
   const auto reply = execute({.row = row, .arguments = due_->arguments, .actor = actor});
+  if (table_.is_sharded && (!reply || reply->front() != 0)) { // Nobody else would hear of it.
+    const auto kind = group_.substr(0, group_.find('/'));
+    messages().bury(last_, {{kind, actor, {due_->message, due_->arguments}}, kind, actor},
+                    reply ? text_of_error(std::string_view{*reply}.substr(1)) : reply.reason().what,
+                    false);
+  }
   return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
 }
 
@@ -292,6 +298,7 @@ void actor_machine::publish() {
   gauge_->undelivered.store(outgoing.size(), relaxed);
   gauge_->oldest_sent_ns.store(outgoing.oldest_sent_ns(), relaxed);
   gauge_->dead_letters.store(messages_->dead_letters(), relaxed);
+  gauge_->is_held.store(messages_->is_held(last_), relaxed);
   gauge_->has_level.store(table_.is_sharded || messages_->has_level(), relaxed);
   if (std::exchange(has_news_for_relay_, false) && outgoing.size() != 0
       && tells_.services->on_messages && !gauge_->is_relay_told.exchange(true))

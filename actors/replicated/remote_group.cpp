@@ -150,6 +150,11 @@ std::string remote_group::objection_to(const handler_kinds& told) {
     return caucus::objection_to(told, how_.messages);
   if (told.founding == founding_ && told.generation < generation_)
     return "the node doesn't know the group yet";
+  if (how_.follows_name) { // What was sent under the old sessions is `unknown`.
+    generation_ = told.generation;
+    sessions_.clear();
+    return caucus::objection_to(told, how_.messages);
+  }
   is_deleted_ = true;
   return "the group was deleted, and another one has its name: connect again to reach that one";
 }
@@ -270,6 +275,7 @@ void remote_group::on_answer(uint64_t number, Answer& told) {
   } else if (last.reason == errc::sessions_exhausted) { // So would each of the others say.
     useless_since_.reset();
   } else if (is_for_another_node(last.reason)
+             || (how_.follows_name && last.reason == errc::no_such_group)
              || (useless_since_ && clock().now() - *useless_since_ > silence_max_)) {
     leave(last.detail.empty() ? std::string{explain(last.reason)} : last.detail);
   }

@@ -40,6 +40,8 @@ public:
     std::chrono::milliseconds patience{};        ///< Of those who ask.
     caf::actor connector;                        ///< Answers `connect_to`. Ends with this.
     std::function<int64_t()> boot_clock_ns = {}; ///< For its client.
+    /// Of a shard: after a recovery or a restore it goes on with the group that has the name then.
+    bool follows_name = false;
   };
 
   remote_group(caf::actor_config& config, setup how);

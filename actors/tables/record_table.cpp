@@ -108,9 +108,9 @@ record_table::value record_table::find(std::string_view key) const {
   if (const auto change = content_.changes.find(key); change != content_.changes.end())
     return change->second;
   const auto checksum = checksum_of(key);
-  for (auto run = content_.runs.rbegin(); run != content_.runs.rend(); ++run)
-    if ((*run)->may_contain(checksum))
-      if (const auto found = (*run)->find(key, buffer_))
+  for (auto i = content_.runs.size(); i > 0; --i)
+    if (const auto& run = *content_.runs[i - 1]; run.may_contain(checksum))
+      if (const auto found = run.find(key, buffer_))
         return found->value ? value{*found->value} : std::nullopt;
   return std::nullopt;
 }

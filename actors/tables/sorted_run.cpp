@@ -21,9 +21,10 @@ size_t sorted_run::block_of(std::string_view key) const {
   auto first = blocks_.begin();
   auto end = blocks_.end();
   if (key.starts_with(std::string_view{first_keys_}.substr(0, shared_bytes_))) {
-    const auto alike = std::ranges::equal_range(abbreviations_, abbreviate(key));
-    end = first + (alike.end() - abbreviations_.begin());
-    first += alike.begin() - abbreviations_.begin();
+    const auto alike =
+      std::equal_range(abbreviations_.begin(), abbreviations_.end(), abbreviate(key));
+    end = first + (alike.second - abbreviations_.begin());
+    first += alike.first - abbreviations_.begin();
   }
   const auto behind =
     std::partition_point(first, end, [&](const block& x) { return first_key(x) <= key; });

@@ -21,13 +21,6 @@ class AccountsNode(PlacedNode):
         self.id, self.address = int(words[1]), words[-1]
         return self
 
-    def is_ready(self):
-        try:
-            with urllib.request.urlopen(f"http://{self.address}/readyz", timeout=10):
-                return True
-        except OSError:
-            return False
-
     def leaders(self):
         """Of the groups that it has, as far as it knows."""
         with urllib.request.urlopen(f"http://{self.address}/v1/groups", timeout=60) as page:
@@ -86,7 +79,7 @@ class AccountsCluster(PlacedCluster):
         """Until the leader of each shard has an empty outbox."""
         def is_delivered():
             told = self.actors()
-            return (told["undelivered"] == 0 and not told["silent_nodes"]
+            return (told["undelivered"] == 0 and not told["unavailable_groups"]
                     and [x["shards"] for x in told["kinds"]] == [32])
         wait_until("the delivery of all messages", is_delivered, 300)
 
@@ -105,7 +98,7 @@ class AccountsCluster(PlacedCluster):
         return int(totals[-1][0])
 
     def end(self):
-        for client in self.clients:
+        for client in [x for x in self.clients if x.process.returncode is None]:
             client.process.kill()
-            client.process.wait()
+            client.process.communicate()
         super().end()

@@ -60,6 +60,11 @@ class Accounts(ProcessTest):
         wait_until("the metric", lambda: self.metric('caucus_actors{kind="account"}') == 3, 60)
         self.assertEqual(self.nodes.tool("dead-letters"), "no dead letters\n")
         self.client.end()
+        self.nodes.nodes[1].kill()  # Silence is no evidence that there are none.
+        wait_until("the loss to be noticed", lambda: self.nodes.actors()["silent_nodes"] == sorted(
+            x.id for x in self.nodes.nodes[:2]), 60)
+        self.assertEqual(self.nodes.actors()["unavailable_groups"], 32)
+        self.assertIn("may be incomplete", self.nodes.tool("dead-letters", status=1))
 
     def test_messages_to_a_shard_that_is_restored_alone_become_dead_letters(self):
         term = self.term_of(ALICES_SHARD)
@@ -77,6 +82,10 @@ class Accounts(ProcessTest):
         wait_until("two waiting messages", lambda: self.nodes.actors()["undelivered"] == 2, 60)
         self.assertIn(ALICES_SHARD, self.nodes.tool("actors"))
         wait_until("their age", lambda: self.metric("caucus_oldest_undelivered_message_seconds") > 0, 60)
+        self.assertIn(BOBS_SHARD + "' was deleted", Client("example-accounts_client", self.nodes).ask("balance bob"))
+        self.assertEqual(self.nodes.actors()["kinds"][0]["missing_shards"], 1)
+        self.nodes.tool("backup-cluster", self.directory / "partial")
+        self.assertIn("lacks 1 of its 32 shards", self.nodes.tool("restore", self.directory / "partial"))
         self.nodes.tool("restore", self.directory / "bob.backup", "--yes")
         self.nodes.wait_for_delivery()
         letters = json.loads(self.nodes.tool("dead-letters", "--json"))["dead_letters"]
@@ -88,8 +97,7 @@ class Accounts(ProcessTest):
         self.assertIn("say --all", self.nodes.tool("dead-letters", "--discard", status=2))
         self.assertEqual(self.nodes.tool("dead-letters", ALICES_SHARD, 2, "--retry"), "sent again: 1\n")
         self.assertIn("no dead letter 2", self.nodes.tool("dead-letters", ALICES_SHARD, 2, "--retry", status=1))
-        self.client = Client("example-accounts_client", self.nodes)  # The old one is bound to the old shard.
-        self.wait_for_balance("bob", 21)
+        self.wait_for_balance("bob", 21)  # The client follows the shard.
         self.assertEqual(self.client.ask("transfer bob alice 4"), "17")  # With a number that was used before.
         self.wait_for_balance("alice", 972)
         self.assertEqual(self.nodes.tool("dead-letters", "--discard", "--all"), "discarded: 1\n")
@@ -116,7 +124,12 @@ class Accounts(ProcessTest):
             self.assertEqual(http(node, shard + "/hold-messages", body)[0], 400)
         self.assertEqual(http(node, shard + "/retry-dead-letters")[0], 405)
         self.assertEqual(http(node, "/v1/groups/nobody/dead-letters")[0], 404)
-        self.assertEqual(http(node, "/v1/groups/caucus%2Fdirectory/hold-messages", {"id": 1, "milliseconds": 1})[0], 404)
+        catalog = "/v1/groups/caucus%2Fdirectory"
+        self.assertEqual(http(node, catalog + "/hold-messages", {"id": 1, "milliseconds": 1})[0], 404)
+        status, text = http(node, shard + "/backup")  # As an older tool asks, which makes no holds.
+        self.assertEqual(status, 409)
+        self.assertIn("this release's caucus", text)
+        self.assertIn("no node has the group 'account'", self.nodes.tool("dead-letters", "account", status=1))
         self.assertIn("has named actors", self.nodes.tool("begin", "account/alice", status=1))
 
 

@@ -7,6 +7,7 @@ A node is cut off by SIGSTOP: its connections stay, and nothing comes through th
 import argparse
 import collections
 import random
+import re
 import shutil
 import signal
 import tempfile
@@ -46,8 +47,7 @@ class Accidents:
         books = self.cluster.books()
         return (not books["problem"] and all(x["is_connected"] and x["state"] == "active" for x in books["nodes"])
                 and sum(x["is_voter"] for x in books["nodes"]) == 5
-                and all(not x["missing"] and not x["moves_to"] for x in self.cluster.groups().values())
-                and all(x.is_ready() for x in self.cluster.nodes))
+                and all(not x["missing"] and not x["moves_to"] for x in self.cluster.groups().values()))
 
     def wait_until_deposed(self, victims):
         others = [x for x in self.cluster.nodes if x not in victims]
@@ -63,8 +63,14 @@ class Accidents:
             victim.start()
 
     def wipe(self, node):
+        shards = {name for name, x in self.cluster.groups().items() if node.id in x["nodes"]}
+        log = Path(f"{node.data}.log")
         node.wipe()
+        logged = log.stat().st_size
         node.start()
+        # The catalog hears of the loss a moment later, so at first it would call the cluster whole.
+        wait_until("the node's votes", lambda: shards <= set(
+            re.findall(r"group=(\S+) event=votes_again", log.read_bytes()[logged:].decode())), 300, poll=0.2)
 
     def cut_off(self, node):
         node.process.send_signal(signal.SIGSTOP)
@@ -122,7 +128,8 @@ def run(directory, arguments):
         is_over.set()
         backing_up.join(300)
         done, others = map(int, load.ask("stop").split())
-        print(f"{done} transfers, {others} refused or unknown, {len(backups)} backups, {dict(accidents.counts)}", flush=True)
+        print(f"{done} transfers, {others} refused or unknown, {len(backups)} backups,", dict(accidents.counts),
+              flush=True)
         assert done > 0 and backups
         total = cluster.total(arguments.accounts)
         assert total == expected, f"the total is {total}, not {expected}"

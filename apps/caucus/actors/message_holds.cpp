@@ -1,5 +1,6 @@
 #include "apps/caucus/actors/message_holds.hpp"
 
+#include "actors/messages/shard_names.hpp"
 #include "apps/caucus/actors/actor_stats.hpp"
 #include "apps/caucus/cluster/group_pages.hpp"
 #include "apps/caucus/text/printable.hpp"
@@ -53,13 +54,16 @@ bool message_holds::are_messages_used() {
   const auto stats = actor_stats::gather(nodes_);
   return std::ranges::any_of(stats.groups,
                              [](const auto& x) { return truth_of(x.second, "is_delivering"); })
-         || (!stats.silent_nodes.empty()
+         || (stats.has_unasked_replicas
              && stats.feature_level >= caucus::feature_level::named_actors);
 }
 
 json message_holds::hold_all() {
   auto listed = list_groups();
-  is_needed_ = are_messages_used();
+  const auto is_shard = [](const json& x) {
+    return caucus::parse_shard_name(text_of(x, "group")).has_value();
+  };
+  is_needed_ = std::ranges::any_of(listed, is_shard) || are_messages_used();
   duration_ = hold_duration_min + hold_duration_per_group * listed.size();
   renewed_at_ = clock::now();
   for (int listings = 1; is_needed_; ++listings) {

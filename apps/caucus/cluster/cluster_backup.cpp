@@ -1,5 +1,6 @@
 #include "apps/caucus/cluster/cluster_backup.hpp"
 
+#include "actors/messages/shard_names.hpp"
 #include "actors/node/backup_index.hpp"
 #include "apps/caucus/actors/message_holds.hpp"
 #include "apps/caucus/cluster/commands.hpp"
@@ -47,7 +48,7 @@ std::optional<backup_info> fetch_group(const cluster_line& x, cluster_client& no
   const auto until = steady_clock::now() + std::min<milliseconds>(milliseconds{x.timeout_ms}, 20s);
   const auto attempt = [&] {
     return fetch_backup(
-      [&] { return nodes.open_stream(path + "/backup", std::exchange(holders, {})); },
+      [&] { return nodes.open_stream(path + backup_page, std::exchange(holders, {})); },
       x.files.front() + "/" + unfinished_name, true, milliseconds{x.timeout_ms},
       [&] { holds.renew_if_due(); });
   };
@@ -165,6 +166,11 @@ checked_folder check_cluster_backup(const std::string& folder) {
     if (file.id != group.id || file.group_name != group.name)
       throw failure{1, folder + "/" + group.file() + " is another backup than the index says"};
     ++found.groups;
+    if (const auto shard = caucus::parse_shard_name(group.name)) {
+      auto& [present, all] = found.shards[group.name.substr(0, group.name.find('/'))];
+      ++present;
+      all = shard->count;
+    }
     found.members.merge(file.members);
   }
   return found;

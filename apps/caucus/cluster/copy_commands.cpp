@@ -92,7 +92,7 @@ int run_backup(const cluster_line& x) {
   const auto& file = x.files.front();
   const auto silence = std::chrono::milliseconds{x.timeout_ms};
   serving::remove_at_signal(caucus::persistence::backup_file::temporary_of(file));
-  const auto written = fetch_backup([&] { return nodes.open_stream(x.group_path() + "/backup"); },
+  const auto written = fetch_backup([&] { return nodes.open_stream(x.group_path() + backup_page); },
                                     file, x.may_replace, silence);
   if (!written)
     throw failure{
@@ -111,7 +111,16 @@ int run_restore(const cluster_line& x) {
     const auto folder = std::filesystem::absolute(x.files.front(), ignored).string();
     const auto whole = check_cluster_backup(folder);
     const auto commands = to_commands(new_members(x, {.members = whole.members}), folder);
-    std::cout << "The backup is whole; groups: " << whole.groups
+    bool lacks_shards = false;
+    for (const auto& [kind, counts] : whole.shards)
+      if (const auto [present, all] = counts; present < all) {
+        lacks_shards = true;
+        std::cout << "The kind '" << printable(kind) << "' lacks " << all - present << " of its "
+                  << all << " shards, which were lost or deleted. Their actors\nare unavailable "
+                  << "until 'caucus restore' or 'caucus begin' brings each shard back.\n";
+      }
+    std::cout << (lacks_shards ? "The other files are" : "The backup is")
+              << " whole; groups: " << whole.groups
               << ".\nStart your program once for each node, with an empty directory and the same "
                  "folder:\n\n"
               << printable_lines(commands)

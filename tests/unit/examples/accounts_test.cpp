@@ -28,9 +28,9 @@ struct three_nodes {
 TEST_CASE_FIXTURE(three_nodes, "a transfer arrives once, although all nodes crash right after it") {
   CHECK(nodes.ask(account("alice"), deposit_atom_v, 100) == 100);
   CHECK(nodes.ask(account("alice", 2), transfer_atom_v, "bob", 30) == 70);
-  for (const uint64_t id : {1, 2, 3})
+  for (const uint64_t id : {1U, 2U, 3U})
     nodes.crash(id);
-  for (const uint64_t id : {1, 2, 3})
+  for (const uint64_t id : {1U, 2U, 3U})
     nodes.start(id);
   nodes.advance(10s);
   CHECK(balance("alice") == 70);

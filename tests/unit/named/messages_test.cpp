@@ -73,7 +73,7 @@ private:
 TEST_CASE("a state machine of the program's own never sees a delivery") {
   int commands = 0;
   notebook_cluster x;
-  for (const uint64_t id : {1, 2, 3})
+  for (const uint64_t id : {1U, 2U, 3U})
     REQUIRE(x.nodes.node(id)
               .create_group("raw", [&] { return std::make_unique<counting_machine>(commands); })
               .ok());
@@ -92,7 +92,7 @@ TEST_CASE("messages wait for the feature level") {
   nodes.advance(10s);
   CHECK(nodes.ask(other[1], read_atom_v) == "");
   level = 0;
-  for (const uint64_t id : {1, 2, 3}) {
+  for (const uint64_t id : {1U, 2U, 3U}) {
     nodes.stop(id);
     nodes.start(id);
   }

@@ -39,6 +39,8 @@ TEST_CASE_FIXTURE(notebook_cluster, "a wrong name or kind is refused in words") 
 TEST_CASE("named actors wait for the feature level") {
   notebook_cluster old{{.adjust = [](auto& x) { x.feature_level = x.id.value() == 3 ? 6 : 0; }}};
   CHECK(says(old.nodes.ask(old.book("alice"), note_atom_v, "a"), "feature level 7"));
+  CHECK(old.nodes.log().find("kind_not_created kind=book reason=\"named actors need")
+        != string::npos);
   CHECK(old.nodes.log().find("book/@") == string::npos);
 }
 
@@ -46,7 +48,7 @@ TEST_CASE_FIXTURE(notebook_cluster, "the first offer decides the number of shard
   for (int i = 0; i < 20; ++i)
     CHECK(nodes.ask(book(std::to_string(i)), note_atom_v, "name"));
   nodes.offer_actors("book", make_notebook(), {.shards = 7});
-  for (const uint64_t id : {1, 2, 3}) {
+  for (const uint64_t id : {1U, 2U, 3U}) {
     nodes.stop(id);
     nodes.start(id);
   }
@@ -68,7 +70,7 @@ TEST_CASE_FIXTURE(notebook_cluster, "names are listed by prefix, in pages") {
   nodes.advance(1s);
   const auto names = nodes.node(2).actors<notebook_actor>("book").names();
   std::set<string> found;
-  for (const size_t size : {10, 10, 4}) {
+  for (const size_t size : {10U, 10U, 4U}) {
     auto page =
       *nodes.ask(names, caf::get_atom_v, "user/", found.empty() ? "" : *found.rbegin(), 10);
     CHECK(page.size() == size);
@@ -93,9 +95,9 @@ TEST_CASE("actors and timers that are in files survive snapshots, crashes and a 
     CHECK(x.nodes.ask(x.book(std::to_string(i)), note_atom_v, string(200, 'a')));
   CHECK(x.nodes.node(2).drain(caucus::node_id{1}).ok());
   x.nodes.advance(5s);
-  for (const uint64_t id : {1, 2, 3, 4})
+  for (const uint64_t id : {1U, 2U, 3U, 4U})
     x.nodes.crash(id);
-  for (const uint64_t id : {2, 3, 4})
+  for (const uint64_t id : {2U, 3U, 4U})
     x.nodes.start(id);
   CHECK(x.text_soon(x.book("first", 2), "rang") == "rang");
   for (int i = 0; i < 200; i += 7)
@@ -125,7 +127,7 @@ TEST_CASE_FIXTURE(notebook_cluster,
                                  return (x.text += word) + std::to_string(x.pages)
                                         + std::to_string(++x.forgotten);
                                }));
-  for (const uint64_t id : {1, 2, 3}) {
+  for (const uint64_t id : {1U, 2U, 3U}) {
     nodes.stop(id);
     nodes.start(id);
   }

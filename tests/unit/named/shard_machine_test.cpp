@@ -74,6 +74,22 @@ TEST_CASE("an actor cancels only its own timers, and erasing cancels them all") 
   CHECK(shard.gauge().actors == 2);
 }
 
+TEST_CASE("a timer whose command fails becomes a dead letter, which can be retried") {
+  lone_machine shard{only_shard};
+  for (const string word : {"fail", "throw", "huge"})
+    CHECK(shard
+            .apply(encode_due(
+              *answer_of<uint64_t>(*shard.command("alice", later_atom_v, uint32_t{1}, word))))
+            .ok());
+  REQUIRE(shard.dead_letters().size() == 3);
+  CHECK(shard.dead_letters().front().reason == "as wished");
+  CHECK(shard.command("alice", note_atom_v, string{"lenient "}).ok());
+  CHECK(shard.own<uint64_t>(own_command::dead_letters, messaging::dead_letter_order{true, 1, 1})
+        == 1);
+  shard.deliver_to(shard);
+  CHECK(shard.read("alice") == "lenient fail");
+}
+
 TEST_CASE("replicas with different budgets have the same digests and snapshots") {
   lone_machine small{only_shard, 4096};
   lone_machine large{only_shard, 1 << 30};

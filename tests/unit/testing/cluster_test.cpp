@@ -6,6 +6,10 @@
 #include <caucus/testing.hpp>
 #include <doctest/doctest.h>
 
+#include <csignal>
+#include <sys/wait.h>
+#include <unistd.h>
+
 using namespace account_example;
 using namespace std::chrono_literals;
 
@@ -115,6 +119,49 @@ TEST_CASE("what a test can't want throws, and says what it was") {
   CHECK_THROWS_WITH(nodes.spawn_replicated("account", make_account()),
                     "there is a replicated actor account already");
   CHECK_THROWS_WITH(nodes.upgrade("acount", make_account()), "there is no replicated actor acount");
+}
+
+TEST_CASE("a node's functions that wait let time pass, and so does the end of the cluster") {
+  std::optional<answer<int64_t>> late;
+  {
+    cluster nodes;
+    const auto own = nodes.spawn_replicated("own", make_account());
+    CHECK(nodes.ask(own[1], deposit_atom_v, 5) == 5);
+    CHECK_FALSE(nodes.node(1).snapshot("own").empty());
+    nodes.offer("account", make_account());
+    const auto placed = *nodes.node(1).begin_group<account_actor>("account/a");
+    nodes.cut({1});
+    late = nodes.request(placed, deposit_atom_v, 5);
+    CHECK(nodes.node(1).begin_group<account_actor>("account/b").reason().what.find("catalog")
+          != std::string::npos);
+    nodes.request(placed, deposit_atom_v, 5); // Still under way at the end.
+  }
+  CHECK((late->has_come() && !*late));
+}
+
+TEST_CASE("a handle that outlives the cluster ends the test with the reason") {
+  std::array<int, 2> ends{};
+  REQUIRE(::pipe(ends.data()) == 0);
+  const auto child = ::fork();
+  if (child == 0) {
+    ::dup2(ends[1], STDERR_FILENO);
+    std::signal(SIGABRT, [](int) { std::_Exit(3); });
+    account_actor kept;
+    {
+      cluster nodes;
+      nodes.offer("account", make_account());
+      kept = *nodes.node(1).begin_group<account_actor>("account/a");
+    }
+    std::_Exit(0);
+  }
+  ::close(ends[1]);
+  std::string text(300, ' ');
+  CHECK(::read(ends[0], text.data(), text.size()) > 0);
+  ::close(ends[0]);
+  int status = 0;
+  ::waitpid(child, &status, 0);
+  CHECK(WEXITSTATUS(status) == 3);
+  CHECK(text.find("Destroy handles") != std::string::npos);
 }
 
 } // namespace caucus::testing
