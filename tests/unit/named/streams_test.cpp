@@ -165,7 +165,7 @@ TEST_CASE_FIXTURE(two_groups, "a delivery that an operator skips becomes dead le
 TEST_CASE_FIXTURE(two_groups,
                   "a group of its own turns a message that nobody can get into a dead letter") {
   CHECK(receiver.command("", tell_atom_v, "book:" + string(2'000'000, 'x'), string{"a"}).ok());
-  CHECK(receiver.command("", tell_atom_v, string{"book:a"}, string(9'000'000, 'x')).ok());
+  CHECK(receiver.command("", tell_atom_v, string{"book:a"}, string(8'000'000, 'x')).ok());
   CHECK(receiver.command("", tell_atom_v, string{"caucus/directory"}, string{"a"}).ok());
   REQUIRE(receiver.restore(receiver.snapshot()).ok());
   CHECK(receiver.own<uint64_t>(own_command::dead_letters, messaging::dead_letter_order{true, 1, 3})
