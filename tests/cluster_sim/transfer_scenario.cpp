@@ -32,6 +32,16 @@ program purse_program(uint64_t accounts) {
           }};
 }
 
+/// A replica that has lost its disk is a learner for a moment after it has caught up, and the
+/// catalog may not have heard of the loss at all.
+bool all_vote(const group_gauge& replica, const cluster::group_record& group) {
+  const auto members = replica.members();
+  return !replica.is_newcomer && members && !members->is_joint()
+         && std::ranges::all_of(group.places, [&](const cluster::place& at) {
+              return members->is_voter(node_id{at.node});
+            });
+}
+
 /// Calls `done` with the result, or with nothing after an error.
 template <class Result, class... Args>
 void request_purse(caf::actor_system& system, const purse_actor& to,
@@ -134,7 +144,8 @@ bool transfer_scenario::is_whole() {
       const auto replica = context.board.find(shard(number));
       if (!group || group->is_moving() || group->needs_repair()
           || group->history.phase != cluster::group_phase::running
-          || (group->on(cluster_.id_of(key)) != nullptr && (!replica || replica->is_newcomer)))
+          || (group->on(cluster_.id_of(key)) != nullptr
+              && (!replica || !all_vote(*replica, *group))))
         return false;
     }
   }
