@@ -17,6 +17,7 @@ from e2e import BUILD, ROOT, free_ports, wait_until
 from fake_node import FakeNode
 
 PROGRAM = BUILD / "bin" / "caucus"
+BACKUP_PAGE = "/v1/groups/orders/backup?with-messages=true"
 NOW_MS = 1766400000000
 
 
@@ -214,14 +215,14 @@ class Addresses(FakeNodes):
     def test_another_node_is_asked_for_what_one_can_not_tell(self) -> None:
         nodes = [self.node(), self.node()]
         nodes[0].answers["/v1/groups/orders"] = (504, {"error": "timeout", "message": "It doesn't answer in time."})
-        nodes[0].answers["/v1/groups/orders/backup"] = (503, {"error": "snapshot_failed", "message": "No room."})
+        nodes[0].answers[BACKUP_PAGE] = (503, {"error": "snapshot_failed", "message": "No room."})
         nodes[1].answers["/v1/groups/orders"] = (200, {"node": 2, "role": "leader", "leader": 2, "configuration": 5})
         self.assertIn("configuration 5", self.done("members", "orders", "--nodes", nodes[0].address))
         nodes[1].answers["/v1/groups/orders"] = nodes[0].answers["/v1/groups/orders"]
         self.assertIn("in time", self.refused(1, "members", "orders", "--nodes", nodes[0].address))
         backup = ("backup", "orders", self.directory / "orders.backup", "--nodes", nodes[0].address)
         self.assertIn("No room.", self.refused(1, *backup))
-        nodes[1].answers["/v1/groups/orders/backup"] = (200, b"half")
+        nodes[1].answers[BACKUP_PAGE] = (200, b"half")
         self.assertNotIn("No room.", self.refused(1, *backup))
 
     def test_addresses_come_from_the_option_the_variable_or_a_file(self) -> None:
@@ -294,11 +295,11 @@ class Changes(FakeNodes):
         silent.goes_on.clear()
         old.hangs_up = True
         good.answers["/v1/groups/orders/step-down"] = (200, {"term": 5})
-        good.answers["/v1/groups/orders/backup"] = (200, b"half")
+        good.answers[BACKUP_PAGE] = (200, b"half")
         nodes = ("--nodes", f"{silent.address},{old.address},{good.address}")
         self.assertEqual(self.done("step-down", "orders", *nodes), "stepped down in term 5\n")
         self.refused(1, "backup", "orders", self.directory / "orders.backup", *nodes)
-        self.assertIn("/v1/groups/orders/backup", good.paths())
+        self.assertIn(BACKUP_PAGE, good.paths())
         self.assertEqual(silent.changes() + old.changes(), [])
 
     def test_members_are_changed_as_the_command_line_says(self) -> None:
@@ -347,7 +348,7 @@ class Changes(FakeNodes):
     def test_half_a_backup_is_no_file(self) -> None:
         node = self.node()
         file = self.directory / "orders.backup"
-        node.answers["/v1/groups/orders/backup"] = (200, b"half")
+        node.answers[BACKUP_PAGE] = (200, b"half")
         self.refused(1, "backup", "orders", file, "--nodes", node.address)
         node.hangs_up = True
         self.assertIn(node.address, self.refused(1, "backup", "orders", file, "--nodes", node.address))
