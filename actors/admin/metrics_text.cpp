@@ -1,5 +1,7 @@
 #include "actors/admin/metrics_text.hpp"
 
+#include "base/utf8.hpp"
+
 #include <array>
 #include <charconv>
 
@@ -20,32 +22,11 @@ double to_seconds(std::chrono::nanoseconds from) {
   return std::chrono::duration<double>{from}.count();
 }
 
-/// How many bytes the UTF-8 character at the text's beginning has; 0: it is none.
-size_t character_bytes(std::string_view text) {
-  const auto at = [text](size_t i) { return static_cast<unsigned char>(text[i]); };
-  const auto first = at(0);
-  const size_t bytes = first < 0x80U                     ? 1
-                       : first >= 0xc2U && first < 0xe0U ? 2
-                       : first >= 0xe0U && first < 0xf0U ? 3
-                       : first >= 0xf0U && first < 0xf5U ? 4
-                                                         : 0;
-  if (bytes > text.size())
-    return 0;
-  for (size_t i = 1; i < bytes; ++i)
-    if ((at(i) & 0xc0U) != 0x80U)
-      return 0;
-  const bool is_wrong =
-    bytes > 2
-    && ((first == 0xe0U && at(1) < 0xa0U) || (first == 0xedU && at(1) > 0x9fU)
-        || (first == 0xf0U && at(1) < 0x90U) || (first == 0xf4U && at(1) > 0x8fU));
-  return is_wrong ? 0 : bytes;
-}
-
 /// Prometheus refuses everything if one label isn't UTF-8: such bytes become text like \xff.
 void append_label_value(std::string& to, std::string_view value) {
   constexpr std::string_view digits = "0123456789abcdef";
   while (!value.empty()) {
-    const auto bytes = character_bytes(value);
+    const auto bytes = utf8_length(value);
     const auto first = static_cast<unsigned char>(value.front());
     if (bytes == 0)
       to.append("\\\\x").append({digits[first >> 4U], digits[first & 15U]});
