@@ -115,6 +115,11 @@ struct node_options {
   caucus::peer_transport peer_transport = caucus::peer_transport::tcp;
   bool join_groups = false;
   uint64_t actor_memory_bytes = 256 << 20;
+  uint64_t idempotency_key_timeout_ms = 86'400'000;
+  /// Bearer tokens for HTTP, with their roles. The file is read again when it changes.
+  std::string tokens_file{};
+  /// Web pages of these origins, such as `https://shop.example`, may call exposed messages.
+  std::vector<std::string> allow_origins{};
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.
