@@ -21,6 +21,8 @@ inline constexpr uint16_t founding = 5;
 inline constexpr uint16_t store_rules = 6;
 /// Kinds of named actors may be created, and replicated actors send each other messages.
 inline constexpr uint16_t named_actors = 7;
-inline constexpr uint16_t newest = named_actors;
+/// Commands may have idempotency keys.
+inline constexpr uint16_t idempotency_keys = 8;
+inline constexpr uint16_t newest = idempotency_keys;
 
 } // namespace caucus::feature_level

@@ -24,4 +24,11 @@ inline size_t utf8_length(std::string_view text) {
   return length;
 }
 
+inline bool is_utf8(std::string_view text) {
+  for (size_t length = 0; !text.empty(); text.remove_prefix(length))
+    if (length = utf8_length(text); length == 0)
+      return false;
+  return true;
+}
+
 } // namespace caucus

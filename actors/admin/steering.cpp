@@ -4,7 +4,7 @@
 #include "actors/admin/page_visit.hpp"
 #include "actors/admin/refused_request.hpp"
 #include "actors/cluster/service.hpp"
-#include "base/ascii_case.hpp"
+#include "transport/http/media_type.hpp"
 
 #include <caf/send.hpp>
 
@@ -21,13 +21,6 @@ constexpr std::string_view backup_verb = "backup";
 constexpr std::array<std::string_view, 5> group_verbs{"transfer", "step-down", "snapshot",
                                                       "members", backup_verb};
 
-bool is_json(std::string_view type) {
-  constexpr std::string_view json_type = "application/json";
-  type = type.substr(0, type.find(';')); // A charset may follow.
-  type = type.substr(0, type.find_last_not_of(" \t") + 1);
-  return equal_without_case(type, json_type);
-}
-
 } // namespace
 
 bool steering::is_refused(const http::exchange_ptr& x, std::string_view method) const {
@@ -43,7 +36,7 @@ bool steering::is_refused(const http::exchange_ptr& x, std::string_view method) 
       405, {errc::invalid_argument, "this path takes " + std::string{method} + " requests only"});
   if (const auto why = why_from_other_site(*x, how_.node->options); !why.empty())
     return refuse(403, {errc::identity_mismatch, why});
-  if (method == "POST" && !is_json(x->header("Content-Type")))
+  if (method == "POST" && !http::is_media_type(x->header("Content-Type"), "application/json"))
     return refuse(400, {errc::invalid_argument,
                         "the request needs the header 'Content-Type: application/json' and a body "
                         "such as {}"});

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/replica_storage.hpp"
 #include "actors/cluster/rules/group_health.hpp"
+#include "actors/replicated/subscription_hub.hpp"
 
 namespace caucus::cluster {
 
@@ -107,8 +108,12 @@ void request_router::forward(routed_request x, callback<call_answer> on_done) {
                                     [this](uint64_t id) { return is_alive(context_.node, id); });
   by.timeout_ns = std::max(by.timeout_ns, context_.timeouts_ns(by.is_internal ? 3 : 1));
   const bool has_commands = !by.is_internal && std::holds_alternative<command_batch>(x.what);
+  const auto* queries = std::get_if<query_batch>(&x.what);
+  const auto wait_ns =
+    static_cast<int64_t>(queries != nullptr ? long_poll_ms(*queries) : 0) * 1'000'000;
   ask<call_answer>(
-    context_.rpc, rpc_request{to, {by.name, group->generation, std::move(x.what)}, by.timeout_ns},
+    context_.rpc,
+    rpc_request{to, {by.name, group->generation, std::move(x.what)}, by.timeout_ns + wait_ns},
     [this, kept = x.by, to, has_commands,
      on_done = std::move(on_done)](result<call_answer> answer) {
       if (auto* all =

@@ -98,20 +98,22 @@ result<void> service::offer(const std::string& kind, const handler_table& table)
   };
   if (auto sound = check_kind(kind); !sound)
     return sound;
-  if (!has_clear_names(table))
-    return refuse(
-      "two messages of its interface have names with the same hash: rename the atom of one");
+  if (const auto names = check_message_names(table); !names)
+    return refuse(names.reason().what);
+  if (kind == own_actors_kind && table.exposed)
+    return refuse("over HTTP, this is the kind of the actors from spawn_replicated");
   if (table.state.applied_index != nullptr)
     return refuse(
       "the cluster can't delete a state that keeps itself (applied_index): use spawn_replicated");
   const std::lock_guard guard{mutex_};
   if (const auto known = offered_.find(kind); known != offered_.end())
-    return known->second == std::pair{table.rows.data(), table.is_sharded}
+    return known->second->rows.data() == table.rows.data()
+               && known->second->is_sharded == table.is_sharded
              ? result<void>{}
              : refuse("another type is offered under this name");
   if (offered_.size() >= kinds_max)
     return refuse("a node offers at most " + std::to_string(kinds_max) + " kinds");
-  offered_.emplace(kind, std::pair{table.rows.data(), table.is_sharded});
+  offered_.emplace(kind, std::make_shared<const handler_table>(table));
   caf::anon_send(context_.replicas, kind_offered{kind, table});
   caf::anon_send(context_.reporter, kind_offered{kind, table});
   caf::anon_send(context_.discovery, catalog_wanted{});
@@ -138,6 +140,17 @@ result<void> service::offer_actors(const std::string& kind, handler_table table,
   return offered;
 }
 
+service::table_ptr service::find_offered(std::string_view kind) const {
+  const std::lock_guard guard{mutex_};
+  const auto found = offered_.find(kind);
+  return found == offered_.end() ? nullptr : found->second;
+}
+
+service::offered_kinds service::offered() const {
+  const std::lock_guard guard{mutex_};
+  return offered_;
+}
+
 result<void> service::check_beside_shards(const std::string& name) const {
   const auto kind = kind_of(name);
   const auto count = copy().shard_count(kind);
@@ -146,7 +159,7 @@ result<void> service::check_beside_shards(const std::string& name) const {
     return {}; // An operator brings a deleted shard back.
   const std::lock_guard guard{mutex_};
   const auto offered = offered_.find(kind);
-  if (count == 0 && (offered == offered_.end() || !offered->second.second))
+  if (count == 0 && (offered == offered_.end() || !offered->second->is_sharded))
     return {};
   return error{errc::invalid_argument,
                "the kind '" + kind + "' has named actors, which need no group of their own"};

@@ -26,6 +26,9 @@ public:
     founding_plan plan{};
   };
 
+  using table_ptr = std::shared_ptr<const handler_table>;
+  using offered_kinds = std::map<std::string, table_ptr, std::less<>>;
+
   explicit service(const setup& how);
 
   /// `stored`: the catalog and the placed groups, as the log has them.
@@ -34,6 +37,9 @@ public:
 
   result<void> offer(const std::string& kind, const handler_table& table);
   result<void> offer_actors(const std::string& kind, handler_table table, const kind_options& how);
+  /// Null: this node's program doesn't offer the kind.
+  [[nodiscard]] table_ptr find_offered(std::string_view kind) const;
+  [[nodiscard]] offered_kinds offered() const;
   void note_own_group(own_group_opened x) const;
 
   /// `done` hears the incarnation of the group, if there is one.
@@ -85,8 +91,8 @@ private:
   std::vector<caf::actor> actors_;
   std::shared_ptr<budget> requests_;
   std::shared_ptr<std::atomic<bool>> is_stopped_ = std::make_shared<std::atomic<bool>>(false);
-  mutable std::mutex mutex_;                                           ///< Guards what follows.
-  std::map<std::string, std::pair<const handler_row*, bool>> offered_; ///< Rows, and `is_sharded`.
+  mutable std::mutex mutex_; ///< Guards what follows.
+  offered_kinds offered_;
   std::map<std::pair<std::string, const handler_row*>, std::shared_ptr<kind_client>> kind_clients_;
 };
 

@@ -14,6 +14,8 @@
 namespace caucus {
 
 inline constexpr uint32_t shards_max = 1024;
+/// In HTTP paths, the kind of the actors that a program opens itself with `spawn_replicated`.
+inline constexpr std::string_view own_actors_kind = "_";
 
 /// A shard has one of `count` equal ranges of the hash. So it could be split into shards `2 *
 /// number` and `2 * number + 1` of `2 * count`.

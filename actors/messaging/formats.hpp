@@ -182,7 +182,10 @@ enum class key_space : char {
   actor = 'a',
   dead_letter = 'd',
   incoming_stream = 'i',
+  idempotency_key = 'k',
   outgoing_message = 'm',
+  key_sweep = 'w',
+  key_expiry = 'x',
 };
 
 /// The numbers are big-endian, so that keys have their order.

@@ -47,9 +47,11 @@ public:
   [[nodiscard]] std::vector<dead_letter> read_dead_letters(uint64_t first) const;
   [[nodiscard]] uint64_t dead_letters() const noexcept { return dead_letters_; }
 
-  /// True if it has never sent or received, and has no hold: it needn't be stored then.
+  /// True if it has never sent or received, and has no hold and no idempotency key: it needn't be
+  /// stored then.
   [[nodiscard]] bool is_blank() const {
-    return holds_.empty() && !has_received_ && last_dead_letter_ == 0 && !outgoing_.was_used();
+    return holds_.empty() && !has_received_ && last_dead_letter_ == 0 && !outgoing_.was_used()
+           && table_.size() == 0;
   }
   /// Whether a relay has worked with this group, which none does below the feature level.
   [[nodiscard]] bool has_level() const { return has_received_ || outgoing_.has_routes(); }

@@ -1,5 +1,6 @@
-// Lists the names of a kind: asks each shard for its first page, and merges them.
+#include "actors/named/name_list.hpp"
 
+#include "actors/messages/error_words.hpp"
 #include "actors/named/named_handle.hpp"
 #include "actors/replicated/own_commands.hpp"
 #include "caucus/detail/sent_rows.hpp"
@@ -29,12 +30,15 @@ const handler_row& row_of_name_list() {
 /// One request, until all shards have answered.
 struct name_listing {
   std::shared_ptr<kind_client> kind;
-  reply_address reply;
-  std::string prefix;
-  std::string after;
-  uint32_t limit = 0;
+  name_page page;
+  std::function<void(const result<name_set>&)> done;
   name_set found{};
   size_t missing = 0;
+
+  void finish(const result<name_set>& x) {
+    if (done)
+      std::exchange(done, nullptr)(x);
+  }
 };
 
 void gather_names(caf::event_based_actor* self, const std::shared_ptr<name_listing>& x) {
@@ -44,18 +48,22 @@ void gather_names(caf::event_based_actor* self, const std::shared_ptr<name_listi
   for (const auto hash : hashes) {
     const auto shard = named_handle::make(x->kind, {prefix, hash, {}, &row_of_name_list()});
     self
-      ->request(caf::actor_cast<caf::actor>(shard), caf::infinite, caf::get_atom{}, x->prefix,
-                x->after, x->limit)
+      ->request(caf::actor_cast<caf::actor>(shard), caf::infinite, caf::get_atom{}, x->page.prefix,
+                x->page.after, x->page.limit)
       .then(
         [x](name_set& names) {
           x->found.merge(names);
-          while (x->found.size() > x->limit)
+          while (x->found.size() > x->page.limit)
             x->found.erase(std::prev(x->found.end()));
           if (--x->missing == 0)
-            x->reply.deliver(caf::make_message(std::move(x->found)));
+            x->finish(std::move(x->found));
         },
         // A page without one shard's names would say that they don't exist.
-        [x](const caf::error& why) { x->reply.deliver(caf::make_message(why)); });
+        [x](const caf::error& why) {
+          const bool has_code = is_not_executed(why) || is_unknown(why);
+          x->finish(
+            error{has_code ? static_cast<errc>(why.code()) : errc::stopping, words_of(why)});
+        });
   }
 }
 
@@ -75,22 +83,30 @@ private:
     if (limit == 0 || limit > listed_names_max)
       return refuse_with(
         *request, make_response_error(errc::invalid_proposal, "a page has 1 to 1,000 names"));
-    const auto listing = std::make_shared<name_listing>(
-      name_listing{kind_, reply_address::of(*request, ctrl()), content.get_as<std::string>(1),
-                   content.get_as<std::string>(2), limit});
-    kind_->when_ready([listing](const result<void>& ready) {
-      if (ready)
-        listing->kind->system().spawn(gather_names, listing);
-      else
-        listing->reply.deliver(
-          caf::make_message(make_response_error(ready.reason().code, ready.reason().what)));
-    });
+    list_names(kind_, {content.get_as<std::string>(1), content.get_as<std::string>(2), limit},
+               [reply = reply_address::of(*request, ctrl())](const result<name_set>& x) mutable {
+                 reply.deliver(
+                   x ? caf::make_message(*x)
+                     : caf::make_message(make_response_error(x.reason().code, x.reason().what)));
+               });
   }
 
   const std::shared_ptr<kind_client> kind_;
 };
 
 } // namespace
+
+void list_names(const std::shared_ptr<kind_client>& kind, name_page page,
+                std::function<void(const result<name_set>&)> done) {
+  const auto listing =
+    std::make_shared<name_listing>(name_listing{kind, std::move(page), std::move(done)});
+  kind->when_ready([listing](const result<void>& ready) {
+    if (ready)
+      listing->kind->system().spawn(gather_names, listing);
+    else
+      listing->finish(ready.reason());
+  });
+}
 
 caf::strong_actor_ptr make_name_list(const std::shared_ptr<kind_client>& kind) {
   auto& system = kind->system();

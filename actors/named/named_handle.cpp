@@ -27,6 +27,22 @@ caf::strong_actor_ptr named_handle::reading(reading_terms terms) const {
   return make(kind_, std::move(to));
 }
 
+void find_named_target(const std::shared_ptr<kind_client>& kind, std::string prefix, uint32_t hash,
+                       const target_callback& done) {
+  if (kind->is_ready())
+    return done(actor_target{kind->shard_for(hash), std::move(prefix), hash});
+  kind->when_ready([kind, prefix = std::move(prefix), hash, done](const result<void>& ready) {
+    done(ready ? result{actor_target{kind->shard_for(hash), prefix, hash}} : ready.reason());
+  });
+}
+
+void named_handle::find_target(const target_callback& done) const {
+  if (to_.objection.empty())
+    find_named_target(kind_, to_.prefix, to_.hash, done);
+  else
+    done(error{errc::invalid_proposal, to_.objection});
+}
+
 void named_handle::handle(caf::mailbox_element_ptr element, spelling::run_queue* /*host*/) {
   const auto* row =
     to_.only_row != nullptr ? to_.only_row : kind_->table().find(element->content());

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/named/kind_client.hpp"
+#include "actors/replicated/actor_target.hpp"
 #include "actors/replicated/reading_handle.hpp"
 
 namespace caucus {
@@ -23,6 +24,8 @@ public:
 
   const char* name() const override { return "named_actor"; }
   [[nodiscard]] caf::strong_actor_ptr reading(reading_terms terms) const override;
+  /// Calls `done` on any thread, once the kind's shards are known.
+  void find_target(const target_callback& done) const;
 
 private:
   void handle(caf::mailbox_element_ptr element, spelling::run_queue* host) override;
@@ -31,5 +34,9 @@ private:
   const std::shared_ptr<kind_client> kind_;
   const target to_;
 };
+
+/// The same as `named_handle::find_target`, for a valid name's prefix and hash.
+void find_named_target(const std::shared_ptr<kind_client>& kind, std::string prefix, uint32_t hash,
+                       const target_callback& done);
 
 } // namespace caucus

@@ -57,8 +57,8 @@ bool shard_machine::is_receiver(const handlers::addressed_message& x) const {
   return x.kind == kind_ && has_name(x.name) && check_actor_name(x.name);
 }
 
-apply_result shard_machine::apply_request(const shared_bytes& command) {
-  const auto named = split_named(command.view());
+apply_result shard_machine::apply_request(std::string_view command) {
+  const auto named = split_named(command);
   auto call = named ? read_request(named->second) : invocation{};
   require_command(call.row);
   call.actor = named->first;
@@ -95,6 +95,7 @@ result<std::string> shard_machine::execute(const invocation& x) {
   if (auto admitted = admit(x, asked, after ? after->size() : 0); !admitted)
     return admitted.reason();
   store(key, before, std::move(after));
+  note_change(x.actor);
   if (!asked.asked().empty() || !asked.cancelled().empty() || asked.is_erased())
     assign_effects(asked, std::string{x.actor});
   take_effects(asked, kind_, x.actor);
@@ -168,6 +169,11 @@ std::string shard_machine::evaluate(const invocation& x) const {
   return result;
 }
 
+state_operations::pointer shard_machine::find_state(std::string_view actor) const {
+  const auto stored = messages_->table().find(key_of_actor(actor));
+  return stored ? load(stored) : nullptr;
+}
+
 apply_result shard_machine::answer_request(const shared_bytes& question) const {
   if (is_own(question, own_command::list_names))
     return shared_bytes::copy_of(list_names(question.view().substr(own_prefix.size() + 1)));
@@ -177,9 +183,7 @@ apply_result shard_machine::answer_request(const shared_bytes& question) const {
                  group_ + " is a shard: ask one of its actors, with a handle from node::actor"};
   auto call = read_request(named->second);
   if (call.row == nullptr || call.row->is_command)
-    return error{
-      errc::rejected_by_machine,
-      "this program has no handler for the query; start its newest version on this node"};
+    return refusal_of_query(call.row);
   call.actor = named->first;
   return shared_bytes::copy_of(evaluate(call));
 }
@@ -242,6 +246,7 @@ result<void> shard_machine::restore(snapshot_source& from) {
   if (auto restored = messages_->restore(from); !restored)
     return restored;
   last_ = {index_t{index}, term_t{term}, wall_ns};
+  changes_.reset();
   owned_.clear();
   for (const auto& [id, actor] : owners_)
     owned_.emplace(actor, id);

@@ -21,10 +21,11 @@ public:
   result<void> restore(snapshot_source& from) override;
 
 private:
-  apply_result apply_request(const shared_bytes& command) override;
+  apply_result apply_request(std::string_view command) override;
   [[nodiscard]] apply_result answer_request(const shared_bytes& question) const override;
   result<std::string> execute(const invocation& x) override;
   [[nodiscard]] std::string evaluate(const invocation& x) const override;
+  [[nodiscard]] state_operations::pointer find_state(std::string_view actor) const override;
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const override;
   std::string forget_effect(uint64_t id) override;
   [[nodiscard]] uint64_t digest_format() const override { return format_history_; }

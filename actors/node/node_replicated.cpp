@@ -100,7 +100,9 @@ void node_runtime::add_typed(const std::string& name, const handler_table& table
      .client = is_placed(group.generation) ? client_actor{} : spawn_client(group.handle, options),
      .room = opened.room,
      .request_bytes_max = options.proposal_bytes_max,
-     .group = group.handle});
+     .group = group.handle,
+     .subscribed_group = group.handle,
+     .timeout = std::chrono::milliseconds{options.proposal_timeout_ms}});
   opened.runner = spawn_runner(group, name);
   lines_.at(name)->attach(opened.runner);
 }
@@ -108,10 +110,8 @@ void node_runtime::add_typed(const std::string& name, const handler_table& table
 caf::strong_actor_ptr node_runtime::open_replicated(const std::string& name,
                                                     const handler_table& table) {
   const auto machine = replicated_factory(name, table, context_->options);
-  auto group = has_clear_names(table) ? create_group(name, machine, table.has_own_thread)
-                                      : error{errc::invalid_argument,
-                                              "two messages of its interface have names with the "
-                                              "same hash: rename the atom of one"};
+  const auto names = check_message_names(table);
+  auto group = names ? create_group(name, machine, table.has_own_thread) : names.reason();
   if (!group) {
     context_->log().error("group=" + name + " event=not_opened reason=\""
                           + to_string(group.reason()) + "\"");

@@ -36,6 +36,9 @@ namespace caucus {
 namespace cluster {
 class service;
 } // namespace cluster
+namespace gateway {
+class actor_finder;
+} // namespace gateway
 class waiting_node;
 
 /// Everything one node owns, in the order in which it comes up and goes down. The only place that
@@ -147,6 +150,7 @@ private:
   /// Binds the address of `admin`, if it was given. Until the node has started it says so there.
   result<void> open_admin_port();
   void serve_steering();
+  std::shared_ptr<gateway::actor_finder> make_actor_finder();
   void add_link(node_id peer);
   void add_peer(node_id peer);
   /// Its link, which the caller ends; null if there is none.
@@ -228,6 +232,7 @@ private:
   inbound inbound_;
   actor_census census_;
   std::shared_ptr<cluster::service> cluster_;
+  std::shared_ptr<gateway::actor_finder> actor_finder_;
   std::shared_ptr<const machine_services> machine_services_;
   std::map<node_id, peer_link_actor> links_;
 

@@ -1,6 +1,7 @@
 // The last part of node_runtime: everything goes.
 
 #include "actors/cluster/service.hpp"
+#include "actors/gateway/actor_finder.hpp"
 #include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
@@ -110,6 +111,8 @@ void node_runtime::stop_services() {
   context_->is_stopping = true;
   if (cluster_)
     cluster_->stop();
+  if (actor_finder_)
+    actor_finder_->close();
   context_->on_leaders.finish(context_->board.size(), context_->unready, context_->log());
   // Nothing may come in while actors disappear; after this the transport's thread is gone. An HTTP
   // handler may still run.

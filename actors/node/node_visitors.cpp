@@ -2,6 +2,7 @@
 
 #include "actors/clients/visiting_client.hpp"
 #include "actors/cluster/service.hpp"
+#include "actors/gateway/gateway.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/node/waiting_node.hpp"
@@ -79,7 +80,10 @@ void node_runtime::serve_steering() {
                         const std::lock_guard guard{mutex_};
                         return lines_.contains(name); // Made before the group, unlike its handle.
                       }});
-  pages_.steer_by([made](const http::exchange_ptr& x) { return made->serve(x); });
+  actor_finder_ = make_actor_finder();
+  pages_.steer_by([this, made](const http::exchange_ptr& x) {
+    return gateway::serve(x, *actor_finder_, *context_) || made->serve(x);
+  });
 }
 
 } // namespace caucus

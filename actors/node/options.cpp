@@ -95,7 +95,7 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 7},
+   &o::feature_level, 0, 8},
   {"moves-per-second", "replicas that begin to move away from draining nodes each second",
    &o::moves_per_second, 1, 10000},
   {"join-groups", "with --join-at: the node adds itself to the groups that its program opens",
@@ -105,9 +105,11 @@ constexpr auto table = std::to_array<option_description>({
   {"actor-memory-bytes",
    "memory for the states of named actors and for undelivered messages; the rest is in files",
    &o::actor_memory_bytes, 4096, uint64_t{1} << 40},
+  {"idempotency-key-timeout-ms", "how long an actor remembers the result of a request with a key",
+   &o::idempotency_key_timeout_ms, 1000, uint64_t{366} * 24 * 3600 * 1000},
 });
 
-static_assert(feature_level::newest == 7, "so says the table");
+static_assert(feature_level::newest == 8, "so says the table");
 
 /// No numbers, and given as `data` is.
 constexpr auto tls_files = std::to_array<std::pair<std::string_view, std::string o::*>>(

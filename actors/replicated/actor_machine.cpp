@@ -1,8 +1,13 @@
 #include "actors/replicated/actor_machine.hpp"
 
+#include "actors/json/text_sink.hpp"
+#include "actors/messages/shard_names.hpp"
+#include "actors/messaging/idempotency_keys.hpp"
 #include "actors/replicated/hashing_sink.hpp"
 #include "actors/replicated/machine_services.hpp"
+#include "actors/replicated/written_error.hpp"
 #include "actors/workers/thrown.hpp"
+#include "actors/workers/worker.hpp"
 
 #include <cstring>
 #include <new>
@@ -13,17 +18,6 @@ namespace {
 
 shared_bytes reply_with(const auto& value) {
   return shared_bytes::copy_of(messaging::encode(value));
-}
-
-/// From the bytes alone: the text becomes replicated state, and CAF's words differ between its
-/// versions.
-std::string text_of_error(std::string_view written) {
-  using error_parts = std::tuple<uint8_t, uint64_t, std::vector<std::string>>;
-  const auto [code, category, texts] = messaging::decode<error_parts>(written);
-  std::string text;
-  for (const auto& one : texts)
-    text.append(text.empty() ? "" : ", ").append(one);
-  return text.empty() ? "error " + std::to_string(code) : text;
 }
 
 /// The requests of clients, unlike those of Caucus itself.
@@ -44,8 +38,10 @@ apply_result actor_machine::apply(const apply_context& context, const shared_byt
     compare_if_due(before);
     return shared_bytes{};
   }
-  auto reply = is_request(command) ? apply_request(command)
-                                   : apply_own(command.view().substr(own_prefix.size()));
+  auto reply = is_request(command) ? apply_request(command.view())
+               : is_own(command, own_command::keyed)
+                 ? apply_keyed(command.view())
+                 : apply_own(command.view().substr(own_prefix.size()));
   if (messages_)
     publish();
   if (!is_own(command, own_command::compare)) // Else comparing would go on by itself.
@@ -119,6 +115,41 @@ void actor_machine::take_effects(effects& asked, std::string_view sender_kind,
     tells_.on_effects(asked.cancelled());
 }
 
+void actor_machine::note_change(std::string_view actor) {
+  if (changes_)
+    changes_->add(last_.index.value(), table_.is_sharded ? hash_actor_name(actor) : 0);
+}
+
+error actor_machine::refusal_of_query(const handler_row* row) {
+  return {errc::rejected_by_machine,
+          row != nullptr
+            ? row->name + " is a command in this node's program, not a query"
+            : "this program has no handler for the query; start its newest version on this node"};
+}
+
+apply_result actor_machine::apply_keyed(std::string_view command) {
+  const auto keyed = split_keyed(command);
+  if (!keyed)
+    throw unreadable_command{"a command's idempotency key doesn't decode"};
+  if (table_.state.applied_index != nullptr) // It doesn't replay its log, so it would forget.
+    return error{errc::rejected_by_machine,
+                 "an actor that keeps its own state (applied_index) takes no idempotency keys"};
+  const auto named = split_named(keyed->request);
+  const messaging::idempotency_keys::use use{named ? named->first : "", keyed->key,
+                                             hash_of_bytes(keyed->request), keyed->timeout_ms};
+  messaging::idempotency_keys keys{messages().table()};
+  const auto earlier = keys.find(last_, use);
+  was_repetition_ = earlier.has_value();
+  if (earlier)
+    return shared_bytes::copy_of(*earlier);
+  auto reply = apply_request(keyed->request);
+  if (!reply) // Nothing was executed, so a retry may be.
+    return reply;
+  keys.add(last_, use, reply->view());
+  return shared_bytes::copy_of(static_cast<char>(messaging::key_verdict::executed)
+                               + std::string{reply->view()});
+}
+
 apply_result actor_machine::apply_own(std::string_view command) {
   switch (const auto kind = static_cast<own_command>(command.front())) {
     case own_command::arrived:
@@ -155,7 +186,8 @@ apply_result actor_machine::apply_due(uint64_t id) {
   if (table_.is_sharded && (!reply || reply->front() != 0)) { // Nobody else would hear of it.
     const auto kind = group_.substr(0, group_.find('/'));
     messages().bury(last_, {{kind, actor, {due_->message, due_->arguments}}, kind, actor},
-                    reply ? text_of_error(std::string_view{*reply}.substr(1)) : reply.reason().what,
+                    reply ? read_written_error(std::string_view{*reply}.substr(1)).text
+                          : reply.reason().what,
                     false);
   }
   return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
@@ -221,7 +253,7 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
     }
   }
   if (written.front() != 0)
-    return {.error = text_of_error(std::string_view{written}.substr(1))};
+    return {.error = read_written_error(std::string_view{written}.substr(1)).text};
   return {.result = written.substr(1)};
 }
 
@@ -269,10 +301,32 @@ apply_result actor_machine::query(const shared_bytes& question) const {
     case own_command::list_dead_letters:
       return reply_with(messages_ ? messages_->read_dead_letters(read_own<uint64_t>(own))
                                   : std::vector<messaging::dead_letter>{});
+    case own_command::show_state:
+      return shared_bytes::copy_of(show_state(read_own<std::string>(own)));
+    case own_command::changes:
+      if (!changes_)
+        changes_ = std::make_unique<change_log>(
+          std::max(last_.index, applied_index().value_or(index_t{})).value());
+      return reply_with(changes_->after(read_own<uint64_t>(own)));
     default:
       return error{errc::rejected_by_machine,
                    "this program doesn't know the query; start its newest version on this node"};
   }
+}
+
+std::string actor_machine::show_state(std::string_view actor) const {
+  constexpr size_t shown_bytes_max = size_t{1} << 20;
+  const auto state = find_state(actor);
+  if (!state)
+    return R"({"exists":false,"is_truncated":false,"state":null})";
+  if (!table_.is_sharded)
+    worker::step_aside(); // Its `inspect` may go through a large state.
+  json_codec::text_sink json{shown_bytes_max};
+  if (const auto failed = table_.state.write_json(state.get(), json);
+      failed && !json.is_truncated())
+    throw std::runtime_error{"the state can't be written: " + to_string(failed)};
+  return std::string{R"({"exists":true,"is_truncated":)"} + (json.is_truncated() ? "true" : "false")
+         + R"(,"state":)" + json.take() + "}";
 }
 
 messaging::message_state& actor_machine::messages() {

@@ -2,6 +2,7 @@
 
 #include "actors/messages/actor_board.hpp"
 #include "actors/messaging/message_state.hpp"
+#include "actors/replicated/change_log.hpp"
 #include "actors/replicated/outbox.hpp"
 #include "actors/replicated/own_commands.hpp"
 #include "caucus/detail/handler_table.hpp"
@@ -9,7 +10,8 @@
 namespace caucus {
 
 /// What the machines of a single replicated actor and of a shard have in common: effects, messages
-/// between actors, and the comparison of replicas. A subclass keeps the state and runs handlers.
+/// between actors, idempotency keys, and the comparison of replicas. A subclass keeps the state and
+/// runs handlers.
 ///
 /// A reply is a result as `handlers::read_result` reads it, also if that is the handler's error: it
 /// is the same on every replica.
@@ -17,7 +19,10 @@ class actor_machine : public state_machine {
 public:
   apply_result apply(const apply_context& context, const shared_bytes& command) final;
   void skip(const shared_bytes& command) final;
-  void pass(const apply_context& context) final { last_ = context; }
+  void pass(const apply_context& context) final {
+    last_ = context;
+    changes_.reset();
+  }
   [[nodiscard]] apply_result query(const shared_bytes& question) const final;
 
 protected:
@@ -35,12 +40,14 @@ protected:
   actor_machine(const handler_table& table, machine_listener tells, std::string group);
 
   /// A command or a query of a client.
-  virtual apply_result apply_request(const shared_bytes& command) = 0;
+  virtual apply_result apply_request(std::string_view command) = 0;
   [[nodiscard]] virtual apply_result answer_request(const shared_bytes& question) const = 0;
   /// Runs a command's handler. An error: it was refused, and has changed nothing.
   virtual result<std::string> execute(const invocation& x) = 0;
   /// Runs a query's handler. Throws what that throws.
   [[nodiscard]] virtual std::string evaluate(const invocation& x) const = 0;
+  /// The state of an actor, for operators. Null: a named actor has none.
+  [[nodiscard]] virtual state_operations::pointer find_state(std::string_view actor) const = 0;
   /// Whether the receiver of a message is an actor of this group.
   [[nodiscard]] virtual bool is_receiver(const handlers::addressed_message& x) const = 0;
   /// An effect is done. @returns the named actor that has asked for it.
@@ -62,6 +69,11 @@ protected:
   /// Adds what a handler has asked for to the replicated state.
   void take_effects(effects& asked, std::string_view sender_kind, std::string_view sender_name);
 
+  /// A handler has run, so subscriptions to this actor have to run their queries again.
+  void note_change(std::string_view actor);
+  /// Why a query can't be answered with this row.
+  static error refusal_of_query(const handler_row* row);
+
   /// Made at its first use, since most groups never need it.
   messaging::message_state& messages();
   /// After each change of the state: updates the gauge, and tells the relay of new messages.
@@ -77,9 +89,14 @@ protected:
   actor_board::gauge_ptr gauge_; ///< Null without `messages_`, or without a node.
   apply_context last_;           ///< Of the newest command that this life has executed.
   std::optional<effect> due_;    ///< Whose message that was, if its time had come.
+  bool was_repetition_ = false;  ///< The newest command had a key that was known.
+  /// Null until a subscriber asks for changes, and again after the state was replaced.
+  mutable std::unique_ptr<change_log> changes_;
 
 private:
   apply_result apply_own(std::string_view command);
+  apply_result apply_keyed(std::string_view command);
+  [[nodiscard]] std::string show_state(std::string_view actor) const;
   apply_result apply_due(uint64_t id);
   apply_result apply_messaging(own_command kind, std::string_view command);
   messaging::execution execute_message(const messaging::envelope& x, uint64_t position);

@@ -2,6 +2,7 @@
 
 #include "actors/messages/shard_names.hpp"
 #include "actors/messaging/formats.hpp"
+#include "actors/messaging/idempotency_keys.hpp"
 #include "actors/replicated/own_commands.hpp"
 
 #include <cstring>
@@ -31,12 +32,17 @@ bool can_read_delivery(const handler_table& table, std::string_view bytes) {
 } // namespace
 
 bool can_read(const handler_table& table, const shared_bytes& command) noexcept {
-  const auto bytes = command.view();
+  auto bytes = command.view();
   try { // The application's `inspect`, on one of our threads.
     if (bytes == own_prefix)
       return true;
     if (is_own(command, own_command::deliver))
       return can_read_delivery(table, bytes.substr(own_prefix.size() + 1));
+    if (const auto keyed = split_keyed(bytes)) {
+      if (keyed->key.size() > messaging::idempotency_key_bytes_max)
+        return false;
+      bytes = keyed->request;
+    }
     if (!table.is_sharded)
       return can_read_request(table, bytes);
     const auto named = split_named(bytes);

@@ -19,16 +19,18 @@ caf::strong_actor_ptr make_handle(caf::actor_system& system, typed_handle::setup
 
 caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
                                      std::span<const handler_row> messages,
-                                     replicated_client::setup how) {
+                                     const replicated_client::setup& how) {
   const node_options defaults;
   // What waits here has no other bound: the nodes' own limits begin behind the connection.
   auto room =
     std::make_shared<admission>(defaults.waiting_commands_max, defaults.uncommitted_bytes_max,
                                 std::make_shared<budget>(defaults.uncommitted_bytes_max));
   return make_handle(system, {.table = {.rows = messages, .state = {}},
-                              .client = system.spawn<replicated_client>(nullptr, std::move(how)),
+                              .client = system.spawn<replicated_client>(nullptr, how),
                               .room = std::move(room),
-                              .request_bytes_max = proposal_bytes_limit});
+                              .request_bytes_max = proposal_bytes_limit,
+                              .subscribed_group = how.group,
+                              .timeout = how.patience});
 }
 
 caf::strong_actor_ptr make_connected_handle(caf::actor_system& system, remote_group::setup how) {

@@ -19,4 +19,10 @@ private:
   uint64_t hash_ = 14695981039346656037u;
 };
 
+inline uint64_t hash_of_bytes(std::string_view bytes) {
+  hashing_sink sink;
+  static_cast<void>(sink.take(bytes));
+  return sink.hash();
+}
+
 } // namespace caucus

@@ -1,25 +1,52 @@
 #include "actors/replicated/own_commands.hpp"
 
+#include "actors/messaging/formats.hpp"
 #include "actors/tables/record.hpp"
 
 namespace caucus {
 
-std::string named_prefix(std::string_view actor) {
+namespace {
+
+/// The command's byte, and a text behind its length.
+std::string prefix_with(own_command kind, std::string_view text) {
   std::string bytes{own_prefix};
-  bytes.push_back(static_cast<char>(own_command::named));
-  tables::append_length(bytes, actor.size());
-  return bytes.append(actor);
+  bytes.push_back(static_cast<char>(kind));
+  tables::append_length(bytes, text.size());
+  return bytes.append(text);
 }
 
-std::optional<std::pair<std::string_view, std::string_view>> split_named(std::string_view bytes) {
+/// The text of such a prefix, and what follows it.
+std::optional<std::pair<std::string_view, std::string_view>> split_prefix(own_command kind,
+                                                                          std::string_view bytes) {
   if (bytes.size() <= own_prefix.size() || !bytes.starts_with(own_prefix)
-      || bytes[own_prefix.size()] != static_cast<char>(own_command::named))
+      || bytes[own_prefix.size()] != static_cast<char>(kind))
     return std::nullopt;
   bytes.remove_prefix(own_prefix.size() + 1);
   const auto length = tables::take_length(bytes);
   if (!length || *length > bytes.size())
     return std::nullopt;
   return std::pair{bytes.substr(0, *length), bytes.substr(*length)};
+}
+
+} // namespace
+
+std::string named_prefix(std::string_view actor) { return prefix_with(own_command::named, actor); }
+
+std::optional<std::pair<std::string_view, std::string_view>> split_named(std::string_view bytes) {
+  return split_prefix(own_command::named, bytes);
+}
+
+std::string keyed_prefix(std::string_view key, uint64_t timeout_ms) {
+  return prefix_with(own_command::keyed, key) + messaging::encode(timeout_ms);
+}
+
+std::optional<keyed_request> split_keyed(std::string_view bytes) {
+  const auto parts = split_prefix(own_command::keyed, bytes);
+  if (!parts || parts->second.size() < sizeof(uint64_t))
+    return std::nullopt;
+  const auto& [key, rest] = *parts;
+  return keyed_request{key, messaging::decode<uint64_t>(rest.substr(0, sizeof(uint64_t))),
+                       rest.substr(sizeof(uint64_t))};
 }
 
 bool is_own(const shared_bytes& command, own_command kind) {

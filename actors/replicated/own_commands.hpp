@@ -29,6 +29,10 @@ enum class own_command : char {
   outgoing = 12,          ///< A query: `messaging::outgoing_query`
   list_dead_letters = 13, ///< A query: the first id
   list_names = 14,        ///< A query, in the form of a request of `name_list_actor`
+  // From feature level 8 on.
+  keyed = 15,      ///< An idempotency key, and then a command: `keyed_request`
+  show_state = 16, ///< A query: the name of an actor, or nothing. The answer is JSON.
+  changes = 17,    ///< A query: an index. The answer is `changed_actors`.
 };
 
 /// Which actor an effect that watches means.
@@ -54,6 +58,18 @@ shared_bytes encode_own(own_command kind, const T& value) {
 std::string named_prefix(std::string_view actor);
 /// The actor's name and the request for it; nothing if the bytes don't begin with such a prefix.
 std::optional<std::pair<std::string_view, std::string_view>> split_named(std::string_view bytes);
+
+/// A command of which a repetition executes nothing, and gets the first result.
+struct keyed_request {
+  std::string_view key;
+  uint64_t timeout_ms = 0;  ///< How long the key is remembered, by the log's time.
+  std::string_view request; ///< As it would be without a key.
+};
+
+/// What stands before the request.
+std::string keyed_prefix(std::string_view key, uint64_t timeout_ms);
+/// Nothing if the bytes don't begin with such a prefix.
+std::optional<keyed_request> split_keyed(std::string_view bytes);
 
 [[nodiscard]] bool is_own(const shared_bytes& command, own_command kind);
 

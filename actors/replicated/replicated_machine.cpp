@@ -139,18 +139,30 @@ shared_bytes encode_request(const handler_row& row, const spelling::content& ask
   return shared_bytes::copy_of(bytes);
 }
 
-bool has_clear_names(const handler_table& table) {
-  return std::all_of(table.rows.begin(), table.rows.end(), [&](const handler_row& row) {
-    return row.id != 0 && table.find(row.id) == &row;
-  });
+result<void> check_message_names(const handler_table& table) {
+  for (const auto& row : table.rows)
+    if (row.id == 0 || table.find(row.id) != &row)
+      return error{errc::invalid_argument, "two messages of its interface have names with the same "
+                                           "hash: rename the atom of one"};
+  std::set<std::string_view> exposed;
+  for (const auto& x : table.exposed_messages()) {
+    if (!exposed.insert(x.name).second)
+      return error{errc::invalid_argument, "two exposed messages are called '" + x.name
+                                             + "': expose only one, or give it another atom"};
+    const std::set<std::string_view> arguments{x.argument_names.begin(), x.argument_names.end()};
+    if (arguments.size() != x.argument_names.size() || arguments.contains(""))
+      return error{errc::invalid_argument,
+                   "each argument of the exposed message '" + x.name + "' needs a name of its own"};
+  }
+  return {};
 }
 
-apply_result replicated_machine::apply_request(const shared_bytes& command) {
+apply_result replicated_machine::apply_request(std::string_view command) {
   if (effects_.is_full()) // On every replica alike.
     return error{errc::machine_busy,
                  "too many messages are waiting for actors that don't accept them, the first for "
                    + effects_.first_receiver()};
-  const auto call = read_request(command.view());
+  const auto call = read_request(command);
   require_command(call.row);
   const auto reply = execute(call);
   return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
@@ -191,6 +203,7 @@ result<std::string> replicated_machine::execute(const invocation& x) {
       state_ = std::move(before);
       return admitted.reason();
     }
+  note_change({});
   take_effects(asked, {}, group_);
   return result;
 }
@@ -205,6 +218,8 @@ std::string replicated_machine::evaluate(const invocation& x) const {
 std::optional<shared_bytes> replicated_machine::heard_as(const shared_bytes& command) const {
   if (!command.view().starts_with(own_prefix))
     return command;
+  if (const auto keyed = split_keyed(command.view()); keyed && !was_repetition_)
+    return shared_bytes::copy_of(keyed->request);
   if (!due_)
     return std::nullopt;
   return request_bytes(*table_.find_command(due_->message), due_->arguments);
@@ -219,9 +234,7 @@ apply_result replicated_machine::answer_request(const shared_bytes& question) co
   }
   const auto call = read_request(question.view());
   if (call.row == nullptr || call.row->is_command)
-    return error{
-      errc::rejected_by_machine,
-      "this program has no handler for the query; start its newest version on this node"};
+    return refusal_of_query(call.row);
   return shared_bytes::copy_of(evaluate(call));
 }
 
@@ -256,6 +269,7 @@ result<void> replicated_machine::restore(snapshot_source& from) {
   if (!left)
     return left.reason();
   messages_.reset();
+  changes_.reset();
   if ((head[3] & has_messages_flag) != 0)
     if (auto done = messages().restore(from); !done)
       return done;

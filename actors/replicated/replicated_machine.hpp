@@ -9,8 +9,8 @@ namespace caucus {
 shared_bytes encode_request(const handler_row& row, const spelling::content& asked,
                             std::string_view prefix = {});
 
-/// Whether each message can be told from the others, and from nothing, in the log.
-bool has_clear_names(const handler_table& table);
+/// Whether each message can be told from the others, and from nothing, in the log and over HTTP.
+result<void> check_message_names(const handler_table& table);
 
 /// Runs a table's handlers as the state machine of a group with one actor.
 class replicated_machine final : public actor_machine {
@@ -30,10 +30,13 @@ public:
   result<void> restore(snapshot_source& from) override;
 
 private:
-  apply_result apply_request(const shared_bytes& command) override;
+  apply_result apply_request(std::string_view command) override;
   [[nodiscard]] apply_result answer_request(const shared_bytes& question) const override;
   result<std::string> execute(const invocation& x) override;
   [[nodiscard]] std::string evaluate(const invocation& x) const override;
+  [[nodiscard]] state_operations::pointer find_state(std::string_view) const override {
+    return state_;
+  }
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const override {
     return x.kind.empty();
   }

@@ -3,12 +3,35 @@
 #include "actors/replicated/command_check.hpp"
 #include "actors/replicated/handler_kinds.hpp"
 #include "actors/replicated/replicated_machine.hpp"
+#include "actors/replicated/subscription_hub.hpp"
 #include "actors/workers/thrown.hpp"
 #include "caucus/outcome_error.hpp"
 
 #include <algorithm>
 
 namespace caucus {
+
+namespace {
+
+/// Lets a function take the place of a caller's mailbox.
+class callback_answer final : public batch_answer {
+public:
+  explicit callback_answer(std::function<void(const outcome&)> done)
+    : batch_answer{{}, 0}, done_{std::move(done)} {}
+
+  void set(size_t /*position*/, outcome result, spelling::run_queue* /*waker*/) override {
+    try {
+      done_(result);
+    } catch (const std::bad_alloc&) { // The thread may be a replica's, whose group would stop.
+      done_ = nullptr;
+    }
+  }
+
+private:
+  std::function<void(const outcome&)> done_;
+};
+
+} // namespace
 
 typed_handle::typed_handle(caf::actor_config& cfg, setup how)
   : mailboxless_actor{cfg},
@@ -18,6 +41,8 @@ typed_handle::typed_handle(caf::actor_config& cfg, setup how)
     fault_{std::move(how.fault)},
     client_{std::move(how.client)},
     group_{std::move(how.group)},
+    subscribed_group_{std::move(how.subscribed_group)},
+    timeout_{how.timeout},
     name_{std::move(how.name)},
     node_{how.node} {}
 
@@ -150,15 +175,6 @@ void typed_handle::pass_on(caf::mailbox_element& asked, const handler_row& row, 
                            std::string_view prefix, caf::strong_actor_ptr answering) {
   auto reply = reply_address::of(asked, std::move(answering), &row);
   const auto sender = asked.sender ? asked.sender->id() : 0;
-  auto to = client();
-  if (!to) {
-    reply.deliver(refusal(errc::stopping, why_not()));
-    return;
-  }
-  if (room_->is_closed()) {
-    reply.deliver(refusal(errc::stopping, "the node is stopping; ask another one"));
-    return;
-  }
   shared_bytes bytes;
   try { // The application's `inspect`, on its sender's thread.
     bytes = encode_request(row, asked.content(), prefix);
@@ -168,21 +184,62 @@ void typed_handle::pass_on(caf::mailbox_element& asked, const handler_row& row, 
               "the arguments of " + row.name + " can't be written: " + describe_thrown()));
     return;
   }
-  if (bytes.size() > request_bytes_max_) { // In a batch it would hold up all others.
-    reply.deliver(refusal(errc::proposal_too_large, row.name + " with "
-                                                      + std::to_string(bytes.size())
-                                                      + " bytes exceeds proposal-bytes-max "
-                                                      + std::to_string(request_bytes_max_)));
-    return;
+  const auto to = admit(row, bytes.size());
+  if (!to)
+    return reply.deliver(refusal(to.reason().code, to.reason().what));
+  auto who =
+    std::make_shared<caller>(std::move(reply), room_, bytes.size() + admission::overhead_bytes);
+  caf::anon_send(*to, typed_request{&row, std::move(bytes), sender, std::move(who), terms});
+}
+
+result<client_actor> typed_handle::admit(const handler_row& row, size_t bytes) {
+  auto to = client();
+  if (!to)
+    return error{errc::stopping, why_not()};
+  if (room_->is_closed())
+    return error{errc::stopping, "the node is stopping; ask another one"};
+  if (bytes > request_bytes_max_) // In a batch it would hold up all others.
+    return error{errc::proposal_too_large, row.name + " with " + std::to_string(bytes)
+                                             + " bytes exceeds proposal-bytes-max "
+                                             + std::to_string(request_bytes_max_)};
+  if (!room_->take(1, bytes + admission::overhead_bytes))
+    return error{errc::proposal_dropped,
+                 "too many requests are waiting for this actor; try again later"};
+  return to;
+}
+
+void typed_handle::submit(const handler_row& row, shared_bytes request,
+                          std::function<void(const outcome&)> done) {
+  const auto to = admit(row, request.size());
+  if (!to)
+    return done(refusal(to.reason().code, to.reason().what));
+  // Such requests have no order. Each session has a window, so a backlog is spread over several.
+  const auto waiting = room_->commands();
+  const auto sender = waiting < batch_limit::at_most ? 0 : waiting;
+  auto who = std::make_shared<caller>(std::make_shared<callback_answer>(std::move(done)), 0,
+                                      nullptr, room_, request.size() + admission::overhead_bytes);
+  caf::anon_send(*to, typed_request{&row, std::move(request), sender, std::move(who)});
+}
+
+void typed_handle::subscribe(const std::shared_ptr<subscriber>& who, shared_bytes query,
+                             uint32_t name_hash) {
+  if (query.size() > request_bytes_max_ && client())
+    return who->on_end({errc::proposal_too_large, "the query exceeds proposal-bytes-max"});
+  std::unique_lock guard{mutex_};
+  if (!client_ || !subscribed_group_) {
+    guard.unlock();
+    return who->on_end({errc::stopping, why_not()});
   }
-  const auto cost = bytes.size() + admission::overhead_bytes;
-  if (!room_->take(1, cost)) {
-    reply.deliver(refusal(errc::proposal_dropped,
-                          "too many requests are waiting for this actor; try again later"));
-    return;
-  }
-  auto who = std::make_shared<caller>(std::move(reply), room_, cost);
-  caf::anon_send(to, typed_request{&row, std::move(bytes), sender, std::move(who), terms});
+  if (!hub_)
+    hub_ = home_system().spawn<subscription_hub>(subscribed_group_, timeout_);
+  // Under the lock, so that the hub gets this before it is told to end.
+  who->connect(hub_, ctrl(), {++last_subscription_, who, std::move(query), name_hash});
+}
+
+void typed_handle::end_subscriptions() {
+  subscribed_group_ = nullptr;
+  if (const auto hub = std::exchange(hub_, nullptr))
+    caf::anon_send_exit(hub, caf::exit_reason::user_shutdown);
 }
 
 void typed_handle::on_cleanup(const caf::error& reason) {
@@ -190,6 +247,7 @@ void typed_handle::on_cleanup(const caf::error& reason) {
   const bool has_failed = reason == caf::sec::runtime_error;
   if (has_failed && !group_) // tell_stopped
     return;
+  end_subscriptions();
   // Nobody holds it any more, but it may have commands; or its group tells who waits why it failed.
   if (client_ && (has_failed || reason == caf::exit_reason::unreachable))
     caf::anon_send(client_, client_finish{});
@@ -209,6 +267,7 @@ void typed_handle::on_unreachable() {
 typed_handle::~typed_handle() { finish_client(); }
 
 void typed_handle::finish_client() {
+  end_subscriptions();
   if (const auto left = std::exchange(client_, nullptr))
     caf::anon_send(left, client_finish{});
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/replicated/replicated_client.hpp"
+#include "actors/replicated/subscriber.hpp"
 #include "actors/workers/mailboxless_actor.hpp"
 
 #include <shared_mutex>
@@ -24,6 +25,9 @@ public:
     /// Whose it is, if it could not be opened: for who asks from elsewhere why.
     std::string name{};
     uint64_t node = 0;
+    /// What the client speaks to, and how long it waits. Subscriptions use the same.
+    group_actor subscribed_group{};
+    std::chrono::milliseconds timeout{};
   };
 
   typed_handle(caf::actor_config& cfg, setup how);
@@ -35,6 +39,11 @@ public:
   /// appears to come from `answering`.
   void pass_on(caf::mailbox_element& asked, const handler_row& row, reading_terms terms,
                std::string_view prefix, caf::strong_actor_ptr answering);
+  /// The same for a request that is bytes already. `done` runs on any thread, once, and mustn't
+  /// wait.
+  void submit(const handler_row& row, shared_bytes request,
+              std::function<void(const outcome&)> done);
+  void subscribe(const std::shared_ptr<subscriber>& who, shared_bytes query, uint32_t name_hash);
   /// Its group can't go on here: it ends, for whoever monitors it, and says why to who asks.
   void fail(error why);
   /// The same for one without a node of its own, whose replicas have all stopped: who asks is still
@@ -48,7 +57,10 @@ protected:
 
 private:
   void handle(caf::mailbox_element_ptr element, spelling::run_queue* host) override;
+  /// Takes the room for a request, and returns the client to send it to.
+  result<client_actor> admit(const handler_row& row, size_t bytes);
   void finish_client();
+  void end_subscriptions();
   /// Answers for a group that could not be opened.
   void answer_without_group(caf::mailbox_element& asked);
   /// CAF lets nobody ask an actor that has ended, and other programs want to know why it has: one
@@ -69,6 +81,10 @@ private:
   error fault_;
   client_actor client_;
   group_actor group_;
+  group_actor subscribed_group_;
+  subscription_hub_actor hub_; ///< Null until the first subscription.
+  uint64_t last_subscription_ = 0;
+  const std::chrono::milliseconds timeout_;
   const std::string name_;
   const uint64_t node_;
 };

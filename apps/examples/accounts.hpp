@@ -99,7 +99,14 @@ inline auto make_account() {
     .command([](account& x, expire_atom, uint64_t id) {
       if (const auto cheque = x.cheques.extract(id))
         x.cents += cheque.mapped().second;
-    });
+    })
+
+    // Any program can call these over HTTP. The other messages stay among the accounts.
+    .expose(deposit_atom_v, "cents")
+    .expose(transfer_atom_v, "to", "cents")
+    .expose(balance_atom_v)
+    .expose(cheque_atom_v, "to", "cents", "seconds")
+    .expose(cash_atom_v, "from", "id");
 }
 
 } // namespace accounts

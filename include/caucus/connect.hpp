@@ -10,6 +10,7 @@
 #include "caucus/named_actors.hpp"
 #include "caucus/outcome_error.hpp"
 #include "caucus/reading.hpp"
+#include "caucus/subscribe.hpp"
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>

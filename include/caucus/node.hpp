@@ -11,6 +11,7 @@
 #include "caucus/reading.hpp"
 #include "caucus/replicated.hpp"
 #include "caucus/state_machine.hpp"
+#include "caucus/subscribe.hpp"
 #include "caucus/versioned.hpp"
 
 #include <caf/actor_system.hpp>

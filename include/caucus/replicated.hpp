@@ -14,7 +14,7 @@
 // parameter, if it wants it; a command's may be `caucus::effects&`), nothing else: no clock, no
 // randomness, no addresses.
 
-#include "caucus/detail/handler_thunks.hpp"
+#include "caucus/detail/exposed_thunks.hpp"
 
 namespace caucus {
 
@@ -57,6 +57,15 @@ public:
     auto changed = *this;
     changed.has_own_thread_ = true;
     return changed;
+  }
+
+  /// Lets callers reach a message over HTTP (docs/http.md). It takes the message's atom, and then
+  /// a name for each argument or for none: `expose(transfer_atom_v, "to", "cents")`. Without
+  /// parameters, it exposes all messages of the interface. It comes after the handlers.
+  template <class... AtomAndNames>
+  [[nodiscard]] auto expose(const AtomAndNames&... which) const {
+    return handlers::exposing_type<replicated_type, typename Bound::signature...>{*this}.expose(
+      which...);
   }
 
   [[nodiscard]] handler_table table() const {

@@ -29,7 +29,12 @@ namespace versions {
 template <uint32_t First, class T>
 struct present {
   T& value;
+  const char* name = nullptr;
 
+  template <class F>
+  caf::error by_name(F& f) {
+    return f.named(name != nullptr ? name : "", value, First == 1);
+  }
   template <class F>
   caf::error save(F& f) {
     return f(value);
@@ -45,6 +50,10 @@ template <uint32_t First, uint32_t End, class T, class Take>
 struct gone {
   Take take;
 
+  template <class F>
+  caf::error by_name(F&) {
+    return {};
+  }
   template <class F>
   caf::error save(F&) {
     return {};
@@ -72,6 +81,10 @@ template <uint32_t Version, class F, class... Fields>
 spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
   if constexpr (std::is_void_v<spelling::inspect_result<F>>) {
     (show(f, fields), ...);
+  } else if constexpr (spelling::wants_field_names<F>) { // JSON has no version.
+    caf::error failed;
+    static_cast<void>((... || static_cast<bool>(failed = fields.by_name(f))));
+    return failed;
   } else if constexpr (spelling::is_saving<F>) {
     auto version = Version;
     caf::error failed = f(version);
@@ -95,15 +108,16 @@ spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
 
 } // namespace versions
 
-/// A field that the first version had, and every one since. The name is for people.
+/// A field that the first version had, and every one since. Its name is used in JSON, not in the
+/// log.
 template <class T>
-versions::present<1, T> field(const char*, T& value) {
-  return {value};
+versions::present<1, T> field(const char* name, T& value) {
+  return {value, name};
 }
 /// A field that came with this version; of older data it keeps the value that it was made with.
 template <uint32_t First, class T>
-versions::present<First, T> since(const char*, T& value) {
-  return {value};
+versions::present<First, T> since(const char* name, T& value) {
+  return {value, name};
 }
 /// A field of type `T` that versions [First, End) had: of such data `take` gets its value.
 template <uint32_t First, uint32_t End, class T, class Take>

@@ -1,12 +1,12 @@
 #include "apps/kv/client/commands.hpp"
 
 #include "apps/kv/client/http_client.hpp"
-#include "apps/kv/etcd/base64.hpp"
 #include "apps/kv/etcd/json_fields.hpp"
 #include "apps/kv/etcd/refusal.hpp"
 #include "apps/kv/fail.hpp"
 #include "apps/serving/remove_at_signal.hpp"
 #include "apps/serving/text_table.hpp"
+#include "base/base64.hpp"
 #include "persistence/snapshots/backup_file.hpp"
 
 #include <caucus/backup.hpp>
@@ -22,12 +22,13 @@ constexpr int unknown_status = 3;
 
 std::string base64(std::string_view bytes) {
   std::string text;
-  append_base64(text, bytes);
+  caucus::append_base64(text, bytes);
   return text;
 }
 
 std::string bytes_of(const json& from, const char* field) {
-  return from.contains(field) ? from_base64(from[field].get<std::string>()).value_or("") : "";
+  return from.contains(field) ? caucus::from_base64(from[field].get<std::string>()).value_or("")
+                              : "";
 }
 
 /// 64-bit numbers are texts; 0 is left out.

@@ -1,6 +1,6 @@
 #include "apps/kv/etcd/json_fields.hpp"
 
-#include "apps/kv/etcd/base64.hpp"
+#include "base/base64.hpp"
 
 #include <cctype>
 #include <charconv>
@@ -111,7 +111,7 @@ std::string json_fields::bytes(std::string_view name) const {
   const auto* x = find(name);
   if (x == nullptr)
     return {};
-  auto read = x->is_string() ? from_base64(x->get_ref<const std::string&>()) : std::nullopt;
+  auto read = x->is_string() ? caucus::from_base64(x->get_ref<const std::string&>()) : std::nullopt;
   if (!read)
     refuse(name, "base64");
   return read ? *std::move(read) : std::string{};

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/etcd/base64.hpp"
+#include "base/base64.hpp"
 
 #include <cstdint>
 #include <utility>
@@ -37,7 +37,7 @@ public:
   void element(std::string_view name, std::string_view x) {
     separate(name);
     text_ += '"';
-    append_base64(text_, x);
+    caucus::append_base64(text_, x);
     text_ += '"';
   }
   void word(std::string_view name, std::string_view x) {

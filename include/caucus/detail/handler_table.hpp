@@ -17,6 +17,11 @@
 
 namespace caucus {
 
+namespace json_codec {
+class cursor;
+class sink;
+} // namespace json_codec
+
 /// A command that this program can't read, while others may: it must not go on with a state of its
 /// own.
 struct unreadable_command : std::runtime_error {
@@ -42,6 +47,24 @@ struct handler_row {
   std::string result{}; ///< Its type's name, `int64`; empty: it has none.
 };
 
+/// A message that callers reach over HTTP, as JSON.
+struct exposed_message {
+  using names = std::vector<std::string>;
+
+  uint32_t id = 0;      ///< Of its `handler_row`.
+  std::string name;     ///< `deposit`: the last part of its path.
+  names argument_names; ///< Empty if the arguments have none.
+  size_t argument_count = 0;
+  /// Appends the arguments as the log has them.
+  caf::error (*read_arguments)(json_codec::cursor& from, const names& named,
+                               std::string& to) = nullptr;
+  /// Of the bytes of a value that the handler has returned.
+  caf::error (*write_result)(std::string_view bytes, json_codec::sink& to) = nullptr;
+  // These two write default values, from which a sink makes a schema.
+  caf::error (*describe_arguments)(const names& named, json_codec::sink& to) = nullptr;
+  caf::error (*describe_result)(json_codec::sink& to) = nullptr;
+};
+
 /// What can be done with a state without its type.
 struct state_operations {
   using pointer = std::shared_ptr<void>;
@@ -54,6 +77,7 @@ struct state_operations {
   caf::error (*outline)(std::string& to) = nullptr;
   std::string (*describe)(const void* state) = nullptr;   ///< Null: it has no such function.
   uint64_t (*applied_index)(const void* state) = nullptr; ///< Null: it doesn't keep itself.
+  caf::error (*write_json)(const void* state, json_codec::sink& to) = nullptr;
 };
 
 /// What becomes of a command whose handler throws.
@@ -69,11 +93,15 @@ struct handler_table {
   on_throw thrown = on_throw::quarantine;
   bool has_own_thread = false;
   bool is_sharded = false; ///< A group runs many named actors of this type, not one actor.
+  std::shared_ptr<const std::vector<exposed_message>> exposed{}; ///< Null: none is.
 
   [[nodiscard]] const handler_row* find(const spelling::content& asked) const;
   [[nodiscard]] const handler_row* find(uint32_t id) const;
   /// By its name; null: there is none, or it is a query's.
   [[nodiscard]] const handler_row* find_command(const std::string& name) const;
+  [[nodiscard]] std::span<const exposed_message> exposed_messages() const {
+    return exposed ? std::span{*exposed} : std::span<const exposed_message>{};
+  }
 };
 
 /// How a state looks after an entry.

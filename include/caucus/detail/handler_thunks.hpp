@@ -4,6 +4,7 @@
 // sentence is about stand in the compiler's note below it.
 
 #include "caucus/detail/handler_table.hpp"
+#include "caucus/detail/json_writer.hpp"
 
 #include <array>
 #include <stdexcept>
@@ -26,6 +27,10 @@ struct refused {
   }
   constexpr refused throwing(on_throw) const { return {}; }
   constexpr refused detached() const { return {}; }
+  template <class... Ts>
+  constexpr refused expose(const Ts&...) const {
+    return {};
+  }
   template <class Handle>
   operator Handle() const;
 };
@@ -354,6 +359,9 @@ state_operations operations_of() {
     if (!failed && !reader.at_end())
       failed = archive_reader::malformed("there are extra bytes after the state");
     return failed;
+  };
+  x.write_json = [](const void* state, json_codec::sink& to) {
+    return json_codec::writer{to}(*static_cast<const State*>(state));
   };
   if constexpr (keeps_itself<State>) {
     x.applied_index = [](const void* state) -> uint64_t {

@@ -17,6 +17,7 @@ struct message_of;
 
 template <class Result, class... Args>
 struct message_of<spelling::signature<Result, Args...>> {
+  using signature = spelling::signature<Result, Args...>;
   using result = Result;
 
   static message_of choose(Args...);

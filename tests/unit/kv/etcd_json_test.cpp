@@ -2,11 +2,14 @@
 
 #include "apps/kv/etcd/read_request.hpp"
 #include "apps/kv/etcd/write_answer.hpp"
+#include "base/base64.hpp"
 #include "base/rng.hpp"
 
 #include <doctest/doctest.h>
 
 using namespace kv;
+using caucus::append_base64;
+using caucus::from_base64;
 
 namespace {
 

@@ -4,6 +4,7 @@
 
 #include "caucus/detail/spelling/caf_version.hpp"
 
+#include <string_view>
 #include <type_traits>
 
 namespace caucus::spelling {
@@ -15,6 +16,18 @@ struct signature {
   template <template <class...> class Template>
   using args = Template<Args...>;
 };
+
+/// Whether an inspector wants the names of fields, as those for JSON do.
+template <class F>
+concept wants_field_names = F::has_field_names;
+
+template <class F, class T>
+auto inspect_field(F& f, std::string_view name, T& value) {
+  if constexpr (wants_field_names<F>)
+    return f.named(name, value, true);
+  else
+    return f(value);
+}
 
 } // namespace caucus::spelling
 

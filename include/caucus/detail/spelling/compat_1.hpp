@@ -198,12 +198,13 @@ std::string render(const System&, const caf::error& why) {
 /// `f.field("name", x.name)`. Archives have each field, so nothing falls back.
 template <class T, class Holds>
 struct field_of {
+  std::string_view name;
   T& value;
   Holds holds;
 
   template <class Predicate>
   field_of<T, Predicate> invariant(Predicate predicate) const {
-    return {value, std::move(predicate)};
+    return {name, value, std::move(predicate)};
   }
   template <class U>
   field_of fallback(U&&) const {
@@ -211,7 +212,7 @@ struct field_of {
   }
   template <class Archive>
   caf::error walk(Archive& f) {
-    auto failed = f(value);
+    auto failed = inspect_field(f, name, value);
     return failed || holds(value) ? failed : caf::make_error(caf::sec::invalid_argument);
   }
 };
@@ -219,6 +220,7 @@ struct field_of {
 /// `f.field("name", get, set)`.
 template <class Get, class Set>
 struct property_of {
+  std::string_view name;
   Get get;
   Set set;
 
@@ -226,7 +228,7 @@ struct property_of {
   caf::error walk(Archive& f) {
     std::decay_t<decltype(get())> value{};
     if constexpr (Archive::writes_state) {
-      if (auto failed = f(value))
+      if (auto failed = inspect_field(f, name, value))
         return failed;
       if constexpr (std::is_same_v<decltype(set(std::move(value))), bool>)
         return set(std::move(value)) ? caf::error{} : caf::make_error(caf::sec::invalid_argument);
@@ -234,7 +236,7 @@ struct property_of {
         return set(std::move(value)), caf::error{};
     } else {
       value = get();
-      return f(value);
+      return inspect_field(f, name, value);
     }
   }
 };
@@ -279,13 +281,13 @@ public:
     return object_of<Archive, decltype(nothing)>{static_cast<Archive&>(*this), nothing};
   }
   template <class T>
-  static auto field(std::string_view, T& value) {
+  static auto field(std::string_view name, T& value) {
     const auto always = [](const T&) { return true; };
-    return field_of<T, decltype(always)>{value, always};
+    return field_of<T, decltype(always)>{name, value, always};
   }
   template <class Get, class Set>
-  static property_of<Get, Set> field(std::string_view, Get get, Set set) {
-    return {std::move(get), std::move(set)};
+  static property_of<Get, Set> field(std::string_view name, Get get, Set set) {
+    return {name, std::move(get), std::move(set)};
   }
   template <class T>
   bool apply(T& value) {

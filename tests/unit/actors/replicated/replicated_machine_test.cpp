@@ -108,11 +108,11 @@ TEST_CASE("who returns no error has found nothing wrong") {
 
 TEST_CASE("messages whose names have the same hash are refused") {
   auto table = make_account().table();
-  CHECK(has_clear_names(table));
+  CHECK(check_message_names(table));
   std::vector<handler_row> rows(table.rows.begin(), table.rows.end());
   rows[1].id = rows[0].id;
   table.rows = rows;
-  CHECK_FALSE(has_clear_names(table));
+  CHECK_FALSE(check_message_names(table));
 }
 
 TEST_CASE("a handler's error is its reply, with its category, code and text") {

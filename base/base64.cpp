@@ -1,9 +1,9 @@
-#include "apps/kv/etcd/base64.hpp"
+#include "base/base64.hpp"
 
 #include <array>
 #include <cstdint>
 
-namespace kv {
+namespace caucus {
 
 namespace {
 
@@ -56,4 +56,4 @@ std::optional<std::string> from_base64(std::string_view text) {
   return bytes;
 }
 
-} // namespace kv
+} // namespace caucus

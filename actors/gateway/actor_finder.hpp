@@ -1,0 +1,78 @@
+#pragma once
+
+#include "actors/cluster/service.hpp"
+#include "actors/replicated/actor_target.hpp"
+
+#include <unordered_map>
+
+namespace caucus::gateway {
+
+enum class kind_type : uint8_t { named, placed, own };
+
+/// An actor from `spawn_replicated`.
+struct own_actor {
+  caf::strong_actor_ptr handle; ///< A `typed_handle`.
+  handler_table table;
+};
+
+/// How the node finds the actors that its program has opened itself.
+struct own_actors {
+  /// `not_found`: neither the program nor the node's log knows the name.
+  std::function<result<own_actor>(const std::string& name)> find;
+  /// In order, those that begin with `prefix` and come behind `after`.
+  std::function<std::vector<std::string>(const std::string& prefix, const std::string& after,
+                                         size_t limit)>
+    list;
+};
+
+/// What KIND and NAME in a path stand for.
+struct addressed_actor {
+  std::string kind;
+  std::string name;
+  kind_type type = kind_type::own;
+  /// Null if this node's program doesn't offer the kind.
+  std::shared_ptr<const handler_table> table{};
+  caf::strong_actor_ptr own_handle{};
+};
+
+/// Finds named actors, placed groups and the program's own actors by kind and name. Only the error
+/// `not_found` says that something doesn't exist. Thread-safe; callbacks run on any thread.
+class actor_finder : public std::enable_shared_from_this<actor_finder> {
+public:
+  /// `cluster` null: the node has no catalog.
+  actor_finder(std::shared_ptr<cluster::service> cluster, own_actors own)
+    : cluster_{std::move(cluster)}, own_{std::move(own)} {}
+
+  [[nodiscard]] result<kind_type> type_of(const std::string& kind) const;
+  [[nodiscard]] result<addressed_actor> identify(std::string kind, std::string name) const;
+  void reach(const addressed_actor& actor, const target_callback& done);
+  /// Lets go of all handles, so that their clients end.
+  void close();
+
+  [[nodiscard]] cluster::service* cluster() const noexcept { return cluster_.get(); }
+  [[nodiscard]] const own_actors& own() const noexcept { return own_; }
+
+private:
+  struct cached_handle {
+    uint64_t incarnation = 0;
+    const handler_row* rows = nullptr;
+    caf::strong_actor_ptr handle{};
+  };
+  using handle_cache = std::unordered_map<std::string, cached_handle>;
+
+  [[nodiscard]] result<addressed_actor> identify_own(std::string name) const;
+  void reach_placed(const std::string& group, std::span<const handler_row> rows,
+                    const target_callback& done);
+  result<actor_target> handle_of(const std::string& group, uint64_t incarnation,
+                                 std::span<const handler_row> rows);
+
+  const std::shared_ptr<cluster::service> cluster_;
+  const own_actors own_;
+  std::mutex mutex_; ///< Guards what follows.
+  /// Of placed groups. When the newer cache is full, it replaces the older one.
+  handle_cache newer_;
+  handle_cache older_;
+  bool is_closed_ = false;
+};
+
+} // namespace caucus::gateway

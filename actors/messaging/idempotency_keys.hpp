@@ -1,0 +1,46 @@
+#pragma once
+
+#include "actors/tables/record_table.hpp"
+#include "caucus/state_machine.hpp"
+
+namespace caucus::messaging {
+
+inline constexpr size_t idempotency_key_bytes_max = 255;
+/// A larger result is only given to the request that was executed.
+inline constexpr size_t kept_result_bytes_max = size_t{1} << 20;
+
+/// The first byte of the reply to a command with a key. The first two are followed by the result.
+enum class key_verdict : char {
+  executed = 0,
+  repeated = 1,
+  other_request = 2, ///< The key was used for another request. This one wasn't executed.
+  result_lost = 3,   ///< A repetition of a request whose result was too large to keep.
+};
+
+/// The results of a group's commands with idempotency keys, as records of its table
+/// (docs/typed_format.md). Replicated and deterministic: keys expire by the log's time.
+class idempotency_keys {
+public:
+  /// One use of a key.
+  struct use {
+    std::string_view actor; ///< Each actor has its own keys.
+    std::string_view key;
+    uint64_t request_hash = 0;
+    uint64_t timeout_ms = 0;
+  };
+
+  explicit idempotency_keys(tables::record_table& table) : table_{table} {}
+
+  /// The reply to a request that mustn't be executed; nothing if the key is unknown or expired.
+  [[nodiscard]] std::optional<std::string> find(const apply_context& now, const use& x) const;
+  /// Remembers the result of a request, and removes some expired keys.
+  void add(const apply_context& now, const use& x, std::string_view result);
+
+private:
+  void remove(const std::string& record_key);
+  void remove_expired(const apply_context& now);
+
+  tables::record_table& table_;
+};
+
+} // namespace caucus::messaging
