@@ -68,6 +68,7 @@ caucus_fuzz_replay(wal LABEL pure LINK caucus::persistence caucus_memory_disk
 caucus_fuzz_replay(snapshot LABEL pure LINK caucus::persistence caucus_memory_disk)
 caucus_fuzz_replay(wire LABEL pure LINK caucus::transport)
 caucus_fuzz_replay(client LABEL actors LINK caucus::caucus)
+caucus_fuzz_replay(json LABEL actors LINK caucus::caucus)
 add_executable(sample_log support/sample_log.cpp)
 caucus_unit(sample_log all UNOPTIMIZED)
 target_include_directories(sample_log PRIVATE ${CMAKE_SOURCE_DIR})
@@ -164,6 +165,7 @@ set_tests_properties("cluster: 1000 groups for 30 minutes" PROPERTIES LABELS slo
 
 caucus_unit_tests(named LINK caucus::testing LABELS actors UNITS recovery_test)
 target_compile_definitions(test_named PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+caucus_unit_tests(gateway LINK caucus_virtual_cluster LABELS actors UNITS "json_test|remote_subscription_test")
 
 add_subdirectory(cluster_sim)
 

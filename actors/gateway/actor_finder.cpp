@@ -34,10 +34,14 @@ result<kind_type> actor_finder::type_of(const std::string& kind) const {
       || std::ranges::any_of(nodes->nodes,
                              [&](const auto& x) { return x.second.kinds.contains(kind); }))
     return kind_type::placed;
-  if (const auto status = catalog.status();
-      !status->is_loaded || (status->mark != 0 && !status->is_fresh()))
-    return error{errc::no_leader, "this node hasn't read the cluster's catalog yet"};
-  return unknown;
+  return unless_catalog_is_unread(unknown);
+}
+
+error actor_finder::unless_catalog_is_unread(error unknown) const {
+  const auto status = cluster_ ? cluster_->copy().status() : nullptr;
+  if (!status || status->is_fresh() || (status->is_loaded && status->mark == 0 && is_alone_))
+    return unknown;
+  return {errc::no_leader, unknown.what + ", but it hasn't read the cluster's catalog yet"};
 }
 
 result<addressed_actor> actor_finder::identify(std::string kind, std::string name) const {
@@ -69,7 +73,8 @@ result<addressed_actor> actor_finder::identify_own(std::string name) const {
       known && !is_placed(known->generation) && name != directory_name)
     return error{errc::not_member, "this node's program has no replicated actor " + in_quotes(name)
                                      + " open; ask another node"};
-  return error{errc::not_found, "this node's program has no replicated actor " + in_quotes(name)};
+  return unless_catalog_is_unread(
+    {errc::not_found, "this node's program has no replicated actor " + in_quotes(name)});
 }
 
 void actor_finder::reach(const addressed_actor& actor, const target_callback& done) {

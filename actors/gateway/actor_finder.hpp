@@ -39,9 +39,9 @@ struct addressed_actor {
 /// `not_found` says that something doesn't exist. Thread-safe; callbacks run on any thread.
 class actor_finder : public std::enable_shared_from_this<actor_finder> {
 public:
-  /// `cluster` null: the node has no catalog.
-  actor_finder(std::shared_ptr<cluster::service> cluster, own_actors own)
-    : cluster_{std::move(cluster)}, own_{std::move(own)} {}
+  /// `cluster` null: the node has no catalog. `is_alone`: it was started without other nodes.
+  actor_finder(std::shared_ptr<cluster::service> cluster, own_actors own, bool is_alone)
+    : cluster_{std::move(cluster)}, own_{std::move(own)}, is_alone_{is_alone} {}
 
   [[nodiscard]] result<kind_type> type_of(const std::string& kind) const;
   [[nodiscard]] result<addressed_actor> identify(std::string kind, std::string name) const;
@@ -61,6 +61,8 @@ private:
   using handle_cache = std::unordered_map<std::string, cached_handle>;
 
   [[nodiscard]] result<addressed_actor> identify_own(std::string name) const;
+  /// Turns `not_found` into an error that invites a retry, if other nodes may know better.
+  [[nodiscard]] error unless_catalog_is_unread(error unknown) const;
   void reach_placed(const std::string& group, std::span<const handler_row> rows,
                     const target_callback& done);
   result<actor_target> handle_of(const std::string& group, uint64_t incarnation,
@@ -68,6 +70,7 @@ private:
 
   const std::shared_ptr<cluster::service> cluster_;
   const own_actors own_;
+  const bool is_alone_;
   std::mutex mutex_; ///< Guards what follows.
   /// Of placed groups. When the newer cache is full, it replaces the older one.
   handle_cache newer_;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <limits>
 
 namespace caucus::json_codec {
 
@@ -101,13 +100,12 @@ bool cursor::floating(double& x, unsigned bits) {
   const auto* next = take(); // `from_chars` also reads "NaN" and "Infinity".
   if (next == nullptr || !is_numeric(*next) || !read_all(next->text, x))
     return fail_value("must be a number");
-  // The shortest digits of the largest float are slightly above it.
-  float narrow = 0;
-  if (bits == 32 && std::isfinite(x) && std::abs(x) > std::numeric_limits<float>::max()) {
-    if (!read_all(next->text, narrow))
-      return fail_value("is too large for a 32-bit float");
+  if (bits != 32)
+    return true;
+  if (float narrow = 0; read_all(next->text, narrow)) // By way of a double, it would round twice.
     x = narrow;
-  }
+  else if (std::abs(x) > 1)
+    return fail_value("is too large for a 32-bit float");
   return true;
 }
 

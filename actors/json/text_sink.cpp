@@ -100,6 +100,10 @@ void text_sink::floating(double x, unsigned bits) {
   if (!std::isfinite(x))
     return text(std::isnan(x) ? "NaN" : x > 0 ? "Infinity" : "-Infinity");
   begin_value();
+  if (x == 0 && std::signbit(x)) { // Parsers take "-0" for the integer 0.
+    text_ += "-0.0";
+    return;
+  }
   std::array<char, 32> digits{};
   const auto written = bits == 32
                          ? std::to_chars(digits.begin(), digits.end(), static_cast<float>(x))

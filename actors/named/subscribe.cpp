@@ -17,7 +17,7 @@ struct listener_update {
 
 } // namespace caucus
 
-CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_listeners, 560)
+CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_listeners, 556)
 CAUCUS_LOCAL_MESSAGE(caucus_listeners, caucus::listener_update)
 CAUCUS_END_LOCAL_MESSAGES(caucus_listeners)
 

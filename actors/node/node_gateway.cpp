@@ -31,7 +31,9 @@ std::shared_ptr<gateway::actor_finder> node_runtime::make_actor_finder() {
         names.push_back(at->first);
     return names;
   };
-  return std::make_shared<gateway::actor_finder>(cluster_, std::move(own));
+  const auto& options = context_->options;
+  const bool is_alone = options.members.size() <= 1 && options.join_at.empty() && !options.join;
+  return std::make_shared<gateway::actor_finder>(cluster_, std::move(own), is_alone);
 }
 
 } // namespace caucus

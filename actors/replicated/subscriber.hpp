@@ -61,7 +61,7 @@ private:
 
 } // namespace caucus
 
-CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_subscriptions, 555)
+CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_subscriptions, 551)
 CAUCUS_LOCAL_MESSAGE(caucus_subscriptions, caucus::subscription_added)
 CAUCUS_LOCAL_MESSAGE(caucus_subscriptions, caucus::subscription_ready)
 CAUCUS_LOCAL_MESSAGE(caucus_subscriptions, caucus::subscription_removed)

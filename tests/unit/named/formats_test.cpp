@@ -37,6 +37,24 @@ std::vector<shared_bytes> sample_commands(const lone_machine& x) {
           encode_own(own_command::hold, hold{hold_action::begin, 7, 1})};
 }
 
+TEST_CASE("commands with idempotency keys, and their snapshots, keep their bytes") {
+  for (const auto& [group, file] : {std::pair<string, string>{"book/@0-of-1", "shard_with_keys_1"},
+                                    {"ledger", "group_with_keys_1"}}) {
+    lone_machine written{group};
+    const auto command = written.keyed("key", 1000, "alice", note_atom_v, string{"a"});
+    CHECK(written.apply(command)->view() == std::string_view{"\0\0\1a", 4});
+    const std::vector<std::byte> bytes{command.span().begin(), command.span().end()};
+    CHECK(golden(file + ".command", bytes) == bytes);
+    const auto snapshot = golden(file + ".snapshot", written.snapshot());
+    CHECK(snapshot == written.snapshot());
+
+    lone_machine read{group};
+    REQUIRE(read.restore(snapshot).ok());
+    CHECK(read.apply(command)->view() == std::string_view{"\1\0\1a", 4});
+    CHECK(read.read("alice") == "a");
+  }
+}
+
 TEST_CASE("the commands and snapshots of shards, and of groups with messages, keep their bytes") {
   for (const auto& [group, file] : {std::pair<string, string>{"book/@0-of-1", "shard_1"},
                                     {"ledger", "group_with_messages_1"}}) {

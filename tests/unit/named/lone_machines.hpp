@@ -44,6 +44,12 @@ public:
                                  + string{payload_of<notebook_actor>(args...).view()});
   }
   template <class... Args>
+  [[nodiscard]] shared_bytes keyed(const string& key, uint64_t timeout_ms, const string& actor,
+                                   const Args&... args) const {
+    return shared_bytes::copy_of(keyed_prefix(key, timeout_ms)
+                                 + string{request(actor, args...).view()});
+  }
+  template <class... Args>
   apply_result command(const string& actor, const Args&... args) {
     return apply(request(actor, args...));
   }
