@@ -36,6 +36,17 @@ caucus_e2e_test(etcdctl TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/etcdctl_
 caucus_e2e_test(grpc SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/grpc_test.py)
 caucus_e2e_test(kubernetes SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kubernetes_test.py)
 caucus_e2e_test(page TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.py)
+foreach(part Calls Subscriptions)
+  string(TOLOWER ${part} name)
+  caucus_e2e_test(gateway_${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/gateway_test.py ${part})
+endforeach()
+set(retry_rounds ${CMAKE_CURRENT_SOURCE_DIR}/retry_rounds.py)
+caucus_e2e_test(retry_rounds TIMEOUT 600 COMMAND ${retry_rounds} --transfers 1500 --rounds 3 --accounts 50 --seed 1)
+caucus_e2e_test(retry_rounds_20000_transfers TIMEOUT 1800 LABELS slow COMMAND ${retry_rounds})
+caucus_e2e_test(event_source TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/event_source_test.py)
+caucus_e2e_test(openapi TIMEOUT 1200 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/openapi_test.py)
+caucus_e2e_test(demo_accounts TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/demo_accounts_test.py)
+caucus_e2e_test(bench_http TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bench_http_test.py)
 
 # Under the sanitizers a round takes ten times as long, and finds wrong accesses in the first ones.
 set(rounds $<IF:$<BOOL:${CAUCUS_SANITIZE}>,2,5>)
