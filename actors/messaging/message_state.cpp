@@ -79,7 +79,7 @@ void message_state::conclude(const apply_context& now, envelope x, const executi
   auto& answer = outcome.error ? x.message.on_error : x.message.on_result;
   if (answer.name.empty()) {
     if (outcome.error)
-      bury(now, std::move(x), *outcome.error, false);
+      add_dead_letter(now, std::move(x), *outcome.error, false);
     return;
   }
   answer.arguments +=
@@ -89,7 +89,7 @@ void message_state::conclude(const apply_context& now, envelope x, const executi
              std::move(x.message.name)});
 }
 
-void message_state::bury(const apply_context& now, envelope x, std::string reason,
+void message_state::add_dead_letter(const apply_context& now, envelope x, std::string reason,
                          bool is_in_doubt) {
   shorten(x.message);
   reason.resize(std::min(reason.size(), reason_bytes_max));
@@ -125,7 +125,7 @@ result<void> message_state::settle(const apply_context& now, const settlement& r
     return passed;
   for (const auto& [queue, one] : receipts)
     outgoing_.settle(queue, one, [&](envelope x, const std::string& reason, bool is_in_doubt) {
-      bury(now, std::move(x), reason, is_in_doubt);
+      add_dead_letter(now, std::move(x), reason, is_in_doubt);
     });
   return {};
 }
@@ -135,7 +135,7 @@ void message_state::resolve(const apply_context& now, const resolution& x) {
   outgoing_.resolve(now, x, [&](envelope one, const std::string& reason, bool is_in_doubt) {
     // An error tells the sender that its message wasn't executed, so none is sent in doubt.
     if (is_in_doubt || one.message.on_error.name.empty())
-      return bury(now, std::move(one), reason, is_in_doubt);
+      return add_dead_letter(now, std::move(one), reason, is_in_doubt);
     one.message.content = {};
     refused.emplace_back(std::move(one), reason);
   });
@@ -167,7 +167,7 @@ bool message_state::change_hold(const apply_context& now, const hold& x) {
   return true;
 }
 
-uint64_t message_state::obey(const apply_context& now, const dead_letter_order& x) {
+uint64_t message_state::change_dead_letters(const apply_context& now, const dead_letter_order& x) {
   uint64_t count = 0;
   for (auto& letter : read_dead_letters(x.first)) {
     if (letter.id > x.last)

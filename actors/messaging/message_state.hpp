@@ -36,10 +36,9 @@ public:
   void resolve(const apply_context& now, const resolution& x);
   [[nodiscard]] bool change_hold(const apply_context& now, const hold& x);
   [[nodiscard]] bool is_held(const apply_context& now) const;
-  /// Makes a dead letter.
-  void bury(const apply_context& now, envelope x, std::string reason, bool is_in_doubt);
+  void add_dead_letter(const apply_context& now, envelope x, std::string reason, bool is_in_doubt);
   /// @returns the number of dead letters that it has concerned.
-  uint64_t obey(const apply_context& now, const dead_letter_order& x);
+  uint64_t change_dead_letters(const apply_context& now, const dead_letter_order& x);
 
   [[nodiscard]] outgoing_page read_outgoing(const apply_context& now,
                                             const outgoing_query& cursors) const;

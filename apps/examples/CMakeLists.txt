@@ -4,3 +4,4 @@ foreach(name accounts accounts_client bank chat lock_service web_counter)
   caucus_unit(example-${name} all UNOPTIMIZED)
   target_link_libraries(example-${name} PRIVATE caucus::caucus caucus_warnings)
 endforeach()
+caucus_allocate_across_threads(example-accounts) # scripts/bench measures it beside caucus-kv.

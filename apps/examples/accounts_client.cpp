@@ -24,7 +24,7 @@ public:
   }
 };
 
-void obey(caf::scoped_actor& self, const caucus::named_actors<account_actor>& all,
+void run_line(caf::scoped_actor& self, const caucus::named_actors<account_actor>& all,
           std::istringstream words) {
   const auto fail = [&](const caf::error& why) {
     std::cout << "error: " << caucus::render(self->system(), why) << std::endl;
@@ -65,7 +65,7 @@ void caf_main(caf::actor_system& system, const client_config& config) {
   const auto all = caucus::connect_actors<account_actor>(system, "account", {config.nodes});
   caf::scoped_actor self{system};
   for (std::string line; std::getline(std::cin, line);)
-    obey(self, all, std::istringstream{line});
+    run_line(self, all, std::istringstream{line});
 }
 
 } // namespace accounts

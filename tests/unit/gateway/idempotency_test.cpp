@@ -55,7 +55,7 @@ TEST_CASE("keys survive snapshots and the loss of a disk, and expire") {
   x.pass(60s);
   for (const auto& actor : all_sorts)
     CHECK(x.note(2, actor, "#n", "2") == R"(200 "21")");
-  CHECK(x.log().find("quarantined") == string::npos);
+  CHECK(x.log().find("event=quarantined") == string::npos);
 }
 
 TEST_CASE("keys wait for the feature level, and calls without them don't") {

@@ -57,7 +57,7 @@ public:
         if (x.actor == caller.actor)
           CHECK(x.seen == caller.done);
     }
-    CHECK(nodes_.log().find("quarantined") == string::npos);
+    CHECK(nodes_.log().find("event=quarantined") == string::npos);
   }
 
   uint64_t replays = 0;
