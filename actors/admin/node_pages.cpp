@@ -4,6 +4,7 @@
 #include "actors/admin/group_list.hpp"
 #include "actors/admin/home_page.hpp"
 #include "actors/admin/page_errors.hpp"
+#include "actors/admin/replica_map.hpp"
 #include "actors/workers/thrown.hpp"
 
 #include <algorithm>
@@ -63,6 +64,8 @@ std::vector<node_pages::page> node_pages::all_pages() {
     {"/", [this](const auto& x) { show_home(x); }},
     {"/metrics", [this](const auto& x) { x.answer(metrics_.answer(checks_.is_ready())); }},
     {"/v1/status", [this](const auto& x) { show_status(x); }},
+    {"/v1/overview", [this](const auto& x) { overview_.show(x); }},
+    {"/v1/replicas", [this](const auto& x) { replica_map::show(node_, peers_, x); }},
     {"/v1/groups", [this](const auto& x) { list_groups(x); }},
     {"/v1/groups/*", [this](const auto& x) { groups_.show(x); }},
     {"/v1/groups/*/why", [this](const auto& x) { groups_.explain(x); }},

@@ -4,6 +4,7 @@
 #include "actors/admin/metrics_page.hpp"
 #include "actors/admin/mounted_pages.hpp"
 #include "actors/admin/node_checks.hpp"
+#include "actors/admin/overview_page.hpp"
 #include "actors/admin/page_visit.hpp"
 #include "actors/admin/peer_conditions.hpp"
 #include "actors/admin/peer_pages.hpp"
@@ -65,6 +66,7 @@ private:
   group_pages groups_{node_, find_group_, peers_};
   stop_page stop_{node_, find_group_, peers_};
   int64_t started_ms_;
+  overview_page overview_{node_, peers_, started_ms_};
   const std::vector<page> pages_;
   std::function<bool(const http::exchange_ptr&)> steering_;
 };
