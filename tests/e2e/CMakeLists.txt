@@ -47,6 +47,7 @@ caucus_e2e_test(event_source TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/eve
 caucus_e2e_test(openapi TIMEOUT 1200 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/openapi_test.py)
 caucus_e2e_test(demo_accounts TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/demo_accounts_test.py)
 caucus_e2e_test(bench_http TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bench_http_test.py)
+caucus_e2e_test(console TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/console_test.py)
 
 # Under the sanitizers a round takes ten times as long, and finds wrong accesses in the first ones.
 set(rounds $<IF:$<BOOL:${CAUCUS_SANITIZE}>,2,5>)
@@ -132,7 +133,7 @@ caucus_e2e_test(speed_beside_a_crowd TIMEOUT 400 LABELS slow COMMAND ${crowd} --
 caucus_e2e_test(speed_beside_a_crowd_tls TIMEOUT 400 LABELS slow COMMAND ${crowd} --percentile 90 --tls)
 caucus_e2e_test(speed_of_reconnects TIMEOUT 400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
 caucus_e2e_test(speed_at_stops TIMEOUT 400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/stops_test.py)
-foreach(name bench client_limits leaders)
+foreach(name bench client_limits leaders page)
   caucus_e2e_test(speed_of_${name} TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
   caucus_judge_speed("e2e: speed_of_${name}")
 endforeach()

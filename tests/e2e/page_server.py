@@ -2,13 +2,15 @@
 """A node's page without a node: serves the files of actors/admin/page, and answers as an imagined cluster would. To
 work on the page, start it and reload after each change.
 
-usage: page_server.py [--port 7100] [--groups 12] [--silent]     --silent: node 2 is, and one group has no leader
+usage: page_server.py [--port 7100] [--groups 12] [--nodes 3] [--silent]
+       --silent: node 2 is, and one group has no leader
 """
 import argparse
 import base64
 import hashlib
 import html
 import json
+import math
 import re
 import threading
 import time
@@ -41,9 +43,10 @@ def page_of(cluster: str) -> tuple[str, str]:
 
 
 class ImaginedCluster:
-    """What node 1 of three tells. Tests change it while a browser looks."""
+    """What node 1 tells. Tests change it while a browser looks."""
 
-    def __init__(self, groups: list[str], cluster: str = "demo") -> None:
+    def __init__(self, groups: list[str], cluster: str = "demo", nodes: int = 3) -> None:
+        self.nodes = range(1, nodes + 1)
         self.cluster = cluster
         self.started_ms = now_ms() - 3_600_000
         self.groups = sorted(groups, key=str.encode)
@@ -53,6 +56,9 @@ class ImaginedCluster:
         self.refused: dict[int, str] = {}   # Nodes that this one doesn't accept, and why.
         self.refusal = ""                   # What is said instead of all answers.
         self.may_stop_from = 1              # The node that says whether it may stop.
+        self.groups_elsewhere = 0           # Groups without a replica on node 1.
+        self.actors: dict[str, dict[str, Any]] = {}  # States, by kind and name.
+        self.missing: set[str] = set()      # Paths that node 1 doesn't have.
         self.asked: list[str] = []          # Paths, as they came.
 
     def node(self, node: int) -> dict[str, Any]:
@@ -73,7 +79,7 @@ class ImaginedCluster:
     def status(self) -> dict[str, Any]:
         seconds = (now_ms() - self.started_ms) / 1000
         return {**self.node(1), "cluster": self.cluster, "version": "0.2.0", "time_ms": now_ms(),
-                "started_ms": self.started_ms, "nodes": [self.node(x) for x in (1, 2, 3)],
+                "started_ms": self.started_ms, "nodes": [self.node(x) for x in self.nodes],
                 "groups": {"open": len(self.groups), "led": 1, "without_leader": len(self.problems),
                            "out_of_service": 0, "awake": 2},
                 "disk": {"free_bytes": 81_234_567_890, "size_bytes": 250_000_000_000},
@@ -104,9 +110,66 @@ class ImaginedCluster:
         return {**row, "node": 1, "applied": row["committed"], "persisted": row["last"], "snapshot": 0,
                 "configuration": 0, "is_joint": False, "fault": "", "members": members, "machine": {}, "transfers": []}
 
+    def problem_of(self, node: int) -> str:
+        """Why the node gives no figures."""
+        return (f"node {node} isn't connected" if node in self.silent or node in self.refused
+                else f"node {node} runs an older release" if node in self.unknown else "")
+
+    def overview(self) -> dict[str, Any]:
+        groups = len(self.groups) + self.groups_elsewhere
+        answering = sum(not self.problem_of(x) for x in self.nodes)
+        figures = {"replicas": len(self.groups), "leaders": groups // len(self.nodes), "lag_entries": 0,
+                   "commands_per_second": 1000, "failures_per_second": 0, "p50_ms": 1.5,
+                   "p99_ms": 8 + math.sin(time.time())}
+        nodes = [{"node": x, "problem": self.problem_of(x),
+                  **(dict.fromkeys(figures) if self.problem_of(x) else figures)} for x in self.nodes]
+        totals = {**figures, "nodes": len(nodes), "nodes_answering": answering, "nodes_measured": answering,
+                  "groups": groups, "leaders": groups - len(self.problems), "replicas": answering * len(self.groups),
+                  "actors": sum(map(len, self.actors.values())), "undelivered": 0, "dead_letters": 0,
+                  "replicas_unready": answering * len(self.problems),
+                  "commands_per_second": 1000 * answering}
+        return {"time_ms": now_ms(), "has_catalog": True, "totals": totals, "nodes": nodes}
+
+    def replicas(self, prefix: str, after: str, limit: int) -> dict[str, Any]:
+        def row(name: str) -> dict[str, Any]:
+            problem = self.problems.get(name, "")
+            roles = {x: "unknown" if self.problem_of(x) else "leader" if x == 1 and not problem else "follower"
+                     for x in self.nodes[:3]}
+            return {"group": name, "encoded": urllib.parse.quote(name, safe=""), "is_closed": False,
+                    "leader": None if problem else 1, "lag_entries": None if problem else 0,
+                    "replicas": [{"node": x, "role": role, "problem": problem} for x, role in roles.items()]}
+        names = [x for x in self.groups if x.startswith(prefix) and x.encode() > after.encode()]
+        return {"nodes": [{"node": x, "problem": self.problem_of(x)} for x in self.nodes],
+                "groups": [row(x) for x in names[:limit]],
+                "next": row(names[limit - 1])["encoded"] if len(names) > limit else None}
+
+    def kinds(self, parts: list[str], query: dict[str, list[str]]) -> Any:
+        """`parts`: of the path below /v1/kinds."""
+        if not parts:
+            messages = [{"name": "deposit", "is_command": True}, {"name": "<b>balance", "is_command": False}]
+            return {"kinds": [{"name": x, "type": "named", "groups": 32, "messages": messages} for x in self.actors]}
+        if parts[0] not in self.actors:
+            return None
+        states = self.actors[parts[0]]
+        if parts[1] == "state":
+            name = query["name"][0]
+            return {"kind": parts[0], "name": name, "exists": name in states, "state": states.get(name),
+                    "is_truncated": False}
+        limit = int(query["limit"][0])
+        names = sorted(x for x in states if x.startswith(query["prefix"][0]) and x > query["after"][0])
+        return {"names": names[:limit], "has_more": len(names) > limit}
+
     def answer(self, path: str, query: dict[str, list[str]]) -> Any:
         """None: there is nothing."""
         parts = [urllib.parse.unquote(x) for x in path.split("/")[1:]]
+        if path in self.missing:
+            return None
+        if path == "/v1/overview":
+            return self.overview()
+        if path == "/v1/replicas":
+            return self.replicas(query["prefix"][0], query["after"][0], int(query["limit"][0]))
+        if parts[:2] == ["v1", "kinds"]:
+            return self.kinds(parts[2:], query)
         if path == "/v1/status":
             return self.status()
         if path == "/v1/may-stop":
@@ -175,9 +238,12 @@ def main() -> None:
     options = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     options.add_argument("--port", type=int, default=7100)
     options.add_argument("--groups", type=int, default=12)
+    options.add_argument("--nodes", type=int, default=3)
     options.add_argument("--silent", action="store_true")
     asked = options.parse_args()
-    cluster = ImaginedCluster([*(f"group-{i:05}" for i in range(asked.groups - 2)), "orders", "<b>odd</b> & 'co'"])
+    groups = [*(f"group-{i:05}" for i in range(asked.groups - 2)), "orders", "<b>odd</b> & 'co'"]
+    cluster = ImaginedCluster(groups, nodes=asked.nodes)
+    cluster.actors["account"] = {f"customer-{i}": {"cents": str(100 * i), "cheques": []} for i in range(60)}
     if asked.silent:
         cluster.silent[2] = now_ms()
         cluster.problems["orders"] = "has no leader"

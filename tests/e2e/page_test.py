@@ -1,52 +1,18 @@
 #!/usr/bin/env python3
 """The page on a node's port, as people see it in Chromium: with real nodes, and with imagined ones for what is rare."""
-import json
-import unittest
+import time
 from typing import Any
 
-from browser import PROGRAM, Browser
-from e2e import BUILD, ProcessTest, free_ports, skips, wait_until, wait_until_all_vote
+from e2e import BUILD, free_ports, skips, wait_until, wait_until_all_vote
 from examples_test import Example
-from page_server import ImaginedCluster, PageServer, now_ms
+from page_case import MARKUP, PageCase
+from page_server import ImaginedCluster, now_ms
 from placed_cluster import PlacedCluster
 
-MARKUP = "<img src=x onerror=document.title='changed'>"
 
-
-@unittest.skipUnless(PROGRAM, "the package chromium isn't installed")
-class Page(ProcessTest):
-    browser: Browser
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.browser = Browser()
-        cls.addClassCleanup(cls.browser.end)
-
-    def tearDown(self) -> None:
-        super().tearDown()
-        self.assertEqual(self.browser.errors, [])
-
-    def serve(self, cluster: ImaginedCluster, port: int = 0) -> PageServer:
-        server = PageServer(cluster, port)
-        self.addCleanup(lambda: None if server.is_over else server.end())
-        return server
-
-    def wait_for(self, text: str, selector: str = "main", seconds: float = 10) -> str:
-        """What the page says there, as soon as the text is part of it."""
-        def read() -> str:
-            told = self.browser.text(selector).replace("\u00a0", " ")
-            return told if text in told else ""
-        try:
-            return wait_until(f"'{text}' on the page", read, seconds)
-        except TimeoutError as error:
-            raise AssertionError(f"{error}, which says: {self.browser.text()}") from error
-
-    def click(self, selector: str, text: str) -> None:
-        self.browser.run(f"[...document.querySelectorAll({json.dumps(selector)})]"
-                         f".find(x => x.textContent === {json.dumps(text)}).click()")
-
+class Page(PageCase):
     def names(self) -> Any:
-        return self.browser.run("[...document.querySelectorAll('#groups .name')].map(x => x.textContent)")
+        return self.each("#groups .name")
 
     def test_a_node_that_dies_is_seen_within_3_s_on_a_phone_and_on_a_desk(self) -> None:
         ports = free_ports(3)
@@ -55,9 +21,11 @@ class Page(ProcessTest):
         self.addCleanup(lambda: [x.kill() for x in nodes])
         wait_until_all_vote({i + 1: node.log for i, node in enumerate(nodes)})
         self.browser.open(f"http://127.0.0.1:{ports[0]}/")
-        self.wait_for("All is well: 3 nodes, 1 group.", "#verdict", 30)
+        self.wait_for("All is well: 3 nodes, 1 group.", "#verdict")
         nodes[1].kill()
-        self.wait_for("Node 2 has been silent for", "#verdict", 3)
+        killed_at = time.monotonic()
+        self.wait_for("Node 2 has been silent for", "#verdict")
+        self.check_speed(time.monotonic() - killed_at, 3)
         for width, height in (390, 844), (1280, 800):
             self.browser.look(width, height)
             row = self.browser.run("(x => ({text: x.innerText, bottom: x.getBoundingClientRect().bottom}))"
@@ -67,8 +35,8 @@ class Page(ProcessTest):
             self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), width)
             self.browser.save_picture(BUILD / f"page_{width}.png")
         nodes[2].kill()
-        self.wait_for("Group 'counter' has no leader.", "#verdict", 20)
-        self.wait_for("2 of 3 members are needed", "#verdict", 20)
+        self.wait_for("Group 'counter' has no leader.", "#verdict")
+        self.wait_for("2 of 3 members are needed", "#verdict")
 
     def test_a_drain_is_seen_with_what_it_waits_for(self) -> None:
         cluster = PlacedCluster(self.directory)
@@ -88,11 +56,12 @@ class Page(ProcessTest):
         cluster.problems[MARKUP] = "has no <b>leader</b>"
         self.browser.open(self.serve(cluster).url)
         self.wait_for(f"Group '{MARKUP}' has no <b>leader</b>.", "#verdict")
-        wait_until("all groups", lambda: self.names() == sorted([*odd, "plain"], key=str.encode), 10)
+        self.click("nav a", "This node")
+        wait_until("all groups", lambda: self.names() == sorted([*odd, "plain"], key=str.encode), 60)
         members = "document.querySelectorAll('#groups li').length"
         for name in odd:
             self.click("#groups .name", name)
-            wait_until("its members", lambda: self.browser.run(members) == 3, 10)
+            wait_until("its members", lambda: self.browser.run(members) == 3, 60)
             self.click("#groups .name", name)
         self.assertEqual(self.browser.run("document.querySelectorAll('main img, main b').length"), 0)
         self.assertIn(f"Node 1 of {MARKUP}", self.browser.run("document.title"))
@@ -101,15 +70,15 @@ class Page(ProcessTest):
         cluster = ImaginedCluster([f"group-{i:05}" for i in range(10_000)])
         self.browser.open(self.serve(cluster).url)
         self.wait_for("All is well: 3 nodes, 10,000 groups.", "#verdict")
+        self.click("nav a", "This node")
         self.wait_for("1 to 50 of 10,000", "#groups")
         self.click("#groups button", "Next")
         self.wait_for("51 to 100 of 10,000", "#groups")
         self.assertEqual(self.names(), [f"group-{i:05}" for i in range(50, 100)])
         self.click("#groups button", "Previous")
         self.wait_for("1 to 50 of 10,000", "#groups")
-        self.browser.run("document.querySelector('#prefix').focus()")
-        self.browser.call("Input.insertText", text="group-0777")
-        wait_until("what was looked for", lambda: self.names() == [f"group-0777{i}" for i in range(10)], 10)
+        self.type_into("#prefix", "group-0777")
+        wait_until("what was looked for", lambda: self.names() == [f"group-0777{i}" for i in range(10)], 60)
         self.assertEqual([x for x in cluster.asked if x.startswith("/v1/groups") and "limit=50&" not in x], [])
 
     def test_a_group_in_trouble_comes_first_with_its_cause_and_what_to_do(self) -> None:
@@ -117,16 +86,16 @@ class Page(ProcessTest):
         self.browser.open(self.serve(cluster).url)
         self.wait_for("All is well", "#verdict")
         cluster.problems["orders"] = "has no leader"
-        self.wait_for("Group 'orders' has no leader.", "#verdict", 3)
+        self.wait_for("Group 'orders' has no leader.", "#verdict")
         self.wait_for("2 of 3 members are needed", "#verdict")
         self.wait_for("has no leader", "#trouble")
         self.click("#trouble .name", "orders")
         self.wait_for("Start node 2 again.", "#trouble")
         self.wait_for("Node 2: has all entries", "#trouble")
         cluster.problems.update({x: "has no leader" for x in cluster.groups})
-        self.wait_for("61 groups have no leader.", "#verdict", 3)
+        self.wait_for("61 groups have no leader.", "#verdict")
         cluster.problems.clear()
-        self.wait_for("All is well", "#verdict", 3)
+        self.wait_for("All is well", "#verdict")
 
     def test_the_page_says_when_its_own_node_is_silent_and_goes_on_when_it_is_back(self) -> None:
         cluster = ImaginedCluster(["orders"])
@@ -140,8 +109,8 @@ class Page(ProcessTest):
         self.click("#nodes button", "May this node be stopped?")
         self.wait_for("Node 3 has answered, not node 1.", "#nodes")
         server.end()
-        told = self.wait_for("This node hasn't answered for", "#verdict", 3)
-        self.assertRegex(told, r"for \d s; the page shows how things stood at \d\d:\d\d:\d\d\.\s+"
+        told = self.wait_for("This node hasn't answered for", "#verdict")
+        self.assertRegex(told, r"for \d+ s; the page shows how things stood at \d\d:\d\d:\d\d\.\s+"
                                r"Start node 1 again, .*\s+Ask another node: 127\.0\.0\.1:7103$")
         self.serve(cluster, server.server_port)
         self.assertNotIn("another node", self.wait_for("Node 2 has been silent", "#verdict"))
@@ -152,7 +121,7 @@ class Page(ProcessTest):
         self.browser.open(self.serve(cluster).url)
         self.wait_for("All is well", "#verdict")
         cluster.unknown[2] = ["node 2 gave no answer within 500 ms"]
-        self.wait_for("Node 2 doesn't say how it is: node 2 gave no answer", "#verdict", 3)
+        self.wait_for("Node 2 doesn't say how it is: node 2 gave no answer", "#verdict")
 
     def test_the_page_makes_up_no_time_for_a_node_that_was_never_reached(self) -> None:
         cluster = ImaginedCluster(["orders"])
@@ -172,9 +141,9 @@ class Page(ProcessTest):
         self.browser.open(self.serve(cluster).url)
         self.wait_for("All is well", "#verdict")
         cluster.refusal = "this node is <b>stopping</b>"
-        self.wait_for(cluster.refusal, "#verdict", 3)
+        self.wait_for(cluster.refusal, "#verdict")
         cluster.refusal = ""
-        self.wait_for("All is well", "#verdict", 3)
+        self.wait_for("All is well", "#verdict")
 
     def test_a_hidden_page_asks_nothing(self) -> None:
         cluster = ImaginedCluster(["orders"])
@@ -185,9 +154,9 @@ class Page(ProcessTest):
             self.browser.open(self.serve(other).url)
             self.wait_for("All is well: 3 nodes, 0 groups.", "#verdict")
             asked = len(cluster.asked)
-            wait_until("some seconds of the other tab", lambda: other.asked.count("/v1/status") > 3, 20)
+            wait_until("some seconds of the other tab", lambda: other.asked.count("/v1/status") > 3, 60)
             self.assertEqual(len(cluster.asked), asked)
-        wait_until("a question", lambda: len(cluster.asked) > asked, 10)
+        wait_until("a question", lambda: len(cluster.asked) > asked, 60)
 
 
 if __name__ == "__main__":

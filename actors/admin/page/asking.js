@@ -38,19 +38,32 @@ async function told_by(path, limit_ms, read) {
   }
 }
 
+/** `{body}` or, if there is no usable answer, `{problem}`. */
+async function try_to_ask(path, limit_ms) {
+  const outcome = await told_by(path, limit_ms, body => ({body}));
+  return typeof outcome === "string" ? {problem: capitalized(outcome)} : outcome;
+}
+
 function path_of(group) {
   return `/v1/groups/${encodeURIComponent(group)}`;
 }
 
-/** Acts once a period, one at a time, and only while somebody looks. Returns what acts at once. */
+/**
+ * Acts once a period, one at a time, and only while somebody looks. Returns a function that acts at once, or as soon
+ * as the running action has ended.
+ */
 function repeat(period_ms, act) {
   let is_busy = false;
+  let is_wanted_again = false;
   const run = async () => {
     if (is_busy || document.hidden)
       return;
     is_busy = true;
     try {
-      await act();
+      do {
+        is_wanted_again = false;
+        await act();
+      } while (is_wanted_again);
     } catch (error) {
       if (!(error instanceof unanswered))
         throw error; // An error of this page belongs in the browser's log.
@@ -60,6 +73,11 @@ function repeat(period_ms, act) {
   };
   setInterval(run, period_ms);
   document.addEventListener("visibilitychange", run);
-  run();
-  return run;
+  const run_soon = () => {
+    is_wanted_again = true;
+    run();
+  };
+  addEventListener("hashchange", run_soon);
+  queueMicrotask(run); // After the caller's constructor has finished.
+  return run_soon;
 }

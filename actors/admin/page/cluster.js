@@ -20,17 +20,19 @@ class cluster_section {
   }
 
   async #look() {
+    if (!is_in_view("cluster"))
+      return;
     const told = await ask("/v1/cluster", 3000);
     this.#section.hidden = told.nodes.length === 0;
     const moving = told.moving > 0 ? `, ${told.moving} moving` : "";
-    const shares = told.nodes.map(x => `${x.replicas} on node ${x.node}`).join(", ");
+    const shares = told.nodes.map(x => `${numbers.format(x.replicas)} on node ${x.node}`).join(", ");
     fill(this.#section, {summary: `${count(told.groups, "group")}${moving}. Replicas: ${shares}.`});
     const sentences = [told.problem, told.unreachable, ...told.nodes.map(x => x.progress), told.obstacle];
     set_list(part(this.#section, "under_way"), sentences.filter(Boolean).map(capitalized));
   }
 
   async #list() {
-    if (!part(this.#section, "details").open)
+    if (!is_in_view("cluster") || !part(this.#section, "details").open)
       return;
     const prefix = part(this.#section, "prefix").value;
     const told = await ask(`/v1/cluster/groups?limit=${places_max}&prefix=${encodeURIComponent(prefix)}`);

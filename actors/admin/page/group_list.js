@@ -17,8 +17,7 @@ class group_list {
   #rows = new Map();
   #details = new Map(); // What is shown below a group's row.
   #prefix = "";
-  #pages = [""];        // The name before each page, up to the one that is shown, encoded for a URL.
-  #next = null;         // The name before the next page, also encoded.
+  #pager;
   #look_again;
 
   /** `query`: which groups; the list is hidden while `is_wanted` says so. */
@@ -26,14 +25,10 @@ class group_list {
     this.#section = section;
     this.#query = query;
     section.append(made_from("group-table"));
-    part(section, "back").addEventListener("click", () => this.#turn(this.#pages.length > 1, () => this.#pages.pop()));
-    part(section, "on").addEventListener("click", () => this.#turn(this.#next !== null, () => {
-      this.#pages.push(this.#next);
-      this.#next = null;
-    }));
+    this.#pager = new pager(section, groups_a_page, () => this.#look_again());
     this.#look_again = repeat(2000, async () => {
       section.hidden = !is_wanted();
-      if (!section.hidden)
+      if (!section.hidden && is_in_view(section.closest("[data-view]").dataset.view))
         await this.#look();
     });
   }
@@ -41,33 +36,22 @@ class group_list {
   /** Only groups whose names begin with this. */
   find(prefix) {
     this.#prefix = prefix;
-    this.#pages = [encodeURIComponent(just_before(prefix))];
+    this.#pager.restart(encodeURIComponent(just_before(prefix)));
     this.#look_again();
   }
 
-  #turn(is_possible, turn) {
-    if (!is_possible)
-      return;
-    turn();
-    this.#look_again();
-  }
-
-  /** Asks for what is shown, and anew if the page was turned meanwhile. */
   async #look() {
-    let after = "";
-    let told = null;
-    do {
-      after = this.#pages.at(-1);
-      told = await ask(`/v1/groups?limit=${groups_a_page}${this.#query}&after=${after}`);
-    } while (after !== this.#pages.at(-1));
+    const position = this.#pager.position;
+    const told = await ask(`/v1/groups?limit=${groups_a_page}${this.#query}&after=${position.after}`);
+    if (position !== this.#pager.position)
+      return; // The page was turned meanwhile.
     const groups = told.groups.filter(x => x.group.startsWith(this.#prefix));
-    this.#next = groups.length < told.groups.length ? null : told.next;
-    if (groups.length === 0 && this.#pages.length > 1)
-      this.#pages.pop(); // The page has gone with its groups.
-    this.#show(groups, told.open);
+    const next = groups.length < told.groups.length ? null : told.next;
+    this.#pager.show(groups.length, next, this.#prefix || this.#query ? null : told.open);
+    this.#show(groups);
   }
 
-  #show(groups, open) {
+  #show(groups) {
     keep_rows(part(this.#section, "table"), this.#rows, groups.map(x => x.group), name => this.#make(name));
     for (const group of groups)
       this.#fill(this.#rows.get(group.group), group);
@@ -77,15 +61,6 @@ class group_list {
       else
         this.#details.delete(name);
     }
-    const first = (this.#pages.length - 1) * groups_a_page + 1;
-    const range = `${numbers.format(first)} to ${numbers.format(first + groups.length - 1)}`;
-    const total = this.#prefix || this.#query ? "" : ` of ${numbers.format(open)}`;
-    fill(this.#section, {range: groups.length === 0 ? "There is none." : range + total});
-    const is_first = this.#pages.length === 1;
-    const is_last = this.#next === null;
-    part(this.#section, "back").ariaDisabled = String(is_first);
-    part(this.#section, "on").ariaDisabled = String(is_last);
-    part(this.#section, "pages").hidden = is_first && is_last && groups.length > 0;
   }
 
   #make(name) {

@@ -18,6 +18,7 @@ async function groups_in_trouble(status) {
 
 class live_page {
   #nodes = new node_list();
+  #overview = new overview_section(x => this.#nodes.show_figures(x));
   #verdict = by_id("verdict");
   #title = document.title;
   #status = null;   // The newest one.
@@ -34,6 +35,8 @@ class live_page {
     repeat(250, () => this.#show());
     new group_list(by_id("trouble"), "&only=trouble", () => this.#trouble.length > 0);
     new cluster_section();
+    new replica_map(() => this.#overview.newest?.totals.groups ?? null);
+    new actor_browser();
     const groups = new group_list(by_id("groups"));
     by_id("prefix").addEventListener("input", x => groups.find(x.target.value));
   }
@@ -74,7 +77,7 @@ class live_page {
     else if (this.#refusal)
       this.#tell({is_good: false, brief: this.#refusal, text: this.#refusal}, "");
     else if (this.#status)
-      this.#tell(verdict_of(this.#status, this.#trouble), this.#advice());
+      this.#tell(verdict_of(this.#status, this.#trouble, this.#overview.newest), this.#advice());
     if (is_silent && this.#status)
       this.#nodes.tell_silence(this.#status);
     this.#link_to_others(is_silent);
@@ -113,4 +116,5 @@ class live_page {
   }
 }
 
+start_views();
 new live_page();

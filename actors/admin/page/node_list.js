@@ -1,4 +1,4 @@
-// The cluster's nodes, a row each. Only the asked node tells its disk and its rates.
+// The cluster's nodes, a row each. Only the asked node tells its disk and the rates of its log.
 
 /** What a node has done a second, by its counts of now and of some seconds ago. */
 class rates {
@@ -25,10 +25,24 @@ class rates {
   }
 }
 
+/** A node's row of /v1/overview as one line. */
+function figures_of(node, tells_why) {
+  const lag = node?.lag_entries ? [`${count(node.lag_entries, "entry", "entries")} behind`] : [];
+  if ((node?.replicas ?? null) === null)
+    return [`Figures unknown${tells_why && node?.problem ? `: ${node.problem}` : ""}`, ...lag].join(" \u00b7 ");
+  return [
+    `Leads ${numbers.format(node.leaders)} of ${numbers.format(node.replicas)}`,
+    ...node.commands_per_second === null ? [] : [`${count(rounded(node.commands_per_second), "command")}/s`],
+    ...node.p99_ms === null ? [] : [`p99\u00a0${latency(node.p99_ms)}`],
+    ...lag,
+  ].join(" \u00b7 ");
+}
+
 class node_list {
   #list = by_id("nodes");
   #rows = new Map();
   #rates = new rates();
+  #overview = null;
 
   show(status) {
     this.#rates.add(status);
@@ -39,6 +53,24 @@ class node_list {
     keep_rows(this.#list, this.#rows, [...nodes.keys()], id => this.#make(id, id === status.node));
     for (const [id, node] of nodes)
       this.#fill(this.#rows.get(id), node, status);
+    this.show_figures(this.#overview);
+  }
+
+  /** `overview` is the newest answer of /v1/overview, or null if there is none. */
+  show_figures(overview) {
+    this.#overview = overview;
+    const figures = new Map(overview?.nodes.map(x => [x.node, x]));
+    const most = Math.max(1, ...[...figures.values()].map(x => x.replicas ?? 0));
+    for (const [id, row] of this.#rows) {
+      const node = figures.get(id);
+      const is_known = (node?.replicas ?? null) !== null;
+      const width = n => `${is_known ? 100 * n / most : 0}%`;
+      part(row, "share").classList.toggle("unknown", !is_known);
+      part(row, "leaders").style.width = width(node?.leaders);
+      part(row, "followers").style.width = width(node?.replicas - node?.leaders);
+      // The row of a node in trouble already says why.
+      fill(row, {figures: figures_of(node, !row.classList.contains("bad"))});
+    }
   }
 
   /** The asked node doesn't answer: its row is all that is known to be different. */

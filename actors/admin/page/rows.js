@@ -8,6 +8,10 @@ function made_from(template) {
   return by_id(template).content.cloneNode(true);
 }
 
+function make(tag, class_name = "", text = "") {
+  return Object.assign(document.createElement(tag), {className: class_name, textContent: text});
+}
+
 function part(element, name) {
   return element.querySelector(`[data-is="${name}"]`);
 }

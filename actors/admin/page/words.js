@@ -8,6 +8,17 @@ function count(n, one, many = `${one}s`) {
   return `${numbers.format(n)} ${n === 1 ? one : many}`;
 }
 
+const short_numbers = new Intl.NumberFormat("en", {notation: "compact", maximumSignificantDigits: 3});
+
+/** Fractions matter only in small rates. */
+function rounded(rate) {
+  return rate < 10 ? Math.round(rate * 10) / 10 : Math.round(rate);
+}
+
+function latency(ms) {
+  return ms < 1000 ? `${short_numbers.format(ms)}\u00a0ms` : `${short_numbers.format(ms / 1000)}\u00a0s`;
+}
+
 /** A number and its unit stay on one line. */
 function duration(ms) {
   const seconds = Math.max(0, Math.round(ms / 1000));
@@ -87,8 +98,14 @@ function faults_of_groups(groups, trouble) {
   return counted > 0 || trouble.length === 0 ? faults : [`More than ${named_max} groups are in trouble.`];
 }
 
+/** The cluster's groups if the overview has counted them, and otherwise those of the asked node. */
+function group_total_of(status, overview) {
+  return overview === null ? `${count(status.groups.open, "group")} on this node`
+    : `${overview.has_catalog ? "" : "at least "}${count(overview.totals.groups, "group")}`;
+}
+
 /** How the cluster is, as the asked node sees it. */
-function verdict_of(status, trouble) {
+function verdict_of(status, trouble, overview) {
   const groups = faults_of_groups(status.groups, trouble).map(x => ({brief: x, text: x}));
   const in_trouble = status.nodes.filter(is_in_trouble);
   const silent = in_trouble.filter(x => condition_of(x) === "silent");
@@ -101,7 +118,7 @@ function verdict_of(status, trouble) {
   }
   const faults = [...groups, ...nodes];
   if (faults.length === 0) {
-    const all = `All is well: ${count(status.nodes.length, "node")}, ${count(status.groups.open, "group")}.`
+    const all = `All is well: ${count(status.nodes.length, "node")}, ${group_total_of(status, overview)}.`
       + (status.nodes.length === 1 ? " No other node can go on if this one is lost." : "");
     faults.push({brief: all, text: all});
   }

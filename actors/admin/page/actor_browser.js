@@ -1,0 +1,147 @@
+
+// The browser for kinds, their actors, and an actor's state. The route holds what is chosen: #/actors/KIND/NAME.
+
+const actors_a_page = 25;
+/** The node may have to ask other nodes, or wait for an election. */
+const actor_request_ms_max = 15_000;
+
+function kind_path(kind) {
+  return `/v1/kinds/${encodeURIComponent(kind)}`;
+}
+
+function kind_description(kind) {
+  switch (kind.type) {
+    case "named": return `named actors in ${count(kind.groups, "shard")}`;
+    case "placed": return count(kind.groups, "placed group");
+    case "own": return `the program's own: ${count(kind.groups, "actor")}`;
+    default: return count(kind.groups, "group");
+  }
+}
+
+/** Shows links, of which one may be the chosen one. `choices` lists `{name, route, detail}`. */
+function show_choices(section, rows, choices, chosen) {
+  keep_rows(part(section, "list"), rows, choices.map(x => x.name), name => {
+    const row = make("li");
+    row.appendChild(make("a")).append(make("span", "literal", name), make("span", "soft small"));
+    return row;
+  });
+  for (const choice of choices) {
+    const link = rows.get(choice.name).firstElementChild;
+    link.href = link_to_route("actors", ...choice.route);
+    link.ariaCurrent = choice.name === chosen ? "true" : null;
+    set_text(link.lastElementChild, choice.detail ?? "");
+  }
+}
+
+class actor_browser {
+  #kinds_section = by_id("kinds");
+  #names_section = by_id("names");
+  #actor_section = by_id("actor");
+  #kind_rows = new Map();
+  #name_rows = new Map();
+  #kinds = [];
+  #names = [];
+  #chosen = {}; // `{kind, name}`. Replaced by each choice, which shows that an answer is out of date.
+  #pager;
+
+  constructor() {
+    addEventListener("hashchange", () => this.#choose());
+    repeat(5000, () => this.#refresh_kinds());
+    repeat(1000, () => this.#refresh_state());
+    // A list of names takes a query to every shard, so it is refreshed less often.
+    const refresh_names = repeat(5000, () => this.#refresh_names());
+    this.#pager = new pager(this.#names_section, actors_a_page, refresh_names);
+    part(this.#names_section, "prefix").addEventListener("input", () => {
+      this.#pager.restart();
+      refresh_names();
+    });
+    this.#choose();
+  }
+
+  #choose() {
+    const [, kind, name] = is_in_view("actors") ? current_route() : [];
+    if (kind !== this.#chosen.kind || kind === undefined) {
+      this.#names = [];
+      this.#pager.restart();
+      this.#pager.hide();
+      part(this.#names_section, "prefix").value = "";
+      part(this.#names_section, "search").hidden = kind === undefined;
+      fill(this.#names_section, {notice: kind === undefined ? "Choose a kind." : "Loading\u2026"});
+    }
+    this.#chosen = {kind, name};
+    part(this.#actor_section, "state").hidden = true;
+    fill(this.#actor_section, {
+      title: name === undefined ? "State" : `${kind}/${name}`,
+      notice: name === undefined ? "Choose an actor." : "Loading\u2026",
+      read_at: "",
+    });
+    this.#show_lists();
+    if (name !== undefined)
+      this.#actor_section.firstElementChild.scrollIntoView({block: "nearest"});
+  }
+
+  #show_lists() {
+    const {kind, name} = this.#chosen;
+    const kinds = this.#kinds.map(x => ({name: x.name, route: [x.name], detail: kind_description(x)}));
+    show_choices(this.#kinds_section, this.#kind_rows, kinds, kind);
+    show_choices(this.#names_section, this.#name_rows, this.#names.map(x => ({name: x, route: [kind, x]})), name);
+    const messages = this.#kinds.find(x => x.name === kind)?.messages ?? [];
+    const actor = `/v1/actors/${encodeURIComponent(kind)}/${name === undefined ? "NAME" : encodeURIComponent(name)}`;
+    part(this.#actor_section, "exposed").hidden = messages.length === 0;
+    set_list(part(this.#actor_section, "messages"),
+      messages.map(x => `${x.is_command ? "POST" : "GET "} ${actor}/${encodeURIComponent(x.name)}`));
+  }
+
+  async #refresh_kinds() {
+    if (!is_in_view("actors"))
+      return;
+    const {body, problem} = await try_to_ask("/v1/kinds", actor_request_ms_max);
+    this.#kinds = body?.kinds ?? [];
+    fill(this.#kinds_section, {notice: problem ?? (this.#kinds.length > 0 ? "" : "This node has no actors.")});
+    this.#show_lists();
+    if (this.#kinds.length > 0 && is_in_view("actors") && this.#chosen.kind === undefined)
+      location.replace(link_to_route("actors", this.#kinds[0].name));
+  }
+
+  async #refresh_names() {
+    const {kind} = this.#chosen;
+    if (kind === undefined)
+      return;
+    const position = this.#pager.position;
+    const prefix = encodeURIComponent(part(this.#names_section, "prefix").value);
+    const {body, problem} = await try_to_ask(
+      `${kind_path(kind)}/actors?limit=${actors_a_page}&prefix=${prefix}&after=${position.after}`, actor_request_ms_max);
+    if (position !== this.#pager.position)
+      return;
+    this.#names = body?.names ?? [];
+    fill(this.#names_section, {notice: problem ?? ""});
+    if (body)
+      this.#pager.show(this.#names.length, body.has_more ? encodeURIComponent(this.#names.at(-1)) : null);
+    else
+      this.#pager.hide();
+    this.#show_lists();
+  }
+
+  async #refresh_state() {
+    const chosen = this.#chosen;
+    if (chosen.name === undefined)
+      return;
+    const {body, problem} = await try_to_ask(
+      `${kind_path(chosen.kind)}/state?name=${encodeURIComponent(chosen.name)}`, actor_request_ms_max);
+    if (chosen !== this.#chosen)
+      return;
+    const state = part(this.#actor_section, "state");
+    state.classList.toggle("stale", !body);
+    if (!body) {
+      fill(this.#actor_section, {notice: problem}); // The last state stays, with its time.
+      return;
+    }
+    state.hidden = !body.exists;
+    show_json(state, body.state);
+    fill(this.#actor_section, {
+      notice: !body.exists ? "This actor has no state: it doesn't exist."
+        : body.is_truncated ? "The state is too large to show in full." : "",
+      read_at: `read at ${clock(Date.now(), Date.now())}`,
+    });
+  }
+}
