@@ -109,8 +109,8 @@ class actor_browser {
       return;
     const position = this.#pager.position;
     const prefix = encodeURIComponent(part(this.#names_section, "prefix").value);
-    const {body, problem} = await try_to_ask(
-      `${kind_path(kind)}/actors?limit=${actors_a_page}&prefix=${prefix}&after=${position.after}`, actor_request_ms_max);
+    const query = `limit=${actors_a_page}&prefix=${prefix}&after=${position.after}`;
+    const {body, problem} = await try_to_ask(`${kind_path(kind)}/actors?${query}`, actor_request_ms_max);
     if (position !== this.#pager.position)
       return;
     this.#names = body?.names ?? [];
