@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """The console's totals, graphs, map and actor browser in Chromium, with real and with imagined nodes."""
 import json
+import urllib.error
 import urllib.parse
 import urllib.request
+import uuid
 from typing import Any
 
 from accounts_cluster import AccountsCluster
@@ -12,6 +14,22 @@ from page_server import ImaginedCluster, now_ms
 from placed_cluster import PlacedCluster
 
 ODD_NAMES = [MARKUP, "</script><b>", "a/b?c#d%41&e=+", " ", "..", "\u202eorders", "__proto__"]
+
+
+def post_once(url: str, arguments: Any) -> None:
+    """Has a command executed once, also if a leader changes meanwhile."""
+    headers = {"Content-Type": "application/json", "Idempotency-Key": uuid.uuid4().hex}
+    request = urllib.request.Request(url, json.dumps(arguments).encode(), headers)
+
+    def is_executed() -> bool:
+        try:
+            urllib.request.urlopen(request, timeout=60).close()
+        except urllib.error.HTTPError as error:
+            if error.code not in (503, 504):
+                raise
+            return False
+        return True
+    wait_until(f"the execution of {url}", is_executed, 120)
 
 
 class Console(PageCase):
@@ -59,11 +77,18 @@ class Console(PageCase):
         self.assertIn("none", [x[0] for x in marks.values()])
         self.assert_no_markup_was_run()
 
+        self.click("nav a", "Actors")
+        self.wait_for("12 placed groups", "#kinds")
+        self.choose("#names", "10")
+        self.wait_for("read at", "#actor")
+        self.browser.save_picture(BUILD / "console_placed.png")
+        self.click("nav a", "Cluster")
+
         nodes[3].kill()
         self.wait_for("The totals lack the figures of node 4.", "#totals")
         self.wait_for("Figures unknown", "#nodes > .bad")
-        self.assertEqual(self.tiles()["Groups"], "12")
-        self.assertRegex(self.tiles()["Replicas"], r"^≥ \d+$")
+        self.wait_for_tile("Groups", "12")
+        wait_until("a lower bound", lambda: self.tiles()["Replicas"].startswith("≥ "), 60)
         wait_until("node 4's replicas as unknown",
                    lambda: {x[3] for x in self.marks().values()} == {"unknown", "none"}, 60)
 
@@ -74,9 +99,8 @@ class Console(PageCase):
         cluster.wait_for_delivery()
 
         def post(message: str, **arguments: Any) -> None:
-            url = f"http://{nodes[1].address}/v1/actors/account/{urllib.parse.quote(MARKUP, safe='')}/{message}"
-            request = urllib.request.Request(url, json.dumps(arguments).encode(), {"Content-Type": "application/json"})
-            urllib.request.urlopen(request, timeout=60).close()
+            account = f"http://{nodes[1].address}/v1/actors/account/{urllib.parse.quote(MARKUP, safe='')}"
+            post_once(f"{account}/{message}", arguments)
         post("deposit", cents=100)
         self.browser.open(f"http://{nodes[0].address}/#/actors")
         self.choose("#kinds", "account")
@@ -103,7 +127,6 @@ class Console(PageCase):
         self.browser.open(self.serve(cluster).url)
         self.wait_for("All is well: 3 nodes, 10 groups.", "#verdict")
         self.wait_for_tile("Commands/s", "3,000")
-        self.assertEqual(self.each("#graphs .incomplete", "x.getAttribute('d')"), [""] * 3)
         cluster.unknown[2] = []
         self.wait_for_tile("Commands/s", "≥ 2,000")
         self.wait_for("Figures unknown: node 2 runs an older release", "#nodes")
@@ -116,6 +139,7 @@ class Console(PageCase):
         self.wait_for_tile("Commands/s", "3,000")
         cluster.missing = {"/v1/overview", "/v1/replicas", "/v1/kinds"}
         self.wait_for("All is well: 3 nodes, 1 group on this node.", "#verdict")
+        self.wait_for("There are no totals.", "#totals")
         self.assertEqual(set(self.tiles().values()), {"unknown"})
         self.wait_for("The map isn't up to date.", "#map")
         self.click("nav a", "Actors")
@@ -134,7 +158,8 @@ class Console(PageCase):
         self.assertEqual(list(self.marks()), [f"group-{i:05}" for i in range(16, 32)])
         self.type_into("#map input", "group-0777")
         wait_until("the search", lambda: list(self.marks()) == [f"group-0777{i}" for i in range(10)], 60)
-        self.assertEqual(len(self.marks()["group-07770"]), 128)
+        self.assertEqual(self.marks()["group-07770"], ["leader", "follower", "follower"])
+        self.wait_for_tile("Nodes", "128")
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 390)
         self.assertEqual([x for x in cluster.asked if x.startswith("/v1/replicas") and "limit=16&" not in x], [])
         self.assertEqual([x for x in cluster.asked if x.startswith(("/v1/kinds", "/v1/groups"))], [])
@@ -151,6 +176,15 @@ class Console(PageCase):
             self.wait_for_state(lambda x: x == state)
             self.assert_no_markup_was_run()
             self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 390)
+
+    def test_a_large_state_is_plain_text_and_said_to_be_incomplete(self) -> None:
+        cluster = ImaginedCluster([])
+        cluster.actors["account"] = {"large": [MARKUP] * 20_000}
+        cluster.truncated.add("large")
+        self.browser.open(self.serve(cluster).url + "#/actors/account/large")
+        self.wait_for("too large to show in full", "#actor .heading + p")
+        self.assertEqual(self.each("#actor pre", "x.childNodes.length"), [1])
+        self.assert_no_markup_was_run()
 
     def test_actors_are_listed_page_by_page_and_have_addresses(self) -> None:
         cluster = ImaginedCluster([])

@@ -58,6 +58,7 @@ class ImaginedCluster:
         self.may_stop_from = 1              # The node that says whether it may stop.
         self.groups_elsewhere = 0           # Groups without a replica on node 1.
         self.actors: dict[str, dict[str, Any]] = {}  # States, by kind and name.
+        self.truncated: set[str] = set()    # Actors whose state is too large to be given in full.
         self.missing: set[str] = set()      # Paths that node 1 doesn't have.
         self.asked: list[str] = []          # Paths, as they came.
 
@@ -154,7 +155,7 @@ class ImaginedCluster:
         if parts[1] == "state":
             name = query["name"][0]
             return {"kind": parts[0], "name": name, "exists": name in states, "state": states.get(name),
-                    "is_truncated": False}
+                    "is_truncated": name in self.truncated}
         limit = int(query["limit"][0])
         names = sorted(x for x in states if x.startswith(query["prefix"][0]) and x > query["after"][0])
         return {"names": names[:limit], "has_more": len(names) > limit}

@@ -4,6 +4,9 @@
 const actors_a_page = 25;
 /** The node may have to ask other nodes, or wait for an election. */
 const actor_request_ms_max = 15_000;
+/** Writing a large state as JSON delays the actor's commands, so such a state is read less often. */
+const large_state_characters = 50_000;
+const large_state_pause_ms = 10_000;
 
 function kind_path(kind) {
   return `/v1/kinds/${encodeURIComponent(kind)}`;
@@ -41,7 +44,7 @@ class actor_browser {
   #name_rows = new Map();
   #kinds = [];
   #names = [];
-  #chosen = {}; // `{kind, name}`. Replaced by each choice, which shows that an answer is out of date.
+  #chosen = {}; // Each choice replaces this object, which shows that a pending answer is out of date.
   #pager;
 
   constructor() {
@@ -68,7 +71,7 @@ class actor_browser {
       part(this.#names_section, "search").hidden = kind === undefined;
       fill(this.#names_section, {notice: kind === undefined ? "Choose a kind." : "Loading\u2026"});
     }
-    this.#chosen = {kind, name};
+    this.#chosen = {kind, name, next_read_ms: 0};
     part(this.#actor_section, "state").hidden = true;
     fill(this.#actor_section, {
       title: name === undefined ? "State" : `${kind}/${name}`,
@@ -124,7 +127,7 @@ class actor_browser {
 
   async #refresh_state() {
     const chosen = this.#chosen;
-    if (chosen.name === undefined)
+    if (chosen.name === undefined || performance.now() < chosen.next_read_ms)
       return;
     const {body, problem} = await try_to_ask(
       `${kind_path(chosen.kind)}/state?name=${encodeURIComponent(chosen.name)}`, actor_request_ms_max);
@@ -138,6 +141,8 @@ class actor_browser {
     }
     state.hidden = !body.exists;
     show_json(state, body.state);
+    if (state.textContent.length > large_state_characters)
+      chosen.next_read_ms = performance.now() + large_state_pause_ms;
     fill(this.#actor_section, {
       notice: !body.exists ? "This actor has no state: it doesn't exist."
         : body.is_truncated ? "The state is too large to show in full." : "",

@@ -2,6 +2,8 @@
 // The map of leaders and replicas: a row for each group and a column for each node, a page at a time.
 
 const map_rows_a_page = 16;
+/** In a larger cluster, only nodes with a replica of one of the shown groups get a column. */
+const map_all_nodes_max = 16;
 
 /** The class of a replica's mark, and the words for it. */
 function mark_of(replica, group) {
@@ -65,10 +67,11 @@ class replica_map {
   }
 
   #show_columns({nodes, groups}) {
-    const ids = new Set([...nodes, ...groups.flatMap(x => x.replicas)].map(x => x.node));
+    const always_shown = nodes.length <= map_all_nodes_max ? nodes : [];
+    const ids = new Set([...always_shown, ...groups.flatMap(x => x.replicas)].map(x => x.node));
     const columns = [...ids].sort((a, b) => a - b);
     const header = part(this.#section, "columns");
-    if (columns.join() !== this.#columns.join()) {
+    if (!header.hasChildNodes() || columns.join() !== this.#columns.join()) {
       this.#columns = columns;
       const node_cells = columns.map(id => make("th", "cell", id));
       const cells = [make("th", "", "Group \\ node"), ...node_cells, make("th", "number", "Lag")];
