@@ -18,7 +18,7 @@ constexpr auto common_parts = R"json({
   "info": {
     "title": "",
     "version": "1",
-    "description": "The exposed messages of a Caucus cluster's actors. 64-bit integers are strings in responses. A GET with 'Accept: text/event-stream' subscribes to its query."
+    "description": "Actors of a Caucus cluster. A GET that accepts text/event-stream subscribes."
   },
   "servers": [{"url": "/"}],
   "security": [{}, {"token": []}],

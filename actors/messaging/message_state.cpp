@@ -90,7 +90,7 @@ void message_state::conclude(const apply_context& now, envelope x, const executi
 }
 
 void message_state::add_dead_letter(const apply_context& now, envelope x, std::string reason,
-                         bool is_in_doubt) {
+                                    bool is_in_doubt) {
   shorten(x.message);
   reason.resize(std::min(reason.size(), reason_bytes_max));
   const dead_letter letter{++last_dead_letter_, std::move(x), std::move(reason), is_in_doubt,

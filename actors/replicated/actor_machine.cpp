@@ -185,10 +185,10 @@ apply_result actor_machine::apply_due(uint64_t id) {
   const auto reply = execute({.row = row, .arguments = due_->arguments, .actor = actor});
   if (table_.is_sharded && (!reply || reply->front() != 0)) { // Nobody else would hear of it.
     const auto kind = group_.substr(0, group_.find('/'));
-    messages().add_dead_letter(last_, {{kind, actor, {due_->message, due_->arguments}}, kind, actor},
-                    reply ? read_written_error(std::string_view{*reply}.substr(1)).text
-                          : reply.reason().what,
-                    false);
+    messages().add_dead_letter(
+      last_, {{kind, actor, {due_->message, due_->arguments}}, kind, actor},
+      reply ? read_written_error(std::string_view{*reply}.substr(1)).text : reply.reason().what,
+      false);
   }
   return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
 }
@@ -219,7 +219,8 @@ apply_result actor_machine::apply_messaging(own_command kind, std::string_view c
     case own_command::hold:
       return reply_with(messages().change_hold(last_, read_own<messaging::hold>(command)));
     case own_command::dead_letters:
-      return reply_with(messages().change_dead_letters(last_, read_own<messaging::dead_letter_order>(command)));
+      return reply_with(
+        messages().change_dead_letters(last_, read_own<messaging::dead_letter_order>(command)));
     default: throw unreadable_command{"this program is older than a command in the log"};
   }
 }

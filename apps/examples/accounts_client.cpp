@@ -25,7 +25,7 @@ public:
 };
 
 void run_line(caf::scoped_actor& self, const caucus::named_actors<account_actor>& all,
-          std::istringstream words) {
+              std::istringstream words) {
   const auto fail = [&](const caf::error& why) {
     std::cout << "error: " << caucus::render(self->system(), why) << std::endl;
   };

@@ -97,23 +97,23 @@ struct exposed_choice {
   static constexpr bool has_first = json_thunks<Signature>::template begins_with<First>;
   static constexpr size_t candidates = (size_t{has_first<Signatures>} + ... + 0);
   template <class Signature>
-  static constexpr bool fits =
-    has_first<
-      Signature> && (json_thunks<Signature>::argument_count == Names || (Names == 0 && candidates == 1));
-
-  static_assert(candidates > 0, "caucus: expose(): no message of the Interface begins with this");
-  static_assert(candidates == 0 || (size_t{fits<Signatures>} + ... + 0) == 1,
-                "caucus: expose(): give a name to each argument of the message, or to none. "
-                "Messages with the same atom are told apart by their number of arguments");
+  static constexpr bool fits() {
+    const bool has_count = json_thunks<Signature>::argument_count == Names;
+    return (has_count || (Names == 0 && candidates == 1)) && has_first<Signature>;
+  }
 
   static void add(std::vector<exposed_message>& to, const std::vector<std::string>& names) {
+    static_assert(candidates > 0, "caucus: expose(): no message of the Interface begins with this");
+    static_assert(candidates == 0 || (size_t{fits<Signatures>()} + ... + 0) == 1,
+                  "caucus: expose(): give a name to each argument of the message, or to none. "
+                  "Messages with the same atom are told apart by their number of arguments");
     (add_if_fits<Signatures>(to, names), ...);
   }
 
 private:
   template <class Signature>
   static void add_if_fits(std::vector<exposed_message>& to, const std::vector<std::string>& names) {
-    if constexpr (fits<Signature>) {
+    if constexpr (fits<Signature>()) {
       auto message = json_thunks<Signature>::expose(names);
       std::erase_if(to, [&](const exposed_message& x) { return x.id == message.id; });
       to.push_back(std::move(message));

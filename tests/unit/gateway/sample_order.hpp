@@ -72,9 +72,9 @@ auto inspect(F& f, order& x) {
 inline constexpr std::string_view full_order =
   R"({"id":"-9223372036854775808","note":"<b>\"ä\n\u0001","items":[{"name":"pen",)"
   R"("price":"18446744073709551615","parts":[{"name":"cap","price":"1","parts":[]}]}],)"
-  R"("is_paid":true,"wrapping":1,"weight":0.1,"volume":3.4028235e+38,"place":[-3,4],"size":[0,255],)"
-  R"("contact":["x",7],"stock":{"":1,"a":2},"flags":{"-1":true},"grid":[[[1,2],false]],)"
-  R"("tags":[1,4294967295],"picture":"AP8=","delay":"1500"})";
+  R"("is_paid":true,"wrapping":1,"weight":0.1,"volume":3.4028235e+38,"place":[-3,4],)"
+  R"("size":[0,255],"contact":["x",7],"stock":{"":1,"a":2},"flags":{"-1":true},)"
+  R"("grid":[[[1,2],false]],"tags":[1,4294967295],"picture":"AP8=","delay":"1500"})";
 
 } // namespace orders
 
