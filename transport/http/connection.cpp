@@ -42,7 +42,7 @@ std::string head_of(const response& x, const std::string& framing, bool ends_aft
 } // namespace
 
 /// What the handler has of a request: it keeps the connection, not the other way round.
-class connection::open_exchange final : public exchange,
+class connection::open_exchange final : public served_exchange,
                                         public std::enable_shared_from_this<open_exchange> {
 public:
   open_exchange(std::shared_ptr<connection> of, request asked, beast::http::fields headers)
@@ -53,6 +53,7 @@ public:
   }
 
   [[nodiscard]] const request& asked() const noexcept override { return asked_; }
+  [[nodiscard]] channel arrived_by() const noexcept override { return of_->channel_; }
   [[nodiscard]] std::string_view header(std::string_view name) const override {
     const auto value = headers_[{name.data(), name.size()}];
     return {value.data(), value.size()};
@@ -139,6 +140,9 @@ connection::connection(std::shared_ptr<const server_context> of, transport::stre
   : of_{std::move(of)},
     client_{std::move(from)},
     refusal_{std::move(refusal)},
+    channel_{!client_.encrypted                         ? channel::plain
+             : client_.encrypted->peer().names_caller() ? channel::caller_certificate
+                                                        : channel::encrypted},
     limits_{of_->limits} {}
 
 void connection::start() {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "transport/http/body_blocks.hpp"
-#include "transport/http/exchange.hpp"
+#include "transport/http/channel.hpp"
 #include "transport/http/server.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -75,6 +75,7 @@ private:
   const std::shared_ptr<const server_context> of_;
   transport::stream client_;
   const std::string refusal_; ///< Of each request.
+  const channel channel_;
   const server_limits& limits_;
   boost::beast::flat_buffer buffer_;
   std::optional<parser> parser_;

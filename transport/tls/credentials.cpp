@@ -34,6 +34,9 @@ bool is_over(const std::optional<system_clock::time_point>& last, system_clock::
 
 result<std::shared_ptr<credentials>> credentials::open(const identity_files& files,
                                                        bool is_optional, reporter report) {
+  if (files.certificate.empty()) // Frames always need a certificate.
+    return error{errc::invalid_option,
+                 "tls-cert is missing: tls-cert, tls-key and tls-ca are needed together"};
   const std::shared_ptr<credentials> x{new credentials{files, is_optional, std::move(report)}};
   x->seen_ = x->read_ = x->look_at_files();
   auto read = identity::read(files);

@@ -9,9 +9,9 @@
 namespace caucus::tls {
 
 /// For whom a certificate of the cluster's authority was made. It says so in an alternative name
-/// (SAN) of type URI: `caucus:node`, `caucus:node:3` or `caucus:client`.
+/// (SAN) of type URI: `caucus:node`, `caucus:node:3`, `caucus:client` or `caucus:caller`.
 struct holder {
-  enum class role { node, client };
+  enum class role { node, client, caller };
 
   role is = role::client;
   node_id id; ///< 0: any node.

@@ -73,60 +73,74 @@ system_clock::time_point end_of(const trust& authorities, const chain& shown, co
   }
 }
 
+result<std::shared_ptr<const trust>> read_trust(const std::string& path) {
+  const auto file = pem_file::read("tls-ca", path);
+  if (!file)
+    return file.reason();
+  auto lists = file->revocation_lists();
+  if (!lists)
+    return lists.reason();
+  const auto trusted = file->certificates();
+  if (!trusted)
+    return trusted.reason();
+  auto judge = std::make_shared<const trust>(*trusted, *std::move(lists));
+  if (const auto& issuer = judge->issuer_of_unsound_list(); !issuer.empty())
+    return unfit(file->name() + " has a revocation list that its authority '" + issuer
+                 + "' hasn't signed: it is damaged, or of a former authority");
+  return judge;
+}
+
 } // namespace
 
 result<identity_ptr> identity::read(const identity_files& from, const identity* in_use) {
+  const bool is_anonymous =
+    from.certificate.empty() && from.key.empty() && !from.authorities.empty();
   for (const auto& [option, path] :
        {std::pair{"tls-cert", &from.certificate}, std::pair{"tls-key", &from.key},
         std::pair{"tls-ca", &from.authorities}})
-    if (path->empty())
+    if (path->empty() && !is_anonymous)
       return unfit(std::string{option}
                    + " is missing: tls-cert, tls-key and tls-ca are needed together");
+  const std::shared_ptr<identity> x{new identity};
+  x->files_ = from;
+  x->context_ = make_context();
+  const auto judge = read_trust(from.authorities);
+  if (!judge)
+    return judge.reason();
+  x->authorities_ = *judge;
+  SSL_CTX_set1_cert_store(x->context(), x->authorities_->store());
+  if (is_anonymous) {
+    x->own_chain_ = std::make_shared<const chain>();
+    return identity_ptr{x};
+  }
   const auto certificate = pem_file::read("tls-cert", from.certificate);
   if (!certificate)
     return certificate.reason();
   const auto key_file = pem_file::read("tls-key", from.key);
   if (!key_file)
     return key_file.reason();
-  const auto authorities = pem_file::read("tls-ca", from.authorities);
-  if (!authorities)
-    return authorities.reason();
-  auto lists = authorities->revocation_lists();
-  if (!lists)
-    return lists.reason();
   const auto all = certificate->certificates();
+  if (!all)
+    return all.reason();
   const auto key = key_file->key();
-  const auto trusted = authorities->certificates();
-  for (const auto* failed : {all ? nullptr : &all.reason(), key ? nullptr : &key.reason(),
-                             trusted ? nullptr : &trusted.reason()})
-    if (failed != nullptr)
-      return *failed;
+  if (!key)
+    return key.reason();
   auto* const own = find_own(*all, *key);
   if (own == nullptr)
     return unfit(key_file->name() + " isn't the key of " + certificate->name());
-  const auto context = make_context();
-  const auto judge = std::make_shared<const trust>(*trusted, *std::move(lists));
-  if (const auto& issuer = judge->issuer_of_unsound_list(); !issuer.empty())
-    return unfit(authorities->name() + " has a revocation list that its authority '" + issuer
-                 + "' hasn't signed: it is damaged, or of a former authority");
-  SSL_CTX_set1_cert_store(context.get(), judge->store());
-  if (auto taken = show(context.get(), own, *all, *key, certificate->name()); !taken)
+  if (auto taken = show(x->context(), own, *all, *key, certificate->name()); !taken)
     return taken.reason();
   chain shown;
   shown.certificates.push_back(share(own));
-  for (const auto& x : *all)
-    shown.certificates.push_back(share(x.get()));
-  auto [code, used] = judge->verify(shown, system_clock::now()); // As others will.
+  for (const auto& one : *all)
+    shown.certificates.push_back(share(one.get()));
+  auto [code, used] = x->authorities_->verify(shown, system_clock::now()); // As others will.
   const bool is_revoked = code == X509_V_ERR_CERT_REVOKED && in_use != nullptr
                           && X509_cmp(own, in_use->own_chain().leaf()) == 0;
   if (code != X509_V_OK && !is_revoked)
     return unfit(certificate->name() + " " + describe_fault(code, own, from.authorities));
-  const std::shared_ptr<identity> x{new identity};
-  x->files_ = from;
-  x->context_ = context;
-  x->valid_until_ = end_of(*judge, shown, used);
+  x->valid_until_ = end_of(*x->authorities_, shown, used);
   x->is_revoked_ = is_revoked;
-  x->authorities_ = judge;
   x->own_chain_ = std::make_shared<const chain>(std::move(used));
   return identity_ptr{x};
 }

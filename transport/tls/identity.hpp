@@ -37,7 +37,7 @@ using identity_ptr = std::shared_ptr<const identity>;
 /// sessions are made from it. Thread-safe.
 class identity {
 public:
-  /// The error names the option, the file and what is wrong with it.
+  /// The error names the option, the file and its fault. Authorities alone suffice for dialling.
   /// The certificate of `in_use` may be revoked: the list that says so counts for others, too.
   static result<identity_ptr> read(const identity_files& from, const identity* in_use = nullptr);
 

@@ -19,7 +19,11 @@ std::string text_of(const ASN1_STRING* x) {
           static_cast<size_t>(ASN1_STRING_length(x))};
 }
 
+bool is_caller(const holder& x) { return x.is == holder::role::caller; }
+
 std::string describe(const holder& x) {
+  if (is_caller(x))
+    return "callers of exposed messages over HTTP";
   return x.is == holder::role::client ? "clients"
          : x.id                       ? "node " + std::to_string(x.id.value())
                                       : "any node";
@@ -90,8 +94,16 @@ result<void> peer_certificate::allows_client() const {
   if (fault_.code != errc::none)
     return fault_;
   // What a node may do on this port is more than what a client may.
-  return holders_.empty() ? result<void>{refused(name_ + " is for " + describe(holders_))}
-                          : result<void>{};
+  if (std::any_of(holders_.begin(), holders_.end(), [](const holder& x) {
+        return x.is == holder::role::client || x.is == holder::role::node;
+      }))
+    return {};
+  return refused(name_ + " is for " + describe(holders_)
+                 + (holders_.empty() ? "" : ", not for clients"));
+}
+
+bool peer_certificate::names_caller() const {
+  return fault_.code == errc::none && std::any_of(holders_.begin(), holders_.end(), is_caller);
 }
 
 result<void> peer_certificate::allows_host(std::string host) const {

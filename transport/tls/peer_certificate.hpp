@@ -34,6 +34,8 @@ public:
   [[nodiscard]] result<void> allows_node(node_id who) const;
   /// Whether a program without a node may.
   [[nodiscard]] result<void> allows_client() const;
+  /// Whether it is valid, and gives the role `caller`: exposed messages over HTTP.
+  [[nodiscard]] bool names_caller() const;
   /// Whether it is of who was dialled: a name or an address.
   [[nodiscard]] result<void> allows_host(std::string host) const;
 

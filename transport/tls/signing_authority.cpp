@@ -161,7 +161,7 @@ result<void> signing_authority::check(X509* signed_one, holder::role role) const
     return error{errc::invalid_argument, "nobody would accept a certificate signed by " + file_
                                            + ": " + X509_verify_cert_error_string(fault)};
   };
-  if (auto done = check_for(X509_PURPOSE_SSL_CLIENT); !done || role == holder::role::client)
+  if (auto done = check_for(X509_PURPOSE_SSL_CLIENT); !done || role != holder::role::node)
     return done;
   return check_for(X509_PURPOSE_SSL_SERVER);
 }

@@ -140,6 +140,13 @@ int run_client(const cert_line& line) {
     "the client " + line.name);
 }
 
+int run_caller(const cert_line& line) {
+  return run_signed(
+    line, "caller-" + line.name,
+    {{holder::role::caller, {}}, line.name, {}, certificate_maker::days_from_now(line.days)},
+    "the caller " + line.name + ", which reaches only exposed messages");
+}
+
 std::string describe(const caucus::tls::certificate_summary& x) {
   if (x.is_authority)
     return "an authority, which signs others";
@@ -147,6 +154,8 @@ std::string describe(const caucus::tls::certificate_summary& x) {
     return "whom, it doesn't say: no node lets it in";
   if (x.whom->is == holder::role::client)
     return "a client";
+  if (x.whom->is == holder::role::caller)
+    return "a caller, which reaches only exposed messages";
   return x.whom->id ? "node " + std::to_string(x.whom->id.value()) + " alone" : "any node";
 }
 
@@ -235,6 +244,14 @@ void describe_cert(CLI::App& app, command& chosen) {
   client->add_option("NAME", line->name, "the person or program, in any words")->required();
   describe_signer(*client, *line);
   describe_files(*client, *line, signed_days);
+
+  line = add(*cert, chosen, "caller",
+             "make a certificate for exposed messages only: caller-NAME.pem, caller-NAME-key.pem",
+             run_caller);
+  auto* caller = cert->get_subcommand("caller");
+  caller->add_option("NAME", line->name, "the person or program, in any words")->required();
+  describe_signer(*caller, *line);
+  describe_files(*caller, *line, signed_days);
 
   line = add(*cert, chosen, "show", "tell for whom a certificate is, and until when", run_show);
   cert->get_subcommand("show")

@@ -9,6 +9,7 @@ TEST_SUITE("transport/tls/holder") {
   TEST_CASE("a certificate's URI says for whom it was made") {
     for (const auto& [x, uri] :
          {std::pair{holder{holder::role::client, {}}, "caucus:client"},
+          std::pair{holder{holder::role::caller, {}}, "caucus:caller"},
           std::pair{holder{holder::role::node, {}}, "caucus:node"},
           std::pair{holder{holder::role::node, node_id{3}}, "caucus:node:3"}}) {
       CHECK(to_uri(x) == uri);

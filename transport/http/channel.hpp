@@ -1,0 +1,23 @@
+#pragma once
+
+#include "transport/http/exchange.hpp"
+
+namespace caucus::http {
+
+/// What the connection of a request proves. `request::refusal` says whether it has a client's
+/// rights; a caller's certificate doesn't give those.
+enum class channel { plain, encrypted, caller_certificate };
+
+/// The exchanges of `server`, which know their connection. Programs see only the base class.
+class served_exchange : public exchange {
+public:
+  [[nodiscard]] virtual channel arrived_by() const noexcept = 0;
+};
+
+/// An exchange of another origin than `server` counts as plain.
+inline channel channel_of(const exchange& x) {
+  const auto* served = dynamic_cast<const served_exchange*>(&x);
+  return served != nullptr ? served->arrived_by() : channel::plain;
+}
+
+} // namespace caucus::http
