@@ -19,6 +19,19 @@ bool is_single_value(const json_part& x) {
   return x.is == json_type::text || x.is == json_type::number || x.is == json_type::truth;
 }
 
+/// A text, or the texts of a list with commas between them.
+std::optional<std::string> joined_texts(const json_part& x) {
+  if (x.is != json_type::list)
+    return x.is == json_type::text ? std::optional{x.text} : std::nullopt;
+  std::string joined;
+  for (const auto& item : x.parts) {
+    if (item.is != json_type::text)
+      return std::nullopt;
+    joined += item.text + ",";
+  }
+  return joined;
+}
+
 /// What a file says, put into the options part by part.
 class cluster_file {
 public:
@@ -101,7 +114,12 @@ private:
         return refuse(part, "'" + part.name + "' has to be a number, true or false");
       if (part.name.starts_with("tls-") && !is_single_value(part))
         return refuse(part, "'" + part.name + "' has to be the name of a file, true or false");
-      if (auto done = set_option(into_, part.name, part.text); !done)
+      if (part.name == "tokens-file" && part.is != json_type::text)
+        return refuse(part, "'tokens-file' has to be the name of a file");
+      const auto text = part.name == "allow-origins" ? joined_texts(part) : part.text;
+      if (!text)
+        return refuse(part, "'" + part.name + R"(' has to be a list: ["https://shop.example", …])");
+      if (auto done = set_option(into_, part.name, *text); !done)
         return refuse(part, done.reason().what);
     }
     return {};

@@ -127,9 +127,13 @@ config::config() {
     .add(tls_ca_, name("tls-ca"), "PEM file with the authorities that certify the cluster")
     .add(tls_optional_, name("tls-optional"),
          "let in who has no TLS as well, while a cluster is switched to it")
+    .add(tokens_file_, name("tokens-file"),
+         "file with 'caller TOKEN' or 'operator TOKEN' in each line; needs TLS")
+    .add(allow_origins_, name("allow-origins"),
+         "origins of web pages that may call exposed messages: https://HOST,… or *")
     .add(admin_, name("admin"),
-         "another port for browsers and operators: without encryption, and nobody is asked for a "
-         "certificate")
+         "another port for browsers and operators: without encryption, and open to everybody "
+         "unless there is a --tokens-file")
     .add(peer_transport_, name("peer-transport"),
          "how to connect to nodes: tcp, or http, which passes reverse proxies [tcp]")
     .add(log_level_, name("log-level"), "error, warning, info or debug [info]");
@@ -287,7 +291,8 @@ result<node_options> config::node() const {
   for (const auto& [option, told] :
        {std::pair{"admin", &admin_}, std::pair{"log-level", &log_level_},
         std::pair{"join-at", &join_at_}, std::pair{"advertise", &advertise_},
-        std::pair{"peer-transport", &peer_transport_}})
+        std::pair{"peer-transport", &peer_transport_}, std::pair{"tokens-file", &tokens_file_},
+        std::pair{"allow-origins", &allow_origins_}})
     if (!told->empty())
       if (auto done = set_option(x, option, *told); !done)
         return done.reason();

@@ -76,7 +76,7 @@ result<void> node_runtime::join() {
 }
 
 result<cluster::entry_answer> node_runtime::ask_for_id() {
-  const auto waiting = std::make_shared<waiting_node>(system_, *context_);
+  const auto waiting = std::make_shared<waiting_node>(system_, *context_, *access_);
   const auto show_on_admin_port = [this](std::shared_ptr<waiting_node> x) {
     const std::lock_guard guard{mutex_};
     waiting_node_ = std::move(x);

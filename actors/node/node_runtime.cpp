@@ -7,6 +7,7 @@
 #include "actors/links/peer_link.hpp"
 #include "actors/links/pulse.hpp"
 #include "actors/links/transport_hub.hpp"
+#include "actors/node/access_gate.hpp"
 #include "actors/node/group_founding.hpp"
 #include "actors/node/node_supervisor.hpp"
 #include "actors/node/required_state.hpp"
@@ -95,6 +96,10 @@ node_runtime::start(caf::actor_system& system, const node_options& options,
 }
 
 result<void> node_runtime::open_all() {
+  auto gate = access_gate::open(context_->options, context_->lines);
+  if (!gate)
+    return std::move(gate).reason();
+  access_ = *std::move(gate);
   const bool joins = !context_->options.join_at.empty();
   auto from = open_backups(context_->options);
   if (!from)

@@ -39,6 +39,7 @@ class service;
 namespace gateway {
 class actor_finder;
 } // namespace gateway
+class access_gate;
 class waiting_node;
 
 /// Everything one node owns, in the order in which it comes up and goes down. The only place that
@@ -212,6 +213,7 @@ private:
   void release_all();
 
   caf::actor_system& system_;
+  std::shared_ptr<access_gate> access_; ///< Outlives the ports, one of which the context owns.
   node_context_ptr context_;
   std::shared_ptr<persistence::directory> directory_; ///< Held by whoever opens a group, too.
   std::unique_ptr<persistence::wal> log_;             ///< Until the writer takes it.

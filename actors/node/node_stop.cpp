@@ -2,6 +2,7 @@
 
 #include "actors/cluster/service.hpp"
 #include "actors/gateway/actor_finder.hpp"
+#include "actors/node/access_gate.hpp"
 #include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
@@ -201,6 +202,8 @@ void node_runtime::release_all() {
     static_cast<group_handle*>(handle)->close();
     static_cast<group_handle*>(handle)->cleanup(caf::exit_reason::user_shutdown, nullptr);
   }
+  if (access_)
+    access_->stop();
   watch_.stop();
   for (auto& thread : workers_)
     thread->stop();

@@ -3,6 +3,7 @@
 #include "actors/clients/visiting_client.hpp"
 #include "actors/cluster/service.hpp"
 #include "actors/gateway/gateway.hpp"
+#include "actors/node/access_gate.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/node/waiting_node.hpp"
@@ -11,7 +12,7 @@ namespace caucus {
 
 transport::visitors node_runtime::visitors() {
   transport::visitors whom;
-  whom.on_http = [this](const http::exchange_ptr& x) { pages_.serve(x); };
+  whom.on_http = access_->guard([this](const http::exchange_ptr& x) { pages_.serve(x); });
   // The transport calls none of them once it has stopped, which this waits for.
   const auto find = [this](const std::string& name) -> result<caf::strong_actor_ptr> {
     const auto self = "node " + std::to_string(context_->options.id.value());
@@ -46,7 +47,7 @@ result<void> node_runtime::open_admin_port() {
     return {};
   if (where->host.empty())
     where->host = context_->links->local_endpoint().host;
-  auto opened = http::lone_port::open(*where, [this](const http::exchange_ptr& x) {
+  const auto serve = [this](const http::exchange_ptr& x) {
     if (has_started_)
       return pages_.serve(x);
     std::unique_lock guard{mutex_};
@@ -58,7 +59,8 @@ result<void> node_runtime::open_admin_port() {
                .type = "text/plain; charset=utf-8",
                .body = "the node is starting\n",
                .headers = {{"Cache-Control", "no-store"}}});
-  });
+  };
+  auto opened = http::lone_port::open(*where, access_->guard(serve));
   if (!opened)
     return error{opened.reason().code, "--admin: " + opened.reason().what};
   admin_port_ = *std::move(opened);

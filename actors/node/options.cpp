@@ -1,5 +1,6 @@
 #include "caucus/options.hpp"
 
+#include "actors/node/access_options.hpp"
 #include "actors/node/join_options.hpp"
 #include "actors/node/member_address.hpp"
 #include "actors/node/saved_text.hpp"
@@ -112,8 +113,11 @@ constexpr auto table = std::to_array<option_description>({
 static_assert(feature_level::newest == 8, "so says the table");
 
 /// No numbers, and given as `data` is.
-constexpr auto tls_files = std::to_array<std::pair<std::string_view, std::string o::*>>(
-  {{"tls-cert", &o::tls_cert}, {"tls-key", &o::tls_key}, {"tls-ca", &o::tls_ca}});
+constexpr auto file_options =
+  std::to_array<std::pair<std::string_view, std::string o::*>>({{"tls-cert", &o::tls_cert},
+                                                                {"tls-key", &o::tls_key},
+                                                                {"tls-ca", &o::tls_ca},
+                                                                {"tokens-file", &o::tokens_file}});
 constexpr option_description tls_optional{"tls-optional", "", &o::tls_optional};
 
 result<void> set_admin(node_options& options, std::string_view text) {
@@ -247,18 +251,6 @@ result<void> check_mode(const node_options& options) {
   return {};
 }
 
-result<void> check_tls(const node_options& options) {
-  const auto given = std::count_if(tls_files.begin(), tls_files.end(),
-                                   [&](const auto& x) { return !(options.*x.second).empty(); });
-  if (given != 0 && given != std::ssize(tls_files))
-    return error{errc::invalid_option, "--tls-cert, --tls-key and --tls-ca are needed together"};
-  if (given == 0 && options.tls_optional)
-    return error{errc::invalid_option,
-                 "--tls-optional needs --tls-cert, --tls-key and --tls-ca: without them there is "
-                 "no TLS"};
-  return {};
-}
-
 } // namespace
 
 std::span<const option_description> option_table() { return table; }
@@ -297,7 +289,7 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
     options.*std::get<uint64_t node_options::*>(option.member) = value;
     return {};
   }
-  for (const auto& [known, member] : tls_files)
+  for (const auto& [known, member] : file_options)
     if (known == name) {
       options.*member = text;
       return {};
@@ -306,6 +298,8 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
     return set_switch(options, tls_optional, &o::tls_optional, text);
   if (name == "join-at" || name == "advertise")
     return set_join_option(options, name, text);
+  if (name == "allow-origins")
+    return set_allowed_origins(options, text);
   if (name == "admin")
     return set_admin(options, text);
   if (name == "log-level")
@@ -391,8 +385,8 @@ result<void> validate(const node_options& options) {
     return accepted.reason();
   if (auto mode = check_mode(options); !mode)
     return mode.reason();
-  if (auto tls = check_tls(options); !tls)
-    return tls.reason();
+  if (auto access = check_access_options(options); !access)
+    return access.reason();
   if (const auto fault = find_address_fault(options.members))
     return error{errc::invalid_option, fault->what};
   return {};

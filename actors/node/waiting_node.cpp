@@ -46,8 +46,8 @@ http::response plain_text(unsigned status, const std::string& text) {
 
 } // namespace
 
-waiting_node::waiting_node(caf::actor_system& system, node_context& node)
-  : system_{system}, node_{node}, self_{describe_process(node)} {}
+waiting_node::waiting_node(caf::actor_system& system, node_context& node, const access_gate& access)
+  : system_{system}, node_{node}, access_{access}, self_{describe_process(node)} {}
 
 result<entry_answer> waiting_node::wait() {
   const auto& environment = *node_.environment;
@@ -98,7 +98,7 @@ result<void> waiting_node::open_port() {
                         [how](transport::client_link_ptr link) {
                           return std::make_shared<visiting_client>(how, std::move(link));
                         },
-                      .on_http = [this](const http::exchange_ptr& x) { serve(x); }});
+                      .on_http = access_.guard([this](const http::exchange_ptr& x) { serve(x); })});
   return node_.links->start({.cluster = hash_cluster_name(node_.options.cluster)}, *this);
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/rpc_messages.hpp"
 #include "actors/messages/node_context.hpp"
+#include "actors/node/access_gate.hpp"
 #include "caucus/http.hpp"
 
 #include <condition_variable>
@@ -15,12 +16,12 @@ namespace caucus {
 class waiting_node final : private transport::transport_listener {
 public:
   /// Precondition: the node's port is bound.
-  waiting_node(caf::actor_system& system, node_context& node);
+  waiting_node(caf::actor_system& system, node_context& node, const access_gate& access);
 
   /// Blocks until this process has an id or is a founder, or can't become either. The node's
   /// transport is used up then, unless the environment is a simulation.
   result<cluster::entry_answer> wait();
-  /// Answers an HTTP request. Any thread.
+  /// Answers an HTTP request that the access gate has admitted. Any thread.
   void serve(const http::exchange_ptr& x);
 
   /// Tells this process from any other, also at the same address.
@@ -48,6 +49,7 @@ private:
 
   caf::actor_system& system_;
   node_context& node_;
+  const access_gate& access_;
   const cluster::entry_answer self_;
   bool may_wait_ = false; ///< This process is in its own list, or a listed one waits, too.
   bool has_told_refusal_ = false;

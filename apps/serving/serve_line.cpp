@@ -78,6 +78,18 @@ void describe_tls(CLI::App& app, serve_line& line) {
                "let in nodes and clients without TLS as well, while a cluster is switched to it");
 }
 
+void describe_access(CLI::App& app, serve_line& line) {
+  app
+    .add_option("--tokens-file", line.tokens_file,
+                "file with 'caller TOKEN' or 'operator TOKEN' in each line, for HTTP on the peer "
+                "port and on --admin, but not on --client; needs TLS")
+    ->type_name("FILE");
+  app
+    .add_option("--allow-origins", line.allow_origins,
+                "origins of web pages that may call exposed messages: https://HOST,… or *")
+    ->type_name("LIST");
+}
+
 void describe_operating(CLI::App& app, serve_line& line) {
   app
     .add_option("--admin", line.admin,
@@ -140,6 +152,7 @@ void describe_node(CLI::App& app, serve_line& line) {
                 "with --join-at: where others reach this node, if not where it listens")
     ->type_name("HOST:PORT");
   describe_tls(app, line);
+  describe_access(app, line);
   describe_operating(app, line);
   describe_beginnings(app, line);
   auto table = caucus::option_table();
@@ -189,12 +202,13 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
   node.require_state = line.require_state;
   node.require_empty = line.require_empty;
   take_tls(line, app, node);
-  if (app.count("--admin") > 0)
-    or_throw(caucus::set_option(node, "admin", line.admin));
-  if (app.count("--log-level") > 0)
-    or_throw(caucus::set_option(node, "log-level", line.log_level));
-  if (app.count("--peer-transport") > 0)
-    or_throw(caucus::set_option(node, "peer-transport", line.peer_transport));
+  for (const auto& [name, text] :
+       {std::pair{"admin", &line.admin}, std::pair{"log-level", &line.log_level},
+        std::pair{"peer-transport", &line.peer_transport},
+        std::pair{"tokens-file", &line.tokens_file},
+        std::pair{"allow-origins", &line.allow_origins}})
+    if (app.count(std::string{"--"} + name) > 0)
+      or_throw(caucus::set_option(node, name, *text));
   for (auto peer : line.accept_directories)
     node.accept_directories.insert(caucus::node_id{peer});
   if (!line.begin_anew.empty())

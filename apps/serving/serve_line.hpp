@@ -39,6 +39,8 @@ struct serve_line {
   std::string tls_key;
   std::string tls_ca;
   bool tls_optional = false;
+  std::string tokens_file;
+  std::string allow_origins;
   std::string admin;
   std::string log_level;
   std::string peer_transport;

@@ -73,6 +73,8 @@ private:
   std::string peer_transport_;
   node_options numbers_;                 ///< Only those of `option_table()`.
   std::shared_ptr<const caf_file> file_; ///< That was parsed, if any.
+  std::string tokens_file_;
+  std::string allow_origins_;
 };
 
 } // namespace caucus
