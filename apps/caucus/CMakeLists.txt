@@ -7,6 +7,7 @@ file(GLOB sources CONFIGURE_DEPENDS */*.cpp)
 # What of the nodes' code has no actor in it.
 add_library(caucus_tool STATIC ${sources} command_line.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/saved_text.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/token_file.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/lone_survivor.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/json_part.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/backup_index.cpp

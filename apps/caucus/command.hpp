@@ -8,7 +8,8 @@
 namespace caucus_tool {
 
 /// What the command line asks for. Returns the exit status: 0 done; 1 refused or failed, with the
-/// reason on standard error; 2 a wrong command line; 3 nobody knows what came of it.
+/// reason on standard error; 2 a wrong command line; 3 nobody knows what came of it; 4 an actor's
+/// handler has returned an error.
 using command = std::function<int()>;
 
 /// Ends a command with this status and text.

@@ -17,11 +17,13 @@ constexpr auto description = R"(Shows and steers programs that are built with Ca
   caucus status --nodes host1:7101      the nodes, and the groups in trouble
   caucus why orders                     what is wrong with a group, and what to do
   caucus may-i-stop 2 && reboot         on node 2
+  caucus call account/alice balance     send an exposed message to an actor
   caucus log verify DIR                 the log of a stopped node
   caucus cert ca                        certificates: then "cert node HOST", "cert client NAME"
 
 One address is enough. It can also be in the variable CAUCUS_NODES, or in ~/.config/caucus/nodes.
-Exit status: 0 done, 1 refused or not executed, 2 wrong command line, 3 unknown.
+Exit status: 0 done, 1 refused or not executed, 2 wrong command line, 3 unknown,
+4 the called actor has returned an error.
 )";
 
 /// The first word that is no command where one is needed. Nothing if that isn't what is wrong.

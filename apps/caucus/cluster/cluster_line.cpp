@@ -8,7 +8,8 @@ cluster_client cluster_line::open() const {
   auto named = cluster_access::parse_nodes(nodes);
   if (!named)
     throw failure{2, "--nodes: " + named.reason().what};
-  auto access = cluster_access::find({*std::move(named), tls}, config);
+  auto access = cluster_access::find(
+    {.nodes = *std::move(named), .tls = tls, .token_file = token_file}, config);
   if (!access)
     throw failure{2, access.reason().what};
   auto client = cluster_client::open(*std::move(access), std::chrono::milliseconds{timeout_ms});

@@ -10,6 +10,7 @@ struct cluster_line {
   std::string nodes;
   std::string config;
   caucus::tls::identity_files tls;
+  std::string token_file;
   uint64_t timeout_ms = 10'000;
   bool as_json = false;
 
@@ -35,6 +36,11 @@ struct cluster_line {
   uint64_t dead_letter = 0;          ///< 0: none was named.
   bool retries = false;
   bool discards = false;
+  std::string actor; ///< KIND/NAME
+  std::string message;
+  std::optional<std::string> arguments; ///< JSON, or `-`.
+  std::optional<std::string> idempotency_key;
+  bool watches = false;
 
   /// Throws `failure`, as the others here.
   [[nodiscard]] cluster_client open() const;

@@ -49,6 +49,10 @@ public:
                    "PEM file with the authorities that certify the cluster")
       ->type_name("FILE");
     at_
+      ->add_option("--token-file", line_->token_file,
+                   "file with your token, in place of a certificate; with TLS it needs --tls-ca")
+      ->type_name("FILE");
+    at_
       ->add_option("--timeout", line_->timeout_ms,
                    "milliseconds until the command gives up [default " + std::to_string(timeout_ms)
                      + "]")
@@ -210,6 +214,30 @@ void describe_actors(describer& to) {
   to.add_json();
 }
 
+void describe_calls(describer& to) {
+  constexpr auto actor_help = "KIND/NAME, or _/NAME for an actor that the program opens itself";
+  auto* call =
+    to.add("call", "send an exposed message to an actor, and print the result", run_call);
+  call->add_option("ACTOR", to.line().actor, actor_help)->required();
+  call->add_option("MESSAGE", to.line().message, "the message's name")->required();
+  call->add_option("JSON", to.line().arguments, "its arguments; - reads them from standard input");
+  auto* key = call
+                ->add_option("--idempotency-key", to.line().idempotency_key,
+                             "calls with the same key are executed once [default: a random one]")
+                ->type_name("KEY");
+  call
+    ->add_flag("--watch", to.line().watches,
+               "print a query's result now and after each change, a line each; until Ctrl-C")
+    ->excludes(key);
+  to.add_access(wish_timeout_ms);
+  to.add_json();
+  to.add("show", "print an actor's state as JSON", run_show_state)
+    ->add_option("ACTOR", to.line().actor, actor_help)
+    ->required();
+  to.add_access();
+  to.add_json();
+}
+
 void describe_copies(describer& to) {
   to.add("snapshot", "make a snapshot of a group now, on its leader's node", run_snapshot);
   to.add_group();
@@ -302,6 +330,7 @@ void describe_cluster(CLI::App& app, command& chosen) {
   describe_changes(to);
   describe_wishes(to);
   describe_actors(to);
+  describe_calls(to);
   describe_copies(to);
   describe_recovery(to);
 }

@@ -44,6 +44,9 @@ int run_cluster_backup(const cluster_line& x);
 /// The kinds of named actors, and the messages between actors.
 int run_actors(const cluster_line& x);
 int run_dead_letters(const cluster_line& x);
+/// Sends an exposed message to an actor, or follows a query.
+int run_call(const cluster_line& x);
+int run_show_state(const cluster_line& x);
 /// Prints what changes, until it is ended.
 int run_watch(const cluster_line& x);
 

@@ -49,14 +49,15 @@ result<void> take_line(std::string_view line, const std::string& folder, cluster
     return value.reason();
   for (auto [option, file] :
        {std::pair{"tls-cert", &into.tls.certificate}, std::pair{"tls-key", &into.tls.key},
-        std::pair{"tls-ca", &into.tls.authorities}})
+        std::pair{"tls-ca", &into.tls.authorities}, std::pair{"token-file", &into.token_file}})
     if (has_name && name == option) {
       *file = path_in(folder, *value);
       return {};
     }
   if (has_name && name != "nodes")
-    return error{errc::invalid_option, "there is no option '" + std::string{name}
-                                         + "'; there are nodes, tls-cert, tls-key and tls-ca"};
+    return error{errc::invalid_option,
+                 "there is no option '" + std::string{name}
+                   + "'; there are nodes, tls-cert, tls-key, tls-ca and token-file"};
   auto nodes = cluster_access::parse_nodes(*value);
   if (!nodes)
     return std::move(nodes).reason();
@@ -139,6 +140,11 @@ result<cluster_access> cluster_access::find(cluster_access line, const std::stri
   line.is_guess = line.nodes.empty();
   if (line.is_guess)
     line.nodes = {{"127.0.0.1", 7101}};
+  // A token on the command line replaces the file's certificate, which may have more rights.
+  if (!line.token_file.empty() && line.tls.certificate.empty() && line.tls.key.empty())
+    saved.tls.certificate = saved.tls.key = {};
+  if (line.token_file.empty())
+    line.token_file = saved.token_file;
   for (auto part : {&caucus::tls::identity_files::certificate, &caucus::tls::identity_files::key,
                     &caucus::tls::identity_files::authorities})
     if ((line.tls.*part).empty())

@@ -8,11 +8,12 @@
 
 namespace caucus_tool {
 
-/// Where the nodes of a cluster are, and the certificate that opens their ports.
+/// Where the nodes of a cluster are, and the certificate or token that opens their ports.
 struct cluster_access {
   std::vector<caucus::endpoint> nodes{};
   caucus::tls::identity_files tls{}; ///< All empty: without TLS.
   bool is_guess = false;             ///< Nobody has said where the nodes are.
+  std::string token_file{};          ///< Empty: no token is sent.
 
   /// Addresses between commas or spaces, also a node's list of members, `1=HOST:PORT,…`. Without a
   /// port they have that of the documents' examples.

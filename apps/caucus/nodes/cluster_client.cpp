@@ -1,5 +1,6 @@
 #include "apps/caucus/nodes/cluster_client.hpp"
 
+#include "actors/node/token_file.hpp"
 #include "apps/caucus/text/printable.hpp"
 
 #include <algorithm>
@@ -14,7 +15,6 @@ using std::chrono::steady_clock;
 
 namespace {
 
-constexpr size_t answer_bytes_max = size_t{64} << 20;
 constexpr size_t nodes_max = 128; ///< As many as a cluster has members.
 
 /// Whether another node may do what this one refused.
@@ -31,19 +31,12 @@ error of_read(error why) {
   return why;
 }
 
-/// All of it, if it isn't too much.
-result<std::string> read_body(node_connection& from, node_connection::time_point until) {
-  std::string text;
-  for (;;) {
-    auto part = from.read_some(until);
-    if (!part)
-      return part;
-    if (part->empty())
-      return text;
-    text += *part;
-    if (text.size() > answer_bytes_max)
-      return error{errc::malformed, "its answer is too long; is this a node's port?"};
-  }
+result<std::string> read_token_file(const std::string& path) {
+  const auto file = caucus::saved_text::read(path, caucus::token_file_bytes_max);
+  auto token = file ? caucus::parse_own_token(*file) : result<std::string>{file.reason()};
+  if (!token)
+    return error{token.reason().code, "token-file " + path + ": " + token.reason().what};
+  return token;
 }
 
 } // namespace
@@ -60,7 +53,35 @@ result<cluster_client> cluster_client::open(cluster_access access, milliseconds 
       return std::move(read).reason();
     own = *std::move(read);
   }
-  return cluster_client{std::move(access), timeout, std::move(own)};
+  auto token = access.token_file.empty() ? std::string{} : read_token_file(access.token_file);
+  if (!token)
+    return std::move(token).reason();
+  return cluster_client{std::move(access), timeout, std::move(own), *std::move(token)};
+}
+
+result<std::unique_ptr<node_connection>> cluster_client::connect(const endpoint& node,
+                                                                 time_point until) const {
+  // Nothing is executed without a connection, so that another node may soon be asked.
+  auto connection =
+    node_connection::open(node, own_, std::min(until, steady_clock::now() + patience));
+  // Without TLS the token goes only to addresses that the user has chosen, such as admin ports.
+  if (connection && (own_ || std::find(named_.begin(), named_.end(), node) != named_.end()))
+    (*connection)->authorize(token_);
+  return connection;
+}
+
+void cluster_client::discover_nodes() {
+  if (std::exchange(has_learnt_, true))
+    return;
+  for (const auto& node : named_) {
+    const auto until = steady_clock::now() + patience;
+    const auto asked = send_to(node, {"/v1/status?local"}, until);
+    if (asked.is_refusal)
+      return;
+    if (asked.connection)
+      if (const auto text = asked.connection->read_all(until))
+        return learn(json::parse(*text, nullptr, false));
+  }
 }
 
 result<node_answer> cluster_client::get(const std::string& path, milliseconds silence) {
@@ -117,7 +138,7 @@ result<node_answer> cluster_client::ask(const wish& x) {
     const error told_why{errc::leadership_lost, to_string(told.from) + ": " + why.what};
     return x.request.body ? told_why : of_read(told_why);
   };
-  auto text = read_body(**connection, steady_clock::now() + timeout_);
+  auto text = (*connection)->read_all(steady_clock::now() + timeout_);
   if (!text)
     return lost(text.reason());
   told.text = text->substr(0, text->find_last_not_of("\r\n") + 1);
@@ -189,7 +210,7 @@ cluster_client::attempt cluster_client::try_with(const endpoint& node, const wis
       asked.why = of_read(asked.why); // Nothing was executed.
       return asked;
     }
-    (void)read_body(*asked.connection, until);
+    (void)asked.connection->read_all(until);
     silence = timeout_;
   }
   return send_to(node, x.request, steady_clock::now() + silence);
@@ -201,9 +222,7 @@ cluster_client::attempt cluster_client::send_to(const endpoint& node, const node
   const auto lost = [&](const error& why) {
     return attempt{why.code == errc::timeout ? outcome::silent : outcome::elsewhere, why};
   };
-  // Nothing is executed without a connection, so that another node may soon be asked.
-  auto connection =
-    node_connection::open(node, own_, std::min(until, steady_clock::now() + patience));
+  auto connection = connect(node, until);
   if (!connection)
     return lost({x.body ? errc::unreachable : connection.reason().code, connection.reason().what});
   auto done = (*connection)->send(x, until);
@@ -221,7 +240,7 @@ cluster_client::attempt cluster_client::send_to(const endpoint& node, const node
 
 cluster_client::attempt cluster_client::read_refusal(node_connection& from, unsigned status,
                                                      const node_request& x, time_point until) {
-  const auto text = read_body(from, until);
+  const auto text = from.read_all(until);
   const auto told = text ? json::parse(*text, nullptr, false) : json{};
   const auto name = text_of(told, "error");
   auto code = caucus::parse_errc(name).value_or(errc::invalid_argument); // Such as `bad_request`.
@@ -261,6 +280,8 @@ error cluster_client::nobody(const std::vector<std::pair<endpoint, error>>& prob
 
 void cluster_client::learn(const json& status) {
   has_learnt_ = true;
+  if (!token_.empty() && !own_) // Nodes with tokens require TLS on the ports that they name.
+    return;
   for (const auto& x : list_of(status, "nodes")) {
     const auto node = caucus::parse_endpoint(text_of(x, "address"));
     const bool is_usable = node && node->port != 0 && !is_unspecified(*node);

@@ -18,7 +18,7 @@ public:
   /// How long a node may be silent before the next one is asked.
   static constexpr milliseconds patience{1000};
 
-  /// `timeout`: of a whole request. The error says what is wrong with the TLS files.
+  /// `timeout`: of a whole request. The error says what is wrong with the TLS files or the token's.
   static caucus::result<cluster_client> open(cluster_access access, milliseconds timeout);
 
   /// What changes nothing. The error names each node and why it doesn't help, or is the refusal of
@@ -43,6 +43,14 @@ public:
 
   /// By what the nodes say of each other.
   caucus::result<caucus::endpoint> address_of(uint64_t node);
+
+  // For commands with their own rules for retries.
+  [[nodiscard]] const std::vector<caucus::endpoint>& nodes() const noexcept { return nodes_; }
+  /// Appends the nodes that the named ones know, once. A caller isn't told them.
+  void discover_nodes();
+  /// A connection for one request, with the certificate and the token.
+  [[nodiscard]] caucus::result<std::unique_ptr<node_connection>>
+  connect(const caucus::endpoint& node, node_connection::time_point until) const;
 
 private:
   using time_point = node_connection::time_point;
@@ -69,11 +77,14 @@ private:
     std::unique_ptr<node_connection> connection{};
   };
 
-  cluster_client(cluster_access access, milliseconds timeout, caucus::tls::identity_ptr own)
-    : nodes_{std::move(access.nodes)},
+  cluster_client(cluster_access access, milliseconds timeout, caucus::tls::identity_ptr own,
+                 std::string token)
+    : named_{access.nodes},
+      nodes_{std::move(access.nodes)},
       is_guess_{access.is_guess},
       timeout_{timeout},
-      own_{std::move(own)} {}
+      own_{std::move(own)},
+      token_{std::move(token)} {}
 
   caucus::result<node_answer> ask(const wish& x);
   /// The answer's status was 200. `from`: who gave it.
@@ -87,10 +98,12 @@ private:
   /// Adds the nodes that a status names.
   void learn(const json& status);
 
+  std::vector<caucus::endpoint> named_; ///< By the user.
   std::vector<caucus::endpoint> nodes_; ///< The one that answered last is the first.
   bool is_guess_;
   milliseconds timeout_;
   caucus::tls::identity_ptr own_;
+  std::string token_;
   bool has_learnt_ = false;
 };
 

@@ -23,6 +23,7 @@ namespace http = boost::beast::http;
 
 namespace {
 
+constexpr size_t answer_bytes_max = size_t{64} << 20;
 constexpr size_t part_bytes = size_t{64} << 10;
 constexpr uint32_t header_bytes_max = 64 << 10;
 
@@ -119,7 +120,12 @@ error node_connection::lost(const transport::error_code& why) const {
 
 result<void> node_connection::send(const node_request& x, time_point until) {
   std::string text = (x.body ? "POST " : "GET ") + x.path + " HTTP/1.1\r\nHost: " + to_string(to_)
-                     + "\r\nConnection: close\r\nAccept: */*\r\nUser-Agent: caucus\r\n";
+                     + "\r\nConnection: close\r\nAccept: " + x.accept
+                     + "\r\nUser-Agent: caucus\r\n";
+  if (!token_.empty())
+    text += "Authorization: Bearer " + token_ + "\r\n";
+  for (const auto& [name, value] : x.headers)
+    text += name + ": " + value + "\r\n";
   if (x.body)
     text += "Content-Type: application/json\r\nContent-Length: " + std::to_string(x.body->size())
             + "\r\n";
@@ -200,6 +206,20 @@ result<std::string> node_connection::read_some(time_point until) {
     }
   }
   return std::string{};
+}
+
+result<std::string> node_connection::read_all(time_point until) {
+  std::string text;
+  for (;;) {
+    auto part = read_some(until);
+    if (!part)
+      return part;
+    if (part->empty())
+      return text;
+    text += *part;
+    if (text.size() > answer_bytes_max)
+      return error{errc::malformed, "its answer is too long; is this a node's port?"};
+  }
 }
 
 } // namespace caucus_tool
