@@ -1,0 +1,332 @@
+#!/usr/bin/env python3
+"""Who reaches what on a node's ports: callers, operators, anonymous requests, and pages of other origins."""
+import base64
+import contextlib
+import http.client
+import json
+import re
+import ssl
+import subprocess
+import unittest
+
+import frames
+from accounts_cluster import AccountsNode
+from e2e import BUILD, QUICK_CAF, ROOT, ProcessTest, free_ports, wait_until
+from placed_cluster import Refused
+
+CALLER, OPERATOR = "caller-token-0123456789", "operator+token/0123456789=="
+TOKENS = f"caller {CALLER}\noperator {OPERATOR}\n"
+BALANCE = "/v1/actors/account/alice/balance"
+SHOP = "https://shop.example"
+METHODS = ["GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS"]
+
+
+def bearer(token):
+    return {"Authorization": f"Bearer {token}"}
+
+
+def routes_in_source():
+    """Every literal that looks like a path. One that ends in a slash is also continued with each word of the files
+    that have such literals, because that is how routers spell their verbs."""
+    paths, words = {"/"}, set()
+    for file in (x for folder in ("actors", "transport") for x in (ROOT / folder).rglob("*.?pp")):
+        text = file.read_text()
+        found = re.findall(r'"(/[a-z][\w./*-]*)[?"]', text)
+        paths.update(found)
+        if any(x.startswith("/v1") for x in found):
+            words.update(re.findall(r'"([a-z][a-z-]*)"', text))
+    literal = {x.replace("*", "account") for x in paths}
+    continued = {f"{x}{name}/{word}" for x in literal if x.startswith("/v1/") and x.endswith("/")
+                 for name in ("1", "account") for word in words}
+    return sorted(literal), sorted(continued)
+
+
+def is_for_callers(path):
+    return path.startswith("/v1/actors/") or path in ("/v1/openapi.json", "/livez", "/readyz")
+
+
+class AccessTest(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        self.port, self.admin = free_ports(2)
+        self.tokens = self.directory / "tokens"
+        self.tokens.touch(0o600)
+        self.tokens.write_text(TOKENS)
+        for words in (["ca"], ["node", "127.0.0.1"], ["client", "anna"], ["caller", "shop"]):
+            self.assertEqual(self.tool("cert", *words).returncode, 0)
+        self.tls = [f"--tls-cert={self.directory}/node-127.0.0.1.pem", f"--tls-ca={self.directory}/ca.pem",
+                    f"--tls-key={self.directory}/node-127.0.0.1-key.pem"]
+        self.secured = [*self.tls, f"--tokens-file={self.tokens}"]
+
+    def tool(self, *words):
+        return subprocess.run([BUILD / "bin/caucus", *words], cwd=self.directory, capture_output=True, text=True,
+                              timeout=120)
+
+    def node(self, *options):
+        node = AccountsNode(self.directory / "node-1", [*QUICK_CAF, f"--admin=127.0.0.1:{self.admin}", *options])
+        self.addCleanup(node.kill)
+        return node
+
+    def start(self, *options):
+        return self.node(f"--members=1=127.0.0.1:{self.port}", *options).start()
+
+    def log(self):
+        return (self.directory / "node-1.log").read_text()
+
+    def context(self, certificate=None):
+        context = ssl.create_default_context(cafile=self.directory / "ca.pem")
+        if certificate:
+            context.load_cert_chain(self.directory / f"{certificate}.pem", self.directory / f"{certificate}-key.pem")
+        return context
+
+    def https(self, certificate=None):
+        link = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=60, context=self.context(certificate))
+        self.addCleanup(link.close)
+        return link
+
+    def http(self, port=None):
+        link = http.client.HTTPConnection("127.0.0.1", port or self.port, timeout=60)
+        self.addCleanup(link.close)
+        return link
+
+    @staticmethod
+    def ask(link, path, headers=None, method="GET"):
+        link.request(method, path, b"{}" if method in ("POST", "PUT") else None,
+                     {"Content-Type": "application/json", **(headers or {})})
+        answer = link.getresponse()
+        answer.body = answer.read()
+        return answer
+
+    def is_admitted(self, *request):
+        return self.ask(*request).status not in (401, 403)
+
+    def check_refused(self, answer, status, code):
+        told = json.loads(answer.body)
+        self.assertEqual((answer.status, told["error"], told["outcome"]), (status, code, "not_executed"), told)
+
+
+class EveryRouteAndFrame(AccessTest):
+    def walk(self, visitors, status):
+        literal, continued = routes_in_source()
+        for known in ("/metrics", "/v1/init", "/v1/groups/account/backup", "/v1/nodes/1/drain"):
+            self.assertIn(known, literal + continued)
+        lookalikes = ["/v1/actors", "/v1/actorsx/a", "/v1/openapi.json/", "//v1/actors/a/b/c", "/v1/%61ctors/a/b/c",
+                      "/v1/status?/v1/actors/", "/livez/../metrics", "/not/yet/invented"]
+        requests = [(method, path) for path in literal + lookalikes for method in METHODS]
+        requests += [(method, path) for path in continued for method in ("GET", "POST")]
+        for link, headers in visitors:
+            for method, path in requests:
+                if not is_for_callers(path) and path != "/v1/frames":  # The test of frames has this one.
+                    self.assertEqual(self.ask(link, path, headers, method).status, status, (method, path, headers))
+
+    def callers(self):
+        return [(self.https("caller-shop"), {}), (self.https(), bearer(CALLER)),
+                (self.http(self.admin), bearer(CALLER))]
+
+    def test_a_caller_is_refused_on_all_routes_but_its_own(self):
+        self.start(*self.secured)
+        self.walk(self.callers(), 403)
+        for link, headers in self.callers():
+            self.check_refused(self.ask(link, "/v1/status", headers), 403, "forbidden")
+            for path in (BALANCE, "/v1/openapi.json", "/livez", "/readyz"):
+                self.assertTrue(self.is_admitted(link, path, headers), path)
+            for path in ("/v1/actors/../status", "/v1/actors/%2e%2e/status", "/v1/actors/../../metrics"):
+                self.assertIn(self.ask(link, path, headers).status, (400, 404), path)
+        for link, headers in ((self.https("client-anna"), {}), (self.https(), bearer(OPERATOR))):
+            for path in routes_in_source()[0]:
+                self.assertTrue(self.is_admitted(link, path, headers), path)
+
+    def test_a_callers_certificate_is_limited_without_tokens_as_well(self):
+        self.start(*self.tls)
+        self.walk([(self.https("caller-shop"), {})], 403)
+        self.assertTrue(self.is_admitted(self.https("caller-shop"), BALANCE))
+        self.check_refused(self.ask(self.https(), BALANCE, bearer(CALLER)), 403, "identity_mismatch")
+        self.assertEqual(self.ask(self.http(self.admin), "/v1/status").status, 200)
+
+    def test_anonymous_requests_reach_only_the_health_checks(self):
+        self.start(*self.secured)
+        self.walk([(self.https(), {}), (self.http(self.admin), {})], 401)
+        for link in (self.https(), self.http(self.admin), self.http()):
+            self.assertEqual(self.ask(link, "/livez").status, 200)
+            self.assertTrue(self.is_admitted(link, "/readyz"))
+            self.assertFalse(self.is_admitted(link, BALANCE))
+            self.assertFalse(self.is_admitted(link, "/v1/openapi.json"))
+
+    def test_a_node_that_waits_for_init_refuses_callers(self):
+        address = f"127.0.0.1:{self.port}"
+        node = self.node(f"--join-at={address}", f"--listen={address}", *self.secured).launch()
+        wait_until("the node to wait", lambda: "event=waits_for_init" in self.log(), 60)
+        self.walk(self.callers(), 403)
+        self.check_refused(self.ask(self.https(), "/v1/init", {}, "POST"), 401, "unauthenticated")
+        self.check_frames([frames.ROLES["client"]])
+        (self.directory / "own").write_text(OPERATOR)
+        told = self.tool("init", "--nodes", address, "--tls-ca", "ca.pem", "--token-file", "own")
+        self.assertEqual(told.returncode, 0, told.stderr)
+        node.await_start()
+
+    def test_a_caller_doesnt_reach_the_programs_own_pages(self):
+        node = self.node(f"--members=1=127.0.0.1:{self.port}", *self.secured)
+        node.program = BUILD / "bin/example-web_counter"
+        self.assertIn("/count", node.launch().answer())
+        for link, headers in self.callers():
+            self.check_refused(self.ask(link, "/count", headers), 403, "forbidden")
+        wait_until("the count", lambda: self.ask(self.https(), "/count", bearer(OPERATOR)).status == 200, 60)
+
+    def answer_to(self, layers, data):
+        """The first frame that the node sends, and what came with it; nothing if it hangs up."""
+        link = frames.Plain(self.port)
+        with contextlib.closing(link.socket):
+            for layer in layers:
+                link = frames.Tunnel(link, CALLER) if layer == "tunnel" else frames.Encrypted(link, layer)
+            link.send(data)
+            head = link.read(16)
+            return head and head + link.read(16 + int.from_bytes(head[:4], "little") - len(head))
+
+    def check_frames(self, roles):
+        caller, nobody = self.context("caller-shop"), self.context()
+        as_client = frames.hello(frames.ROLES["client"])
+        for layers in ([self.context("client-anna")], ["tunnel", self.context("client-anna")]):
+            is_accepted, reason, cluster, _ = frames.parse_reply(self.answer_to(layers, as_client))
+            self.assertTrue(is_accepted, reason)
+        others = [frames.frame(x, b"" if name == "keep_alive" else b"\x90")
+                  for name, x in frames.KINDS.items() if name != "hello"]
+        self.assertGreaterEqual(len(others), 6)
+        for layers, why in (([], "only encrypted"), ([nobody], "no certificate"), ([caller], "is for callers"),
+                            (["tunnel"], "only encrypted"), ([caller, "tunnel"], "only encrypted"),
+                            (["tunnel", caller], "is for callers"), ([nobody, "tunnel", nobody], "no certificate")):
+            for other in others:
+                self.assertEqual(self.answer_to(layers, other), b"", (layers, other))
+            for role in roles:
+                hello = frames.hello(role, cluster, sender=2, to=1)
+                for other in [b"", *others]:
+                    is_accepted, reason, _, rest = frames.parse_reply(self.answer_to(layers, hello + other))
+                    self.assertEqual((is_accepted, rest), (False, b""), (layers, role))
+                    self.assertIn(why, reason)
+
+    def test_a_caller_is_refused_on_all_frames(self):
+        self.start(*self.secured)
+        self.assertGreaterEqual(len(frames.ROLES), 3)
+        self.check_frames(frames.ROLES.values())
+
+
+class Tokens(AccessTest):
+    def test_a_node_doesnt_start_where_tokens_would_protect_nothing(self):
+        for options, why in (([f"--tokens-file={self.tokens}"], "--tokens-file needs --tls-cert"),
+                             ([*self.secured, "--tls-optional"], "--tokens-file protects nothing"),
+                             ([*self.tls, "--tokens-file=/dev/null"], "must be a regular file"),
+                             ([*self.tls, f"--tokens-file={self.tokens}.missing"], "does it exist"),
+                             (["--allow-origins=shop.example"], "expected an origin")):
+            with self.assertRaises(Refused):
+                self.start(*options)
+            self.assertIn(why, self.log())
+            self.assertFalse((self.directory / "node-1").exists())
+
+    def test_a_token_counts_only_where_it_is_expected(self):
+        self.start(*self.secured)
+        link = self.https()
+        missing, wrong = self.ask(link, BALANCE), self.ask(link, BALANCE, bearer(CALLER[:-1]))
+        self.check_refused(wrong, 401, "unauthenticated")
+        self.assertEqual(missing.getheader("WWW-Authenticate"), 'Bearer realm="caucus"')
+        self.assertIn("invalid_token", wrong.getheader("WWW-Authenticate"))
+        self.check_refused(self.ask(self.http(), BALANCE, bearer(OPERATOR)), 403, "identity_mismatch")
+        self.assertIn('Basic realm="caucus"', self.ask(link, "/").getheader("WWW-Authenticate"))
+        basic = {"Authorization": "Basic " + base64.b64encode(f"anna:{OPERATOR}".encode()).decode()}
+        self.assertEqual(self.ask(link, "/", basic).status, 200)
+        cookie = {"Cookie": f"theme=dark; caucus_token={OPERATOR}"}
+        stream = {**cookie, "Accept": "text/event-stream"}
+        self.assertTrue(self.is_admitted(link, "/v1/actors/account/alice/nonsense", stream))
+        for request in ((BALANCE, cookie), (BALANCE, stream, "POST"), ("/v1/status", stream)):
+            self.assertEqual(self.ask(link, *request).status, 401, request)
+
+    def replace_tokens(self, data):
+        new = self.directory / "new"
+        new.touch(0o600)
+        new.write_bytes(data)
+        new.replace(self.tokens)
+
+    def test_the_file_is_replaced_while_the_node_runs(self):
+        node = self.start(*self.secured)
+        link, other = self.https(), "another-token-0123456789"
+        self.replace_tokens(f"caller {other}\nadmin {OPERATOR}\n".encode())
+        wait_until("the refusal", lambda: re.search("event=tokens_refused .*line 2: expected a role", self.log()), 60)
+        self.assertTrue(self.is_admitted(link, BALANCE, bearer(CALLER)))
+        self.assertFalse(self.is_admitted(link, BALANCE, bearer(other)))
+        self.replace_tokens(f"# The shop\r\ncaller\t{other}  # since Monday\r\n".encode("utf-16"))
+        wait_until("the new token", lambda: self.is_admitted(link, BALANCE, bearer(other)), 60, poll=0.1)
+        self.assertFalse(self.is_admitted(link, BALANCE, bearer(CALLER)))
+        node.stop()
+        self.assertEqual([x for x in (CALLER, OPERATOR, other) if x in self.log()], [])
+
+    def test_the_tool_operates_a_cluster_with_a_token(self):
+        self.start(*self.secured)
+        (self.directory / "own").write_text(f"{OPERATOR}\r\n", encoding="utf-8-sig")
+        (self.directory / "weak").write_text(f"caller {CALLER}\n")
+        (self.directory / "saved").write_text(f"nodes = 127.0.0.1:{self.port}\ntls-ca = ca.pem\ntoken-file = own\n")
+        encrypted = ["--nodes", f"127.0.0.1:{self.port}", "--tls-ca", "ca.pem"]
+        for words, status, text in (([*encrypted, "--token-file", "own"], 0, ""), (["--config", "saved"], 0, ""),
+                                    (["--nodes", f"127.0.0.1:{self.admin}", "--token-file", "own"], 0, ""),
+                                    ([*encrypted, "--token-file", "weak"], 1, "the role caller"),
+                                    (encrypted, 1, "a token is needed"),
+                                    ([*encrypted, "--token-file", "tokens"], 2, "line 2: this file must have only")):
+            told = self.tool("status", *words)
+            self.assertEqual(told.returncode, status, told.stderr)
+            self.assertIn(text, told.stderr)
+        self.assertIn("a caller", self.tool("cert", "show", "caller-shop.pem").stdout)
+
+
+class Origins(AccessTest):
+    PREFLIGHT = {"Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "authorization"}
+
+    def test_pages_of_other_origins_are_refused_and_libraries_arent(self):
+        self.start()
+        link, public = self.http(), {"Host": "api.shop.example"}
+        for headers, method in (({"Origin": SHOP}, "POST"), ({"Origin": "null"}, "GET"),
+                                ({"Sec-Fetch-Site": "same-site"}, "GET"),
+                                ({"Origin": SHOP, **self.PREFLIGHT}, "OPTIONS"),
+                                ({**public, "Origin": "http://api.shop.example"}, "POST"),
+                                ({**public, "User-Agent": "Mozilla/5.0", "Accept-Language": "en"}, "GET")):
+            answer = self.ask(link, BALANCE, headers, method)
+            self.check_refused(answer, 403, "origin_not_allowed")
+            self.assertIsNone(answer.getheader("Access-Control-Allow-Origin"))
+        for headers in ({**public, "Accept-Encoding": "gzip, deflate", "User-Agent": "python-requests/2.31"},
+                        {**public, "Sec-Fetch-Mode": "cors", "Accept-Language": "*", "User-Agent": "node"},
+                        {**public, "User-Agent": "Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4"},
+                        {"Origin": f"http://127.0.0.1:{self.port}"},
+                        {"Origin": SHOP, "Sec-Fetch-Site": "same-origin"}):  # Behind the shop's own proxy.
+            for method in ("GET", "POST"):
+                self.assertTrue(self.is_admitted(link, BALANCE, headers, method), headers)
+
+    def test_a_listed_origin_may_call_and_can_read_refusals(self):
+        self.start(*self.secured, "--allow-origins=HTTPS://Shop.example:443/,http://localhost:3000")
+        link, page = self.https(), {"Origin": SHOP, "Sec-Fetch-Site": "cross-site"}
+        preflight = self.ask(link, BALANCE, {**page, **self.PREFLIGHT}, "OPTIONS")
+        self.assertEqual((preflight.status, preflight.getheader("Access-Control-Allow-Headers")),
+                         (200, "Authorization, Content-Type, Idempotency-Key, Last-Event-ID"))
+        refused, admitted = self.ask(link, BALANCE, page), self.ask(link, BALANCE, {**page, **bearer(CALLER)})
+        self.assertEqual((refused.status, admitted.status in (401, 403)), (401, False))
+        for answer in (preflight, refused, admitted):
+            self.assertEqual([answer.getheader(f"Access-Control-{x}")
+                              for x in ("Allow-Origin", "Allow-Credentials", "Expose-Headers")],
+                             [SHOP, "true", "Idempotent-Replayed, Retry-After"])
+            self.assertIn("Origin", answer.getheader("Vary"))
+        self.assertEqual(self.ask(self.http(), BALANCE, {**page, **self.PREFLIGHT}, "OPTIONS").status, 403)
+        status = self.ask(link, "/v1/status", {**page, **bearer(OPERATOR)})
+        self.assertIsNone(status.getheader("Access-Control-Allow-Origin"))
+        for origin in (f"{SHOP}.net", f"{SHOP}:8443", "http://shop.example"):
+            self.check_refused(self.ask(link, BALANCE, {"Origin": origin, **bearer(CALLER)}), 403, "origin_not_allowed")
+
+    def test_the_wildcard_admits_no_credentials_that_browsers_add_by_themselves(self):
+        self.start(*self.secured, "--allow-origins=*")
+        page = {"Origin": SHOP}
+        answer = self.ask(self.https(), BALANCE, {**page, **bearer(CALLER)})
+        self.assertNotIn(answer.status, (401, 403))
+        self.assertEqual([answer.getheader(f"Access-Control-Allow-{x}") for x in ("Origin", "Credentials")],
+                         ["*", None])
+        basic = {"Authorization": "Basic " + base64.b64encode(f":{CALLER}".encode()).decode()}
+        for certificate, headers in ((None, {"Cookie": f"caucus_token={CALLER}", "Accept": "text/event-stream"}),
+                                     (None, basic), ("caller-shop", {}), ("client-anna", {})):
+            self.assertEqual(self.ask(self.https(certificate), BALANCE, {**page, **headers}).status, 401)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
