@@ -61,7 +61,8 @@ TEST_CASE("an address in a comment is none, also where a value is missing") {
 
 TEST_CASE("names the line that it can't read") {
   CHECK(refusal_of("nodes = a:1\ntls_cert = x\n")
-        == "line 2: there is no option 'tls_cert'; there are nodes, tls-cert, tls-key and tls-ca");
+        == "line 2: there is no option 'tls_cert'; there are nodes, tls-cert, tls-key, tls-ca and "
+           "token-file");
   CHECK(refusal_of("\n\nnodes = a:b").starts_with("line 3: 'a:b' is not an address"));
   CHECK(refusal_of("a:1\n! b:2").starts_with("line 2: '!' is not an address"));
   CHECK(refusal_of("tls-ca = 'a.pem") == "line 1: quotes must enclose the whole value");
