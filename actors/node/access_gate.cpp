@@ -4,6 +4,7 @@
 #include "actors/admin/refused_request.hpp"
 #include "actors/node/access_options.hpp"
 #include "transport/http/channel.hpp"
+#include "transport/http/media_type.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -26,7 +27,7 @@ access_role role_needed_for(std::string_view path) {
 
 bool may_use_cookie(const http::exchange& x) {
   return x.asked().method == "GET" && x.asked().path.starts_with("/v1/actors/")
-         && x.header("Accept").find("text/event-stream") != std::string_view::npos;
+         && http::accepts_by_name(x.header("Accept"), "text/event-stream");
 }
 
 bool is_preflight(const http::exchange& x) {

@@ -257,6 +257,27 @@ class Tokens(AccessTest):
         node.stop()
         self.assertEqual([x for x in (CALLER, OPERATOR, other) if x in self.log()], [])
 
+    def test_a_subscription_ends_when_its_token_is_removed(self):
+        self.start(*self.secured, f"--allow-origins={SHOP}")
+        (self.directory / "own").write_text(CALLER)
+        deposit = ["call", "account/alice", "deposit", '{"cents": 100}', "--nodes", f"127.0.0.1:{self.port}",
+                   "--tls-ca", "ca.pem"]
+        wait_until("the kind", lambda: self.ask(self.https(), BALANCE, bearer(CALLER)).status == 200, 60, poll=0.1)
+        self.assertEqual(self.tool(*deposit, "--token-file", "own").stdout, '"100"\n')
+        link = self.https()
+        link.request("GET", BALANCE, headers={"Accept": "text/event-stream", "Cookie": f"caucus_token={CALLER}",
+                                              "Origin": SHOP})
+        stream = link.getresponse()
+        self.assertEqual((stream.status, stream.getheader("Access-Control-Allow-Origin")), (200, SHOP))
+        self.assertIn(b'data: "100"\n', iter(stream.readline, b""))
+        self.replace_tokens(b"")
+        wait_until("the removal", lambda: "callers=0" in self.log(), 60)
+        told = self.tool(*deposit, "--tls-cert", "caller-shop.pem", "--tls-key", "caller-shop-key.pem")
+        self.assertEqual(told.stdout, '"200"\n')
+        with self.assertRaises(http.client.IncompleteRead) as ended:
+            stream.read()
+        self.assertNotIn(b"200", ended.exception.partial)
+
     def test_the_tool_operates_a_cluster_with_a_token(self):
         self.start(*self.secured)
         (self.directory / "own").write_text(f"{OPERATOR}\r\n", encoding="utf-8-sig")

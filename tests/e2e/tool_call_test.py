@@ -4,7 +4,8 @@ import json
 import subprocess
 import unittest
 
-from e2e import BUILD, ProcessTest, free_ports
+from accounts_cluster import AccountsCluster
+from e2e import BUILD, QUICK_CAF, ProcessTest, free_ports
 from fake_node import FakeNode
 
 DEPOSIT = ["call", "account/alice", "deposit", '{"cents": 100}']
@@ -104,7 +105,7 @@ class Scripted(ToolTest):
     def test_a_watch_goes_on_at_another_node_after_its_last_event(self):
         first = self.node((200, b': hello\n\nid: 7\ndata: "1"\n\nid: 8\ndata: "cut off'),
                           error(401, "gone", "not_executed"))
-        second = self.node((200, b'event: failure\ndata: {"message":"oops"}\n\nid: 9\r\ndata: "2"\r\n\r\n'))
+        second = self.node((200, 2 * b'event: failure\ndata: {"message":"oops"}\n\n' + b'id: 9\r\ndata: "2"\r\n\r\n'))
         told = self.run_tool(1, [first, second], "call", "account/alice", "balance", "[1]", "--watch")
         self.assertEqual(told, '"1"\n"2"\ncaucus: oops\ncaucus: it is gone\n')
         self.assertEqual([x["Last-Event-ID"] for x in (*first.calls, *second.calls)], [None, "9", "7"])
@@ -116,6 +117,28 @@ class Scripted(ToolTest):
         self.assertEqual(self.run_tool(0, [node], "show", "account/a/&b"), '{\n  "z": "\\u009b",\n  "a": 1\n}\n')
         self.assertEqual(node.paths(), ["/v1/kinds/account/state?name=a%2F%26b"])
         self.assertIn("has no stored state", self.run_tool(1, [node], "show", "account/bob"))
+
+
+class Real(ToolTest):
+    def test_an_account_is_called_shown_and_watched_while_a_node_dies(self):
+        self.clusters.append(cluster := AccountsCluster(self.directory / "cluster", QUICK_CAF))
+        nodes = cluster.found(3).nodes
+        cluster.wait_for_delivery()
+        self.assertEqual(self.run_tool(0, nodes, *DEPOSIT), '"100"\n')
+        watch = subprocess.Popen([BUILD / "bin/caucus", "call", "account/alice", "balance", "--watch", "--timeout",
+                                  "120000", "--nodes", nodes[0].address], stdout=subprocess.PIPE, text=True)
+        self.addCleanup(watch.communicate)
+        self.addCleanup(watch.kill)
+        self.assertEqual(watch.stdout.readline(), '"100"\n')
+        for node in nodes[1:]:
+            self.assertEqual(self.run_tool(0, [node], *DEPOSIT, "--idempotency-key", "order-7"), '"200"\n')
+        self.assertEqual(watch.stdout.readline(), '"200"\n')
+        self.assertIn('"200"', self.run_tool(0, nodes, "show", "account/alice"))
+        self.assertIn("has no stored state", self.run_tool(1, nodes, "show", "account/nobody"))
+        self.assertIn("cents", self.run_tool(1, nodes, *DEPOSIT[:3], '{"cents": true}'))
+        nodes[0].kill()
+        self.assertEqual(self.run_tool(0, nodes, *DEPOSIT), '"300"\n')
+        self.assertEqual(watch.stdout.readline(), '"300"\n')
 
 
 if __name__ == "__main__":

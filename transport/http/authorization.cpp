@@ -1,6 +1,7 @@
 #include "transport/http/authorization.hpp"
 
 #include "base/ascii_case.hpp"
+#include "base/base64.hpp"
 #include "transport/http/percent.hpp"
 
 #include <openssl/evp.h>
@@ -24,17 +25,6 @@ std::string_view after_scheme(std::string_view authorization, const char* scheme
   return without_blanks(authorization.substr(space));
 }
 
-/// Empty if the text isn't Base64.
-std::string from_base64(std::string_view text) {
-  std::string bytes(text.size(), '\0');
-  const auto size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                                    reinterpret_cast<const unsigned char*>(text.data()),
-                                    static_cast<int>(text.size()));
-  const auto padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
-  bytes.resize(static_cast<size_t>(std::max(size - padding, 0))); // OpenSSL counts the padding.
-  return bytes;
-}
-
 } // namespace
 
 std::string_view bearer_token(std::string_view authorization) {
@@ -42,7 +32,7 @@ std::string_view bearer_token(std::string_view authorization) {
 }
 
 std::string basic_password(std::string_view authorization) {
-  const auto both = from_base64(after_scheme(authorization, "Basic"));
+  const auto both = from_base64(after_scheme(authorization, "Basic")).value_or("");
   const auto colon = both.find(':');
   return colon == both.npos ? std::string{} : both.substr(colon + 1);
 }

@@ -68,6 +68,7 @@ void message_caller::watch(const std::string& path,
   using enum attempt::outcome;
   auto deadline = steady_clock::now() + timeout_;
   std::string last_id;
+  std::string last_data;
   cluster_.discover_nodes(); // While the named node still runs.
   while (const auto node = next_node(deadline)) {
     node_request request{.path = path, .accept = "text/event-stream"};
@@ -90,7 +91,9 @@ void message_caller::watch(const std::string& path,
       for (const auto& event : *events) {
         if (!event.id.empty())
           last_id = printable(event.id);
-        on_event(event);
+        // Each new connection repeats the current result, or the reason why there is none.
+        if (std::exchange(last_data, event.data) != event.data)
+          on_event(event);
       }
     }
     note_problem(*node, {unavailable, "the stream has ended"});

@@ -77,7 +77,8 @@ TEST_CASE("a file of tokens is read as people save it") {
          {"\xEF\xBB\xBF# tokens\r\n\r\n  Caller\t", " # shop\r\nOPERATOR\xC2\xA0", ""},
          {"caller = \"", "\"\r; old\roperator: '", "' // anna"},
          {"caller,", "\n/* none */\noperator=", "\n\n"}}) {
-    const auto read = tokens_in(before + first_token + between + second_token + after);
+    const auto read = tokens_in(
+      std::string{before}.append(first_token).append(between).append(second_token).append(after));
     REQUIRE_MESSAGE(read.ok(), read.reason().what);
     CHECK(*read == expected);
   }
@@ -97,7 +98,7 @@ TEST_CASE("a wrong line of tokens is refused with its number and cause, and isn'
          {"caller <" + second_token + ">", "character 1 "},
          {"caller \"" + second_token, "quotes must enclose"},
          {"operator " + first_token, "line 1 has the same token"}}) {
-    const auto read = tokens_in("caller " + first_token + "\n\n" + line);
+    const auto read = tokens_in(("caller " + first_token).append("\n\n").append(line));
     REQUIRE_FALSE(read.ok());
     const auto& what = read.reason().what;
     CAPTURE(what);
