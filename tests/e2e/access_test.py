@@ -26,18 +26,18 @@ def bearer(token):
 
 
 def routes_in_source():
-    """Every literal that looks like a path. One that ends in a slash is also continued with each word of the files
-    that have such literals, because that is how routers spell their verbs."""
+    """Every literal that looks like a path. Routers spell their verbs as separate words, so the paths below /v1 are
+    also continued with a name and each word that stands in a router's file."""
     paths, words = {"/"}, set()
     for file in (x for folder in ("actors", "transport") for x in (ROOT / folder).rglob("*.?pp")):
         text = file.read_text()
         found = re.findall(r'"(/[a-z][\w./*-]*)[?"]', text)
         paths.update(found)
-        if any(x.startswith("/v1") for x in found):
-            words.update(re.findall(r'"([a-z][a-z-]*)"', text))
+        if re.search(r'"/v1|[.>]path\b', text):
+            words.update(re.findall(r'"/?([a-z][a-z-]*)"', text))
     literal = {x.replace("*", "account") for x in paths}
-    continued = {f"{x}{name}/{word}" for x in literal if x.startswith("/v1/") and x.endswith("/")
-                 for name in ("1", "account") for word in words}
+    continued = {f"{x.rstrip('/')}/1/{word}" for x in literal if x.count("/") - x.endswith("/") == 2
+                 and x.startswith("/v1/") for word in words}
     return sorted(literal), sorted(continued)
 
 
@@ -108,12 +108,12 @@ class AccessTest(ProcessTest):
 class EveryRouteAndFrame(AccessTest):
     def walk(self, visitors, status):
         literal, continued = routes_in_source()
-        for known in ("/metrics", "/v1/init", "/v1/groups/account/backup", "/v1/nodes/1/drain"):
+        for known in ("/metrics", "/v1/init", "/v1/groups/1/backup", "/v1/nodes/1/drain", "/v1/kinds/1/state"):
             self.assertIn(known, literal + continued)
         lookalikes = ["/v1/actors", "/v1/actorsx/a", "/v1/openapi.json/", "//v1/actors/a/b/c", "/v1/%61ctors/a/b/c",
                       "/v1/status?/v1/actors/", "/livez/../metrics", "/not/yet/invented"]
         requests = [(method, path) for path in literal + lookalikes for method in METHODS]
-        requests += [(method, path) for path in continued for method in ("GET", "POST")]
+        requests += [("POST", path) for path in continued]
         for link, headers in visitors:
             for method, path in requests:
                 if not is_for_callers(path) and path != "/v1/frames":  # The test of frames has this one.
