@@ -25,12 +25,13 @@ caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
   auto room =
     std::make_shared<admission>(defaults.waiting_commands_max, defaults.uncommitted_bytes_max,
                                 std::make_shared<budget>(defaults.uncommitted_bytes_max));
-  return make_handle(system, {.table = {.rows = messages, .state = {}},
-                              .client = system.spawn<replicated_client>(nullptr, how),
-                              .room = std::move(room),
-                              .request_bytes_max = proposal_bytes_limit,
-                              .subscribed_group = how.group,
-                              .timeout = how.patience});
+  typed_handle::setup handle{.client = system.spawn<replicated_client>(nullptr, how),
+                             .room = std::move(room),
+                             .request_bytes_max = proposal_bytes_limit,
+                             .subscribed_group = how.group,
+                             .timeout = how.patience};
+  handle.table.rows = messages;
+  return make_handle(system, std::move(handle));
 }
 
 caf::strong_actor_ptr make_connected_handle(caf::actor_system& system, remote_group::setup how) {
