@@ -125,7 +125,7 @@ result<void> node_connection::send(const node_request& x, time_point until) {
   if (!token_.empty())
     text += "Authorization: Bearer " + token_ + "\r\n";
   for (const auto& [name, value] : x.headers)
-    text += name + ": " + value + "\r\n";
+    text.append(name).append(": ").append(value).append("\r\n");
   if (x.body)
     text += "Content-Type: application/json\r\nContent-Length: " + std::to_string(x.body->size())
             + "\r\n";
