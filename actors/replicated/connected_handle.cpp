@@ -25,12 +25,13 @@ caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
   auto room =
     std::make_shared<admission>(defaults.waiting_commands_max, defaults.uncommitted_bytes_max,
                                 std::make_shared<budget>(defaults.uncommitted_bytes_max));
-  typed_handle::setup handle{.client = system.spawn<replicated_client>(nullptr, how),
-                             .room = std::move(room),
-                             .request_bytes_max = proposal_bytes_limit,
-                             .subscribed_group = how.group,
-                             .timeout = how.patience};
+  typed_handle::setup handle;
   handle.table.rows = messages;
+  handle.client = system.spawn<replicated_client>(nullptr, how);
+  handle.room = std::move(room);
+  handle.request_bytes_max = proposal_bytes_limit;
+  handle.subscribed_group = how.group;
+  handle.timeout = how.patience;
   return make_handle(system, std::move(handle));
 }
 
