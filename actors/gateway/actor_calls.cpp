@@ -104,7 +104,8 @@ check read_idempotency_key(actor_call& call, const node_context& node) {
 void send_call(const std::shared_ptr<actor_call>& call, const result<actor_target>& target) {
   if (!target)
     return call->exchange->answer(to_response(failure_of(target.reason())));
-  const auto bytes = call->key_prefix + target->request(call->row->id, call->arguments);
+  auto bytes = target->request(call->row->id, call->arguments);
+  bytes.insert(0, call->key_prefix);
   target->group().submit(*call->row, shared_bytes::copy_of(bytes), [call](const outcome& x) {
     call->exchange->answer(
       to_response(*call->message, x, call->row->is_command, !call->key_prefix.empty()));

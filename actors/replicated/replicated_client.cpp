@@ -15,6 +15,8 @@ namespace {
 /// Each has a window of its own; a sender is always in the same one.
 constexpr size_t lanes = 4;
 constexpr std::chrono::milliseconds timer_period{10};
+/// While nothing has to be sent again. A program may have a busy client for each of many shards.
+constexpr std::chrono::milliseconds slow_timer_period{100};
 /// Refused for now: an election is on, or a limit reached.
 constexpr std::chrono::milliseconds retry_after{10};
 /// As many sessions are open as there may be: that takes its time.
@@ -73,8 +75,8 @@ client_actor::behavior_type replicated_client::make_behavior() {
       is_flushing_ = false;
       flush();
     },
-    [this](client_tick) {
-      has_timer_ = false;
+    [this](client_tick tick) {
+      (tick.is_slow ? has_slow_timer_ : has_timer_) = false;
       const auto now = clock().now();
       for (auto& x : lanes_)
         x.queue.expire(now, x.obstacle);
@@ -216,11 +218,13 @@ void replicated_client::open(lane& of) {
             of.is_opening = false;
             of.open_at = clock().now() + retry_after;
             of.obstacle = {errc::stopping, "the group doesn't answer"};
+            expect_retries();
           });
 }
 
 void replicated_client::on_opened(lane& of, const outcome& told) {
   of.is_opening = false;
+  expect_retries();
   const bool is_full = told.reason == errc::sessions_exhausted;
   of.open_at = clock().now() + (is_full ? room_after : retry_after);
   if (told.kind == outcome_kind::committed) {
@@ -258,6 +262,8 @@ void replicated_client::send_commands(std::vector<sent_command> sendable) {
           const auto now = clock().now();
           for (size_t i = 0; i < told.size() && i < sent->size(); ++i)
             (*sent)[i].of->queue.on_outcome((*sent)[i].what, told[i], now);
+          if (std::ranges::any_of(told, [](const outcome& x) { return x.reason != errc::none; }))
+            expect_retries();
           if (!told.empty() && is_over(told.back().reason))
             give_up(told.back());
           flush();
@@ -265,6 +271,7 @@ void replicated_client::send_commands(std::vector<sent_command> sendable) {
         [this, sent](const caf::error&) {
           for (const auto& one : *sent)
             one.of->queue.on_silence(one.what);
+          expect_retries();
           flush();
         });
   }
@@ -355,10 +362,20 @@ bool replicated_client::is_idle() const {
                         [](const lane& x) { return x.queue.is_empty(); });
 }
 
+void replicated_client::expect_retries() {
+  retries_until_ = clock().now() + 2 * room_after;
+  arm_timer();
+}
+
 void replicated_client::arm_timer() {
-  if (!has_timer_ && !is_idle()) {
+  if (has_timer_ || is_idle())
+    return;
+  if (!questions_.empty() || clock().now() < retries_until_
+      || how_.patience < 50 * slow_timer_period) {
     has_timer_ = true;
     delayed_send(this, timer_period, client_tick{});
+  } else if (!std::exchange(has_slow_timer_, true)) {
+    delayed_send(this, slow_timer_period, client_tick{true});
   }
 }
 

@@ -30,7 +30,9 @@ struct typed_request {
 /// INTERNAL: sends what has gathered.
 struct client_flush {};
 /// INTERNAL: sends again, and gives up, what is due.
-struct client_tick {};
+struct client_tick {
+  bool is_slow = false; ///< It only looks for requests whose time is over.
+};
 /// Nobody will ask any more: it ends once it has done what it was told to.
 struct client_finish {};
 
@@ -129,6 +131,8 @@ private:
   void expire_questions(clock_time now);
   /// How old the answer may be, in the group's terms.
   [[nodiscard]] std::pair<freshness, uint64_t> terms_of(const question& x) const;
+  /// Something has failed, so the timer has to be quick for a while.
+  void expect_retries();
   void arm_timer();
   [[nodiscard]] bool is_idle() const;
   /// For the age of answers; other times are of this process alone.
@@ -150,10 +154,12 @@ private:
   std::optional<wake_bundle> wakes_;
   /// Requests of one message: all are answered once the last is.
   batch_limit limit_;
+  clock_time retries_until_{};
   bool is_learning_ = false;
   bool is_flushing_ = false;
   bool is_finishing_ = false;
   bool has_timer_ = false;
+  bool has_slow_timer_ = false;
 };
 
 } // namespace caucus
