@@ -10,8 +10,10 @@ namespace {
 
 /// A node that stops waits for the queries that it holds.
 constexpr uint64_t poll_wait_ms = 1000;
-/// A busy group isn't asked after each entry: that would cost as much as its commands.
-constexpr std::chrono::milliseconds poll_pause{50};
+/// A busy group isn't asked after each entry: that would cost as much as its commands. The
+/// pause grows while only actors without subscribers change.
+constexpr std::chrono::milliseconds poll_pause_min{50};
+constexpr std::chrono::milliseconds poll_pause_max{250};
 constexpr std::chrono::milliseconds failure_pause{100};
 /// A replica that is cut off sees no changes, and only a leader can tell that there are none.
 constexpr std::chrono::seconds confirmation_interval{5};
@@ -101,8 +103,10 @@ void subscription_hub::poll() {
 }
 
 void subscription_hub::on_changes(const outcome& x, bool is_linearizable) {
-  if (!is_linearizable && x.reason == errc::timeout) // Nothing has happened.
+  if (!is_linearizable && x.reason == errc::timeout) { // Nothing has happened.
+    poll_pause_ = {};
     return pause_polling({});
+  }
   if (x.kind != outcome_kind::committed) {
     on_failure(x, polls_fail_since_);
     return pause_polling(failure_pause);
@@ -117,11 +121,14 @@ void subscription_hub::on_changes(const outcome& x, bool is_linearizable) {
     seen_index_ = 0;
   }
   const auto changed = messaging::try_decode<changed_actors>(x.reply.view());
-  subscriptions_.note_changes(polled_index_ != 0 && changed ? *changed : std::nullopt);
+  const bool is_relevant =
+    subscriptions_.note_changes(polled_index_ != 0 && changed ? *changed : std::nullopt);
   polled_index_ = x.index;
   seen_index_ = std::max(seen_index_, x.index);
   evaluate();
-  pause_polling(poll_pause);
+  poll_pause_ =
+    is_relevant ? poll_pause_min : std::clamp(2 * poll_pause_, poll_pause_min, poll_pause_max);
+  pause_polling(poll_pause_);
 }
 
 void subscription_hub::pause_polling(std::chrono::milliseconds duration) {

@@ -41,15 +41,17 @@ void subscription_table::queue_if_due(entry& x) {
     x.place_in_queue = due_.insert(due_.end(), x.what.id);
 }
 
-void subscription_table::note_changes(const changed_actors& changed) {
-  const auto outdate = [this](entry& x) {
+bool subscription_table::note_changes(const changed_actors& changed) {
+  bool is_relevant = false;
+  const auto outdate = [&](entry& x) {
+    is_relevant = true;
     x.is_outdated = true;
     queue_if_due(x);
   };
   if (!changed) {
     for (auto& [id, x] : entries_)
       outdate(x);
-    return;
+    return is_relevant;
   }
   auto hashes = *changed;
   std::ranges::sort(hashes);
@@ -58,6 +60,7 @@ void subscription_table::note_changes(const changed_actors& changed) {
     for (auto at = by_actor_.lower_bound({hash, 0}); at != by_actor_.end() && at->first == hash;
          ++at)
       outdate(entries_.at(at->second));
+  return is_relevant;
 }
 
 subscription_table::batch subscription_table::take_due(size_t queries_max) {

@@ -26,7 +26,8 @@ public:
   void add(subscription_added x);
   void remove(uint64_t id);
   void set_ready(uint64_t id);
-  void note_changes(const changed_actors& changed);
+  /// @returns whether they concern any subscription.
+  bool note_changes(const changed_actors& changed);
 
   /// Queries whose actors have changed, and whose subscribers can take a result.
   [[nodiscard]] batch take_due(size_t queries_max);

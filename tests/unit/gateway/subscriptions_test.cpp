@@ -34,6 +34,17 @@ TEST_CASE_FIXTURE(gateway_cluster, "a stream has the result now, and after each 
   }
 }
 
+TEST_CASE_FIXTURE(gateway_cluster, "a change among many of other actors is seen within 250 ms") {
+  const auto stream = subscribe(1, "book/alice");
+  CHECK(events_within(stream, 8s) == R"("")");
+  for (int i = 0; i < 60; ++i) {
+    note(2, "book/" + std::to_string(i), "a");
+    advance(20ms);
+  }
+  note(2, "book/alice", "b");
+  CHECK(events_within(stream, 300ms) == R"("b")");
+}
+
 TEST_CASE_FIXTURE(gateway_cluster, "an idle stream gets comments, so that proxies keep it") {
   const auto stream = subscribe(1, "book/alice");
   CHECK(events_within(stream, 8s) == R"("")");
