@@ -56,8 +56,8 @@ struct node_options {
   /// Peers and clients without TLS are let in as well: while a cluster is switched to it.
   bool tls_optional = false;
   /// A second port for browsers and operators, with the same pages as the node's own, but without
-  /// encryption and certificates: whoever reaches it may change the cluster. Empty host: where the
-  /// node listens for its peers.
+  /// encryption and certificates: unless there are tokens, whoever reaches it may change the
+  /// cluster. Empty host: where the node listens for its peers.
   std::optional<endpoint> admin{};
   /// Less grave log lines aren't written.
   caucus::log_level log_level = caucus::log_level::info;
