@@ -1,6 +1,7 @@
 #include "actors/admin/node_checks.hpp"
 
 #include "actors/admin/sentences.hpp"
+#include "actors/cluster/catalog_copy.hpp"
 
 #include <algorithm>
 #include <set>
@@ -35,6 +36,11 @@ std::string node_checks::fault_of_groups() const {
     told.append(told.empty() ? "" : "; ").append("group '" + group + "' ").append(describe(lack));
   if (unready.all > unready.first.size())
     told += "; " + std::to_string(unready.all - unready.first.size()) + " more groups aren't ready";
+  // A new or wiped node learns from the catalog which groups it should have, and where all are.
+  if (const auto status = node_.catalog ? node_.catalog->status() : nullptr;
+      status && status->mark != 0 && !status->is_fresh() && node_.board.size() == 0)
+    told +=
+      std::string{told.empty() ? "" : "; "} + "this node hasn't read the cluster's catalog yet";
   return told;
 }
 

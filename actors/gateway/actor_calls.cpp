@@ -80,6 +80,18 @@ check read_call_arguments(actor_call& call) {
   return std::nullopt;
 }
 
+std::string why_level_is_lower(const node_context& node) {
+  auto behind = node.gate->speaks() < feature_level::idempotency_keys ? node.options.id : node_id{};
+  for (const auto id : node.peers->connected())
+    if (const auto level = node.gate->spoken_by(id);
+        level != 0 && level < feature_level::idempotency_keys)
+      behind = id;
+  return behind ? cluster::node_name(behind.value())
+                    + " runs an older release, or has a lower feature-level"
+                : "that is in force only once all nodes speak it and have been connected at the "
+                  "same time; start or remove those that are away";
+}
+
 check read_idempotency_key(actor_call& call, const node_context& node) {
   constexpr std::string_view header = "Idempotency-Key";
   const auto count = call.exchange->count_headers(header);
@@ -95,8 +107,7 @@ check read_idempotency_key(actor_call& call, const node_context& node) {
                    "this actor keeps its own state (applied_index), so it can't remember keys"};
   if (node.gate->level() < feature_level::idempotency_keys)
     return failure{503, "version_mismatch",
-                   "an Idempotency-Key needs feature level 8, which is in force once all nodes run "
-                   "this release and are connected"};
+                   "an Idempotency-Key needs feature level 8, but " + why_level_is_lower(node)};
   call.key_prefix = keyed_prefix(key, node.options.idempotency_key_timeout_ms);
   return std::nullopt;
 }
@@ -124,18 +135,29 @@ void subscribe_to_call(const std::shared_ptr<actor_call>& call,
   target->subscribe(stream, call->row->id, call->arguments);
 }
 
+bool is_subscription(const http::exchange& x) {
+  return x.asked().method == "GET"
+         && http::accepts_by_name(x.header("Accept"), "text/event-stream");
+}
+
 } // namespace
+
+void refuse_call(http::exchange& exchange, const failure& why) {
+  if (is_subscription(exchange))
+    event_stream::refuse(exchange, why);
+  else
+    exchange.answer(to_response(why));
+}
 
 void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
                 const node_context& node) {
   const auto& method = exchange->asked().method;
-  const bool is_subscription =
-    method == "GET" && http::accepts_by_name(exchange->header("Accept"), "text/event-stream");
   const auto call = std::make_shared<actor_call>(actor_call{exchange});
   auto failed = find_message(*call, finder);
   if (!failed && method != "POST") {
     if (call->row->is_command)
-      return exchange->answer(method_not_allowed("POST", "a command takes POST only"));
+      return exchange->answer(method_not_allowed(
+        "POST", "this message is a command: it takes POST only, and can't be watched"));
     if (method != "GET" && method != "HEAD")
       return exchange->answer(method_not_allowed("GET, HEAD, POST", "a query takes GET or POST"));
   }
@@ -143,13 +165,11 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
     failed = read_call_arguments(*call);
   if (!failed)
     failed = read_idempotency_key(*call, node);
-  if (failed && is_subscription)
-    event_stream::refuse(*exchange, *failed);
-  else if (failed)
-    exchange->answer(to_response(*failed));
+  if (failed)
+    refuse_call(*exchange, *failed);
   else
-    finder.reach(call->actor, [call, is_subscription](const result<actor_target>& target) {
-      (is_subscription ? subscribe_to_call : send_call)(call, target);
+    finder.reach(call->actor, [call](const result<actor_target>& target) {
+      (is_subscription(*call->exchange) ? subscribe_to_call : send_call)(call, target);
     });
 }
 

@@ -7,18 +7,36 @@
 
 namespace caucus::gateway {
 
+namespace {
+
+constexpr std::string_view openapi_path = "/v1/openapi.json";
+
+bool is_about_kinds(const std::string& path) {
+  return path == kinds_path || path.starts_with(std::string{kinds_path} + "/");
+}
+
+} // namespace
+
 bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const node_context& node) {
   const auto& request = exchange->asked();
   if (request.path.starts_with(actors_root))
     call_actor(exchange, finder, node);
-  else if (request.path == kinds_path || request.path.starts_with(std::string{kinds_path} + "/"))
+  else if (is_about_kinds(request.path))
     browse_actors(exchange, finder);
-  else if (request.path != "/v1/openapi.json")
+  else if (request.path != openapi_path)
     return false;
   else if (request.method == "GET" || request.method == "HEAD")
     exchange->answer(to_response(openapi_document(finder, node.options.cluster)));
   else
     exchange->answer(method_not_allowed("GET, HEAD", "this page takes GET only"));
+  return true;
+}
+
+bool refuse_while_starting(const http::exchange_ptr& exchange, const std::string& reason) {
+  const auto& path = exchange->asked().path;
+  if (!path.starts_with(actors_root) && !is_about_kinds(path) && path != openapi_path)
+    return false;
+  refuse_call(*exchange, failure_of(error{errc::no_leader, reason}));
   return true;
 }
 

@@ -10,4 +10,8 @@ namespace caucus::gateway {
 /// operators. False: the path is none of these. It doesn't wait, and any thread may call it.
 bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const node_context& node);
 
+/// Answers the same paths for a node that can't serve anything yet. False: the path is none of
+/// them.
+bool refuse_while_starting(const http::exchange_ptr& exchange, const std::string& reason);
+
 } // namespace caucus::gateway

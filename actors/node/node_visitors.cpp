@@ -55,6 +55,8 @@ result<void> node_runtime::open_admin_port() {
     guard.unlock();
     if (waiting)
       return waiting->serve(x);
+    if (gateway::refuse_while_starting(x, "the node is starting"))
+      return;
     x->answer({.status = 503,
                .type = "text/plain; charset=utf-8",
                .body = "the node is starting\n",

@@ -4,6 +4,7 @@
 #include "actors/admin/refused_request.hpp"
 #include "actors/clients/visiting_client.hpp"
 #include "actors/cluster/group_proxy.hpp"
+#include "actors/gateway/gateway.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/group_founding.hpp"
 #include "actors/node/join_requests.hpp"
@@ -207,6 +208,8 @@ void waiting_node::serve(const http::exchange_ptr& x) {
   std::string why = waiting_words;
   if (const std::lock_guard guard{mutex_}; request.refusal.empty() && !obstacle_.empty())
     why += " (" + obstacle_ + ")";
+  if (gateway::refuse_while_starting(x, why))
+    return;
   x->answer(request.path.starts_with("/v1/") ? refused_request(503, {errc::no_leader, why})
                                              : plain_text(503, why + "\n"));
 }

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::chrono::milliseconds pause_between_attempts{200};
 /// A node writes to each stream at least every 25 seconds.
-constexpr std::chrono::seconds stream_silence_max{60};
+constexpr std::chrono::seconds stream_silence_max{30};
 
 } // namespace
 
@@ -59,7 +59,7 @@ std::string message_caller::call(node_request request, idempotency retry) {
     throw failure{1, problems()};
   throw failure{3, problems() + "\nThe message may have been executed."
                      + (retry.key.empty()
-                          ? ""
+                          ? " It had no idempotency key, so look at the actor before you repeat it."
                           : " To repeat it safely, add --idempotency-key " + for_shell(retry.key))};
 }
 
@@ -130,6 +130,8 @@ message_caller::attempt message_caller::read_error(node_connection& from, unsign
                  + (body && !body->empty()
                       ? ": " + printable(body->substr(0, std::min(body->find('\n'), size_t{300})))
                       : "");
+  if (status == 404 && tried.text.starts_with("There is nothing at this path"))
+    tried.text = "this node runs an older release, which doesn't serve actors over HTTP";
   // Proxies and older nodes name no outcome.
   const auto outcome = text_of(fields, "outcome");
   if (outcome == "committed" || status == 422)

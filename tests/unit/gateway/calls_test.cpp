@@ -1,5 +1,6 @@
 // Commands and queries over HTTP, and what operators see of actors.
 
+#include "actors/gateway/gateway.hpp"
 #include "tests/unit/gateway/gateway_cluster.hpp"
 #include "tests/unit/gateway/sample_order.hpp"
 
@@ -59,6 +60,31 @@ TEST_CASE_FIXTURE(gateway_cluster,
   crash(2);
   CHECK(is_answer(get(3, "/v1/actors/pad/two/read"), 503, "not_executed"));
   CHECK(is_answer(get(3, "/v1/actors/book/alice/read"), 503, "not_executed"));
+}
+
+TEST_CASE_FIXTURE(gateway_cluster, "a wiped node isn't ready before it has read the catalog") {
+  pass(2s);
+  for (const uint64_t id : {2U, 3U}) {
+    crash(id);
+    wipe(id);
+  }
+  run(2);
+  pass(8s);
+  CHECK(is_answer(get(2, "/readyz"), 503, "hasn't read the cluster's catalog"));
+}
+
+TEST_CASE("a node without a cluster refuses callers in their own terms") {
+  const auto ask = [](const string& path, const string& accept) {
+    const auto x =
+      std::make_shared<recorded_exchange>(caucus::http::request{"GET", path, "", ""},
+                                          recorded_exchange::header_map{{"Accept", accept}});
+    return caucus::gateway::refuse_while_starting(x, "not yet") ? x : nullptr;
+  };
+  CHECK(is_answer(ask("/v1/actors/a/b/c", "*/*")->summary(), 503, R"("outcome":"not_executed")"));
+  const auto stream = ask("/v1/actors/a/b/c", "text/event-stream");
+  CHECK(stream->response.status == 200);
+  CHECK(stream->is_over());
+  CHECK_FALSE(ask("/v1/status", "*/*"));
 }
 
 TEST_CASE_FIXTURE(gateway_cluster, "a command whose fate isn't known gets 504, and its retry 200") {
