@@ -21,13 +21,13 @@ struct json_thunks<Signature, list<Args...>> {
   static constexpr bool begins_with =
     std::is_same_v<First, std::tuple_element_t<0, std::tuple<Args..., void>>>;
 
-  static exposed_message expose(names argument_names) {
+  static exposed_message expose(const names& argument_names) {
     const auto signature = name_of(static_cast<list<Args...>*>(nullptr));
     auto name = signature.substr(0, signature.find('('));
     name.erase(0, name.rfind(':') + 1); // The namespace of a type.
     return {.id = hash_of(signature),
             .name = std::move(name),
-            .argument_names = std::move(argument_names),
+            .argument_names = argument_names,
             .argument_count = argument_count,
             .read_arguments = read_arguments,
             .write_result = write_result,

@@ -108,7 +108,7 @@ private:
 
   template <class T>
   caf::error put_elements(const T& x) {
-    const auto put_one = [this](const auto& element) {
+    const auto put_one = [&](const auto& element) {
       if constexpr (is_object_like<T>())
         return (*this)(element.first, element.second);
       else
