@@ -78,9 +78,9 @@ private:
       return nest(shape::tuple, [&] { return std::apply(*this, x); });
     } else if constexpr (is_container<T, archive_reader>) {
       return nest(shape_of_container<T>, [&] { return get_elements(x); });
-    } else if constexpr (inspectable<T, reader>) {
+    } else if constexpr (inspectable<T, reader> && !is_actor_handle<T>) {
       return record([&] { return result_of(inspect(*this, x)); });
-    } else { // Its `inspect` doesn't take every inspector.
+    } else { // Its `inspect` doesn't take every inspector, or the archive refuses the type.
       std::string stored;
       return from_.bytes(stored) ? archive_reader{stored}(x) : check(false);
     }

@@ -71,10 +71,10 @@ private:
       return nest(shape::tuple, nullptr, 0, [&] { return std::apply(*this, x); });
     } else if constexpr (is_container<T, archive_writer>) {
       return nest(shape_of_container<T>, &typeid(T), x.size(), [&] { return put_elements(x); });
-    } else if constexpr (inspectable<T, writer>) {
+    } else if constexpr (inspectable<T, writer> && !is_actor_handle<T>) {
       return nest(shape::record, &typeid(T), 0,
                   [&] { return result_of(inspect(*this, const_cast<T&>(x))); });
-    } else { // Its `inspect` doesn't take every inspector.
+    } else { // Its `inspect` doesn't take every inspector, or the archive refuses the type.
       std::string stored;
       auto failed = archive_writer{stored}(x);
       to_.bytes(stored);
