@@ -84,6 +84,17 @@ void take_numbers(const Part* told, node_options& x) {
         option.member);
 }
 
+/// Without members and `join-at`, the node is a cluster of its own.
+result<void> add_lone_member(node_options& x, bool has_id) {
+  if (!x.members.empty() || !x.join_at.empty())
+    return {};
+  if (has_id)
+    return error{errc::invalid_option, "--id needs --members, which lists all nodes of the "
+                                       "cluster; without both, this node is a cluster of its own"};
+  x.members.emplace(x.id, endpoint{"127.0.0.1", 0}); // Nobody has to find it.
+  return {};
+}
+
 } // namespace
 
 config::~config() = default;
@@ -300,12 +311,8 @@ result<node_options> config::node() const {
     x.begin_anew.insert(begin_anew_);
   if (accept_directory_ != 0)
     x.accept_directories.insert(node_id{accept_directory_});
-  const bool is_alone = x.members.empty() && x.join_at.empty();
-  if (is_alone && content.find("id") != content.end())
-    return error{errc::invalid_option, "--id needs --members, which lists all nodes of the "
-                                       "cluster; without both, this node is a cluster of its own"};
-  if (is_alone) // Nobody has to find it.
-    x.members.emplace(x.id, endpoint{"127.0.0.1", 0});
+  if (auto done = add_lone_member(x, content.find("id") != content.end()); !done)
+    return done.reason();
   take_numbers(own_part(content), x);
   if (auto sound = validate(x); !sound)
     return in_own_words(sound.reason());

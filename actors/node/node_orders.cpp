@@ -47,7 +47,7 @@ result<void> node::offer_kind(const std::string& kind, const handler_table& tabl
 result<void> node::offer_named(const std::string& kind, handler_table table,
                                const kind_options& how) {
   const auto service = runtime_->cluster_service();
-  return service ? (*service)->offer_actors(kind, table, how) : service.reason();
+  return service ? (*service)->offer_actors(kind, std::move(table), how) : service.reason();
 }
 
 std::shared_ptr<kind_client> node::reach_kind(const std::string& kind,

@@ -28,8 +28,8 @@ bool is_request(const shared_bytes& bytes) {
 
 } // namespace
 
-actor_machine::actor_machine(const handler_table& table, machine_listener tells, std::string group)
-  : table_{table}, tells_{std::move(tells)}, group_{std::move(group)} {}
+actor_machine::actor_machine(handler_table table, machine_listener tells, std::string group)
+  : table_{std::move(table)}, tells_{std::move(tells)}, group_{std::move(group)} {}
 
 apply_result actor_machine::apply(const apply_context& context, const shared_bytes& command) {
   const auto before = std::exchange(last_, context).index;

@@ -37,7 +37,7 @@ protected:
     uint64_t position = 0; ///< In a delivery, from 1.
   };
 
-  actor_machine(const handler_table& table, machine_listener tells, std::string group);
+  actor_machine(handler_table table, machine_listener tells, std::string group);
 
   /// A command or a query of a client.
   virtual apply_result apply_request(std::string_view command) = 0;

@@ -102,7 +102,7 @@ void typed_handle::ask(caf::mailbox_element_ptr element, spelling::run_queue* ho
 }
 
 bool typed_handle::refuse_unreadable(caf::mailbox_element& asked) {
-  const auto refuse = [&](auto&& told) {
+  const auto refuse = [&](auto told) {
     reply_address::of(asked, caf::strong_actor_ptr{ctrl()}).deliver(std::move(told));
     return true;
   };

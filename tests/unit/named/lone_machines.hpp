@@ -19,7 +19,7 @@ class lone_machine {
 public:
   explicit lone_machine(string group, uint64_t memory_bytes = 1 << 20,
                         handler_table table = make_notebook().table())
-    : group_{std::move(group)}, table_{table}, directory_{*disk.open()} {
+    : group_{std::move(group)}, table_{std::move(table)}, directory_{*disk.open()} {
     table_.is_sharded = parse_shard_name(group_).has_value();
     services_ = std::make_shared<machine_services>(
       machine_services{std::make_shared<scratch_space>(directory_, memory_bytes),
