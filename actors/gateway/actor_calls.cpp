@@ -118,12 +118,8 @@ void send_call(const std::shared_ptr<actor_call>& call, const result<actor_targe
   auto bytes = target->request(call->row->id, call->arguments);
   bytes.insert(0, call->key_prefix);
   target->group().submit(*call->row, shared_bytes::copy_of(bytes), [call](const outcome& x) {
-    auto response =
-      to_response(*call->message, x, call->row->is_command, !call->key_prefix.empty());
-    // Nobody stores the answer to a POST, and each header costs the client time.
-    if (call->row->is_command)
-      std::erase_if(response.headers, [](const auto& one) { return one.first == "Cache-Control"; });
-    call->exchange->answer(std::move(response));
+    call->exchange->answer(
+      to_response(*call->message, x, call->row->is_command, !call->key_prefix.empty()));
   });
 }
 

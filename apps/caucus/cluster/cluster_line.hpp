@@ -34,13 +34,13 @@ struct cluster_line {
   std::vector<uint64_t> places;
   std::vector<std::string> settings; ///< NAME=NUMBER
   uint64_t dead_letter = 0;          ///< 0: none was named.
-  bool retries = false;
-  bool discards = false;
-  std::string actor; ///< KIND/NAME
+  std::string actor;                 ///< KIND/NAME
   std::string message;
   std::optional<std::string> arguments; ///< JSON, or `-`.
   std::optional<std::string> idempotency_key;
   bool watches = false;
+  bool retries = false;
+  bool discards = false;
 
   /// Throws `failure`, as the others here.
   [[nodiscard]] cluster_client open() const;
