@@ -23,6 +23,9 @@ inline constexpr uint16_t store_rules = 6;
 inline constexpr uint16_t named_actors = 7;
 /// Commands may have idempotency keys.
 inline constexpr uint16_t idempotency_keys = 8;
-inline constexpr uint16_t newest = idempotency_keys;
+/// The catalog has format 3, with zones and changes of settings. Groups record the version of their
+/// program, and nodes tell each other their programs and their load.
+inline constexpr uint16_t balance = 9;
+inline constexpr uint16_t newest = balance;
 
 } // namespace caucus::feature_level

@@ -196,6 +196,17 @@ groups:
             Closed groups count, too. `caucus nodes` names an example and what is in the way. Start the nodes that are
             silent, or remove those that are lost.
 
+      - alert: CaucusGroupDependsOnZone
+        expr: max by (job, group, critical_zone) (caucus_group_at_zone_risk) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.group }} would lose its majority with the zone {{ $labels.critical_zone }}"
+          description: >-
+            `caucus groups --all` lists all such groups. Add nodes in a third zone, or give the group three or five
+            replicas and let the cluster choose their nodes. `caucus balance` says whether balancing is paused.
+
       - alert: CaucusDiskFull
         expr: caucus_disk_has_room == 0
         labels:

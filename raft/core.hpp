@@ -57,6 +57,16 @@ public:
     options_.tail_bytes_kept = bytes;
     log_.shrink();
   }
+  /// Takes the limits for messages in flight, waiting requests and entries in memory from `x`.
+  /// What is under way may exceed them until it is done.
+  void set_limits(const core_options& x) noexcept {
+    options_.inflight_messages_max = x.inflight_messages_max;
+    options_.inflight_bytes_max = x.inflight_bytes_max;
+    options_.forwarded_max = x.forwarded_max;
+    options_.reads_max = x.reads_max;
+    options_.tail_bytes_max = x.tail_bytes_max;
+    have_limits_changed_ = true;
+  }
   /// Replaces each of its configurations with the equal one that `share` returns for it.
   template <class Share>
   void share_configurations(Share&& share) {
@@ -412,6 +422,7 @@ private:
   uint64_t asked_ = 0;               ///< Questions for an index to read at, in this life.
   int64_t promised_until_ns_ = 0;    ///< No vote before, but for a transfer: a lease counts on it.
   bool is_renewing_promise_ = false; ///< An answer that promises leaves with the next ready.
+  bool have_limits_changed_ = false; ///< So what is under way may exceed them.
   bool is_fresh_ = true;             ///< No step was taken yet.
   bool is_retiring_ = false;         ///< Leads only while nobody else can.
   bool is_counted_on_ = false;       ///< A learner whose vote is asked for, and can't be given.

@@ -14,7 +14,7 @@ void invariants::check(const core& x) {
   CAUCUS_ASSERT(x.durable_ < x.next_seq_);
   CAUCUS_ASSERT(x.promise_seq_ < x.next_seq_);
   CAUCUS_ASSERT(x.leader_ == node_id{} || x.leader_ == x.leader_of_term_);
-  CAUCUS_ASSERT(x.waiting_reads() <= x.options_.reads_max);
+  CAUCUS_ASSERT(x.have_limits_changed_ || x.waiting_reads() <= x.options_.reads_max);
   CAUCUS_ASSERT(x.elapsed_ <= x.timeout_ || x.role() != role::follower);
   CAUCUS_ASSERT(!x.handover_ || x.handover_->term <= x.term_);
   check_configurations(x);
@@ -84,7 +84,7 @@ void invariants::check_role(const core& x) {
       const auto& forwarded = x.as<follower_role>()->forwarded;
       CAUCUS_ASSERT(x.leader_ != x.options_.self);
       CAUCUS_ASSERT(forwarded.empty() || x.leader_ != node_id{});
-      CAUCUS_ASSERT(forwarded.size() <= x.options_.forwarded_max);
+      CAUCUS_ASSERT(x.have_limits_changed_ || forwarded.size() <= x.options_.forwarded_max);
       CAUCUS_ASSERT(x.waiting_reads() == 0 || x.leader_ != node_id{});
       break;
     }
@@ -121,7 +121,8 @@ void invariants::check_peer(const core& x, const progress& peer) {
   CAUCUS_ASSERT(peer.sent <= x.log_.last());
   CAUCUS_ASSERT(peer.commit_told <= x.commit_);
   CAUCUS_ASSERT(peer.echoed <= x.as<leader_role>()->last_round);
-  CAUCUS_ASSERT(peer.window.messages() <= x.options_.inflight_messages_max);
+  CAUCUS_ASSERT(x.have_limits_changed_
+                || peer.window.messages() <= x.options_.inflight_messages_max);
   CAUCUS_ASSERT(peer.state == progress_state::replicate || peer.window.messages() == 0);
   CAUCUS_ASSERT(peer.state != progress_state::snapshot || peer.next <= x.log_.before().index);
 }

@@ -40,6 +40,8 @@ ALLOWED = {
                      "tests"},
 }
 
+BELOW_REPLICATED = {"upgrades", "json", "messaging", "tables", "messages", "workers"}
+
 # The rooms of a folder: which others of it each may use, directly or not.
 ROOMS = {
     "persistence": {
@@ -56,15 +58,16 @@ ROOMS = {
         "tables": {"workers"},
         "json": set(),
         "messaging": {"tables", "messages", "workers"},
-        "replicated": {"json", "messaging", "tables", "messages", "workers"},
-        "named": {"replicated", "json", "messaging", "tables", "messages", "workers"},
-        "clients": {"named", "replicated", "json", "messaging", "tables", "messages", "workers"},
+        "upgrades": {"messaging", "tables", "messages", "workers"},
+        "replicated": BELOW_REPLICATED,
+        "named": {"replicated", *BELOW_REPLICATED},
+        "clients": {"named", "replicated", *BELOW_REPLICATED},
         "group": {"storage", "messages", "workers"},
-        "cluster": {"storage", "named", "replicated", "json", "messaging", "tables", "messages", "workers"},
-        "admin": {"cluster", "clients", "named", "replicated", "json", "messaging", "tables", "messages", "workers"},
-        "gateway": {"admin", "cluster", "named", "replicated", "json", "messaging", "tables", "messages", "workers"},
-        "node": {"gateway", "admin", "cluster", "group", "links", "storage", "clients", "named", "replicated", "json",
-                 "messaging", "tables", "messages", "workers"},
+        "cluster": {"storage", "named", "replicated", *BELOW_REPLICATED},
+        "admin": {"cluster", "clients", "named", "replicated", *BELOW_REPLICATED},
+        "gateway": {"admin", "cluster", "named", "replicated", *BELOW_REPLICATED},
+        "node": {"gateway", "admin", "cluster", "group", "links", "storage", "clients", "named", "replicated",
+                 *BELOW_REPLICATED},
     },
 }
 

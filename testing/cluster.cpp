@@ -71,8 +71,13 @@ public:
       throw std::runtime_error{to_string(started.reason())};
     for (auto& [name, actor] : actors)
       open(id, name);
-    for (const auto& [kind, offer] : offers)
-      make_offer(id, offer);
+    try {
+      for (const auto& [kind, offer] : offers)
+        make_offer(id, offer);
+    } catch (const std::invalid_argument&) {
+      nodes.stop(id);
+      throw;
+    }
     nodes.settle();
   }
 
@@ -184,6 +189,12 @@ void cluster::crash(uint64_t node) {
 void cluster::stop(uint64_t node) {
   state_->check(node, true);
   state_->nodes.stop(node);
+}
+
+void cluster::wipe(uint64_t node) {
+  state_->check(node, false);
+  state_->nodes.disk(node).roll_back({});
+  state_->nodes.change_directory_of(node);
 }
 
 void cluster::start(uint64_t node) { state_->start(node); }

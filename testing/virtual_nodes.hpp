@@ -126,6 +126,11 @@ private:
   std::optional<caucus::cluster::founding_plan> plan_; ///< During `init`.
 };
 
+/// In `options::adjust`: which machine starts.
+inline uint64_t key_of(const node_options& x) {
+  return x.advertise ? x.advertise->port : x.id.value();
+}
+
 /// A hash that goes on from another.
 uint64_t mix_text(uint64_t hash, std::string_view text);
 

@@ -163,9 +163,15 @@ add_test(NAME "cluster: 1000 groups for 30 minutes" COMMAND test_cluster --test-
 set_tests_properties("cluster: 1000 groups for 30 minutes" PROPERTIES LABELS slow TIMEOUT 3600
                      ENVIRONMENT "CAUCUS_SEEDS=1;CAUCUS_GROUPS=1000;CAUCUS_SECONDS=1800")
 
+add_test(NAME "cluster: speed of a round of balancing" COMMAND test_cluster "--test-case=one round over*")
+caucus_judge_speed("cluster: speed of a round of balancing")
+
 caucus_unit_tests(named LINK caucus::testing LABELS actors UNITS recovery_test)
 target_compile_definitions(test_named PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 caucus_unit_tests(gateway LINK caucus_virtual_cluster LABELS actors UNITS "json_test|remote_subscription_test")
+
+caucus_unit_tests(upgrades LINK caucus::testing LABELS actors)
+target_compile_definitions(test_upgrades PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 add_subdirectory(cluster_sim)
 

@@ -185,6 +185,7 @@ tests:
       - {series: 'caucus_catalog_has_majority{job="shop",instance="a"}', values: "0x80"}
       - {series: 'caucus_placed_groups_troubled{job="shop",instance="a",trouble="lost"}', values: "1x80"}
       - {series: 'caucus_placed_groups_troubled{job="shop",instance="a",trouble="repair"}', values: "2x80"}
+      - {series: 'caucus_group_at_zone_risk{job="shop",instance="a",group="g",critical_zone="z"}', values: "1x80"}
     alert_rule_test:
       - eval_time: 40m
         alertname: CaucusGroupsOutOfService
@@ -217,6 +218,7 @@ tests:
           - {labels: '{alertname="CaucusDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="CaucusDiskFull"}', value: 1}
           - {labels: '{alertname="CaucusFewFilesLeft"}', value: 1}
+          - {labels: '{alertname="CaucusGroupDependsOnZone"}', value: 1}
           - {labels: '{alertname="CaucusGroupsDegraded"}', value: 1}
           - {labels: '{alertname="CaucusGroupsLost"}', value: 1}
           - {labels: '{alertname="CaucusGroupsOutOfService"}', value: 1}

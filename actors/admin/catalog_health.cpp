@@ -2,6 +2,7 @@
 
 #include "actors/cluster/cluster_context.hpp"
 #include "actors/cluster/rules/group_health.hpp"
+#include "actors/cluster/rules/zones.hpp"
 
 namespace caucus {
 
@@ -14,18 +15,22 @@ cluster::node_set present_voters(const cluster::node_list& all, const cluster::g
   return present;
 }
 
-/// Nothing is added if the voters that are present keep their majority without this node.
-void weigh_stop(const node_context& node, const std::string& group, const cluster::node_set& voters,
+/// Nothing is added if the voters that are present keep their majority without those that stop.
+void weigh_stop(const node_context& node, const cluster::node_set& stopping,
+                const std::string& group, const cluster::node_set& voters,
                 const cluster::node_set& present, stop_risks& found) {
-  const auto self = node.options.id.value();
-  if (!present.contains(self) || 2 * (present.size() - 1) > voters.size())
+  const auto staying_of = [&](const cluster::node_set& nodes) {
+    return static_cast<size_t>(
+      std::ranges::count_if(nodes, [&](uint64_t id) { return !stopping.contains(id); }));
+  };
+  if (staying_of(present) == present.size() || 2 * staying_of(present) > voters.size())
     return;
   stop_risk risk{.what = stop_risk::kind::behind, .group = group, .voters = voters.size()};
   std::vector<node_id> silent;
   for (const auto id : voters)
-    if (!present.contains(id))
+    if (!present.contains(id) && !stopping.contains(id))
       (cluster::is_alive(node, id) ? risk.nodes : silent).emplace_back(id);
-  if (2 * (voters.size() - 1) <= voters.size()) {
+  if (2 * staying_of(voters) <= voters.size()) {
     risk.what = stop_risk::kind::few_voters;
   } else if (!silent.empty()) {
     risk.what = stop_risk::kind::silent;
@@ -87,17 +92,43 @@ troubled_groups troubled_groups::of(const node_context& node) {
   return found;
 }
 
-stop_risks risks_without_replica(const node_context& node) {
+bool zone_risks::apply_to(const cluster::node_list& all) {
+  return cluster::zone_names(all).size() >= 2;
+}
+
+zone_risks zone_risks::of(const node_context& node, size_t named_max) {
+  zone_risks found;
+  const auto all = node.catalog ? node.catalog->all() : nullptr;
+  if (!all || !apply_to(*all))
+    return found;
+  const auto look_at = [&](const std::string& name, const cluster::node_set& voters) {
+    if (auto zone = cluster::critical_zone(*all, voters);
+        !zone.empty() && found.count++ < named_max)
+      found.first.emplace_back(name, std::move(zone));
+  };
+  look_at(std::string{directory_name}, catalog_voters::of(node).all);
+  node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
+    if (group.state != cluster::group_state::deleting)
+      look_at(name, group.voters());
+  });
+  return found;
+}
+
+stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& stopping,
+                            bool includes_open) {
   stop_risks found;
   if (!node.catalog)
     return found;
   const auto voters = catalog_voters::of(node);
-  weigh_stop(node, std::string{directory_name}, voters.all, voters.present, found);
+  weigh_stop(node, stopping, std::string{directory_name}, voters.all, voters.present, found);
   const auto all = node.catalog->all();
   const auto connected = cluster::alive_nodes(node, *all);
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
-    if (group.state == cluster::group_state::closed && group.on(node.options.id.value()) != nullptr)
-      weigh_stop(node, name, group.voters(), present_voters(*all, group, connected), found);
+    if (group.state == cluster::group_state::closed
+        || (includes_open && is_placed(group.generation)
+            && group.state != cluster::group_state::deleting))
+      weigh_stop(node, stopping, name, group.voters(), present_voters(*all, group, connected),
+                 found);
   });
   return found;
 }

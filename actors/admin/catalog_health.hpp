@@ -36,7 +36,19 @@ struct troubled_groups {
   static troubled_groups of(const node_context& node);
 };
 
-/// What the catalog and the closed groups risk if this node stops.
-stop_risks risks_without_replica(const node_context& node);
+/// Groups, and the catalog, that would lose their majority with one zone.
+struct zone_risks {
+  uint64_t count = 0;
+  std::vector<std::pair<std::string, std::string>> first{}; ///< Each group with that zone.
+
+  /// A cluster in one zone makes no claim to outlast it.
+  static bool apply_to(const cluster::node_list& all);
+  static zone_risks of(const node_context& node, size_t named_max);
+};
+
+/// What the catalog and the closed groups risk if these nodes stop. `includes_open`: the same for
+/// all placed groups, as far as their records tell.
+stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& stopping,
+                            bool includes_open);
 
 } // namespace caucus

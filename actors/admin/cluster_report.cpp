@@ -5,6 +5,7 @@
 #include "actors/admin/sentences.hpp"
 #include "actors/cluster/cluster_context.hpp"
 #include "actors/cluster/rules/group_health.hpp"
+#include "actors/cluster/rules/zones.hpp"
 #include "transport/http/percent.hpp"
 
 #include <nlohmann/json.hpp>
@@ -22,7 +23,10 @@ std::string as_body(const ordered_json& x) {
 
 std::string progress_of(uint64_t id, const cluster::node_record& x) {
   if (x.state == cluster::node_state::active)
-    return x.storage.is_full ? node_name(id) + " has a full disk, and gets no replicas" : "";
+    return x.has_room()
+             ? ""
+             : node_name(id) + (x.storage.is_full ? " has a full disk" : " is short of disk space")
+                 + ", and gets no replicas";
   if (x.state == cluster::node_state::draining && x.replicas == 0)
     return node_name(id) + " is drained";
   const auto told = node_name(id) + " is " + std::string{to_string(x.state)};
@@ -80,6 +84,25 @@ std::string describe_troubled(const troubled_groups& x) {
   return text.empty() ? text : text + " (caucus groups --all)";
 }
 
+std::string describe_zone_risks(const node_context& node) {
+  const auto found = zone_risks::of(node, 1);
+  return found.count == 0
+           ? ""
+           : "groups that lose their majority with one zone: " + std::to_string(found.count)
+               + ", such as '" + found.first.front().first + "' with the zone "
+               + found.first.front().second + " (caucus groups --all)";
+}
+
+ordered_json describe_steps(const cluster::balance_report::plan& plan) {
+  auto list = ordered_json::array();
+  for (const auto& x : plan.first)
+    list.push_back({{"group", x.group},
+                    {"from", x.from},
+                    {"to", x.to},
+                    {"reason", x.is_for_zones ? "zones" : "load"}});
+  return list;
+}
+
 std::string_view state_of(const cluster::node_list& all, const cluster::group_record& x) {
   return x.state == cluster::group_state::deleting      ? "deleting"
          : x.places.empty() || cluster::is_lost(all, x) ? "lost"
@@ -88,7 +111,8 @@ std::string_view state_of(const cluster::node_list& all, const cluster::group_re
 }
 
 ordered_json describe_record(const cluster::node_list& all, const cluster::node_set& connected,
-                             const std::string& name, const cluster::group_record& x) {
+                             const std::string& name, const cluster::group_record& x,
+                             bool has_zones) {
   cluster::node_set nodes;
   cluster::node_set missing;
   for (const auto& at : x.places) {
@@ -108,7 +132,9 @@ ordered_json describe_record(const cluster::node_list& all, const cluster::node_
           {"lacks_majority", lacks_majority(all, x, connected)},
           {"settings", x.settings},
           {"missing", missing},
-          {"has_begun", x.history.phase == cluster::group_phase::running}};
+          {"has_begun", x.history.phase == cluster::group_phase::running},
+          {"chosen", x.chosen},
+          {"critical_zone", has_zones ? cluster::critical_zone(all, x.voters()) : ""}};
 }
 
 /// Nothing if the group's replicas can say more.
@@ -169,7 +195,9 @@ std::string cluster_report::nodes() const {
                     {"replicas", x.replicas},
                     {"kinds", x.kinds},
                     {"progress", progress_of(id, x)},
-                    {"is_full", x.storage.is_full}});
+                    {"is_full", x.storage.is_full},
+                    {"is_short_of_space", x.traits.is_short_of_space},
+                    {"zone", x.traits.zone}});
   const auto troubled = describe_troubled(troubled_groups::of(node));
   return as_body({{"node", node.options.id.value()},
                   {"leader", gauge ? gauge->leader.load() : 0},
@@ -180,16 +208,19 @@ std::string cluster_report::nodes() const {
                   {"groups", copy.size()},
                   {"moving", all->moving},
                   {"obstacle", all->obstacle},
-                  {"unreachable", troubled.empty() ? describe_wiped(node, *all) : troubled}});
+                  {"unreachable", troubled.empty() ? describe_wiped(node, *all) : troubled},
+                  {"zone_risk", describe_zone_risks(node)}});
 }
 
 std::string cluster_report::groups(const std::string& prefix, const std::string& after,
                                    size_t limit) const {
   const auto connected = cluster::alive_nodes(node, *copy.all());
+  const bool has_zones = zone_risks::apply_to(*copy.all());
   const auto found = copy.list(prefix, after, limit + 1);
   auto list = ordered_json::array();
   for (size_t i = 0; i < std::min(limit, found.size()); ++i)
-    list.push_back(describe_record(*copy.all(), connected, found[i].first, *found[i].second));
+    list.push_back(
+      describe_record(*copy.all(), connected, found[i].first, *found[i].second, has_zones));
   return as_body({{"groups", std::move(list)},
                   {"next", found.size() > limit ? http::to_percent(found[limit - 1].first) : ""}});
 }
@@ -228,10 +259,60 @@ std::string cluster_report::recovery(const cluster::recovery_plan& plan) const {
                   {"is_done", plan.is_done}});
 }
 
+std::string cluster_report::kind(const std::string& name) const {
+  const auto all = copy.all();
+  const auto found = all->kind_defaults.find(name);
+  const auto defaults =
+    found != all->kind_defaults.end() ? found->second : cluster::kind_settings{};
+  return as_body(
+    {{"kind", name}, {"replicas", defaults.replicas}, {"settings", defaults.settings}});
+}
+
+std::string cluster_report::balance(const cluster::balance_report& plan) const {
+  const auto all = copy.all();
+  auto list = ordered_json::array();
+  for (const auto& [id, x] : all->nodes) {
+    const bool has_answered = plan.leaders.contains(id);
+    list.push_back({{"node", id},
+                    {"zone", x.traits.zone},
+                    {"replicas", x.replicas},
+                    {"leaders", has_answered ? plan.leaders.at(id) : 0},
+                    {"has_answered", has_answered},
+                    {"note", progress_of(id, x)}});
+  }
+  const auto problem = catalog_problem(node);
+  return as_body({{"nodes", std::move(list)},
+                  {"is_paused", all->is_balance_paused},
+                  {"obstacle", problem.empty() ? plan.obstacle : problem},
+                  {"zone_risk", describe_zone_risks(node)},
+                  {"moving", all->moving},
+                  {"move_count", plan.moves.count},
+                  {"transfer_count", plan.transfers.count},
+                  {"moves", describe_steps(plan.moves)},
+                  {"transfers", describe_steps(plan.transfers)}});
+}
+
+std::string cluster_report::versions(const cluster::kind_reports& all) {
+  auto kinds = ordered_json::array();
+  for (const auto& x : all.kinds) {
+    auto programs = ordered_json::array();
+    for (const auto& one : x.programs)
+      programs.push_back({{"node", one.node}, {"version", one.version}, {"state", one.state}});
+    kinds.push_back({{"kind", x.key},
+                     {"version", x.version},
+                     {"programs", std::move(programs)},
+                     {"unswitched", x.unswitched},
+                     {"waits_for", x.obstacle},
+                     {"warnings", x.warnings}});
+  }
+  return as_body({{"kinds", std::move(kinds)}, {"count", all.count}});
+}
+
 std::string cluster_report::group(const std::string& name, bool was_placed) const {
   const auto found = copy.find(name);
   return as_body(
-    found ? describe_record(*copy.all(), cluster::alive_nodes(node, *copy.all()), name, *found)
+    found ? describe_record(*copy.all(), cluster::alive_nodes(node, *copy.all()), name, *found,
+                            zone_risks::apply_to(*copy.all()))
           : ordered_json{{"group", name}, {"state", was_placed ? "deleted" : "forgotten"}});
 }
 

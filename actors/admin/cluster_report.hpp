@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/cluster_reports.hpp"
 #include "actors/cluster/rules/recovery_choice.hpp"
 #include "actors/messages/node_context.hpp"
 
@@ -19,6 +20,10 @@ struct cluster_report {
   [[nodiscard]] std::string recovery(const cluster::recovery_plan& plan) const;
   /// The page `why` of the catalog, or of a placed group whose record says it all; else empty.
   [[nodiscard]] std::string why_unasked(const std::string& name) const;
+  /// What new groups of a kind get.
+  [[nodiscard]] std::string kind(const std::string& name) const;
+  [[nodiscard]] std::string balance(const cluster::balance_report& plan) const;
+  [[nodiscard]] static std::string versions(const cluster::kind_reports& all);
 };
 
 } // namespace caucus

@@ -57,6 +57,13 @@ void tell_catalog(metrics_text& to, const node_context& node) {
   to.add({{"trouble", "majority"}}, troubled.without_majority.count);
   to.add({{"trouble", "repair"}}, troubled.repairing.count);
   to.add({{"trouble", "deletion"}}, troubled.deleting.count);
+  const auto at_risk = zone_risks::of(node, groups_named_max);
+  to.tell("caucus_groups_at_zone_risk", gauge,
+          "Groups of the whole cluster that would lose their majority with one zone.",
+          at_risk.count);
+  to.begin("caucus_group_at_zone_risk", gauge, "Some of them, by name.");
+  for (const auto& [group, zone] : at_risk.first)
+    to.add({{"group", group}, {"critical_zone", zone}}, 1);
 }
 
 void tell_unready(metrics_text& to, const unready_groups::summary& unready) {

@@ -57,7 +57,8 @@ std::vector<node_checks::check> node_checks::look(question asked) const {
     const bool stops = node_.led.has_begun() || node_.is_stopping;
     all.push_back({"shutdown", stops ? "the node is stopping" : ""});
     all.push_back({"resources", health.trouble});
-    all.push_back({"groups", fault_of_groups()});
+    const auto outdated = node_.unready.outdated();
+    all.push_back({"groups", outdated.empty() ? fault_of_groups() : outdated});
     // A program mostly waits for its groups, and who excludes those doesn't want to wait.
     if (all.back().fault.empty())
       all.back().fault = node_.unready.program_reason();

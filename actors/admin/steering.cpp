@@ -43,9 +43,20 @@ bool steering::is_refused(const http::exchange_ptr& x, std::string_view method) 
   return false;
 }
 
+cluster::service* steering::cluster_for(const http::exchange_ptr& x,
+                                        std::string_view method) const {
+  // Reading is open to the pages of other sites, which can't see the answer.
+  if ((method != "GET" || x->asked().method != method) && is_refused(x, method))
+    return nullptr;
+  if (!how_.cluster)
+    x->answer(refused_request(409, how_.cluster.reason()));
+  return how_.cluster ? *how_.cluster : nullptr;
+}
+
 bool steering::serve(const http::exchange_ptr& x) const {
   const std::string_view path = x->asked().path;
-  if (serve_cluster(x) || serve_recovery(x) || serve_messages(x))
+  if (serve_cluster(x) || serve_recovery(x) || serve_messages(x) || serve_balance(x)
+      || serve_versions(x))
     return true;
   if (path == level_path) {
     if (!is_refused(x, "POST"))
@@ -83,8 +94,9 @@ void steering::change_group(const http::exchange_ptr& x, std::string_view name,
   const auto known = how_.cluster ? (*how_.cluster)->copy().find(*decoded) : nullptr;
   if (what == "members" && known && is_placed(known->generation))
     return x->answer(refused_request(
-      409, {errc::invalid_change,
-            "the cluster chooses the members of this group: use drain, leave or remove"}));
+      409,
+      {errc::invalid_change,
+       "the cluster chooses the members of this group: use configure, drain, leave or remove"}));
   const auto group = how_.find(*decoded);
   if (!group) {
     const auto& why = group.reason();

@@ -18,10 +18,12 @@ class service;
 ///     POST /v1/groups/NAME/transfer, step-down, snapshot, members
 ///     POST /v1/groups/NAME/retry-dead-letters, discard-dead-letters; GET …/dead-letters
 ///     POST /v1/groups/NAME/hold-messages, renew-hold, release-messages
-///     POST /v1/groups/NAME/begin, close, delete, hold, release
+///     POST /v1/groups/NAME/begin, configure, close, delete, hold, release
 ///     POST /v1/groups/NAME/recover, upload, restore; GET /v1/groups/NAME/recover
 ///     POST /v1/nodes/ID/drain, leave, remove, keep
 ///     GET  /v1/cluster, /v1/cluster/groups
+///     GET  /v1/balance; POST /v1/balance/pause, resume
+///     GET  /v1/versions; POST /v1/versions/KIND/upgrade
 ///     POST /v1/log-level
 ///     GET  /v1/groups/NAME/backup
 ///
@@ -39,6 +41,7 @@ public:
     std::function<result<caucus::cluster::group_command>(std::string_view body)> read_begin;
     /// Whether the group is open here, and has a typed interface.
     std::function<bool(const std::string& name)> is_replicated_actor{};
+    std::function<result<caucus::cluster::group_command>(std::string_view body)> read_configure{};
   };
 
   explicit steering(setup how) : how_{std::move(how)} {}
@@ -49,6 +52,11 @@ public:
 private:
   /// Answers what mustn't be done, whatever the request says.
   bool is_refused(const http::exchange_ptr& x, std::string_view method) const;
+  /// Null if the request has been refused, also because the node has no catalog.
+  [[nodiscard]] cluster::service* cluster_for(const http::exchange_ptr& x,
+                                              std::string_view method) const;
+  bool serve_balance(const http::exchange_ptr& x) const;
+  bool serve_versions(const http::exchange_ptr& x) const;
   /// What concerns the catalog (steering_cluster.cpp).
   bool serve_cluster(const http::exchange_ptr& x) const;
   /// The ways out of a lost majority (steering_recovery.cpp).

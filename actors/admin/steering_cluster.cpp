@@ -22,6 +22,7 @@ constexpr auto node_verbs =
                                                             {"keep", node_request::keep}});
 constexpr auto placed_group_verbs =
   std::to_array<std::pair<std::string_view, group_verb>>({{"begin", group_verb::begin},
+                                                          {"configure", group_verb::configure},
                                                           {"close", group_verb::close},
                                                           {"delete", group_verb::erase},
                                                           {"hold", group_verb::hold},
@@ -45,13 +46,10 @@ bool steering::serve_cluster(const http::exchange_ptr& x) const {
   const bool reads = path == "/v1/cluster" || path == "/v1/cluster/groups";
   if (!reads && !of_node && !of_group)
     return false;
-  if (!(reads && x->asked().method == "GET") && is_refused(x, reads ? "GET" : "POST"))
+  auto* reached = cluster_for(x, reads ? "GET" : "POST");
+  if (reached == nullptr)
     return true;
-  if (!how_.cluster) {
-    x->answer(refused_request(409, how_.cluster.reason()));
-    return true;
-  }
-  auto& service = **how_.cluster;
+  auto& service = *reached;
   const cluster_report report{*how_.node, service.copy()};
   if (reads) {
     show_cluster(x);
@@ -60,14 +58,16 @@ bool steering::serve_cluster(const http::exchange_ptr& x) const {
       service.submit(of_node->second, id, answering_with(x, [report] { return report.nodes(); }));
     else
       x->answer(refused_request(400, {errc::malformed, "a node's id is a number from 1"}));
-  } else if (auto command = of_group->second == group_verb::begin
-                              ? how_.read_begin(x->asked().body)
+  } else if (auto command = of_group->second == group_verb::begin ? how_.read_begin(x->asked().body)
+                            : of_group->second == group_verb::configure
+                              ? how_.read_configure(x->asked().body)
                               : cluster::group_command{of_group->second}) {
     command->name = http::from_percent(of_group->first).value_or("");
     const auto known = service.copy().find(command->name);
     const bool was_placed = !known || is_placed(known->generation);
-    service.submit(*command, answering_with(x, [report, name = command->name, was_placed] {
-      return report.group(name, was_placed);
+    const bool is_kind = command->verb == group_verb::configure && !known;
+    service.submit(*command, answering_with(x, [report, name = command->name, was_placed, is_kind] {
+      return is_kind ? report.kind(name) : report.group(name, was_placed);
     }));
   } else {
     x->answer(refused_request(400, command.reason()));

@@ -10,6 +10,10 @@ namespace caucus {
 
 namespace {
 
+std::string name_stopping(const stop_question& x) {
+  return x.zone.empty() ? name_nodes({x.node}) : "the zone " + x.zone;
+}
+
 std::string describe_wait_for(const stop_risk& x) {
   return " would lose its majority until " + name_nodes(x.nodes)
          + (x.nodes.size() == 1 ? " has" : " have") + " caught up"
@@ -29,7 +33,7 @@ std::string describe_silence(const stop_risk& x, const stop_question& asked) {
 
 std::string describe_risk(const stop_question& asked, const stop_risk& x) {
   using enum stop_risk::kind;
-  const auto node = name_nodes({asked.node});
+  const auto node = name_stopping(asked);
   const auto group =
     x.group == directory_name ? "the cluster's catalog" : "group '" + in_short(x.group) + "'";
   const auto others = x.nodes.empty() ? std::string{"another node"} : name_nodes(x.nodes);
@@ -38,7 +42,9 @@ std::string describe_risk(const stop_question& asked, const stop_risk& x) {
     case silent: return group + describe_silence(x, asked);
     case leaderless: return group + " has no leader, and may need " + node + " to elect one";
     case untold:
-      return others + " leads " + group + " and doesn't tell how it is"
+      return others
+             + (x.group.empty() ? " doesn't tell how its groups are"
+                                : " leads " + group + " and doesn't tell how it is")
              + (x.reason.empty() ? "" : ": " + in_short(x.reason));
     case full: return others + " takes no entries, because its disk is full; make room there first";
     case stopping: return others + " is stopping; wait until it is back";
@@ -46,6 +52,8 @@ std::string describe_risk(const stop_question& asked, const stop_risk& x) {
       return node + " couldn't connect to " + others + " again: "
              + (x.reason.empty() ? "its certificate has expired" : in_one_line(x.reason));
     case few_voters:
+      if (!asked.zone.empty())
+        return group + " has too many of its " + std::to_string(x.voters) + " voters in " + node;
       return x.voters == 1 ? node + " is the only voter of " + group
                            : group + " needs all of its " + std::to_string(x.voters) + " voters";
     case none: break;
@@ -54,6 +62,8 @@ std::string describe_risk(const stop_question& asked, const stop_risk& x) {
 }
 
 std::string agree(const stop_question& x, uint64_t groups) {
+  if (!x.zone.empty())
+    return "yes: all groups keep their majority without " + name_stopping(x) + ".";
   if (groups == 0)
     return "yes: " + name_nodes({x.node}) + " votes in no group.";
   std::string why = groups == 1 ? "yes: the group in which it votes keeps its majority"

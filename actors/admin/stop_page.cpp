@@ -2,6 +2,8 @@
 
 #include "actors/admin/catalog_health.hpp"
 #include "actors/admin/page_errors.hpp"
+#include "actors/cluster/rules/next_step.hpp"
+#include "actors/cluster/rules/zones.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -35,8 +37,10 @@ node_id parse_node(const std::string& text) {
   return wrong == std::errc{} && at == end ? node_id{id} : node_id{};
 }
 
-http::response to_response(node_id node, const stop_advice& x) {
-  const nlohmann::json told{{"node", node.value()}, {"may_stop", x.may_stop}, {"why", x.why}};
+http::response to_response(const stop_question& asked, const stop_advice& x) {
+  nlohmann::json told{{"node", asked.node.value()}, {"may_stop", x.may_stop}, {"why", x.why}};
+  if (!asked.zone.empty())
+    told["zone"] = asked.zone;
   return {.body = told.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
 }
 
@@ -44,7 +48,7 @@ http::response to_response(node_id node, const stop_advice& x) {
 
 /// One look at the groups that matter, or two.
 struct stop_page::survey {
-  node_id node;
+  std::set<node_id> nodes;
   std::vector<std::string> names;
   std::vector<group_actor> groups;
   std::vector<led_group> before; ///< Those that had followers behind at the first look.
@@ -70,8 +74,12 @@ struct stop_page::inquiry {
       return told;
     }
     const auto leads = leaders.find(leader);
-    if (leads == leaders.end())
+    if (leads == leaders.end()) {
+      // It may lead groups of the zone of which this node has no replica.
+      if (!question.zone.empty())
+        told.add({.what = stop_risk::kind::untold, .nodes = {leader}, .reason = why.what});
       return told;
+    }
     const auto& [group, groups] = leads->second;
     if (question.peers.contains(leader)) // It is lost, and they will notice.
       told.add({.what = stop_risk::kind::leaderless, .group = group}, groups);
@@ -83,7 +91,7 @@ struct stop_page::inquiry {
   }
   void answer() const {
     const bool is_unseen = found.at_risk == 0 && unseen.at_risk != 0;
-    visit.answer(to_response(question.node, advise(question, is_unseen ? unseen : found)));
+    visit.answer(to_response(question, advise(question, is_unseen ? unseen : found)));
   }
   /// The last one ends it.
   void take(const stop_risks& x) {
@@ -102,16 +110,24 @@ void stop_page::show(const page_visit& x) {
     return x.answer(caucus::to_response(
       error{errc::proposal_dropped, "this node is answering the same question for others; ask "
                                     "again in a few seconds"}));
-  if (x.is_local) {
-    const auto node = parse_node(x.parameter("node"));
-    return weigh(node == node_id{} ? node_.options.id : node,
+  const auto zone = x.parameter("zone");
+  const auto named = x.is_local ? parse_node(x.parameter("node")) : node_id{};
+  const auto ids = zone.empty()    ? cluster::node_set{(named ? named : node_.options.id).value()}
+                   : node_.catalog ? cluster::nodes_in_zone(*node_.catalog->all(), zone)
+                                   : cluster::node_set{};
+  if (ids.empty())
+    return x.answer(caucus::to_response(
+      error{errc::invalid_argument, "this node knows no zone '" + zone.substr(0, 64)
+                                      + "' (caucus nodes lists the zones)"}));
+  if (x.is_local)
+    return weigh(cluster::to_node_ids(ids),
                  [x](const stop_risks& found) { x.answer({.body = found.to_json()}); });
-  }
   const auto asked = std::make_shared<inquiry>();
   asked->visit = x;
+  asked->question.zone = zone;
   count_groups(*asked);
-  asked->unseen = risks_without_replica(node_);
-  ask_others(asked);
+  asked->unseen = risks_in_catalog(node_, ids, !zone.empty());
+  ask_others(asked, cluster::to_node_ids(ids));
 }
 
 void stop_page::count_groups(inquiry& x) const {
@@ -140,7 +156,7 @@ void stop_page::count_groups(inquiry& x) const {
     const node_id leader{gauge.leader};
     if (gauge.has_failed || leader == node_id{} || !members || !members->is_voter(self))
       return true;
-    ++x.question.groups;
+    x.question.groups += x.question.zone.empty() ? 1 : 0;
     if (leader == self)
       ++x.question.led;
     else if (auto& known = x.leaders[leader]; ++known.second == 1)
@@ -149,25 +165,26 @@ void stop_page::count_groups(inquiry& x) const {
   });
 }
 
-void stop_page::ask_others(const std::shared_ptr<inquiry>& x) {
-  const auto self = node_.options.id;
+void stop_page::ask_others(const std::shared_ptr<inquiry>& x, const std::set<node_id>& stopping) {
+  const auto& zone = x->question.zone;
+  const auto path = zone.empty() ? "/v1/may-stop?node=" + std::to_string(node_.options.id.value())
+                                 : "/v1/may-stop?zone=" + zone;
   std::vector<node_id> whom;
   for (const auto& [id, peer] : node_.cluster.all())
     if (peer.is_connected || x->leaders.contains(id))
       whom.push_back(id);
   x->missing = whom.size() + 1;
   for (const auto id : whom)
-    peers_.get(id, "/v1/may-stop?node=" + std::to_string(self.value()), survey_limit,
-               [x, id](const result<std::string>& told) {
-                 const auto risks = told ? stop_risks::read(*told) : told.reason();
-                 x->take(risks ? *risks : x->without_word_of(id, risks.reason()));
-               });
-  weigh(self, [x](const stop_risks& found) { x->take(found); });
+    peers_.get(id, path, survey_limit, [x, id](const result<std::string>& told) {
+      const auto risks = told ? stop_risks::read(*told) : told.reason();
+      x->take(risks ? *risks : x->without_word_of(id, risks.reason()));
+    });
+  weigh(stopping, [x](const stop_risks& found) { x->take(found); });
 }
 
-void stop_page::weigh(node_id node, std::function<void(stop_risks)> done) {
+void stop_page::weigh(std::set<node_id> nodes, std::function<void(stop_risks)> done) {
   const auto x = std::make_shared<survey>();
-  x->node = node;
+  x->nodes = std::move(nodes);
   x->done = std::move(done);
   x->place = places_;
   for (auto& name : choose_groups(*x))
@@ -182,23 +199,25 @@ void stop_page::weigh(node_id node, std::function<void(stop_risks)> done) {
 std::vector<std::string> stop_page::choose_groups(survey& x) const {
   const auto self = node_.options.id;
   std::vector<std::string> chosen;
+  const bool stops = x.nodes.contains(self);
   bool shares_group = false;
   node_.board.each_after({}, [&](const std::string& name, const group_gauge& gauge) {
     const auto members = gauge.members();
-    if (gauge.has_failed || !members || !members->is_voter(x.node))
+    if (gauge.has_failed || !members
+        || std::ranges::none_of(x.nodes, [&](node_id id) { return members->is_voter(id); }))
       return true;
     shares_group |= members->is_voter(self);
-    if (gauge.role == raft::role::leader || (x.node == self && gauge.leader == 0))
+    if (gauge.role == raft::role::leader || (stops && gauge.leader == 0))
       chosen.push_back(name);
     return true;
   });
-  if (x.node != self && shares_group && (node_.led.has_begun() || node_.is_stopping))
+  if (!stops && shares_group && (node_.led.has_begun() || node_.is_stopping))
     x.found.add({.what = stop_risk::kind::stopping, .nodes = {self}});
   // Leaders of idle groups don't know: it has all that is committed, and answers.
-  if (x.node != self && shares_group && !node_.room.is_there())
+  if (!stops && shares_group && !node_.room.is_there())
     x.found.add({.what = stop_risk::kind::full, .nodes = {self}});
   if (const auto certificate = node_.links->certificate_state();
-      x.node != self && shares_group && certificate && certificate->has_expired)
+      !stops && shares_group && certificate && certificate->has_expired)
     x.found.add({.what = stop_risk::kind::tls, .nodes = {self}});
   return chosen;
 }
@@ -214,7 +233,7 @@ void stop_page::take_first_look(const std::shared_ptr<survey>& x,
       x->found.add(untold(names[i]));
     } else if (members->is_leader) {
       auto group = describe(names[i], *members);
-      auto risk = look_at(group, x->node);
+      auto risk = look_at(group, x->nodes);
       if (risk.what != stop_risk::kind::behind) {
         x->found.add(std::move(risk));
         continue;
@@ -239,7 +258,7 @@ void stop_page::take_second_look(const std::shared_ptr<survey>& x,
   for (size_t i = 0; i < told.size(); ++i) {
     const auto& members = told[i].members;
     x->found.add(members && members->is_leader
-                   ? look_again(x->before[i], describe(x->names[i], *members), x->node)
+                   ? look_again(x->before[i], describe(x->names[i], *members), x->nodes)
                    : untold(x->names[i]));
   }
   x->done(x->found);

@@ -12,8 +12,9 @@
 
 namespace caucus {
 
-/// `GET /v1/may-stop`: whether this node's groups can do without it for a while. Who leads a group
-/// knows how far the others are, so each node is asked about those that it leads. Thread-safe.
+/// `GET /v1/may-stop`: whether the groups can do without this node, or a zone, for a while. Who
+/// leads a group knows how far the others are, so each node is asked about those that it leads.
+/// Thread-safe.
 class stop_page {
 public:
   using group_finder = std::function<result<group_actor>(const std::string& name)>;
@@ -22,7 +23,8 @@ public:
   stop_page(const node_context& node, group_finder find, peer_pages& peers)
     : node_{node}, find_{std::move(find)}, peers_{peers} {}
 
-  /// With `?local&node=ID`: what this node knows about another one.
+  /// With `?zone=NAME`: about all nodes of a zone. With `?local` and `node=ID` or a zone: what this
+  /// node knows about those.
   void show(const page_visit& x);
   /// Who still waits gets no answer. Call it before that of `peers`.
   void close() { questions_.close(); }
@@ -31,9 +33,9 @@ private:
   struct survey;
   struct inquiry;
 
-  /// The groups that this node leads and the other one votes in; of its own also those without a
-  /// leader.
-  void weigh(node_id node, std::function<void(stop_risks)> done);
+  /// The groups that this node leads and one of `nodes` votes in. If it is among them, also its
+  /// groups without a leader.
+  void weigh(std::set<node_id> nodes, std::function<void(stop_risks)> done);
   [[nodiscard]] std::vector<std::string> choose_groups(survey& x) const;
   void take_first_look(const std::shared_ptr<survey>& x, const std::vector<replica_answer>& told);
   void take_second_look(const std::shared_ptr<survey>& x, const std::vector<replica_answer>& told);
@@ -41,7 +43,7 @@ private:
   [[nodiscard]] led_group describe(const std::string& name, const group_members& told) const;
   /// What the board says of the groups in which this node votes.
   void count_groups(inquiry& x) const;
-  void ask_others(const std::shared_ptr<inquiry>& x);
+  void ask_others(const std::shared_ptr<inquiry>& x, const std::set<node_id>& stopping);
 
   const node_context& node_;
   const group_finder find_;

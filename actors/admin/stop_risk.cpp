@@ -57,8 +57,9 @@ int64_t time_to_catch_up(const led_group& before, const led_group& now, node_id 
 }
 
 /// `enough`: who has that much of the log counts at once.
-stop_risk judge_stop(const led_group& before, const led_group& now, node_id node, uint64_t enough) {
-  if (!now.members.is_voter(node))
+stop_risk judge_stop(const led_group& before, const led_group& now, const std::set<node_id>& nodes,
+                     uint64_t enough) {
+  if (std::ranges::none_of(nodes, [&](node_id id) { return now.members.is_voter(id); }))
     return {};
   std::set<node_id> ready;
   std::vector<std::pair<int64_t, node_id>> behind;
@@ -69,7 +70,7 @@ stop_risk judge_stop(const led_group& before, const led_group& now, node_id node
       continue;
     ++voters;
     const auto found = now.all.find(id);
-    if (id == node)
+    if (nodes.contains(id))
       continue;
     if (found == now.all.end() || !found->second.is_active)
       silent.push_back(id);
@@ -107,12 +108,13 @@ bool is_worse(const stop_risk& a, const stop_risk& b) {
   return rank(a) > rank(b);
 }
 
-stop_risk look_at(const led_group& now, node_id node) {
-  return judge_stop(now, now, node, now.committed);
+stop_risk look_at(const led_group& now, const std::set<node_id>& nodes) {
+  return judge_stop(now, now, nodes, now.committed);
 }
 
-stop_risk look_again(const led_group& before, const led_group& now, node_id node) {
-  return judge_stop(before, now, node, before.last);
+stop_risk look_again(const led_group& before, const led_group& now,
+                     const std::set<node_id>& nodes) {
+  return judge_stop(before, now, nodes, before.last);
 }
 
 void stop_risks::add(stop_risk x, uint64_t groups_alike) {

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -51,12 +52,12 @@ struct stop_risk {
 
 bool is_worse(const stop_risk& a, const stop_risk& b);
 
-/// What happens to the group if `node` stops: one look is enough where the others have all that is
+/// What happens to the group if `nodes` stop: one look is enough where the others have all that is
 /// committed.
-stop_risk look_at(const led_group& now, node_id node);
+stop_risk look_at(const led_group& now, const std::set<node_id>& nodes);
 /// The same with a look from a moment before. Whoever has by now what the leader had then keeps up,
 /// however busy the group is; and how fast the others get on says how long they take.
-stop_risk look_again(const led_group& before, const led_group& now, node_id node);
+stop_risk look_again(const led_group& before, const led_group& now, const std::set<node_id>& nodes);
 
 /// What one node tells about the groups that it leads, and all of them together.
 struct stop_risks {
@@ -86,6 +87,7 @@ struct stop_question {
   node_id returned{}; ///< Connected only just before; its program may not have opened its groups.
   std::string certificate_warning{};
   bool has_usable_certificate = true; ///< Otherwise the node couldn't come back.
+  std::string zone{};                 ///< All its nodes are to stop, in place of `node`.
 };
 stop_advice advise(const stop_question& x, const stop_risks& found);
 

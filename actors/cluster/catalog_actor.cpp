@@ -7,8 +7,19 @@
 
 namespace caucus::cluster {
 
-// Types that have gained fields in format 2 keep the bytes of version 1, which older nodes can
-// read, while those fields have their default values.
+namespace {
+
+/// A type keeps the bytes that older nodes can read while its newer fields have their default
+/// values. `needed`: the lowest version that has all other values.
+template <uint32_t Newest, class F, class... Fields>
+auto lowest_version(F& f, const char* name, uint32_t needed, Fields... fields) {
+  if constexpr (spelling::is_saving<F> && Newest > 1)
+    if (needed < Newest)
+      return lowest_version<Newest - 1>(f, name, needed, fields...);
+  return versions::inspect_fields<Newest, false>(f, name, fields...);
+}
+
+} // namespace
 
 template <class F>
 auto inspect(F& f, storage_record& x) {
@@ -16,22 +27,30 @@ auto inspect(F& f, storage_record& x) {
                       field("is_full", x.is_full));
 }
 template <class F>
+auto inspect(F& f, node_traits& x) {
+  return versioned<1>(f, "node_traits", field("zone", x.zone),
+                      field("is_short_of_space", x.is_short_of_space));
+}
+template <class F>
 auto inspect(F& f, node_record& x) {
-  return versioned_when<2>(f, "node_record",
-                           x.storage != storage_record{} || x.absence != node_absence::none,
-                           std::tuple{field("address", x.address), field("state", x.state),
-                                      field("has_joined", x.has_joined), field("kinds", x.kinds),
-                                      field("replicas", x.replicas), field("learners", x.learners),
-                                      field("replicas_before", x.replicas_before)},
-                           since<2>("storage", x.storage), since<2>("absence", x.absence));
+  const bool needs_2 = x.storage != storage_record{} || x.absence != node_absence::none;
+  return lowest_version<3>(
+    f, "node_record",
+    x.traits != node_traits{} ? 3
+    : needs_2                 ? 2
+                              : 1,
+    field("address", x.address), field("state", x.state), field("has_joined", x.has_joined),
+    field("kinds", x.kinds), field("replicas", x.replicas), field("learners", x.learners),
+    field("replicas_before", x.replicas_before), since<2>("storage", x.storage),
+    since<2>("absence", x.absence), since<3>("traits", x.traits));
 }
 template <class F>
 auto inspect(F& f, place& x) {
-  return versioned_when<2>(
-    f, "place", x.state != replica_state::intact || x.founder_storage != 0,
-    std::tuple{field("node", x.node), field("since", x.since), field("is_arriving", x.is_arriving),
-               field("is_learner", x.is_learner)},
-    since<2>("state", x.state), since<2>("founder_storage", x.founder_storage));
+  return lowest_version<2>(
+    f, "place", x.state != replica_state::intact || x.founder_storage != 0 ? 2 : 1,
+    field("node", x.node), field("since", x.since), field("is_arriving", x.is_arriving),
+    field("is_learner", x.is_learner), since<2>("state", x.state),
+    since<2>("founder_storage", x.founder_storage));
 }
 template <class F>
 auto inspect(F& f, group_history& x) {
@@ -41,24 +60,27 @@ auto inspect(F& f, group_history& x) {
 }
 template <class F>
 auto inspect(F& f, group_record& x) {
-  return versioned_when<2>(f, "group_record", x.history != group_history{},
-                           std::tuple{field("generation", x.generation),
-                                      field("revision", x.revision), field("state", x.state),
-                                      field("replicas", x.replicas),
-                                      field("configuration", x.configuration),
-                                      field("places", x.places), field("founders", x.founders),
-                                      field("wanted", x.wanted), field("settings", x.settings)},
-                           since<2>("history", x.history));
+  const uint32_t needed = !x.chosen.empty() ? 3 : x.history != group_history{} ? 2 : 1;
+  return lowest_version<3>(
+    f, "group_record", needed, field("generation", x.generation), field("revision", x.revision),
+    field("state", x.state), field("replicas", x.replicas), field("configuration", x.configuration),
+    field("places", x.places), field("founders", x.founders), field("wanted", x.wanted),
+    field("settings", x.settings), since<2>("history", x.history), since<3>("chosen", x.chosen));
+}
+template <class F>
+auto inspect(F& f, kind_settings& x) {
+  return versioned<1>(f, "kind_settings", field("replicas", x.replicas),
+                      field("settings", x.settings));
 }
 template <class F>
 auto inspect(F& f, node_list& x) {
-  return versioned_when<2>(
-    f, "node_list", x.format >= 2,
-    std::tuple{field("founding", x.founding), field("nodes", x.nodes), field("removed", x.removed),
-               field("highest_id", x.highest_id), field("moving", x.moving),
-               field("obstacle", x.obstacle), field("skipped", x.skipped)},
-    since<2>("format", x.format), since<2>("repairing", x.repairing),
-    since<2>("deleting", x.deleting), since<2>("deleted_after_adoption", x.deleted_after_adoption));
+  return lowest_version<3>(
+    f, "node_list", x.format, field("founding", x.founding), field("nodes", x.nodes),
+    field("removed", x.removed), field("highest_id", x.highest_id), field("moving", x.moving),
+    field("obstacle", x.obstacle), field("skipped", x.skipped), since<2>("format", x.format),
+    since<2>("repairing", x.repairing), since<2>("deleting", x.deleting),
+    since<2>("deleted_after_adoption", x.deleted_after_adoption),
+    since<3>("is_balance_paused", x.is_balance_paused), since<3>("kind_defaults", x.kind_defaults));
 }
 template <class F>
 auto inspect(F& f, catalog& x) {
@@ -72,10 +94,10 @@ auto inspect(F& f, found_cluster& x) {
 }
 template <class F>
 auto inspect(F& f, node_command& x) {
-  return versioned_when<2>(f, "node_command", x.storage != storage_record{},
-                           std::tuple{field("verb", x.verb), field("node", x.node),
-                                      field("text", x.text), field("kinds", x.kinds)},
-                           since<2>("storage", x.storage));
+  const uint32_t needed = x.traits ? 3 : x.storage != storage_record{} ? 2 : 1;
+  return lowest_version<3>(f, "node_command", needed, field("verb", x.verb), field("node", x.node),
+                           field("text", x.text), field("kinds", x.kinds),
+                           since<2>("storage", x.storage), since<3>("traits", x.traits));
 }
 template <class F>
 auto inspect(F& f, replica_report& x) {
@@ -94,11 +116,12 @@ auto inspect(F& f, catalog_recovered& x) {
 }
 template <class F>
 auto inspect(F& f, group_command& x) {
-  return versioned<1>(f, "group_command", field("verb", x.verb), field("name", x.name),
-                      field("mark", x.mark), field("revision", x.revision),
-                      field("replicas", x.replicas), field("configuration", x.configuration),
-                      field("nodes", x.nodes), field("silent", x.silent),
-                      field("settings", x.settings));
+  return lowest_version<2>(
+    f, "group_command", x.verb == group_verb::configure ? 2 : 1, field("verb", x.verb),
+    field("name", x.name), field("mark", x.mark), field("revision", x.revision),
+    field("replicas", x.replicas), field("configuration", x.configuration), field("nodes", x.nodes),
+    field("silent", x.silent), field("settings", x.settings), since<2>("unset", x.unset),
+    since<2>("replaces_nodes", x.replaces_nodes));
 }
 template <class F>
 auto inspect(F& f, member_report& x) {

@@ -4,6 +4,17 @@
 
 namespace caucus::cluster {
 
+namespace {
+
+bool needs_format_3(const catalog_request& x) {
+  const auto* of_node = std::get_if<node_command>(&x.what);
+  const auto* of_group = std::get_if<group_command>(&x.what);
+  return (of_node != nullptr && of_node->verb >= node_verb::pause_balance)
+         || (of_group != nullptr && of_group->verb == group_verb::configure);
+}
+
+} // namespace
+
 catalog_client::behavior_type catalog_client::make_behavior() {
   return {[this](catalog_request& x) -> replies<uint64_t> {
             pending_.emplace(++last_number_,
@@ -64,6 +75,13 @@ void catalog_client::advance(uint64_t number) {
                           : x.obstacle.code != errc::none ? x.obstacle
                                                           : error{errc::no_leader, why_silent()});
   const auto* of_node = std::get_if<node_command>(&x.request.what);
+  if (context_.copy->all()->format < 3 && needs_format_3(x.request)) {
+    if (context_.can_reach_catalog())
+      x.obstacle = {errc::change_too_early,
+                    "this needs feature level 9, which is in force once all nodes run this "
+                    "release and are connected"};
+    return;
+  }
   const bool concerns_all_groups = of_node != nullptr
                                      ? of_node->verb != node_verb::join
                                      : std::holds_alternative<lookup>(x.request.what) && !group;

@@ -67,11 +67,23 @@ public:
   /// Calls `visit(name, record)` for all groups, without holding the lock that commands need.
   template <class F>
   void for_each(const F& visit) const {
-    constexpr size_t at_a_time = 1000;
-    for (auto some = list("", "", at_a_time); !some.empty();
-         some = list("", some.back().first, at_a_time))
+    for_each("", visit);
+  }
+  /// The same for those whose names begin with `prefix`.
+  template <class F>
+  void for_each(const std::string& prefix, const F& visit) const {
+    for (auto some = list(prefix, "", at_a_time); !some.empty();
+         some = list(prefix, some.back().first, at_a_time))
       for (const auto& [name, group] : some)
         visit(name, *group);
+  }
+  /// All groups, read in the same way.
+  [[nodiscard]] std::vector<std::pair<std::string, group_ptr>> records() const {
+    std::vector<std::pair<std::string, group_ptr>> found;
+    for (auto some = list("", "", at_a_time); !some.empty();
+         some = list("", found.back().first, at_a_time))
+      std::move(some.begin(), some.end(), std::back_inserter(found));
+    return found;
   }
 
   void set(catalog_status status) {
@@ -97,6 +109,8 @@ public:
   }
 
 private:
+  static constexpr size_t at_a_time = 1000;
+
   mutable std::mutex mutex_;
   std::shared_ptr<const catalog_status> status_ = std::make_shared<catalog_status>();
   std::shared_ptr<const node_list> all_ = std::make_shared<node_list>();

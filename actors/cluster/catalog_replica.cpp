@@ -183,6 +183,8 @@ void catalog_replica::on_tick() {
   send(context_.controller, cluster_tick{});
   send(context_.kinds, cluster_tick{});
   send(context_.relay, cluster_tick{});
+  send(context_.balance, cluster_tick{});
+  send(context_.upgrade, cluster_tick{});
 }
 
 } // namespace caucus::cluster

@@ -5,6 +5,7 @@
 #include "actors/cluster/replica_host.hpp"
 #include "actors/cluster/rules/replica_rules.hpp"
 #include "actors/messages/node_context.hpp"
+#include "persistence/disk/file.hpp"
 
 namespace caucus::cluster {
 
@@ -25,6 +26,8 @@ inline node_set alive_nodes(const node_context& node, const node_list& all) {
 struct cluster_context {
   node_context& node;
   replica_host& host;
+  persistence::directory& directory;
+  std::shared_ptr<upgrades::program_registry> programs{};
   std::shared_ptr<catalog_copy> copy = std::make_shared<catalog_copy>();
 
   rpc_actor rpc{};
@@ -39,6 +42,8 @@ struct cluster_context {
   recovery_actor recovery{};
   kind_founder_actor kinds{};
   relay_actor relay{};
+  balancer_actor balance{};
+  upgrade_actor upgrade{};
 
   [[nodiscard]] uint64_t self() const { return node.options.id.value(); }
   [[nodiscard]] int64_t timeouts_ns(int64_t count) const {
@@ -47,6 +52,11 @@ struct cluster_context {
   /// Null: this node has no replica of the catalog.
   [[nodiscard]] std::shared_ptr<const group_gauge> catalog_gauge() const {
     return node.own_board.find(std::string{directory_name});
+  }
+  [[nodiscard]] bool leads_catalog() const {
+    const auto gauge = catalog_gauge();
+    return copy->status()->is_fresh() && gauge && gauge->role == raft::role::leader
+           && !gauge->has_failed;
   }
   /// Whether a command for the catalog has a chance now.
   [[nodiscard]] bool can_reach_catalog() const {

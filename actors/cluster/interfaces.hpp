@@ -4,6 +4,7 @@
 // process. docs/architecture.md shows who talks to whom.
 
 #include "actors/cluster/catalog/commands.hpp"
+#include "actors/cluster/cluster_reports.hpp"
 #include "actors/cluster/rpc_messages.hpp"
 #include "actors/cluster/rules/recovery_choice.hpp"
 #include "actors/cluster/rules/replica_choice.hpp"
@@ -154,6 +155,10 @@ struct kind_offered {
   std::string kind;
   handler_table table;
 };
+/// The program is too old for this kind, so the node mustn't be given its replicas.
+struct kind_withdrawn {
+  std::string kind;
+};
 /// The placed groups that the log has, and the ids of those that were deleted on this node.
 struct replicas_recovered {
   std::vector<persistence::recovered_group> stored{};
@@ -170,7 +175,7 @@ struct replica_import {
   std::string file;
 };
 
-using reporter_actor = one_way_actor<cluster_tick, catalog_changed, kind_offered>;
+using reporter_actor = one_way_actor<cluster_tick, catalog_changed, kind_offered, kind_withdrawn>;
 using replica_manager_actor =
   one_way_actor<catalog_changed, cluster_tick, replica_elected, replica_stored, wake_up,
                 kind_offered, replicas_recovered, replica_import>;
@@ -214,6 +219,33 @@ using relay_actor = one_way_actor<messages_waiting, cluster_tick, wake_up>;
 // -- placement_controller -----------------------------------------------------------------------
 
 using controller_actor = one_way_actor<cluster_tick, catalog_changed, wake_up>;
+
+// -- balancer -----------------------------------------------------------------------------------
+
+/// Plans a round without taking a step.
+struct balance_request {};
+
+using balancer_actor =
+  interface<replies<call_answer>(load_query), replies<balance_report>(balance_request),
+            caf::result<void>(cluster_tick)>;
+
+// -- upgrade_coordinator ------------------------------------------------------------------------
+
+struct kinds_request {};
+/// An operator allows the switch. Answered with the version.
+struct upgrade_request {
+  std::string key;
+};
+/// This node's replica of the group should switch at once, if it is behind. Without a group, only
+/// the agreed versions have changed.
+struct version_demanded {
+  std::string group{};
+  bool is_for_commands = false; ///< They wait, perhaps for the decision.
+};
+
+using upgrade_actor =
+  interface<replies<kind_reports>(kinds_request), replies<uint64_t>(upgrade_request),
+            caf::result<void>(cluster_tick), caf::result<void>(version_demanded)>;
 
 // -- recovery_coordinator -----------------------------------------------------------------------
 
@@ -269,4 +301,12 @@ CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::import_request)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::shards_wanted)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::shards_awaited)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::messages_waiting)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::kind_withdrawn)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::load_query)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::balance_request)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::reply<caucus::cluster::balance_report>)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::kinds_request)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::reply<caucus::cluster::kind_reports>)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::upgrade_request)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::version_demanded)
 CAUCUS_END_LOCAL_MESSAGES(caucus_cluster)

@@ -58,7 +58,7 @@ void message_relay::on_tick() {
     if (!from)
       continue;
     for (auto& [id, queue] : from->queues)
-      queue.is_paused = false;
+      queue.is_paused = queue.is_paused && now_ns() < queue.resume_ns;
     settle(from);
     schedule(from);
   }

@@ -25,6 +25,7 @@ private:
     bool is_busy = false;
     bool is_paused = false;       ///< Until the next tick, after a failure.
     int64_t missing_since_ns = 0; ///< Its destination hasn't been in the catalog since then.
+    int64_t resume_ns = 0;        ///< The pause lasts at least until then.
     errc logged = errc::none;     ///< The last refusal that the log has.
   };
   /// A group that this node leads.

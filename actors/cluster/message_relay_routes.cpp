@@ -162,8 +162,11 @@ void message_relay::on_outcome(shipment x, const outcome& answer) {
   }
   if (is_unreadable && !std::exchange(messages.front().is_unreadable, true))
     return dispatch(std::move(x)); // The receiver's log records the refusal, for all its replicas.
+  // It waits for an upgrade. Other senders' batches must get through without it meanwhile.
+  if (answer.reason == errc::change_too_early)
+    progress_of(x).resume_ns = now_ns() + context_.timeouts_ns(1);
   if (answer.reason == errc::proposal_too_large || answer.reason == errc::rejected_by_machine
-      || answer.reason == errc::no_such_group)
+      || answer.reason == errc::change_too_early || answer.reason == errc::no_such_group)
     note_refusal(x, {answer.reason, answer.detail});
   release(x, true);
 }

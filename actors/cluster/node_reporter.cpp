@@ -29,6 +29,18 @@ size_t add_report(member_reports& to, const std::string& name, const member_news
   return name.size() + 8 * (4 + report.voters.size() + report.learners.size());
 }
 
+/// A node that was short needs a quarter more, so that one near the limit doesn't flap.
+bool is_short_of_space(const node_context& node, bool was_short) {
+  constexpr uint64_t automatic_reserve_max = uint64_t{4} << 30;
+  const uint64_t size = node.metrics->disk_size_bytes;
+  if (size == 0) // It hasn't been measured yet.
+    return was_short;
+  const auto reserve = node.options.disk_reserve_bytes != 0
+                         ? node.options.disk_reserve_bytes
+                         : std::min(size / 10, automatic_reserve_max);
+  return node.metrics->disk_free_bytes < reserve + (was_short ? reserve / 4 : 0);
+}
+
 } // namespace
 
 node_reporter::behavior_type node_reporter::make_behavior() {
@@ -44,7 +56,8 @@ node_reporter::behavior_type node_reporter::make_behavior() {
                   replica && !context_.copy->find(group))
                 send(replica, group_node_news{});
           },
-          [this](const kind_offered& x) { kinds_.insert(x.kind); }};
+          [this](const kind_offered& x) { kinds_.insert(x.kind); },
+          [this](const kind_withdrawn& x) { kinds_.erase(x.kind); }};
 }
 
 void node_reporter::report() {
@@ -130,8 +143,12 @@ void node_reporter::announce() {
       return;
     now.storage = {node.past->own().value(), node.past->storage_version(), !node.room.is_there()};
   }
+  if (all->format >= 3 || node.gate->level() >= feature_level::balance)
+    now.traits = {node.options.zone, is_short_of_space(node, known->traits.is_short_of_space)};
+  const bool are_traits_known = !now.traits || (all->format >= 3 && known->traits == *now.traits);
   if (known->state != node_state::joining && known->absence == node_absence::none
-      && known->address == now.text && known->kinds == now.kinds && known->storage == now.storage)
+      && are_traits_known && known->address == now.text && known->kinds == now.kinds
+      && known->storage == now.storage)
     return;
   is_announcing_ = true;
   command({std::move(now)}, [this](const auto&) { is_announcing_ = false; });

@@ -4,8 +4,9 @@
 
 namespace caucus::cluster {
 
-/// Tells the catalog what this node knows best: its address, kinds and storage, and the members of
-/// its groups. In the other direction it logs what has become of nodes, and bans removed ones.
+/// Tells the catalog what this node knows best: its address, zone, kinds and storage, and the
+/// members of its groups. In the other direction it logs what has become of nodes, and bans removed
+/// ones.
 class node_reporter final : public cluster_actor<reporter_actor> {
 public:
   using cluster_actor::cluster_actor;

@@ -24,9 +24,7 @@ placement_controller::behavior_type placement_controller::make_behavior() {
 void placement_controller::on_tick() {
   if (context_.can_reach_catalog())
     choose_transfers();
-  const auto gauge = context_.catalog_gauge();
-  if (!context_.copy->status()->is_fresh() || !gauge || gauge->role != raft::role::leader
-      || gauge->has_failed)
+  if (!context_.leads_catalog())
     return leading_.reset();
   if (!leading_)
     leading_ = leadership{};
@@ -49,12 +47,13 @@ void placement_controller::on_change(const catalog_changed& x) {
   if (!leading_)
     return;
   const auto all = context_.copy->all();
-  for (const auto& group_name : x.groups)
-    if (const auto group = context_.copy->find(group_name);
-        group && needs_care(*all, group_name, *group))
-      leading_->needy.insert(group_name);
-    else
+  for (const auto& group_name : x.groups) {
+    const auto group = context_.copy->find(group_name);
+    if (!group || !needs_care(*all, group_name, *group))
       leading_->needy.erase(group_name);
+    else if (leading_->needy.insert(group_name).second && group->is_moving())
+      begin_move(group_name); // The balancer has recorded it, at its own rate.
+  }
   if (all->nodes.size() != leading_->seen_nodes.size()) // A node that joins waits for this.
     inspect_catalog();
 }
@@ -72,7 +71,7 @@ void placement_controller::wake_up_for(const std::string& group_name) {
 void placement_controller::find_needy(const node_list& all) {
   decltype(leading_->seen_nodes) nodes;
   for (const auto& [id, node] : all.nodes)
-    nodes.emplace(id, std::tuple{node.state, node.storage.is_full, node.kinds});
+    nodes.emplace(id, std::tuple{node.state, node.has_room(), node.kinds});
   if (nodes == leading_->seen_nodes)
     return;
   leading_->seen_nodes = std::move(nodes);
@@ -83,6 +82,13 @@ void placement_controller::find_needy(const node_list& all) {
     if (needs_care(all, group_name, group))
       leading_->needy.insert(leading_->needy.end(), group_name);
   });
+}
+
+void placement_controller::begin_move(const std::string& group_name) {
+  auto& moves = leading_->moves;
+  if (moves.size() < 2 * context_.node.options.moves_per_second && !moves.contains(group_name))
+    moves.emplace(group_name, std::make_shared<group_move>(
+                                group_move{.name = group_name, .progress_ns = now_ns()}));
 }
 
 void placement_controller::schedule_moves() {
@@ -97,9 +103,8 @@ void placement_controller::schedule_moves() {
     x.cursor = next == x.needy.end() ? "" : *next;
     if (next == x.needy.end())
       x.resume_ns = now_ns() + context_.timeouts_ns(1);
-    else if (!x.moves.contains(*next))
-      x.moves.emplace(
-        *next, std::make_shared<group_move>(group_move{.name = *next, .progress_ns = now_ns()}));
+    else
+      begin_move(*next);
   }
   for (const auto& [group_name, move] : x.moves) {
     wake_up_for(group_name);

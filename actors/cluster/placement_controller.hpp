@@ -50,6 +50,7 @@ private:
   void on_tick();
   void on_change(const catalog_changed& x);
   void find_needy(const node_list& all);
+  void begin_move(const std::string& group_name);
   void schedule_moves();
   void retire_nodes(const node_list& all);
   void tell_catalog(node_command x);

@@ -72,6 +72,11 @@ bool placement_controller::has_plan(const move_ptr& x, const node_set& voters) {
                      candidates_for(*all, x->name, group)};
   std::erase_if(now.candidates,
                 [&](uint64_t id) { return x->has_opened.contains(id) && !x->has_opened[id]; });
+  for (const auto& at : group.places)
+    if (const auto* node = all->find(at.node); at.is_arriving && is_placed(group.generation)
+                                               && node != nullptr
+                                               && !node->kinds.contains(kind_of(x->name)))
+      now.unfit.insert(at.node);
   const auto wanted = choose_voters(*all, group, now);
   for (const auto id : wanted) {
     if (is_placed(group.generation) || group.on(id) != nullptr || x->has_opened.contains(id))

@@ -28,6 +28,10 @@ public:
   virtual result<void> open_replica(persistence::recovered_group& stored, const opening& how) = 0;
   /// `done` is called on any thread once the replica has ended, unless the node stops.
   virtual void close_replica(const std::string& name, std::function<void()> done) = 0;
+  /// Gives an open replica the options that have the group's new settings.
+  virtual void reconfigure_replica(const std::string& name, const node_options& options) = 0;
+  /// The open replica of any generation.
+  [[nodiscard]] virtual result<group_actor> find_group(const std::string& name) const = 0;
   /// Null if this generation isn't open here.
   [[nodiscard]] virtual handles find_replica(const std::string& name,
                                              uint64_t generation) const = 0;

@@ -105,6 +105,8 @@ void replica_manager::reconcile(const std::string& group_name, const node_facts&
   here = find_here();
   if (here != nullptr && here->is_busy)
     return;
+  if (here != nullptr && here->is_open && group && group->generation == here->generation)
+    apply_settings(*here, group_name, *group);
   if (group)
     report(group_name, here, *group, facts);
   if (!group || group->state != group_state::deleting)

@@ -18,6 +18,7 @@ private:
   struct replica : local_replica {
     std::unique_ptr<persistence::recovered_group> stored{}; ///< While it is closed.
     std::shared_ptr<const group_gauge> gauge{};             ///< Of its last opening.
+    std::map<std::string, uint64_t> settings{};             ///< With which it runs.
     bool began_as_founder = false; ///< Its log is empty, and its descriptor names the voters.
     bool is_busy = false;          ///< Until `replica_stored` has come.
   };
@@ -38,6 +39,7 @@ private:
   void create(const std::string& group_name, const group_record& group, bool is_founder);
   void import(const std::string& group_name, const group_record* group);
   void open(const std::string& group_name, const group_record* group);
+  void apply_settings(replica& here, const std::string& group_name, const group_record& group);
   void release(const std::string& group_name, wal_release::fate fate);
   void on_stored(replica_stored& x);
   [[nodiscard]] replica_host::opening opening_of(const std::string& group_name,

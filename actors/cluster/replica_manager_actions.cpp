@@ -85,7 +85,8 @@ void replica_manager::create(const std::string& group_name, const group_record& 
                               .is_complete = is_founder,
                               .is_newcomer = !is_founder},
                              nullptr,
-                             context_.node.board.find(group_name)};
+                             context_.node.board.find(group_name),
+                             group.settings};
   else if (opened.reason().code != errc::stopping)
     complain(group_name, to_string(opened.reason()));
 }
@@ -117,6 +118,7 @@ void replica_manager::open(const std::string& group_name, const group_record* gr
   here.is_open = opened.ok();
   if (opened) {
     here.gauge = context_.node.board.find(group_name);
+    here.settings = is_recorded ? group->settings : decltype(here.settings){};
     here.stored.reset();
     if (here.began_as_founder)
       due_.insert(group_name);
@@ -136,6 +138,14 @@ void replica_manager::open(const std::string& group_name, const group_record* gr
                            + "; if a majority of the other members has the group, start this node "
                              "once with --begin-anew "
                            + permission);
+}
+
+void replica_manager::apply_settings(replica& here, const std::string& group_name,
+                                     const group_record& group) {
+  if (here.settings == group.settings)
+    return;
+  here.settings = group.settings;
+  context_.host.reconfigure_replica(group_name, opening_of(group_name, &group).options);
 }
 
 void replica_manager::complain(const std::string& group_name, const std::string& why) {

@@ -131,6 +131,10 @@ void rpc_endpoint::ask_replica(const caf::strong_actor_ptr& replica, caf::messag
 void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_done) {
   if (const auto* discovery = std::get_if<discovery_request>(&x.what))
     return ask<call_answer>(context_.discovery, discovery_call{from, *discovery}, on_done);
+  if (const auto* load = std::get_if<load_query>(&x.what))
+    return ask<call_answer>(context_.balance, *load, on_done);
+  if (const auto* programs = std::get_if<upgrades::program_query>(&x.what))
+    return on_done(call_answer{context_.programs->answer(*programs)});
   const auto replica = context_.host.find_replica(x.group, x.generation);
   const auto not_open = [this] {
     return error{errc::no_such_group, "the group isn't open on " + node_name(context_.self())};
@@ -155,7 +159,7 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
           is_directory(x.generation) && context_.copy->all()->removed.contains(context_.self());
         on_done(gauge && !gauge->has_failed && !is_out ? result<call_answer>{summary_of(*gauge)}
                                                        : not_open());
-      } else if constexpr (!is_any_of<T, discovery_request>) {
+      } else if constexpr (!is_any_of<T, discovery_request, load_query, upgrades::program_query>) {
         ask_replica<outcome>(replica.group, caf::make_message(std::move(what)), on_done);
       }
     },

@@ -42,6 +42,14 @@ auto inspect(F& f, log_summary& x) {
                         x.outgoing);
 }
 template <class F>
+auto inspect(F& f, load_query& x) {
+  return spelling::each(f, x.wants_groups);
+}
+template <class F>
+auto inspect(F& f, node_load& x) {
+  return spelling::each(f, x.led, x.priority, x.balances, x.is_ready, x.led_groups);
+}
+template <class F>
 auto inspect(F& f, entry_request& x) {
   return versioned<1>(f, "entry_request", field("cluster", x.cluster), field("address", x.address),
                       field("process", x.process), field("wants_id", x.wants_id),

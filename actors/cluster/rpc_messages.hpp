@@ -1,7 +1,9 @@
 #pragma once
 
 #include "actors/cluster/catalog/records.hpp"
+#include "actors/cluster/rules/balance_survey.hpp"
 #include "actors/replicated/handler_kinds.hpp"
+#include "actors/upgrades/program_registry.hpp"
 #include "base/result.hpp"
 #include "caucus/messages.hpp"
 
@@ -41,11 +43,18 @@ struct log_summary {
   node_set outgoing{}; ///< and those before, if that is a joint one.
 };
 
-using call_request = std::variant<command_batch, query_batch, open_session, close_session,
-                                  handlers_request, members_request, inspection, change_members,
-                                  transfer_leadership, discovery_request, log_inspection>;
-using call_answer = std::variant<std::vector<outcome>, outcome, handler_kinds, group_members,
-                                 committed_members, discovery_answer, log_summary>;
+/// Answered with `node_load`. Like `program_query`, only sent from feature level 9 on.
+struct load_query {
+  bool wants_groups = false;
+};
+
+using call_request =
+  std::variant<command_batch, query_batch, open_session, close_session, handlers_request,
+               members_request, inspection, change_members, transfer_leadership, discovery_request,
+               log_inspection, load_query, upgrades::program_query>;
+using call_answer =
+  std::variant<std::vector<outcome>, outcome, handler_kinds, group_members, committed_members,
+               discovery_answer, log_summary, node_load, upgrades::program_page>;
 
 struct call {
   std::string group{};

@@ -1,5 +1,6 @@
 #include "actors/cluster/service.hpp"
 
+#include "actors/cluster/balancer.hpp"
 #include "actors/cluster/catalog_client.hpp"
 #include "actors/cluster/catalog_discovery.hpp"
 #include "actors/cluster/catalog_replica.hpp"
@@ -16,7 +17,9 @@
 #include "actors/cluster/rpc_endpoint.hpp"
 #include "actors/cluster/rules/group_settings.hpp"
 #include "actors/cluster/rules/placement.hpp"
+#include "actors/cluster/upgrade_coordinator.hpp"
 #include "actors/replicated/replicated_machine.hpp"
+#include "actors/upgrades/version_file.hpp"
 
 #include <caf/send.hpp>
 
@@ -33,9 +36,11 @@ error has_stopped() { return {errc::stopping, "the node is stopped"}; }
 
 service::service(const setup& how)
   : system_{how.system},
-    context_{how.node, how.host},
+    context_{how.node, how.host, how.directory},
     plan_{how.plan},
     requests_{std::make_shared<budget>(waiting_requests_max)} {
+  const auto coordinator = std::make_shared<caf::weak_actor_ptr>();
+  open_programs(coordinator, how.boot);
   const auto spawn = [&]<class Actor>(std::type_identity<Actor>, spelling::run_queue* home) {
     caf::actor_config config{home};
     auto who = system_.spawn_class<Actor, caf::no_spawn_options>(config, home, &context_);
@@ -54,6 +59,9 @@ service::service(const setup& how)
   context_.recovery = spawn(std::type_identity<recovery_coordinator>{}, how.own_thread);
   context_.kinds = spawn(std::type_identity<kind_founder>{}, how.own_thread);
   context_.relay = spawn(std::type_identity<message_relay>{}, how.group_worker);
+  context_.balance = spawn(std::type_identity<balancer>{}, how.own_thread);
+  context_.upgrade = spawn(std::type_identity<upgrade_coordinator>{}, how.own_thread);
+  *coordinator = caf::actor_cast<caf::weak_actor_ptr>(context_.upgrade);
 
   how.node.catalog = context_.copy;
   how.node.on_call = [this](group_received x) { caf::anon_send(context_.rpc, std::move(x)); };
@@ -62,7 +70,34 @@ service::service(const setup& how)
       caf::anon_send(context_.replicas, replica_elected{name});
     else
       caf::anon_send(context_.founder, replica_elected{name});
+    caf::anon_send(context_.upgrade, version_demanded{name});
   };
+}
+
+void service::open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordinator,
+                            boot_count boot) {
+  auto& node = context_.node;
+  upgrades::program_registry::setup how{
+    .process = rng::mix(node.environment->seed ^ node.past->own().value()
+                        ^ static_cast<uint64_t>(node.environment->wall_clock_ns()))
+               + boot.value(),
+    .defers = node.options.defer_upgrades};
+  if (node.gate->speaks() >= feature_level::balance)
+    how.on_demand = [coordinator](const std::string& group) {
+      if (const auto to = caf::actor_cast<upgrade_actor>(*coordinator))
+        caf::anon_send(to, version_demanded{group, !group.empty()});
+    };
+  context_.programs = std::make_shared<upgrades::program_registry>(std::move(how));
+  if (const auto loaded = upgrades::load_versions(
+        context_.directory, node.peers->founding().id.value(), *context_.programs);
+      !loaded)
+    node.log().warning("event=versions_ignored reason=\"" + loaded.reason().what
+                       + "\" action=\"none: the groups and the other nodes have the same\"");
+}
+
+std::string service::version_key(const std::string& name) const {
+  const auto own = upgrades::own_actor_key(name);
+  return !programs().find(name) && programs().find(own) ? own : name;
 }
 
 void service::start(std::vector<persistence::recovered_group> stored, std::set<group_id> deleted) {
@@ -113,6 +148,12 @@ result<void> service::offer(const std::string& kind, const handler_table& table)
              : refuse("another type is offered under this name");
   if (offered_.size() >= kinds_max)
     return refuse("a node offers at most " + std::to_string(kinds_max) + " kinds");
+  if (auto entered = programs().enter(kind, table); !entered) {
+    context_.node.log().error("event=kind_refused reason=\"" + entered.reason().what + "\"");
+    if (entered.reason().code == errc::version_mismatch)
+      context_.node.unready.set_outdated(entered.reason().what);
+    return entered;
+  }
   offered_.emplace(kind, std::make_shared<const handler_table>(table));
   caf::anon_send(context_.replicas, kind_offered{kind, table});
   caf::anon_send(context_.reporter, kind_offered{kind, table});
@@ -173,6 +214,8 @@ result<void> service::check(const group_command& x) const {
       && context_.node.board.find(x.name))
     return error{errc::invalid_change, "this node's program opens the group '" + x.name
                                          + "' itself: take it out of the program first"};
+  if (x.verb == group_verb::configure)
+    return check_changes(x);
   if (x.verb == group_verb::begin || x.verb == group_verb::import) {
     if (auto allowed = check_beside_shards(x.name); !allowed)
       return allowed;
@@ -244,6 +287,19 @@ void service::submit(import_request what, const callback<uint64_t>& done) {
   if (const auto sound = check(what.group); !sound)
     return done(sound.reason());
   post<uint64_t>(context_.recovery, std::move(what), done);
+}
+
+void service::submit(balance_request what, const callback<balance_report>& done) {
+  post<balance_report>(context_.balance, what, done);
+}
+
+void service::submit(kinds_request what, const callback<kind_reports>& done) {
+  post<kind_reports>(context_.upgrade, what, done);
+}
+
+void service::submit(upgrade_request what, const callback<uint64_t>& done) {
+  what.key = version_key(what.key);
+  post<uint64_t>(context_.upgrade, std::move(what), done);
 }
 
 caf::strong_actor_ptr service::make_handle(const std::string& name, uint64_t incarnation,

@@ -20,10 +20,12 @@ public:
     caf::actor_system& system;
     node_context& node;
     replica_host& host;
+    persistence::directory& directory;
     spelling::run_queue* own_thread;   ///< For the actors that may block.
     spelling::run_queue* group_worker; ///< For those on the path of commands.
     std::function<void(const caf::actor&)> on_spawn;
     founding_plan plan{};
+    boot_count boot{};
   };
 
   using table_ptr = std::shared_ptr<const handler_table>;
@@ -49,6 +51,10 @@ public:
   void submit(recovery_request what, const callback<recovery_plan>& done);
   void submit(backup_part what, const callback<uint64_t>& done);
   void submit(import_request what, const callback<uint64_t>& done);
+  void submit(balance_request what, const callback<balance_report>& done);
+  void submit(kinds_request what, const callback<kind_reports>& done);
+  /// The request's key may also be the name of one of the program's own actors.
+  void submit(upgrade_request what, const callback<uint64_t>& done);
 
   /// Answers a process that isn't a node yet (service_admission.cpp). `service_name` is
   /// `join_service_name` or `entry_service_name`.
@@ -67,8 +73,13 @@ public:
   caf::strong_actor_ptr proxy_for_visitor(const std::string& name);
 
   [[nodiscard]] const catalog_copy& copy() const noexcept { return *context_.copy; }
+  [[nodiscard]] upgrades::program_registry& programs() const noexcept { return *context_.programs; }
+  /// The key of a kind, or else that of an own actor with this name.
+  [[nodiscard]] std::string version_key(const std::string& name) const;
 
 private:
+  /// Makes the registry, with what the data directory has of it.
+  void open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordinator, boot_count boot);
   [[nodiscard]] result<void> check(const group_command& x) const;
   /// A kind has either shards or placed groups.
   [[nodiscard]] result<void> check_beside_shards(const std::string& name) const;

@@ -66,6 +66,7 @@ replica_actor::behavior_type group_replica::shared_behavior() {
     message_handler<const group_snapshot_damaged&, &self::on_snapshot_damaged>(),
     message_handler<const group_marked&, &self::on_marked>(),
     message_handler<const group_make_snapshot&, &self::on_snapshot_wanted>(),
+    message_handler<const group_reconfigured&, &self::on_reconfigured>(),
     [](status_request) -> caf::result<group_status> {
       running<self>::actor().on_status();
       return caf::delegated<group_status>{};

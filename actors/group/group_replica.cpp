@@ -108,6 +108,13 @@ void group_replica::on_node_news(group_node_news) {
   report_members();
 }
 
+void group_replica::on_reconfigured(const group_reconfigured& x) {
+  how_.core.set_limits(x.core);
+  how_.room->set_commands_max(x.options->waiting_commands_max);
+  sessions_->set_max(x.options->sessions_max);
+  snapshots_.schedule.set_limits(limits_of(*x.options, how_.descriptor.name));
+}
+
 void group_replica::on_left_out(group_left_out) { how_.awaits_catalog = false; }
 
 void group_replica::on_fault(const group_fault& x) {

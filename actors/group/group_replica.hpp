@@ -109,6 +109,7 @@ private:
   void on_persisted(const group_persisted& x);
   void look_for_room();
   void on_found(const group_found& x);
+  void on_reconfigured(const group_reconfigured& x);
   void refuse_held_if_late();
   void on_tick(group_tick x);
   /// Asks a change of members; a leader that sleeps wakes first, for only then it can tell who is

@@ -138,6 +138,8 @@ bool machine_host::guarded(F&& work) {
   } catch (const broken_payload& why) {
     fail({errc::machine_failed,
           "entry " + std::to_string(executing_->value()) + " can't be executed: " + why.what()});
+  } catch (const outdated_program& why) {
+    fail({errc::machine_failed, why.what()});
   } catch (...) {
     const auto where = executing_ ? "at entry " + std::to_string(executing_->value())
                                   : "after entry " + std::to_string(applied_.value());

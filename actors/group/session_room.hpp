@@ -3,6 +3,7 @@
 #include "actors/messages/caller.hpp"
 #include "raft/entry.hpp"
 
+#include <atomic>
 #include <mutex>
 #include <optional>
 
@@ -17,6 +18,11 @@ public:
   explicit session_room(uint64_t sessions_max) : sessions_max_{sessions_max} {}
 
   [[nodiscard]] uint64_t max() const noexcept { return sessions_max_; }
+  void set_max(uint64_t sessions_max) {
+    const std::lock_guard guard{mutex_};
+    sessions_max_ = sessions_max;
+    until_ns_ = 0;
+  }
 
   /// Of a request to open a session: remembers that there was no room, and says so for people.
   void heed(outcome& told);
@@ -35,7 +41,7 @@ private:
   [[nodiscard]] std::string explain(int64_t until_ns) const;
 
   mutable std::mutex mutex_;
-  const uint64_t sessions_max_;
+  std::atomic<uint64_t> sessions_max_;
   index_t refused_at_;   ///< The last entry that found no room.
   int64_t until_ns_ = 0; ///< That long no session expires, by the log's time.
   index_t free_after_;

@@ -31,6 +31,11 @@ public:
       entries_{found.entries},
       snapshot_bytes_{found.snapshot_bytes} {}
 
+  void set_limits(const limits& x) noexcept {
+    not_before_ns_ = x.interval_ns < limits_.interval_ns ? INT64_MIN : not_before_ns_;
+    limits_ = x;
+  }
+
   void count(const raft::entry& appended) noexcept {
     bytes_ += appended.cost();
     ++entries_;

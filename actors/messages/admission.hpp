@@ -12,7 +12,7 @@ public:
   explicit budget(uint64_t max) noexcept : max_{max} {}
 
   [[nodiscard]] bool take(uint64_t amount) noexcept {
-    if (used_.fetch_add(amount, std::memory_order_relaxed) + amount <= max_)
+    if (used_.fetch_add(amount, std::memory_order_relaxed) + amount <= max())
       return true;
     used_.fetch_sub(amount, std::memory_order_relaxed);
     return false;
@@ -20,12 +20,13 @@ public:
   /// Takes `amount` even beyond the limit. For a part of a charge that is about to be given back.
   void overdraw(uint64_t amount) noexcept { used_.fetch_add(amount, std::memory_order_relaxed); }
   void give_back(uint64_t amount) noexcept { used_.fetch_sub(amount, std::memory_order_relaxed); }
-  [[nodiscard]] uint64_t max() const noexcept { return max_; }
+  [[nodiscard]] uint64_t max() const noexcept { return max_.load(std::memory_order_relaxed); }
+  void set_max(uint64_t max) noexcept { max_.store(max, std::memory_order_relaxed); }
   [[nodiscard]] uint64_t used() const noexcept { return used_.load(std::memory_order_relaxed); }
 
 private:
   std::atomic<uint64_t> used_{0};
-  uint64_t max_;
+  std::atomic<uint64_t> max_;
 };
 
 /// Stands in front of a group's mailbox, which has no bound of its own: the handle takes from it on
@@ -51,6 +52,7 @@ public:
     commands_.give_back(commands);
     return false;
   }
+  void set_commands_max(uint64_t max) noexcept { commands_.set_max(max); }
   /// Whether `take` can ever succeed for these.
   [[nodiscard]] bool can_ever_take(uint64_t commands, uint64_t bytes) const noexcept {
     return commands <= commands_.max() && bytes <= bytes_.max() && bytes <= node_bytes_->max();

@@ -10,7 +10,9 @@
 #include "actors/messages/snapshot_plan.hpp"
 #include "caucus/local_messages.hpp"
 #include "caucus/messages.hpp"
+#include "caucus/options.hpp"
 #include "persistence/log/wal_recovery.hpp"
+#include "raft/core_options.hpp"
 #include "raft/input.hpp"
 #include "raft/ready.hpp"
 #include "transport/transport.hpp"
@@ -91,6 +93,11 @@ struct group_make_snapshot {
 };
 /// The node knows more of itself or of its cluster (`own_past`, `feature_gate`).
 struct group_node_news {};
+/// The group's settings have changed.
+struct group_reconfigured {
+  std::shared_ptr<const node_options> options;
+  raft::core_options core;
+};
 /// The catalog has chosen this replica as a founder, as in `raft::found_group`.
 struct group_found {
   membership::configuration members{};
@@ -112,7 +119,7 @@ using replica_actor =
                group_log_read, group_peer_down, group_peer_up, group_view, group_snapshot_made,
                group_snapshot_received, group_snapshot_sent, group_snapshot_damaged, group_marked,
                group_make_snapshot, group_node_news, group_found, group_left_out, group_flush,
-               group_fault>;
+               group_reconfigured, group_fault>;
 
 // -- to a dispatcher
 // --------------------------------------------------------------------------------
@@ -362,6 +369,7 @@ CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_ban)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_found)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_left_out)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_listened)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_reconfigured)
 CAUCUS_END_LOCAL_MESSAGES(caucus_actors)
 
 CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_lists, 740)

@@ -45,6 +45,15 @@ public:
     const std::lock_guard guard{mutex_};
     return program_reason_;
   }
+  /// The program is older than the cluster's version. Only a restart ends that.
+  void set_outdated(std::string reason) {
+    const std::lock_guard guard{mutex_};
+    outdated_ = std::move(reason);
+  }
+  [[nodiscard]] std::string outdated() const {
+    const std::lock_guard guard{mutex_};
+    return outdated_;
+  }
 
   /// Those behind this name, by name.
   [[nodiscard]] std::vector<std::pair<std::string, lack>> look_after(const std::string& group,
@@ -82,6 +91,7 @@ private:
   std::map<std::string, lack> groups_;
   std::array<size_t, lacks> by_lack_{};
   std::string program_reason_;
+  std::string outdated_;
 };
 
 } // namespace caucus

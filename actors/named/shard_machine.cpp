@@ -8,6 +8,8 @@ namespace caucus {
 namespace {
 
 constexpr uint32_t shard_snapshot_version = 1;
+/// Its head ends with the version of the program.
+constexpr uint32_t versioned_shard_snapshot_version = 2;
 constexpr uint32_t names_in_page_max = 1000;
 
 std::string key_of_actor(std::string_view name) {
@@ -44,7 +46,7 @@ shard_machine::shard_machine(const handler_table& table, machine_listener tells,
   : actor_machine{table, std::move(tells), group},
     kind_{group.substr(0, group.find('/'))},
     shard_{require_shard(group)},
-    format_{format_of(table.state)} {
+    format_{state_format()} {
   messages();
   publish();
 }
@@ -60,12 +62,34 @@ bool shard_machine::is_receiver(const handlers::addressed_message& x) const {
 apply_result shard_machine::apply_request(std::string_view command) {
   const auto named = split_named(command);
   auto call = named ? read_request(named->second) : invocation{};
-  require_command(call.row);
+  if (!named)
+    require_command(nullptr);
   call.actor = named->first;
   if (!has_name(call.actor))
     return error{errc::rejected_by_machine, "the actor belongs to another shard than " + group_};
-  const auto reply = execute(call);
-  return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
+  return execute_request(call);
+}
+
+void shard_machine::reset_new_fields(const type_versions& limits, bool is_first) {
+  // Later each state is stored within the limits. Only this program has written newer ones.
+  if (!is_first || written_format_ != format_)
+    return;
+  constexpr size_t at_a_time = 1000;
+  const auto prefix = key_of_actor({});
+  for (auto from = prefix; !from.empty();) {
+    std::vector<std::pair<std::string, std::string>> some;
+    messages_->table().scan(from, [&](auto key, auto value) {
+      if (key.starts_with(prefix))
+        some.emplace_back(key, value);
+      return key.starts_with(prefix) && some.size() < at_a_time;
+    });
+    from = some.size() < at_a_time ? std::string{} : some.back().first + '\0';
+    for (const auto& [key, before] : some) {
+      conversion older{.limits = limits};
+      if (!table_.state.convert(before, older) && older.has_lowered())
+        messages_->table().replace(key, before, std::move(older.bytes));
+    }
+  }
 }
 
 state_operations::pointer shard_machine::load(const tables::record_table::value& stored) const {
@@ -79,7 +103,7 @@ result<std::string> shard_machine::execute(const invocation& x) {
   const auto key = key_of_actor(x.actor);
   const auto before = messages_->table().find(key);
   const auto state = load(before);
-  effects asked{{last_, x.actor, x.position}, effects_.next_id()};
+  auto asked = effects_for(x.actor, x);
   std::string result;
   tables::record_table::value after;
   try {
@@ -87,7 +111,7 @@ result<std::string> shard_machine::execute(const invocation& x) {
     check_own_messages(asked);
     if (!asked.is_erased())
       after.emplace().reserve(before ? before->size() : 0);
-    if (after && table_.state.save(state.get(), *after, nullptr))
+    if (after && table_.state.save(state.get(), *after, nullptr, type_limits()))
       throw std::runtime_error{"its state can't be written"};
   } catch (...) {
     return result_of_thrown(*x.row);
@@ -163,7 +187,7 @@ std::string shard_machine::forget_effect(uint64_t id) {
 
 std::string shard_machine::evaluate(const invocation& x) const {
   const auto state = load(messages_->table().find(key_of_actor(x.actor)));
-  effects about{{last_, x.actor, x.position}, effects_.next_id()};
+  auto about = effects_for(x.actor, x);
   std::string result;
   x.row->run(state.get(), about, x.arguments, result);
   return result;
@@ -182,10 +206,8 @@ apply_result shard_machine::answer_request(const shared_bytes& question) const {
     return error{errc::rejected_by_machine,
                  group_ + " is a shard: ask one of its actors, with a handle from node::actor"};
   auto call = read_request(named->second);
-  if (call.row == nullptr || call.row->is_command)
-    return refusal_of_query(call.row);
   call.actor = named->first;
-  return shared_bytes::copy_of(evaluate(call));
+  return evaluate_request(call);
 }
 
 std::string shard_machine::list_names(std::string_view request) const {
@@ -219,9 +241,10 @@ std::string shard_machine::describe() const {
 
 std::unique_ptr<snapshot_view> shard_machine::take_view() const {
   return std::make_unique<shard_view>(
-    messaging::encode(shard_snapshot_version, shard_.number, shard_.count, last_.index.value(),
-                      last_.term.value(), last_.wall_ns, actors_, written_format_, format_history_,
-                      effects_, owners_),
+    messaging::encode(terms_ ? versioned_shard_snapshot_version : shard_snapshot_version,
+                      shard_.number, shard_.count, last_.index.value(), last_.term.value(),
+                      last_.wall_ns, actors_, written_format_, format_history_, effects_, owners_)
+      + (terms_ ? messaging::encode(terms_->record) : ""),
     messages_->take_view());
 }
 
@@ -235,14 +258,17 @@ result<void> shard_machine::restore(snapshot_source& from) {
   uint64_t index = 0;
   uint64_t term = 0;
   int64_t wall_ns = 0;
-  if (reader(version) || version != shard_snapshot_version)
+  upgrades::version_record record;
+  if (reader(version) || version == 0 || version > versioned_shard_snapshot_version)
     return error{errc::version_mismatch, "it isn't a shard's, or a newer release has written it"};
   if (reader(shard.number, shard.count, index, term, wall_ns, actors_, written_format_,
              format_history_, effects_, owners_)
-      || !reader.at_end())
+      || (version == versioned_shard_snapshot_version && reader(record)) || !reader.at_end())
     return error{errc::malformed, "its head doesn't decode"};
   if (shard != shard_) // Its actors would seem to be gone.
     return error{errc::malformed, "it is one of the shard " + shard_name(kind_, shard)};
+  if (auto restored = restore_version(record); !restored)
+    return restored;
   if (auto restored = messages_->restore(from); !restored)
     return restored;
   last_ = {index_t{index}, term_t{term}, wall_ns};

@@ -29,6 +29,8 @@ private:
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const override;
   std::string forget_effect(uint64_t id) override;
   [[nodiscard]] uint64_t digest_format() const override { return format_history_; }
+  void reset_new_fields(const type_versions& limits, bool is_first) override;
+  void on_version_change() override { format_ = state_format(); }
 
   [[nodiscard]] bool has_name(std::string_view actor) const;
   [[nodiscard]] state_operations::pointer load(const tables::record_table::value& stored) const;

@@ -150,6 +150,33 @@ result<group_change> read_members(std::string_view body) {
     });
 }
 
+constexpr auto group_form = R"({"replicas":3,"nodes":[1,2],"settings":{"snapshot-entries":1000}})";
+
+result<cluster::group_command> read_group_options(const body_fields& fields) {
+  const auto replicas = fields.number("replicas", "a number, such as 3");
+  if (!replicas)
+    return replicas.reason();
+  cluster::group_command asked{.replicas = replicas->value_or(0)};
+  for (const auto& [name, type] :
+       {std::pair{"nodes", json_type::list}, std::pair{"settings", json_type::object}}) {
+    const auto* all = fields.find(name);
+    if (all == nullptr)
+      continue;
+    if (all->is != type)
+      return fields.refuse(*all, std::string{"expected "} + group_form);
+    for (const auto& part : all->parts) {
+      const auto value = fields.number_in(&part, name, "numbers");
+      if (!value)
+        return value.reason();
+      if (type == json_type::list)
+        asked.nodes.insert(**value);
+      else
+        asked.settings[part.name] = **value;
+    }
+  }
+  return asked;
+}
+
 } // namespace
 
 result<group_change> read_change_body(std::string_view what, std::string_view body) {
@@ -173,32 +200,29 @@ result<group_change> read_change_body(std::string_view what, std::string_view bo
 }
 
 result<cluster::group_command> read_begin_body(std::string_view body) {
-  const std::string form = R"({"replicas":3,"nodes":[1,2],"settings":{"snapshot-entries":1000}})";
   return read_object<cluster::group_command>(
-    body, form, [&](const body_fields& fields) -> result<cluster::group_command> {
-      if (const auto known = fields.allow_only({"replicas", "nodes", "settings"}); !known)
-        return known.reason();
-      const auto replicas = fields.number("replicas", "a number, such as 3");
-      if (!replicas)
-        return replicas.reason();
-      cluster::group_command asked{.replicas = replicas->value_or(0)};
-      for (const auto& [name, type] :
-           {std::pair{"nodes", json_type::list}, std::pair{"settings", json_type::object}}) {
-        const auto* all = fields.find(name);
-        if (all == nullptr)
-          continue;
-        if (all->is != type)
-          return fields.refuse(*all, "expected " + form);
-        for (const auto& part : all->parts) {
-          const auto value = fields.number_in(&part, name, "numbers");
-          if (!value)
-            return value.reason();
-          if (type == json_type::list)
-            asked.nodes.insert(**value);
-          else
-            asked.settings[part.name] = **value;
-        }
-      }
+    body, group_form, [](const body_fields& fields) -> result<cluster::group_command> {
+      const auto known = fields.allow_only({"replicas", "nodes", "settings"});
+      return known ? read_group_options(fields) : known.reason();
+    });
+}
+
+result<cluster::group_command> read_configure_body(std::string_view body) {
+  return read_object<cluster::group_command>(
+    body, group_form, [](const body_fields& fields) -> result<cluster::group_command> {
+      const auto known = fields.allow_only({"replicas", "nodes", "settings", "unset"});
+      auto asked = known ? read_group_options(fields) : known.reason();
+      if (!asked)
+        return asked;
+      asked->verb = cluster::group_verb::configure;
+      asked->replaces_nodes = fields.find("nodes") != nullptr;
+      const auto* unset = fields.find("unset");
+      if (unset == nullptr)
+        return asked;
+      if (unset->is != json_type::list)
+        return fields.refuse(*unset, R"('unset' has to be a list: ["snapshot-entries"])");
+      for (const auto& name : unset->parts)
+        asked->unset.insert(name.text);
       return asked;
     });
 }

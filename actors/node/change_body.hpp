@@ -13,6 +13,8 @@ result<group_change> read_change_body(std::string_view what, std::string_view bo
 
 /// `{"replicas":3,"nodes":[1,2],"settings":{"snapshot-entries":1000}}`, all optional.
 result<cluster::group_command> read_begin_body(std::string_view body);
+/// The same with `"unset":["snapshot-entries"]`.
+result<cluster::group_command> read_configure_body(std::string_view body);
 
 /// `{"restore":"/backups/monday"}`, or `{}`. @returns the path.
 result<std::string> read_init_body(std::string_view body);

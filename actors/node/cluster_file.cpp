@@ -106,7 +106,7 @@ private:
     for (const auto& part : list.parts) {
       const auto known =
         std::find_if(table.begin(), table.end(), [&](auto& x) { return x.name == part.name; });
-      if (known != table.end() && known->is_for_one_node)
+      if ((known != table.end() && known->is_for_one_node) || part.name == "zone")
         return refuse(part, "'" + part.name
                               + "' is for one node, and this file for all: say it where you start "
                                 "that node");

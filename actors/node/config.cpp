@@ -145,6 +145,7 @@ config::config() {
     .add(admin_, name("admin"),
          "another port for browsers and operators: without encryption, and open to everybody "
          "unless there is a --tokens-file")
+    .add(zone_, name("zone"), "this node's rack or data center; groups are spread over the zones")
     .add(peer_transport_, name("peer-transport"),
          "how to connect to nodes: tcp, or http, which passes reverse proxies [tcp]")
     .add(log_level_, name("log-level"), "error, warning, info or debug [info]");
@@ -303,7 +304,7 @@ result<node_options> config::node() const {
        {std::pair{"admin", &admin_}, std::pair{"log-level", &log_level_},
         std::pair{"join-at", &join_at_}, std::pair{"advertise", &advertise_},
         std::pair{"peer-transport", &peer_transport_}, std::pair{"tokens-file", &tokens_file_},
-        std::pair{"allow-origins", &allow_origins_}})
+        std::pair{"allow-origins", &allow_origins_}, std::pair{"zone", &zone_}})
     if (!told->empty())
       if (auto done = set_option(x, option, *told); !done)
         return done.reason();

@@ -1,5 +1,6 @@
 #include "actors/node/disowned_directory.hpp"
 
+#include "actors/replicated/own_commands.hpp"
 #include "base/generation.hpp"
 #include "raft/newcomer.hpp"
 
@@ -23,8 +24,10 @@ bool may_have_acknowledged(const persistence::wal_recovery& found) {
     // The snapshot that a backup becomes has a configuration with the number of its last entry.
     const bool has_compacted = first && x.begins_after.members.id != first;
     return x.damaged || has_compacted || x.tail.size() != x.last - first
-           || std::any_of(x.tail.begin(), x.tail.end(),
-                          [](const auto& entry) { return raft::is_command(entry->body.kind); });
+           || std::any_of(x.tail.begin(), x.tail.end(), [](const auto& entry) {
+                return raft::is_command(entry->body.kind)
+                       && !is_own(entry->body.payload, own_command::switch_version);
+              });
   });
 }
 

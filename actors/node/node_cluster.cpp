@@ -16,7 +16,8 @@ result<cluster::service*> node_runtime::cluster_service() const {
 
 result<void> node_runtime::open_replica(persistence::recovered_group& stored, const opening& how) {
   const auto& name = stored.descriptor.name;
-  auto machine = run_factory(name, replicated_factory(name, how.table, how.options));
+  const auto key = is_placed(stored.descriptor.generation) ? cluster::kind_of(name) : "";
+  auto machine = run_factory(name, replicated_factory(name, how.table, how.options, key));
   if (!machine)
     return machine.reason();
   auto begin = how.is_new ? group_beginning{}
@@ -68,6 +69,17 @@ void node_runtime::close_replica(const std::string& name, std::function<void()> 
   });
   caf::anon_send(group.replica,
                  group_fault{{errc::node_stopped, "the group was closed on this node"}});
+}
+
+void node_runtime::reconfigure_replica(const std::string& name, const node_options& options) {
+  const std::lock_guard guard{mutex_};
+  const auto group = is_stopped_ ? groups_.end() : groups_.find(name);
+  if (group == groups_.end())
+    return;
+  lines_.at(name)->compare_entries = compare_entries(options, typed_.at(name).table.state);
+  caf::anon_send(group->second.replica,
+                 group_reconfigured{std::make_shared<const node_options>(options),
+                                    options_of_core(options, group->second.group, {}, {})});
 }
 
 cluster::replica_host::handles node_runtime::find_replica(const std::string& name,

@@ -289,6 +289,15 @@ result<group_beginning> node_runtime::choose_beginning_of(const std::string& nam
   return begin;
 }
 
+raft::core_options node_runtime::options_of_core(const node_options& options, group_id group,
+                                                 boot_count life, replica_uid replica) const {
+  auto made = core_options(*context_, options, group, life, recovery_.directory, replica);
+  made.tail_bytes_kept = context_->tail_bytes_kept;
+  made.tail_bytes_max = std::min(
+    made.tail_bytes_max, tail_bytes_max_of(std::max(context_->board.size() + 1, stored_groups_)));
+  return made;
+}
+
 node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
   const auto& options = parts.options;
   auto& from_disk = parts.stored;
@@ -331,12 +340,7 @@ node_runtime::open_group node_runtime::spawn_group(group_parts parts) {
     context_->log().warning(
       "group=" + name + " event=skips_command index=" + std::to_string(entry.index.value())
       + " term=" + std::to_string(entry.term.value()) + " reason=\"skipped by an operator\"");
-  auto core_of_group = core_options(*context_, options, group, parts.life, recovery_.directory,
-                                    from_disk.descriptor.uid);
-  core_of_group.tail_bytes_kept = context_->tail_bytes_kept;
-  core_of_group.tail_bytes_max =
-    std::min(core_of_group.tail_bytes_max,
-             tail_bytes_max_of(std::max(context_->board.size() + 1, stored_groups_)));
+  const auto core_of_group = options_of_core(options, group, parts.life, from_disk.descriptor.uid);
   const auto time = std::make_shared<group_time>();
   group_replica::setup how{.room = room,
                            .time = time,

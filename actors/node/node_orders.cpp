@@ -91,6 +91,29 @@ result<void> node::delete_group(const std::string& name) {
     await_order(*runtime_, cluster::group_command{cluster::group_verb::erase, name}));
 }
 
+result<void> node::configure(const std::string& group_or_kind, const group_changes& changes) {
+  cluster::group_command command{.verb = cluster::group_verb::configure,
+                                 .name = group_or_kind,
+                                 .replicas = changes.replicas,
+                                 .settings = changes.settings,
+                                 .unset = changes.unset,
+                                 .replaces_nodes = changes.nodes.has_value()};
+  for (const auto id : changes.nodes.value_or(std::set<node_id>{}))
+    command.nodes.insert(id.value());
+  return without_value(await_order(*runtime_, std::move(command)));
+}
+
+uint32_t node::version(const std::string& name) const {
+  const auto service = runtime_->cluster_service();
+  const auto found =
+    service ? (*service)->programs().find((*service)->version_key(name)) : std::nullopt;
+  return found && found->agreed->record.serial != 0 ? found->agreed->record.program.version : 0;
+}
+
+result<void> node::finish_upgrade(const std::string& name) {
+  return without_value(await_order(*runtime_, cluster::upgrade_request{name}));
+}
+
 result<void> node::drain(node_id which) {
   return without_value(await_order(*runtime_, cluster::node_request::drain, which.value()));
 }

@@ -1,5 +1,6 @@
 // A third part of node_runtime: replicated actors in front of their groups.
 
+#include "actors/cluster/service.hpp"
 #include "actors/named/shard_machine.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/replicated/replicated_machine.hpp"
@@ -14,16 +15,6 @@ namespace caucus {
 
 namespace {
 
-uint64_t compare_entries(const node_options& told, const state_operations& state) {
-  if (state.applied_index) // Is ahead of the log at times, and perhaps larger than memory.
-    return 0;
-#ifdef CAUCUS_DEBUG_BUILD // Not NDEBUG: the release preset keeps its assertions.
-  return told.compare_entries != 0 ? told.compare_entries : 1000;
-#else
-  return told.compare_entries;
-#endif
-}
-
 /// Whether handles of the one could be handles of the other.
 bool are_alike(const handler_table& one, const handler_table& other) {
   const auto is_same = [](const handler_row& x, const handler_row& y) {
@@ -32,12 +23,24 @@ bool are_alike(const handler_table& one, const handler_table& other) {
   std::string outline;
   std::string wanted;
   return std::equal(one.rows.begin(), one.rows.end(), other.rows.begin(), other.rows.end(), is_same)
-         && !one.state.outline(outline) && !other.state.outline(wanted) && outline == wanted;
+         && !one.state.outline(outline, nullptr) && !other.state.outline(wanted, nullptr)
+         && outline == wanted;
 }
 
 } // namespace
 
-client_actor node_runtime::spawn_client(const group_actor& group, const node_options& options) {
+uint64_t node_runtime::compare_entries(const node_options& options, const state_operations& state) {
+  if (state.applied_index) // Is ahead of the log at times, and perhaps larger than memory.
+    return 0;
+#ifdef CAUCUS_DEBUG_BUILD // Not NDEBUG: the release preset keeps its assertions.
+  return options.compare_entries != 0 ? options.compare_entries : 1000;
+#else
+  return options.compare_entries;
+#endif
+}
+
+client_actor node_runtime::spawn_client(const group_actor& group, const node_options& options,
+                                        const version_gate& gate) {
   const auto patience = std::chrono::milliseconds{options.proposal_timeout_ms};
   auto* home = consensus_home(group->id());
   caf::actor_config config{home};
@@ -46,7 +49,8 @@ client_actor node_runtime::spawn_client(const group_actor& group, const node_opt
       config, home,
       replicated_client::setup{.group = group,
                                .patience = patience,
-                               .boot_clock_ns = context_->environment->boot_clock_ns}));
+                               .boot_clock_ns = context_->environment->boot_clock_ns,
+                               .gate = gate}));
   census_.add(client);
   return client;
 }
@@ -77,14 +81,23 @@ std::shared_ptr<runner_line> node_runtime::line_to_runner(const std::string& nam
 
 machine_factory node_runtime::replicated_factory(const std::string& name,
                                                  const handler_table& table,
-                                                 const node_options& options) {
+                                                 const node_options& options,
+                                                 const std::string& version_key) {
   const auto line = line_to_runner(name);
+  const auto version = [&] {
+    const std::lock_guard guard{mutex_};
+    if (!line->version && cluster_ && !is_stopped_)
+      line->version = cluster_->programs().open(version_key, name);
+    return line->version;
+  }();
+  line->compare_entries = compare_entries(options, table.state);
   return (table.is_sharded ? make_shard_machine : make_machine)(
     table,
     {.on_effects = [line](const auto& cancelled) { line->tell(effects_changed{cancelled}); },
      .on_digest = [line](const auto& found) { line->tell(found); },
-     .compare_entries = compare_entries(options, table.state),
-     .services = machine_services_},
+     .services = machine_services_,
+     .version = version,
+     .changed_compare_entries = &line->compare_entries},
     name);
 }
 
@@ -95,23 +108,31 @@ void node_runtime::add_typed(const std::string& name, const handler_table& table
   opened.room = std::make_shared<admission>(options.waiting_commands_max,
                                             options.uncommitted_bytes_max, waiting_);
   opened.table = table;
+  const version_gate gate{table.rows, lines_.at(name)->version};
   opened.handle = make_typed_handle(
     {.table = table,
-     .client = is_placed(group.generation) ? client_actor{} : spawn_client(group.handle, options),
+     .client =
+       is_placed(group.generation) ? client_actor{} : spawn_client(group.handle, options, gate),
      .room = opened.room,
      .request_bytes_max = options.proposal_bytes_max,
      .group = group.handle,
      .subscribed_group = group.handle,
-     .timeout = std::chrono::milliseconds{options.proposal_timeout_ms}});
+     .timeout = std::chrono::milliseconds{options.proposal_timeout_ms},
+     .gate = gate});
   opened.runner = spawn_runner(group, name);
   lines_.at(name)->attach(opened.runner);
 }
 
 caf::strong_actor_ptr node_runtime::open_replicated(const std::string& name,
                                                     const handler_table& table) {
-  const auto machine = replicated_factory(name, table, context_->options);
-  const auto names = check_message_names(table);
-  auto group = names ? create_group(name, machine, table.has_own_thread) : names.reason();
+  const auto key = upgrades::own_actor_key(name);
+  auto allowed = check_message_names(table);
+  if (allowed && cluster_)
+    allowed = cluster_->programs().enter(key, table);
+  if (!allowed && allowed.reason().code == errc::version_mismatch)
+    context_->unready.set_outdated(allowed.reason().what);
+  const auto machine = replicated_factory(name, table, context_->options, key);
+  auto group = allowed ? create_group(name, machine, table.has_own_thread) : allowed.reason();
   if (!group) {
     context_->log().error("group=" + name + " event=not_opened reason=\""
                           + to_string(group.reason()) + "\"");

@@ -137,8 +137,8 @@ void node_runtime::spawn_cluster() {
     own_threads_.emplace_back(std::make_unique<worker>(system_, "caucus.cluster"))->start();
     own = own_threads_.back()->home();
   }
-  cluster_ = std::make_shared<cluster::service>(
-    cluster::service::setup{system_, *context_, *this, own, consensus_home(0), watch, plan_});
+  cluster_ = std::make_shared<cluster::service>(cluster::service::setup{
+    system_, *context_, *this, *directory_, own, consensus_home(0), watch, plan_, recovery_.boot});
   services->on_messages = cluster_->line_to_relay();
 }
 

@@ -21,6 +21,7 @@
 #include "caucus/node.hpp"
 #include "persistence/log/skipped_commands.hpp"
 #include "persistence/log/wal.hpp"
+#include "raft/core_options.hpp"
 #include "transport/http/lone_port.hpp"
 
 #include <condition_variable>
@@ -55,7 +56,7 @@ public:
 
   result<group_actor> create_group(const std::string& name, const machine_factory& machine,
                                    bool has_own_thread = false);
-  [[nodiscard]] result<group_actor> find_group(const std::string& name) const;
+  [[nodiscard]] result<group_actor> find_group(const std::string& name) const override;
   /// A handle of the type whose messages the table has; one that only says why, if it can't be
   /// opened.
   caf::strong_actor_ptr open_replicated(const std::string& name, const handler_table& table);
@@ -67,6 +68,7 @@ public:
   [[nodiscard]] result<cluster::service*> cluster_service() const;
   result<void> open_replica(persistence::recovered_group& stored, const opening& how) override;
   void close_replica(const std::string& name, std::function<void()> done) override;
+  void reconfigure_replica(const std::string& name, const node_options& options) override;
   [[nodiscard]] handles find_replica(const std::string& name, uint64_t generation) const override;
 
   /// See `node::stop`.
@@ -176,6 +178,11 @@ private:
   result<open_group*> add_group(group_parts parts);
   open_group spawn_group(group_parts parts);
 
+  [[nodiscard]] raft::core_options options_of_core(const node_options& options, group_id group,
+                                                   boot_count life, replica_uid replica) const;
+  /// Of a replicated actor with this state.
+  static uint64_t compare_entries(const node_options& options, const state_operations& state);
+
   /// Spawns on a worker (`home`), or wherever the system puts it.
   template <class Actor, class... Ts>
   auto spawn_on(spelling::run_queue* home, Ts&&... xs);
@@ -187,9 +194,11 @@ private:
   [[nodiscard]] spelling::run_queue* machine_home(bool is_own);
 
   /// In front of a group's handle, for the senders of typed messages.
-  client_actor spawn_client(const group_actor& group, const node_options& options);
+  client_actor spawn_client(const group_actor& group, const node_options& options,
+                            const version_gate& gate);
+  /// `version_key`: under which the program's version is decided; empty for the catalog.
   machine_factory replicated_factory(const std::string& name, const handler_table& table,
-                                     const node_options& options);
+                                     const node_options& options, const std::string& version_key);
   /// Holding the lock. A placed group needs no client here: each of its handles has one.
   void add_typed(const std::string& name, const handler_table& table, const node_options& options);
   std::shared_ptr<runner_line> line_to_runner(const std::string& name);

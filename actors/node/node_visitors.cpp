@@ -83,7 +83,8 @@ void node_runtime::serve_steering() {
                       [this](const std::string& name) {
                         const std::lock_guard guard{mutex_};
                         return lines_.contains(name); // Made before the group, unlike its handle.
-                      }});
+                      },
+                    .read_configure = read_configure_body});
   actor_finder_ = make_actor_finder();
   pages_.steer_by([this, made](const http::exchange_ptr& x) {
     return gateway::serve(x, *actor_finder_, *context_) || made->serve(x);

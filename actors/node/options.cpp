@@ -96,8 +96,8 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 8},
-  {"moves-per-second", "replicas that begin to move away from draining nodes each second",
+   &o::feature_level, 0, 9},
+  {"moves-per-second", "replicas that begin to move each second; balancing uses a fifth of it",
    &o::moves_per_second, 1, 10000},
   {"join-groups", "with --join-at: the node adds itself to the groups that its program opens",
    &o::join_groups, 0, 1},
@@ -108,9 +108,16 @@ constexpr auto table = std::to_array<option_description>({
    &o::actor_memory_bytes, 4096, uint64_t{1} << 40},
   {"idempotency-key-timeout-ms", "how long an actor remembers the result of a request with a key",
    &o::idempotency_key_timeout_ms, 1000, uint64_t{366} * 24 * 3600 * 1000},
+  {"balance", "the cluster evens out leaders and replicas; false on any node turns that off",
+   &o::balance, 0, 1},
+  {"disk-reserve-bytes",
+   "with less free space the node gets no new replicas; 0: a tenth of its disk, at most 4 GiB",
+   &o::disk_reserve_bytes, 0, uint64_t{1} << 50},
+  {"defer-upgrades", "groups switch to a new version of the program only at 'caucus upgrade'",
+   &o::defer_upgrades, 0, 1},
 });
 
-static_assert(feature_level::newest == 8, "so says the table");
+static_assert(feature_level::newest == 9, "so says the table");
 
 /// No numbers, and given as `data` is.
 constexpr auto file_options =
@@ -134,6 +141,16 @@ result<void> set_log_level(node_options& options, std::string_view text) {
     return error{errc::invalid_option,
                  "--log-level is error, warning, info or debug, not '" + std::string{text} + "'"};
   options.log_level = *level;
+  return {};
+}
+
+result<void> check_zone(std::string_view name) {
+  constexpr size_t bytes_max = 63;
+  constexpr std::string_view allowed =
+    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
+  if (name.size() > bytes_max || name.find_first_not_of(allowed) != name.npos)
+    return error{errc::invalid_option,
+                 "--zone has at most 63 letters, digits, '-', '_' and '.', as in eu-west-1a"};
   return {};
 }
 
@@ -300,6 +317,10 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
     return set_join_option(options, name, text);
   if (name == "allow-origins")
     return set_allowed_origins(options, text);
+  if (name == "zone") {
+    options.zone = text;
+    return check_zone(text);
+  }
   if (name == "admin")
     return set_admin(options, text);
   if (name == "log-level")
@@ -385,6 +406,8 @@ result<void> validate(const node_options& options) {
     return accepted.reason();
   if (auto mode = check_mode(options); !mode)
     return mode.reason();
+  if (auto zone = check_zone(options.zone); !zone)
+    return zone;
   if (auto access = check_access_options(options); !access)
     return access.reason();
   if (const auto fault = find_address_fault(options.members))

@@ -7,7 +7,8 @@
 
 namespace caucus {
 
-/// From the machine, which is there first, to the runner of its effects.
+/// From the machine, which is there first, to the runner of its effects. It also keeps what the
+/// machine shares with the node.
 class runner_line {
 public:
   void attach(const runner_actor& runner) {
@@ -21,6 +22,9 @@ public:
     if (auto runner = caf::actor_cast<runner_actor>(runner_))
       caf::anon_send(runner, std::move(x));
   }
+
+  std::shared_ptr<upgrades::group_version> version; ///< Null: the actor has none.
+  std::atomic<uint64_t> compare_entries{0};
 
 private:
   std::mutex mutex_;

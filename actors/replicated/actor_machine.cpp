@@ -26,6 +26,13 @@ bool is_request(const shared_bytes& bytes) {
          || is_own(bytes, own_command::named) || is_own(bytes, own_command::list_names);
 }
 
+error refusal_of_query(const handler_row* row) {
+  return {errc::rejected_by_machine,
+          row != nullptr
+            ? row->name + " is a command in this node's program, not a query"
+            : "this program has no handler for the query; start its newest version on this node"};
+}
+
 } // namespace
 
 actor_machine::actor_machine(handler_table table, machine_listener tells, std::string group)
@@ -54,7 +61,26 @@ actor_machine::invocation actor_machine::read_request(std::string_view bytes) co
   if (bytes.size() < sizeof id)
     return {};
   std::memcpy(&id, bytes.data(), sizeof id);
-  return {.row = table_.find(id), .arguments = bytes.substr(sizeof id), .is_from_outside = true};
+  return {.row = table_.find(id),
+          .arguments = bytes.substr(sizeof id),
+          .is_from_outside = true,
+          .message = id};
+}
+
+apply_result actor_machine::execute_request(const invocation& x) {
+  if (auto refused = refusal_of_new(x.message, {}))
+    return *std::move(refused);
+  require_command(x.row);
+  const auto reply = run_in_version(x);
+  return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
+}
+
+apply_result actor_machine::evaluate_request(const invocation& x) const {
+  if (auto refused = refusal_of_new(x.message, {}))
+    return *std::move(refused);
+  if (x.row == nullptr || x.row->is_command)
+    return refusal_of_query(x.row);
+  return shared_bytes::copy_of(evaluate(x));
 }
 
 void actor_machine::require_command(const handler_row* row) {
@@ -77,6 +103,8 @@ void actor_machine::check_own_messages(effects& asked) const {
     for (const auto* answer : {&x.on_result, &x.on_error})
       if (!answer->name.empty())
         check(answer->name);
+  if (terms_)
+    drop_new_messages(asked);
 }
 
 std::string actor_machine::result_of_thrown(const handler_row& row) {
@@ -120,13 +148,6 @@ void actor_machine::note_change(std::string_view actor) {
     changes_->add(last_.index.value(), table_.is_sharded ? hash_actor_name(actor) : 0);
 }
 
-error actor_machine::refusal_of_query(const handler_row* row) {
-  return {errc::rejected_by_machine,
-          row != nullptr
-            ? row->name + " is a command in this node's program, not a query"
-            : "this program has no handler for the query; start its newest version on this node"};
-}
-
 apply_result actor_machine::apply_keyed(std::string_view command) {
   const auto keyed = split_keyed(command);
   if (!keyed)
@@ -138,7 +159,11 @@ apply_result actor_machine::apply_keyed(std::string_view command) {
   const messaging::idempotency_keys::use use{named ? named->first : "", keyed->key,
                                              hash_of_bytes(keyed->request), keyed->timeout_ms};
   messaging::idempotency_keys keys{messages().table()};
-  const auto earlier = keys.find(last_, use);
+  auto earlier = keys.find(last_, use);
+  if (earlier && earlier->front() == static_cast<char>(messaging::key_verdict::other_request))
+    if (const auto older = as_before_switch(keyed->request))
+      earlier =
+        keys.find(last_, {use.actor, use.key, hash_of_bytes(older->view()), use.timeout_ms});
   was_repetition_ = earlier.has_value();
   if (earlier)
     return shared_bytes::copy_of(*earlier);
@@ -171,6 +196,8 @@ apply_result actor_machine::apply_own(std::string_view command) {
                                    "something that differs between them"};
       return shared_bytes{};
     }
+    case own_command::switch_version:
+      return apply_switch(read_own<upgrades::version_record>(command));
     default: return apply_messaging(kind, command);
   }
 }
@@ -181,8 +208,11 @@ apply_result actor_machine::apply_due(uint64_t id) {
     return shared_bytes{};
   const auto actor = forget_effect(id);
   const auto* row = table_.find_command(due_->message);
-  require_command(row);
-  const auto reply = execute({.row = row, .arguments = due_->arguments, .actor = actor});
+  const auto removed = refusal_of_new(handlers::hash_of(due_->message), due_->message);
+  if (!removed)
+    require_command(row);
+  const auto reply = removed ? result<std::string>{*removed}
+                             : execute({.row = row, .arguments = due_->arguments, .actor = actor});
   if (table_.is_sharded && (!reply || reply->front() != 0)) { // Nobody else would hear of it.
     const auto kind = group_.substr(0, group_.find('/'));
     messages().add_dead_letter(
@@ -190,6 +220,8 @@ apply_result actor_machine::apply_due(uint64_t id) {
       reply ? read_written_error(std::string_view{*reply}.substr(1)).text : reply.reason().what,
       false);
   }
+  if (removed)
+    due_.reset();
   return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
 }
 
@@ -236,30 +268,32 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
                         .arguments = content.arguments,
                         .actor = x.message.name,
                         .position = position};
+  if (const auto refused = refusal_of_new(handlers::hash_of(content.name), content.name))
+    return {.error = refused->what};
   if (call.row == nullptr)
     require_command(nullptr);
-  std::string written;
-  if (call.row->is_command) {
-    auto reply = execute(call);
-    if (!reply)
-      return {.error = reply.reason().what};
-    written = *std::move(reply);
-  } else {
-    try {
-      written = evaluate(call);
-    } catch (const tables::read_failure&) {
+  result<std::string> reply = std::string{};
+  try {
+    reply = run_in_version(call);
+  } catch (const tables::read_failure&) {
+    throw;
+  } catch (...) {
+    if (call.row->is_command)
       throw;
-    } catch (...) {
-      written = result_of_thrown(*call.row);
-    }
+    reply = result_of_thrown(*call.row);
   }
+  if (!reply)
+    return {.error = reply.reason().what};
+  const auto& written = *reply;
   if (written.front() != 0)
     return {.error = read_written_error(std::string_view{written}.substr(1)).text};
   return {.result = written.substr(1)};
 }
 
 void actor_machine::compare_if_due(index_t before) {
-  const auto every = tells_.compare_entries;
+  const auto every = tells_.changed_compare_entries != nullptr
+                       ? tells_.changed_compare_entries->load(std::memory_order_relaxed)
+                       : tells_.compare_entries;
   const auto now = last_.index.value();
   if (every == 0 || now / every == before.value() / every)
     return;
@@ -309,6 +343,10 @@ apply_result actor_machine::query(const shared_bytes& question) const {
         changes_ = std::make_unique<change_log>(
           std::max(last_.index, applied_index().value_or(index_t{})).value());
       return reply_with(changes_->after(read_own<uint64_t>(own)));
+    case own_command::group_version: return reply_with(terms_ ? terms_->record.serial : 0);
+    case own_command::program_types:
+      return reply_with(version() != nullptr ? version()->program().types : type_versions{});
+    case own_command::convert_result: return convert_result(own);
     default:
       return error{errc::rejected_by_machine,
                    "this program doesn't know the query; start its newest version on this node"};
@@ -360,10 +398,10 @@ void actor_machine::publish() {
     tells_.services->on_messages(gauge_);
 }
 
-uint64_t actor_machine::format_of(const state_operations& of) {
+uint64_t actor_machine::state_format() const {
   std::string outline;
   hashing_sink hash;
-  return of.outline(outline) || hash.take(outline) ? 0 : hash.hash();
+  return table_.state.outline(outline, type_limits()) || hash.take(outline) ? 0 : hash.hash();
 }
 
 } // namespace caucus

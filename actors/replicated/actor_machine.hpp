@@ -5,13 +5,14 @@
 #include "actors/replicated/change_log.hpp"
 #include "actors/replicated/outbox.hpp"
 #include "actors/replicated/own_commands.hpp"
+#include "actors/upgrades/group_version.hpp"
 #include "caucus/detail/handler_table.hpp"
 
 namespace caucus {
 
 /// What the machines of a single replicated actor and of a shard have in common: effects, messages
-/// between actors, idempotency keys, and the comparison of replicas. A subclass keeps the state and
-/// runs handlers.
+/// between actors, idempotency keys, versions of the program, and the comparison of replicas. A
+/// subclass keeps the state and runs handlers.
 ///
 /// A reply is a result as `handlers::read_result` reads it, also if that is the handler's error: it
 /// is the same on every replica.
@@ -35,6 +36,7 @@ protected:
     /// that are full of messages for each other would stay so.
     bool is_from_outside = false;
     uint64_t position = 0; ///< In a delivery, from 1.
+    uint32_t message = 0;  ///< Its id, in a request.
   };
 
   actor_machine(handler_table table, machine_listener tells, std::string group);
@@ -54,12 +56,31 @@ protected:
   virtual std::string forget_effect(uint64_t /*id*/) { return {}; }
   /// Only the digests of replicas that agree in this number can be compared.
   [[nodiscard]] virtual uint64_t digest_format() const = 0;
+  /// Gives the state's fields that are newer than `limits` their initial values. `is_first`: the
+  /// group has had no version so far.
+  virtual void reset_new_fields(const type_versions& limits, bool is_first) = 0;
+  virtual void on_version_change() = 0;
 
   /// The row and the arguments of a request; no row if this program has none.
   [[nodiscard]] invocation read_request(std::string_view bytes) const;
+  /// Runs a client's command, unless the group's version doesn't have it.
+  apply_result execute_request(const invocation& x);
+  /// Answers a client's query, with the same exception.
+  [[nodiscard]] apply_result evaluate_request(const invocation& x) const;
+  /// What a handler gets as its context.
+  [[nodiscard]] effects effects_for(std::string_view actor, const invocation& x) const {
+    return {{last_, actor, x.position, terms_ ? &terms_->scope : nullptr}, effects_.next_id()};
+  }
+  /// The versions in which the state is written.
+  [[nodiscard]] const type_versions* type_limits() const noexcept {
+    return terms_ ? &terms_->scope.limits : nullptr;
+  }
+  /// Before a snapshot's state is read. Fails if this program is too old for it.
+  result<void> restore_version(const upgrades::version_record& record);
   /// Throws `unreadable_command` unless this is a command's row.
   static void require_command(const handler_row* row);
-  /// Throws if the handler wants to be sent something that isn't a command of its interface.
+  /// Throws if the handler wants to be sent something that isn't a command of its interface. Drops
+  /// the messages that the group's version doesn't have.
   void check_own_messages(effects& asked) const;
   /// Within a `catch` block: the result that tells a caller of the exception. Failures of this
   /// replica alone are thrown on.
@@ -71,19 +92,18 @@ protected:
 
   /// A handler has run, so subscriptions to this actor have to run their queries again.
   void note_change(std::string_view actor);
-  /// Why a query can't be answered with this row.
-  static error refusal_of_query(const handler_row* row);
 
   /// Made at its first use, since most groups never need it.
   messaging::message_state& messages();
   /// After each change of the state: updates the gauge, and tells the relay of new messages.
   void publish();
   /// A hash of how states of this type are laid out.
-  static uint64_t format_of(const state_operations& of);
+  [[nodiscard]] uint64_t state_format() const;
 
   handler_table table_;
   machine_listener tells_;
   std::string group_;
+  upgrades::terms_ptr terms_; ///< Null until the group has recorded a version.
   outbox effects_;
   std::unique_ptr<messaging::message_state> messages_;
   actor_board::gauge_ptr gauge_; ///< Null without `messages_`, or without a node.
@@ -103,6 +123,21 @@ private:
   /// Once there have been so many entries.
   void compare_if_due(index_t before);
 
+  // actor_machine_versions.cpp
+  /// Null: the state keeps itself. A machine without a node makes it at its first use.
+  [[nodiscard]] upgrades::group_version* version() const;
+  apply_result apply_switch(const upgrades::version_record& next);
+  /// Nothing if the group's version has the message. `name` may be empty.
+  [[nodiscard]] std::optional<error> refusal_of_new(uint32_t message, std::string_view name) const;
+  [[nodiscard]] std::optional<error> refusal_of_arguments(const invocation& x) const;
+  /// Runs a handler for an entry of the log, unless its arguments are newer than the group.
+  result<std::string> run_in_version(const invocation& x);
+  void drop_new_messages(effects& asked) const;
+  /// The bytes that this request would have had before the last switch, if they differ.
+  [[nodiscard]] std::optional<shared_bytes> as_before_switch(std::string_view request) const;
+  [[nodiscard]] apply_result convert_result(std::string_view query) const;
+
+  mutable std::shared_ptr<upgrades::group_version> version_ = tells_.version;
   digest_votes votes_;
   bool has_news_for_relay_ = false;
 };

@@ -2,6 +2,7 @@
 
 #include "actors/replicated/proposal_limit.hpp"
 #include "actors/replicated/typed_handle.hpp"
+#include "actors/replicated/version_adapter.hpp"
 #include "caucus/options.hpp"
 #include "persistence/disk/descriptors.hpp"
 
@@ -19,7 +20,9 @@ caf::strong_actor_ptr make_handle(caf::actor_system& system, typed_handle::setup
 
 caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
                                      std::span<const handler_row> messages,
-                                     const replicated_client::setup& how) {
+                                     replicated_client::setup how) {
+  if (version_adapter::is_needed(messages))
+    how.group = caf::actor_cast<group_actor>(system.spawn<version_adapter>(how.group, messages));
   const node_options defaults;
   // What waits here has no other bound: the nodes' own limits begin behind the connection.
   auto room =

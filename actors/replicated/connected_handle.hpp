@@ -10,7 +10,7 @@ namespace caucus {
 /// A typed handle and its client, in front of what stands for a group elsewhere.
 caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
                                      std::span<const handler_row> messages,
-                                     const replicated_client::setup& how);
+                                     replicated_client::setup how);
 
 /// What `caucus::connect` gives: a `typed_handle` and its client in front of a `remote_group`.
 caf::strong_actor_ptr make_connected_handle(caf::actor_system& system, remote_group::setup how);

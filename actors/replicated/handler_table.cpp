@@ -1,5 +1,6 @@
 #include "caucus/detail/handler_table.hpp"
 
+#include "actors/replicated/request_parts.hpp"
 #include "caucus/detail/handler_values.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
 #include "caucus/detail/spelling/error_category.hpp"
@@ -16,11 +17,7 @@ const handler_row* handler_table::find(const spelling::content& asked) const {
   return found == rows.end() ? nullptr : &*found;
 }
 
-const handler_row* handler_table::find(uint32_t id) const {
-  const auto found =
-    std::find_if(rows.begin(), rows.end(), [&](const handler_row& row) { return row.id == id; });
-  return found == rows.end() ? nullptr : &*found;
-}
+const handler_row* handler_table::find(uint32_t id) const { return find_row(rows, id); }
 
 const handler_row* handler_table::find_command(const std::string& name) const {
   const auto found = std::find_if(rows.begin(), rows.end(), [&](const handler_row& row) {

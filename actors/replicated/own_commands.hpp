@@ -33,6 +33,11 @@ enum class own_command : char {
   keyed = 15,      ///< An idempotency key, and then a command: `keyed_request`
   show_state = 16, ///< A query: the name of an actor, or nothing. The answer is JSON.
   changes = 17,    ///< A query: an index. The answer is `changed_actors`.
+  // From feature level 9 on.
+  switch_version = 18, ///< `upgrades::version_record`
+  group_version = 19,  ///< A query. The answer is the serial of the record in force.
+  program_types = 20,  ///< A query. The answer is the `type_versions` of the replica's program.
+  convert_result = 21, ///< A query: `result_conversion`
 };
 
 /// Which actor an effect that watches means.

@@ -75,9 +75,12 @@ caf::behavior remote_group::make_behavior() {
     },
     [this](open_session& x) { return pass_on<outcome>(x); },
     [this](handlers_request) -> caf::result<handler_kinds> {
-      if (kinds_)
+      if (!kinds_)
+        return make_response_error(errc::no_leader, obstacle_);
+      if (!std::exchange(has_told_kinds_, true))
         return *kinds_;
-      return make_response_error(errc::no_leader, obstacle_);
+      ask_for_handlers(make_response_promise());
+      return caf::delegated<handler_kinds>{};
     },
     [this](remote_search) { search(); },
     [this](const remote_owner& x) { handle_ = x.handle; },
@@ -141,6 +144,14 @@ void remote_group::greet(const caf::strong_actor_ptr& found) {
         else
           leave("no replicated actor answers there: " + words_of(why));
       });
+}
+
+void remote_group::ask_for_handlers(caf::response_promise answer) {
+  request(node_, std::max(silence_max_, greeting_min), handlers_request{})
+    .then([answer](handler_kinds& told) mutable { answer.deliver(std::move(told)); },
+          [answer](const caf::error& why) mutable {
+            answer.deliver(make_response_error(errc::no_leader, words_of(why)));
+          });
 }
 
 std::string remote_group::objection_to(const handler_kinds& told) {

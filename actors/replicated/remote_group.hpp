@@ -61,6 +61,8 @@ private:
 
   void search();
   void greet(const caf::strong_actor_ptr& found);
+  /// The replica behind the node may have got a newer program since the greeting.
+  void ask_for_handlers(caf::response_promise answer);
   /// Empty: it understands all that we may ask.
   [[nodiscard]] std::string objection_to(const handler_kinds& told);
   /// The node is silent, or the connection to it is dead.
@@ -106,6 +108,7 @@ private:
   bool is_looking_ = false;
   uint64_t generation_ = 0; ///< Of the placed group that was reached first: no other one is asked.
   bool is_deleted_ = false;
+  bool has_told_kinds_ = false;
 };
 
 } // namespace caucus

@@ -111,8 +111,9 @@ void replicated_client::learn() {
     .then(
       [this](handler_kinds& told) {
         kinds_ = std::move(told);
+        is_learning_ = false;
         for (auto& early : std::exchange(questions_, {}))
-          take(early.what, early.deadline);
+          take(early.what, early.deadline, true);
         flush();
       },
       [this](const caf::error& why) {
@@ -136,7 +137,20 @@ bool replicated_client::is_command(const handler_row& row) const {
          != kinds_->commands.end();
 }
 
-void replicated_client::take(typed_request& x, clock_time deadline) {
+bool replicated_client::is_unknown_there(const handler_row& row) const {
+  // Id 0 is a query of Caucus itself.
+  return kinds_ && row.id != 0 && !is_command(row)
+         && std::ranges::find(kinds_->queries, row.id) == kinds_->queries.end();
+}
+
+void replicated_client::take(typed_request& x, clock_time deadline, bool has_learnt) {
+  if (is_unknown_there(*x.row)) {
+    if (has_learnt)
+      return x.who->answer(refusal(errc::invalid_proposal,
+                                   "the node's program has no handler for " + x.row->name
+                                     + "; a new message works once all nodes run the new program"));
+    kinds_.reset(); // The node may have been upgraded since.
+  }
   if (how_.is_remote && !kinds_) {
     questions_.push_back({std::move(x), 0, deadline, clock_time::max()});
     return;
@@ -168,9 +182,16 @@ void replicated_client::flush() {
   if (how_.is_remote && !kinds_ && !is_learning_ && !questions_.empty())
     learn();
   std::vector<sent_command> sendable; // Each lane's in its order.
+  const auto has_commands = [](const lane& x) { return !x.queue.is_empty(); };
+  const bool is_held =
+    !how_.gate.is_open() && std::ranges::any_of(lanes_, has_commands) && how_.gate.holds_commands();
+  if (is_held)
+    expect_retries();
   for (auto& x : lanes_) {
     if (x.queue.needs_session() && !x.is_opening && x.open_at <= now)
       open(x);
+    if (is_held)
+      continue;
     for (auto& one : x.queue.take_sendable(now, 0))
       sendable.push_back({&x, std::move(one)});
   }
@@ -188,7 +209,8 @@ void replicated_client::send_questions(clock_time now) {
     const auto& obstacle = next.ask_at == clock_time::max() ? obstacle_ : next.obstacle;
     if (next.deadline <= now)
       next.what.who->answer(refusal(obstacle.code, obstacle.what));
-    else if (next.ask_at <= now && lane_of(next.what).answered.upto() >= next.after)
+    else if (next.ask_at <= now && lane_of(next.what).answered.upto() >= next.after
+             && !how_.gate.holds_query(next.what.bytes))
       due[terms_of(next)].push_back(std::move(next));
     else if (auto& place = *kept++; &place != &next)
       place = std::move(next);
@@ -252,6 +274,7 @@ void replicated_client::send_commands(std::vector<sent_command> sendable) {
       batch.commands.push_back(next->what.body);
       next->what.body.payload = {}; // The answer needs the number only.
     }
+    how_.gate.convert(batch.commands);
     const auto sent = std::make_shared<const std::vector<sent_command>>(
       std::make_move_iterator(first), std::make_move_iterator(next));
     request(how_.group, caf::infinite, std::move(batch))

@@ -4,6 +4,7 @@
 #include "actors/replicated/answered_commands.hpp"
 #include "actors/replicated/batch_limit.hpp"
 #include "actors/replicated/handler_kinds.hpp"
+#include "actors/replicated/version_gate.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/wake_bundle.hpp"
 #include "caucus/detail/handler_table.hpp"
@@ -52,6 +53,7 @@ public:
     bool is_remote = false;
     /// As in `node_environment`: answers grow old while the machine is suspended.
     std::function<int64_t()> boot_clock_ns = {};
+    version_gate gate{}; ///< Of a replica on this node.
   };
 
   replicated_client(caf::actor_config& cfg, spelling::run_queue* home, setup how);
@@ -107,9 +109,12 @@ private:
   };
   [[nodiscard]] spelling::run_queue* waker() { return wakes_ ? &*wakes_ : nullptr; }
 
-  void take(typed_request& x, clock_time deadline);
+  /// `has_learnt`: the nodes have told their messages since this request came.
+  void take(typed_request& x, clock_time deadline, bool has_learnt = false);
   /// Asks which messages are commands. What came before the answer waits among the questions.
   void learn();
+  /// Whether the node that was asked last has no handler for this message.
+  [[nodiscard]] bool is_unknown_there(const handler_row& row) const;
   [[nodiscard]] bool is_command(const handler_row& row) const;
   /// Whether the group would only say so again. A remote one asks another node.
   [[nodiscard]] bool is_final(errc refusal) const;

@@ -53,9 +53,19 @@ private:
   snapshot_source& from_;
 };
 
-result<void> write_all(const state_operations& of, const void* state, archive_sink& into) {
+/// Ends the writing of a state at its first large piece.
+class refusing_sink final : public archive_sink {
+public:
+  caf::error take(std::string_view) override { return caf::make_error(caf::sec::runtime_error); }
+};
+
+/// Resetting new fields costs a copy of the state for each command, also when the log is replayed.
+constexpr size_t reset_state_bytes_max = size_t{16} << 10;
+
+result<void> write_all(const state_operations& of, const void* state, const type_versions* limits,
+                       archive_sink& into) {
   std::string gathered;
-  if (auto failed = of.save(state, gathered, &into))
+  if (auto failed = of.save(state, gathered, &into, limits))
     return error{errc::machine_failed, to_string(failed)};
   if (auto failed = into.take(gathered))
     return error{errc::machine_failed, to_string(failed)};
@@ -67,6 +77,8 @@ result<void> write_all(const state_operations& of, const void* state, archive_si
 using snapshot_head = std::array<uint64_t, 4>;
 /// Set in the last of these if the group's messages stand between the effects and the state.
 constexpr uint64_t has_messages_flag = uint64_t{1} << 63;
+/// Set in the same if a section with the program's version stands right behind the effects.
+constexpr uint64_t has_version_flag = uint64_t{1} << 62;
 
 std::string bytes_of(const outbox& x) {
   std::string bytes;
@@ -79,15 +91,18 @@ std::string bytes_of(const outbox& x) {
 class state_view final : public snapshot_view {
 public:
   state_view(const state_operations& of, const void* state, const apply_context& last,
-             const outbox& left, const messaging::message_state* messages)
+             const outbox& left, const messaging::message_state* messages,
+             upgrades::terms_ptr terms)
     : of_{of},
+      terms_{std::move(terms)},
       effects_{bytes_of(left)},
       head_{last.index.value(), last.term.value(), static_cast<uint64_t>(last.wall_ns),
-            effects_.size() | (messages != nullptr ? has_messages_flag : 0)},
+            effects_.size() | (messages != nullptr ? has_messages_flag : 0)
+              | (terms_ ? has_version_flag : 0)},
       messages_{messages != nullptr ? messages->take_view() : nullptr} {
     if (of.copy != nullptr)
       copy_ = of.copy(state);
-    else if (auto failed = of.save(state, bytes_, nullptr))
+    else if (auto failed = of.save(state, bytes_, nullptr, limits()))
       throw std::runtime_error{to_string(failed)};
   }
 
@@ -96,16 +111,24 @@ public:
       return done;
     if (auto done = into.write(std::as_bytes(std::span{effects_})); !done)
       return done;
+    if (terms_)
+      if (auto done = messaging::write_section(into, messaging::encode(terms_->record)); !done)
+        return done;
     if (auto done = messages_ ? messages_->write(into) : result<void>{}; !done)
       return done;
     if (!copy_)
       return into.write(std::as_bytes(std::span{bytes_}));
     passing_sink passing{into};
-    return write_all(of_, copy_.get(), passing) ? result<void>{} : passing.failure;
+    return write_all(of_, copy_.get(), limits(), passing) ? result<void>{} : passing.failure;
   }
 
 private:
+  [[nodiscard]] const type_versions* limits() const {
+    return terms_ ? &terms_->scope.limits : nullptr;
+  }
+
   state_operations of_;
+  upgrades::terms_ptr terms_;
   std::string effects_;
   snapshot_head head_;
   std::unique_ptr<snapshot_view> messages_;
@@ -121,6 +144,16 @@ result<outbox> read_outbox(snapshot_source& from, uint64_t size) {
   if (!left)
     return error{errc::malformed, "its effects don't decode"};
   return *std::move(left);
+}
+
+result<upgrades::version_record> read_version(snapshot_source& from) {
+  const auto bytes = messaging::read_section(from);
+  if (!bytes)
+    return bytes.reason();
+  auto record = messaging::try_decode<upgrades::version_record>(*bytes);
+  if (!record)
+    return error{errc::malformed, "its program's version doesn't decode"};
+  return *std::move(record);
 }
 
 shared_bytes request_bytes(const handler_row& row, std::string_view arguments) {
@@ -162,10 +195,37 @@ apply_result replicated_machine::apply_request(std::string_view command) {
     return error{errc::machine_busy,
                  "too many messages are waiting for actors that don't accept them, the first for "
                    + effects_.first_receiver()};
-  const auto call = read_request(command);
-  require_command(call.row);
-  const auto reply = execute(call);
-  return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
+  return execute_request(read_request(command));
+}
+
+void replicated_machine::reset_new_fields(const type_versions& limits, bool /*is_first*/) {
+  std::string bytes;
+  if (auto failed = table_.state.save(state_.get(), bytes, nullptr, &limits))
+    throw std::runtime_error{to_string(failed)};
+  state_ = table_.state.make(group_);
+  load_state(table_.state, state_.get(), bytes);
+}
+
+void replicated_machine::reset_after_command() {
+  std::string bytes;
+  refusing_sink limit;
+  resets_after_commands_ = !table_.state.save(state_.get(), bytes, &limit, type_limits())
+                           && bytes.size() <= reset_state_bytes_max;
+  if (!resets_after_commands_)
+    return;
+  state_ = table_.state.make(group_);
+  load_state(table_.state, state_.get(), bytes);
+}
+
+uint64_t replicated_machine::digest_format() const {
+  if (format_ == 0)
+    format_ = state_format();
+  return format_;
+}
+
+void replicated_machine::on_version_change() {
+  format_ = 0;
+  resets_after_commands_ = terms_ && terms_->limits_state;
 }
 
 state_operations::pointer replicated_machine::copy_state() const {
@@ -173,7 +233,7 @@ state_operations::pointer replicated_machine::copy_state() const {
     return table_.state.copy(state_.get());
   std::string bytes;
   auto copy = table_.state.make(group_);
-  if (auto failed = table_.state.save(state_.get(), bytes, nullptr))
+  if (auto failed = table_.state.save(state_.get(), bytes, nullptr, nullptr))
     throw std::runtime_error{to_string(failed)};
   load_state(table_.state, copy.get(), bytes);
   return copy;
@@ -184,7 +244,7 @@ result<std::string> replicated_machine::execute(const invocation& x) {
   const bool may_be_refused =
     x.is_from_outside && messages_ && messages_->outgoing().has_full_queue();
   auto before = may_be_refused || table_.thrown == on_throw::reject ? copy_state() : nullptr;
-  effects asked{{last_, group_, x.position}, effects_.next_id()};
+  auto asked = effects_for(group_, x);
   std::string result;
   try {
     x.row->run(state_.get(), asked, x.arguments, result);
@@ -203,13 +263,15 @@ result<std::string> replicated_machine::execute(const invocation& x) {
       state_ = std::move(before);
       return admitted.reason();
     }
+  if (resets_after_commands_)
+    reset_after_command();
   note_change({});
   take_effects(asked, {}, group_);
   return result;
 }
 
 std::string replicated_machine::evaluate(const invocation& x) const {
-  effects about{{last_, group_, x.position}, effects_.next_id()};
+  auto about = effects_for(group_, x);
   std::string result;
   x.row->run(state_.get(), about, x.arguments, result);
   return result;
@@ -228,21 +290,18 @@ std::optional<shared_bytes> replicated_machine::heard_as(const shared_bytes& com
 apply_result replicated_machine::answer_request(const shared_bytes& question) const {
   if (question.view() == own_prefix) {
     std::string state;
-    if (auto failed = table_.state.save(state_.get(), state, nullptr))
+    if (auto failed = table_.state.save(state_.get(), state, nullptr, nullptr))
       return error{errc::machine_failed, to_string(failed)};
     return shared_bytes::copy_of(state);
   }
-  const auto call = read_request(question.view());
-  if (call.row == nullptr || call.row->is_command)
-    return refusal_of_query(call.row);
-  return shared_bytes::copy_of(evaluate(call));
+  return evaluate_request(read_request(question.view()));
 }
 
 uint64_t replicated_machine::digest() const {
   hashing_sink hash;
   if (hash.take(bytes_of(effects_)))
     throw std::runtime_error{"the effects have no digest"};
-  if (auto done = write_all(table_.state, state_.get(), hash); !done)
+  if (auto done = write_all(table_.state, state_.get(), type_limits(), hash); !done)
     throw std::runtime_error{done.reason().what};
   return hash.hash() + (messages_ ? messages_->digest() : 0);
 }
@@ -258,16 +317,21 @@ std::optional<index_t> replicated_machine::applied_index() const {
 }
 
 std::unique_ptr<snapshot_view> replicated_machine::take_view() const {
-  return std::make_unique<state_view>(table_.state, state_.get(), last_, effects_, messages_.get());
+  return std::make_unique<state_view>(table_.state, state_.get(), last_, effects_, messages_.get(),
+                                      terms_);
 }
 
 result<void> replicated_machine::restore(snapshot_source& from) {
   snapshot_head head{};
   if (auto done = read_exactly(from, std::as_writable_bytes(std::span{head})); !done)
     return done;
-  auto left = read_outbox(from, head[3] & ~has_messages_flag);
+  auto left = read_outbox(from, head[3] & ~(has_messages_flag | has_version_flag));
   if (!left)
     return left.reason();
+  const auto version =
+    (head[3] & has_version_flag) != 0 ? read_version(from) : upgrades::version_record{};
+  if (auto done = version ? restore_version(*version) : version.reason(); !done)
+    return done;
   messages_.reset();
   changes_.reset();
   if ((head[3] & has_messages_flag) != 0)

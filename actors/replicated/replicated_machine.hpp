@@ -17,9 +17,7 @@ class replicated_machine final : public actor_machine {
 public:
   explicit replicated_machine(const handler_table& table, machine_listener tells = {},
                               const std::string& actor = {})
-    : actor_machine{table, std::move(tells), actor},
-      state_{table.state.make(actor)},
-      format_{tells_.compare_entries > 0 ? format_of(table.state) : 0} {}
+    : actor_machine{table, std::move(tells), actor}, state_{table.state.make(actor)} {}
 
   /// Of a command whose time had come: that one.
   [[nodiscard]] std::optional<shared_bytes> heard_as(const shared_bytes& command) const override;
@@ -40,11 +38,16 @@ private:
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const override {
     return x.kind.empty();
   }
-  [[nodiscard]] uint64_t digest_format() const override { return format_; }
+  [[nodiscard]] uint64_t digest_format() const override;
+  void reset_new_fields(const type_versions& limits, bool is_first) override;
+  void on_version_change() override;
+  /// The same after a command, unless the state is too large for that.
+  void reset_after_command();
   [[nodiscard]] state_operations::pointer copy_state() const;
 
   state_operations::pointer state_;
-  uint64_t format_; ///< Of the state's bytes: the digest of one without contents.
+  mutable uint64_t format_ = 0; ///< The result of `state_format`; 0 until it is needed.
+  bool resets_after_commands_ = false;
 };
 
 } // namespace caucus

@@ -44,7 +44,8 @@ typed_handle::typed_handle(caf::actor_config& cfg, setup how)
     subscribed_group_{std::move(how.subscribed_group)},
     timeout_{how.timeout},
     name_{std::move(how.name)},
-    node_{how.node} {}
+    node_{how.node},
+    gate_{std::move(how.gate)} {}
 
 client_actor typed_handle::client() const {
   std::shared_lock guard{mutex_};
@@ -107,26 +108,58 @@ bool typed_handle::refuse_unreadable(caf::mailbox_element& asked) {
     return true;
   };
   const auto judge = [this](const command& x) {
+    if (gate_.holds_delivery(x.payload))
+      return refusal(errc::change_too_early,
+                     "it doesn't run the version of the message yet (see caucus kinds)");
     return can_read(table_, x.payload)
              ? refusal(errc::proposal_dropped, "sent together with a command that can't be read")
              : refusal(errc::invalid_proposal,
                        "this node's program can't read the command: it has another "
                        "version of the message");
   };
+  const auto passes = [this](const command& x) {
+    return can_read(table_, x.payload) && (gate_.is_open() || !gate_.holds_delivery(x.payload));
+  };
   const auto& content = asked.content();
   if (content.match_elements<command>()) {
     const auto& one = content.get_as<command>(0);
-    return !can_read(table_, one.payload) && refuse(judge(one));
+    return !passes(one) && refuse(judge(one));
   }
   if (!content.match_elements<command_batch>())
     return false;
   const auto& all = content.get_as<command_batch>(0).commands;
-  if (std::all_of(all.begin(), all.end(),
-                  [this](const command& x) { return can_read(table_, x.payload); }))
+  if (std::all_of(all.begin(), all.end(), passes))
     return false;
   std::vector<outcome> told;
   std::transform(all.begin(), all.end(), std::back_inserter(told), judge);
   return refuse(std::move(told));
+}
+
+bool typed_handle::hold_or_convert(caf::mailbox_element_ptr& asked) {
+  const auto refuse = [&](auto told) {
+    reply_address::of(*asked, caf::strong_actor_ptr{ctrl()}).deliver(std::move(told));
+    return true;
+  };
+  const auto& content = asked->content();
+  if (content.match_elements<query_batch>()) {
+    const auto& all = content.get_as<query_batch>(0).payloads;
+    return std::ranges::any_of(all, [this](const auto& x) { return gate_.holds_query(x); })
+           && refuse(std::vector(all.size(), version_gate::refusal_for_now()));
+  }
+  if (content.match_elements<command>()) {
+    auto one = content.get_as<command>(0);
+    if (gate_.holds_commands())
+      return refuse(version_gate::refusal_for_now());
+    gate_.convert({&one, 1});
+    asked = spelling::element(asked->sender, asked->mid, std::move(one));
+  } else if (content.match_elements<command_batch>()) {
+    auto batch = content.get_as<command_batch>(0);
+    if (gate_.holds_commands())
+      return refuse(std::vector(batch.commands.size(), version_gate::refusal_for_now()));
+    gate_.convert(batch.commands);
+    asked = spelling::element(asked->sender, asked->mid, std::move(batch));
+  }
+  return false;
 }
 
 void typed_handle::answer_distant(caf::mailbox_element_ptr& asked, spelling::run_queue* host) {
@@ -150,6 +183,8 @@ void typed_handle::answer_distant(caf::mailbox_element_ptr& asked, spelling::run
           told.results.push_back(row.result);
         }
     reply_address::of(*asked, caf::strong_actor_ptr{ctrl()}).deliver(std::move(told));
+  } else if (!gate_.is_open() && !has_failed() && hold_or_convert(asked)) {
+    return;
   } else if (!refuse_unreadable(*asked)) { // Else every replica that can't read it would stop.
     // It knows what is none of its messages.
     caf::actor_cast<caf::abstract_actor*>(group)->enqueue(std::move(asked), host);

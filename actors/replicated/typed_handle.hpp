@@ -28,6 +28,7 @@ public:
     /// What the client speaks to, and how long it waits. Subscriptions use the same.
     group_actor subscribed_group{};
     std::chrono::milliseconds timeout{};
+    version_gate gate{}; ///< Of `group`.
   };
 
   typed_handle(caf::actor_config& cfg, setup how);
@@ -72,6 +73,9 @@ private:
   /// Answers commands from elsewhere that this program can't read, and all that came with them;
   /// false if there are none.
   bool refuse_unreadable(caf::mailbox_element& asked);
+  /// During an upgrade: answers requests from elsewhere that have to wait, or converts them. False
+  /// if they go on.
+  bool hold_or_convert(caf::mailbox_element_ptr& asked);
   void answer_distant(caf::mailbox_element_ptr& asked, spelling::run_queue* host);
 
   handler_table table_;
@@ -87,6 +91,7 @@ private:
   const std::chrono::milliseconds timeout_;
   const std::string name_;
   const uint64_t node_;
+  const version_gate gate_;
 };
 
 } // namespace caucus

@@ -92,6 +92,10 @@ void describe_access(CLI::App& app, serve_line& line) {
 
 void describe_operating(CLI::App& app, serve_line& line) {
   app
+    .add_option("--zone", line.zone,
+                "this node's rack or data center; groups are spread over the zones")
+    ->type_name("NAME");
+  app
     .add_option("--admin", line.admin,
                 "another port for browsers and operators, with the pages of the peer port; it has "
                 "no encryption and asks for no certificate, so keep it in a trusted network; :PORT "
@@ -206,7 +210,7 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
        {std::pair{"admin", &line.admin}, std::pair{"log-level", &line.log_level},
         std::pair{"peer-transport", &line.peer_transport},
         std::pair{"tokens-file", &line.tokens_file},
-        std::pair{"allow-origins", &line.allow_origins}})
+        std::pair{"allow-origins", &line.allow_origins}, std::pair{"zone", &line.zone}})
     if (app.count(std::string{"--"} + name) > 0)
       or_throw(caucus::set_option(node, name, *text));
   for (auto peer : line.accept_directories)

@@ -41,6 +41,7 @@ struct serve_line {
   bool tls_optional = false;
   std::string tokens_file;
   std::string allow_origins;
+  std::string zone;
   std::string admin;
   std::string log_level;
   std::string peer_transport;

@@ -45,10 +45,10 @@ auto inspect(F& f, encoded_message& x) {
 
 /// `Appended`: the types of arguments that somebody adds to the bytes later.
 template <class... Appended, class... Args>
-encoded_message encode_message(const Args&... args) {
+encoded_message encode_message(const type_versions* limits, const Args&... args) {
   static const auto name = name_of(static_cast<list<Args..., Appended...>*>(nullptr));
   encoded_message encoded{name};
-  if (auto failed = archive_writer{encoded.arguments}(args...))
+  if (auto failed = archive_writer{encoded.arguments, nullptr, limits}(args...))
     throw std::runtime_error{"the arguments of " + name + " can't be written"};
   return encoded;
 }

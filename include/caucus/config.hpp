@@ -75,6 +75,7 @@ private:
   std::shared_ptr<const caf_file> file_; ///< That was parsed, if any.
   std::string tokens_file_;
   std::string allow_origins_;
+  std::string zone_;
 };
 
 } // namespace caucus

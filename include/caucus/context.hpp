@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/rng.hpp"
+#include "caucus/detail/type_versions.hpp"
 #include "caucus/state_machine.hpp"
 
 #include <chrono>
@@ -15,13 +16,21 @@ class context {
 public:
   explicit context(const apply_context& of) : of_{of}, random_{seed_of(of)} {}
   /// `position`: of the message in its entry, if that has several.
-  context(const apply_context& of, std::string_view name, uint64_t position)
+  context(const apply_context& of, std::string_view name, uint64_t position,
+          const version_scope* scope = nullptr)
     : of_{of},
       name_{name},
+      scope_{scope},
       random_{position == 0 ? seed_of(of) : rng::mix(seed_of(of) + position)} {}
 
   /// The name of the named actor, or of the group. Valid until the handler returns.
   [[nodiscard]] std::string_view name() const noexcept { return name_; }
+
+  /// The version of the program that the group has switched to: see `replicated_type::version`.
+  /// A handler of an existing message acts as before until this has its new number.
+  [[nodiscard]] uint32_t version() const noexcept {
+    return scope_ == nullptr ? 1 : scope_->version;
+  }
 
   /// The command's place in the log: grows with each command. Only messages from other replicated
   /// actors (`effects::tell`) may share one.
@@ -43,6 +52,12 @@ public:
     return random_.below(bound);
   }
 
+  // For whoever executes the command. Null: the group has recorded no version.
+  [[nodiscard]] const version_scope* scope() const noexcept { return scope_; }
+  [[nodiscard]] const type_versions* type_limits() const noexcept {
+    return scope_ == nullptr ? nullptr : &scope_->limits;
+  }
+
 private:
   /// From the entry alone, and its time too: at the same index other groups draw other numbers, and
   /// nobody knows the next ones before the leader has taken the command.
@@ -53,6 +68,7 @@ private:
 
   apply_context of_;
   std::string_view name_;
+  const version_scope* scope_ = nullptr;
   mutable rng random_;
 };
 

@@ -45,29 +45,31 @@ auto inspect(F& f, effect& x) {
 template <class Result>
 class pending_answer {
 public:
-  pending_answer(std::vector<handlers::addressed_message>& all, size_t position)
-    : all_{&all}, position_{position} {}
+  pending_answer(std::vector<handlers::addressed_message>& all, size_t position,
+                 const type_versions* limits = nullptr)
+    : all_{&all}, position_{position}, limits_{limits} {}
 
   /// The result comes as the command `xs..., result`. Without this it is dropped.
   template <class... Ts>
   pending_answer then(const Ts&... xs) const {
     if constexpr (std::is_void_v<Result>)
-      (*all_)[position_].on_result = handlers::encode_message(xs...);
+      (*all_)[position_].on_result = handlers::encode_message(limits_, xs...);
     else
-      (*all_)[position_].on_result = handlers::encode_message<Result>(xs...);
+      (*all_)[position_].on_result = handlers::encode_message<Result>(limits_, xs...);
     return *this;
   }
   /// An error comes as the command `xs..., std::string`. Without this the message becomes a dead
   /// letter.
   template <class... Ts>
   pending_answer or_else(const Ts&... xs) const {
-    (*all_)[position_].on_error = handlers::encode_message<std::string>(xs...);
+    (*all_)[position_].on_error = handlers::encode_message<std::string>(limits_, xs...);
     return *this;
   }
 
 private:
   std::vector<handlers::addressed_message>* all_;
   size_t position_;
+  const type_versions* limits_;
 };
 
 /// Asks for effects. `tell` and `ask` reach other replicated actors exactly once.
@@ -81,6 +83,9 @@ private:
 /// actor system. One that can't be reached for `proposal-timeout-ms` is given up: what was for it
 /// is dropped, and logged. So is one message to a replicated actor that has refused it for as long
 /// because too many of its own wait: two that are full of messages for each other would stay so.
+///
+/// During an upgrade, a message that the group's version doesn't have yet is dropped, because the
+/// old replicas don't ask for it either. Its id is 0.
 class effects : public context {
 public:
   effects(const apply_context& of, uint64_t next_id) : context{of}, next_id_{next_id} {}
@@ -99,10 +104,14 @@ public:
   auto ask(actor_address<Interface> to, Ts&&... xs) {
     if constexpr (handlers::understands<Interface, Ts...>) {
       using chosen = handlers::chosen_message<Interface, Ts...>;
-      const auto encode = [](const auto&... args) { return handlers::encode_message(args...); };
+      const auto encode = [this]<class... Args>(const Args&... args) {
+        handlers::note_sent<Args...>();
+        return handlers::encode_message(type_limits(), args...);
+      };
       messages_.push_back(
         {std::move(to.kind), std::move(to.name), chosen::convert(encode, std::forward<Ts>(xs)...)});
-      return pending_answer<typename chosen::result>{messages_, messages_.size() - 1};
+      return pending_answer<typename chosen::result>{messages_, messages_.size() - 1,
+                                                     type_limits()};
     } else {
       static_assert(sizeof(Interface) == 0,
                     "caucus: these arguments fit no message of the receiver, or several");
@@ -121,6 +130,7 @@ public:
   uint64_t send(std::string to, Ts... xs) {
     if (!handlers::outgoing<Ts...>::is_known) // Read, so that it is there.
       throw std::logic_error{"this program sends two types of messages whose names are equal"};
+    handlers::note_sent<Ts...>();
     return add(effect::kind::send, std::move(to), {}, xs...);
   }
   /// A command of this replicated actor, so much later, executed once.
@@ -144,21 +154,26 @@ public:
   [[nodiscard]] std::vector<uint64_t>& cancelled() noexcept { return cancelled_; }
   [[nodiscard]] std::vector<handlers::addressed_message>& messages() noexcept { return messages_; }
   [[nodiscard]] bool is_erased() const noexcept { return is_erased_; }
+  /// Whether an effect was dropped because its message is newer than the group's version.
+  [[nodiscard]] bool has_dropped() const noexcept { return has_dropped_; }
 
 private:
   template <class... Ts>
   uint64_t add(enum effect::kind kind, std::string to, std::chrono::system_clock::time_point due,
                const Ts&... xs) {
+    auto name = handlers::name_of(static_cast<handlers::list<Ts...>*>(nullptr));
+    if (const auto* group = scope();
+        group != nullptr
+        && (kind == effect::kind::send ? group->new_sent : group->new_handlers)
+             .contains(handlers::hash_of(name))) {
+      has_dropped_ = true;
+      return 0;
+    }
     std::string arguments;
-    if (auto failed = archive_writer{arguments}(xs...))
+    if (auto failed = archive_writer{arguments, nullptr, type_limits()}(xs...))
       throw std::runtime_error{"an effect's message can't be written"};
-    asked_.push_back({next_id_,
-                      kind,
-                      std::move(to),
-                      due,
-                      handlers::name_of(static_cast<handlers::list<Ts...>*>(nullptr)),
-                      std::move(arguments),
-                      {}});
+    asked_.push_back(
+      {next_id_, kind, std::move(to), due, std::move(name), std::move(arguments), {}});
     return next_id_++;
   }
 
@@ -167,6 +182,7 @@ private:
   std::vector<uint64_t> cancelled_;
   std::vector<handlers::addressed_message> messages_;
   bool is_erased_ = false;
+  bool has_dropped_ = false;
 };
 
 } // namespace caucus

@@ -97,7 +97,8 @@ public:
   // Named actors (named_actors.hpp). None of these blocks.
 
   /// This program can run named actors of this kind. Call it at each start. The first offer in a
-  /// cluster creates the kind's shards, once enough nodes offer it.
+  /// cluster creates the kind's shards, once enough nodes offer it. Like `offer`, it refuses a
+  /// program that is older than the version to which the kind has switched.
   template <class Type>
   result<void> offer_actors(const std::string& kind, const Type& type,
                             const kind_options& how = {}) {
@@ -149,6 +150,19 @@ public:
   /// Deletes the group on all nodes, also on those that are away now. While so many are away that
   /// they could go on with it, the deletion is pending and the error is `timeout`.
   result<void> delete_group(const std::string& name);
+
+  /// Changes a placed group (KIND/NAME), or all present and future groups or shards of a kind.
+  /// Returns when the catalog has the change; replicas move afterwards.
+  result<void> configure(const std::string& group_or_kind, const group_changes& changes);
+
+  // Versions of the program (docs/upgrades.md). `name` is a kind, or that of an actor from
+  // `spawn_replicated`.
+
+  /// The version that the cluster has switched to, as far as this node knows. 0: none yet.
+  [[nodiscard]] uint32_t version(const std::string& name) const;
+  /// Switches although a node has the option `defer_upgrades`. Fails while a node runs an older
+  /// program, or is away. Blocks until the switch is decided.
+  result<void> finish_upgrade(const std::string& name);
 
   /// Begins to move a node's leaderships and replicas to other nodes.
   result<void> drain(node_id which);

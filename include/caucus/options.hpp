@@ -120,6 +120,14 @@ struct node_options {
   std::string tokens_file{};
   /// Web pages of these origins, such as `https://shop.example`, may call exposed messages.
   std::vector<std::string> allow_origins{};
+  /// The rack or data center of this node. The cluster spreads each group over the zones.
+  std::string zone{};
+  /// With less free space the node gets no new replicas. 0: a tenth of the disk, at most 4 GiB.
+  uint64_t disk_reserve_bytes = 0;
+  /// If any node has this off, the cluster doesn't even out leaders and replicas.
+  bool balance = true;
+  /// Groups switch to a new version of the program only when an operator asks for it.
+  bool defer_upgrades = false;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.
@@ -134,7 +142,7 @@ struct option_description {
 
 std::span<const option_description> option_table();
 
-/// Sets an option of the table, one of TLS, `join-at`, `advertise`, `admin`, `log-level` or
+/// Sets an option of the table, one of TLS, `join-at`, `advertise`, `admin`, `log-level`, `zone` or
 /// `peer-transport` by its name from text; the error names the option, the text and what is
 /// expected.
 result<void> set_option(node_options& options, std::string_view name, std::string_view text);

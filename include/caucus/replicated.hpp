@@ -59,6 +59,15 @@ public:
     return changed;
   }
 
+  /// The number that handlers read as `context::version()` once their group has switched to this
+  /// program (docs/upgrades.md). By default, and at least, it is the version of the state's type.
+  /// Raise it when only a handler's behaviour changes.
+  [[nodiscard]] constexpr replicated_type version(uint32_t number) const {
+    auto changed = *this;
+    changed.version_ = number;
+    return changed;
+  }
+
   /// Lets callers reach a message over HTTP (docs/http.md). It takes the message's atom, and then
   /// a name for each argument or for none: `expose(transfer_atom_v, "to", "cents")`. Without
   /// parameters, it exposes all messages of the interface. It comes after the handlers.
@@ -73,7 +82,9 @@ public:
     static_cast<void>(sizeof(handlers::complete<signatures, Bound...>));
     static const std::array<handler_row, sizeof...(Bound)> rows{
       handlers::row_of<State, Bound>()...};
-    return {rows, handlers::operations_of<State>(), thrown_, has_own_thread_};
+    handler_table made{rows, handlers::operations_of<State>(), thrown_, has_own_thread_};
+    made.version = version_;
+    return made;
   }
 
 private:
@@ -83,6 +94,7 @@ private:
     using found = handlers::checked<State, Handler, IsCommand, signatures, Bound...>;
     if constexpr (found::is_sound) {
       replicated_type<Interface, State, Bound..., typename found::bound> more;
+      more.version_ = version_;
       more.thrown_ = thrown_;
       more.has_own_thread_ = has_own_thread_;
       return more;
@@ -94,12 +106,15 @@ private:
   template <class... Signatures>
   [[nodiscard]] constexpr auto by_class_of(handlers::list<Signatures...>*) const {
     static_cast<void>((sizeof(handlers::member<State, Signatures>) + ...)); // Checks them now.
-    return replicated_type<Interface, State, handlers::member<State, Signatures>...>{};
+    replicated_type<Interface, State, handlers::member<State, Signatures>...> made;
+    made.version_ = version_;
+    return made;
   }
 
   template <class, class, class...>
   friend class replicated_type;
 
+  uint32_t version_ = 1;
   on_throw thrown_ = on_throw::quarantine;
   bool has_own_thread_ = false;
 };

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 
 namespace caucus {
@@ -23,6 +24,11 @@ struct apply_context {
 /// Either the machine's reply or its refusal: a refused command has changed nothing, on all
 /// replicas alike, and its caller gets `not_executed` with this reason.
 using apply_result = result<shared_bytes>;
+
+/// Thrown by a machine whose group has gone on to a newer version of the program.
+struct outdated_program : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 /// The application's part of a group: executes committed commands in log order. Every replica has
 /// one and all must reach the same state, so it uses no clock, randomness, address or unordered

@@ -76,15 +76,15 @@ public:
   }
   /// After a mistake in the handlers: the compiler has said which.
   handlers::refused spawn_replicated(const std::string&, const handlers::refused&) { return {}; }
-  /// A newer version of the program: each node runs it from its next start on, and reads with it
-  /// what the old one has written.
+  /// Another version of the program: each node runs it from its next start on. With the earlier
+  /// version, it takes an upgrade back.
   template <class Type>
   handles<typename Type::handle_type> upgrade(const std::string& name, const Type& type) {
     return handles<typename Type::handle_type>{replace(name, type.table())};
   }
 
   /// As `node::offer_actors`, on every node, and again whenever one starts. A second offer of a
-  /// kind is a newer version of the program, which each node runs from its next start on.
+  /// kind is another version of the program, which each node runs from its next start on.
   template <class Type>
   void offer_actors(const std::string& kind, const Type& type, const kind_options& how = {}) {
     add_offer(kind, [=](caucus::node& on) { return on.offer_actors(kind, type, how); });
@@ -124,7 +124,10 @@ public:
   void crash(uint64_t node);
   /// An orderly end.
   void stop(uint64_t node);
-  /// Starts it again with what its disk has, and its replicated actors.
+  /// A node that isn't running loses its disk. It gets its groups from the others again.
+  void wipe(uint64_t node);
+  /// Starts it again with what its disk has, and its replicated actors. If an offer is refused, as
+  /// that of an outdated program is, it throws and the node stays stopped.
   void start(uint64_t node);
 
   void advance(std::chrono::milliseconds time);

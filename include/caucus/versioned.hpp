@@ -9,13 +9,15 @@
 //     }
 //
 // Each version that ever wrote data keeps its number. Works with archives (archive.hpp) and with
-// CAF's own inspectors, of every CAF.
+// CAF's own inspectors, of every CAF. Until a group has switched to a new program, the type is
+// written in the version that the old program knows. So its name has to be unique, and to stay.
 
 #include "caucus/compat.hpp"
 
 #include <caf/error.hpp>
 #include <caf/sec.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <tuple>
@@ -35,9 +37,10 @@ struct present {
   caf::error by_name(F& f) {
     return f.named(name != nullptr ? name : "", value, First == 1);
   }
+  static constexpr bool can_save(uint32_t) { return true; }
   template <class F>
-  caf::error save(F& f) {
-    return f(value);
+  caf::error save(F& f, uint32_t version) {
+    return version >= First ? f(value) : caf::error{};
   }
   template <class F>
   caf::error load(F& f, uint32_t version) {
@@ -46,16 +49,27 @@ struct present {
 };
 
 /// A field that versions from `First` up to but without `End` had.
-template <uint32_t First, uint32_t End, class T, class Take>
+template <uint32_t First, uint32_t End, class T, class Take, class Give = std::nullptr_t>
 struct gone {
   Take take;
+  Give give{};
 
   template <class F>
   caf::error by_name(F&) {
     return {};
   }
+  /// A made-up value would destroy the data that `take` has converted.
+  static constexpr bool can_save(uint32_t version) {
+    return version < First || version >= End || !std::is_null_pointer_v<Give>;
+  }
   template <class F>
-  caf::error save(F&) {
+  caf::error save([[maybe_unused]] F& f, [[maybe_unused]] uint32_t version) {
+    if constexpr (!std::is_null_pointer_v<Give>) {
+      if (version >= First && version < End) {
+        T old = give();
+        return f(old);
+      }
+    }
     return {};
   }
   template <class F>
@@ -74,10 +88,11 @@ template <class F, uint32_t First, class T>
 void show(F& f, present<First, T>& x) {
   f(x.value);
 }
-template <class F, uint32_t First, uint32_t End, class T, class Take>
-void show(F&, gone<First, End, T, Take>&) {}
+template <class F, uint32_t First, uint32_t End, class T, class Take, class Give>
+void show(F&, gone<First, End, T, Take, Give>&) {}
 
-template <uint32_t Version, class F, class... Fields>
+/// `FollowsGroup`: the group's version decides which version of the type is written.
+template <uint32_t Version, bool FollowsGroup, class F, class... Fields>
 spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
   if constexpr (std::is_void_v<spelling::inspect_result<F>>) {
     (show(f, fields), ...);
@@ -87,14 +102,21 @@ spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
     return failed;
   } else if constexpr (spelling::is_saving<F>) {
     auto version = Version;
+    if constexpr (FollowsGroup && requires { f.version_limit(name, version); }) {
+      if (const auto limit = f.version_limit(name, Version); (Fields::can_save(limit) && ...))
+        version = limit;
+      f.on_version(name, version);
+    }
     caf::error failed = f(version);
     static_cast<void>(
-      (static_cast<bool>(failed) || ... || static_cast<bool>(failed = fields.save(f))));
+      (static_cast<bool>(failed) || ... || static_cast<bool>(failed = fields.save(f, version))));
     return failed;
   } else {
     uint32_t version = 0;
     if (caf::error failed = f(version))
       return failed;
+    if constexpr (FollowsGroup && requires { f.on_version(name, version); })
+      f.on_version(name, version);
     if (version == 0 || version > Version)
       return caf::make_error(caf::sec::invalid_argument,
                              std::string{"caucus: "} + name + " of version "
@@ -104,6 +126,13 @@ spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
     static_cast<void>((... || static_cast<bool>(failed = fields.load(f, version))));
     return failed;
   }
+}
+
+template <uint32_t Version, bool FollowsGroup, class F, class... Fields>
+auto inspect_fields(F& f, const char* name, Fields&... fields) {
+  static_assert(Version > 0, "caucus: versions are counted from 1");
+  return spelling::object(
+    f, name, [&](auto& to) { return walk<Version, FollowsGroup>(to, name, fields...); });
 }
 
 } // namespace versions
@@ -125,18 +154,23 @@ versions::gone<First, End, T, Take> removed(Take take) {
   static_assert(First < End, "caucus: removed<First, End, T>: the first version without it is End");
   return {std::move(take)};
 }
+/// The same for a rolling upgrade: `give()` returns the field's value for as long as older programs
+/// read the type. Without it, this program can't write those versions.
+template <uint32_t First, uint32_t End, class T, class Take, class Give>
+versions::gone<First, End, T, Take, Give> removed(Take take, Give give) {
+  static_assert(First < End, "caucus: removed<First, End, T>: the first version without it is End");
+  return {std::move(take), std::move(give)};
+}
 
 /// Inspects the fields of an object as of `Version`, the newest that this program knows. Data of a
 /// newer one are refused.
 template <uint32_t Version, class F, class... Fields>
 auto versioned(F& f, const char* name, Fields... fields) {
-  static_assert(Version > 0, "caucus: versions are counted from 1");
-  return spelling::object(f, name,
-                          [&](auto& to) { return versions::walk<Version>(to, name, fields...); });
+  return versions::inspect_fields<Version, true>(f, name, fields...);
 }
 
-/// The same while a new version waits for older nodes: unless `is_in_force`, it writes the version
-/// before, without `new_fields`. It reads both.
+/// The same for a type that decides by itself when its new version begins: unless `is_in_force`, it
+/// writes the version before, without `new_fields`. It reads both.
 template <uint32_t Version, class F, class... Old, class... New>
 auto versioned_when(F& f, const char* name, bool is_in_force, std::tuple<Old...> old_fields,
                     New... new_fields) {
@@ -144,8 +178,8 @@ auto versioned_when(F& f, const char* name, bool is_in_force, std::tuple<Old...>
     [&](Old... each) {
       if constexpr (spelling::is_saving<F>)
         if (!is_in_force)
-          return versioned<Version - 1>(f, name, each...);
-      return versioned<Version>(f, name, each..., new_fields...);
+          return versions::inspect_fields<Version - 1, false>(f, name, each...);
+      return versions::inspect_fields<Version, false>(f, name, each..., new_fields...);
     },
     old_fields);
 }

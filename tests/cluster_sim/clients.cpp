@@ -15,10 +15,12 @@ void clients::write(uint64_t key, const std::string& group,
   if (!is_own && !known)
     return on_answer(error{errc::no_such_group, "the node hasn't heard of it"});
   const auto command = checker_.on_sent(group, is_own ? 1 : known->incarnation());
+  node on{cluster_.node_of(key).shared_from_this()};
   const journal_actor to =
-    is_own ? node{cluster_.node_of(key).shared_from_this()}.spawn_replicated(group, make_journal())
-           : caf::actor_cast<journal_actor>(cluster_.service(key).make_handle(
-             group, command.incarnation, make_journal().table().rows));
+    is_own && cluster_.is_upgraded(key) ? on.spawn_replicated(group, make_counted_journal())
+    : is_own                            ? on.spawn_replicated(group, make_journal())
+             : caf::actor_cast<journal_actor>(cluster_.service(key).make_handle(
+               group, command.incarnation, make_journal().table().rows));
   cluster_.system().spawn(
     [&checker = checker_, command, on_answer](caf::event_based_actor* self,
                                               const journal_actor& handle) {

@@ -15,14 +15,26 @@ void shrink_limits(node_options& x) {
   x.join_groups = true;
 }
 
+template <class Type>
+void open_journals(node& on, const Type& type) {
+  // A program that is too old goes on without its groups, until the operator replaces it.
+  if (const auto offered = on.offer(placed_kind, type);
+      !offered && offered.reason().code != errc::version_mismatch)
+    throw violation{offered.reason().what};
+  on.spawn_replicated(own_group, type);
+}
+
 } // namespace
 
-program journal_program() {
-  return {shrink_limits, [](node& on) {
-            if (const auto offered = on.offer(placed_kind, make_journal()); !offered)
-              throw violation{offered.reason().what};
-            on.spawn_replicated(own_group, make_journal());
-          }};
+program journal_program(bool has_zones) {
+  const auto adjust = [has_zones](node_options& x) {
+    shrink_limits(x);
+    x.compare_entries = 16;
+    if (has_zones)
+      x.zone = "zone-" + std::to_string(testing::key_of(x) % 3);
+  };
+  return {adjust, [](node& on) { open_journals(on, make_journal()); },
+          [](node& on) { open_journals(on, make_counted_journal()); }};
 }
 
 machines::machines(uint64_t seed, uint64_t founders, bool uses_init, program what)
@@ -62,7 +74,15 @@ void machines::run_program(uint64_t key) {
   node started{node_of(key).shared_from_this()};
   running_.insert(key);
   ids_[key] = started.id().value();
-  program_.on_start(started);
+  (is_upgraded(key) ? program_.on_upgraded_start : program_.on_start)(started);
+}
+
+void machines::install(uint64_t key, bool is_upgraded) {
+  tell(key, is_upgraded ? "gets the new program" : "gets the old program");
+  if (is_upgraded)
+    upgraded_.insert(key);
+  else
+    upgraded_.erase(key);
 }
 
 void machines::power_off(uint64_t key) {

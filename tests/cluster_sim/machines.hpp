@@ -13,10 +13,12 @@ using cluster::node_set;
 struct program {
   std::function<void(node_options&)> adjust;
   std::function<void(node&)> on_start;
+  std::function<void(node&)> on_upgraded_start{};
 };
 
-/// Offers the kind of the journals, and opens a journal of its own.
-program journal_program();
+/// Offers the kind of the journals, and opens a journal of its own. With zones, the machines take
+/// turns in three of them.
+program journal_program(bool has_zones = false);
 
 /// The machines of one simulated cluster, and what can happen to them. A machine has a key, which
 /// is also its port; the cluster chooses the ids.
@@ -31,6 +33,9 @@ public:
   /// False if the node doesn't start, as when nobody answers it.
   bool try_start(uint64_t key, uint64_t via);
   void power_off(uint64_t key);
+  /// Which release the machine runs from its next start on.
+  void install(uint64_t key, bool is_upgraded);
+  [[nodiscard]] bool is_upgraded(uint64_t key) const { return upgraded_.contains(key); }
   /// Precondition of these two: the machine is off.
   void wipe(uint64_t key);
   void put_back(uint64_t key, const testing::disk_image& old_copy);
@@ -66,6 +71,7 @@ private:
   const bool uses_init_;
   const program program_;
   node_set running_;
+  node_set upgraded_;
   std::map<uint64_t, uint64_t> ids_;
 };
 

@@ -68,6 +68,16 @@ private:
   [[nodiscard]] bool may_be_lost(const group_notes& notes) const;
   [[nodiscard]] uint64_t witness() const;
 
+  // scenario_upgrades.cpp
+  /// Restarts a machine with the new program, or with the old one.
+  void deploy();
+  /// The machines that it stops are started by the next repair.
+  void upgrade_all();
+  bool has_switched();
+  void finish_upgrade();
+  void await_balance();
+  void check_zones();
+
   template <class Range>
   auto any_of(const Range& all) {
     return *std::next(all.begin(), static_cast<ptrdiff_t>(random_.below(all.size())));
@@ -75,7 +85,9 @@ private:
 
   rng random_;
   tally& counts_;
+  rng deploys_; ///< Also decides on zones and pauses.
   const bool uses_init_;
+  const bool has_upgrades_;
   history_checker checker_;
   std::map<std::string, group_notes> groups_;
   group_notes own_;     ///< Of the group that the programs open themselves.

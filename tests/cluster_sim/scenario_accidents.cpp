@@ -20,8 +20,10 @@ const cluster::callback<uint64_t> ignore_answer = [](const result<uint64_t>&) {}
 scenario::scenario(uint64_t seed, tally& counts)
   : random_{seed},
     counts_{counts},
+    deploys_{rng::mix(seed)},
     uses_init_{random_.chance(75)},
-    cluster_{seed, random_.chance(70) ? 5U : 3U, uses_init_},
+    has_upgrades_{deploys_.chance(40)},
+    cluster_{seed, random_.chance(70) ? 5U : 3U, uses_init_, journal_program(deploys_.chance(50))},
     next_key_{cluster_.size() + 1} {}
 
 void scenario::run() {
@@ -32,12 +34,20 @@ void scenario::run() {
   own_.fewest_voters = 1; // As for any new group.
   if (begins_calmly && !repair())
     return;
-  for (int round = 0; round < 2; ++round) {
+  bool is_alive = true;
+  for (int round = 0; round < 2 && is_alive; ++round) {
     is_last_round_ = round == 1;
+    if (is_last_round_ && deploys_.chance(50)) // The accidents may hit the balancer at its work.
+      cluster_.pass(100ms * deploys_.below(40));
     run_accidents(2s + 100ms * random_.below(50));
-    if (!repair())
-      break;
+    is_alive = repair();
   }
+  if (is_alive)
+    await_balance();
+  if (is_alive && has_upgrades_)
+    finish_upgrade();
+  counts_["runs with balancing"] +=
+    cluster_.log().find("event=balancing") != std::string::npos ? 1 : 0;
   checker_.check();
   checker_.check_at_end();
   check_log();
@@ -52,6 +62,9 @@ void scenario::check_log() const {
                              && line.find("from > commit_") != line.npos;
     if (line.find("invariant_violated") != line.npos && !is_diverged)
       throw violation{"a node has logged a violated invariant: " + line};
+    if (line.find("machine_failed") != line.npos && line.find("too old") == line.npos
+        && line.find("event=quarantined") != line.npos)
+      throw violation{"a replica has stopped: " + line};
   }
 }
 
@@ -60,6 +73,8 @@ void scenario::run_accidents(std::chrono::milliseconds time) {
     note_holders();
     if (random_.chance(15))
       cause_accident();
+    if (has_upgrades_ && !cluster_.running().empty() && deploys_.chance(12))
+      deploy();
     if (!cluster_.running().empty() && random_.chance(10))
       steer();
     if (!cluster_.running().empty() && random_.chance(70))

@@ -55,6 +55,8 @@ bool scenario::repair() {
   is_partitioned_ = false;
   for (const auto key : std::exchange(full_, {}))
     cluster_.set_disk_full(key, false);
+  if (has_upgrades_ && has_switched()) // As their errors tell the operator.
+    upgrade_all();
   if (!start_all() || !repair_catalog()) {
     ++counts_["clusters that are lost"];
     return false;

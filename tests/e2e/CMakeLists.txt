@@ -92,6 +92,13 @@ foreach(program bank_client poison_node two_counters fragile_counter placed_node
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(${program} PRIVATE caucus::caucus caucus_warnings)
 endforeach()
+foreach(release 1 2)
+  add_executable(shop_node_${release} shop_node.cpp)
+  caucus_unit(shop_node_${release} all UNOPTIMIZED)
+  target_compile_definitions(shop_node_${release} PRIVATE SHOP_RELEASE=${release})
+  target_include_directories(shop_node_${release} PRIVATE ${CMAKE_SOURCE_DIR})
+  target_link_libraries(shop_node_${release} PRIVATE caucus::caucus caucus_warnings)
+endforeach()
 caucus_allocate_across_threads(placed_node) # cluster_scale.py measures with it.
 # It finds the ledger as any program with CAF does: nothing of Caucus is linked.
 add_executable(plain_bank_client plain_bank_client.cpp)
@@ -103,6 +110,8 @@ caucus_e2e_test(bank_rounds TIMEOUT 400 COMMAND ${bank_rounds} --rounds ${rounds
 set(store_rounds ${CMAKE_CURRENT_SOURCE_DIR}/store_rounds.py ${CMAKE_BINARY_DIR}/bin)
 caucus_e2e_test(store_rounds TIMEOUT 240 COMMAND ${store_rounds} --seconds 10 --seed 1)
 caucus_e2e_test(cluster TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_test.py)
+caucus_e2e_test(balance TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/balance_test.py)
+caucus_e2e_test(program_upgrade TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/program_upgrade_test.py)
 caucus_e2e_test(founding TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/founding_test.py)
 set(disk_loss_rounds ${CMAKE_CURRENT_SOURCE_DIR}/disk_loss_rounds.py)
 caucus_e2e_test(disk_loss_rounds TIMEOUT 300 COMMAND ${disk_loss_rounds} --seconds 10 --groups 24 --seed 1)
@@ -118,6 +127,8 @@ caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store
 caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds}
                 --caucus.moves-per-second=40) # At the default rate, nine nodes need more than two cores.
 caucus_e2e_test(cluster_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py)
+caucus_e2e_test(balance_scale TIMEOUT 2400 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/balance_scale.py)
+caucus_judge_speed("e2e: balance_scale")
 caucus_e2e_test(packages TIMEOUT 3600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.py)
 caucus_e2e_test(etcdctl_check_perf TIMEOUT 300 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/etcdctl_test.py CheckPerf)
 caucus_e2e_test(patroni TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/patroni_test.py)

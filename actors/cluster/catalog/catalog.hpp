@@ -54,6 +54,10 @@ private:
   verdict put(const std::string& name, std::optional<group_record> group);
   void count(const group_record& group, int sign);
 
+  // catalog_settings.cpp
+  verdict configure(const group_command& x, group_record group);
+  verdict configure_kind(const group_command& x);
+
   // catalog_reports.cpp
   void take(const member_report& x, const address_book& addresses);
   void take(const replica_report& x, uint64_t node);

@@ -14,6 +14,8 @@ verdict catalog::operator()(const group_command& x) {
   using enum group_verb;
   if (x.verb == begin_shards)
     return this->begin_shards(x);
+  if (x.verb == configure && kind_of(x.name) == x.name)
+    return configure_kind(x);
   const auto* known = find(x.name);
   if (known != nullptr && known->state == group_state::deleting && x.verb != erase)
     return {x.verb == begin || x.verb == import ? errc::change_too_early : errc::no_such_group,
@@ -36,6 +38,8 @@ verdict catalog::operator()(const group_command& x) {
     return {errc::invalid_change, "the nodes' programs open the group '" + x.name + "' themselves"};
   if (x.verb == note_voters)
     return this->note_voters(x, *known);
+  if (x.verb == configure)
+    return this->configure(x, *known);
   if (x.verb == recover)
     return this->recover(x, *known);
   auto group = *known;
@@ -49,14 +53,26 @@ verdict catalog::operator()(const group_command& x) {
 }
 
 verdict catalog::begin(const group_command& x) {
-  auto chosen = choose_founders(all_, x);
-  if (!chosen)
-    return {chosen.reason().code, chosen.reason().what};
+  auto wish = x;
+  auto replicas = replicas_of(x);
+  if (const auto defaults = all_.kind_defaults.find(kind_of(x.name));
+      defaults != all_.kind_defaults.end()) {
+    wish.settings.insert(defaults->second.settings.begin(), defaults->second.settings.end());
+    if (x.replicas == 0 && x.nodes.empty() && defaults->second.replicas != 0) {
+      // More than the usual number are added later, so a small cluster can begin the group too.
+      wish.replicas = defaults->second.replicas < replicas ? defaults->second.replicas : 0;
+      replicas = defaults->second.replicas;
+    }
+  }
+  auto founders = choose_founders(all_, wish);
+  if (!founders)
+    return {founders.reason().code, founders.reason().what};
   return found(x.name,
                {.generation = x.mark + revision_ + 1,
-                .replicas = replicas_of(x),
-                .founders = *std::move(chosen),
-                .settings = x.settings},
+                .replicas = replicas,
+                .founders = *std::move(founders),
+                .settings = std::move(wish.settings),
+                .chosen = all_.format >= 3 ? x.nodes : node_set{}},
                group_phase::founding);
 }
 

@@ -38,7 +38,7 @@ verdict catalog::operator()(const found_cluster& x) {
 }
 
 verdict catalog::operator()(const catalog_recovered& x) {
-  all_.format = 2;
+  all_.format = std::max(all_.format, 2U);
   skip_lost_revisions();
   for (const auto before = groups_; const auto& [name, group] : before) {
     auto kept = group;
@@ -68,6 +68,10 @@ verdict catalog::operator()(const node_command& x) {
     return join(x);
   if (x.verb == node_verb::explain) {
     all_.obstacle = x.text;
+    return done();
+  }
+  if (x.verb == node_verb::pause_balance || x.verb == node_verb::resume_balance) {
+    all_.is_balance_paused = x.verb == node_verb::pause_balance;
     return done();
   }
   if (all_.removed.contains(x.node))
@@ -106,7 +110,8 @@ void catalog::announce(const node_command& x) {
     std::exchange(node.absence, node_absence::none) == node_absence::presumed_dead;
   node.state = is_back ? node_state::active : std::max(node.state, node_state::active);
   if (x.storage.id != 0) {
-    all_.format = 2;
+    all_.format = std::max(all_.format, x.traits ? 3U : 2U);
+    node.traits = x.traits.value_or(node.traits);
     const auto known = node.storage.id == x.storage.id ? node.storage.version : 0;
     const bool is_wiped = node.storage.id != 0 && node.storage.id != x.storage.id;
     // At once, so that the cluster never looks whole before the node has reported its replicas.

@@ -17,7 +17,7 @@ struct found_cluster {
 
 enum class node_verb : uint8_t {
   join,
-  announce, ///< With a storage id, it switches the catalog to format 2.
+  announce, ///< With a storage id, it switches the catalog to format 2; with traits, to 3.
   drain,
   leave,
   keep,
@@ -26,6 +26,9 @@ enum class node_verb : uint8_t {
   // Format 2:
   remove,       ///< Like `leave`, for a node that is lost for good.
   presume_dead, ///< Like `drain`, until the node announces itself again.
+  // Format 3, without a node:
+  pause_balance,
+  resume_balance,
 };
 
 struct node_command {
@@ -34,6 +37,7 @@ struct node_command {
   std::string text{}; ///< The node's address; with `explain`, the obstacle.
   std::set<std::string> kinds{};
   storage_record storage{};
+  std::optional<node_traits> traits{};
 };
 
 enum class group_verb : uint8_t {
@@ -52,6 +56,8 @@ enum class group_verb : uint8_t {
   note_voters, ///< A move has stopped halfway, with these voters.
   // From feature level 7 on:
   begin_shards, ///< Creates all shards of a kind that has no group. The name is that of the first.
+  // Format 3:
+  configure, ///< Changes a group, or with the name of a kind all of its groups.
 };
 
 struct group_command {
@@ -66,6 +72,9 @@ struct group_command {
   node_set nodes{};           ///< The voters; with `settle`, the learners that stay.
   node_set silent{};          ///< `begin`: these are chosen last.
   std::map<std::string, uint64_t> settings{};
+  // `configure`:
+  std::set<std::string> unset{};
+  bool replaces_nodes = false; ///< `nodes` are the chosen ones from now on.
 };
 
 /// A committed configuration of a group.

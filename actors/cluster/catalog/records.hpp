@@ -11,7 +11,8 @@
 namespace caucus::cluster {
 
 // The catalog's records. All of them are on disk, so enumerations are append only. Members that are
-// marked "format 2" keep their default values until all nodes speak feature level 5.
+// marked "format 2" keep their default values until all nodes speak feature level 5, and those of
+// format 3 until level 9.
 
 using node_set = std::set<uint64_t>;
 using address_book = std::map<uint64_t, std::string>;
@@ -47,6 +48,14 @@ enum class node_absence : uint8_t {
   gone,          ///< An operator has declared it lost for good.
 };
 
+/// What a node has announced about its place. Format 3.
+struct node_traits {
+  std::string zone{}; ///< Empty: it has none.
+  bool is_short_of_space = false;
+
+  friend bool operator==(const node_traits&, const node_traits&) = default;
+};
+
 struct node_record {
   std::string address{};
   node_state state = node_state::joining;
@@ -59,7 +68,10 @@ struct node_record {
   uint64_t replicas_before = 0; ///< When the node began to drain.
   storage_record storage{};
   node_absence absence = node_absence::none;
+  node_traits traits{};
 
+  /// Whether it may be given new replicas, as far as its disk goes.
+  [[nodiscard]] bool has_room() const { return !storage.is_full && !traits.is_short_of_space; }
   /// The node was given an id, and hasn't been heard of since.
   [[nodiscard]] bool is_expected() const {
     return has_joined && state == node_state::joining && replicas == 0;
@@ -127,6 +139,7 @@ struct group_record {
   node_set wanted{}; ///< The voters after the move that is under way; empty: none is.
   std::map<std::string, uint64_t> settings{};
   group_history history{};
+  node_set chosen{}; ///< The user wants a replica on each of these nodes. Format 3.
 
   [[nodiscard]] bool is_moving() const { return !wanted.empty(); }
   [[nodiscard]] bool needs_repair() const {
@@ -158,6 +171,12 @@ struct group_record {
   }
 };
 
+/// What new groups of a kind get, unless their own options differ. Format 3.
+struct kind_settings {
+  uint64_t replicas = 0; ///< 0: the usual number.
+  std::map<std::string, uint64_t> settings{};
+};
+
 /// All of the catalog but the groups: small enough to be passed around as a whole.
 struct node_list {
   uint64_t founding = 0; ///< Of the cluster that these are the nodes of.
@@ -174,6 +193,10 @@ struct node_list {
   uint64_t deleting = 0;  ///< Number of groups.
   /// Generations from skipped revisions that were adopted and then deleted.
   std::set<uint64_t> deleted_after_adoption{};
+
+  // Format 3:
+  bool is_balance_paused = false;
+  std::map<std::string, kind_settings> kind_defaults{};
 
   [[nodiscard]] const node_record* find(uint64_t node) const {
     const auto found = nodes.find(node);

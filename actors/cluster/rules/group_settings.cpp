@@ -1,29 +1,53 @@
 #include "actors/cluster/rules/group_settings.hpp"
 
-#include "actors/cluster/catalog/records.hpp"
+#include "membership/configuration.hpp"
 
 #include <array>
 
 namespace caucus::cluster {
 
-result<node_options> with_settings(node_options options,
-                                   const std::map<std::string, uint64_t>& settings) {
+namespace {
+
+result<void> check_setting_name(const std::string& name) {
   // It does no harm if a replica lacks one of these for a while.
   static constexpr auto allowed = std::to_array<std::string_view>(
     {"snapshot-entries", "snapshot-log-bytes", "snapshot-interval-ms", "waiting-commands-max",
      "waiting-reads-max", "inflight-messages-max", "inflight-bytes-max", "tail-bytes-max",
      "sessions-max", "compare-entries"});
+  if (std::find(allowed.begin(), allowed.end(), name) != allowed.end())
+    return {};
+  auto why = "a group has no setting '" + name + "'; it has";
+  for (const auto one : allowed)
+    why.append(one == allowed.front() ? " " : ", ").append(one);
+  return error{errc::invalid_option, why};
+}
+
+} // namespace
+
+result<node_options> with_settings(node_options options,
+                                   const std::map<std::string, uint64_t>& settings) {
   for (const auto& [name, value] : settings) {
-    if (std::find(allowed.begin(), allowed.end(), name) == allowed.end()) {
-      auto why = "a group has no setting '" + name + "'; it has";
-      for (const auto one : allowed)
-        why.append(one == allowed.front() ? " " : ", ").append(one);
-      return error{errc::invalid_option, why};
-    }
+    if (auto known = check_setting_name(name); !known)
+      return known.reason();
     if (auto done = set_option(options, name, std::to_string(value)); !done)
       return done.reason();
   }
   return options;
+}
+
+result<void> check_changes(const group_command& x) {
+  const auto refuse = [](const char* why) { return error{errc::invalid_argument, why}; };
+  if (x.replicas == 0 && !x.replaces_nodes && x.settings.empty() && x.unset.empty())
+    return refuse("nothing to change: name the replicas, the nodes or a setting");
+  if (x.replicas > membership::members_max || (x.replicas != 0 && x.replicas < x.nodes.size()))
+    return refuse("a group has at most 128 replicas, and at least as many as nodes are named");
+  if (x.replaces_nodes && kind_of(x.name) == x.name)
+    return refuse("nodes are chosen for one group, KIND/NAME, and not for a kind");
+  for (const auto& name : x.unset)
+    if (auto known = check_setting_name(name); !known)
+      return known;
+  const auto options = with_settings({}, x.settings);
+  return options ? result<void>{} : options.reason();
 }
 
 node_options options_of_shard(node_options options, uint32_t shards) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/cluster/catalog/commands.hpp"
 #include "caucus/options.hpp"
 
 #include <map>
@@ -10,6 +11,9 @@ namespace caucus::cluster {
 /// can't have, or its range.
 result<node_options> with_settings(node_options options,
                                    const std::map<std::string, uint64_t>& settings);
+
+/// What is wrong with a `configure` command, whatever the catalog has.
+result<void> check_changes(const group_command& x);
 
 /// `KIND/NAME`
 result<void> check_group_name(const std::string& name);

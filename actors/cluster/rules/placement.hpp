@@ -20,7 +20,8 @@ bool may_presume_dead(const node_list& all, uint64_t node);
 /// The nodes that could take another replica of the group, those with the fewest first.
 std::vector<uint64_t> candidates_for(const node_list& all, const std::string& name,
                                      const group_record& group);
-/// It moves, is on a node that doesn't stay, or lacks a replica that a node could take.
+/// It moves, is on a node that doesn't stay, has too many replicas, or lacks one that a node could
+/// take.
 bool needs_care(const node_list& all, const std::string& name, const group_record& group);
 
 /// What is known beside the catalog.
@@ -28,6 +29,7 @@ struct observed_nodes {
   node_set alive{};
   node_set voters{}; ///< Of the group, now.
   std::vector<uint64_t> candidates{};
+  node_set unfit{}; ///< Nodes that the group moves to, and whose programs don't offer its kind.
 };
 /// The voters that the group should have. A draining node keeps a replica that no other can take; a
 /// leaving one only if it is the last, or while a candidate is away.

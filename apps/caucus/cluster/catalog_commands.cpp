@@ -22,8 +22,40 @@ page_table places_of(const json& groups) {
       table.add_note("its data is missing on " + with_commas(missing));
     if (const auto& next = list_of(x, "moves_to"); !next.empty())
       table.add_note("moves to " + with_commas(next));
+    if (const auto zone = text_of(x, "critical_zone"); !zone.empty())
+      table.add_note("loses its majority with the zone " + zone);
   }
   return table;
+}
+
+/// What a group or a kind has after `configure`.
+std::string settings_of(const json& x) {
+  const auto replicas = number_of(x, "replicas");
+  auto text = "replicas: " + (replicas == 0 ? "as before" : std::to_string(replicas));
+  if (const auto& chosen = list_of(x, "chosen"); !chosen.empty())
+    text += "\nchosen nodes: " + with_commas(chosen);
+  if (const auto settings = x.find("settings"); settings != x.end() && settings->is_object())
+    for (const auto& [name, value] : settings->items())
+      text += "\n" + name + ": " + value.dump();
+  return printable_lines(text) + '\n';
+}
+
+json body_of(const cluster_line& x, const std::string& verb) {
+  auto body = json::object();
+  if (verb == "begin" || verb == "configure")
+    body["replicas"] = x.replicas;
+  if (verb == "begin" || x.is_anywhere || !x.places.empty())
+    body["nodes"] = x.places;
+  for (const auto& name : x.unset)
+    body["unset"].push_back(printable(name));
+  for (const auto& setting : x.settings) {
+    const auto equals = setting.find('=');
+    if (equals == std::string::npos || equals + 1 == setting.size()
+        || setting.find_first_not_of("0123456789", equals + 1) != std::string::npos)
+      throw failure{2, "--set " + setting + ": expected NAME=NUMBER"};
+    body["settings"][printable(setting.substr(0, equals))] = setting.substr(equals + 1);
+  }
+  return body;
 }
 
 /// A node that is alone founds its catalog only when it is asked for it.
@@ -98,16 +130,25 @@ int run_nodes(const cluster_line& x) {
     return 0;
   }
   const auto& all = told.fields;
-  page_table table{{"NODE", "ADDRESS", "STATE", "REPLICAS", "CATALOG", "KINDS"}};
+  const bool has_zones = std::ranges::any_of(
+    list_of(all, "nodes"), [](const json& node) { return !text_of(node, "zone").empty(); });
+  const auto with_zone = [has_zones](page_table::row cells, const std::string& zone) {
+    if (has_zones)
+      cells.insert(cells.begin() + 2, zone.empty() ? "-" : zone);
+    return cells;
+  };
+  page_table table{with_zone({"NODE", "ADDRESS", "STATE", "REPLICAS", "CATALOG", "KINDS"}, "ZONE")};
   for (const auto& node : list_of(all, "nodes")) {
     const auto id = number_of(node, "node");
-    table.add({std::to_string(static_cast<uint64_t>(id)), text_of(node, "address"),
-               text_of(node, "state") + (truth_of(node, "is_connected") ? "" : ", silent"),
-               std::to_string(number_of(node, "replicas")),
-               id == number_of(all, "leader") ? "leader"
-               : truth_of(node, "is_voter")   ? "voter"
-                                              : "learner",
-               with_commas(list_of(node, "kinds"))});
+    table.add(
+      with_zone({std::to_string(static_cast<uint64_t>(id)), text_of(node, "address"),
+                 text_of(node, "state") + (truth_of(node, "is_connected") ? "" : ", silent"),
+                 std::to_string(number_of(node, "replicas")),
+                 id == number_of(all, "leader") ? "leader"
+                 : truth_of(node, "is_voter")   ? "voter"
+                                                : "learner",
+                 with_commas(list_of(node, "kinds"))},
+                text_of(node, "zone")));
     if (const auto progress = text_of(node, "progress"); !progress.empty())
       table.add_note(progress);
   }
@@ -115,7 +156,7 @@ int run_nodes(const cluster_line& x) {
     std::cout << table.text() << "\ngroups: " << number_of(all, "groups")
               << ", moving: " << number_of(all, "moving")
               << ", removed nodes: " << printable(with_commas(list_of(all, "removed"))) << '\n';
-  for (const auto* field : {"obstacle", "problem", "unreachable"})
+  for (const auto* field : {"obstacle", "problem", "unreachable", "zone_risk"})
     if (const auto why = text_of(all, field); !why.empty())
       std::cout << printable(why) << '\n';
   return 0;
@@ -157,20 +198,13 @@ int run_node_wish(const cluster_line& x, const std::string& verb) {
 int run_group_wish(const cluster_line& x, const std::string& verb) {
   if (verb == "delete" && !x.is_confirmed)
     throw failure{2, "this deletes the group's state on all nodes, for good: add --yes"};
-  auto body = json::object();
-  if (verb == "begin")
-    body = {{"replicas", x.replicas}, {"nodes", x.places}};
-  for (const auto& setting : x.settings) {
-    const auto equals = setting.find('=');
-    if (equals == std::string::npos || equals + 1 == setting.size()
-        || setting.find_first_not_of("0123456789", equals + 1) != std::string::npos)
-      throw failure{2, "--set " + setting + ": expected NAME=NUMBER"};
-    body["settings"][printable(setting.substr(0, equals))] = setting.substr(equals + 1);
-  }
+  const auto body = body_of(x, verb);
   auto nodes = x.open();
   const auto told = or_fail(nodes.post(x.group_path() + "/" + verb, body));
   if (x.as_json)
     std::cout << printable_json(told.text) << '\n';
+  else if (verb == "configure")
+    std::cout << settings_of(told.fields);
   else if (text_of(told.fields, "state") == "forgotten")
     std::cout << "The catalog forgets the group, unless a node has it open. Nothing is deleted: "
                  "programs open this group themselves.\n";

@@ -41,6 +41,11 @@ struct cluster_line {
   bool watches = false;
   bool retries = false;
   bool discards = false;
+  bool pauses = false;
+  bool resumes = false;
+  bool is_anywhere = false;
+  std::string zone;
+  std::vector<std::string> unset;
 
   /// Throws `failure`, as the others here.
   [[nodiscard]] cluster_client open() const;

@@ -95,10 +95,14 @@ void describe_questions(describer& to) {
   add("why", "say why a group is unavailable, and what to do", run_why);
   to.add_group();
   auto* may_stop =
-    add("may-i-stop", "say whether a node can be stopped without harm; the exit status is 1 for no",
+    add("may-i-stop",
+        "say whether a node or a zone can be stopped without harm; the exit status is 1 for no",
         run_may_stop);
   may_stop->add_flag("--wait", to.line().waits, "ask again until the answer is yes");
-  to.add_node("the node's id [default: the node at the one address in --nodes]");
+  auto* node = to.add_node("the node's id [default: the node at the one address in --nodes]");
+  may_stop->add_option("--zone", to.line().zone, "all nodes of this zone at once, in place of NODE")
+    ->type_name("NAME")
+    ->excludes(node);
   add("members", "list the members of a group, as its leader knows them if it answers",
       run_members);
   to.add_group();
@@ -155,6 +159,21 @@ void describe_changes(describer& to) {
   to.add_json();
 }
 
+void add_group_options(CLI::App& to, cluster_line& line, const char* replicas_help) {
+  to.add_option("--replicas", line.replicas, replicas_help)
+    ->type_name("N")
+    ->transform(whole_number<uint64_t>(1));
+  to.add_option("--on", line.places,
+                "ids of nodes that keep a replica; the cluster chooses the rest")
+    ->type_name("ID,…")
+    ->delimiter(',')
+    ->allow_extra_args(false)
+    ->transform(whole_number<uint64_t>(1));
+  to.add_option("--set", line.settings, "a setting of the group; may be repeated")
+    ->type_name("NAME=N")
+    ->allow_extra_args(false);
+}
+
 void describe_wishes(describer& to) {
   const auto add = [&](const char* verb, const char* help, auto* run) {
     auto* sub = to.add(verb, help, [verb, run](const cluster_line& x) { return run(x, verb); });
@@ -176,24 +195,53 @@ void describe_wishes(describer& to) {
     add("begin", "begin a group KIND/NAME on nodes that offer its kind, or open a closed one",
         run_group_wish);
   to.add_group();
-  begin->add_option("--replicas", to.line().replicas, "how many [default: those of --on, else 3]")
-    ->type_name("N")
-    ->transform(whole_number<uint64_t>(1));
-  begin
-    ->add_option("--on", to.line().places,
-                 "ids of its nodes [default: those with the fewest replicas]")
-    ->type_name("ID,…")
-    ->delimiter(',')
-    ->allow_extra_args(false)
-    ->transform(whole_number<uint64_t>(1));
-  begin->add_option("--set", to.line().settings, "a setting of the group; may be repeated")
-    ->type_name("NAME=N")
-    ->allow_extra_args(false);
+  add_group_options(*begin, to.line(), "how many [default: those of --on, else 3]");
   add("close", "take a group out of memory on all nodes; it stays on disk", run_group_wish);
   to.add_group();
   auto* erase = add("delete", "delete a group and its state on all nodes", run_group_wish);
   to.add_group();
   erase->add_flag("--yes", to.line().is_confirmed, "without this nothing is deleted");
+}
+
+void describe_placement(describer& to) {
+  auto* configure =
+    to.add("configure", "change the replicas, nodes or settings of a placed group or a kind",
+           [](const cluster_line& x) { return run_group_wish(x, "configure"); });
+  configure->add_option("GROUP", to.line().group, "KIND/NAME, or KIND for all its groups or shards")
+    ->required();
+  add_group_options(*configure, to.line(), "how many [default: as before]");
+  configure->add_flag("--anywhere", to.line().is_anywhere, "let the cluster choose all nodes again")
+    ->excludes("--on");
+  configure->add_option("--unset", to.line().unset, "use the nodes' option again; may be repeated")
+    ->type_name("NAME")
+    ->allow_extra_args(false);
+  to.add_access(wish_timeout_ms);
+  to.add_json();
+  auto* balance = to.add(
+    "balance", "show how replicas and leaders are spread; the cluster evens them out by itself",
+    run_balance);
+  auto* dry_run = balance->add_flag("--dry-run", to.line().is_dry_run, "list the next steps");
+  auto* pause = balance->add_flag("--pause", to.line().pauses, "take no more steps until --resume")
+                  ->excludes(dry_run);
+  balance->add_flag("--resume", to.line().resumes, "end the pause")->excludes(dry_run, pause);
+  to.add_access(wish_timeout_ms);
+  to.add_json();
+}
+
+void describe_versions(describer& to) {
+  to.add("kinds",
+         "show which node runs which version of the program, and what an upgrade waits for",
+         run_kinds);
+  to.add_access();
+  to.add_json();
+  auto* upgrade =
+    to.add("upgrade",
+           "switch to the new program although the nodes have defer-upgrades; there is no way back",
+           run_upgrade);
+  upgrade->add_option("KIND", to.line().group, "as caucus kinds lists it");
+  upgrade->add_flag("--all", to.line().lists_all, "all kinds that have a new program");
+  to.add_access(wish_timeout_ms);
+  to.add_json();
 }
 
 void describe_actors(describer& to) {
@@ -329,6 +377,8 @@ void describe_cluster(CLI::App& app, command& chosen) {
   describe_questions(to);
   describe_changes(to);
   describe_wishes(to);
+  describe_placement(to);
+  describe_versions(to);
   describe_actors(to);
   describe_calls(to);
   describe_copies(to);

@@ -38,8 +38,14 @@ int run_nodes(const cluster_line& x);
 int run_all_groups(const cluster_line& x);
 /// `verb`: drain, leave, remove or keep. Tells the progress until the node is empty.
 int run_node_wish(const cluster_line& x, const std::string& verb);
-/// `verb`: begin, close or delete.
+/// `verb`: begin, configure, close or delete.
 int run_group_wish(const cluster_line& x, const std::string& verb);
+/// Shows the nodes' shares and the plan, or pauses and resumes the balancing.
+int run_balance(const cluster_line& x);
+/// Which node runs which version of each kind, and what an upgrade waits for.
+int run_kinds(const cluster_line& x);
+/// Switches to a version that was deferred.
+int run_upgrade(const cluster_line& x);
 int run_cluster_backup(const cluster_line& x);
 /// The kinds of named actors, and the messages between actors.
 int run_actors(const cluster_line& x);

@@ -2,6 +2,7 @@
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/page_table.hpp"
 #include "apps/caucus/text/printable.hpp"
+#include "transport/http/percent.hpp"
 
 #include <iostream>
 #include <thread>
@@ -15,8 +16,19 @@ constexpr std::chrono::milliseconds thoughtful{3000};
 /// In a row, after which `--wait` gives up: a node that doesn't answer is as good as stopped.
 constexpr int failures_max = 3;
 
+caucus::result<node_answer> ask_about_zone(cluster_client& nodes, const std::string& zone) {
+  auto told = nodes.get("/v1/may-stop?zone=" + caucus::http::to_percent(zone), thoughtful);
+  if (!told && told.reason().code == caucus::errc::invalid_argument)
+    throw failure{2, told.reason().what};
+  if (told && text_of(told->fields, "zone") != zone) // It has answered about itself.
+    throw failure{3, "the node that was asked runs a release without zones"};
+  return told;
+}
+
 caucus::result<node_answer> ask_may_stop(const cluster_line& x) {
   auto nodes = x.open();
+  if (!x.zone.empty())
+    return ask_about_zone(nodes, x.zone);
   if (x.node == 0)
     return nodes.get("/v1/may-stop", thoughtful);
   const auto address = nodes.address_of(x.node);
@@ -41,8 +53,9 @@ int run_why(const cluster_line& x) {
 }
 
 int run_may_stop(const cluster_line& x) {
-  if (x.node == 0 && (x.nodes.empty() || x.nodes.find(',') != x.nodes.npos))
-    throw failure{2, "NODE is required, unless --nodes is the address of that node alone"};
+  if (x.node == 0 && x.zone.empty() && (x.nodes.empty() || x.nodes.find(',') != x.nodes.npos))
+    throw failure{2,
+                  "NODE or --zone is required, unless --nodes is the address of that node alone"};
   constexpr int rounds_per_line = 10;
   for (int round = 0, failures = 0;; ++round) {
     const auto told = ask_may_stop(x);

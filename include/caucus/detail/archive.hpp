@@ -5,6 +5,7 @@
 // be believed before it is checked. Layout: docs/typed_format.md.
 
 #include "caucus/detail/archive_traits.hpp"
+#include "caucus/detail/type_versions.hpp"
 
 #include <caf/error.hpp>
 #include <caf/sec.hpp>
@@ -13,6 +14,7 @@
 #include <cstring>
 #include <string>
 #include <string_view>
+#include <typeindex>
 #include <vector>
 
 namespace caucus {
@@ -34,17 +36,47 @@ public:
   static constexpr bool writes_state = false;
   static constexpr bool is_loading = false;
 
-  /// Appends to `out`; with a sink, `out` is emptied into it whenever it has grown large.
-  explicit archive_writer(std::string& out, archive_sink* sink = nullptr)
-    : out_{out}, sink_{sink} {}
+  /// Appends to `out`; with a sink, `out` is emptied into it whenever it has grown large. Types
+  /// that `limits` names are written in that version.
+  explicit archive_writer(std::string& out, archive_sink* sink = nullptr,
+                          const type_versions* limits = nullptr)
+    : out_{out}, sink_{sink}, limits_{limits} {}
 
   /// Writes how such a value is laid out: what is inside containers as well, though there is
   /// nothing in them.
   template <class T>
-  static caf::error outline(std::string& out) {
-    archive_writer writer{out};
+  static caf::error outline(std::string& out, const type_versions* limits = nullptr) {
+    archive_writer writer{out, nullptr, limits};
     writer.samples_ = 4; // Of a type that contains itself, so many levels.
     return writer(T{});
+  }
+
+  /// Adds the versioned types that such a value can contain, as they would be written.
+  /// @returns the version with which its bytes begin; 0 if they begin with something else.
+  template <class T>
+  static uint32_t list_types(type_versions& found, const type_versions* limits = nullptr) {
+    std::string unused;
+    type_search search{found};
+    archive_writer writer{unused, nullptr, limits};
+    writer.samples_ = 1;
+    writer.search_ = &search;
+    static_cast<void>(writer(T{}));
+    return search.leading_version;
+  }
+
+  // For `caucus::versioned`.
+  [[nodiscard]] uint32_t version_limit(const char* name, uint32_t newest) const {
+    if (limits_ == nullptr || limits_->empty())
+      return newest;
+    const auto limit = limits_->find(std::string_view{name});
+    return limit == limits_->end() ? newest : std::clamp<uint32_t>(limit->second, 1, newest);
+  }
+  void on_version(const char* name, uint32_t version) {
+    if (search_ == nullptr)
+      return;
+    note_version(search_->found, name, version);
+    if (out_.empty())
+      search_->leading_version = version;
   }
 
   template <class... Ts>
@@ -63,6 +95,12 @@ public:
 
 private:
   static constexpr size_t gathered_max = size_t{64} << 10;
+
+  struct type_search {
+    type_versions& found;
+    std::set<std::type_index> visited{};
+    uint32_t leading_version = 0;
+  };
 
   template <class T>
   void raw(const T& x) {
@@ -124,8 +162,10 @@ private:
 
   template <class T>
   caf::error put_sample() {
-    --samples_;
     raw(true);
+    if (search_ != nullptr)
+      return search_->visited.emplace(typeid(T)).second ? put(T{}) : caf::error{};
+    --samples_;
     auto failed = put(T{});
     ++samples_;
     return failed;
@@ -146,7 +186,7 @@ private:
     elements.reserve(x.size());
     for (const auto& element : x) {
       std::string bytes;
-      if (auto failed = archive_writer{bytes}(element))
+      if (auto failed = archive_writer{bytes, nullptr, limits_}(element))
         return failed;
       elements.push_back(std::move(bytes));
     }
@@ -162,6 +202,8 @@ private:
 
   std::string& out_;
   archive_sink* sink_;
+  const type_versions* limits_;
+  type_search* search_ = nullptr;
   unsigned samples_ = 0; ///< More than 0: of each container one element, so many levels deep.
 };
 
@@ -184,6 +226,14 @@ public:
 
   explicit archive_reader(std::string_view bytes) : rest_{bytes} {}
   explicit archive_reader(archive_source& source) : source_{&source} {}
+  /// Notes the versions that it meets in `found`.
+  archive_reader(std::string_view bytes, type_versions& found) : rest_{bytes}, found_{&found} {}
+
+  /// For `caucus::versioned`.
+  void on_version(const char* name, uint32_t version) {
+    if (found_ != nullptr)
+      note_version(*found_, name, version);
+  }
 
   template <class... Ts>
   caf::error operator()(Ts&&... each) {
@@ -333,7 +383,20 @@ private:
 
   std::string_view rest_;
   archive_source* source_ = nullptr;
+  type_versions* found_ = nullptr;
   std::string held_; ///< What `rest_` looks at, if it came from a source.
 };
+
+/// Reads a `T`, and writes it again as `how` says.
+template <class T>
+caf::error convert_value(std::string_view bytes, conversion& how) {
+  T value{};
+  archive_reader from{bytes, how.found};
+  if (auto failed = from(value))
+    return failed;
+  if (!from.at_end())
+    return archive_reader::malformed("there are extra bytes after a value");
+  return archive_writer{how.bytes, nullptr, &how.limits}(value);
+}
 
 } // namespace caucus

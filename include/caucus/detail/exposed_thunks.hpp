@@ -155,6 +155,11 @@ public:
     changed.type_ = type_.detached();
     return changed;
   }
+  [[nodiscard]] exposing_type version(uint32_t number) const {
+    auto changed = *this;
+    changed.type_ = type_.version(number);
+    return changed;
+  }
   template <class Handler>
   refused command(Handler) const {
     static_assert(sizeof(Handler) == 0, "caucus: expose() comes after all handlers");

@@ -8,6 +8,7 @@
 
 #include <caf/message.hpp>
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <set>
@@ -28,6 +29,13 @@ struct unreadable_command : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// The versioned types in a message's arguments, or in its result.
+struct versioned_value {
+  type_versions types{};
+  /// Null if `types` is empty. A result's bytes are those behind its first one.
+  caf::error (*convert)(std::string_view bytes, conversion& how) = nullptr;
+};
+
 /// One message of the interface and its handler.
 struct handler_row {
   uint32_t id = 0;  ///< In the log: hash of `name`, so that it outlives a changed interface.
@@ -45,6 +53,8 @@ struct handler_row {
   /// The response: the result, or the handler's error.
   caf::error (*read_result)(std::string_view result, caf::message& response) = nullptr;
   std::string result{}; ///< Its type's name, `int64`; empty: it has none.
+  versioned_value versioned_arguments{};
+  versioned_value versioned_result{};
 };
 
 /// A message that callers reach over HTTP, as JSON.
@@ -71,10 +81,14 @@ struct state_operations {
 
   pointer (*make)(const std::string& actor) = nullptr;
   pointer (*copy)(const void* state) = nullptr; ///< Null: it can't be copied.
-  caf::error (*save)(const void* state, std::string& gathered, archive_sink* into) = nullptr;
+  caf::error (*save)(const void* state, std::string& gathered, archive_sink* into,
+                     const type_versions* limits) = nullptr;
   caf::error (*load)(void* state, archive_source& from) = nullptr;
   /// How such states are laid out: the same for all programs whose digests can be compared.
-  caf::error (*outline)(std::string& to) = nullptr;
+  caf::error (*outline)(std::string& to, const type_versions* limits) = nullptr;
+  /// As `archive_writer::list_types`. Null: the state keeps itself.
+  uint32_t (*list_types)(type_versions& found, const type_versions* limits) = nullptr;
+  caf::error (*convert)(std::string_view bytes, conversion& how) = nullptr; ///< Null likewise.
   std::string (*describe)(const void* state) = nullptr;   ///< Null: it has no such function.
   uint64_t (*applied_index)(const void* state) = nullptr; ///< Null: it doesn't keep itself.
   caf::error (*write_json)(const void* state, json_codec::sink& to) = nullptr;
@@ -94,6 +108,7 @@ struct handler_table {
   bool has_own_thread = false;
   bool is_sharded = false; ///< A group runs many named actors of this type, not one actor.
   std::shared_ptr<const std::vector<exposed_message>> exposed{}; ///< Null: none is.
+  uint32_t version = 1; ///< As the program has declared it.
 
   [[nodiscard]] const handler_row* find(const spelling::content& asked) const;
   [[nodiscard]] const handler_row* find(uint32_t id) const;
@@ -112,6 +127,9 @@ struct state_digest {
 };
 
 struct machine_services;
+namespace upgrades {
+class group_version;
+}
 
 /// Hears from a replicated actor's machine, on its thread.
 struct machine_listener {
@@ -121,6 +139,9 @@ struct machine_listener {
   std::function<void(const state_digest&)> on_digest{};
   uint64_t compare_entries = 0;
   std::shared_ptr<const machine_services> services{}; ///< Null: the machine runs without a node.
+  std::shared_ptr<upgrades::group_version> version{}; ///< Null: the machine makes its own.
+  /// If given, it counts in place of `compare_entries`. It has to outlive the machine.
+  const std::atomic<uint64_t>* changed_compare_entries = nullptr;
 };
 
 /// Runs a table's handlers as a state machine. `actor`: its name, for a state that keeps itself.

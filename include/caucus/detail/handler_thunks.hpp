@@ -27,6 +27,7 @@ struct refused {
   }
   constexpr refused throwing(on_throw) const { return {}; }
   constexpr refused detached() const { return {}; }
+  constexpr refused version(uint32_t) const { return {}; }
   template <class... Ts>
   constexpr refused expose(const Ts&...) const {
     return {};
@@ -272,11 +273,26 @@ public:
 
 // -- rows -------------------------------------------------------------------------
 
+template <class T>
+versioned_value versions_in() {
+  versioned_value found;
+  if constexpr (!std::is_void_v<T>) {
+    try { // The application's `inspect` may refuse a default value.
+      archive_writer::list_types<T>(found.types);
+    } catch (const std::exception&) {
+      found.types.clear();
+    }
+    found.convert = found.types.empty() ? nullptr : convert_value<T>;
+  }
+  return found;
+}
+
 template <class State, class Bound, class Args>
 struct thunks;
 template <class State, class Bound, class... Args>
 struct thunks<State, Bound, list<Args...>> {
   using result = typename Bound::signature::result;
+  using argument_tuple = std::tuple<Args...>;
   using reads = std::conditional_t<Bound::is_command, State, const State>;
 
   static bool matches(const spelling::content& asked) { return asked.match_elements<Args...>(); }
@@ -306,7 +322,7 @@ struct thunks<State, Bound, list<Args...>> {
       std::apply(call, args);
       write_value(to);
     } else {
-      write_returned<result>(std::apply(call, args), to);
+      write_returned<result>(std::apply(call, args), about.type_limits(), to);
     }
   }
 
@@ -332,7 +348,9 @@ handler_row row_of() {
           calls::can_read,
           calls::run,
           read_result<typename Bound::signature::result>,
-          name_of_result<typename Bound::signature::result>()};
+          name_of_result<typename Bound::signature::result>(),
+          versions_in<typename calls::argument_tuple>(),
+          versions_in<typename calls::result>()};
 }
 
 template <class State>
@@ -350,8 +368,9 @@ state_operations operations_of() {
     x.copy = [](const void* state) {
       return state_operations::pointer{std::make_shared<State>(*static_cast<const State*>(state))};
     };
-  x.save = [](const void* state, std::string& gathered, archive_sink* into) {
-    return archive_writer{gathered, into}(*static_cast<const State*>(state));
+  x.save = [](const void* state, std::string& gathered, archive_sink* into,
+              const type_versions* limits) {
+    return archive_writer{gathered, into, limits}(*static_cast<const State*>(state));
   };
   x.load = [](void* state, archive_source& from) {
     archive_reader reader{from};
@@ -367,12 +386,14 @@ state_operations operations_of() {
     x.applied_index = [](const void* state) -> uint64_t {
       return static_cast<const State*>(state)->applied_index();
     };
-    x.outline = [](std::string& to) { // A second one of it may not be there.
+    x.outline = [](std::string& to, const type_versions*) { // A second one of it may not be there.
       to += typeid(State).name();
       return caf::error{};
     };
   } else {
     x.outline = archive_writer::outline<State>;
+    x.list_types = archive_writer::list_types<State>;
+    x.convert = convert_value<State>;
   }
   if constexpr (requires(const State& state) { std::string{state.describe()}; })
     x.describe = [](const void* state) -> std::string {

@@ -144,16 +144,42 @@ struct outgoing {
     register_outgoing(name_of(static_cast<list<Args...>*>(nullptr)), read_message<Args...>);
 };
 
+/// Adds the versioned types of a message's arguments, and returns its name.
+using message_description = std::string (*)(type_versions& types);
+
+/// The messages that the program's handlers send, to any actor, are a part of its version.
+bool register_sent(message_description describe);
+
+template <class... Args>
+struct sent_message {
+  static std::string describe(type_versions& types) {
+    archive_writer::list_types<std::tuple<Args...>>(types);
+    return name_of(static_cast<list<Args...>*>(nullptr));
+  }
+  static inline const bool is_registered = register_sent(describe);
+};
+
+/// Does nothing at run time, but has the message registered before `main`.
+template <class... Args>
+void note_sent() {
+  [[maybe_unused]] const bool* const used = &sent_message<Args...>::is_registered;
+}
+
 // -- results ----------------------------------------------------------------------
 //
 //     0 value                                     what the handler returned
 //     1 code category texts                       its error
 
 template <class... Value>
-void write_value(std::string& to, const Value&... value) {
+void write_value_within(const type_versions* limits, std::string& to, const Value&... value) {
   to.push_back(0);
-  if (auto failed = archive_writer{to}(value...))
+  if (auto failed = archive_writer{to, nullptr, limits}(value...))
     throw std::runtime_error{"its result can't be written"};
+}
+
+template <class... Value>
+void write_value(std::string& to, const Value&... value) {
+  write_value_within(nullptr, to, value...);
 }
 
 /// What an error says beside its code goes as text.
@@ -161,13 +187,13 @@ void write_error(const caf::error& what, std::string& to);
 caf::error read_error(archive_reader& from, caf::error& what);
 
 template <class Promised, class Returned>
-void write_returned(Returned&& got, std::string& to) {
+void write_returned(Returned&& got, const type_versions* limits, std::string& to) {
   if constexpr (std::is_same_v<std::decay_t<Returned>, caf::result<Promised>>) {
     spelling::take(
-      got, [&](const auto&... value) { write_value(to, value...); },
+      got, [&](const auto&... value) { write_value_within(limits, to, value...); },
       [&](const caf::error& what) { write_error(what, to); });
   } else {
-    write_value(to, got);
+    write_value_within(limits, to, got);
   }
 }
 

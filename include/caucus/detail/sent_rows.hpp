@@ -25,6 +25,8 @@ handler_row row_of_sent() {
   row.write_arguments = calls::write_arguments;
   row.read_result = read_result<typename Signature::result>;
   row.result = name_of_result<typename Signature::result>();
+  row.versioned_arguments = versions_in<typename calls::argument_tuple>();
+  row.versioned_result = versions_in<typename calls::result>();
   return row;
 }
 

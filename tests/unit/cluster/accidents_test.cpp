@@ -214,6 +214,7 @@ TEST_SUITE("cluster/accidents") {
   TEST_CASE("disks that return after a recovery don't go on with the old history") {
     placed_cluster x{5};
     x.add(x.begin(1, "tally/a", {3, 4, 5}));
+    x.must(x.at(1).configure("tally/a", {.nodes = std::set<node_id>{}})); // It doesn't go back.
     x.pass(2s);
     std::map<uint64_t, disk_image> unmounted;
     for (const uint64_t id : {4U, 5U}) {

@@ -62,7 +62,7 @@ public:
                 });
     };
     REQUIRE_MESSAGE(x_.run_until(is_settled, 120s), x_.books(witness()).all()->obstacle);
-    x_.advance(3s);
+    x_.advance(15s); // The balancer has its turn.
     size_t replicas = 0;
     for (const auto key : running_)
       replicas += x_.books(witness()).all()->find(x_.at(key).id().value()) != nullptr

@@ -107,13 +107,14 @@ TEST_CASE("a new version reads the old one's commands, one node after the other"
   caucus::testing::cluster nodes;
   const auto old = nodes.spawn_replicated("shop", first::make_shop());
   CHECK(nodes.ask(old[1], order_atom_v, first::item{100}) == 100);
+  nodes.advance(std::chrono::seconds{1}); // The cluster records the version.
   const auto shop = nodes.upgrade("shop", second::make_shop());
   for (uint64_t id : {1, 2, 3}) {
     nodes.stop(id);
     nodes.start(id);
     CHECK(nodes.ask(shop[id], owed_atom_v) == 100);
-    CHECK(nodes.ask(shop[id], last_atom_v) == "something");
   }
+  CHECK(nodes.ask(shop[3], last_atom_v) == "nothing"); // The first version has executed the order.
   CHECK(nodes.ask(shop[1], order_atom_v, second::item{50, "tea"}) == 150);
   CHECK(nodes.ask(shop[2], last_atom_v) == "tea");
 }

@@ -117,8 +117,9 @@ TEST_CASE("JSON beyond the limits is refused") {
 
 TEST_CASE("arguments without names are an array") {
   const auto& add = message_called("add");
-  CHECK(std::get<0>(gateway::arguments_from_body(add, R"(["a",2])"))
-        == handlers::encode_message(caf::add_atom_v, std::string{"a"}, int32_t{2}).arguments);
+  CHECK(
+    std::get<0>(gateway::arguments_from_body(add, R"(["a",2])"))
+    == handlers::encode_message(nullptr, caf::add_atom_v, std::string{"a"}, int32_t{2}).arguments);
   CHECK(status_and_message(gateway::arguments_from_body(add, ""))
         == "400 the request must be an array");
   CHECK(gateway::arguments_from_query(add, "arguments=%5B%22a%22,2%5D").index() == 0);
@@ -130,7 +131,8 @@ TEST_CASE("the query of a URL has the named arguments") {
   };
   CHECK(
     std::get<0>(read("flag=true&text=12+%C3%A4&count=3"))
-    == handlers::encode_message(caf::get_atom_v, std::string{"12 ä"}, uint32_t{3}, true).arguments);
+    == handlers::encode_message(nullptr, caf::get_atom_v, std::string{"12 ä"}, uint32_t{3}, true)
+         .arguments);
   CHECK(status_and_message(read("text=a&count=3")) == "400 'flag' is missing");
   CHECK(status_and_message(read("text=a&count=x&flag=true")).starts_with("400 'count' must be an"));
   CHECK(status_and_message(read("text=a&text=b")) == "400 'text' is given twice");

@@ -1,29 +1,15 @@
-// Golden files of named actors and their messages (docs/typed_format.md). They never change: a new
-// format gets new files. CAUCUS_WRITE_GOLDEN=1 writes those that are missing.
+// The bytes of named actors and their messages.
 
+#include "tests/unit/named/golden_file.hpp"
 #include "tests/unit/named/lone_machines.hpp"
 
-#include <filesystem>
-#include <fstream>
-
 namespace notebooks {
-
-std::vector<std::byte> golden(const string& name, const std::vector<std::byte>& made) {
-  const auto path = std::filesystem::path{CAUCUS_SOURCE_DIR} / "tests/unit/named/golden" / name;
-  if (std::getenv("CAUCUS_WRITE_GOLDEN") != nullptr && !exists(path))
-    std::ofstream{path, std::ios::binary}.write(reinterpret_cast<const char*>(made.data()),
-                                                static_cast<std::streamsize>(made.size()));
-  std::vector<std::byte> bytes(file_size(path));
-  std::ifstream{path, std::ios::binary}.read(reinterpret_cast<char*>(bytes.data()),
-                                             static_cast<std::streamsize>(bytes.size()));
-  return bytes;
-}
 
 /// Commands of every kind, which leave something in every part of the state.
 std::vector<shared_bytes> sample_commands(const lone_machine& x) {
   using namespace messaging;
   const envelope plain{
-    {"book", "alice", handlers::encode_message(note_atom_v, string{"b"})}, "", "ledger"};
+    {"book", "alice", handlers::encode_message(nullptr, note_atom_v, string{"b"})}, "", "ledger"};
   auto unreadable = plain;
   unreadable.is_unreadable = true;
   return {x.request("alice", note_atom_v, string{"a"}),

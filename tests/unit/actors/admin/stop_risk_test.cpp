@@ -42,39 +42,39 @@ TEST_CASE("one of three that are well may stop, also the leader") {
 TEST_CASE("a node may not stop while another one is away, and is told which") {
   auto x = orders({1, 2, 3});
   x.all[node_id{3}].is_active = false;
-  const auto risk = look_at(x, node_id{2});
+  const auto risk = look_at(x, {node_id{2}});
   CHECK(risk.what == risk_kind::silent);
   const voter_state silent{.trouble = voter_trouble::silent, .since_ms = stop_asked_ms - 40'000};
   CHECK(advice_for(2, risk, {{node_id{3}, silent}})
         == "no: group 'orders' would lose its majority: node 3 has been silent for 40 s.");
   CHECK(advice_for(2, risk)
         == "no: group 'orders' would lose its majority: node 3 doesn't answer the leader.");
-  CHECK(look_at(x, node_id{3}).what == risk_kind::none); // It is no loss.
+  CHECK(look_at(x, {node_id{3}}).what == risk_kind::none); // It is no loss.
 }
 
 TEST_CASE("who catches up is waited for, about as long as the last moment promises") {
   auto before = orders({1, 2, 5});
   before.all[node_id{5}].match = 10'000;
-  CHECK(look_at(before, node_id{2}).what == risk_kind::behind);
+  CHECK(look_at(before, {node_id{2}}).what == risk_kind::behind);
   auto now = orders({1, 2, 5}, 100'100); // The leader has got 100 more, its follower 1,600.
   now.all[node_id{5}].match = 11'600;
   now.time_ms = 300;
-  const auto risk = look_again(before, now, node_id{2});
+  const auto risk = look_again(before, now, {node_id{2}});
   CHECK(risk.wait_ms / 1000 == 17); // (100,100 - 11,600) / (1,500 / 300 ms)
   CHECK(advice_for(2, risk)
         == "no: group 'orders' would lose its majority until node 5 has caught up, about 17 s.");
   now.all[node_id{5}].match = 10'000;
-  CHECK(advice_for(2, look_again(before, now, node_id{2}))
+  CHECK(advice_for(2, look_again(before, now, {node_id{2}}))
         == "no: group 'orders' would lose its majority until node 5 has caught up.");
 }
 
 TEST_CASE("in a busy group whoever has what the leader had a moment ago keeps up") {
   auto before = orders({1, 2, 3});
   before.all[node_id{3}].match = 99'000;
-  CHECK(look_at(before, node_id{2}).what == risk_kind::behind);
+  CHECK(look_at(before, {node_id{2}}).what == risk_kind::behind);
   auto now = orders({1, 2, 3}, 130'000);
   now.all[node_id{3}].match = 129'000;
-  CHECK(look_again(before, now, node_id{2}).what == risk_kind::none);
+  CHECK(look_again(before, now, {node_id{2}}).what == risk_kind::none);
 }
 
 TEST_CASE("only those are waited for who make a majority") {
@@ -86,17 +86,17 @@ TEST_CASE("only those are waited for who make a majority") {
   now.time_ms = 1000;
   now.all[node_id{3}].match = 60'000;
   now.all[node_id{4}].match = 50'000;
-  const auto risk = look_again(x, now, node_id{2});
+  const auto risk = look_again(x, now, {node_id{2}});
   CHECK(risk.what == risk_kind::behind);
   CHECK(risk.nodes == std::vector<node_id>{node_id{3}, node_id{4}});
   CHECK(risk.wait_ms / 1000 == 4);
-  CHECK(look_again(x, now, node_id{5}).nodes == std::vector<node_id>{node_id{4}});
+  CHECK(look_again(x, now, {node_id{5}}).nodes == std::vector<node_id>{node_id{4}});
 }
 
 TEST_CASE("groups that need each voter say so") {
-  CHECK(advice_for(1, look_at(orders({1}), node_id{1}))
+  CHECK(advice_for(1, look_at(orders({1}), {node_id{1}}))
         == "no: node 1 is the only voter of group 'orders'.");
-  CHECK(advice_for(1, look_at(orders({1, 2}), node_id{1}))
+  CHECK(advice_for(1, look_at(orders({1, 2}), {node_id{1}}))
         == "no: group 'orders' needs all of its 2 voters.");
 }
 
@@ -104,8 +104,8 @@ TEST_CASE("learners may stop, and are no help") {
   auto x = orders({1, 2});
   x.members.learners.insert(node_id{3});
   x.all[node_id{3}] = {.match = x.last, .is_active = true};
-  CHECK(look_at(x, node_id{3}).what == risk_kind::none);
-  CHECK(look_at(x, node_id{2}).what == risk_kind::few_voters);
+  CHECK(look_at(x, {node_id{3}}).what == risk_kind::none);
+  CHECK(look_at(x, {node_id{2}}).what == risk_kind::few_voters);
 }
 
 TEST_CASE("while members are replaced both halves have to keep their majority") {
@@ -114,16 +114,16 @@ TEST_CASE("while members are replaced both halves have to keep their majority") 
     x.members.outgoing.insert(node_id{id});
     x.all[node_id{id}] = {.match = x.last, .is_active = true};
   }
-  CHECK(look_at(x, node_id{2}).what == risk_kind::none);
+  CHECK(look_at(x, {node_id{2}}).what == risk_kind::none);
   x.all[node_id{1}].is_active = false;
-  CHECK(look_at(x, node_id{2}).what == risk_kind::silent);
-  CHECK(look_at(x, node_id{5}).what == risk_kind::none);
+  CHECK(look_at(x, {node_id{2}}).what == risk_kind::silent);
+  CHECK(look_at(x, {node_id{5}}).what == risk_kind::none);
 }
 
 TEST_CASE("of many groups the worst is named, and how many more there are") {
   stop_risks all;
   for (int i = 0; i < 5; ++i)
-    all.add(look_at(orders({1, 2, 3}), node_id{1}));
+    all.add(look_at(orders({1, 2, 3}), {node_id{1}}));
   all.add({.what = risk_kind::behind, .group = "a", .nodes = {node_id{2}}, .wait_ms = 90'000});
   all.add({.what = risk_kind::behind, .group = "b", .nodes = {node_id{3}}, .wait_ms = 200'000});
   all.add({.what = risk_kind::behind, .group = "c", .nodes = {node_id{3}}, .wait_ms = 5'000});

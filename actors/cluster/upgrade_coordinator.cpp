@@ -1,0 +1,271 @@
+#include "actors/cluster/upgrade_coordinator.hpp"
+
+#include "actors/upgrades/version_file.hpp"
+
+namespace caucus::cluster {
+
+namespace {
+
+/// Between rounds while no upgrade is under way. Only a node with an outdated program needs them.
+constexpr int64_t idle_round_timeouts = 5;
+/// Between rounds while an upgrade waits for a node or an operator.
+constexpr int64_t waiting_round_ticks = 3;
+/// After a start, commands wait so long for the nodes whose answers could allow the switch.
+constexpr int64_t deciding_timeouts = 3;
+
+} // namespace
+
+upgrade_coordinator::behavior_type upgrade_coordinator::make_behavior() {
+  saved_changes_ = context_.programs->changes();
+  const auto after_fresh_round = [this](std::function<void()> what) {
+    after_next_round_.push_back(std::move(what));
+    begin_round();
+  };
+  return {[this, after_fresh_round](kinds_request) -> replies<kind_reports> {
+            after_fresh_round([this, done = responder<kind_reports>()] { done(report_all()); });
+            return later<kind_reports>();
+          },
+          [this, after_fresh_round](const upgrade_request& x) -> replies<uint64_t> {
+            after_fresh_round([this, x, done = responder<uint64_t>()] { done(finish(x.key)); });
+            return later<uint64_t>();
+          },
+          [this](cluster_tick) { on_tick(); },
+          [this](const version_demanded& x) {
+            save(true);
+            collect_lagging();
+            if (lagging_.contains(x.group))
+              switch_group(x.group);
+            else if (x.is_for_commands)
+              begin_round();
+          }};
+}
+
+void upgrade_coordinator::on_exit() {
+  after_round_.clear();
+  after_next_round_.clear();
+}
+
+void upgrade_coordinator::on_tick() {
+  if (context_.node.gate->speaks() < feature_level::balance)
+    return;
+  const auto tick_ns = static_cast<int64_t>(context_.node.options.tick_ms) * 1'000'000;
+  const auto pause_ns = !context_.programs->has_undecided()
+                          ? context_.timeouts_ns(idle_round_timeouts)
+                        : is_uncertain_ ? 0
+                                        : waiting_round_ticks * tick_ns;
+  if (now_ns() - round_began_ns_ >= pause_ns)
+    begin_round();
+  save(false);
+  switch_led_groups();
+}
+
+void upgrade_coordinator::begin_round() {
+  if (answers_missing_ != 0)
+    return;
+  round_began_ns_ = now_ns();
+  after_round_ = std::exchange(after_next_round_, {});
+  const auto connected = context_.node.gate->level() >= feature_level::balance
+                           ? context_.node.peers->connected()
+                           : std::set<node_id>{};
+  std::erase_if(peers_, [&](const auto& x) { return !connected.contains(node_id{x.first}); });
+  answers_missing_ = connected.size();
+  for (const auto id : connected)
+    ask_peer(id.value());
+  if (connected.empty())
+    end_round();
+}
+
+void upgrade_coordinator::ask_peer(uint64_t id) {
+  auto& peer = peers_[id];
+  peer.has_answered = false;
+  ask<call_answer>(
+    context_.rpc, rpc_request{id, {.what = peer.cursor}, context_.timeouts_ns(1)},
+    expecting<upgrades::program_page>([this, id](result<upgrades::program_page> page) {
+      const bool has_more = page && page->has_more;
+      if (page)
+        on_page(id, *std::move(page));
+      if (has_more)
+        ask_peer(id);
+      else if (--answers_missing_ == 0)
+        end_round();
+    }));
+}
+
+void upgrade_coordinator::on_page(uint64_t id, upgrades::program_page page) {
+  auto& peer = peers_.at(id);
+  if (page.process != peer.cursor.process)
+    peer.reports.clear();
+  peer.cursor = {page.process, page.revision};
+  peer.unswitched = std::move(page.unswitched);
+  peer.defers = page.defers;
+  peer.has_answered = true;
+  std::erase_if(schemas_, [](const schema_ptr& x) { return x.use_count() == 1; });
+  for (auto& x : page.reports) {
+    context_.programs->adopt(x.key, x.agreed);
+    auto& report = peer.reports[x.key] = {nullptr, upgrades::fingerprint(x.agreed)};
+    if (!x.program)
+      continue;
+    const auto known =
+      std::ranges::find_if(schemas_, [&](const schema_ptr& one) { return *one == *x.program; });
+    report.program = known != schemas_.end()
+                       ? *known
+                       : schemas_.emplace_back(
+                         std::make_shared<const upgrades::program_schema>(*std::move(x.program)));
+  }
+}
+
+void upgrade_coordinator::end_round() {
+  is_uncertain_ = false;
+  auto undecided = context_.programs->undecided();
+  for (const auto& x : undecided)
+    decide(x);
+  std::erase_if(notes_, [&](const auto& x) {
+    return !std::ranges::binary_search(undecided, x.first, {}, &key_status::key);
+  });
+  for (const auto& next : std::exchange(after_round_, {}))
+    next();
+  save(true);
+  switch_led_groups();
+  if (!after_next_round_.empty())
+    begin_round();
+}
+
+void upgrade_coordinator::decide(const key_status& x) {
+  const auto since_ns = notes_.try_emplace(x.key, key_notes{now_ns(), {}}).first->second.since_ns;
+  const bool is_recent = now_ns() - since_ns < context_.timeouts_ns(deciding_timeouts);
+  const auto verdict = judge(x, false);
+  is_uncertain_ = is_uncertain_ || (is_recent && !verdict.is_certain);
+  // Version 1 acts the same without a record, so its commands don't wait for the feature level.
+  const bool needs_verdict = x.agreed->record.serial != 0 || x.program->version > 1
+                             || context_.node.gate->level() >= feature_level::balance;
+  context_.programs->take_verdict(x.key, verdict, is_recent && needs_verdict);
+  if (x.agreed->record.serial == 0)
+    return;
+  refuse_if_outdated(x);
+  for (const auto& warning : warnings_of(x))
+    warn_once(x.key, "upgrade_hazard", warning);
+  if (verdict.next)
+    context_.node.log().info("event=version_switched kind=" + x.key
+                             + " version=" + std::to_string(verdict.next->program.version));
+  else if (verdict.is_certain && notes_.at(x.key).logged.insert(verdict.obstacle).second)
+    context_.node.log().info("event=upgrade_waits kind=" + x.key + " reason=\"" + verdict.obstacle
+                             + "\"");
+}
+
+upgrades::upgrade_verdict upgrade_coordinator::judge(const key_status& x, bool is_requested) const {
+  auto nodes = nodes_of(x.key);
+  auto verdict = upgrades::decide_upgrade(x.agreed->record, programs_on(nodes, x), is_requested);
+  // Without the level no peer was asked, so the verdict says nothing.
+  if (verdict.next || context_.node.gate->level() < feature_level::balance)
+    if (auto why = why_not_competent(x); !why.empty())
+      return {.obstacle = std::move(why), .is_certain = false};
+  if (!verdict.next || upgrades::is_own_actor_key(x.key))
+    return verdict;
+  // A node that starts may announce itself before its program has offered the kind.
+  const auto all = context_.copy->all();
+  context_.copy->for_each(x.key + "/", [&](const std::string&, const group_record& group) {
+    for (const auto& at : group.places)
+      if (is_placed(group.generation) && !all->is_gone(at.node))
+        nodes.insert(at.node);
+  });
+  return upgrades::decide_upgrade(x.agreed->record, programs_on(nodes, x), is_requested);
+}
+
+std::string upgrade_coordinator::why_not_competent(const key_status& x) const {
+  if (context_.node.gate->level() < feature_level::balance)
+    return "versions need feature level 9, which is in force once all nodes run this release of "
+           "Caucus and are connected";
+  for (const auto& [id, peer] : peers_)
+    if (!peer.has_answered) // It may know of a later decision.
+      return node_name(id) + " doesn't answer";
+  if (!upgrades::is_own_actor_key(x.key)) {
+    if (!context_.copy->status()->is_fresh())
+      return "this node hasn't read the cluster's catalog";
+    return x.agreed->record.serial == 0 && !x.has_replicas ? "it has no group on this node yet"
+                                                           : "";
+  }
+  const auto gauge = context_.node.board.find(x.key.substr(2));
+  const auto members = gauge ? gauge->members() : nullptr;
+  return members && members->is_member(context_.node.options.id)
+           ? ""
+           : "this node isn't a member of the group";
+}
+
+node_set upgrade_coordinator::nodes_of(const std::string& key) const {
+  const auto all = context_.copy->all();
+  const auto is_emptied = [&](uint64_t id) {
+    const auto* node = all->find(id);
+    return node != nullptr ? all->is_gone(id) || (!node->stays() && node->replicas == 0)
+                           : all->removed.contains(id);
+  };
+  node_set nodes;
+  if (const auto own = context_.programs->find(key); own && own->program)
+    nodes.insert(context_.self());
+  for (const auto& [id, peer] : peers_)
+    if (const auto report = peer.reports.find(key);
+        report != peer.reports.end() && report->second.program)
+      nodes.insert(id);
+  for (const auto& [id, node] : all->nodes)
+    if (node.kinds.contains(key))
+      nodes.insert(id);
+  const auto gauge =
+    upgrades::is_own_actor_key(key) ? context_.node.board.find(key.substr(2)) : nullptr;
+  if (const auto members = gauge ? gauge->members() : nullptr)
+    for (const auto id : members->members())
+      nodes.insert(id.value());
+  std::erase_if(nodes, is_emptied);
+  return nodes;
+}
+
+std::vector<upgrades::node_program> upgrade_coordinator::programs_on(const node_set& nodes,
+                                                                     const key_status& x) const {
+  std::vector<upgrades::node_program> found;
+  for (const auto id : nodes) {
+    auto& one = found.emplace_back(upgrades::node_program{id});
+    if (id == context_.self()) {
+      one = {id, x.program.get(), true, context_.node.options.defer_upgrades};
+    } else if (const auto peer = peers_.find(id);
+               peer != peers_.end() && peer->second.has_answered) {
+      const auto report = peer->second.reports.find(x.key);
+      one = {id, report == peer->second.reports.end() ? nullptr : report->second.program.get(),
+             true, peer->second.defers};
+    }
+  }
+  return found;
+}
+
+void upgrade_coordinator::refuse_if_outdated(const key_status& x) {
+  const auto why = upgrades::why_older(*x.program, x.agreed->record);
+  if (why.empty() || !notes_.at(x.key).logged.insert(why).second)
+    return;
+  const auto refusal = upgrades::program_registry::describe_refusal(x.key, why);
+  context_.node.log().error("event=program_outdated reason=\"" + refusal + "\"");
+  context_.node.unready.set_outdated(refusal);
+  if (!upgrades::is_own_actor_key(x.key))
+    send(context_.reporter, kind_withdrawn{x.key});
+}
+
+void upgrade_coordinator::warn_once(const std::string& key, const char* event,
+                                    const std::string& reason) {
+  if (notes_.at(key).logged.insert(reason).second)
+    context_.node.log().warning(std::string{"event="} + event + " kind=" + key + " reason=\""
+                                + reason + "\"");
+}
+
+void upgrade_coordinator::save(bool is_urgent) {
+  const auto& programs = *context_.programs;
+  const auto changes = programs.changes();
+  const auto switches = programs.switches();
+  // First records may come by the thousand, and refuse no program that has run here.
+  if (is_urgent ? switches == saved_switches_
+                : changes == saved_changes_ || now_ns() < next_save_ns_)
+    return;
+  saved_switches_ = switches;
+  next_save_ns_ = now_ns() + context_.timeouts_ns(1);
+  // After a failure, such as a full disk, a later tick tries again.
+  if (upgrades::save_versions(context_.directory, context_.node.peers->founding().id.value(),
+                              programs))
+    saved_changes_ = changes;
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,79 @@
+// Another part of upgrade_coordinator: it brings this node's groups to the agreed version.
+
+#include "actors/cluster/upgrade_coordinator.hpp"
+#include "actors/replicated/own_commands.hpp"
+
+namespace caucus::cluster {
+
+namespace {
+
+/// Groups with waiting commands don't count.
+constexpr size_t switches_at_a_time = 256;
+
+} // namespace
+
+void upgrade_coordinator::collect_lagging() {
+  for (const auto& changed : context_.programs->take_changed_groups())
+    if (const auto version = changed.lock(); version && version->is_behind())
+      lagging_[version->group()].version = version;
+}
+
+void upgrade_coordinator::switch_led_groups() {
+  collect_lagging();
+  std::map<std::string, uint64_t> counts;
+  for (auto next = lagging_.begin(); next != lagging_.end();) {
+    const auto& [group, x] = *next;
+    const auto version = x.version.lock();
+    const bool is_demanded = version && version->take_demand();
+    if (!x.is_busy && (!version || !version->is_behind())) {
+      next = lagging_.erase(next);
+      continue;
+    }
+    if (version)
+      ++counts[version->key()];
+    const auto gauge =
+      switches_under_way_ < switches_at_a_time ? context_.node.board.find(group) : nullptr;
+    if (is_demanded || (gauge && gauge->role == raft::role::leader && !gauge->has_failed))
+      switch_group(group);
+    ++next;
+  }
+  if (counts != unswitched_)
+    context_.programs->set_unswitched(unswitched_ = std::move(counts));
+}
+
+void upgrade_coordinator::switch_group(const std::string& group) {
+  auto& lagging = lagging_.at(group);
+  const auto version = lagging.version.lock();
+  const auto replica = context_.host.find_group(group);
+  if (lagging.is_busy || !version || version->is_given_up() || !replica)
+    return;
+  lagging.is_busy = true;
+  ++switches_under_way_;
+  const auto end = [this, group] {
+    lagging_.at(group).is_busy = false;
+    --switches_under_way_;
+  };
+  const auto on_error = [end](const caf::error&) { end(); };
+  const auto on_switch = [this, end, version](const outcome& x) {
+    end();
+    if (x.reason != errc::proposal_too_large)
+      return;
+    version->give_up();
+    context_.node.log().warning(
+      "group=" + version->group()
+      + " event=version_not_recorded action=\"raise proposal-bytes-max\"");
+  };
+  // A replica that replays its log is only behind that. A linearizable query waits for the replay.
+  request(*replica, caf::infinite,
+          query{.payload = encode_own(own_command::group_version, std::tuple{})})
+    .then(
+      [=, this, to = *replica](const outcome& read) {
+        if (read.kind != outcome_kind::committed || !version->is_behind())
+          return end();
+        const auto entry = encode_own(own_command::switch_version, version->agreed()->record);
+        request(to, caf::infinite, caucus::command{.payload = entry}).then(on_switch, on_error);
+      },
+      on_error);
+}
+
+} // namespace caucus::cluster

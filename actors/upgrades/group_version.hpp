@@ -1,0 +1,59 @@
+#pragma once
+
+#include "actors/upgrades/program_registry.hpp"
+
+namespace caucus::upgrades {
+
+/// How far one replica has followed the agreed version of its kind. Its machine writes it. Handles
+/// read it to hold or convert requests, which only spares callers a refusal: what a group executes
+/// is decided by its log alone. Thread-safe.
+class group_version : public std::enable_shared_from_this<group_version> {
+public:
+  /// Use `program_registry::open`.
+  group_version(std::shared_ptr<program_registry> registry, std::string group)
+    : registry_{std::move(registry)}, group_{std::move(group)} {}
+
+  [[nodiscard]] const std::string& key() const noexcept { return entry_->key; }
+  [[nodiscard]] const std::string& group() const noexcept { return group_; }
+  [[nodiscard]] const program_schema& program() const noexcept { return *entry_->program; }
+
+  /// The machine has executed a switch, or loaded a snapshot with this record. Refused if this
+  /// program is too old for it.
+  result<terms_ptr> switch_to(const version_record& record);
+  void note_dropped_effect() noexcept { entry_->has_dropped = true; }
+
+  /// The usual case: requests pass as they are. Takes no lock.
+  [[nodiscard]] bool is_settled() const noexcept {
+    return !entry_->is_deciding && !(entry_->is_limited && entry_->agreed_id != 0)
+           && entry_->agreed_id == in_force_id_;
+  }
+  /// The replica hasn't executed the switch to the agreed version yet.
+  [[nodiscard]] bool is_behind() const;
+  /// Whether a switch is so near that commands should wait for it. If so, it is hastened.
+  [[nodiscard]] bool holds_commands();
+  /// The same for a query, which waits only if the group would refuse it now.
+  [[nodiscard]] bool holds_query(uint32_t message);
+  [[nodiscard]] terms_ptr agreed() const;
+  /// A node is known to run another program, so no switch is near.
+  [[nodiscard]] bool has_older_node() const noexcept { return entry_->has_older_node; }
+
+  // For the coordinator.
+  /// Whether commands have waited since the last call.
+  bool take_demand() noexcept { return is_demanded_.exchange(false); }
+  /// The log doesn't take the switch, so commands mustn't wait for it.
+  void give_up() noexcept { is_given_up_ = true; }
+  [[nodiscard]] bool is_given_up() const noexcept { return is_given_up_; }
+
+private:
+  friend program_registry;
+
+  const std::shared_ptr<program_registry> registry_;
+  program_registry::entry* entry_ = nullptr;
+  const std::string group_;
+  terms_ptr in_force_; ///< Null: none. Guarded by the registry's lock.
+  std::atomic<uint64_t> in_force_id_{0};
+  std::atomic<bool> is_demanded_{false};
+  std::atomic<bool> is_given_up_{false};
+};
+
+} // namespace caucus::upgrades
