@@ -92,7 +92,7 @@ void service::open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordina
         context_.directory, node.peers->founding().id.value(), *context_.programs);
       !loaded)
     node.log().warning("event=versions_ignored reason=\"" + loaded.reason().what
-                       + "\" action=\"none: the groups and the other nodes have the same\"");
+                       + R"(" action="none: the groups and the other nodes have the same")");
 }
 
 std::string service::version_key(const std::string& name) const {

@@ -17,16 +17,14 @@ constexpr int64_t deciding_timeouts = 3;
 
 upgrade_coordinator::behavior_type upgrade_coordinator::make_behavior() {
   saved_changes_ = context_.programs->changes();
-  const auto after_fresh_round = [this](std::function<void()> what) {
-    after_next_round_.push_back(std::move(what));
-    begin_round();
-  };
-  return {[this, after_fresh_round](kinds_request) -> replies<kind_reports> {
-            after_fresh_round([this, done = responder<kind_reports>()] { done(report_all()); });
+  return {[this](kinds_request) -> replies<kind_reports> {
+            next_requests_.reports.push_back(responder<kind_reports>());
+            begin_round();
             return later<kind_reports>();
           },
-          [this, after_fresh_round](const upgrade_request& x) -> replies<uint64_t> {
-            after_fresh_round([this, x, done = responder<uint64_t>()] { done(finish(x.key)); });
+          [this](const upgrade_request& x) -> replies<uint64_t> {
+            next_requests_.upgrades.emplace_back(x.key, responder<uint64_t>());
+            begin_round();
             return later<uint64_t>();
           },
           [this](cluster_tick) { on_tick(); },
@@ -41,8 +39,8 @@ upgrade_coordinator::behavior_type upgrade_coordinator::make_behavior() {
 }
 
 void upgrade_coordinator::on_exit() {
-  after_round_.clear();
-  after_next_round_.clear();
+  requests_ = {};
+  next_requests_ = {};
 }
 
 void upgrade_coordinator::on_tick() {
@@ -63,7 +61,7 @@ void upgrade_coordinator::begin_round() {
   if (answers_missing_ != 0)
     return;
   round_began_ns_ = now_ns();
-  after_round_ = std::exchange(after_next_round_, {});
+  requests_ = std::exchange(next_requests_, {});
   const auto connected = context_.node.gate->level() >= feature_level::balance
                            ? context_.node.peers->connected()
                            : std::set<node_id>{};
@@ -122,11 +120,15 @@ void upgrade_coordinator::end_round() {
   std::erase_if(notes_, [&](const auto& x) {
     return !std::ranges::binary_search(undecided, x.first, {}, &key_status::key);
   });
-  for (const auto& next : std::exchange(after_round_, {}))
-    next();
+  const auto requests = std::exchange(requests_, {});
+  for (const auto& [key, respond] : requests.upgrades)
+    respond(finish(key));
   save(true);
   switch_led_groups();
-  if (!after_next_round_.empty())
+  const auto reports = requests.reports.empty() ? kind_reports{} : report_all();
+  for (const auto& respond : requests.reports)
+    respond(reports);
+  if (!next_requests_.upgrades.empty() || !next_requests_.reports.empty())
     begin_round();
 }
 
@@ -143,7 +145,9 @@ void upgrade_coordinator::decide(const key_status& x) {
     return;
   refuse_if_outdated(x);
   for (const auto& warning : warnings_of(x))
-    warn_once(x.key, "upgrade_hazard", warning);
+    if (notes_.at(x.key).logged.insert(warning).second)
+      context_.node.log().warning("event=upgrade_hazard kind=" + x.key + " reason=\"" + warning
+                                  + "\"");
   if (verdict.next)
     context_.node.log().info("event=version_switched kind=" + x.key
                              + " version=" + std::to_string(verdict.next->program.version));
@@ -178,12 +182,8 @@ std::string upgrade_coordinator::why_not_competent(const key_status& x) const {
   for (const auto& [id, peer] : peers_)
     if (!peer.has_answered) // It may know of a later decision.
       return node_name(id) + " doesn't answer";
-  if (!upgrades::is_own_actor_key(x.key)) {
-    if (!context_.copy->status()->is_fresh())
-      return "this node hasn't read the cluster's catalog";
-    return x.agreed->record.serial == 0 && !x.has_replicas ? "it has no group on this node yet"
-                                                           : "";
-  }
+  if (!upgrades::is_own_actor_key(x.key))
+    return context_.copy->status()->is_fresh() ? "" : "this node hasn't read the cluster's catalog";
   const auto gauge = context_.node.board.find(x.key.substr(2));
   const auto members = gauge ? gauge->members() : nullptr;
   return members && members->is_member(context_.node.options.id)
@@ -243,13 +243,6 @@ void upgrade_coordinator::refuse_if_outdated(const key_status& x) {
   context_.node.unready.set_outdated(refusal);
   if (!upgrades::is_own_actor_key(x.key))
     send(context_.reporter, kind_withdrawn{x.key});
-}
-
-void upgrade_coordinator::warn_once(const std::string& key, const char* event,
-                                    const std::string& reason) {
-  if (notes_.at(key).logged.insert(reason).second)
-    context_.node.log().warning(std::string{"event="} + event + " kind=" + key + " reason=\""
-                                + reason + "\"");
 }
 
 void upgrade_coordinator::save(bool is_urgent) {

@@ -37,6 +37,11 @@ private:
     int64_t since_ns = 0;
     std::set<std::string> logged;
   };
+  /// They are answered at the end of a round that has begun after them.
+  struct operator_requests {
+    std::vector<callback<kind_reports>> reports;
+    std::vector<std::pair<std::string, callback<uint64_t>>> upgrades;
+  };
   struct lagging_group {
     std::weak_ptr<upgrades::group_version> version;
     bool is_busy = false;
@@ -57,7 +62,6 @@ private:
   [[nodiscard]] std::vector<upgrades::node_program> programs_on(const node_set& nodes,
                                                                 const key_status& x) const;
   void refuse_if_outdated(const key_status& x);
-  void warn_once(const std::string& key, const char* event, const std::string& reason);
   void save(bool is_urgent);
 
   // upgrade_coordinator_groups.cpp
@@ -77,8 +81,8 @@ private:
   size_t answers_missing_ = 0;
   int64_t round_began_ns_ = INT64_MIN / 2;
   bool is_uncertain_ = true; ///< The last round has left commands waiting.
-  std::vector<std::function<void()>> after_round_;
-  std::vector<std::function<void()>> after_next_round_;
+  operator_requests requests_;
+  operator_requests next_requests_;
 
   std::map<std::string, lagging_group> lagging_;
   std::map<std::string, uint64_t> unswitched_; ///< Their numbers, by key.

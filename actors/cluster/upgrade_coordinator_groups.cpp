@@ -56,6 +56,7 @@ void upgrade_coordinator::switch_group(const std::string& group) {
   const auto on_error = [end](const caf::error&) { end(); };
   const auto on_switch = [this, end, version](const outcome& x) {
     end();
+    version->set_stalled(x.kind != outcome_kind::committed);
     if (x.reason != errc::proposal_too_large)
       return;
     version->give_up();
@@ -63,12 +64,15 @@ void upgrade_coordinator::switch_group(const std::string& group) {
       "group=" + version->group()
       + " event=version_not_recorded action=\"raise proposal-bytes-max\"");
   };
+  const auto timeout_ms = context_.node.options.election_ticks * context_.node.options.tick_ms;
   // A replica that replays its log is only behind that. A linearizable query waits for the replay.
   request(*replica, caf::infinite,
-          query{.payload = encode_own(own_command::group_version, std::tuple{})})
+          query{.timeout_ms = timeout_ms,
+                .payload = encode_own(own_command::group_version, std::tuple{})})
     .then(
       [=, this, to = *replica](const outcome& read) {
-        if (read.kind != outcome_kind::committed || !version->is_behind())
+        version->set_stalled(read.kind != outcome_kind::committed);
+        if (version->is_stalled() || !version->is_behind())
           return end();
         const auto entry = encode_own(own_command::switch_version, version->agreed()->record);
         request(to, caf::infinite, caucus::command{.payload = entry}).then(on_switch, on_error);

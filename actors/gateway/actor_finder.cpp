@@ -10,9 +10,14 @@ namespace {
 constexpr size_t cached_handles_max = 8192;
 constexpr size_t placed_name_bytes_max = 255;
 
-/// For messages. A request's line may be much longer.
+/// A name from a request, which may be very long, as an error message shows it.
 std::string in_quotes(std::string_view name) {
   return "'" + std::string{name.substr(0, actor_name_bytes_max)} + "'";
+}
+
+bool is_closed_group(const cluster::service& service, const std::string& name) {
+  const auto known = service.copy().find(name);
+  return known && known->state != cluster::group_state::deleting;
 }
 
 } // namespace
@@ -94,17 +99,17 @@ void actor_finder::reach_placed(const std::string& group, std::span<const handle
   if (known && known->state == cluster::group_state::open && is_placed(known->generation))
     return done(handle_of(group, known->incarnation(), rows));
   // The copy may be behind, so only the catalog can say that there is no such group.
-  cluster_->submit(cluster::lookup{group},
-                   [self = shared_from_this(), group, rows, done](const result<uint64_t>& found) {
-                     if (found && is_placed(*found))
-                       done(self->handle_of(group, *found, rows));
-                     else if (found)
-                       done(error{errc::not_found, in_quotes(group) + " isn't a placed group"});
-                     else if (found.reason().code == errc::no_such_group)
-                       done(error{errc::not_found, found.reason().what});
-                     else
-                       done(error{errc::no_leader, found.reason().what});
-                   });
+  cluster_->submit(cluster::lookup{group}, [self = shared_from_this(), group, rows,
+                                            done](const result<uint64_t>& found) {
+    if (found && is_placed(*found))
+      done(self->handle_of(group, *found, rows));
+    else if (found)
+      done(error{errc::not_found, in_quotes(group) + " isn't a placed group"});
+    else if (found.reason().code == errc::no_such_group && !is_closed_group(*self->cluster_, group))
+      done(error{errc::not_found, found.reason().what});
+    else
+      done(error{errc::no_leader, found.reason().what});
+  });
 }
 
 result<actor_target> actor_finder::handle_of(const std::string& group, uint64_t incarnation,

@@ -144,18 +144,18 @@ bool typed_handle::hold_or_convert(caf::mailbox_element_ptr& asked) {
   if (content.match_elements<query_batch>()) {
     const auto& all = content.get_as<query_batch>(0).payloads;
     return std::ranges::any_of(all, [this](const auto& x) { return gate_.holds_query(x); })
-           && refuse(std::vector(all.size(), version_gate::refusal_for_now()));
+           && refuse(std::vector(all.size(), gate_.refusal_for_now()));
   }
   if (content.match_elements<command>()) {
     auto one = content.get_as<command>(0);
     if (gate_.holds_commands())
-      return refuse(version_gate::refusal_for_now());
+      return refuse(gate_.refusal_for_now());
     gate_.convert({&one, 1});
     asked = spelling::element(asked->sender, asked->mid, std::move(one));
   } else if (content.match_elements<command_batch>()) {
     auto batch = content.get_as<command_batch>(0);
     if (gate_.holds_commands())
-      return refuse(std::vector(batch.commands.size(), version_gate::refusal_for_now()));
+      return refuse(std::vector(batch.commands.size(), gate_.refusal_for_now()));
     gate_.convert(batch.commands);
     asked = spelling::element(asked->sender, asked->mid, std::move(batch));
   }

@@ -41,8 +41,8 @@ void version_gate::convert(std::span<command> commands) const {
       x.payload = *std::move(older);
 }
 
-outcome version_gate::refusal_for_now() {
-  return refusal(errc::proposal_dropped,
+outcome version_gate::refusal_for_now() const {
+  return refusal(version_->is_stalled() ? errc::no_leader : errc::proposal_dropped,
                  "the group is switching to another version of its program (see caucus kinds)");
 }
 

@@ -21,8 +21,9 @@ public:
   [[nodiscard]] bool holds_delivery(const shared_bytes& command) const noexcept;
   void convert(std::span<command> commands) const;
 
-  /// For a request that was held. Its sender tries again.
-  static outcome refusal_for_now();
+  /// For a request that was held. Its sender tries again, on another replica if this one gets
+  /// nowhere.
+  [[nodiscard]] outcome refusal_for_now() const;
 
 private:
   std::span<const handler_row> rows_;

@@ -40,6 +40,9 @@ public:
   // For the coordinator.
   /// Whether commands have waited since the last call.
   bool take_demand() noexcept { return is_demanded_.exchange(false); }
+  /// Whether the last attempt to switch has failed, mostly for want of a leader.
+  void set_stalled(bool is_stalled) noexcept { is_stalled_ = is_stalled; }
+  [[nodiscard]] bool is_stalled() const noexcept { return is_stalled_; }
   /// The log doesn't take the switch, so commands mustn't wait for it.
   void give_up() noexcept { is_given_up_ = true; }
   [[nodiscard]] bool is_given_up() const noexcept { return is_given_up_; }
@@ -53,6 +56,7 @@ private:
   terms_ptr in_force_; ///< Null: none. Guarded by the registry's lock.
   std::atomic<uint64_t> in_force_id_{0};
   std::atomic<bool> is_demanded_{false};
+  std::atomic<bool> is_stalled_{false};
   std::atomic<bool> is_given_up_{false};
 };
 

@@ -72,8 +72,7 @@ public:
     std::string key;
     schema_ptr program; ///< Null: this node doesn't run it.
     terms_ptr agreed;
-    bool has_replicas = false; ///< Has had, since the node started.
-    bool has_dropped = false;  ///< A handler has asked for a message that is too new.
+    bool has_dropped = false; ///< A handler has asked for a message that is too new.
   };
 
   explicit program_registry(setup how) : how_{std::move(how)} {}
@@ -95,7 +94,8 @@ public:
   [[nodiscard]] program_page answer(const program_query& x) const;
   [[nodiscard]] std::optional<status> find(const std::string& key) const;
   [[nodiscard]] std::vector<status> all() const;
-  /// The keys whose program on this node isn't the agreed one.
+  /// The keys whose program on this node isn't the agreed one. A kind needs no first record
+  /// before it has a group here.
   [[nodiscard]] std::vector<status> undecided() const;
   [[nodiscard]] bool has_undecided() const;
   /// The groups that were opened, or whose key has got another record, since the last call.
@@ -121,7 +121,7 @@ private:
     // Read without the lock, on the path of commands.
     std::atomic<uint64_t> agreed_id{0};
     std::atomic<bool> is_limited{false};  ///< The program isn't the agreed one.
-    std::atomic<bool> is_deciding{false}; ///< Commands wait for the first verdict.
+    std::atomic<bool> is_deciding{false}; ///< Commands wait for a verdict.
     std::atomic<bool> has_older_node{false};
     std::atomic<bool> has_dropped{false};
   };

@@ -73,7 +73,9 @@ subscription subscribe(const Interface& actor, const Listener& listener, Message
                 "caucus: subscribe(): the listener must be a caucus::query_listener of the query's "
                 "result");
   static const auto row = handlers::row_of_sent<typename chosen::signature>();
-  const auto encode = [](const auto&... args) { return handlers::encode_message(args...); };
+  const auto encode = [](const auto&... args) {
+    return handlers::encode_message(nullptr, args...);
+  };
   return open_subscription(caf::actor_cast<caf::strong_actor_ptr>(actor),
                            {&row,
                             chosen::convert(encode, std::forward<Message>(message)...).arguments,

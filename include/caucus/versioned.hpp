@@ -91,6 +91,22 @@ void show(F& f, present<First, T>& x) {
 template <class F, uint32_t First, uint32_t End, class T, class Take, class Give>
 void show(F&, gone<First, End, T, Take, Give>&) {}
 
+// A field of the program's own making may have only `save(f)`, for the newest version.
+template <class Field>
+constexpr bool can_save([[maybe_unused]] uint32_t version) {
+  if constexpr (requires { Field::can_save(version); })
+    return Field::can_save(version);
+  else
+    return false;
+}
+template <class F, class Field>
+caf::error save(F& f, Field& x, [[maybe_unused]] uint32_t version) {
+  if constexpr (requires { Field::can_save(version); })
+    return x.save(f, version);
+  else
+    return x.save(f);
+}
+
 /// `FollowsGroup`: the group's version decides which version of the type is written.
 template <uint32_t Version, bool FollowsGroup, class F, class... Fields>
 spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
@@ -103,13 +119,13 @@ spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
   } else if constexpr (spelling::is_saving<F>) {
     auto version = Version;
     if constexpr (FollowsGroup && requires { f.version_limit(name, version); }) {
-      if (const auto limit = f.version_limit(name, Version); (Fields::can_save(limit) && ...))
+      if (const auto limit = f.version_limit(name, Version); (can_save<Fields>(limit) && ...))
         version = limit;
       f.on_version(name, version);
     }
     caf::error failed = f(version);
-    static_cast<void>(
-      (static_cast<bool>(failed) || ... || static_cast<bool>(failed = fields.save(f, version))));
+    static_cast<void>((static_cast<bool>(failed) || ...
+                       || static_cast<bool>(failed = versions::save(f, fields, version))));
     return failed;
   } else {
     uint32_t version = 0;

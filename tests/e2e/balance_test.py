@@ -13,7 +13,7 @@ class Balance(ProcessTest):
         x = PlacedCluster(self.directory / "nodes", QUICK_CAF)
         self.clusters.append(x)
         for node, zone in zip(x.prepare(len(zones)).nodes, zones):
-            node.options.append(f"--caucus.zone={zone}")
+            node.options.append(f"--zone={zone}")
         return x.init()
 
     def wait_for(self, x, words, *command):
@@ -31,7 +31,7 @@ class Balance(ProcessTest):
         self.assertIn("knows no zone 'c'", x.tool("may-i-stop", "--zone", "c", status=2))
 
         x.tool("balance", "--pause")
-        new = x.add(f"--join-at={x.nodes[0].address}", "--caucus.zone=c")
+        new = x.add(f"--join-at={x.nodes[0].address}", "--zone=c")
 
         def join():
             try:
@@ -68,7 +68,7 @@ class Balance(ProcessTest):
         self.assertIn("nothing to change", x.tool("configure", "tally/a", status=1))
         self.assertIn("no group 'tally/b'", x.tool("configure", "tally/b", "--replicas", "3", status=1))
         with self.assertRaisesRegex(Refused, "--zone has at most 63 letters"):
-            x.add("--caucus.zone=a/b").start()
+            x.add("--zone=a/b").start()
 
 
 if __name__ == "__main__":

@@ -22,12 +22,12 @@ std::string programs_of(const json& kind) {
   std::map<std::string, json> by_program;
   for (const auto& x : list_of(kind, "programs")) {
     const auto state = text_of(x, "state");
-    const auto version = "version " + std::to_string(number_of(x, "version"));
-    by_program[state == "current"       ? version
-               : state == "silent"      ? state
-               : state == "not_offered" ? "not offered"
-                                        : version + " (" + state + ")"]
-      .push_back(number_of(x, "node"));
+    auto program = "version " + std::to_string(number_of(x, "version"));
+    if (state == "silent" || state == "not_offered")
+      program = state == "silent" ? "silent" : "not offered";
+    else if (state != "current")
+      program.append(" (").append(state).append(")");
+    by_program[program].push_back(number_of(x, "node"));
   }
   std::string text;
   for (const auto& [program, nodes] : by_program)

@@ -102,6 +102,9 @@ TEST_CASE_FIXTURE(gateway_cluster, "a command whose fate isn't known gets 504, a
 
 TEST_CASE_FIXTURE(gateway_cluster, "a placed group is found again after it was deleted and begun") {
   CHECK(note(2, "pad/one", "a") == R"(200 "a")");
+  must(at(1).close_group("pad/one"));
+  pass(1s);
+  CHECK(is_answer(note(2, "pad/one", "b"), 503, "is closed"));
   must(at(1).delete_group("pad/one"));
   pass(1s);
   CHECK(is_answer(note(2, "pad/one", "b"), 404, "no group"));

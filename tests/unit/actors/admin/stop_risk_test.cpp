@@ -35,7 +35,7 @@ std::string advice_for(uint64_t node, const stop_risk& risk, voter_states peers 
 
 TEST_CASE("one of three that are well may stop, also the leader") {
   for (const uint64_t node : {1U, 2U, 3U})
-    CHECK(advice_for(node, look_at(orders({1, 2, 3}), node_id{node}))
+    CHECK(advice_for(node, look_at(orders({1, 2, 3}), {node_id{node}}))
           == "yes: the group in which it votes keeps its majority.");
 }
 
