@@ -139,9 +139,9 @@ class Restores(NewClusters):
                 entries[entry["index"]] = entry
         node.start()
         self.assertIn(index, entries)
-        # A command that met a change of leader may be in the log twice.
+        # A command that met a change of leader may be in the log twice. The node's own have no session.
         return len({(x["session"], x["sequence"]) for at, x in entries.items()
-                    if at <= index and x["kind"] == "command"})
+                    if at <= index and x["kind"] == "command" and x["session"] != 0})
 
     def test_an_old_member_is_refused_by_the_new_cluster_at_the_same_addresses(self):
         cluster = self.cluster()

@@ -67,7 +67,9 @@ def restart(cluster, groups):
 
 def rest(cluster, seconds):
     steps = planned(cluster, "(?:replicas|leaders)")
-    time.sleep(seconds)
+    end = time.monotonic() + seconds
+    wait_until("a step, or the end of the rest",
+               lambda: time.monotonic() > end or planned(cluster, "(?:replicas|leaders)") > steps, seconds + 60, poll=5)
     more = planned(cluster, "(?:replicas|leaders)") - steps
     print(f"{more} steps in the next {seconds} s", flush=True)
     return more == 0
