@@ -278,6 +278,7 @@ std::string cluster_report::balance(const cluster::balance_report& plan) const {
                     {"replicas", x.replicas},
                     {"leaders", has_answered ? plan.leaders.at(id) : 0},
                     {"has_answered", has_answered},
+                    {"is_connected", cluster::is_alive(node, id)},
                     {"note", progress_of(id, x)}});
   }
   const auto problem = catalog_problem(node);

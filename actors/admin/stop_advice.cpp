@@ -53,7 +53,10 @@ std::string describe_risk(const stop_question& asked, const stop_risk& x) {
              + (x.reason.empty() ? "its certificate has expired" : in_one_line(x.reason));
     case few_voters:
       if (!asked.zone.empty())
-        return group + " has too many of its " + std::to_string(x.voters) + " voters in " + node;
+        return group
+               + (x.voters == 1 ? " has its only voter"
+                                : " has too many of its " + std::to_string(x.voters) + " voters")
+               + " in " + node + " (see caucus balance)";
       return x.voters == 1 ? node + " is the only voter of " + group
                            : group + " needs all of its " + std::to_string(x.voters) + " voters";
     case none: break;

@@ -117,8 +117,9 @@ void stop_page::show(const page_visit& x) {
                                    : cluster::node_set{};
   if (ids.empty())
     return x.answer(caucus::to_response(
-      error{errc::invalid_argument, "this node knows no zone '" + zone.substr(0, 64)
-                                      + "' (caucus nodes lists the zones)"}));
+      error{errc::invalid_argument,
+            "this node knows no zone '" + zone.substr(0, 64)
+              + "' (caucus nodes lists the zones, once all nodes run a release that has them)"}));
   if (x.is_local)
     return weigh(cluster::to_node_ids(ids),
                  [x](const stop_risks& found) { x.answer({.body = found.to_json()}); });

@@ -29,7 +29,8 @@ auto inspect(F& f, storage_record& x) {
 template <class F>
 auto inspect(F& f, node_traits& x) {
   return versioned<1>(f, "node_traits", field("zone", x.zone),
-                      field("is_short_of_space", x.is_short_of_space));
+                      field("is_short_of_space", x.is_short_of_space),
+                      field("defers_upgrades", x.defers_upgrades));
 }
 template <class F>
 auto inspect(F& f, node_record& x) {

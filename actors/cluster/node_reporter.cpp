@@ -1,6 +1,7 @@
 #include "actors/cluster/node_reporter.hpp"
 
 #include "actors/messages/disowning.hpp"
+#include "base/ascii_case.hpp"
 
 namespace caucus::cluster {
 
@@ -144,7 +145,9 @@ void node_reporter::announce() {
     now.storage = {node.past->own().value(), node.past->storage_version(), !node.room.is_there()};
   }
   if (all->format >= 3 || node.gate->level() >= feature_level::balance)
-    now.traits = {node.options.zone, is_short_of_space(node, known->traits.is_short_of_space)};
+    now.traits = {to_lower_case(node.options.zone),
+                  is_short_of_space(node, known->traits.is_short_of_space),
+                  node.options.defer_upgrades};
   const bool are_traits_known = !now.traits || (all->format >= 3 && known->traits == *now.traits);
   if (known->state != node_state::joining && known->absence == node_absence::none
       && are_traits_known && known->address == now.text && known->kinds == now.kinds

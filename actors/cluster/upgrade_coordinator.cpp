@@ -157,8 +157,9 @@ void upgrade_coordinator::decide(const key_status& x) {
 }
 
 upgrades::upgrade_verdict upgrade_coordinator::judge(const key_status& x, bool is_requested) const {
+  const bool waits = !is_requested && is_deferred();
   auto nodes = nodes_of(x.key);
-  auto verdict = upgrades::decide_upgrade(x.agreed->record, programs_on(nodes, x), is_requested);
+  auto verdict = upgrades::decide_upgrade(x.agreed->record, programs_on(nodes, x), waits);
   // Without the level no peer was asked, so the verdict says nothing.
   if (verdict.next || context_.node.gate->level() < feature_level::balance)
     if (auto why = why_not_competent(x); !why.empty())
@@ -172,7 +173,22 @@ upgrades::upgrade_verdict upgrade_coordinator::judge(const key_status& x, bool i
       if (is_placed(group.generation) && !all->is_gone(at.node))
         nodes.insert(at.node);
   });
-  return upgrades::decide_upgrade(x.agreed->record, programs_on(nodes, x), is_requested);
+  return upgrades::decide_upgrade(x.agreed->record, programs_on(nodes, x), waits);
+}
+
+bool upgrade_coordinator::is_deferred() const {
+  const auto all = context_.copy->all();
+  const auto says_so = [](const auto& x) { return x.second.has_answered && x.second.defers; };
+  const auto has_said_so = [this](const auto& x) {
+    return x.second.traits.defers_upgrades && !has_answered(x.first);
+  };
+  return context_.node.options.defer_upgrades || std::ranges::any_of(peers_, says_so)
+         || std::ranges::any_of(all->nodes, has_said_so);
+}
+
+bool upgrade_coordinator::has_answered(uint64_t id) const {
+  const auto peer = peers_.find(id);
+  return id == context_.self() || (peer != peers_.end() && peer->second.has_answered);
 }
 
 std::string upgrade_coordinator::why_not_competent(const key_status& x) const {
@@ -193,10 +209,11 @@ std::string upgrade_coordinator::why_not_competent(const key_status& x) const {
 
 node_set upgrade_coordinator::nodes_of(const std::string& key) const {
   const auto all = context_.copy->all();
-  const auto is_emptied = [&](uint64_t id) {
+  const auto is_retired = [&](uint64_t id) {
     const auto* node = all->find(id);
-    return node != nullptr ? all->is_gone(id) || (!node->stays() && node->replicas == 0)
-                           : all->removed.contains(id);
+    if (node == nullptr)
+      return all->removed.contains(id);
+    return all->is_gone(id) || (!node->stays() && node->replicas == 0 && !has_answered(id));
   };
   node_set nodes;
   if (const auto own = context_.programs->find(key); own && own->program)
@@ -213,7 +230,7 @@ node_set upgrade_coordinator::nodes_of(const std::string& key) const {
   if (const auto members = gauge ? gauge->members() : nullptr)
     for (const auto id : members->members())
       nodes.insert(id.value());
-  std::erase_if(nodes, is_emptied);
+  std::erase_if(nodes, is_retired);
   return nodes;
 }
 
@@ -223,12 +240,11 @@ std::vector<upgrades::node_program> upgrade_coordinator::programs_on(const node_
   for (const auto id : nodes) {
     auto& one = found.emplace_back(upgrades::node_program{id});
     if (id == context_.self()) {
-      one = {id, x.program.get(), true, context_.node.options.defer_upgrades};
-    } else if (const auto peer = peers_.find(id);
-               peer != peers_.end() && peer->second.has_answered) {
-      const auto report = peer->second.reports.find(x.key);
-      one = {id, report == peer->second.reports.end() ? nullptr : report->second.program.get(),
-             true, peer->second.defers};
+      one = {id, x.program.get(), true};
+    } else if (has_answered(id)) {
+      const auto& reports = peers_.at(id).reports;
+      const auto report = reports.find(x.key);
+      one = {id, report == reports.end() ? nullptr : report->second.program.get(), true};
     }
   }
   return found;

@@ -56,6 +56,9 @@ private:
   void end_round();
   void decide(const key_status& x);
   [[nodiscard]] upgrades::upgrade_verdict judge(const key_status& x, bool is_requested) const;
+  /// Whether any node of the cluster has the option `defer-upgrades`, or had it when it last ran.
+  [[nodiscard]] bool is_deferred() const;
+  [[nodiscard]] bool has_answered(uint64_t id) const;
   /// Why this node can't decide for the key now; empty if it can.
   [[nodiscard]] std::string why_not_competent(const key_status& x) const;
   [[nodiscard]] node_set nodes_of(const std::string& key) const;

@@ -29,11 +29,12 @@ void upgrade_coordinator::switch_led_groups() {
       next = lagging_.erase(next);
       continue;
     }
-    if (version)
+    const auto gauge = context_.node.board.find(group);
+    if (const auto members = gauge ? gauge->members() : nullptr;
+        version && members && members->is_member(context_.node.options.id))
       ++counts[version->key()];
-    const auto gauge =
-      switches_under_way_ < switches_at_a_time ? context_.node.board.find(group) : nullptr;
-    if (is_demanded || (gauge && gauge->role == raft::role::leader && !gauge->has_failed))
+    const bool leads = gauge && gauge->role == raft::role::leader && !gauge->has_failed;
+    if (is_demanded || (leads && switches_under_way_ < switches_at_a_time))
       switch_group(group);
     ++next;
   }

@@ -45,6 +45,9 @@ std::vector<std::string> upgrade_coordinator::warnings_of(const key_status& x) {
   if (x.has_dropped)
     found.emplace_back("a handler has sent a new message or set a new timer before the switch, and "
                        "it was dropped: check context.version() first");
+  if (x.unreadable_version != 0)
+    found.push_back("groups with data of version " + std::to_string(x.unreadable_version)
+                    + " are out of service, because this program is too old: start the newer one");
   return found;
 }
 
@@ -54,7 +57,9 @@ kind_report upgrade_coordinator::report(const key_status& x) const {
                    .version = agreed.serial == 0 ? 0 : agreed.program.version,
                    .obstacle = judge(x, false).obstacle,
                    .warnings = warnings_of(x)};
-  for (const auto& one : programs_on(nodes_of(x.key), x))
+  const bool has_asked_peers = context_.node.gate->level() >= feature_level::balance;
+  for (const auto& one :
+       programs_on(has_asked_peers ? nodes_of(x.key) : node_set{context_.self()}, x))
     made.programs.push_back(
       {one.node, one.program != nullptr ? one.program->version : 0, state_of_program(one, agreed)});
   const auto count_in = [&](const std::map<std::string, uint64_t>& counts) {

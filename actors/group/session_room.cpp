@@ -48,7 +48,8 @@ std::optional<outcome> session_room::refuse(int64_t log_ns) const {
 std::string session_room::explain(int64_t until_ns) const {
   return "the group has as many open sessions as sessions-max allows (" + std::to_string(max())
          + "); the first of them may expire at " + utc(until_ns)
-         + ": try again then, close some, or restart the nodes with a larger --sessions-max";
+         + ": try again then, close some, or restart the nodes with a larger --sessions-max"
+           " (for a placed group: caucus configure)";
 }
 
 } // namespace caucus

@@ -13,6 +13,8 @@ namespace {
 /// No group switches sooner after a node has answered with the old program, because that node has
 /// to be restarted first. Afterwards old limits would cost the caller its new fields.
 constexpr std::chrono::milliseconds limits_lifetime{100};
+/// The client may go to another node between a refusal and the question for the node's versions.
+constexpr int attempts_max = 4;
 
 template <class F>
 void for_each_request(command_batch& x, const F& visit) {
@@ -26,12 +28,20 @@ void for_each_request(query_batch& x, const F& visit) {
     visit(one);
 }
 
-bool may_be_unreadable(const command_batch&, const outcome& x) {
-  return x.reason == errc::invalid_proposal;
+bool has_reason(const std::vector<outcome>& told, errc reason) {
+  return std::ranges::find(told, reason, &outcome::reason) != told.end();
 }
 
-bool may_be_unreadable(const query_batch&, const outcome& x) {
-  return x.reason == errc::rejected_by_machine;
+/// A node takes no command of a batch that has one that it can't read.
+bool may_be_unreadable(const command_batch&, const std::vector<outcome>& told) {
+  const auto may_be_executed = [](const outcome& x) {
+    return x.kind == outcome_kind::committed || x.kind == outcome_kind::unknown;
+  };
+  return has_reason(told, errc::invalid_proposal) && std::ranges::none_of(told, may_be_executed);
+}
+
+bool may_be_unreadable(const query_batch&, const std::vector<outcome>& told) {
+  return has_reason(told, errc::rejected_by_machine);
 }
 
 } // namespace
@@ -61,26 +71,23 @@ caf::result<std::vector<outcome>> version_adapter::begin(Batch& batch) {
     limits_.clear();
   else if (!limits_.empty() && age >= limits_lifetime / 2 && !std::exchange(is_refreshing_, true))
     learn_limits([this] { is_refreshing_ = false; });
-  convert_arguments(batch);
   forward(
     std::make_shared<exchange<Batch>>(exchange<Batch>{std::move(batch), make_response_promise()}));
   return caf::delegated<outcomes>{};
 }
 
 template <class Batch>
-bool version_adapter::convert_arguments(Batch& batch) const {
-  bool has_changed = false;
+void version_adapter::convert_arguments(Batch& batch) const {
   for_each_request(batch, [&](shared_bytes& request) {
-    if (auto older = convert_request(rows_, request.view(), limits_)) {
+    if (auto older = convert_request(rows_, request.view(), limits_))
       request = *std::move(older);
-      has_changed = true;
-    }
   });
-  return has_changed;
 }
 
 template <class Batch>
 void version_adapter::forward(const exchange_ptr<Batch>& x) {
+  ++x->attempts;
+  convert_arguments(x->batch);
   request(group_, caf::infinite, x->batch)
     .then([this, x](outcomes& told) { on_outcomes(x, std::move(told)); },
           [x](caf::error& why) { x->answer.deliver(std::move(why)); });
@@ -88,17 +95,9 @@ void version_adapter::forward(const exchange_ptr<Batch>& x) {
 
 template <class Batch>
 void version_adapter::on_outcomes(const exchange_ptr<Batch>& x, outcomes told) {
-  const auto is_refusal = [&](const outcome& one) { return may_be_unreadable(x->batch, one); };
-  if (x->is_retry || std::ranges::none_of(told, is_refusal))
+  if (x->attempts == attempts_max || !may_be_unreadable(x->batch, told))
     return convert_results(x, std::move(told));
-  // A node takes no command of a batch that has one that it can't read.
-  learn_limits([this, x, told] {
-    x->is_retry = true;
-    if (convert_arguments(x->batch))
-      forward(x);
-    else
-      convert_results(x, told);
-  });
+  learn_limits([this, x] { forward(x); });
 }
 
 void version_adapter::learn_limits(const std::function<void()>& then) {

@@ -29,7 +29,7 @@ private:
   struct exchange {
     Batch batch;
     caf::response_promise answer;
-    bool is_retry = false;
+    int attempts = 0;
   };
   template <class Batch>
   using exchange_ptr = std::shared_ptr<exchange<Batch>>;
@@ -42,9 +42,8 @@ private:
   void on_outcomes(const exchange_ptr<Batch>& x, outcomes told);
   template <class Batch>
   void convert_results(const exchange_ptr<Batch>& x, outcomes told);
-  /// @returns whether a request has changed.
   template <class Batch>
-  bool convert_arguments(Batch& batch) const;
+  void convert_arguments(Batch& batch) const;
   /// Asks the node which versions its program reads.
   void learn_limits(const std::function<void()>& then);
   /// The query that makes this result readable; empty if it needs none.

@@ -5,8 +5,11 @@ namespace caucus::upgrades {
 result<terms_ptr> group_version::switch_to(const version_record& record) {
   const auto& on_demand = registry_->how_.on_demand;
   std::unique_lock guard{registry_->mutex_};
-  if (const auto why = why_older(program(), record); !why.empty())
+  if (const auto why = why_older(program(), record); !why.empty()) {
+    // Not adopted: one group from another cluster's backup must not stop all others of its kind.
+    entry_->unreadable_version = record.program.version;
     return error{errc::version_mismatch, program_registry::describe_refusal(key(), why)};
+  }
   const auto switches = registry_->switches();
   if (record.serial != 0)
     registry_->adopt(*entry_, record);

@@ -148,7 +148,7 @@ program_page program_registry::answer(const program_query& x) const {
 }
 
 program_registry::status program_registry::status_of(const entry& x) {
-  return {x.key, x.program, x.agreed, x.has_dropped};
+  return {x.key, x.program, x.agreed, x.has_dropped, x.unreadable_version};
 }
 
 std::optional<program_registry::status> program_registry::find(const std::string& key) const {

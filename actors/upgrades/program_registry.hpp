@@ -72,7 +72,8 @@ public:
     std::string key;
     schema_ptr program; ///< Null: this node doesn't run it.
     terms_ptr agreed;
-    bool has_dropped = false; ///< A handler has asked for a message that is too new.
+    bool has_dropped = false;        ///< A handler has asked for a message that is too new.
+    uint32_t unreadable_version = 0; ///< A group has data of this version, too new for the program.
   };
 
   explicit program_registry(setup how) : how_{std::move(how)} {}
@@ -117,6 +118,7 @@ private:
     handler_table table;
     terms_ptr agreed = std::make_shared<version_terms>();
     uint64_t revision = 0;
+    uint32_t unreadable_version = 0;
     std::vector<std::weak_ptr<group_version>> groups;
     // Read without the lock, on the path of commands.
     std::atomic<uint64_t> agreed_id{0};

@@ -53,7 +53,7 @@ std::string describe_difference(const version_record& agreed, std::span<const no
 } // namespace
 
 upgrade_verdict decide_upgrade(const version_record& agreed, std::span<const node_program> nodes,
-                               bool is_requested) {
+                               bool is_deferred) {
   const auto missing = describe_missing(nodes);
   if (agreed.serial == 0) {
     if (!missing.empty() || nodes.empty())
@@ -70,7 +70,6 @@ upgrade_verdict decide_upgrade(const version_record& agreed, std::span<const nod
   };
   if (std::ranges::none_of(nodes, is_new))
     return {};
-  const bool is_deferred = !is_requested && std::ranges::any_of(nodes, &node_program::defers);
   if (!missing.empty())
     return {.obstacle = missing, .is_certain = is_deferred};
   if (is_deferred)

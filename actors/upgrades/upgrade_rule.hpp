@@ -11,7 +11,6 @@ struct node_program {
   uint64_t node = 0;
   const program_schema* program = nullptr; ///< Null: it is silent, or doesn't offer the kind now.
   bool has_answered = false;
-  bool defers = false; ///< It has the option `defer-upgrades`.
 };
 
 struct upgrade_verdict {
@@ -22,8 +21,8 @@ struct upgrade_verdict {
 };
 
 /// Groups switch when all nodes run the same program. The first record of a kind is what all their
-/// programs have in common. `is_requested`: by an operator, which overrides `defers`. Pure.
+/// programs have in common. `is_deferred`: a switch waits for an operator. Pure.
 upgrade_verdict decide_upgrade(const version_record& agreed, std::span<const node_program> nodes,
-                               bool is_requested);
+                               bool is_deferred);
 
 } // namespace caucus::upgrades

@@ -79,7 +79,7 @@ void scenario::check_zones() {
   for (const auto& [name, record] : cluster_.catalog(witness()).list(placed_kind, "", SIZE_MAX))
     if (const auto zone = cluster::critical_zone(*all, record->voters());
         !zone.empty() && groups_.contains(name))
-      throw violation{"group " + name + " has its majority in the zone " + zone};
+      throw violation{("group " + name + " has its majority in the zone ").append(zone)};
   ++counts_["checks of zones"];
 }
 

@@ -50,7 +50,8 @@ def grow(cluster, groups):
     print(f"even after {seconds:.0f} s with {moves:.2f} times the fewest moves; replicas within "
           f"{deviation(state, 'replicas'):.1%} of the mean, leaders within {deviation(state, 'leaders'):.1%}; "
           f"p99 {quiet:.1f} ms before, {moving:.1f} ms meanwhile, {moving / quiet:.2f} times", flush=True)
-    return max(deviation(state, "replicas"), deviation(state, "leaders")) <= 0.1 and moves <= 1.2 and moving <= 3 * quiet
+    spread = max(deviation(state, "replicas"), deviation(state, "leaders"))
+    return spread <= 0.1 and moves <= 1.2 and moving <= 3 * quiet
 
 
 def restart(cluster, groups):

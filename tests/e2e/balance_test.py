@@ -31,7 +31,7 @@ class Balance(ProcessTest):
         self.assertIn("knows no zone 'c'", x.tool("may-i-stop", "--zone", "c", status=2))
 
         x.tool("balance", "--pause")
-        new = x.add(f"--join-at={x.nodes[0].address}", "--zone=c")
+        new = x.add(f"--join-at={x.nodes[0].address}", "--zone=C")
 
         def join():
             try:
@@ -44,7 +44,9 @@ class Balance(ProcessTest):
         x.tool("balance", "--resume")
         wait_until("an even cluster", lambda: "nothing to even out" in (said := x.tool("balance"))
                    and "lose their majority" not in said, 120, poll=0.2)
-        self.assertEqual(sorted(n["replicas"] for n in json.loads(x.tool("balance", "--json"))["nodes"]), [6, 6, 12, 12])
+        shares = json.loads(x.tool("balance", "--json"))["nodes"]
+        self.assertEqual(sorted(n["replicas"] for n in shares), [6, 6, 12, 12])
+        self.assertEqual({n["zone"] for n in shares}, set("abc"))
 
         self.wait_for(x, "yes: ", "may-i-stop", "--zone", "a")
         x.nodes[2].kill()
@@ -58,13 +60,19 @@ class Balance(ProcessTest):
     def test_a_group_and_a_kind_are_configured(self):
         x = self.found("abc")
         x.tool("begin", "tally/a", "--set", "sessions-max=50")
+        self.assertIn("add --yes", x.tool("configure", "tally/a", "--replicas", "1", status=2))
         self.assertEqual(x.tool("configure", "tally/a", "--replicas", "1", "--on", "2", "--unset", "sessions-max",
-                                "--set", "snapshot-entries=7"), "replicas: 1\nchosen nodes: 2\nsnapshot-entries: 7\n")
+                                "--set", "snapshot-entries=7", "--yes"),
+                         "replicas: 1\nchosen nodes: 2\nsnapshot-entries: 7\n")
         wait_until("one replica", lambda: x.groups()["tally/a"]["nodes"] == [2], 60, poll=0.2)
         self.assertEqual(x.tool("configure", "tally", "--replicas", "3"), "replicas: 3\n")
         wait_until("three replicas", lambda: x.groups()["tally/a"]["nodes"] == [1, 2, 3], 60, poll=0.2)
         x.tool("configure", "tally/a", "--anywhere")
         self.assertEqual(x.groups()["tally/a"]["chosen"], [])
+        x.tool("configure", "tally/a", "--replicas", "5")
+        self.wait_for(x, "has 3 of its 5 replicas", "groups", "--all")
+        self.assertIn("both set and unset", x.tool("configure", "tally/a", "--set", "sessions-max=5", "--unset",
+                                                   "sessions-max", status=1))
         self.assertIn("nothing to change", x.tool("configure", "tally/a", status=1))
         self.assertIn("no group 'tally/b'", x.tool("configure", "tally/b", "--replicas", "3", status=1))
         with self.assertRaisesRegex(Refused, "--zone has at most 63 letters"):

@@ -48,10 +48,11 @@ enum class node_absence : uint8_t {
   gone,          ///< An operator has declared it lost for good.
 };
 
-/// What a node has announced about its place. Format 3.
+/// What a node has announced about its place and its options. Format 3.
 struct node_traits {
   std::string zone{}; ///< Empty: it has none.
   bool is_short_of_space = false;
+  bool defers_upgrades = false;
 
   friend bool operator==(const node_traits&, const node_traits&) = default;
 };

@@ -43,9 +43,12 @@ result<void> check_changes(const group_command& x) {
     return refuse("a group has at most 128 replicas, and at least as many as nodes are named");
   if (x.replaces_nodes && kind_of(x.name) == x.name)
     return refuse("nodes are chosen for one group, KIND/NAME, and not for a kind");
-  for (const auto& name : x.unset)
+  for (const auto& name : x.unset) {
     if (auto known = check_setting_name(name); !known)
       return known;
+    if (x.settings.contains(name))
+      return refuse("a setting can't be both set and unset");
+  }
   const auto options = with_settings({}, x.settings);
   return options ? result<void>{} : options.reason();
 }

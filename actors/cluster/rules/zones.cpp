@@ -1,5 +1,7 @@
 #include "actors/cluster/rules/zones.hpp"
 
+#include "base/ascii_case.hpp"
+
 namespace caucus::cluster {
 
 namespace {
@@ -20,7 +22,7 @@ size_t zone_neighbours(const node_list& all, const node_set& others, uint64_t no
 node_set nodes_in_zone(const node_list& all, std::string_view zone) {
   node_set found;
   for (const auto& [id, node] : all.nodes)
-    if (!zone.empty() && node.traits.zone == zone)
+    if (!zone.empty() && equal_without_case(node.traits.zone, zone))
       found.insert(id);
   return found;
 }

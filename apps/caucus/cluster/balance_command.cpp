@@ -20,7 +20,9 @@ page_table loads_of(const json& balance) {
   for (const auto& x : list_of(balance, "nodes")) {
     const auto zone = text_of(x, "zone");
     table.add({number_text(x, "node"), zone.empty() ? "-" : zone, number_text(x, "replicas"),
-               truth_of(x, "has_answered") ? number_text(x, "leaders") : "silent"});
+               truth_of(x, "has_answered")   ? number_text(x, "leaders")
+               : truth_of(x, "is_connected") ? "unknown"
+                                             : "silent"});
     if (const auto note = text_of(x, "note"); !note.empty())
       table.add_note(note);
   }
@@ -47,10 +49,23 @@ void print_steps(const json& balance) {
 std::string summary_of(const json& balance) {
   const auto moving = number_of(balance, "moving");
   if (number_of(balance, "move_count") + number_of(balance, "transfer_count") + moving == 0)
-    return "There is nothing to even out.";
-  return "Moving now: " + std::to_string(moving)
-         + " groups. Next round: " + number_text(balance, "move_count") + " replicas and "
-         + number_text(balance, "transfer_count") + " leaders.";
+    return text_of(balance, "zone_risk").empty()
+             ? "There is nothing to even out."
+             : "No step is possible now. A group spreads when all its nodes answer and another "
+               "zone has a node with room.";
+  const auto counted = [&](const char* field, const std::string& noun) {
+    return number_text(balance, field) + " " + noun + (number_of(balance, field) == 1 ? "" : "s");
+  };
+  return "Moving now: " + counted("moving", "group") + ". Next round: "
+         + counted("move_count", "replica") + " and " + counted("transfer_count", "leader") + ".";
+}
+
+void print_other_obstacle(cluster_client& nodes) {
+  const auto now = nodes.get("/v1/balance", survey_time);
+  if (!now || truth_of(now->fields, "is_paused")) // This node may not have heard of it yet.
+    return;
+  if (const auto why = text_of(now->fields, "obstacle"); !why.empty())
+    std::cout << "But " << printable(why) << ".\n";
 }
 
 } // namespace
@@ -65,6 +80,8 @@ int run_balance(const cluster_line& x) {
                     ? "Balancing is paused. Moves that have begun, drains and repairs go on."
                     : "Balancing isn't paused any more.")
               << '\n';
+    if (x.resumes && !x.as_json)
+      print_other_obstacle(nodes);
     return 0;
   }
   const auto told = or_fail(nodes.get("/v1/balance", survey_time));

@@ -11,6 +11,19 @@ namespace caucus_tool {
 
 namespace {
 
+/// The replicas that a placed group should have and hasn't; empty if there are none.
+std::string shortage_of(const json& group) {
+  const auto& nodes = list_of(group, "nodes");
+  for (const auto& id : list_of(group, "chosen"))
+    if (std::find(nodes.begin(), nodes.end(), id) == nodes.end())
+      return "has no replica on its chosen node " + id.dump() + " (see caucus nodes)";
+  const auto wanted = number_of(group, "replicas");
+  return truth_of(group, "is_placed") && !nodes.empty() && std::ssize(nodes) < wanted
+           ? "has " + std::to_string(nodes.size()) + " of its " + std::to_string(wanted)
+               + " replicas"
+           : "";
+}
+
 page_table places_of(const json& groups) {
   page_table table{{"GROUP", "STATE", "NODES", "OPENED BY"}};
   for (const auto& x : groups) {
@@ -22,6 +35,8 @@ page_table places_of(const json& groups) {
       table.add_note("its data is missing on " + with_commas(missing));
     if (const auto& next = list_of(x, "moves_to"); !next.empty())
       table.add_note("moves to " + with_commas(next));
+    else if (const auto shortage = shortage_of(x); !shortage.empty())
+      table.add_note(shortage);
     if (const auto zone = text_of(x, "critical_zone"); !zone.empty())
       table.add_note("loses its majority with the zone " + zone);
   }
@@ -198,6 +213,9 @@ int run_node_wish(const cluster_line& x, const std::string& verb) {
 int run_group_wish(const cluster_line& x, const std::string& verb) {
   if (verb == "delete" && !x.is_confirmed)
     throw failure{2, "this deletes the group's state on all nodes, for good: add --yes"};
+  if (verb == "configure" && (x.replicas == 1 || x.replicas == 2) && !x.is_confirmed)
+    throw failure{
+      2, "with fewer than three replicas a group doesn't outlast the loss of a node: add --yes"};
   const auto body = body_of(x, verb);
   auto nodes = x.open();
   const auto told = or_fail(nodes.post(x.group_path() + "/" + verb, body));

@@ -18,6 +18,12 @@ cluster_client cluster_line::open() const {
   return *std::move(client);
 }
 
+failure failure_of(const caucus::error& reason) {
+  if (reason.what.starts_with("There is nothing at this path"))
+    return {1, "the node runs an older release of Caucus, which doesn't have this command"};
+  return {cluster_client::may_be_executed(reason.code) ? 3 : 1, reason.what};
+}
+
 std::string cluster_line::group_path() const {
   return "/v1/groups/" + caucus::http::to_percent(group);
 }

@@ -53,12 +53,15 @@ struct cluster_line {
   [[nodiscard]] std::string group_path() const;
 };
 
-/// The answer, or the end of the command: 1 if nothing was executed, 3 if nobody knows.
+/// The end of a command: 1 if nothing was executed, 3 if nobody knows.
+failure failure_of(const caucus::error& reason);
+
+/// The answer, or the end of the command.
 template <class T>
 T or_fail(caucus::result<T> told) {
   if (told)
     return *std::move(told);
-  throw failure{cluster_client::may_be_executed(told.reason().code) ? 3 : 1, told.reason().what};
+  throw failure_of(told.reason());
 }
 
 } // namespace caucus_tool

@@ -215,6 +215,7 @@ void describe_placement(describer& to) {
   configure->add_option("--unset", to.line().unset, "use the nodes' option again; may be repeated")
     ->type_name("NAME")
     ->allow_extra_args(false);
+  configure->add_flag("--yes", to.line().is_confirmed, "allow fewer than three replicas");
   to.add_access(wish_timeout_ms);
   to.add_json();
   auto* balance = to.add(

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <utility>
 
 namespace caucus::cluster {
 
@@ -152,8 +153,9 @@ TEST_CASE("the rules converge on any cluster, and no step lowers a group's safet
 }
 
 TEST_CASE("a cluster that grows ends even, with hardly more moves than it needs") {
-  for (const auto& [before, after] :
-       {std::pair<size_t, size_t>{3, 6}, {3, 4}, {5, 9}, {100, 128}}) {
+  for (const auto& nodes : {std::pair<size_t, size_t>{3, 6}, {3, 4}, {5, 9}, {100, 128}}) {
+    const auto before = nodes.first;
+    const auto after = nodes.second;
     CAPTURE(after);
     rng random{after};
     auto view = generate(random, after, before, std::max<size_t>(1000, 40 * after), true);

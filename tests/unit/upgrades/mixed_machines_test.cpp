@@ -1,6 +1,7 @@
 // Machines of an old and a new program execute the same log.
 
 #include "actors/replicated/request_parts.hpp"
+#include "actors/upgrades/group_version.hpp"
 #include "tests/support/shop.hpp"
 #include "tests/unit/named/golden_file.hpp"
 #include "tests/unit/named/lone_machines.hpp"
@@ -88,6 +89,16 @@ TEST_CASE("until the switch a new program does just what the old one does") {
     const auto refused = x.older.restore(x.newer.snapshot());
     CHECK((!refused && refused.reason().what.find("too old") != std::string::npos));
   }
+}
+
+TEST_CASE("a group with newer data is reported, and doesn't switch the other groups of its kind") {
+  const auto programs =
+    std::make_shared<upgrades::program_registry>(upgrades::program_registry::setup{});
+  REQUIRE(programs->enter("shop", make_first().table()).ok());
+  const auto newer = record_of(make_second().table(), record_of(make_first().table()));
+  CHECK_FALSE(programs->open("shop", "shop/restored")->switch_to(newer).ok());
+  CHECK(programs->find("shop")->unreadable_version == 2);
+  CHECK(programs->find("shop")->agreed->record.serial == 0);
 }
 
 TEST_CASE("the first record undoes what a new program has added while it replayed an older log") {

@@ -16,12 +16,12 @@ namespace {
 /// Nodes with the named actors `shop`, and one shop of their own.
 class shop_cluster {
 public:
-  shop_cluster(uint64_t count, uint64_t seed, bool defers)
+  shop_cluster(uint64_t count, uint64_t seed, const std::set<uint64_t>& deferring = {})
     : nodes{{.nodes = count,
              .seed = seed,
              .adjust =
-               [defers](caucus::node_options& x) {
-                 x.defer_upgrades = defers;
+               [deferring](caucus::node_options& x) {
+                 x.defer_upgrades = deferring.contains(x.id.value());
                  x.snapshot_entries = 10;
                  x.snapshot_interval_ms = 100;
                  x.compare_entries = 7;
@@ -99,7 +99,7 @@ bool is_not_executed_for(const Answer& x, std::string_view words) {
 
 TEST_CASE("upgrade, rollback, drain and lost disks in a mixed cluster fail nothing") {
   for (const uint64_t seed : {1U, 2U, 3U}) {
-    shop_cluster x{4, seed, false};
+    shop_cluster x{4, seed};
     for (const uint64_t id : {2U, 4U, 3U}) {
       x.restart(id, true);
       x.order_on_all();
@@ -136,7 +136,7 @@ TEST_CASE("upgrade, rollback, drain and lost disks in a mixed cluster fail nothi
 }
 
 TEST_CASE("a deferred upgrade can be taken back, and afterwards the old program is refused") {
-  shop_cluster x{3, 1, true};
+  shop_cluster x{3, 1, {1, 2, 3}};
   for (const bool is_new : {true, false, true}) {
     for (const uint64_t id : {1U, 2U, 3U}) {
       x.restart(id, is_new);
@@ -159,6 +159,36 @@ TEST_CASE("a deferred upgrade can be taken back, and afterwards the old program 
   x.nodes.start(3);
   x.order_on_all();
   x.check_end();
+}
+
+TEST_CASE(
+  "a drained node holds the switch up: by its old program while it runs, or by its option") {
+  for (const bool defers : {false, true}) {
+    const auto adjust = [defers](caucus::node_options& x) {
+      x.defer_upgrades = defers && x.id.value() == 4;
+    };
+    caucus::testing::cluster nodes{{.nodes = 4, .adjust = adjust}};
+    nodes.offer_actors("shop", make_first(), {.shards = 4});
+    CHECK(nodes.ask(nodes.node(1).actor<first::shop_actor>("shop", "alice"), order_atom_v,
+                    first::item{1}));
+    REQUIRE(nodes.node(1).drain(caucus::node_id{4}).ok());
+    const auto restart_others = [&] {
+      for (const uint64_t id : {1U, 2U, 3U}) {
+        nodes.advance(5s);
+        nodes.stop(id);
+        nodes.start(id);
+      }
+      nodes.advance(10s);
+    };
+    nodes.offer_actors("shop", make_second(), {.shards = 4});
+    restart_others();
+    CHECK(nodes.node(1).version("shop") == 1);
+    nodes.stop(4);
+    restart_others();
+    CHECK(nodes.node(1).version("shop") == (defers ? 1 : 2));
+    CHECK(nodes.node(1).finish_upgrade("shop").ok());
+    CHECK(nodes.node(1).version("shop") == 2);
+  }
 }
 
 TEST_CASE("a node that is alone has switched before it executes its new program's first command") {
@@ -184,7 +214,7 @@ TEST_CASE("a new cluster runs its program's version from the first command on") 
 }
 
 TEST_CASE("an old program on an empty disk learns from the others that it is too old") {
-  shop_cluster x{3, 1, false};
+  shop_cluster x{3, 1};
   for (const uint64_t id : {1U, 2U, 3U})
     x.restart(id, true);
   REQUIRE(x.nodes.run_until([&] { return x.version() == 2; }));

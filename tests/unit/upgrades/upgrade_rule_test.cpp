@@ -19,13 +19,14 @@ bool has_words(const std::string& text, std::string_view words) {
   return text.find(words) != std::string::npos;
 }
 
-upgrade_verdict decide(const version_record& agreed, std::vector<const program_schema*> programs,
-                       bool defers = false, bool is_requested = false) {
+upgrade_verdict decide(const version_record& agreed,
+                       const std::vector<const program_schema*>& programs,
+                       bool is_deferred = false) {
   std::vector<node_program> nodes;
   nodes.reserve(programs.size());
   for (const auto* program : programs)
-    nodes.push_back({nodes.size() + 1, program, program != nullptr, defers && nodes.empty()});
-  return decide_upgrade(agreed, nodes, is_requested);
+    nodes.push_back({nodes.size() + 1, program, program != nullptr});
+  return decide_upgrade(agreed, nodes, is_deferred);
 }
 
 } // namespace
@@ -54,11 +55,11 @@ TEST_CASE("groups switch only when all nodes run the same new program") {
   CHECK(has_words(decide(first_record, {&two, &three}).obstacle, "different new programs"));
 }
 
-TEST_CASE("one node's deferral holds until an operator asks, who can't override an old node") {
+TEST_CASE("a deferred switch waits, and no switch overrides an old or a silent node") {
   CHECK(has_words(decide(first_record, {&two, &two}, true).obstacle, "defer-upgrades"));
-  CHECK(decide(first_record, {&two, &two}, true, true).next);
-  CHECK_FALSE(decide(first_record, {&two, &one}, true, true).next);
-  CHECK_FALSE(decide(first_record, {&two, nullptr}, true, true).next);
+  CHECK(decide(first_record, {&two, &two}).next);
+  CHECK_FALSE(decide(first_record, {&two, &one}).next);
+  CHECK_FALSE(decide(first_record, {&two, nullptr}).next);
 }
 
 TEST_CASE("the first record is what all programs can do, and waits for all nodes") {
