@@ -113,9 +113,10 @@ bool typed_handle::refuse_unreadable(caf::mailbox_element& asked) {
                      "it doesn't run the version of the message yet (see caucus kinds)");
     return can_read(table_, x.payload)
              ? refusal(errc::proposal_dropped, "sent together with a command that can't be read")
-             : refusal(errc::invalid_proposal,
-                       "this node's program can't read the command: it has another "
-                       "version of the message");
+             : refusal(
+               errc::invalid_proposal,
+               "this node's program can't read the command: it has another "
+               "version of the message; a new one works once all nodes run the new program");
   };
   const auto passes = [this](const command& x) {
     return can_read(table_, x.payload) && (gate_.is_open() || !gate_.holds_delivery(x.payload));

@@ -72,7 +72,7 @@ class ProgramUpgrade(ProcessTest):
         for node in (two, three, four):
             self.restart(node, NEW)
         for name in ("alice", "_"):
-            self.assertRegex(two.ask(f"audit {name}"), "^refused .*audit.*all nodes run")
+            self.assertRegex(two.ask(f"audit {name}"), "^refused .*all nodes run")
         self.assertRegex(self.x.tool("kinds"), rf"(?s)shop +version 1 +{one.id}: version 1; .*: version 2 \(new\)"
                                                rf".*waits: node {one.id} still runs the old program")
         self.assertIn("still runs the old program", self.x.tool("upgrade", "shop", status=1))
