@@ -132,9 +132,17 @@ void upgrade_coordinator::end_round() {
     begin_round();
 }
 
+int64_t upgrade_coordinator::deciding_time_ns(const key_status& x) const {
+  // A first version waits no longer than an election takes. No command may fail for the wait.
+  const bool is_first = x.agreed->record.serial == 0 && x.program->version == 1;
+  const auto patience_ns =
+    static_cast<int64_t>(context_.node.options.proposal_timeout_ms) * 1'000'000;
+  return std::min(context_.timeouts_ns(is_first ? 1 : deciding_timeouts), patience_ns / 3);
+}
+
 void upgrade_coordinator::decide(const key_status& x) {
   const auto since_ns = notes_.try_emplace(x.key, key_notes{now_ns(), {}}).first->second.since_ns;
-  const bool is_recent = now_ns() - since_ns < context_.timeouts_ns(deciding_timeouts);
+  const bool is_recent = now_ns() - since_ns < deciding_time_ns(x);
   const auto verdict = judge(x, false);
   is_uncertain_ = is_uncertain_ || (is_recent && !verdict.is_certain);
   // Version 1 acts the same without a record, so its commands don't wait for the feature level.

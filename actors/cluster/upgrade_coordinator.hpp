@@ -54,6 +54,8 @@ private:
   void ask_peer(uint64_t id);
   void on_page(uint64_t id, upgrades::program_page page);
   void end_round();
+  /// How long after a start commands wait for nodes that haven't answered.
+  [[nodiscard]] int64_t deciding_time_ns(const key_status& x) const;
   void decide(const key_status& x);
   [[nodiscard]] upgrades::upgrade_verdict judge(const key_status& x, bool is_requested) const;
   /// Whether any node of the cluster has the option `defer-upgrades`, or had it when it last ran.

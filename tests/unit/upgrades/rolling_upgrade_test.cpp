@@ -213,6 +213,18 @@ TEST_CASE("a new cluster runs its program's version from the first command on") 
   }
 }
 
+TEST_CASE("commands wait only briefly for the version of a member that lacks the actor") {
+  caucus::testing::cluster nodes{
+    {.adjust = [](caucus::node_options& x) { x.election_ticks = 80; }}};
+  nodes.advance(60s);
+  const auto shop = nodes.node(1).spawn_replicated("main", make_second());
+  static_cast<void>(nodes.node(2).spawn_replicated("main", make_second()));
+  nodes.advance(17s); // The election, but not three election timeouts.
+  const auto billed = nodes.request(shop, order_atom_v, second::item{1, "tea"});
+  nodes.advance(1s);
+  CHECK(billed);
+}
+
 TEST_CASE("an old program on an empty disk learns from the others that it is too old") {
   shop_cluster x{3, 1};
   for (const uint64_t id : {1U, 2U, 3U})
