@@ -222,9 +222,8 @@ result<void> service::check(const group_command& x) const {
   } else if (x.verb != group_verb::begin_shards) {
     return {};
   }
-  if (replicas_of(x) > membership::members_max || (x.replicas != 0 && x.replicas < x.nodes.size()))
-    return error{errc::invalid_argument,
-                 "a group has at most 128 replicas, and at least as many as nodes are named"};
+  if (auto counted = check_replica_count(x); !counted)
+    return counted;
   if (const auto options = with_settings({}, x.settings); !options)
     return options.reason();
   return check_group_name(x.name);

@@ -7,7 +7,7 @@ namespace caucus::cluster {
 
 namespace {
 
-/// Groups with waiting commands don't count.
+/// A group whose commands are waiting for its switch may exceed this limit.
 constexpr size_t switches_at_a_time = 256;
 
 } // namespace
@@ -66,7 +66,7 @@ void upgrade_coordinator::switch_group(const std::string& group) {
       + " event=version_not_recorded action=\"raise proposal-bytes-max\"");
   };
   const auto timeout_ms = context_.node.options.election_ticks * context_.node.options.tick_ms;
-  // A replica that replays its log is only behind that. A linearizable query waits for the replay.
+  // The log may have the switch already. A linearizable query waits until the log is replayed.
   request(*replica, caf::infinite,
           query{.timeout_ms = timeout_ms,
                 .payload = encode_own(own_command::group_version, std::tuple{})})

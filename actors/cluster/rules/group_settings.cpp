@@ -1,5 +1,6 @@
 #include "actors/cluster/rules/group_settings.hpp"
 
+#include "actors/cluster/rules/placement.hpp"
 #include "membership/configuration.hpp"
 
 #include <array>
@@ -35,12 +36,19 @@ result<node_options> with_settings(node_options options,
   return options;
 }
 
+result<void> check_replica_count(const group_command& x) {
+  if (replicas_of(x) > membership::members_max || (x.replicas != 0 && x.replicas < x.nodes.size()))
+    return error{errc::invalid_argument,
+                 "a group has at most 128 replicas, and at least as many as nodes are named"};
+  return {};
+}
+
 result<void> check_changes(const group_command& x) {
   const auto refuse = [](const char* why) { return error{errc::invalid_argument, why}; };
   if (x.replicas == 0 && !x.replaces_nodes && x.settings.empty() && x.unset.empty())
     return refuse("nothing to change: name the replicas, the nodes or a setting");
-  if (x.replicas > membership::members_max || (x.replicas != 0 && x.replicas < x.nodes.size()))
-    return refuse("a group has at most 128 replicas, and at least as many as nodes are named");
+  if (auto counted = check_replica_count(x); !counted)
+    return counted;
   if (x.replaces_nodes && kind_of(x.name) == x.name)
     return refuse("nodes are chosen for one group, KIND/NAME, and not for a kind");
   for (const auto& name : x.unset) {

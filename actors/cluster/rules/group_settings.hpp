@@ -12,7 +12,9 @@ namespace caucus::cluster {
 result<node_options> with_settings(node_options options,
                                    const std::map<std::string, uint64_t>& settings);
 
-/// What is wrong with a `configure` command, whatever the catalog has.
+/// Refuses more replicas than a group can have, and fewer than the command names nodes.
+result<void> check_replica_count(const group_command& x);
+/// The checks of a `configure` command that don't need the catalog.
 result<void> check_changes(const group_command& x);
 
 /// `KIND/NAME`
