@@ -1,9 +1,9 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
-file(GLOB sources CONFIGURE_DEPENDS */*.cpp cluster/*/*.cpp)
+file(GLOB sources CONFIGURE_DEPENDS */*.cpp */*/*.cpp)
 add_library(caucus_actors STATIC ${sources})
-include(admin/page/embed.cmake)
+include(admin/console/embed.cmake)
 add_library(caucus::caucus ALIAS caucus_actors)
 set_target_properties(caucus_actors PROPERTIES EXPORT_NAME caucus OUTPUT_NAME caucus)
 target_compile_features(caucus_actors PUBLIC cxx_std_20)

@@ -1,4 +1,4 @@
-# Alerts for clusters of Caucus, for Prometheus: name this file under `rule_files`. docs/metrics.md says how to scrape.
+# Alerts for clusters of Caucus, for Prometheus: name this file under `rule_files`. docs/reference/metrics.md says how to scrape.
 # Give each cluster a job of its own. Where a text names a command, it is one of the tool `caucus`.
 groups:
   - name: caucus

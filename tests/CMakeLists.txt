@@ -73,7 +73,7 @@ add_executable(sample_log support/sample_log.cpp)
 caucus_unit(sample_log all UNOPTIMIZED)
 target_include_directories(sample_log PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(sample_log PRIVATE doctest::doctest caucus::persistence caucus_memory_disk caucus_warnings)
-# Golden traces: a script each of what a cluster of cores is told and says (docs/testing.md).
+# Golden traces: a script each of what a cluster of cores is told and says (docs/contributing/testing.md).
 file(GLOB golden_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/support/golden/*.cpp)
 add_library(caucus_golden STATIC ${golden_sources})
 caucus_unit(caucus_golden all UNOPTIMIZED)
@@ -121,7 +121,7 @@ set_tests_properties("sim: 300 seeds on the production log" PROPERTIES LABELS "p
 add_test(NAME "bench: the core alone replicates" COMMAND caucus-bench-core 100000)
 set_tests_properties("bench: the core alone replicates" PROPERTIES LABELS pure TIMEOUT 60)
 
-caucus_unit_tests(bench LINK caucus::base LABELS pure SOURCES ${CMAKE_SOURCE_DIR}/apps/bench/paired_rounds.cpp)
+caucus_unit_tests(bench LINK caucus::base LABELS pure SOURCES ${CMAKE_SOURCE_DIR}/apps/bench/harness/paired_rounds.cpp)
 
 # What the tests with the labels `pure` and `io` run.
 add_custom_target(tests_without_caf)

@@ -10,7 +10,8 @@
 
 namespace caucus {
 
-// The bodies of the frames `client_request` and `client_answer` (docs/wire_format.md, section 3).
+// The bodies of the frames `client_request` and `client_answer` (docs/reference/wire-format.md,
+// section 3).
 
 /// Of which group, and to which number.
 struct request_head {

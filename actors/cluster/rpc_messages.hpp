@@ -11,7 +11,8 @@
 
 namespace caucus::cluster {
 
-// What one node asks another (docs/wire_format.md). The order of alternatives is on the wire.
+// What one node asks another (docs/reference/wire-format.md). The order of alternatives is on the
+// wire.
 
 /// Answered with `committed_members`.
 struct inspection {};

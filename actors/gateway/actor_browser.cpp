@@ -1,6 +1,6 @@
 #include "actors/gateway/actor_browser.hpp"
 
-#include "actors/admin/page_visit.hpp"
+#include "actors/admin/http/page_visit.hpp"
 #include "actors/gateway/responses.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/named/name_list.hpp"

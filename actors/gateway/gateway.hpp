@@ -6,8 +6,9 @@
 
 namespace caucus::gateway {
 
-/// Serves actors over HTTP (docs/http.md): calls, the OpenAPI document, and their states for
-/// operators. False: the path is none of these. It doesn't wait, and any thread may call it.
+/// Serves actors over HTTP (docs/reference/http-actors.md): calls, the OpenAPI document, and their
+/// states for operators. False: the path is none of these. It doesn't wait, and any thread may call
+/// it.
 bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const node_context& node);
 
 /// Answers the same paths for a node that can't serve anything yet. False: the path is none of

@@ -1,6 +1,6 @@
 #pragma once
 
-// What callers are answered over HTTP. The statuses are in docs/http.md.
+// What callers are answered over HTTP. The statuses are in docs/reference/http-actors.md.
 
 #include "caucus/detail/handler_table.hpp"
 #include "caucus/http.hpp"

@@ -278,8 +278,8 @@ private:
     if (said_nothing_yet(x))
       return ": node " + peer + " says hello again as its replacement";
     return ", which took the place of this one. If all groups work without node " + peer
-           + ", stop it, wipe its directory and start it again. Otherwise keep it, and see \"Lost "
-             "directory\" in docs/operating.md";
+           + ", stop it, wipe its directory and start it again. Otherwise keep it, and see "
+             "docs/how-to/replace-a-disk.md";
   }
   /// It began empty and hears of its past by this refusal.
   [[nodiscard]] static bool said_nothing_yet(const identity& x) {

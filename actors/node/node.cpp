@@ -1,7 +1,7 @@
 #include "caucus/node.hpp"
 
-#include "actors/node/group_founding.hpp"
 #include "actors/node/node_runtime.hpp"
+#include "actors/node/startup/group_founding.hpp"
 #include "actors/replicated/handler_kinds.hpp"
 #include "caucus/config.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"

@@ -3,8 +3,8 @@
 #include "actors/cluster/service.hpp"
 #include "actors/group/group_replica.hpp"
 #include "actors/group/machine_host.hpp"
-#include "actors/node/group_founding.hpp"
 #include "actors/node/node_runtime.hpp"
+#include "actors/node/startup/group_founding.hpp"
 
 #include <caf/send.hpp>
 

@@ -1,6 +1,6 @@
-#include "actors/node/join_requests.hpp"
 #include "actors/node/node_runtime.hpp"
-#include "actors/node/waiting_node.hpp"
+#include "actors/node/startup/join_requests.hpp"
+#include "actors/node/startup/waiting_node.hpp"
 #include "persistence/log/segment_catalog.hpp"
 #include "transport/own_address.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "actors/cluster/service.hpp"
 #include "actors/gateway/actor_finder.hpp"
-#include "actors/node/access_gate.hpp"
+#include "actors/node/access/access_gate.hpp"
 #include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/messages/node_context.hpp"
-#include "actors/node/peer_places.hpp"
+#include "actors/node/startup/peer_places.hpp"
 #include "actors/workers/on_worker.hpp"
 
 #include <functional>

@@ -3,10 +3,10 @@
 #include "actors/clients/visiting_client.hpp"
 #include "actors/cluster/service.hpp"
 #include "actors/gateway/gateway.hpp"
-#include "actors/node/access_gate.hpp"
+#include "actors/node/access/access_gate.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/node_runtime.hpp"
-#include "actors/node/waiting_node.hpp"
+#include "actors/node/startup/waiting_node.hpp"
 
 namespace caucus {
 

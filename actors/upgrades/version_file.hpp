@@ -5,9 +5,9 @@
 
 namespace caucus::upgrades {
 
-// The agreed versions in a node's data directory (docs/typed_format.md). With them a program that
-// is too old is refused before it opens a group. The file is only a copy: groups and peers have the
-// same records.
+// The agreed versions in a node's data directory (docs/reference/typed-values.md). With them a
+// program that is too old is refused before it opens a group. The file is only a copy: groups and
+// peers have the same records.
 
 inline constexpr std::string_view version_file_name = "versions";
 

@@ -1,5 +1,5 @@
 find_package(nlohmann_json REQUIRED)
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+file(GLOB sources CONFIGURE_DEPENDS *.cpp actors/*.cpp groups/*.cpp harness/*.cpp log/*.cpp node/*.cpp)
 add_executable(caucus-bench ${sources})
 caucus_unit(caucus-bench all)
 target_link_libraries(caucus-bench PRIVATE caucus::caucus nlohmann_json::nlohmann_json

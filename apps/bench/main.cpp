@@ -1,19 +1,19 @@
 // caucus-bench: throughput, latency, cost and failover time of a cluster on this machine, and
 // what its log does beside what the disk can do.
 
-#include "apps/bench/actor_scale.hpp"
-#include "apps/bench/actor_speed.hpp"
-#include "apps/bench/failover.hpp"
-#include "apps/bench/group_speed.hpp"
-#include "apps/bench/interference.hpp"
-#include "apps/bench/large_speed.hpp"
-#include "apps/bench/node_main.hpp"
-#include "apps/bench/recovery.hpp"
-#include "apps/bench/remote_speed.hpp"
-#include "apps/bench/restart.hpp"
-#include "apps/bench/throughput.hpp"
-#include "apps/bench/typed_speed.hpp"
-#include "apps/bench/wal_speed.hpp"
+#include "apps/bench/actors/actor_scale.hpp"
+#include "apps/bench/actors/actor_speed.hpp"
+#include "apps/bench/actors/remote_speed.hpp"
+#include "apps/bench/actors/typed_speed.hpp"
+#include "apps/bench/groups/failover.hpp"
+#include "apps/bench/groups/group_speed.hpp"
+#include "apps/bench/groups/interference.hpp"
+#include "apps/bench/groups/large_speed.hpp"
+#include "apps/bench/groups/restart.hpp"
+#include "apps/bench/groups/throughput.hpp"
+#include "apps/bench/log/recovery.hpp"
+#include "apps/bench/log/wal_speed.hpp"
+#include "apps/bench/node/node_main.hpp"
 
 #include <csignal>
 #include <iostream>

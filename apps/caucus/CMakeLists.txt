@@ -6,11 +6,11 @@ find_package(nlohmann_json REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS */*.cpp)
 # What of the nodes' code has no actor in it.
 add_library(caucus_tool STATIC ${sources} command_line.cpp
-                               ${PROJECT_SOURCE_DIR}/actors/node/saved_text.cpp
-                               ${PROJECT_SOURCE_DIR}/actors/node/token_file.cpp
-                               ${PROJECT_SOURCE_DIR}/actors/node/lone_survivor.cpp
-                               ${PROJECT_SOURCE_DIR}/actors/node/json_part.cpp
-                               ${PROJECT_SOURCE_DIR}/actors/node/backup_index.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/options/saved_text.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/access/token_file.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/startup/lone_survivor.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/options/json_part.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/node/startup/backup_index.cpp
                                ${PROJECT_SOURCE_DIR}/actors/storage/backup.cpp)
 caucus_unit(caucus_tool all)
 target_compile_options(caucus_tool PRIVATE -Og) # It waits for nodes and for people.

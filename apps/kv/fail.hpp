@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/node/journal.hpp"
+#include "actors/node/logging/journal.hpp"
 
 #include <iostream>
 #include <string>

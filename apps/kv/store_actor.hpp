@@ -60,8 +60,9 @@ auto inspect(F& f, store_limits& x) {
                               field("history_ms", x.history_ms));
 }
 
-/// The command that switches to version 2 of the rules (docs/store.md). Entries before it are
-/// executed by version 1, which older nodes have. It is repeated when one of its fields changes.
+/// The command that switches to version 2 of the rules (docs/reference/store.md). Entries before it
+/// are executed by version 1, which older nodes have. It is repeated when one of its fields
+/// changes.
 struct adopt_rules {
   uint64_t founding = 0;    ///< Of the cluster. Another one than before: the store was restored.
   bool is_restored = false; ///< Decides that for a store whose rules are still of version 1.

@@ -1,6 +1,6 @@
 // A disk whose file and snapshots are the production code's.
 
-#include "actors/node/group_beginning.hpp"
+#include "actors/node/startup/group_beginning.hpp"
 #include "apps/sim/sim_disk.hpp"
 #include "apps/sim/violation.hpp"
 
@@ -170,8 +170,8 @@ bool sim_disk::is_found(const milestone& expected, contents& found) const {
 }
 
 /// A disk that lies may leave an earlier state only where nothing on it can tell: a whole directory
-/// of old, or the newest batches, which no other one says to be durable (docs/wal_format.md,
-/// section 11). Else the start had to refuse.
+/// of old, or the newest batches, which no other one says to be durable
+/// (docs/reference/log-format.md, section 11). Else the start had to refuse.
 bool sim_disk::is_explained(contents& found) {
   const auto& damage = wal_->damage();
   if (!damage.is_latent())

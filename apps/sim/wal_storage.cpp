@@ -1,6 +1,6 @@
 #include "apps/sim/wal_storage.hpp"
 
-#include "actors/node/group_beginning.hpp"
+#include "actors/node/startup/group_beginning.hpp"
 #include "base/crc32c.hpp"
 #include "persistence/log/segment_collector.hpp"
 
@@ -22,8 +22,8 @@ constexpr int64_t overlap_permille = 400;
 /// So many calls within an operation are enough to reach all of a rotation or a recovery.
 constexpr int64_t inner_calls_max = 16;
 
-/// Writes the header of a segment whose file was another one before (docs/wal_format.md, section
-/// 2).
+/// Writes the header of a segment whose file was another one before (docs/reference/log-format.md,
+/// section 2).
 bool begins_recycled_segment(const disk_call& x) {
   constexpr size_t header_bytes = 128;
   constexpr size_t recycled_from = 72;

@@ -8,7 +8,8 @@ namespace caucus::wal_tool {
 
 using json = nlohmann::ordered_json;
 
-// What scripts read. docs/wal_format.md lists the fields; scripts/read_wal.py gives the same ones.
+// What scripts read. docs/reference/log-format.md lists the fields; scripts/read_wal.py gives the
+// same ones.
 
 json to_json(const persistence::surveyed_segment& x);
 json to_json(persistence::log_position at, const persistence::batch_header& x);

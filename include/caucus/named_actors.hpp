@@ -1,6 +1,6 @@
 #pragma once
 
-// Actors that exist as soon as they are addressed (docs/guide.md):
+// Actors that exist as soon as they are addressed (docs/how-to/use-named-actors.md):
 //
 //     node->offer_actors("account", make_account());
 //     account_actor alice = node->actor<account_actor>("account", "alice");

@@ -64,7 +64,8 @@ class node {
 public:
   /// Checks the options, binds the peer address, opens the directory and recovers its log, in this
   /// order: a start that fails has written nothing. The error is one line that names what to do.
-  /// With `join_at` and no cluster yet, it blocks until `caucus init` (docs/cluster.md).
+  /// With `join_at` and no cluster yet, it blocks until `caucus init`
+  /// (docs/how-to/found-a-cluster.md).
   static result<node> start(caf::actor_system& system, const node_options& options);
   /// The same with the options of the system's configuration, if that is a `caucus::config`; else a
   /// node of its own in ./caucus-data.
@@ -122,8 +123,9 @@ public:
     return actors<Interface>(kind)[name];
   }
 
-  // Groups that the cluster places (docs/cluster.md). Their names are KIND/NAME. All of these but
-  // `offer` block until the cluster's catalog has answered, at most `proposal-timeout-ms`.
+  // Groups that the cluster places (docs/how-to/create-groups-at-run-time.md). Their names are
+  // KIND/NAME. All of these but `offer` block until the cluster's catalog has answered, at most
+  // `proposal-timeout-ms`.
 
   /// This program can run replicated actors of this kind: the node opens the replicas that it has,
   /// and may be given more.
@@ -155,8 +157,8 @@ public:
   /// Returns when the catalog has the change; replicas move afterwards.
   result<void> configure(const std::string& group_or_kind, const group_changes& changes);
 
-  // Versions of the program (docs/upgrades.md). `name` is a kind, or that of an actor from
-  // `spawn_replicated`.
+  // Versions of the program (docs/how-to/upgrade-your-program.md). `name` is a kind, or that of an
+  // actor from `spawn_replicated`.
 
   /// The version that the cluster has switched to, as far as this node knows. 0: none yet.
   [[nodiscard]] uint32_t version(const std::string& name) const;
@@ -199,7 +201,7 @@ public:
   void set_not_ready(std::string reason);
 
   [[nodiscard]] node_health health() const;
-  /// The feature level in force: all nodes speak it (docs/operating.md).
+  /// The feature level in force: all nodes speak it (docs/reference/feature-levels.md).
   [[nodiscard]] uint16_t feature_level() const;
   [[nodiscard]] cluster_origin origin() const;
   [[nodiscard]] node_counters counters() const;

@@ -60,17 +60,17 @@ public:
   }
 
   /// The number that handlers read as `context::version()` once their group has switched to this
-  /// program (docs/upgrades.md). By default, and at least, it is the version of the state's type.
-  /// Raise it when only a handler's behaviour changes.
+  /// program (docs/how-to/upgrade-your-program.md). By default, and at least, it is the version of
+  /// the state's type. Raise it when only a handler's behaviour changes.
   [[nodiscard]] constexpr replicated_type version(uint32_t number) const {
     auto changed = *this;
     changed.version_ = number;
     return changed;
   }
 
-  /// Lets callers reach a message over HTTP (docs/http.md). It takes the message's atom, and then
-  /// a name for each argument or for none: `expose(transfer_atom_v, "to", "cents")`. Without
-  /// parameters, it exposes all messages of the interface. It comes after the handlers.
+  /// Lets callers reach a message over HTTP (docs/reference/http-actors.md). It takes the message's
+  /// atom, and then a name for each argument or for none: `expose(transfer_atom_v, "to", "cents")`.
+  /// Without parameters, it exposes all messages of the interface. It comes after the handlers.
   template <class... AtomAndNames>
   [[nodiscard]] auto expose(const AtomAndNames&... which) const {
     return handlers::exposing_type<replicated_type, typename Bound::signature...>{*this}.expose(

@@ -12,8 +12,9 @@
 
 namespace caucus::persistence {
 
-// Bodies of the small records (docs/wal_format.md, section 5). The group's id and the replica's uid
-// are in the record's header. A decoder returns nothing unless the bytes are used up exactly.
+// Bodies of the small records (docs/reference/log-format.md, section 5). The group's id and the
+// replica's uid are in the record's header. A decoder returns nothing unless the bytes are used up
+// exactly.
 
 std::optional<raft::hard_state> decode_hard_state(std::span<const std::byte> body);
 

@@ -1,4 +1,4 @@
-// Whole nodes with the real catalog, from a seed, in virtual time (docs/testing.md).
+// Whole nodes with the real catalog, from a seed, in virtual time (docs/contributing/testing.md).
 
 #include "apps/sim/planted.hpp"
 #include "tests/cluster_sim/scenario.hpp"

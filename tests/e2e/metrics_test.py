@@ -113,7 +113,7 @@ class Metrics(ProcessTest):
         used = {re.sub("_bucket$", "", x) for rule in rules for x in re.findall(r"\b(?:caucus|process)_\w+", rule)}
         self.assertGreater(len(used), 15)
         self.assertLessEqual(used, told)
-        explained = set(re.findall(r"^\| `(\w+)", (ROOT / "docs/metrics.md").read_text(), re.M))
+        explained = set(re.findall(r"^\| `(\w+)", (ROOT / "docs/reference/metrics.md").read_text(), re.M))
         self.assertEqual(explained, told)
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A node's page without a node: serves the files of actors/admin/page, and answers as an imagined cluster would. To
+"""A node's page without a node: serves the files of actors/admin/console, and answers as an imagined cluster would. To
 work on the page, start it and reload after each change.
 
 usage: page_server.py [--port 7100] [--groups 12] [--nodes 3] [--silent]
@@ -19,7 +19,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-FILES = Path(__file__).resolve().parents[2] / "actors" / "admin" / "page"
+FILES = Path(__file__).resolve().parents[2] / "actors" / "admin" / "console"
 
 
 def now_ms() -> int:
@@ -27,7 +27,7 @@ def now_ms() -> int:
 
 
 def page_of(cluster: str) -> tuple[str, str]:
-    """The page and its Content-Security-Policy, as the build and actors/admin/home_page.cpp make them."""
+    """The page and its Content-Security-Policy, as the build and actors/admin/console/home_page.cpp make them."""
     def put_in(found: re.Match[str]) -> str:
         text = "".join((FILES / name).read_text() for name in re.findall(r"[a-z_]+\.[a-z]+", found[2]))
         hashes[found[1]] = base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()

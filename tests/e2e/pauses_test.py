@@ -11,7 +11,7 @@ from e2e import BUILD, ProcessTest, QUICK, wait_until
 
 
 class History:
-    """What clients did to the count and were told (docs/testing.md, "caucus-sim --check-history")."""
+    """What clients did to the count and were told (docs/contributing/testing.md, "caucus-sim --check-history")."""
 
     def __init__(self, path):
         self._path = path

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""caucus-kv after its majority was lost, by the steps in docs/operating.md."""
+"""caucus-kv after its majority was lost, by the steps in docs/how-to/recover-a-lost-group.md."""
 import re
 import shutil
 

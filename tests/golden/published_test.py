@@ -14,7 +14,7 @@ import skips  # noqa: E402
 DATA = pathlib.Path(
     os.environ.get("CAUCUS_RAFT_TESTDATA", SOURCE.parent / "shared" / "etcd-raft-testdata")
 )
-DOCUMENT = SOURCE / "docs" / "testing.md"
+DOCUMENT = SOURCE / "docs" / "contributing" / "testing.md"
 
 
 def scripts():

@@ -1,11 +1,11 @@
-"""docs/hazards.md explains each hazard's id that the tree uses, once, and the core's hazards have tests."""
+"""docs/contributing/hazards.md explains each hazard's id that the tree uses, once, and the core's hazards have tests."""
 import re
 import unittest
 from pathlib import Path
 
 from named_tests import ROOT, case_names, trace_heads
 
-PAGE = ROOT / "docs" / "hazards.md"
+PAGE = ROOT / "docs" / "contributing" / "hazards.md"
 ID = re.compile(r"\b[A-Z]-[0-9]{2}\b")
 ROW = re.compile(r"^\|? *([A-Z]-\d+) *\|(.*?)\|? *$", re.M)
 REASON = re.compile(r"\(no test: [^()]+\)$")

@@ -1,10 +1,10 @@
-"""docs/raft_map.md tells the truth: each function, test and golden trace that it names exists."""
+"""docs/contributing/raft-map.md tells the truth: each function, test and golden trace that it names exists."""
 import re
 import unittest
 
 from named_tests import ROOT, case_names, trace_heads
 
-MAP = ROOT / "docs" / "raft_map.md"
+MAP = ROOT / "docs" / "contributing" / "raft-map.md"
 
 
 def rows(text):

@@ -129,7 +129,7 @@ class DocumentsTest(unittest.TestCase):
                 self.assertTrue(os.access(ROOT / name, os.X_OK), f"{document}: {name}")
 
     def test_options_are_those_of_the_code(self):
-        page = (ROOT / "docs" / "options.md").read_text()
+        page = (ROOT / "docs" / "reference" / "options.md").read_text()
         config, table = (next(ROOT.glob(f"actors/**/{name}.cpp")).read_text() for name in ("config", "options"))
         members = (ROOT / "include" / "caucus" / "options.hpp").read_text()
         named = re.findall(r'name\("([\w-]+)"\)', config)

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/admin/node_pages.hpp"
+#include "actors/admin/http/node_pages.hpp"
 #include "tests/support/http_client.hpp"
 #include "tests/support/no_links.hpp"
 #include "transport/http/server.hpp"

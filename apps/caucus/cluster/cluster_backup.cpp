@@ -1,7 +1,7 @@
 #include "apps/caucus/cluster/cluster_backup.hpp"
 
 #include "actors/messages/shard_names.hpp"
-#include "actors/node/backup_index.hpp"
+#include "actors/node/startup/backup_index.hpp"
 #include "apps/caucus/actors/message_holds.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/printable.hpp"

@@ -1,4 +1,4 @@
-#include "actors/node/backup_index.hpp"
+#include "actors/node/startup/backup_index.hpp"
 #include "apps/caucus/cluster/cluster_backup.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/nodes/named_member.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/node/saved_text.hpp"
+#include "actors/node/options/saved_text.hpp"
 #include "base/endpoint.hpp"
 #include "transport/tls/identity.hpp"
 

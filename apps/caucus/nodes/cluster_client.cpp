@@ -1,6 +1,6 @@
 #include "apps/caucus/nodes/cluster_client.hpp"
 
-#include "actors/node/token_file.hpp"
+#include "actors/node/access/token_file.hpp"
 #include "apps/caucus/text/printable.hpp"
 
 #include <algorithm>

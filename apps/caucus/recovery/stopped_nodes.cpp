@@ -1,6 +1,6 @@
 #include "apps/caucus/recovery/stopped_nodes.hpp"
 
-#include "actors/node/lone_survivor.hpp"
+#include "actors/node/startup/lone_survivor.hpp"
 #include "apps/wal/opened_log.hpp"
 #include "base/generation.hpp"
 #include "persistence/log/segment_catalog.hpp"

@@ -1,6 +1,6 @@
 #include "apps/kv/server/member_names.hpp"
 
-#include "actors/node/json_part.hpp"
+#include "actors/node/options/json_part.hpp"
 #include "apps/kv/http_address.hpp"
 #include "apps/serving/whole_number.hpp"
 #include "base/rng.hpp"

@@ -1,6 +1,6 @@
 #include "apps/kv/server/precondition.hpp"
 
-#include "actors/node/saved_text.hpp"
+#include "actors/node/options/saved_text.hpp"
 #include "apps/kv/store/request_check.hpp"
 #include "apps/serving/whole_number.hpp"
 

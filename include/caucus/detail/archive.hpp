@@ -2,7 +2,7 @@
 
 // How states, commands and replies of replicated actors become bytes. Own bytes, not CAF's: a log
 // outlives CAF's versions, equal values must give equal bytes on every replica, and no length may
-// be believed before it is checked. Layout: docs/typed_format.md.
+// be believed before it is checked. Layout: docs/reference/typed-values.md.
 
 #include "caucus/detail/archive_traits.hpp"
 #include "caucus/detail/type_versions.hpp"

@@ -1,6 +1,7 @@
 #pragma once
 
-// The events by which a value is described as JSON. The mapping is in docs/http.md.
+// The events by which a value is described as JSON. The mapping is in
+// docs/reference/http-actors.md.
 
 #include "caucus/detail/archive_traits.hpp"
 

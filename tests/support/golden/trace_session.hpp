@@ -11,7 +11,7 @@ namespace caucus::golden {
 /// A cluster that does what a trace's commands say, and writes down what each replica says to it.
 /// Nothing moves by itself: time, disks, machines and the network are commands. Beyond what each
 /// replica checks, no two may lead in one term, nor commit different entries at one index.
-/// docs/testing.md describes the commands.
+/// docs/contributing/testing.md describes the commands.
 class trace_session {
 public:
   struct packet {

@@ -1,6 +1,6 @@
 // What caucus-bench concludes from rounds on a noisy machine.
 
-#include "apps/bench/paired_rounds.hpp"
+#include "apps/bench/harness/paired_rounds.hpp"
 
 #include <algorithm>
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 // Whole nodes that even out their groups, spread them over zones, and change their settings.
 
-#include "actors/admin/catalog_health.hpp"
+#include "actors/admin/health/catalog_health.hpp"
 #include "actors/cluster/rules/zones.hpp"
 #include "tests/unit/cluster/placed_cluster.hpp"
 

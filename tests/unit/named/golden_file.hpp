@@ -1,7 +1,7 @@
 #pragma once
 
-// Golden files of replicated actors (docs/typed_format.md). They never change: a new format gets
-// new files. CAUCUS_WRITE_GOLDEN=1 writes those that are missing.
+// Golden files of replicated actors (docs/reference/typed-values.md). They never change: a new
+// format gets new files. CAUCUS_WRITE_GOLDEN=1 writes those that are missing.
 
 #include <filesystem>
 #include <fstream>

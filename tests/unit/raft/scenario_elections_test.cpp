@@ -1,4 +1,4 @@
-// Hazards (docs/hazards.md) that concern terms, votes and elections, each by its id.
+// Hazards (docs/contributing/hazards.md) that concern terms, votes and elections, each by its id.
 
 #include "membership/configuration_codec.hpp"
 #include "tests/support/core_cluster.hpp"

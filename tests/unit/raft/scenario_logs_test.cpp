@@ -1,4 +1,4 @@
-// Hazards (docs/hazards.md) that concern logs, commits and snapshots, each by its id.
+// Hazards (docs/contributing/hazards.md) that concern logs, commits and snapshots, each by its id.
 
 #include "tests/support/core_cluster.hpp"
 #include "tests/support/lone_core.hpp"

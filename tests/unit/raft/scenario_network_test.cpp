@@ -1,4 +1,5 @@
-// Hazards (docs/hazards.md) of networks and clocks: partitions, loss, pauses, each by its id.
+// Hazards (docs/contributing/hazards.md) of networks and clocks: partitions, loss, pauses, each by
+// its id.
 
 #include "tests/support/core_cluster.hpp"
 #include "tests/support/lone_core.hpp"

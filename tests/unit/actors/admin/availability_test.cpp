@@ -1,6 +1,6 @@
 // What people are told about a group: from facts, without a node.
 
-#include "actors/admin/availability.hpp"
+#include "actors/admin/health/availability.hpp"
 
 #include <doctest/doctest.h>
 
@@ -171,8 +171,8 @@ TEST_CASE("a replica that has stopped on the asked node is told with its reason"
   expect(x, true,
          "Node 2 leads, but the group has stopped on node 1: the state machine threw at entry 17: "
          "no such item. One more loss would be too much.",
-         "Start a corrected program on node 1, or leave out the command: \"A command stops a "
-         "group\" in docs/operating.md.");
+         "Start a corrected program on node 1, or leave out the command: see "
+         "docs/how-to/repair-a-group.md.");
   x.leader = {};
   x.voters[node_id{2}] = x.voters[node_id{3}] = x.voters[node_id{1}];
   CHECK(

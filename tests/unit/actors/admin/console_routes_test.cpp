@@ -1,7 +1,7 @@
 // The routes that the console reads: /v1/overview and /v1/replicas.
 
-#include "actors/admin/overview_page.hpp"
-#include "actors/admin/replica_map.hpp"
+#include "actors/admin/status/overview_page.hpp"
+#include "actors/admin/status/replica_map.hpp"
 #include "actors/clients/visiting_client.hpp"
 #include "actors/cluster/catalog_copy.hpp"
 #include "caucus/node.hpp"

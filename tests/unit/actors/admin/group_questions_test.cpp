@@ -1,4 +1,4 @@
-#include "actors/admin/group_questions.hpp"
+#include "actors/admin/status/group_questions.hpp"
 
 #include <doctest/doctest.h>
 

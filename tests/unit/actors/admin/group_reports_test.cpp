@@ -1,6 +1,6 @@
 // What the nodes say about a group, put together: who is believed about whom.
 
-#include "actors/admin/group_reports.hpp"
+#include "actors/admin/health/group_reports.hpp"
 
 #include <doctest/doctest.h>
 

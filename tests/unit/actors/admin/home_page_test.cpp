@@ -1,6 +1,6 @@
-// The page that the files of actors/admin/page make. tests/e2e/page_test.py shows what it does.
+// The page that the files of actors/admin/console make. tests/e2e/page_test.py shows what it does.
 
-#include "actors/admin/home_page.hpp"
+#include "actors/admin/console/home_page.hpp"
 
 #include <doctest/doctest.h>
 #include <openssl/evp.h>

@@ -1,6 +1,6 @@
 // What a node tells about itself, its peers and its groups, as programs read it.
 
-#include "actors/admin/group_list.hpp"
+#include "actors/admin/status/group_list.hpp"
 #include "tests/support/served_pages.hpp"
 #include "tests/support/speed.hpp"
 

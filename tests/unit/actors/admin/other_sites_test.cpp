@@ -1,4 +1,4 @@
-#include "actors/admin/other_sites.hpp"
+#include "actors/admin/http/other_sites.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "actors/admin/peer_conditions.hpp"
+#include "actors/admin/peers/peer_conditions.hpp"
 
 #include "actors/clients/visiting_client.hpp"
 #include "caucus/node.hpp"

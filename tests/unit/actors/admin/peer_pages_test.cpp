@@ -1,9 +1,9 @@
 // One node asks others for their pages, over connections in memory.
 
-#include "actors/admin/peer_pages.hpp"
+#include "actors/admin/peers/peer_pages.hpp"
 
-#include "actors/admin/page_errors.hpp"
-#include "actors/admin/peer_page_line.hpp"
+#include "actors/admin/http/page_errors.hpp"
+#include "actors/admin/peers/peer_page_line.hpp"
 #include "actors/clients/visiting_client.hpp"
 #include "caucus/node.hpp"
 #include "tests/support/memory_line.hpp"

@@ -1,6 +1,6 @@
 // A backup on its way to an HTTP client, from a group that answers as the test says.
 
-#include "actors/admin/steering_desk.hpp"
+#include "actors/admin/control/steering_desk.hpp"
 
 #include "tests/support/virtual_cluster.hpp"
 

@@ -1,6 +1,6 @@
 // Whether a node may stop: from what the leaders of its groups see, without a node.
 
-#include "actors/admin/stop_risk.hpp"
+#include "actors/admin/health/stop_risk.hpp"
 
 #include <doctest/doctest.h>
 

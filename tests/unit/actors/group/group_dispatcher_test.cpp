@@ -2,7 +2,7 @@
 
 #include "actors/group/group_replica.hpp"
 #include "actors/links/inbound.hpp"
-#include "actors/node/group_founding.hpp"
+#include "actors/node/startup/group_founding.hpp"
 #include "tests/support/elected_cluster.hpp"
 
 using namespace std::chrono_literals;

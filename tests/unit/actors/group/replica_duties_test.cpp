@@ -1,7 +1,7 @@
 // What a replica does beside executing commands: tells how it is, compares its state with the
 // others', leaves out what an operator has named.
 
-#include "actors/node/group_founding.hpp"
+#include "actors/node/startup/group_founding.hpp"
 #include "persistence/log/skipped_commands.hpp"
 #include "tests/support/elected_cluster.hpp"
 

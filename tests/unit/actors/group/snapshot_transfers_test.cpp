@@ -1,6 +1,6 @@
 // Snapshots in whole nodes: sent to who needs one, however the network and disks are.
 
-#include "actors/admin/group_list.hpp"
+#include "actors/admin/status/group_list.hpp"
 #include "tests/unit/actors/group/snapshot_cluster.hpp"
 
 namespace caucus::testing {

@@ -1,7 +1,7 @@
 // What arrives faster than the workers look at it.
 
 #include "actors/links/inbound.hpp"
-#include "actors/node/group_founding.hpp"
+#include "actors/node/startup/group_founding.hpp"
 #include "tests/support/virtual_cluster.hpp"
 
 #include <doctest/doctest.h>

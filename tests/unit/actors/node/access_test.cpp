@@ -1,7 +1,7 @@
 // The parts of access control. tests/e2e/access_test.py has the rules, with whole nodes.
 
-#include "actors/node/access_gate.hpp"
-#include "actors/node/access_options.hpp"
+#include "actors/node/access/access_gate.hpp"
+#include "actors/node/options/access_options.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // CAF's configuration file as people save it.
 
-#include "actors/node/caf_file.hpp"
+#include "actors/node/options/caf_file.hpp"
 
 #include <doctest/doctest.h>
 

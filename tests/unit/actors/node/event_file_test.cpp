@@ -1,4 +1,4 @@
-#include "actors/node/event_file.hpp"
+#include "actors/node/logging/event_file.hpp"
 
 #include <doctest/doctest.h>
 

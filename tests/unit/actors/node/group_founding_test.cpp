@@ -1,6 +1,6 @@
 // With whom a group begins: the same on every node, whatever list it was started with.
 
-#include "actors/node/group_founding.hpp"
+#include "actors/node/startup/group_founding.hpp"
 
 #include "tests/support/virtual_cluster.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/node/group_founding.hpp"
-#include "actors/node/new_cluster.hpp"
+#include "actors/node/startup/group_founding.hpp"
+#include "actors/node/startup/new_cluster.hpp"
 #include "actors/storage/backup_reader.hpp"
 #include "caucus/backup.hpp"
 #include "membership/configuration_codec.hpp"

@@ -1,6 +1,6 @@
 // Where a node listens for its peers, and what it says if they may not find it there.
 
-#include "actors/node/peer_port.hpp"
+#include "actors/node/startup/peer_port.hpp"
 
 #include "testing/recording_logger.hpp"
 #include "transport/own_address.hpp"

@@ -1,4 +1,4 @@
-#include "actors/node/spdlog_logger.hpp"
+#include "actors/node/logging/spdlog_logger.hpp"
 
 #include <doctest/doctest.h>
 

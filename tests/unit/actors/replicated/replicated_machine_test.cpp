@@ -188,7 +188,8 @@ TEST_CASE("a snapshot of a replicated actor has its state as of its making") {
   const auto state = bob.machine.query(encode_nothing());
   REQUIRE(state.ok());
   using namespace std::string_view_literals;
-  CHECK(state->view() == "\2\0\0\0\x64\0\0\0\0\0\0\0\6nobody"sv); // As in docs/typed_format.md.
+  CHECK(state->view()
+        == "\2\0\0\0\x64\0\0\0\0\0\0\0\6nobody"sv); // As in docs/reference/typed-values.md.
 }
 
 } // namespace caucus::testing

@@ -1,0 +1,136 @@
+#include "actors/admin/health/catalog_health.hpp"
+
+#include "actors/cluster/cluster_context.hpp"
+#include "actors/cluster/rules/group_health.hpp"
+#include "actors/cluster/rules/zones.hpp"
+
+namespace caucus {
+
+namespace {
+
+cluster::node_set present_voters(const cluster::node_list& all, const cluster::group_record& group,
+                                 const cluster::node_set& connected) {
+  auto present = cluster::intact_voters(all, group);
+  std::erase_if(present, [&](uint64_t id) { return !connected.contains(id); });
+  return present;
+}
+
+/// Nothing is added if the voters that are present keep their majority without those that stop.
+void weigh_stop(const node_context& node, const cluster::node_set& stopping,
+                const std::string& group, const cluster::node_set& voters,
+                const cluster::node_set& present, stop_risks& found) {
+  const auto staying_of = [&](const cluster::node_set& nodes) {
+    return static_cast<size_t>(
+      std::ranges::count_if(nodes, [&](uint64_t id) { return !stopping.contains(id); }));
+  };
+  if (staying_of(present) == present.size() || 2 * staying_of(present) > voters.size())
+    return;
+  stop_risk risk{.what = stop_risk::kind::behind, .group = group, .voters = voters.size()};
+  std::vector<node_id> silent;
+  for (const auto id : voters)
+    if (!present.contains(id) && !stopping.contains(id))
+      (cluster::is_alive(node, id) ? risk.nodes : silent).emplace_back(id);
+  if (2 * staying_of(voters) <= voters.size()) {
+    risk.what = stop_risk::kind::few_voters;
+  } else if (!silent.empty()) {
+    risk.what = stop_risk::kind::silent;
+    risk.nodes = silent;
+  }
+  found.add(std::move(risk));
+}
+
+} // namespace
+
+catalog_voters catalog_voters::of(const node_context& node) {
+  catalog_voters found;
+  const auto gauge = node.own_board.find(std::string{directory_name});
+  const auto members = gauge ? gauge->members() : nullptr;
+  if (!members)
+    return found;
+  const bool has_leader = cluster::is_alive(node, gauge->leader);
+  for (const auto id : members->voters) {
+    found.all.insert(id.value());
+    // A peer says only in its hello that it has no votes, so that counts only without a leader.
+    const bool has_vote = id == node.options.id ? !gauge->is_newcomer || node.past->may_found()
+                                                : has_leader || !node.peers->is_blank(id);
+    if (cluster::is_alive(node, id.value()) && has_vote)
+      found.present.insert(id.value());
+  }
+  return found;
+}
+
+bool lacks_majority(const cluster::node_list& all, const cluster::group_record& group,
+                    const cluster::node_set& connected) {
+  return 2 * present_voters(all, group, connected).size() <= group.voters().size();
+}
+
+troubled_groups troubled_groups::of(const node_context& node) {
+  troubled_groups found;
+  if (!node.catalog)
+    return found;
+  const auto all = node.catalog->all();
+  const auto connected = cluster::alive_nodes(node, *all);
+  if (connected.size() == all->nodes.size() && all->repairing == 0 && all->deleting == 0
+      && all->skipped.empty())
+    return found;
+  node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
+    const auto add_to = [&](some& those) {
+      if (those.count++ == 0)
+        those.first = name;
+    };
+    if (!is_placed(group.generation))
+      return;
+    if (group.state == cluster::group_state::deleting)
+      return add_to(found.deleting);
+    if (cluster::is_lost(*all, group))
+      return add_to(found.lost);
+    if (lacks_majority(*all, group, connected))
+      add_to(found.without_majority);
+    if (group.needs_repair())
+      add_to(found.repairing);
+  });
+  return found;
+}
+
+bool zone_risks::apply_to(const cluster::node_list& all) {
+  return cluster::zone_names(all).size() >= 2;
+}
+
+zone_risks zone_risks::of(const node_context& node, size_t named_max) {
+  zone_risks found;
+  const auto all = node.catalog ? node.catalog->all() : nullptr;
+  if (!all || !apply_to(*all))
+    return found;
+  const auto look_at = [&](const std::string& name, const cluster::node_set& voters) {
+    if (auto zone = cluster::critical_zone(*all, voters);
+        !zone.empty() && found.count++ < named_max)
+      found.first.emplace_back(name, std::move(zone));
+  };
+  look_at(std::string{directory_name}, catalog_voters::of(node).all);
+  node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
+    if (group.state != cluster::group_state::deleting)
+      look_at(name, group.voters());
+  });
+  return found;
+}
+
+stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& stopping,
+                            bool includes_open) {
+  stop_risks found;
+  if (!node.catalog)
+    return found;
+  const auto voters = catalog_voters::of(node);
+  weigh_stop(node, stopping, std::string{directory_name}, voters.all, voters.present, found);
+  const auto all = node.catalog->all();
+  const auto connected = cluster::alive_nodes(node, *all);
+  node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
+    if (group.state == cluster::group_state::closed
+        || (includes_open && is_placed(group.generation)
+            && group.state != cluster::group_state::deleting))
+      weigh_stop(node, stopping, name, group.voters(), present_voters(*all, group, connected),
+                 found);
+  });
+  return found;
+}
+
+} // namespace caucus

@@ -1,0 +1,52 @@
+#include "actors/admin/http/page_errors.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace caucus {
+
+namespace {
+
+unsigned status_of(errc code) {
+  switch (code) {
+    case errc::invalid_argument:
+    case errc::invalid_change:
+    case errc::invalid_option:
+    case errc::invalid_target:
+    case errc::malformed: return 400;
+    case errc::no_such_group:
+    case errc::not_found: return 404;
+    case errc::already_exists:
+    case errc::change_in_flight:
+    case errc::change_too_early:
+    case errc::change_without_majority:
+    case errc::configuration_mismatch: return 409;
+    case errc::invariant_violated:
+    case errc::io_failed:
+    case errc::machine_failed:
+    case errc::wal_corrupt:
+    case errc::wal_io_failed: return 500;
+    case errc::timeout: return 504;
+    default: return 503; // Later, or elsewhere, it may work.
+  }
+}
+
+} // namespace
+
+http::response to_response(const error& why) {
+  const nlohmann::json told{{"error", to_string(why.code)}, {"message", why.what}};
+  return {.status = status_of(why.code),
+          .body = told.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
+}
+
+error to_error(uint64_t status, std::string_view body) {
+  const auto told = nlohmann::json::parse(body, nullptr, false);
+  if (!told.is_object() || !told.contains("error") || !told["error"].is_string()
+      || !told.contains("message") || !told["message"].is_string())
+    return {errc::unreachable, "the node answered with status " + std::to_string(status)};
+  const auto& name = told["error"].get_ref<const std::string&>();
+  return {
+    parse_errc(name).value_or(name == "bad_request" ? errc::invalid_argument : errc::unreachable),
+    told["message"].get<std::string>()};
+}
+
+} // namespace caucus

@@ -1,0 +1,147 @@
+#include "actors/admin/status/cluster_overview.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+namespace caucus {
+
+namespace {
+
+using nlohmann::ordered_json;
+
+/// What happened between two summaries, on one node or on several.
+struct command_activity {
+  uint64_t nodes = 0; ///< 0: nothing was measured.
+  double commands_per_second = 0;
+  double failures_per_second = 0;
+  node_summary::latency_counts latencies{};
+
+  void add(const command_activity& other) {
+    nodes += other.nodes;
+    commands_per_second += other.commands_per_second;
+    failures_per_second += other.failures_per_second;
+    for (size_t i = 0; i < latencies.size(); ++i)
+      latencies.at(i) += other.latencies.at(i);
+  }
+};
+
+command_activity activity_between(const cluster_overview::round& previous, node_id node,
+                                  const node_summary& now) {
+  const auto found = previous.find(node);
+  if (found == previous.end() || !found->second || found->second->started_ms != now.started_ms)
+    return {};
+  const auto& before = *found->second;
+  const auto interval_ms =
+    static_cast<double>(now.monotonic_ms) - static_cast<double>(before.monotonic_ms);
+  if (interval_ms <= 0 || interval_ms > cluster_overview::interval_ms_max)
+    return {};
+  const auto per_second = [&](uint64_t node_summary::*counter) {
+    return static_cast<double>(now.*counter - before.*counter) * 1000 / interval_ms;
+  };
+  command_activity activity{.nodes = 1,
+                            .commands_per_second = per_second(&node_summary::commands),
+                            .failures_per_second = per_second(&node_summary::failures)};
+  for (size_t i = 0; i < activity.latencies.size(); ++i)
+    activity.latencies.at(i) = now.latencies.at(i) - before.latencies.at(i);
+  return activity;
+}
+
+double round_to_hundredths(double x) { return std::round(x * 100) / 100; }
+
+/// Interpolates within a bucket, as Prometheus's `histogram_quantile` does.
+ordered_json quantile_ms(const node_summary::latency_counts& counts, double share) {
+  const auto total = std::accumulate(counts.begin(), counts.end(), uint64_t{0});
+  if (total == 0)
+    return nullptr;
+  auto rank = share * static_cast<double>(total);
+  double lower_ms = 0;
+  for (size_t i = 0; i < duration_histogram::bounds.size(); ++i) {
+    const std::chrono::duration<double, std::milli> upper = duration_histogram::bounds.at(i);
+    const auto count = static_cast<double>(counts.at(i));
+    if (rank <= count)
+      return round_to_hundredths(std::lerp(lower_ms, upper.count(), rank / count));
+    rank -= count;
+    lower_ms = upper.count();
+  }
+  return lower_ms;
+}
+
+void describe_activity(ordered_json& to, const command_activity& x) {
+  const auto rate = [&](double value) {
+    return x.nodes == 0 ? ordered_json{} : ordered_json(round_to_hundredths(value));
+  };
+  to["commands_per_second"] = rate(x.commands_per_second);
+  to["failures_per_second"] = rate(x.failures_per_second);
+  to["p50_ms"] = quantile_ms(x.latencies, 0.5);
+  to["p99_ms"] = quantile_ms(x.latencies, 0.99);
+}
+
+node_summary::group_figures sum_group_figures(const cluster_overview::round& summaries) {
+  node_summary::group_figures sum;
+  for (const auto& [id, x] : summaries) {
+    if (!x)
+      continue;
+    sum.replicas += x->groups.replicas;
+    sum.unready += x->groups.unready;
+    sum.leaders += x->groups.leaders;
+    sum.actors += x->groups.actors;
+    sum.undelivered += x->groups.undelivered;
+    sum.dead_letters += x->groups.dead_letters;
+    for (const auto& [follower, entries] : x->groups.lags)
+      sum.lags[follower] = std::max(sum.lags[follower], entries);
+  }
+  return sum;
+}
+
+} // namespace
+
+std::string cluster_overview::to_json() const {
+  auto sum = sum_group_figures(current);
+  // The catalog may not have heard of a program's own group yet, but no node has a group twice.
+  uint64_t groups = catalog_groups.value_or(0);
+  uint64_t answered = 0;
+  uint64_t lag = 0;
+  command_activity all_activity;
+  auto rows = ordered_json::array();
+  for (const auto& [id, x] : current) {
+    ordered_json row{{"node", id.value()}, {"problem", x ? "" : x.reason().what}};
+    row["replicas"] = x ? ordered_json(x->groups.replicas) : ordered_json{};
+    row["leaders"] = x ? ordered_json(x->groups.leaders) : ordered_json{};
+    // The leaders measure the lag, so it may be known of a node that doesn't answer.
+    row["lag_entries"] = x || sum.lags.contains(id) ? ordered_json(sum.lags[id]) : ordered_json{};
+    const auto activity = x ? activity_between(previous, id, *x) : command_activity{};
+    describe_activity(row, activity);
+    rows.push_back(std::move(row));
+    all_activity.add(activity);
+    if (x) {
+      ++answered;
+      groups = std::max(groups, x->groups.replicas);
+    }
+  }
+  for (const auto& [follower, entries] : sum.lags)
+    lag = std::max(lag, entries);
+  ordered_json totals{
+    {"nodes", current.size()},
+    {"nodes_answering", answered},
+    {"nodes_measured", all_activity.nodes},
+    {"groups", groups},
+    // During a change of leader, the old and the new one may both have reported the group.
+    {"leaders", std::min(sum.leaders, groups)},
+    {"replicas", sum.replicas},
+    {"replicas_unready", sum.unready},
+    {"actors", sum.actors},
+    {"undelivered", sum.undelivered},
+    {"dead_letters", sum.dead_letters},
+    {"lag_entries", sum.leaders == 0 && sum.replicas > 0 ? ordered_json{} : ordered_json(lag)}};
+  describe_activity(totals, all_activity);
+  const ordered_json body{{"time_ms", time_ms},
+                          {"has_catalog", catalog_groups.has_value()},
+                          {"totals", std::move(totals)},
+                          {"nodes", std::move(rows)}};
+  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+}
+
+} // namespace caucus

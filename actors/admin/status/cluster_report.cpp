@@ -1,0 +1,320 @@
+#include "actors/admin/status/cluster_report.hpp"
+
+#include "actors/admin/health/availability.hpp"
+#include "actors/admin/health/catalog_health.hpp"
+#include "actors/admin/health/sentences.hpp"
+#include "actors/cluster/cluster_context.hpp"
+#include "actors/cluster/rules/group_health.hpp"
+#include "actors/cluster/rules/zones.hpp"
+#include "transport/http/percent.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace caucus {
+
+namespace {
+
+using cluster::node_name;
+using nlohmann::ordered_json;
+
+std::string as_body(const ordered_json& x) {
+  return x.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+}
+
+std::string progress_of(uint64_t id, const cluster::node_record& x) {
+  if (x.state == cluster::node_state::active)
+    return x.has_room()
+             ? ""
+             : node_name(id) + (x.storage.is_full ? " has a full disk" : " is short of disk space")
+                 + ", and gets no replicas";
+  if (x.state == cluster::node_state::draining && x.replicas == 0)
+    return node_name(id) + " is drained";
+  const auto told = node_name(id) + " is " + std::string{to_string(x.state)};
+  return x.stays()
+           ? told
+           : told + ": " + std::to_string(x.replicas) + " of "
+               + std::to_string(std::max(x.replicas, x.replicas_before)) + " replicas are left";
+}
+
+std::string catalog_problem(const node_context& node) {
+  const auto gauge = node.own_board.find(std::string{directory_name});
+  if (!gauge || !gauge->members())
+    return node.cluster.all().empty() ? ""
+           : node.past->is_first()    ? "the cluster has no catalog yet: it gets one when all its "
+                                        "nodes run this release and are connected"
+                                      : "this node hasn't found the cluster's catalog yet";
+  if (gauge->has_failed)
+    return "the catalog has stopped on this node: see its log, and restart it";
+  const auto voters = catalog_voters::of(node);
+  if (voters.all.empty())
+    return "this node hasn't read the cluster's catalog yet: that needs a majority of its voters. "
+           "If too many have lost their data, run 'caucus recover --catalog'";
+  if (voters.have_majority())
+    return {};
+  return "the catalog needs a majority of the nodes "
+         + membership::founded_by(gauge->members()->voters).members
+         + ": until then nodes and groups can't be added, moved or deleted. If too many have lost "
+           "their data, run 'caucus recover --catalog'";
+}
+
+/// Until such a node has announced its disk, the records say that it has its replicas.
+std::string describe_wiped(const node_context& node, const cluster::node_list& all) {
+  cluster::node_set wiped;
+  for (const auto& [id, x] : all.nodes) {
+    const auto met =
+      node_id{id} == node.options.id ? node.past->own() : node.peers->directory_of(node_id{id});
+    if (x.storage.id != 0 && cluster::is_alive(node, id) && met.value() != x.storage.id)
+      wiped.insert(id);
+  }
+  return wiped.empty() ? ""
+                       : "replicas are missing on the new disk of " + cluster::list_nodes(wiped);
+}
+
+/// Also those of which the asked node has no replica.
+std::string describe_troubled(const troubled_groups& x) {
+  std::string text;
+  for (const auto& [those, words] :
+       {std::pair{&x.lost, "lost groups"},
+        std::pair{&x.without_majority, "placed groups without a majority of their nodes"},
+        std::pair{&x.repairing, "groups that lack a replica"},
+        std::pair{&x.deleting, "pending deletions"}})
+    if (those->count != 0)
+      text += (text.empty() ? "" : "; ") + std::string{words} + ": " + std::to_string(those->count)
+              + ", such as '" + those->first + "'";
+  return text.empty() ? text : text + " (caucus groups --all)";
+}
+
+std::string describe_zone_risks(const node_context& node) {
+  const auto found = zone_risks::of(node, 1);
+  return found.count == 0
+           ? ""
+           : "groups that lose their majority with one zone: " + std::to_string(found.count)
+               + ", such as '" + found.first.front().first + "' with the zone "
+               + found.first.front().second + " (caucus groups --all)";
+}
+
+ordered_json describe_steps(const cluster::balance_report::plan& plan) {
+  auto list = ordered_json::array();
+  for (const auto& x : plan.first)
+    list.push_back({{"group", x.group},
+                    {"from", x.from},
+                    {"to", x.to},
+                    {"reason", x.is_for_zones ? "zones" : "load"}});
+  return list;
+}
+
+std::string_view state_of(const cluster::node_list& all, const cluster::group_record& x) {
+  return x.state == cluster::group_state::deleting      ? "deleting"
+         : x.places.empty() || cluster::is_lost(all, x) ? "lost"
+         : x.state == cluster::group_state::open        ? "open"
+                                                        : "closed";
+}
+
+ordered_json describe_record(const cluster::node_list& all, const cluster::node_set& connected,
+                             const std::string& name, const cluster::group_record& x,
+                             bool has_zones) {
+  cluster::node_set nodes;
+  cluster::node_set missing;
+  for (const auto& at : x.places) {
+    if (!at.is_arriving)
+      nodes.insert(at.node);
+    if (at.state == cluster::replica_state::missing)
+      missing.insert(at.node);
+  }
+  return {{"group", name},
+          {"encoded", http::to_percent(name)},
+          {"generation", revision_of(x.generation)},
+          {"is_placed", is_placed(x.generation)},
+          {"state", state_of(all, x)},
+          {"replicas", x.replicas},
+          {"nodes", nodes},
+          {"moves_to", x.wanted},
+          {"lacks_majority", lacks_majority(all, x, connected)},
+          {"settings", x.settings},
+          {"missing", missing},
+          {"has_begun", x.history.phase == cluster::group_phase::running},
+          {"chosen", x.chosen},
+          {"critical_zone", has_zones ? cluster::critical_zone(all, x.voters()) : ""}};
+}
+
+/// Nothing if the group's replicas can say more.
+std::optional<availability> judge_record(const node_context& node, const cluster::node_list& all,
+                                         const std::string& name, const cluster::group_record& x) {
+  using cluster::list_nodes;
+  if (x.state == cluster::group_state::deleting)
+    return availability{.why = as_sentence(cluster::describe_deletion(all, name, x))};
+  if (x.history.phase == cluster::group_phase::importing)
+    return availability{.why = "The group is being restored from a backup.",
+                        .next_step = "If its node has restarted since, restore it again."};
+  if (x.places.empty() || cluster::is_lost(all, x))
+    return availability{.why = as_sentence(cluster::describe_loss(all, name, x)),
+                        .next_step =
+                          std::string{"'caucus recover --group GROUP' shows what is left of it. "}
+                          + "'caucus restore FILE' brings a backup in. Otherwise delete it."};
+  const auto connected = cluster::alive_nodes(node, all);
+  auto silent = x.voters();
+  std::erase_if(silent, [&](uint64_t id) { return connected.contains(id); });
+  const auto* const if_gone =
+    "Start them. If they are lost for good, remove them ('caucus remove'); then the group can be "
+    "recovered, restored or deleted.";
+  if (x.state != cluster::group_state::open)
+    return availability{
+      .why =
+        "The group is closed."
+        + (silent.empty() ? "" : " Of its nodes, these are silent: " + list_nodes(silent) + ".")
+        + (x.needs_repair() ? " It lacks a replica, which is being copied." : ""),
+      .next_step = "'caucus begin' opens it."};
+  if (silent == x.voters())
+    return availability{.why = "All nodes of the group are silent: " + list_nodes(silent) + ".",
+                        .next_step = if_gone};
+  if (lacks_majority(all, x, connected))
+    return availability{.why =
+                          "Too few nodes of the group are connected and have its data. Silent: "
+                          + list_nodes(silent) + ".",
+                        .next_step = if_gone};
+  if (x.history.phase == cluster::group_phase::founding && !catalog_problem(node).empty())
+    return availability{.why =
+                          "The group is new, and takes commands once the catalog has marked it.",
+                        .next_step = as_sentence(catalog_problem(node))};
+  return std::nullopt;
+}
+
+} // namespace
+
+std::string cluster_report::nodes() const {
+  const auto all = copy.all();
+  const auto gauge = node.own_board.find(std::string{directory_name});
+  const auto members = gauge ? gauge->members() : nullptr;
+  auto list = ordered_json::array();
+  for (const auto& [id, x] : all->nodes)
+    list.push_back({{"node", id},
+                    {"address", x.address},
+                    {"state", to_string(x.state)},
+                    {"is_connected", cluster::is_alive(node, id)},
+                    {"is_voter", members && members->is_voter(node_id{id})},
+                    {"replicas", x.replicas},
+                    {"kinds", x.kinds},
+                    {"progress", progress_of(id, x)},
+                    {"is_full", x.storage.is_full},
+                    {"is_short_of_space", x.traits.is_short_of_space},
+                    {"zone", x.traits.zone}});
+  const auto troubled = describe_troubled(troubled_groups::of(node));
+  return as_body({{"node", node.options.id.value()},
+                  {"leader", gauge ? gauge->leader.load() : 0},
+                  {"problem", catalog_problem(node)},
+                  {"lacks_majority", members && !catalog_voters::of(node).have_majority()},
+                  {"nodes", std::move(list)},
+                  {"removed", all->removed},
+                  {"groups", copy.size()},
+                  {"moving", all->moving},
+                  {"obstacle", all->obstacle},
+                  {"unreachable", troubled.empty() ? describe_wiped(node, *all) : troubled},
+                  {"zone_risk", describe_zone_risks(node)}});
+}
+
+std::string cluster_report::groups(const std::string& prefix, const std::string& after,
+                                   size_t limit) const {
+  const auto connected = cluster::alive_nodes(node, *copy.all());
+  const bool has_zones = zone_risks::apply_to(*copy.all());
+  const auto found = copy.list(prefix, after, limit + 1);
+  auto list = ordered_json::array();
+  for (size_t i = 0; i < std::min(limit, found.size()); ++i)
+    list.push_back(
+      describe_record(*copy.all(), connected, found[i].first, *found[i].second, has_zones));
+  return as_body({{"groups", std::move(list)},
+                  {"next", found.size() > limit ? http::to_percent(found[limit - 1].first) : ""}});
+}
+
+std::string cluster_report::why_unasked(const std::string& name) const {
+  std::optional<availability> verdict;
+  if (const auto found = copy.find(name); found && is_placed(found->generation)) {
+    verdict = judge_record(node, *copy.all(), name, *found);
+  } else if (name == directory_name) {
+    const auto problem = catalog_problem(node);
+    verdict = {problem.empty(),
+               as_sentence(problem.empty() ? "the catalog has a majority" : problem)};
+  }
+  return !verdict ? ""
+                  : as_body({{"group", name},
+                             {"is_available", verdict->is_available},
+                             {"why", verdict->why},
+                             {"next_step", verdict->next_step}});
+}
+
+std::string cluster_report::recovery(const cluster::recovery_plan& plan) const {
+  auto replicas = ordered_json::array();
+  for (const auto& [id, log] : plan.replicas)
+    replicas.push_back({{"node", id},
+                        {"last", log.last},
+                        {"last_term", log.last_term},
+                        {"committed", log.committed},
+                        {"has_vote", log.has_vote}});
+  const auto all = copy.all();
+  const auto* survivor = all->find(plan.survivor);
+  return as_body({{"replicas", std::move(replicas)},
+                  {"survivor", plan.survivor},
+                  {"address", survivor != nullptr ? survivor->address : ""},
+                  {"lost", plan.lost},
+                  {"removes", plan.silent},
+                  {"is_done", plan.is_done}});
+}
+
+std::string cluster_report::kind(const std::string& name) const {
+  const auto all = copy.all();
+  const auto found = all->kind_defaults.find(name);
+  const auto defaults =
+    found != all->kind_defaults.end() ? found->second : cluster::kind_settings{};
+  return as_body(
+    {{"kind", name}, {"replicas", defaults.replicas}, {"settings", defaults.settings}});
+}
+
+std::string cluster_report::balance(const cluster::balance_report& plan) const {
+  const auto all = copy.all();
+  auto list = ordered_json::array();
+  for (const auto& [id, x] : all->nodes) {
+    const bool has_answered = plan.leaders.contains(id);
+    list.push_back({{"node", id},
+                    {"zone", x.traits.zone},
+                    {"replicas", x.replicas},
+                    {"leaders", has_answered ? plan.leaders.at(id) : 0},
+                    {"has_answered", has_answered},
+                    {"is_connected", cluster::is_alive(node, id)},
+                    {"note", progress_of(id, x)}});
+  }
+  const auto problem = catalog_problem(node);
+  return as_body({{"nodes", std::move(list)},
+                  {"is_paused", all->is_balance_paused},
+                  {"obstacle", problem.empty() ? plan.obstacle : problem},
+                  {"zone_risk", describe_zone_risks(node)},
+                  {"moving", all->moving},
+                  {"move_count", plan.moves.count},
+                  {"transfer_count", plan.transfers.count},
+                  {"moves", describe_steps(plan.moves)},
+                  {"transfers", describe_steps(plan.transfers)}});
+}
+
+std::string cluster_report::versions(const cluster::kind_reports& all) {
+  auto kinds = ordered_json::array();
+  for (const auto& x : all.kinds) {
+    auto programs = ordered_json::array();
+    for (const auto& one : x.programs)
+      programs.push_back({{"node", one.node}, {"version", one.version}, {"state", one.state}});
+    kinds.push_back({{"kind", x.key},
+                     {"version", x.version},
+                     {"programs", std::move(programs)},
+                     {"unswitched", x.unswitched},
+                     {"waits_for", x.obstacle},
+                     {"warnings", x.warnings}});
+  }
+  return as_body({{"kinds", std::move(kinds)}, {"count", all.count}});
+}
+
+std::string cluster_report::group(const std::string& name, bool was_placed) const {
+  const auto found = copy.find(name);
+  return as_body(
+    found ? describe_record(*copy.all(), cluster::alive_nodes(node, *copy.all()), name, *found,
+                            zone_risks::apply_to(*copy.all()))
+          : ordered_json{{"group", name}, {"state", was_placed ? "deleted" : "forgotten"}});
+}
+
+} // namespace caucus

@@ -1,0 +1,103 @@
+#include "actors/admin/status/node_summary.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+/// No replica can open or close while the board is being read, so it is read in parts.
+constexpr size_t summarized_at_once = 1000;
+
+bool is_leading(const group_gauge& x) { return x.role == raft::role::leader && !x.has_failed; }
+
+void summarize_replicas(const group_board& board, node_summary::group_figures& figures) {
+  std::string last;
+  for (bool has_more = true; std::exchange(has_more, false);)
+    board.each_after(std::string{last}, [&](const std::string& name, const group_gauge& x) {
+      if (is_leading(x)) {
+        ++figures.leaders;
+        if (const uint64_t lag = x.lag; lag > 0) {
+          auto& most = figures.lags[node_id{x.last_one}];
+          most = std::max(most, lag);
+        }
+      }
+      has_more = ++figures.replicas % summarized_at_once == 0;
+      if (has_more)
+        last = name;
+      return !has_more;
+    });
+}
+
+} // namespace
+
+node_summary::group_figures node_summary::group_figures::of(const node_context& node) {
+  group_figures figures;
+  summarize_replicas(node.board, figures);
+  const auto unready = node.unready.look(0);
+  figures.unready = unready.all;
+  const auto without_majority =
+    unready.by_lack.at(static_cast<size_t>(unready_groups::lack::majority));
+  figures.leaders -= std::min<uint64_t>(figures.leaders, without_majority);
+  for (const auto& x : node.actors->all()) {
+    if (const auto replica = node.board.find(x->group); !replica || !is_leading(*replica))
+      continue;
+    figures.actors += x->actors;
+    figures.undelivered += x->undelivered;
+    figures.dead_letters += x->dead_letters;
+  }
+  return figures;
+}
+
+node_summary node_summary::of(const node_metrics& metrics) {
+  using enum outcome_counts::ending;
+  return {.commands = metrics.outcomes.read(committed) + metrics.outcomes.read(rejected),
+          .failures = metrics.outcomes.read(not_executed) + metrics.outcomes.read(unknown),
+          .latencies = metrics.commands.read().counts};
+}
+
+result<node_summary> node_summary::read(std::string_view json) {
+  try {
+    const auto from = nlohmann::json::parse(json);
+    node_summary x;
+    from.at("started_ms").get_to(x.started_ms);
+    from.at("monotonic_ms").get_to(x.monotonic_ms);
+    from.at("commands").get_to(x.commands);
+    from.at("failures").get_to(x.failures);
+    from.at("latencies").get_to(x.latencies);
+    from.at("replicas").get_to(x.groups.replicas);
+    from.at("unready").get_to(x.groups.unready);
+    from.at("leaders").get_to(x.groups.leaders);
+    from.at("actors").get_to(x.groups.actors);
+    from.at("undelivered").get_to(x.groups.undelivered);
+    from.at("dead_letters").get_to(x.groups.dead_letters);
+    for (const auto& lag : from.at("lags"))
+      x.groups.lags.emplace(lag.at("node").get<uint64_t>(), lag.at("entries").get<uint64_t>());
+    return x;
+  } catch (const nlohmann::json::exception&) {
+    return error{errc::malformed, "the node's answer isn't a summary of its figures"};
+  }
+}
+
+std::string node_summary::to_json() const {
+  auto lags = nlohmann::ordered_json::array();
+  for (const auto& [follower, entries] : groups.lags)
+    lags.push_back({{"node", follower.value()}, {"entries", entries}});
+  const nlohmann::ordered_json body{{"started_ms", started_ms},
+                                    {"monotonic_ms", monotonic_ms},
+                                    {"commands", commands},
+                                    {"failures", failures},
+                                    {"latencies", latencies},
+                                    {"replicas", groups.replicas},
+                                    {"unready", groups.unready},
+                                    {"leaders", groups.leaders},
+                                    {"actors", groups.actors},
+                                    {"undelivered", groups.undelivered},
+                                    {"dead_letters", groups.dead_letters},
+                                    {"lags", std::move(lags)}};
+  return body.dump() + "\n";
+}
+
+} // namespace caucus

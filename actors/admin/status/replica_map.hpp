@@ -1,0 +1,60 @@
+#pragma once
+
+#include "actors/admin/http/page_visit.hpp"
+#include "actors/admin/peers/peer_poll.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+
+namespace caucus {
+
+/// `GET /v1/replicas`: one page of the cluster's groups, with the role that each replica has on its
+/// node. The work depends on the page's size and on the number of nodes, not of groups.
+class replica_map {
+public:
+  struct range {
+    std::string prefix{};
+    std::string after{}; ///< The last name of the previous page.
+    size_t limit = 20;
+  };
+
+  static constexpr size_t limit_max = 100;
+
+  /// Answers the request, after asking the peers unless it is `local`. `node` outlives `peers`.
+  static void show(const node_context& node, peer_pages& peers, const page_visit& visit);
+
+  /// What a node contributes: its first replicas in the range, one more than the limit.
+  static std::string local_json(const node_context& node, const range& wanted);
+
+  explicit replica_map(range wanted) : wanted_{std::move(wanted)} {}
+
+  /// Adds a node's `local_json`, or the reason why it is missing.
+  void add_answer(node_id node, const result<std::string>& answer);
+  /// Adds where replicas should be. This also shows groups that no answering node has open.
+  void add_catalog(const cluster::catalog_copy& catalog);
+  [[nodiscard]] std::string to_json() const;
+
+private:
+  struct replica {
+    std::string role{};
+    uint64_t term = 0;
+    uint64_t lag_entries = 0;
+    std::string problem{};
+  };
+  struct group {
+    std::map<node_id, replica> replicas{};
+    std::set<node_id> expected{};
+    bool is_closed = false;
+  };
+
+  [[nodiscard]] bool has_answered(node_id node) const;
+  /// None if no node claims to lead the group in the newest term that any replica knows.
+  static node_id leader_of(const group& x);
+
+  range wanted_;
+  std::map<node_id, std::string> problems_; ///< Of all nodes; empty for those that have answered.
+  std::map<std::string, group> groups_;
+};
+
+} // namespace caucus

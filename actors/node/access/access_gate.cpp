@@ -1,0 +1,219 @@
+#include "actors/node/access/access_gate.hpp"
+
+#include "actors/admin/control/refused_request.hpp"
+#include "actors/admin/http/other_sites.hpp"
+#include "actors/node/options/access_options.hpp"
+#include "transport/http/channel.hpp"
+#include "transport/http/media_type.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+constexpr auto token_cookie = "caucus_token";
+
+/// The routers match the same undecoded bytes, and none of them resolves `..`.
+access_role role_needed_for(std::string_view path) {
+  if (path == "/livez" || path == "/readyz")
+    return access_role::anonymous;
+  if (path.starts_with("/v1/actors/") || path == "/v1/openapi.json")
+    return access_role::caller;
+  return access_role::full;
+}
+
+bool may_use_cookie(const http::exchange& x) {
+  return x.asked().method == "GET" && x.asked().path.starts_with("/v1/actors/")
+         && http::accepts_by_name(x.header("Accept"), "text/event-stream");
+}
+
+bool is_preflight(const http::exchange& x) {
+  return x.asked().method == "OPTIONS" && !x.header("Access-Control-Request-Method").empty();
+}
+
+/// Whether the request came without TLS to a port that requires it.
+bool lacks_encryption(const http::exchange& x) {
+  return !x.asked().refusal.empty() && http::channel_of(x) == http::channel::plain;
+}
+
+http::response access_refusal(unsigned status, const char* code, const std::string& message) {
+  const nlohmann::json body{{"error", code}, {"message", message}, {"outcome", "not_executed"}};
+  auto answer = json_answer(body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  answer.body += '\n';
+  answer.status = status;
+  return answer;
+}
+
+http::response preflight_answer() {
+  return {.type = "",
+          .headers = {{"Access-Control-Allow-Methods", "GET, HEAD, POST"},
+                      {"Access-Control-Allow-Headers",
+                       "Authorization, Content-Type, Idempotency-Key, Last-Event-ID"},
+                      {"Access-Control-Max-Age", "600"}}};
+}
+
+} // namespace
+
+struct access_gate::verdict {
+  access_role needed = access_role::full;
+  access_role role = access_role::anonymous;
+  bool is_cross_origin = false; ///< A page of an allowed origin has sent the request.
+  /// Only `*` allows that origin. Browsers add cookies, passwords and certificates by themselves,
+  /// whichever page asks, so these don't count then.
+  bool is_bearer_only = false;
+  bool has_token = false; ///< Valid or not.
+  admitted_exchange::terms terms{};
+};
+
+result<std::shared_ptr<access_gate>> access_gate::open(const node_options& options,
+                                                       std::shared_ptr<logger> log) {
+  if (options.tokens_file.empty())
+    return std::make_shared<access_gate>(options, nullptr);
+  auto tokens = token_store::open(options.tokens_file, std::move(log));
+  if (!tokens)
+    return tokens.reason();
+  (*tokens)->watch();
+  return std::make_shared<access_gate>(options, *std::move(tokens));
+}
+
+access_gate::access_gate(node_options options, std::shared_ptr<token_store> tokens)
+  : options_{std::move(options)}, tokens_{std::move(tokens)} {
+  for (auto& origin : options_.allow_origins)
+    if (auto canonical = canonical_origin(origin))
+      origin = *std::move(canonical);
+}
+
+http::request_handler access_gate::guard(http::request_handler serve) const {
+  return [this, serve = std::move(serve)](const http::exchange_ptr& x) {
+    if (auto admitted = admit(x))
+      serve(std::move(admitted));
+  };
+}
+
+void access_gate::stop() {
+  if (tokens_)
+    tokens_->stop();
+}
+
+http::exchange_ptr access_gate::admit(const http::exchange_ptr& x) const {
+  verdict found{.needed = role_needed_for(x->asked().path)};
+  const auto answer = [&](http::response told) {
+    told.headers.insert(told.headers.end(), found.terms.headers.begin(), found.terms.headers.end());
+    x->answer(std::move(told));
+    return nullptr;
+  };
+  if (found.needed == access_role::caller && !check_origin(*x, found))
+    return answer(access_refusal(403, "origin_not_allowed",
+                                 "this request comes from a web page whose origin isn't in the "
+                                 "node's option allow-origins"));
+  // A preflight never has credentials. Without TLS it fails, so that the token isn't sent after it.
+  if (found.is_cross_origin && is_preflight(*x) && !lacks_encryption(*x))
+    return answer(preflight_answer());
+  authenticate(*x, found);
+  if (found.role < found.needed)
+    return answer(refusal_for(*x, found));
+  auto& terms = found.terms;
+  if (found.needed == access_role::anonymous && found.role != access_role::full)
+    terms.refusal = x->asked().refusal.empty() ? "no operator's token" : x->asked().refusal;
+  if (!terms.tokens && terms.headers.empty() && terms.refusal == x->asked().refusal)
+    return x;
+  return std::make_shared<admitted_exchange>(x, std::move(terms));
+}
+
+void access_gate::authenticate(const http::exchange& x, verdict& into) const {
+  const auto channel = http::channel_of(x);
+  if (channel == http::channel::plain) {
+    if (x.asked().refusal.empty() && !tokens_)
+      into.role = access_role::full; // A port that is open to everybody.
+  } else if (!into.is_bearer_only) {
+    if (x.asked().refusal.empty())
+      into.role = access_role::full;
+    else if (channel == http::channel::caller_certificate)
+      into.role = access_role::caller;
+  }
+  if (!tokens_ || into.role >= std::max(into.needed, access_role::caller) || lacks_encryption(x))
+    return;
+  const auto authorization = x.header("Authorization");
+  std::string token{http::bearer_token(authorization)};
+  if (token.empty() && !into.is_bearer_only && may_use_cookie(x))
+    token = http::cookie_value(x.header("Cookie"), token_cookie);
+  if (token.empty() && !into.is_bearer_only)
+    token = http::basic_password(authorization);
+  if (token.empty())
+    return;
+  into.has_token = true;
+  into.terms.tokens = tokens_;
+  into.terms.token = http::digest_of_token(token);
+  into.terms.needed = into.needed;
+  into.role = std::max(into.role, tokens_->role_of(into.terms.token));
+}
+
+bool access_gate::check_origin(const http::exchange& x, verdict& into) const {
+  auto& headers = into.terms.headers;
+  if (!options_.allow_origins.empty())
+    headers.emplace_back("Vary", "Origin");
+  const auto origin = x.header("Origin");
+  const bool is_listed = !origin.empty() && origin != "*" && lists(origin);
+  if (!is_listed && !is_from_other_origin(x)) {
+    // Where TLS or a token is needed, a page gains nothing by pointing its own name at the node.
+    const bool is_open = !tokens_ && http::channel_of(x) == http::channel::plain;
+    return !is_open || !may_be_dns_rebinding(x, options_) || lists("*")
+           || lists("http://" + std::string{x.header("Host")});
+  }
+  if (!is_listed && !lists("*"))
+    return false;
+  into.is_cross_origin = true;
+  into.is_bearer_only = !is_listed;
+  headers.emplace_back("Access-Control-Allow-Origin", is_listed ? origin : "*");
+  if (is_listed)
+    headers.emplace_back("Access-Control-Allow-Credentials", "true");
+  headers.emplace_back("Access-Control-Expose-Headers", "Idempotent-Replayed, Retry-After");
+  return true;
+}
+
+bool access_gate::lists(std::string_view origin) const {
+  const auto& all = options_.allow_origins;
+  return std::find(all.begin(), all.end(), origin) != all.end();
+}
+
+http::response access_gate::refusal_for(const http::exchange& x, const verdict& found) const {
+  const auto& request = x.asked();
+  if (found.role == access_role::caller)
+    return access_refusal(403, "forbidden",
+                          "the role caller reaches only /v1/actors/ and /v1/openapi.json; this "
+                          "path needs a client's certificate or an operator's token");
+  const std::string only_bearer =
+    "a page whose origin isn't listed by name in allow-origins needs a token in the header "
+    "'Authorization: Bearer TOKEN'";
+  if (!tokens_ && found.is_bearer_only)
+    return access_refusal(403, "origin_not_allowed", only_bearer);
+  if (!tokens_ || lacks_encryption(x)) {
+    auto answer = access_refusal(403, "identity_mismatch",
+                                 tokens_ ? "this port takes only encrypted connections: use HTTPS"
+                                         : request.refusal);
+    if (!tokens_ && !request.path.starts_with("/v1/")) { // People read these pages.
+      answer.type = "text/plain; charset=utf-8";
+      answer.body = request.refusal + "\n";
+    }
+    return answer;
+  }
+  auto answer = access_refusal(
+    401, "unauthenticated",
+    found.has_token ? "this node's tokens-file doesn't have the token"
+    : found.is_bearer_only
+      ? only_bearer
+      : "a token is needed, in the header 'Authorization: Bearer TOKEN'"
+          + (request.refusal.empty() ? "" : ", or a valid certificate (" + request.refusal + ")"));
+  answer.headers.emplace_back("WWW-Authenticate",
+                              found.has_token ? R"(Bearer realm="caucus", error="invalid_token")"
+                                              : R"(Bearer realm="caucus")");
+  // This makes a browser ask for a password, which the users of an application mustn't see.
+  if (found.needed == access_role::full)
+    answer.headers.emplace_back("WWW-Authenticate", R"(Basic realm="caucus")");
+  return answer;
+}
+
+} // namespace caucus

@@ -1,0 +1,42 @@
+#pragma once
+
+#include "actors/node/access/admitted_exchange.hpp"
+#include "caucus/options.hpp"
+
+namespace caucus {
+
+/// Decides which HTTP requests reach a node's pages, by certificate, token and origin (ADR 0041).
+/// Every request on either port passes it first. A path that it doesn't know needs full rights, so
+/// a new route is closed to callers. The runtime owns it. Thread-safe.
+class access_gate {
+public:
+  /// Reads the tokens, and watches their file until `stop`. Precondition: the options are valid.
+  static result<std::shared_ptr<access_gate>> open(const node_options& options,
+                                                   std::shared_ptr<logger> log);
+  /// `tokens` null: none are configured.
+  access_gate(node_options options, std::shared_ptr<token_store> tokens);
+
+  /// The exchange to serve in place of `x`. Null: the gate has answered it, with a refusal or as a
+  /// CORS preflight. Only requests for the health checks may still have a `refusal`.
+  [[nodiscard]] http::exchange_ptr admit(const http::exchange_ptr& x) const;
+
+  /// A handler for a port that passes admitted requests to `serve`. The gate must outlive the port.
+  [[nodiscard]] http::request_handler guard(http::request_handler serve) const;
+
+  void stop();
+
+private:
+  struct verdict;
+
+  /// Sets the role, from the connection and the token.
+  void authenticate(const http::exchange& x, verdict& into) const;
+  /// For the routes of callers. False: a page of an origin that isn't allowed has sent the request.
+  bool check_origin(const http::exchange& x, verdict& into) const;
+  [[nodiscard]] bool lists(std::string_view origin) const;
+  [[nodiscard]] http::response refusal_for(const http::exchange& x, const verdict& found) const;
+
+  node_options options_; ///< A copy, because a node that joins changes its own while it serves.
+  const std::shared_ptr<token_store> tokens_;
+};
+
+} // namespace caucus

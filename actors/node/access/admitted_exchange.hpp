@@ -1,0 +1,74 @@
+#pragma once
+
+#include "actors/node/access/token_store.hpp"
+#include "transport/http/exchange.hpp"
+
+#include <atomic>
+
+namespace caucus {
+
+/// A request as `access_gate` passes it on, where that differs from what the connection delivered.
+/// It adds headers to the answer, and ends a stream whose token was removed. Thread-safe.
+class admitted_exchange final : public http::exchange {
+public:
+  using header_list = decltype(http::response::headers);
+
+  struct terms {
+    std::string refusal{}; ///< Replaces that of the request.
+    header_list headers{};
+    std::shared_ptr<const token_store> tokens{}; ///< Null: the request depends on no token.
+    http::token_digest token{};
+    access_role needed = access_role::anonymous; ///< The token must keep at least this role.
+  };
+
+  admitted_exchange(http::exchange_ptr inner, terms given)
+    : inner_{std::move(inner)}, terms_{std::move(given)}, request_{inner_->asked()} {
+    request_.refusal = terms_.refusal;
+  }
+
+  [[nodiscard]] const http::request& asked() const noexcept override { return request_; }
+  [[nodiscard]] std::string_view header(std::string_view name) const override {
+    return inner_->header(name);
+  }
+  [[nodiscard]] size_t count_headers(std::string_view name) const override {
+    return inner_->count_headers(name);
+  }
+  void answer(http::response x) override { inner_->answer(with_headers(std::move(x))); }
+  void begin(http::response&& head) override {
+    has_head_ = true;
+    inner_->begin(with_headers(std::move(head)));
+  }
+  size_t write(std::string text) override {
+    if (terms_.tokens && terms_.tokens->role_of(terms_.token) < terms_.needed) {
+      abort(); // Unlike `end`, this doesn't make a part of a backup look complete.
+      return 0;
+    }
+    ensure_head();
+    return inner_->write(std::move(text));
+  }
+  [[nodiscard]] size_t waiting_bytes() const noexcept override { return inner_->waiting_bytes(); }
+  void abort() override { inner_->abort(); }
+  void end() override {
+    ensure_head();
+    inner_->end();
+  }
+  void on_progress(std::function<void()> run) override { inner_->on_progress(std::move(run)); }
+  [[nodiscard]] bool is_over() const noexcept override { return inner_->is_over(); }
+
+private:
+  [[nodiscard]] http::response with_headers(http::response x) const {
+    x.headers.insert(x.headers.end(), terms_.headers.begin(), terms_.headers.end());
+    return x;
+  }
+  void ensure_head() {
+    if (!has_head_.exchange(true))
+      inner_->begin(with_headers({}));
+  }
+
+  const http::exchange_ptr inner_;
+  const terms terms_;
+  http::request request_;
+  std::atomic<bool> has_head_{false};
+};
+
+} // namespace caucus

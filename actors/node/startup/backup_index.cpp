@@ -1,0 +1,93 @@
+#include "actors/node/startup/backup_index.hpp"
+
+#include "actors/node/options/json_part.hpp"
+#include "membership/configuration.hpp"
+#include "transport/http/percent.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <nlohmann/json.hpp>
+
+namespace caucus {
+
+namespace {
+
+bool read_number(const json_part& x, uint64_t& into) {
+  const auto* end = x.text.data() + x.text.size();
+  const auto [read, status] = std::from_chars(x.text.data(), end, into);
+  return status == std::errc{} && read == end;
+}
+
+bool read_field(const json_part& x, backed_up_group& into) {
+  if (x.name == "group") {
+    into.name = http::from_percent(x.text).value_or("");
+    return !into.name.empty() && into.name.size() <= 255;
+  }
+  if (x.name == "is_closed") {
+    into.is_closed = x.text == "true";
+    return x.text == "true" || x.text == "false";
+  }
+  if (x.name == "settings")
+    return x.is == json_part::type::object
+           && std::all_of(x.parts.begin(), x.parts.end(), [&](const json_part& one) {
+                return read_number(one, into.settings[one.name]);
+              });
+  return (x.name == "id" && read_number(x, into.id))
+         || (x.name == "replicas" && read_number(x, into.replicas)
+             && into.replicas <= membership::members_max);
+}
+
+} // namespace
+
+std::string write_backup_index(const std::vector<backed_up_group>& groups) {
+  std::string text = R"({"format":1,"groups":[)";
+  for (const auto& x : groups) {
+    const nlohmann::json line{{"group", http::to_percent(x.name)},
+                              {"id", std::to_string(x.id)},
+                              {"replicas", x.replicas},
+                              {"is_closed", x.is_closed},
+                              {"settings", x.settings}};
+    text += (&x == groups.data() ? "\n" : ",\n") + line.dump();
+  }
+  return text + "\n]}\n";
+}
+
+result<std::vector<backed_up_group>> read_backup_index(const std::string& folder) {
+  const auto path = folder + "/" + std::string{backup_index_name};
+  const auto file = saved_text::read(path, size_t{256} << 20);
+  if (!file && file.reason().code == errc::not_found)
+    return error{errc::invalid_argument, folder + " is a directory without "
+                                           + std::string{backup_index_name}
+                                           + ", so it isn't the complete backup of a cluster"};
+  const auto whole = file ? read_json(*file) : file.reason();
+  if (!whole)
+    return error{whole.reason().code, path + ": " + whole.reason().what};
+  const auto refuse = [&](const json_part& x, const std::string& why) {
+    return error{errc::malformed, path + ": " + file->place(x.at) + ": " + why};
+  };
+  const auto find = [&](std::string_view name) {
+    return std::find_if(whole->parts.begin(), whole->parts.end(),
+                        [&](const json_part& x) { return x.name == name; });
+  };
+  const auto list = find("groups");
+  if (find("format") == whole->parts.end() || find("format")->text != "1"
+      || list == whole->parts.end() || list->is != json_part::type::list)
+    return refuse(*whole, R"(this release reads {"format":1,"groups":[...]})");
+  std::map<std::string, backed_up_group> by_name;
+  for (const auto& part : list->parts) {
+    backed_up_group group;
+    for (const auto& field : part.parts)
+      if (!read_field(field, group))
+        return refuse(field, "'" + field.name + "' is unknown or has a wrong value");
+    if (part.parts.size() != 5 || !by_name.emplace(group.name, group).second)
+      return refuse(part,
+                    "each group stands once, with group, id, replicas, is_closed and settings");
+  }
+  std::vector<backed_up_group> groups;
+  groups.reserve(by_name.size());
+  for (auto& [name, group] : by_name)
+    groups.push_back(std::move(group));
+  return groups;
+}
+
+} // namespace caucus

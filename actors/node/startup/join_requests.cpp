@@ -1,0 +1,54 @@
+#include "actors/node/startup/join_requests.hpp"
+
+#include "actors/clients/lone_command.hpp"
+
+namespace caucus {
+
+namespace {
+
+result<shared_bytes> call_service(const node_context& node, const endpoint& where,
+                                  std::string_view service_name, const std::string& request) {
+  constexpr std::chrono::milliseconds timeout{950};
+  const auto& options = node.options;
+  const auto payload = shared_bytes::copy_of(request);
+  if (node.environment->call_service)
+    return node.environment->call_service(where, service_name, payload);
+  if (node.environment->ask_to_join)
+    return service_name == cluster::join_service_name
+             ? node.environment->ask_to_join(where, payload)
+             : error{errc::no_such_group, "there is no such service"};
+  const auto own = options.tls_cert.empty()
+                     ? result{tls::credentials_ptr{}}
+                     : tls::credentials::open({options.tls_cert, options.tls_key, options.tls_ca},
+                                              options.tls_optional, [](const auto&) {});
+  if (!own)
+    return own.reason();
+  return send_lone_command({where, timeout, *own, {}, options.peer_transport}, service_name,
+                           payload);
+}
+
+} // namespace
+
+result<cluster::entry_answer> ask_to_enter(const node_context& node, const endpoint& where,
+                                           const cluster::entry_request& request) {
+  const auto answer = call_service(node, where, cluster::entry_service_name, to_bytes(request));
+  return answer ? cluster::read_entry_answer(answer->view()) : answer.reason();
+}
+
+result<cluster::join_answer> ask_to_join(const node_context& node, const endpoint& where,
+                                         const cluster::join_request& request) {
+  const auto answer = call_service(node, where, cluster::join_service_name, to_bytes(request));
+  return answer ? cluster::read_join_answer(answer->view()) : answer.reason();
+}
+
+void add_join_failure(error& all, const endpoint& where, error why) {
+  if (why.code == errc::no_such_group || why.code == errc::version_mismatch)
+    why.what = "that node keeps no catalog of its cluster: upgrade all nodes first, or use --join";
+  const auto place = to_string(where) + ": ";
+  all.code = why.code;
+  all.what.append(all.what.empty() ? "can't join at " : "; nor at ")
+    .append(why.what.starts_with(place) ? "" : place)
+    .append(why.what);
+}
+
+} // namespace caucus

@@ -1,0 +1,45 @@
+#include "actors/node/startup/required_state.hpp"
+#include "base/generation.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+bool has_state(const persistence::wal_recovery& found) {
+  // What an empty start has written of itself is nothing yet (own_records.hpp).
+  const auto is_peer = [&](const persistence::peer_identity& x) {
+    return x.node != node_id{} && x.directory != found.directory;
+  };
+  return !found.groups.empty() || !found.tombstones.empty() || found.founding.id
+         || std::any_of(found.peers.begin(), found.peers.end(), is_peer);
+}
+
+std::string describe_state(const persistence::wal_recovery& found) {
+  std::string groups;
+  for (const auto& x : found.groups)
+    if (!is_directory(x.descriptor.generation) && groups.size() < 200)
+      groups += (groups.empty() ? "" : ", ") + x.descriptor.name;
+  return groups.empty() ? "a node's state" : "the group " + groups;
+}
+
+result<void> check_required_state(const persistence::wal_recovery& found,
+                                  const node_options& options, const std::string& path) {
+  if (options.require_state && !has_state(found))
+    return no_state_there(path);
+  if (options.require_empty && has_state(found))
+    return error{errc::already_exists,
+                 "directory " + path + " isn't empty, it holds " + describe_state(found)
+                   + ": start without --require-empty to continue with that, or name an empty "
+                     "directory"};
+  return {};
+}
+
+error no_state_there(const std::string& directory) {
+  return {errc::not_found,
+          "directory " + directory
+            + " has no state of a node, which --require-state demands: is it the right directory, "
+              "and is its volume mounted? Start without --require-state only if the node is to "
+              "begin with nothing"};
+}
+
+} // namespace caucus

@@ -1,0 +1,234 @@
+#include "actors/node/startup/waiting_node.hpp"
+
+#include "actors/admin/control/refused_request.hpp"
+#include "actors/admin/http/other_sites.hpp"
+#include "actors/clients/visiting_client.hpp"
+#include "actors/cluster/group_proxy.hpp"
+#include "actors/gateway/gateway.hpp"
+#include "actors/node/change_body.hpp"
+#include "actors/node/startup/group_founding.hpp"
+#include "actors/node/startup/join_requests.hpp"
+#include "actors/node/startup/new_cluster.hpp"
+#include "base/one_line.hpp"
+
+#include <filesystem>
+
+namespace caucus {
+
+namespace {
+
+using cluster::entry_answer;
+using cluster::entry_state;
+
+constexpr std::chrono::milliseconds pause_between_rounds{250};
+constexpr auto waiting_words =
+  "this node has no cluster yet: run 'caucus init' once to found a new one, or start the nodes of "
+  "the existing one";
+
+entry_answer describe_process(const node_context& node) {
+  const auto& environment = *node.environment;
+  const auto address = to_string(node.own_address());
+  entry_answer self{.state = entry_state::waiting,
+                    .process =
+                      rng::mix(environment.seed ^ hash_group(address, 0).value()
+                               ^ rng::mix(static_cast<uint64_t>(environment.wall_clock_ns()))),
+                    .address = address};
+  for (const auto& where : node.options.join_at)
+    self.join_at.insert(to_string(where));
+  return self;
+}
+
+http::response plain_text(unsigned status, const std::string& text) {
+  return {.status = status,
+          .type = "text/plain; charset=utf-8",
+          .body = text,
+          .headers = {{"Cache-Control", "no-store"}}};
+}
+
+} // namespace
+
+waiting_node::waiting_node(caf::actor_system& system, node_context& node, const access_gate& access)
+  : system_{system}, node_{node}, access_{access}, self_{describe_process(node)} {}
+
+result<entry_answer> waiting_node::wait() {
+  const auto& environment = *node_.environment;
+  if (environment.is_cooperative)
+    return ask_for_id();
+  if (auto opened = open_port(); !opened)
+    return opened.reason();
+  const std::shared_ptr<void> closer{nullptr, [this](void*) { node_.links->stop(); }};
+  for (bool is_first = true;; is_first = false) {
+    auto answer = ask_for_id();
+    if (answer || !may_wait_ || answer.reason().code == errc::invalid_change)
+      return answer;
+    if (is_first) {
+      node_.log().info("event=waits_for_init address=" + self_.address + " action=\""
+                       + waiting_words + "\"");
+      if (environment.on_waiting)
+        environment.on_waiting();
+    }
+    if (environment.is_interrupted && environment.is_interrupted())
+      return error{errc::stopping, "stopped while waiting for 'caucus init'"};
+    const auto init = await_init();
+    if (!init)
+      continue;
+    auto plan = plan_founding(init->restore);
+    if (plan) {
+      init->exchange->answer(
+        json_answer(R"({"nodes":)" + std::to_string(plan->nodes.size()) + "}\n"));
+      environment.pause(pause_between_rounds); // For the answer, before the port closes.
+      return entry_answer{.plan = *std::move(plan)};
+    }
+    init->exchange->answer(refused_request(409, {errc::invalid_change, plan.reason().what}));
+    const std::lock_guard guard{mutex_};
+    is_initializing_ = false;
+  }
+}
+
+result<void> waiting_node::open_port() {
+  const visiting_client::setup how{
+    .system = &system_,
+    .find = [this](const std::string& name) -> result<caf::strong_actor_ptr> {
+      if (name != cluster::entry_service_name)
+        return error{errc::stopping, waiting_words};
+      return cluster::group_proxy::make_handler(
+        system_, [this](std::string_view request, const auto& done) { done(answer(request)); });
+    },
+    .frame_bytes_max = node_.options.frame_bytes_max};
+  node_.links->serve({.on_client =
+                        [how](transport::client_link_ptr link) {
+                          return std::make_shared<visiting_client>(how, std::move(link));
+                        },
+                      .on_http = access_.guard([this](const http::exchange_ptr& x) { serve(x); })});
+  return node_.links->start({.cluster = hash_cluster_name(node_.options.cluster)}, *this);
+}
+
+result<void> waiting_node::on_hello(const transport::node_identity& /*peer*/) {
+  return error{errc::identity_mismatch, waiting_words};
+}
+
+result<entry_answer> waiting_node::ask_for_id() {
+  const auto& options = node_.options;
+  const bool has_level = spoken_level(options) >= feature_level::founding;
+  may_wait_ = may_wait_ || (has_level && self_.join_at.contains(self_.address));
+  error failures;
+  for (const auto& where : options.join_at) {
+    auto answer = has_level
+                    ? ask_to_enter(node_, where, {options.cluster, self_.address, process(), true})
+                    : error{errc::no_such_group, {}};
+    if (!answer && answer.reason().code == errc::no_such_group) { // One of the two is older.
+      const auto admission =
+        ask_to_join(node_, where, {.cluster = options.cluster, .address = self_.address});
+      answer = admission ? result{entry_answer{.admission = *admission}} : admission.reason();
+    }
+    if (answer && answer->state == entry_state::member)
+      return answer;
+    may_wait_ = may_wait_ || answer;
+    if (!answer && answer.reason().code == errc::identity_mismatch
+        && !std::exchange(has_told_refusal_, true))
+      node_.log().warning("event=peer_refused address=" + to_string(where) + " reason=\""
+                          + on_one_line(answer.reason().what) + "\"");
+    add_join_failure(failures, where,
+                     answer ? error{errc::no_leader, "it has no cluster yet"} : answer.reason());
+    if (failures.code == errc::invalid_change)
+      break;
+  }
+  const std::lock_guard guard{mutex_};
+  obstacle_ = on_one_line(failures.what);
+  return failures;
+}
+
+std::optional<waiting_node::init_request> waiting_node::await_init() {
+  std::unique_lock guard{mutex_};
+  init_has_come_.wait_for(guard, pause_between_rounds, [this] { return init_.has_value(); });
+  return std::exchange(init_, std::nullopt);
+}
+
+/// Two commands at once can't both succeed: each of their nodes tells the other that it is busy.
+result<cluster::founding_plan> waiting_node::plan_founding(const std::string& restore) {
+  const auto& options = node_.options;
+  cluster::founding_plan plan{.seed = rng::mix(process()) | 1, .restore = restore};
+  if (!restore.empty()) {
+    auto with_backup = options;
+    with_backup.restore_file = restore;
+    const auto found = open_backups(with_backup);
+    if (!found || found->missing.code != errc::none)
+      return found ? found->missing : found.reason();
+  }
+  for (const auto& where : options.join_at) {
+    const auto refuse = [&](const std::string& why) {
+      return error{errc::invalid_change, "nothing was founded: " + to_string(where) + " " + why};
+    };
+    const auto answer =
+      ask_to_enter(node_, where, {options.cluster, self_.address, process(), false, restore});
+    if (!answer)
+      return refuse("doesn't agree, and all nodes of --join-at must: " + answer.reason().what);
+    if (answer->state == entry_state::member)
+      return refuse("belongs to a cluster already, which this node will join");
+    if (answer->state == entry_state::initializing && answer->process != process())
+      return refuse("is taking another 'caucus init'");
+    if (answer->join_at != self_.join_at)
+      return refuse("has another --join-at; give all nodes the same list");
+    const auto is_taken = [&](const auto& x) { return x.second == answer->address; };
+    if (std::any_of(plan.nodes.begin(), plan.nodes.end(), is_taken))
+      return refuse("has the same address as another node of --join-at, " + answer->address);
+    plan.ids.emplace(answer->process, plan.ids.size() + 1);
+    plan.nodes.emplace(plan.ids.size(), answer->address);
+  }
+  if (!plan.ids.contains(process()) || plan.ids.size() > membership::members_max)
+    return error{errc::invalid_change,
+                 "nothing was founded: send this to one of the nodes that --join-at lists"};
+  return plan;
+}
+
+result<shared_bytes> waiting_node::answer(std::string_view request) {
+  const auto asked = cluster::read_entry_request(request);
+  if (!asked)
+    return error{errc::invalid_proposal, asked.reason().what};
+  if (asked->cluster != node_.options.cluster)
+    return error{errc::invalid_change,
+                 on_one_line("the cluster there is called '" + node_.options.cluster + "'")};
+  for (const auto& path : split_backup_names(asked->restore))
+    if (std::error_code ignored; !std::filesystem::exists(path, ignored))
+      return error{errc::invalid_proposal, on_one_line("its machine doesn't have " + path)};
+  auto own = self_;
+  if (const std::lock_guard guard{mutex_}; is_initializing_)
+    own.state = entry_state::initializing;
+  return shared_bytes::copy_of(to_bytes(own));
+}
+
+void waiting_node::serve(const http::exchange_ptr& x) {
+  const auto& request = x->asked();
+  if (request.path == "/livez")
+    return x->answer(plain_text(200, "ok"));
+  if (!request.refusal.empty() && request.path != "/readyz")
+    return x->answer(refused_request(403, {errc::identity_mismatch, request.refusal}));
+  if (request.path == "/v1/init" && request.method == "POST")
+    return take_init(x);
+  std::string why = waiting_words;
+  if (const std::lock_guard guard{mutex_}; request.refusal.empty() && !obstacle_.empty())
+    why += " (" + obstacle_ + ")";
+  if (gateway::refuse_while_starting(x, why))
+    return;
+  x->answer(request.path.starts_with("/v1/") ? refused_request(503, {errc::no_leader, why})
+                                             : plain_text(503, why + "\n"));
+}
+
+void waiting_node::take_init(const http::exchange_ptr& x) {
+  if (const auto why = why_from_other_site(*x, node_.options); !why.empty())
+    return x->answer(refused_request(403, {errc::identity_mismatch, why}));
+  const auto restore = x->header("Content-Type").starts_with("application/json")
+                         ? read_init_body(x->asked().body)
+                         : error{errc::invalid_argument,
+                                 "the request needs the header 'Content-Type: application/json'"};
+  if (!restore)
+    return x->answer(refused_request(400, restore.reason()));
+  const std::lock_guard guard{mutex_};
+  if (std::exchange(is_initializing_, true))
+    return x->answer(
+      refused_request(409, {errc::invalid_change, "this node is taking another 'caucus init'"}));
+  init_ = {x, *restore};
+  init_has_come_.notify_one();
+}
+
+} // namespace caucus

@@ -1,0 +1,65 @@
+#include "apps/bench/actors/bench_actors.hpp"
+
+#include <caf/scoped_actor.hpp>
+
+#include <random>
+
+namespace caucus::bench {
+
+namespace {
+
+struct asking_run {
+  const question& ask;
+  const std::function<bool()>& goes_on;
+  std::atomic<uint64_t> answered{0};
+  std::atomic<uint64_t> failed{0};
+};
+
+void ask_next(caf::event_based_actor* self, asking_run* run) {
+  if (!run->goes_on())
+    return self->quit();
+  run->ask(self, [self, run](bool is_answered) {
+    ++(is_answered ? run->answered : run->failed);
+    ask_next(self, run);
+  });
+}
+
+} // namespace
+
+uint64_t random_below(uint64_t count) {
+  thread_local rng random{std::random_device{}()};
+  return random.below(count);
+}
+
+question puts(const named_actors<tally_actor>& all, std::function<uint64_t()> choose) {
+  return [all, choose = std::move(choose)](caf::event_based_actor* self,
+                                           const std::function<void(bool)>& then) {
+    self->request(all[tally_name(choose())], caf::infinite, caf::put_atom{})
+      .then([then](int64_t) { then(true); }, [then](const caf::error&) { then(false); });
+  };
+}
+
+result<uint64_t> ask_while(caf::actor_system& system, uint64_t clients, const question& ask,
+                           const std::function<bool()>& goes_on) {
+  asking_run run{ask, goes_on};
+  std::vector<caf::actor> all;
+  all.reserve(clients);
+  for (uint64_t i = 0; i < clients; ++i)
+    all.push_back(system.spawn(ask_next, &run));
+  caf::scoped_actor { system } -> wait_for(all);
+  if (run.failed != 0)
+    return error{errc::unreachable, std::to_string(run.failed) + " requests failed"};
+  return run.answered.load();
+}
+
+result<void> create_actors(caf::actor_system& system, const named_actors<tally_actor>& all,
+                           uint64_t first, uint64_t end) {
+  constexpr uint64_t creating_clients = 4000;
+  std::atomic<uint64_t> admitted{first};
+  std::atomic<uint64_t> next{first};
+  const auto created = ask_while(system, creating_clients, puts(all, [&] { return next++; }),
+                                 [&] { return admitted++ < end; });
+  return created ? result<void>{} : created.reason();
+}
+
+} // namespace caucus::bench

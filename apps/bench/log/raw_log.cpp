@@ -1,0 +1,246 @@
+#include "apps/bench/log/raw_log.hpp"
+
+#include "persistence/disk/posix_file.hpp"
+
+#include <atomic>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <fcntl.h>
+#include <functional>
+#include <list>
+#include <memory>
+#include <thread>
+#include <unistd.h>
+
+namespace caucus::bench {
+
+namespace {
+
+using clock = std::chrono::steady_clock;
+using persistence::posix_error;
+
+constexpr size_t file_bytes = size_t{64} << 20;
+/// Allocated at a time, and more than one measurement writes.
+constexpr size_t fresh_bytes = size_t{1} << 30;
+constexpr size_t fresh_bytes_min = size_t{512} << 20;
+constexpr size_t block_bytes = 4096;
+
+/// A descriptor that closes.
+class opened_file {
+public:
+  opened_file(const std::string& path, int flags)
+    : fd_{::open(path.c_str(), O_RDWR | O_CLOEXEC | flags, 0600)} {}
+  opened_file(const opened_file&) = delete;
+  opened_file& operator=(const opened_file&) = delete;
+  ~opened_file() {
+    if (fd_ >= 0)
+      ::close(fd_);
+  }
+  [[nodiscard]] int fd() const noexcept { return fd_; }
+
+private:
+  int fd_;
+};
+
+struct free_memory {
+  void operator()(std::byte* memory) const noexcept { std::free(memory); }
+};
+using aligned_bytes = std::unique_ptr<std::byte[], free_memory>;
+
+aligned_bytes make_batch(size_t bytes) {
+  auto padded = (bytes + block_bytes - 1) / block_bytes * block_bytes;
+  aligned_bytes batch{static_cast<std::byte*>(std::aligned_alloc(block_bytes, padded))};
+  std::memset(batch.get(), 0x5a, padded);
+  return batch;
+}
+
+bool write_all(int fd, const std::byte* bytes, size_t size, size_t offset) {
+  return ::pwrite(fd, bytes, size, static_cast<off_t>(offset)) == static_cast<ssize_t>(size);
+}
+
+result<void> prepare(const std::string& path) {
+  const opened_file file{path, O_CREAT | O_TRUNC};
+  constexpr size_t step = size_t{1} << 20;
+  auto zeros = std::make_unique<std::byte[]>(step);
+  for (size_t offset = 0; offset < file_bytes; offset += step)
+    if (!write_all(file.fd(), zeros.get(), step, offset))
+      return posix_error("cannot write", path, errno);
+  if (::fsync(file.fd()) != 0)
+    return posix_error("cannot sync", path, errno);
+  return {};
+}
+
+result<void> allocate(const std::string& path) {
+  const opened_file file{path, O_CREAT | O_TRUNC};
+  if (const int number = ::posix_fallocate(file.fd(), 0, fresh_bytes); number != 0)
+    return posix_error("cannot allocate", path, number);
+  if (::fsync(file.fd()) != 0)
+    return posix_error("cannot sync", path, errno);
+  return {};
+}
+
+/// What the threads of one loop share.
+struct turns {
+  std::atomic<uint64_t> durable{0}; ///< Batches that are, with all before.
+  std::atomic<int> failure{0};      ///< An errno.
+  std::atomic<bool> is_over{false};
+};
+
+struct loop_plan {
+  int flags = 0;
+  bool must_sync = true;
+  size_t written_bytes = 0;
+  bool has_file_each = false;
+  size_t begin = 0;
+  size_t file_bytes = bench::file_bytes; ///< From `begin` on.
+  std::vector<std::string> paths;        ///< One a thread; they may be the same.
+  io_ring* ring = nullptr;               ///< Of the only thread, if it has one.
+};
+
+/// Batches `which`, `which + threads`, …, each counted after the one before.
+void run_loop(const loop_plan& plan, size_t which, int fd, turns& shared) {
+  auto batch = make_batch(plan.written_bytes);
+  const auto places = plan.file_bytes / plan.written_bytes;
+  for (uint64_t number = which; !shared.is_over; number += plan.paths.size()) {
+    const auto place = (plan.has_file_each ? number / plan.paths.size() : number) % places;
+    if (!write_all(fd, batch.get(), plan.written_bytes, plan.begin + place * plan.written_bytes)
+        || (plan.must_sync && ::fdatasync(fd) != 0))
+      shared.failure = errno;
+    for (auto seen = shared.durable.load(); seen < number && !shared.is_over;
+         seen = shared.durable.load())
+      shared.durable.wait(seen);
+    if (shared.is_over || shared.failure != 0)
+      break;
+    shared.durable = number + 1;
+    shared.durable.notify_all();
+  }
+}
+
+/// As two threads of `run_loop` do it: no third batch begins before the first is counted.
+void run_ring(const loop_plan& plan, int fd, turns& shared) {
+  auto batch = make_batch(plan.written_bytes);
+  const auto places = plan.file_bytes / plan.written_bytes;
+  uint64_t begun = 0;
+  uint64_t durable = 0;
+  bool is_next_durable = false; // The one after the first that isn't.
+  for (unsigned under_way = 0;; --under_way) {
+    for (; begun < durable + io_ring::batches_max && !shared.is_over && shared.failure == 0;
+         ++begun, ++under_way)
+      plan.ring->begin(fd, {batch.get(), plan.written_bytes},
+                       plan.begin + begun % places * plan.written_bytes, begun);
+    if (under_way == 0)
+      break; // Not before: the kernel still reads `batch`, and its sync would slow the next loop.
+    const auto done = plan.ring->wait();
+    if (done.failure != 0) {
+      shared.failure = done.failure;
+    } else if (done.number != durable) {
+      is_next_durable = true;
+    } else {
+      durable += is_next_durable ? 2 : 1;
+      is_next_durable = false;
+      shared.durable = durable;
+    }
+  }
+}
+
+struct loop_result {
+  uint64_t batches = 0;
+  double seconds = 0;
+};
+
+result<loop_result> run(const loop_plan& plan, std::chrono::nanoseconds duration) {
+  turns shared;
+  std::list<opened_file> files;
+  for (const auto& path : plan.paths)
+    if (files.emplace_back(path, plan.flags).fd() < 0)
+      return posix_error("cannot open", path, errno);
+  std::vector<std::thread> threads;
+  const auto begin = clock::now();
+  if (plan.ring)
+    threads.emplace_back(run_ring, std::cref(plan), files.front().fd(), std::ref(shared));
+  else
+    for (size_t i = 0; auto& file : files)
+      threads.emplace_back(run_loop, std::cref(plan), i++, file.fd(), std::ref(shared));
+  std::this_thread::sleep_for(duration);
+  const auto durable = shared.durable.load();
+  const std::chrono::duration<double> took = clock::now() - begin;
+  shared.is_over = true;
+  shared.durable = UINT64_MAX; // Wakes whoever waits for a batch that isn't counted any more.
+  shared.durable.notify_all();
+  for (auto& thread : threads)
+    thread.join();
+  if (shared.failure != 0)
+    return posix_error("cannot write or sync", plan.paths[0], shared.failure);
+  return loop_result{durable, took.count()};
+}
+
+} // namespace
+
+std::string_view name_of(sync_way way) {
+  switch (way) {
+    case sync_way::fdatasync: return "fdatasync";
+    case sync_way::dsync: return "O_DSYNC";
+    case sync_way::direct: return "O_DIRECT|O_DSYNC";
+    case sync_way::two_syncs: return "two fdatasyncs";
+    case sync_way::two_files: return "two files";
+    case sync_way::io_uring: return "io_uring";
+    case sync_way::fdatasync_fresh: return "fdatasync, fresh";
+    case sync_way::two_syncs_fresh: return "two, fresh";
+  }
+  return "?";
+}
+
+result<raw_log> raw_log::make(const std::string& directory) {
+  std::vector<std::string> paths{directory + "/raw-0", directory + "/raw-1"};
+  for (auto& path : paths)
+    if (auto done = prepare(path); !done)
+      return done.reason();
+  return raw_log{std::move(paths)};
+}
+
+std::optional<error> raw_log::refusal(sync_way way) const {
+  if (way == sync_way::io_uring && !ring_)
+    return ring_.reason();
+  return std::nullopt;
+}
+
+result<double> raw_log::measure(sync_way way, size_t batch_bytes,
+                                std::chrono::nanoseconds duration) {
+  loop_plan plan{.written_bytes = batch_bytes, .paths = {paths_[0]}};
+  if (way == sync_way::dsync || way == sync_way::direct) {
+    plan.flags = O_DSYNC;
+    plan.must_sync = false;
+  }
+  if (way == sync_way::direct) {
+    plan.flags |= O_DIRECT;
+    plan.written_bytes = (batch_bytes + block_bytes - 1) / block_bytes * block_bytes;
+  }
+  if (way == sync_way::io_uring)
+    plan.ring = ring_->get();
+  plan.has_file_each = way == sync_way::two_files;
+  const auto fresh_path = paths_[0] + "-fresh";
+  if (is_fresh(way)) {
+    if (fresh_from_ == 0 || fresh_from_ + fresh_bytes_min > fresh_bytes) {
+      if (auto done = allocate(fresh_path); !done)
+        return done.reason();
+      fresh_from_ = 0;
+    }
+    plan.begin = fresh_from_;
+    plan.file_bytes = fresh_bytes - fresh_from_;
+    plan.paths = {fresh_path};
+  }
+  if (way == sync_way::two_syncs || way == sync_way::two_syncs_fresh)
+    plan.paths.push_back(plan.paths[0]);
+  if (plan.has_file_each)
+    plan.paths.push_back(paths_[1]);
+  auto durable = run(plan, duration);
+  if (!durable)
+    return durable.reason();
+  // Two more may have been written that weren't counted.
+  if (is_fresh(way))
+    fresh_from_ += (durable->batches + 2) * batch_bytes + block_bytes;
+  return static_cast<double>(durable->batches) / durable->seconds;
+}
+
+} // namespace caucus::bench
