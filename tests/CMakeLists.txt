@@ -141,6 +141,7 @@ endfunction()
 caucus_meta_test(layers TIMEOUT 300)
 caucus_meta_test(client_includes TIMEOUT 60)
 caucus_meta_test(install TIMEOUT 900)
+set_tests_properties("meta: install" PROPERTIES FIXTURES_REQUIRED installed) # Two installations can't run at once.
 caucus_meta_test(compile_errors TIMEOUT 600)
 caucus_meta_test(scripts TIMEOUT 60)
 caucus_meta_test(sanitizers TIMEOUT 120)
@@ -191,3 +192,4 @@ caucus_unit_tests(caucus LINK caucus_tool LABELS apps)
 caucus_unit_tests(kv LINK caucus_kv caucus_virtual_cluster LABELS apps SOURCES
                    ${CMAKE_SOURCE_DIR}/apps/sim/history/checker.cpp)
 add_subdirectory(e2e)
+add_subdirectory(manual)

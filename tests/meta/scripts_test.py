@@ -113,21 +113,6 @@ def in_document(number):
 
 
 class DocumentsTest(unittest.TestCase):
-    def documents(self):
-        return [ROOT / name for name in ("README.md", "CONTRIBUTING.md", "CHANGELOG.md")] + sorted(
-            (ROOT / "docs").rglob("*.md"))
-
-    def test_links_lead_somewhere(self):
-        for document in self.documents():
-            text = re.sub(r"```.*?```", "", document.read_text(), flags=re.DOTALL)  # Lambdas look like links.
-            for target in re.findall(r"\]\(([^)#:]+)(?:#[^)]*)?\)", text):
-                self.assertTrue((document.parent / target).exists(), f"{document}: {target}")
-
-    def test_scripts_that_documents_name_exist_and_can_be_run(self):
-        for document in self.documents():
-            for name in set(re.findall(r"\bscripts/[\w-]+(?:\.py)?", document.read_text())):
-                self.assertTrue(os.access(ROOT / name, os.X_OK), f"{document}: {name}")
-
     def test_options_are_those_of_the_code(self):
         page = (ROOT / "docs" / "reference" / "options.md").read_text()
         config, table = (next(ROOT.glob(f"actors/**/{name}.cpp")).read_text() for name in ("config", "options"))
