@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(caucus VERSION 0.1.0 LANGUAGES CXX)
+project(caucus VERSION 0.2.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -20,7 +20,7 @@ option(CAUCUS_PROGRAMS "Build the programs; the tests need them" ${PROJECT_IS_TO
 option(CAUCUS_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 set(CAUCUS_GRPC AUTO CACHE STRING "etcd's API over gRPC in caucus-kv: ON, OFF, or AUTO: if gRPC is installed")
 if(NOT CAUCUS_VERSION) # For --version, status and metrics. A package gives its own.
-  set(CAUCUS_VERSION ${PROJECT_VERSION}+dev)
+  set(CAUCUS_VERSION ${PROJECT_VERSION})
 endif()
 
 find_program(CAUCUS_CCACHE ccache)

@@ -44,4 +44,14 @@ bool is_unspecified(const endpoint& x) noexcept {
   return x.host.empty() || x.host == "0.0.0.0" || x.host == "::" || x.host == "*";
 }
 
+endpoint or_loopback(endpoint address) {
+  if (address.host.empty())
+    address.host = "127.0.0.1";
+  return address;
+}
+
+bool is_loopback(const endpoint& address) noexcept {
+  return address.host == "localhost" || address.host == "::1" || address.host.starts_with("127.");
+}
+
 } // namespace caucus

@@ -24,4 +24,9 @@ std::string to_string(const endpoint& x);
 /// listen on, useless to tell others.
 bool is_unspecified(const endpoint& x) noexcept;
 
+/// For an address to connect to: without a host, as in `:8081`, it means this machine.
+endpoint or_loopback(endpoint address);
+/// Whether the host is written as one that no other machine reaches. Looks no name up.
+bool is_loopback(const endpoint& address) noexcept;
+
 } // namespace caucus

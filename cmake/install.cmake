@@ -80,8 +80,9 @@ list(REMOVE_DUPLICATES CAUCUS_DEPENDENCIES)
 configure_package_config_file(
   ${CMAKE_CURRENT_LIST_DIR}/caucusConfig.cmake.in ${PROJECT_BINARY_DIR}/package/caucusConfig.cmake
   INSTALL_DESTINATION ${package_dir} NO_SET_AND_CHECK_MACRO)
+# A program for an earlier release builds with every later one, so find_package(caucus 0.1) accepts this one.
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/caucusConfigVersion.cmake
-                                 COMPATIBILITY SameMinorVersion)
+                                 COMPATIBILITY AnyNewerVersion)
 install(
   FILES ${PROJECT_BINARY_DIR}/package/caucusConfig.cmake ${PROJECT_BINARY_DIR}/package/caucusConfigVersion.cmake
         ${CMAKE_CURRENT_LIST_DIR}/find_caf.cmake ${CMAKE_CURRENT_LIST_DIR}/find_lz4.cmake

@@ -29,7 +29,7 @@ result<std::vector<endpoint>> parse_addresses(const std::vector<std::string>& te
       auto one = parse_endpoint(text.substr(0, comma));
       if (!one)
         return one.reason();
-      found.push_back(*std::move(one));
+      found.push_back(or_loopback(*std::move(one)));
       is_last = comma == std::string_view::npos;
       text.remove_prefix(is_last ? text.size() : comma + 1);
     }

@@ -134,8 +134,10 @@ void group_replica::on_snapshot_made(const group_snapshot_made& x) {
   snapshots_.schedule.finish(x.made->bytes);
   snapshots_.newest_bytes = x.made->bytes;
   // The log stays back to the one before: if this one turns out to be damaged, that is the way.
-  mark(std::move(made),
-       snapshots_.kept.empty() ? raft::snapshot_boundary{} : snapshots_.kept.front().at);
+  const auto previous =
+    snapshots_.kept.empty() ? raft::snapshot_boundary{} : snapshots_.kept.front().at;
+  const auto begins_after = node_->options.snapshots_kept == 1 ? made.at : previous;
+  mark(std::move(made), begins_after);
 }
 
 void group_replica::mark(kept_snapshot durable, const raft::snapshot_boundary& begins_after) {
@@ -170,9 +172,11 @@ void group_replica::keep(kept_snapshot newest) {
       send(node_->snapshots, snapshot_forget{how_.descriptor.group, last});
   auto& kept = snapshots_.kept;
   kept.insert(kept.begin(), std::move(newest));
-  while (kept.size() > persistence::snapshots_kept) {
+  const auto wanted = static_cast<size_t>(node_->options.snapshots_kept);
+  while (kept.size() > std::min(wanted, persistence::snapshots_kept)) {
     if (!kept.back().is_small)
-      send(node_->snapshots, snapshot_forget{how_.descriptor.group, kept.back().at.last});
+      send(node_->snapshots, snapshot_forget{how_.descriptor.group, kept.back().at.last,
+                                             persistence::spare_snapshot_files(wanted)});
     kept.pop_back();
   }
   tell_events();

@@ -146,6 +146,8 @@ struct snapshot_read {
 struct snapshot_forget {
   group_id group;
   raft::entry_id last;
+  /// If not 0, so many of the newest files up to this one stay, and the older ones go.
+  size_t spare_files = 0;
 };
 /// None of the group's snapshots is.
 struct snapshot_forget_all {

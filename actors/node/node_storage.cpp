@@ -56,7 +56,8 @@ result<void> node_runtime::open_storage(backups& from) {
     return has_just_begun.reason();
   if (auto opened = open_log(wal_options, *has_just_begun); !opened)
     return opened;
-  if (auto tidied = remove_unknown_snapshots(*directory_, recovery_); !tidied)
+  const auto spare_files = persistence::spare_snapshot_files(context_->options.snapshots_kept);
+  if (auto tidied = remove_unknown_snapshots(*directory_, recovery_, spare_files); !tidied)
     return tidied.reason();
   if (const auto names = directory_->list())
     for (const auto& name : *names)

@@ -147,9 +147,14 @@ void snapshotter::on_forget_all(group_id group) {
 }
 
 void snapshotter::on_forget(const snapshot_forget& x) {
-  const persistence::snapshot_name name{x.group, x.last};
+  std::vector<persistence::snapshot_name> names{{x.group, x.last}};
+  if (x.spare_files > 0) {
+    names.clear(); // If the directory can't be read now, the next snapshot removes the surplus.
+    if (const auto files = persistence::snapshot_catalog::read(store_->directory()))
+      names = files->surplus(x.group, x.last.index + 1, x.spare_files);
+  }
   // Who is sending it has it open (N-05).
-  if (auto gone = persistence::remove_snapshots(store_->directory(), {&name, 1}); !gone)
+  if (auto gone = persistence::remove_snapshots(store_->directory(), names); !gone)
     node_->log().warning("event=snapshot_not_removed " + to_string(gone.reason()));
 }
 

@@ -27,7 +27,7 @@ std::vector<address> parse_addresses(std::string_view text) {
     if (host.size() >= 2 && host.front() == '[' && host.back() == ']')
       host = host.substr(1, host.size() - 2);
     if (host.empty())
-      throw bad("it has no host");
+      host = "127.0.0.1";
     if (host.find_first_of(" \t") != std::string_view::npos)
       throw bad("it contains a space");
     if (host.find('=') != std::string_view::npos)

@@ -8,6 +8,8 @@
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
+
 namespace kv {
 
 namespace {
@@ -49,11 +51,17 @@ client_options to_options(const client_line& line) {
     const auto read = parse_http_address(item);
     if (!read)
       throw std::invalid_argument{"--nodes: " + read.reason().what};
-    options.nodes.push_back(*read);
+    options.nodes.push_back(caucus::or_loopback(*read));
   }
   if (options.nodes.empty())
     throw std::invalid_argument{"--nodes is empty; expected HOST:PORT,HOST:PORT,…"};
   return options;
+}
+
+/// Whether the command line begins with an option of `serve`, which then needn't be named.
+bool implies_serve(const std::vector<std::string>& arguments) {
+  return !arguments.empty() && arguments.front().starts_with("--") && arguments.front() != "--help"
+         && arguments.front() != "--version";
 }
 
 class client_commands {
@@ -141,7 +149,7 @@ int run_command_line(int argc, char** argv, const char* version) {
   app.require_subcommand(1);
   store_line serving;
   client_line asking;
-  auto* serve = app.add_subcommand("serve", "run one node");
+  auto* serve = app.add_subcommand("serve", "run one node; implied if the first word is an option");
   describe_serve(*serve, serving);
   store_line restoring;
   auto* restore = app.add_subcommand(
@@ -150,7 +158,11 @@ int run_command_line(int argc, char** argv, const char* version) {
   describe_serve(*restore, restoring);
   client_commands client{app, asking};
   try {
-    app.parse(argc, argv);
+    std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
+    if (implies_serve(arguments))
+      arguments.insert(arguments.begin(), "serve");
+    std::reverse(arguments.begin(), arguments.end()); // CLI11 takes them from the back.
+    app.parse(arguments);
     if (serve->parsed())
       return run_serve(to_options(serving, *serve));
     if (restore->parsed())

@@ -1,6 +1,7 @@
 #include "apps/serving/serve_line.hpp"
 
 #include "apps/serving/number_option.hpp"
+#include "transport/own_address.hpp"
 
 #include <stdexcept>
 
@@ -169,6 +170,21 @@ void describe_node(CLI::App& app, serve_line& line) {
       ->group("Tuning");
 }
 
+caucus::endpoint or_peer_host(caucus::endpoint address, const caucus::node_options& node) {
+  if (!address.host.empty())
+    return address;
+  if (!node.listen.host.empty())
+    address.host = node.listen.host;
+  else if (node.advertise)
+    address.host = node.advertise->host;
+  else if (node.members.contains(node.id))
+    address.host = node.members.at(node.id).host;
+  for (auto peer = node.join_at.begin(); address.host.empty() && peer != node.join_at.end(); ++peer)
+    if (auto host = caucus::transport::own_host_towards(*peer))
+      address.host = *std::move(host);
+  return caucus::or_loopback(address);
+}
+
 serve_options to_options(const serve_line& line, const CLI::App& app, const std::string& group) {
   serve_options options;
   auto& node = options.node;
@@ -177,12 +193,12 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
   if (!line.cluster_file.empty())
     or_throw(caucus::read_cluster_file(node, line.cluster_file));
   node.id = caucus::node_id{line.id};
-  if (app.count("--join-at") > 0) {
+  if (app.count("--join-at") > 0 || !line.join_at.empty()) {
     or_throw(caucus::set_option(node, "join-at", line.join_at));
     node.members.clear();
     node.join_groups = true;
   }
-  if (app.count("--advertise") > 0)
+  if (app.count("--advertise") > 0 || !line.advertise.empty())
     or_throw(caucus::set_option(node, "advertise", line.advertise));
   if (app.count("--cluster-name"))
     node.cluster = line.cluster_name;
@@ -194,9 +210,7 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
       "--cluster file that lists them"};
   if (!line.listen.empty())
     node.listen = or_throw(caucus::parse_endpoint(line.listen), "--listen: ");
-  options.client = or_throw(caucus::parse_endpoint(line.client), "--client: ");
-  if (options.client.host.empty())
-    throw std::invalid_argument{"--client " + line.client + " has no host; expected HOST:PORT"};
+  options.client = or_peer_host(or_throw(caucus::parse_endpoint(line.client), "--client: "), node);
   node.data_directory = line.data;
   node.join = line.join;
   node.restore_file = line.restore;

@@ -55,6 +55,10 @@ inline constexpr auto data_help =
 /// program may spell in its own way aren't among them: `--id`, `--client`, `--data`.
 void describe_node(CLI::App& app, serve_line& line);
 
+/// For a port that the program opens: without a host, as in `:7777`, it is opened where the node
+/// listens for its peers.
+caucus::endpoint or_peer_host(caucus::endpoint address, const caucus::node_options& node);
+
 /// `group` is what a backup for `--restore` is of. Throws `std::invalid_argument` with a sentence
 /// that names the option.
 serve_options to_options(const serve_line& line, const CLI::App& app, const std::string& group);

@@ -128,6 +128,8 @@ struct node_options {
   bool balance = true;
   /// Groups switch to a new version of the program only when an operator asks for it.
   bool defer_upgrades = false;
+  /// Snapshot files that each group keeps. A start uses the newest two; older ones are backups.
+  uint64_t snapshots_kept = 2;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.

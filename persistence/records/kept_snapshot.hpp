@@ -30,6 +30,11 @@ inline constexpr size_t small_snapshot_bytes_max = size_t{64} << 10;
 /// The newest may turn out to be damaged (N-01).
 inline constexpr size_t snapshots_kept = 2;
 
+/// How many files a group keeps besides those that the log knows, if it is to keep `wanted`.
+constexpr size_t spare_snapshot_files(size_t wanted) {
+  return wanted > snapshots_kept ? wanted - snapshots_kept : 0;
+}
+
 /// The one that ends with this entry, or null.
 const kept_snapshot* find(const std::vector<kept_snapshot>& known, raft::entry_id last);
 /// Adds one to those known, newest first, and drops those that are too many or end before the log

@@ -43,6 +43,16 @@ std::span<const snapshot_name> snapshot_catalog::of(group_id group) const {
   return found->second;
 }
 
+std::vector<snapshot_name> snapshot_catalog::surplus(group_id group, index_t end,
+                                                     size_t spare_files) const {
+  std::vector<snapshot_name> found;
+  size_t older = 0;
+  for (const auto& name : of(group))
+    if (name.last.index < end && ++older > spare_files)
+      found.push_back(name);
+  return found;
+}
+
 result<void> remove_snapshots(directory& dir, std::span<const snapshot_name> names) {
   std::vector<std::string> files;
   files.reserve(names.size());

@@ -18,6 +18,9 @@ struct snapshot_catalog {
 
   /// Of one group, the newest first.
   [[nodiscard]] std::span<const snapshot_name> of(group_id group) const;
+  /// The group's snapshots that end before the entry `end`, except for the newest `spare_files`.
+  [[nodiscard]] std::vector<snapshot_name> surplus(group_id group, index_t end,
+                                                   size_t spare_files) const;
 };
 
 /// Removes the files, all that can be, and syncs the directory. The first failure.

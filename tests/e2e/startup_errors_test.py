@@ -59,9 +59,10 @@ class StartupErrors(ProcessTest):
         self.refused("clients need a separate one", client=f"127.0.0.1:{self.ports[0]}")
 
     def test_unspecified_advertise_address(self):
-        for host in ("0.0.0.0", "[::]", ""):
+        for host in ("0.0.0.0", "[::]"):
             self.refused("no other node can reach",
                          members=f"1={host}:{self.ports[0]},2=127.0.0.1:{self.ports[1]}")
+        self.refused("no other node can reach", members=f"1=:{self.ports[0]},2=host2.invalid:{self.ports[1]}")
 
     def test_cluster_file(self):
         self.refused("can't read the cluster file", "--cluster", str(self.directory / "none.json"))

@@ -95,6 +95,7 @@ private:
         return refuse(part, address.reason().what);
       members.emplace(node_id{id}, *std::move(address));
     }
+    complete_local_addresses(members);
     if (const auto fault = find_address_fault(members))
       return refuse(*parts.at(fault->member), fault->what);
     into_.members = std::move(members);

@@ -16,9 +16,10 @@ result<void> set_join_option(node_options& options, std::string_view name, std::
     const auto where = parse_endpoint(trimmed(item));
     if (!where)
       return refuse(where.reason().what);
-    if (is_unspecified(*where) || where->port == 0)
+    const auto address = name == "join-at" ? or_loopback(*where) : *where;
+    if (is_unspecified(address) || address.port == 0)
       return refuse("no node can be reached at " + to_string(*where));
-    all.push_back(*where);
+    all.push_back(address);
   } while (!trimmed(text).empty());
   if (name == "join-at")
     options.join_at = std::move(all);

@@ -78,6 +78,7 @@ constexpr auto table = std::to_array<option_description>({
    &o::snapshot_entries, 0, 1'000'000'000},
   {"snapshot-interval-ms", "shortest time between two snapshots of a group",
    &o::snapshot_interval_ms, 0, 24 * 3600 * 1000},
+  {"snapshots-kept", "snapshot files that each group keeps", &o::snapshots_kept, 1, 1000},
   {"snapshot-bytes-per-second", "rate at which all snapshots are made, sent and read; 0: no limit",
    &o::snapshot_bytes_per_second, 0, 1024 * gib},
   {"gc-bytes-per-second", "rate of shortening the log while it doesn't grow; 0: no limit",
@@ -272,6 +273,14 @@ result<void> check_mode(const node_options& options) {
 
 std::span<const option_description> option_table() { return table; }
 
+void complete_local_addresses(std::map<node_id, endpoint>& members) {
+  for (const auto& [id, address] : members)
+    if (!is_loopback(or_loopback(address)))
+      return;
+  for (auto& [id, address] : members)
+    address = or_loopback(address);
+}
+
 std::optional<member_address_fault> find_address_fault(const std::map<node_id, endpoint>& members) {
   for (const auto& [id, address] : members) {
     const auto who = "the address of member " + std::to_string(id.value());
@@ -357,6 +366,7 @@ result<std::map<node_id, endpoint>> parse_members(std::string_view text) {
     if (!members.emplace(node_id{id}, *address).second)
       return bad(item, "the id appears twice");
   }
+  complete_local_addresses(members);
   return members;
 }
 

@@ -95,7 +95,7 @@ std::string how_to_begin_anew(const persistence::group_descriptor& x, const std:
 }
 
 result<void> remove_unknown_snapshots(persistence::directory& dir,
-                                      const persistence::wal_recovery& found) {
+                                      const persistence::wal_recovery& found, size_t spare_files) {
   const auto catalog = persistence::snapshot_catalog::read(dir);
   if (!catalog)
     return catalog.reason();
@@ -106,10 +106,17 @@ result<void> remove_unknown_snapshots(persistence::directory& dir,
     const auto known =
       std::find_if(found.groups.begin(), found.groups.end(),
                    [&group = group](const auto& x) { return x.descriptor.group == group; });
-    for (const auto& name : names)
-      if (known == found.groups.end()
-          || (!known->damaged && persistence::find(known->snapshots, name.last) == nullptr))
-        unknown.push_back(name);
+    if (known == found.groups.end()) {
+      unknown.insert(unknown.end(), names.begin(), names.end());
+    } else if (!known->damaged) {
+      const auto& listed = known->snapshots;
+      const auto oldest = listed.empty() ? index_t{} : listed.back().at.last.index;
+      for (const auto& name : names)
+        if (name.last.index >= oldest && persistence::find(listed, name.last) == nullptr)
+          unknown.push_back(name);
+      const auto surplus = catalog->surplus(group, oldest, spare_files);
+      unknown.insert(unknown.end(), surplus.begin(), surplus.end());
+    }
   }
   return persistence::remove_snapshots(dir, unknown);
 }

@@ -14,9 +14,7 @@ using transport::locality;
 bool has_others_elsewhere(const node_options& options) {
   const auto& own = options.members.at(options.id).host;
   return std::any_of(options.members.begin(), options.members.end(), [&](const auto& x) {
-    const auto& host = x.second.host;
-    return x.first != options.id && host != own && host != "localhost" && host != "::1"
-           && !host.starts_with("127.");
+    return x.first != options.id && x.second.host != own && !is_loopback(x.second);
   });
 }
 

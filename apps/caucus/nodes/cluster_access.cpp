@@ -91,7 +91,8 @@ result<std::vector<endpoint>> cluster_access::parse_nodes(std::string_view text)
       return std::move(node).reason();
     // Only an IPv6 address has brackets; else it is the heading of a section.
     const bool is_heading = item.starts_with('[') && node->host.find(':') == std::string::npos;
-    if (node->host.empty() || node->port == 0 || is_heading
+    *node = caucus::or_loopback(*node);
+    if (node->port == 0 || is_heading
         || node->host.find_first_not_of(host_characters) != std::string::npos)
       return error{errc::invalid_argument, "'" + std::string{item}
                                              + "' is not an address that can be reached; "

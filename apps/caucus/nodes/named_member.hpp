@@ -14,11 +14,11 @@ struct named_member {
     const auto equals = std::min(text.find('='), text.size());
     const auto id = serving::parse_whole_number<uint64_t>(text.substr(0, equals)).value_or(0);
     auto address = caucus::parse_endpoint(text.substr(std::min(equals + 1, text.size())));
-    if (id == 0 || !address || address->host.empty() || address->port == 0)
+    if (id == 0 || !address || address->port == 0)
       return caucus::error{caucus::errc::invalid_argument, "'" + std::string{text}
                                                              + "' is not a member; expected "
                                                                "ID=HOST:PORT"};
-    return named_member{id, *std::move(address)};
+    return named_member{id, caucus::or_loopback(*std::move(address))};
   }
 };
 

@@ -113,8 +113,6 @@ void foreign_options::take_times(caucus::node_options& into, const CLI::App& app
   };
   take("--heartbeat", "heartbeat-ticks", into.tick_ms);
   take("--api-timeout", "proposal-timeout-ms", 1);
-  if (auto* mode = find("--join-mode"); mode != nullptr && mode->value == "cluster-file")
-    mode->is_taken = true;
 }
 
 std::vector<std::string> foreign_options::warnings() const {

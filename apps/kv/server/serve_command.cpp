@@ -6,6 +6,7 @@
 #include "apps/kv/server/cluster_news.hpp"
 #include "apps/kv/server/data_api.hpp"
 #include "apps/kv/server/grpc_port.hpp"
+#include "apps/kv/server/kubernetes_pod.hpp"
 #include "apps/kv/server/snapshot_api.hpp"
 #include "apps/kv/server/store_opener.hpp"
 #include "apps/kv/watch/watch_hub.hpp"
@@ -216,6 +217,13 @@ int run_serve(const store_options& options) {
   auto reserved = serving::prepare(options.serving.node, options.for_clients());
   if (!reserved)
     return fail(reserved.reason().what);
+  if (options.is_pod) {
+    const auto discarded = discard_data_of_former_member(options.serving.node.data_directory);
+    if (!discarded)
+      return fail(discarded.reason().what);
+    if (*discarded)
+      std::cerr << "caucus-kv: this pod has left its cluster earlier, so it joins as a new node\n";
+  }
   node_system_config config;
   caf::actor_system system{config};
   return serve(system, options, *std::move(reserved));

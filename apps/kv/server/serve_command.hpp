@@ -14,6 +14,7 @@ struct store_options {
   std::optional<caucus::endpoint> grpc; ///< Where clients of gRPC connect; none: nowhere.
   std::optional<store_limits> limits;   ///< For the whole cluster; none: as they are.
   uint64_t answer_bytes_max = uint64_t{256} << 20;
+  bool is_pod = false; ///< `--join-mode=k8s`
 
   [[nodiscard]] std::vector<serving::client_address> for_clients() const;
 };

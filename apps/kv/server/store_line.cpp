@@ -3,12 +3,14 @@
 #include "apps/kv/http_address.hpp"
 #include "apps/kv/server/foreign_options.hpp"
 #include "apps/kv/server/grpc_port.hpp"
+#include "apps/kv/server/kubernetes_pod.hpp"
 #include "apps/kv/server/member_names.hpp"
 #include "apps/serving/daemon.hpp"
 #include "apps/serving/number_option.hpp"
 #include "apps/serving/option_file.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 #include <numeric>
 #include <stdexcept>
@@ -19,7 +21,9 @@ namespace {
 
 using serving::whole_number;
 
-constexpr auto default_client = "127.0.0.1:7777";
+constexpr uint16_t default_client_port = 7777;
+
+void warn(const std::string& warning) { std::cerr << "caucus-kv: " << warning << std::endl; }
 
 std::string with_port(const std::string& address, uint16_t port) {
   return address.substr(0, address.rfind(':') + 1) + std::to_string(port);
@@ -57,6 +61,12 @@ void describe_other_spellings(CLI::App& app, store_line& line) {
       "JSON file with all nodes, [{\"node_id\", \"rpc_url\", \"api_url\"}, …], instead of "
       "--members and --client; --log-entry-path and other options of such stores are accepted then")
     ->type_name("FILE")
+    ->group(group);
+  app
+    .add_option("--join-mode", line.join_mode,
+                "k8s: this is a pod of a StatefulSet, whose name gives --join-at and --advertise; "
+                "cluster-file: the nodes are in --cluster-config-path")
+    ->type_name("MODE")
     ->group(group);
   app.add_option("--api-port", line.api_port, "port for clients, instead of that in --client")
     ->type_name("PORT")
@@ -101,7 +111,7 @@ std::string similar_option(const CLI::App& app, std::string_view wrong) {
 void check_extras(const store_line& line, const CLI::App& app) {
   for (const auto& x : app.remaining()) {
     const auto meant = similar_option(app, x);
-    if (line.node_list.empty() || !meant.empty())
+    if ((line.node_list.empty() && line.join_mode != "k8s") || !meant.empty())
       throw std::invalid_argument{
         "serve doesn't know " + x
         + (meant.empty() ? " (see caucus-kv serve --help)" : "; did you mean " + meant + "?")};
@@ -115,22 +125,68 @@ caucus::endpoint grpc_address(const std::string& text) {
   const auto address = parse_http_address(text);
   if (!address)
     throw std::invalid_argument{"--grpc: " + address.reason().what};
-  if (address->host.empty())
-    throw std::invalid_argument{"--grpc " + text + " has no host; expected HOST:PORT"};
   return *address;
+}
+
+/// Derives the addresses of a pod from its name.
+void configure_as_pod(store_line& line, const CLI::App& app) {
+  constexpr uint16_t default_peer_port = 7101;
+  for (const auto* option : {"--join-at", "--advertise", "--members"})
+    if (app.count(option) > 0)
+      throw std::invalid_argument{
+        "--join-mode k8s takes the addresses from the pod's name: leave out "
+        + std::string{option}};
+  const auto pod = pod_name::of_this_host();
+  if (!pod)
+    throw std::invalid_argument{"--join-mode k8s: " + pod.reason().what};
+  if (app.count("--id") > 0)
+    warn("--id is ignored with --join-mode k8s: the cluster gives each pod its id");
+  auto& node = line.node;
+  auto listen = caucus::parse_endpoint(node.listen.empty() ? ":0" : node.listen);
+  if (!listen)
+    throw std::invalid_argument{"--listen: " + listen.reason().what};
+  if (listen->host.empty())
+    listen->host = "0.0.0.0";
+  if (line.rpc_port != 0 || listen->port == 0)
+    listen->port = line.rpc_port != 0 ? line.rpc_port : default_peer_port;
+  node.listen = to_string(*listen);
+  node.join_at = pod->founders(listen->port);
+  node.advertise = pod->own_address(listen->port);
+  if (node.client.empty())
+    node.client = with_port(node.listen, default_client_port);
+  line.node_list.clear(); // Other stores name a folder with the pod's labels there.
+  line.rpc_port = 0;
+}
+
+/// Whether the node is a pod. A list of nodes wins over any mode, with a warning.
+bool is_pod(const store_line& line) {
+  if (line.join_mode.empty() || line.join_mode == "cluster-file")
+    return false;
+  std::error_code ignored;
+  if (!line.node_list.empty() && std::filesystem::is_regular_file(line.node_list, ignored)) {
+    warn("--join-mode=" + line.join_mode + " is ignored: --cluster-config-path lists the nodes");
+    return false;
+  }
+  if (line.join_mode != "k8s")
+    throw std::invalid_argument{"--join-mode is '" + line.join_mode
+                                + "'; expected k8s or cluster-file"};
+  return true;
 }
 
 store_options read_options(store_line line, const CLI::App& app) {
   check_extras(line, app);
   foreign_options foreign{app.remaining()};
+  const bool runs_as_pod = is_pod(line);
+  if (runs_as_pod)
+    configure_as_pod(line, app);
   auto& node = line.node;
   const bool joins = !node.join_at.empty();
-  node.id = joins && app.count("--id") == 0 ? 0 : node_number(line.id);
+  node.id = runs_as_pod || (joins && app.count("--id") == 0) ? 0 : node_number(line.id);
   node.members = with_numbers(node.members);
   if (!line.node_list.empty())
     read_list(line);
   if (node.client.empty())
-    node.client = default_client;
+    node.client = "127.0.0.1:" + std::to_string(default_client_port);
   if (line.api_port != 0)
     node.client = with_port(node.client, line.api_port);
   if (node.data.empty())
@@ -145,19 +201,20 @@ store_options read_options(store_line line, const CLI::App& app) {
     defaults.tick_ms = line.election_timeout_ms / defaults.election_ticks;
   }
   store_options options{serving::to_options(node, app, group_name), {}, {}};
+  options.is_pod = runs_as_pod;
   auto& told = options.serving.node;
   foreign.take_times(told, app);
   for (const auto& warning : foreign.warnings())
-    std::cerr << "caucus-kv: " << warning << std::endl;
+    warn(warning);
   if (line.rpc_port != 0 && !told.members.contains(told.id) && joins)
-    std::cerr << "caucus-kv: --rpc-port is ignored with --join-at: use --listen" << std::endl;
+    warn("--rpc-port is ignored with --join-at: use --listen");
   if (line.answer_mib != 0)
     options.answer_bytes_max = line.answer_mib << 20;
   if (line.rpc_port != 0 && told.members.contains(told.id))
     told.listen = {told.listen.host.empty() ? told.members.at(told.id).host : told.listen.host,
                    line.rpc_port};
   if (app.count("--grpc") > 0)
-    options.grpc = grpc_address(line.grpc);
+    options.grpc = serving::or_peer_host(grpc_address(line.grpc), told);
   if (line.space_mib + line.history_mib + line.history_s != 0) {
     auto& limits = options.limits.emplace();
     if (line.space_mib != 0)

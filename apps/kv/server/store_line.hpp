@@ -18,6 +18,7 @@ struct store_line {
   uint64_t answer_mib = 0;
 
   std::string node_list; ///< A file.
+  std::string join_mode;
   uint16_t api_port = 0;
   uint16_t rpc_port = 0;
   uint64_t election_timeout_ms = 0;

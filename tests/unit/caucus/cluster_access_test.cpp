@@ -29,7 +29,7 @@ TEST_CASE("reads addresses as people write them") {
   CHECK(read("a,[::1]") == list{{"a", 7101}, {"::1", 7101}});
   CHECK(read("a:1,a:1") == list{{"a", 1}});
   CHECK(read("").empty());
-  for (const auto* wrong : {"a:x", "a:0", ":7101", "a:1:2", "x=a:1", "[a]:1", "a;b:1"})
+  for (const auto* wrong : {"a:x", "a:0", ":", "a:1:2", "x=a:1", "[a]:1", "a;b:1"})
     CHECK_MESSAGE(!cluster_access::parse_nodes(wrong), wrong);
 }
 

@@ -61,6 +61,51 @@ TEST_CASE("two are kept, older files go") {
   CHECK(cluster.snapshot_files(id).size() == 2);
 }
 
+TEST_CASE("snapshots-kept says how many files stay, also across a crash") {
+  for (const uint64_t wanted : {1U, 4U}) {
+    CAPTURE(wanted);
+    auto kept = wanted;
+    auto how = with_large_machines();
+    how.adjust = [&kept](node_options& x) { x.snapshots_kept = kept; };
+    snapshot_cluster cluster{how};
+    const auto id = cluster.follower();
+    std::vector<std::string> made;
+    for (int i = 0; i < 6; ++i) {
+      cluster.propose(3);
+      REQUIRE(cluster.run_until([&] { return cluster.is_level(id); }));
+      REQUIRE(cluster.take(id).kind == outcome_kind::committed);
+      cluster.settle();
+      made.push_back(cluster.snapshot_files(id).back());
+    }
+    const auto restart_and_expect_newest = [&](uint64_t count) {
+      cluster.crash(id);
+      REQUIRE(cluster.start(id).ok());
+      cluster.propose(1);
+      REQUIRE(cluster.run_until([&] { return cluster.is_level(id); }));
+      CHECK(cluster.snapshot_files(id)
+            == std::vector(made.end() - static_cast<ptrdiff_t>(count), made.end()));
+    };
+    CHECK(cluster.snapshot_files(id).size() == wanted);
+    restart_and_expect_newest(wanted);
+    kept = 2;
+    restart_and_expect_newest(std::min(wanted, kept));
+  }
+}
+
+TEST_CASE("with one snapshot kept, a node that was away catches up from it") {
+  auto how = with_large_machines();
+  how.adjust = [](node_options& x) { x.snapshots_kept = 1; };
+  snapshot_cluster cluster{how};
+  const auto away = cluster.follower();
+  cluster.stop(away);
+  cluster.propose(5);
+  const auto taken = cluster.take(cluster.leader());
+  REQUIRE(taken.kind == outcome_kind::committed);
+  REQUIRE(cluster.start(away).ok());
+  REQUIRE(cluster.run_until([&] { return cluster.is_level(away); }));
+  CHECK(cluster.status(away).snapshot == taken.index);
+}
+
 TEST_CASE("E-11 the older snapshot and the log are used when the newest is damaged") {
   snapshot_cluster cluster{with_large_machines()};
   auto id = cluster.follower();

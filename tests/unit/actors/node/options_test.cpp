@@ -89,6 +89,20 @@ TEST_CASE("a list of members may have spaces, and has one address for each") {
   CHECK_FALSE(parse_members("1=a:1,01=b:2").ok());
 }
 
+TEST_CASE("an address without a host means this machine, unless other members are elsewhere") {
+  CHECK(*parse_members("1=:8081,2=localhost:8082")
+        == std::map<node_id, endpoint>{{node_id{1}, {"127.0.0.1", 8081}},
+                                       {node_id{2}, {"localhost", 8082}}});
+  node_options options;
+  options.id = node_id{1};
+  options.data_directory = "data";
+  options.members = *parse_members("1=:8081,2=host2:8082");
+  check_refused(options, {"no other node can reach"});
+  REQUIRE(set_option(options, "join-at", ":8081").ok());
+  CHECK(options.join_at == std::vector<endpoint>{{"127.0.0.1", 8081}});
+  CHECK_FALSE(set_option(options, "advertise", ":8081").ok());
+}
+
 TEST_CASE("the node with the highest priority comes to lead") {
   for (const uint64_t best : {1, 2, 3}) {
     CAPTURE(best);
