@@ -1,6 +1,7 @@
 # Three nodes of caucus-kv, in any namespace. See docs/how-to/run-in-kubernetes.md.
 #   kubectl apply -f kubernetes.yaml
 #   kubectl exec caucus-kv-0 -- caucus init      once, when all three pods run
+#   kubectl scale statefulset caucus-kv --replicas=5
 
 # The nodes' names. They must find each other before any of them can be ready.
 apiVersion: v1
@@ -37,6 +38,33 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: caucus-kv}
 ---
+# A pod that is stopped reads the number of replicas, to learn whether it will come back.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: caucus-kv
+  labels: {app.kubernetes.io/name: caucus-kv}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: caucus-kv
+  labels: {app.kubernetes.io/name: caucus-kv}
+rules:
+  - apiGroups: [apps]
+    resources: [statefulsets/scale]
+    resourceNames: [caucus-kv]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: caucus-kv
+  labels: {app.kubernetes.io/name: caucus-kv}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: caucus-kv}
+subjects:
+  - {kind: ServiceAccount, name: caucus-kv}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -44,7 +72,7 @@ metadata:
   labels: {app.kubernetes.io/name: caucus-kv}
 spec:
   serviceName: caucus-kv-peers
-  replicas: 3 # At least as many as --join-at names.
+  replicas: 3 # At least three until the cluster is founded.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   selector:
@@ -53,7 +81,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: caucus-kv}
     spec:
-      automountServiceAccountToken: false
+      serviceAccountName: caucus-kv
       terminationGracePeriodSeconds: 86400 # How long preStop may wait for the other pods.
       securityContext:
         runAsNonRoot: true
@@ -80,10 +108,7 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
           args:
             - serve
-            - "--join-at=caucus-kv-0.caucus-kv-peers:7101,\
-               caucus-kv-1.caucus-kv-peers:7101,\
-               caucus-kv-2.caucus-kv-peers:7101"
-            - --advertise=$(POD_NAME).caucus-kv-peers:7101
+            - --join-mode=k8s
             - --listen=0.0.0.0:7101
             - --client=0.0.0.0:7777
             - --grpc=0.0.0.0:2379
@@ -109,11 +134,32 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           lifecycle:
-            # An update deletes a pod even while another one is down, so the node waits until the others can do without
-            # it, and until the Service sends new clients elsewhere. Then comes SIGTERM, at which a leader hands over.
-            preStop:
+            preStop: # SIGTERM follows, at which a leader hands over.
               exec:
-                command: [sh, -c, "caucus may-i-stop --wait --nodes localhost:7101; sleep 5"]
+                command:
+                  - sh
+                  - -c
+                  - |
+                    node="--nodes localhost:7101"
+                    account=/var/run/secrets/kubernetes.io/serviceaccount
+                    api=https://kubernetes.default.svc:$KUBERNETES_SERVICE_PORT/apis/apps/v1
+                    # Stays empty if Kubernetes doesn't answer.
+                    replicas=$(curl --silent --fail --max-time 3 --retry 5 --retry-delay 1 --retry-connrefused \
+                      --cacert $account/ca.crt --header "Authorization: Bearer $(cat $account/token)" \
+                      $api/namespaces/$(cat $account/namespace)/statefulsets/${POD_NAME%-*}/scale |
+                      jq '.spec.replicas // 0')
+                    id=$(caucus status --json $node | jq .node)
+                    if [ "$replicas" = 0 ]; then
+                      exit # All pods stop, and keep their data.
+                    elif [ -n "$replicas" ] && [ "${POD_NAME##*-}" -ge "$replicas" ] && [ -n "$id" ]; then
+                      # The set shrinks. With this file the next pod on the volume joins as a new node.
+                      until caucus leave $id $node; do sleep 1; done
+                      touch /var/lib/caucus-kv/left-cluster
+                    else
+                      # An update deletes a pod even while another one is down.
+                      caucus may-i-stop --wait $node
+                    fi
+                    sleep 5 # Until the Service sends new clients elsewhere.
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -36,7 +36,8 @@ caucus_e2e_test(datadriven_published TIMEOUT 60 COMMAND
 
 caucus_e2e_test(etcdctl TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/etcdctl_test.py Etcdctl)
 caucus_e2e_test(grpc SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/grpc_test.py)
-caucus_e2e_test(kubernetes SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kubernetes_test.py)
+caucus_e2e_test(kubernetes SYSTEM_PYTHON TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kubernetes_test.py)
+caucus_e2e_test(compose SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compose_test.py)
 caucus_e2e_test(page TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.py)
 foreach(part Calls Subscriptions)
   string(TOLOWER ${part} name)

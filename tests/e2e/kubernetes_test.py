@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
 """deploy/kubernetes.yaml: Kubernetes' typed model knows each field, and its pods' commands make a cluster."""
 import json
-import os
 import re
 import shutil
+import ssl
 import subprocess
 import sys
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from types import SimpleNamespace
 
-from e2e import BUILD, ROOT, ProcessTest, free_ports, skips, wait_until
+import containers
+from e2e import ROOT, ProcessTest, skips, wait_until
 from grpc_cluster import STORE, has_grpc
 from store_cluster import ask
 
@@ -20,6 +23,7 @@ except ImportError:
     sys.exit(skips.SKIPPED)
 
 DOCUMENTS = list(yaml.safe_load_all((ROOT / "deploy" / "kubernetes.yaml").read_text()))
+ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
 
 
 def typed(document):
@@ -31,12 +35,43 @@ def read_back(document):
     return ApiClient().sanitize_for_serialization(typed(document))
 
 
-class Kubernetes(ProcessTest):
+class ApiServer(ThreadingHTTPServer):
+    """Answers the one request that a pod makes, as Kubernetes does: over TLS, and only with the account's token."""
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            replicas = self.server.replicas
+            is_allowed = (replicas is not None and self.headers["Authorization"] == "Bearer secret"
+                          and self.path == "/apis/apps/v1/namespaces/shop/statefulsets/caucus-kv/scale")
+            self.send_response(200 if is_allowed else 403)
+            body = json.dumps({"kind": "Scale", "spec": {"replicas": replicas} if replicas else {}}).encode()
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+    def __init__(self, account):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.replicas = 3  # None: the request is refused.
+        account.mkdir()
+        (account / "token").write_text("secret")
+        (account / "namespace").write_text("shop")
+        subprocess.run("openssl req -x509 -newkey ed25519 -nodes -keyout key -out ca.crt -subj /CN=api -addext "
+                       "subjectAltName=DNS:kubernetes.default.svc".split(),
+                       cwd=account, check=True, capture_output=True)
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(account / "ca.crt", account / "key")
+        self.socket = context.wrap_socket(self.socket, server_side=True)
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+class ManifestTest(ProcessTest):
     def setUp(self):
         super().setUp()
-        self.peers, self.clients, self.budget, self.nodes = map(typed, DOCUMENTS)
+        self.peers, self.clients, self.budget, self.account, self.role, self.binding, self.nodes = map(typed, DOCUMENTS)
         self.container, = self.nodes.spec.template.spec.containers
 
+
+class Manifests(ManifestTest):
     def test_the_model_knows_each_field(self):
         for document in DOCUMENTS:
             self.assertEqual(read_back(document), document)
@@ -54,95 +89,133 @@ class Kubernetes(ProcessTest):
         self.assertEqual({x.name: x.port for x in self.peers.spec.ports + self.clients.spec.ports},
                          {x.name: x.container_port for x in self.container.ports})
         self.assertIn(f"--data={self.container.volume_mounts[0].mount_path}", self.container.args)
+        self.assertEqual([self.nodes.spec.template.spec.service_account_name, self.binding.subjects[0].name],
+                         [self.account.metadata.name] * 2)
+        self.assertEqual(self.binding.role_ref.name, self.role.metadata.name)
+        self.assertEqual(self.role.rules[0].resource_names, [self.nodes.metadata.name])
+        self.assertGreaterEqual(self.nodes.spec.template.spec.termination_grace_period_seconds, 3600)
 
-    def start_pods(self):
-        """Their names lead to ports of loopback. Each pod's process, and its ports by name."""
-        names = [f"{self.nodes.metadata.name}-{i}" for i in range(self.nodes.spec.replicas)]
-        ports = {name: dict(zip((x.container_port for x in self.container.ports), free_ports(3))) for name in names}
-        pods = []
-        for name in names:
-            line = " ".join(self.container.args).replace("$(POD_NAME)", name).replace("/var/lib/caucus-kv", name)
-            line = re.sub(rf"([\w-]+)\.{self.peers.metadata.name}:(\d+)",
-                          lambda x: f"127.0.0.1:{ports[x[1]][int(x[2])]}", line)
-            line = re.sub(r"0\.0\.0\.0:(\d+)", lambda x: f"127.0.0.1:{ports[name][int(x[1])]}", line)
-            pods.append(SimpleNamespace(line=line.split(), data=self.directory / name, **{
-                x.name: f"127.0.0.1:{ports[name][x.container_port]}" for x in self.container.ports}))
-            self.start(pods[-1])
-        for pod in pods:  # Until the cluster is founded, they live and aren't ready.
+    def test_the_join_mode_excludes_other_addresses(self):
+        refusal = subprocess.run([STORE, "--join-mode=k8s", "--join-at=:7101"], capture_output=True, text=True)
+        self.assertEqual(refusal.returncode, 2)
+        self.assertIn("leave out --join-at", refusal.stderr)
+
+
+class Pods(ManifestTest):
+    """The test takes the part of the StatefulSet's controller and of the kubelet."""
+
+    def setUp(self):
+        super().setUp()
+        if not has_grpc() or not containers.is_available():
+            self.skipTest("needs caucus-kv with gRPC, and namespaces")
+        self.api = ApiServer(self.directory / "account")
+        self.addCleanup(lambda: (self.api.shutdown(), self.api.server_close()))
+        service = self.peers.metadata.name
+        names = [[f"{x}.{service}.shop.svc.cluster.local", f"{x}.{service}", x]
+                 for x in (f"{self.nodes.metadata.name}-{i}" for i in range(7))]
+        self.all_pods = containers.Network(self, names, "127.0.0.1 kubernetes.default.svc\n").containers
+        self.pods = self.all_pods[:self.nodes.spec.replicas]
+        for pod in self.pods:
+            pod.start(self.container.args)
+        for pod in self.pods:  # Until the cluster is founded, they live and aren't ready.
             wait_until("a pod to start", lambda: self.probe(pod, "startup") == 200, 60)
             self.assertEqual([self.probe(pod, x) for x in ("liveness", "readiness")], [200, 503])
-        subprocess.run([BUILD / "bin/caucus", "init", "--nodes", pods[0].peers], check=True)
-        for pod in pods:
-            self.await_ready(pod)
-        return pods
-
-    def start(self, pod):
-        with open(self.directory / f"node-{pod.data.name}.log", "a") as log:
-            pod.process = subprocess.Popen([STORE, *pod.line], cwd=self.directory, stdout=subprocess.PIPE, stderr=log)
-        self.addCleanup(lambda x=pod.process: (x.kill(), x.wait(), x.stdout.close()))
-
-    def await_ready(self, pod):
-        self.assertRegex(pod.process.stdout.readline(), b"^node ")
-        wait_until("a pod to be ready", lambda: self.probe(pod, "readiness") == 200, 60)
+        self.assertEqual(self.pods[0].execute(["caucus", "init", "--nodes", "localhost:7101"]).wait(), 0)
+        self.await_ready(self.pods)
+        wait_until("a put", lambda: ask(self.pods[0].http, "PUT", "/v1/data/a", b"1").status == 200, 60)
 
     def probe(self, pod, kind):
         wanted = getattr(self.container, f"{kind}_probe").http_get
-        try:
-            return ask(getattr(pod, wanted.port), "GET", wanted.path).status
-        except OSError:
-            return None
+        self.assertEqual(wanted.port, "peers")
+        return pod.status_of(wanted.path)
+
+    def await_ready(self, pods):
+        for pod in pods:
+            self.assertRegex(pod.process.stdout.readline(), "^node ")
+            wait_until("a pod to be ready", lambda: self.probe(pod, "readiness") == 200, 120)
+
+    def await_value(self, pod):
+        wait_until("the value", lambda: ask(pod.http, "GET", "/v1/data/a?raw").body == b"1", 60)
+
+    def run_pre_stop(self, pod):
+        *shell, script = self.container.lifecycle.pre_stop._exec.command
+        script = re.sub(r"(?m)^sleep \d+", "true", script).replace(ACCOUNT, str(self.directory / "account"))
+        return pod.execute([*shell, script],
+                           {"POD_NAME": pod.name, "KUBERNETES_SERVICE_PORT": str(self.api.server_port)})
+
+    def scale(self, replicas):
+        self.api.replicas = replicas
+        added, removed = self.all_pods[len(self.pods):replicas], self.pods[replicas:]
+        for pod in added:
+            pod.start(self.container.args)
+        for pod, hook in [(x, self.run_pre_stop(x)) for x in removed]:  # All at once, as the policy Parallel does.
+            output = hook.communicate(timeout=200)[0]
+            self.assertIsNone(pod.process.poll(), output)  # The end of the container would end the hook.
+            pod.process.terminate()
+            self.assertEqual(pod.process.wait(), 0)
+        self.await_ready(added)
+        self.pods = self.all_pods[:replicas]
+
+    def await_voters(self):
+        """Waits until exactly the pods that run are the store's voters, and returns their ids."""
+        def voters():
+            members = ask(self.pods[0].peers, "GET", "/v1/groups/kv").json().get("members", [])
+            return (sorted(x["address"].split(".")[0] for x in members if x["role"] == "voter")
+                    == [x.name for x in self.pods] and len(members) == len(self.pods) and {x["node"] for x in members})
+        return wait_until("the pods to be the voters", voters, 120)
+
+    def test_the_set_grows_shrinks_by_a_majority_and_grows_again_on_the_old_volumes(self):
+        self.scale(7)
+        self.assertEqual(self.await_voters(), set(range(1, 8)))
+        self.scale(3)
+        self.assertEqual(self.await_voters(), {1, 2, 3})
+        self.scale(4)
+        self.assertEqual(self.await_voters(), {1, 2, 3, 8})
+        self.pods[0].kill()
+        self.await_value(self.pods[3])
+
+    def test_a_set_that_is_scaled_to_zero_keeps_its_members_and_data(self):
+        self.scale(0)
+        self.scale(3)
+        self.assertEqual(self.await_voters(), {1, 2, 3})
+        self.await_value(self.pods[2])
 
     def test_pods_heal_that_lose_their_volumes_one_after_the_other(self):
-        if not has_grpc():
-            self.skipTest("caucus-kv was built without gRPC")
-        pods = self.start_pods()
-        self.assertEqual(ask(pods[0].http, "PUT", "/v1/data/a", b"1").status, 200)
-        for pod in pods:
+        for pod in self.pods:
             wait_until("the others to do without it",
                        lambda: ask(pod.peers, "GET", "/v1/may-stop").json()["may_stop"], 60)
-            pod.process.kill()
-            pod.process.wait()
+            pod.kill()
             shutil.rmtree(pod.data)
-            self.start(pod)
-            self.await_ready(pod)
-            self.assertEqual(ask(pod.http, "GET", "/v1/data/a?raw").body, b"1")
+            pod.start(self.container.args)
+            self.await_ready([pod])
+            self.await_value(pod)
 
     def test_a_pod_is_not_stopped_while_another_one_is_down(self):
-        if not has_grpc():
-            self.skipTest("caucus-kv was built without gRPC")
-        down, _, updated = self.start_pods()
-        down.process.kill()
-        down.process.wait()
-        wait_until("its loss to be noticed", lambda: not ask(updated.peers, "GET", "/v1/may-stop").json()["may_stop"],
-                   60)
-        *shell, line = self.container.lifecycle.pre_stop._exec.command
-        line = re.sub(r"sleep \d+", "true", line.replace("localhost:7101", updated.peers))
-        with subprocess.Popen([*shell, line], stdout=subprocess.PIPE, text=True,
-                              env={**os.environ, "PATH": f"{BUILD / 'bin'}:{os.environ['PATH']}"}) as before_stop:
-            first = before_stop.stdout.readline()
-            self.start(down)
-            self.assertRegex(first, "^no: ")
-            self.assertRegex(before_stop.stdout.readlines()[-1], "^yes: ")
-        self.assertGreaterEqual(self.nodes.spec.template.spec.termination_grace_period_seconds, 3600)
+        down, _, updated = self.pods
+        for self.api.replicas in (3, None):  # Without an answer from Kubernetes, too, the node stays a member.
+            down.kill()
+            wait_until("its loss to be noticed",
+                       lambda: not ask(updated.peers, "GET", "/v1/may-stop").json()["may_stop"], 60)
+            hook = self.run_pre_stop(updated)
+            self.assertRegex(hook.stdout.readline(), "^no: ")
+            down.start(self.container.args)
+            self.assertRegex(hook.stdout.readlines()[-1], "^yes: ")
+            self.assertEqual(self.await_voters(), {1, 2, 3})
 
-    def test_the_pods_become_ready_and_a_leader_hands_over_at_its_stop(self):
-        if not has_grpc():
-            self.skipTest("caucus-kv was built without gRPC")
-        pods = self.start_pods()
-        for pod in pods:
-            self.assertEqual(ask(pod.http, "PUT", "/v1/data/a", b"1").status, 200)
-
+    def test_a_leader_hands_over_at_its_stop(self):
         def leads(pod):
-            told = ask(pod.http, "POST", "/v3/maintenance/status", {}).json()
-            return told.get("leader") == told["header"]["member_id"]
-        leader = wait_until("a leader", lambda: next(filter(leads, pods), None), 60)
+            status = ask(pod.http, "POST", "/v3/maintenance/status", {}).json()
+            return status.get("leader") == status["header"]["member_id"]
+        leader = wait_until("a leader", lambda: next(filter(leads, self.pods), None), 60)
+        for pod in self.pods:
+            self.await_value(pod)
         leader.process.terminate()
         self.assertEqual(leader.process.wait(self.container.liveness_probe.termination_grace_period_seconds), 0)
         events = [json.loads(x) for x in (leader.data / "events.jsonl").read_text().splitlines()]
         led = max(x["term"] for x in events if (x.get("group"), x.get("role")) == ("kv", "leader"))
         self.assertGreater(max(x["term"] for x in events if x.get("group") == "kv"), led)  # It saw the next term.
-        pods.remove(leader)
-        self.assertEqual(ask(pods[0].http, "GET", "/v1/data/a?raw").body, b"1")
+        self.pods.remove(leader)
+        self.await_value(self.pods[0])
 
 
 if __name__ == "__main__":

@@ -38,7 +38,8 @@ class Shell:
         self.scratch = scratch
         self.count = 0
         (scratch / "work").mkdir()
-        (scratch / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"127.0.0.1{x} host{x}\n" for x in range(1, 10)))
+        hosts = "".join(f"127.0.0.1{x} host{x}\n" for x in range(1, 10))
+        (scratch / "hosts").write_text("127.0.0.1 localhost\n" + hosts)
         environment = {name: value for name, value in os.environ.items()
                        if name != "CAUCUS_NODES" and not name.lower().endswith("_proxy")}
         environment |= {"PATH": f"{BUILD / 'bin'}:{os.environ['PATH']}:/usr/sbin:/sbin", "HOME": str(scratch / "work"),

@@ -70,7 +70,8 @@ class Manual(unittest.TestCase):
         self.assertEqual([x for page in all_pages() for x in broken_links(page)], [])
 
     def test_pages_that_the_code_names_exist(self):
-        folders = ("actors", "apps", "cmake", "debian", "deploy", "include", "persistence", "raft", "scripts", "transport")
+        folders = ("actors", "apps", "cmake", "debian", "deploy", "include", "persistence", "raft", "scripts",
+                   "transport")
         named = {name for folder in folders for file in (ROOT / folder).rglob("*") if file.is_file()
                  for name in re.findall(r"docs/[\w/-]+\.md", file.read_text(errors="replace"))}
         self.assertGreater(len(named), 10)

@@ -1,0 +1,39 @@
+# Three nodes of caucus-kv on one machine. See docs/how-to/run-in-containers.md.
+#   docker compose up --detach
+#   docker compose exec kv1 caucus init      once, when all three run
+
+x-node: &node
+  image: localhost/caucus-kv:latest
+  restart: unless-stopped
+  stop_grace_period: 45s # A leader hands over, and running commands end.
+  read_only: true
+  cap_drop: [ALL]
+
+# The ports are published on loopback only: whoever reaches them can read and change everything.
+services:
+  kv1:
+    <<: *node
+    command: >-
+      serve --join-at=kv1:7101,kv2:7101,kv3:7101 --advertise=kv1:7101
+      --listen=0.0.0.0:7101 --client=0.0.0.0:7777 --grpc=0.0.0.0:2379 --data=/var/lib/caucus-kv
+    ports: ["127.0.0.1:7101:7101", "127.0.0.1:7777:7777", "127.0.0.1:2379:2379"]
+    volumes: ["kv1:/var/lib/caucus-kv"]
+  kv2:
+    <<: *node
+    command: >-
+      serve --join-at=kv1:7101,kv2:7101,kv3:7101 --advertise=kv2:7101
+      --listen=0.0.0.0:7101 --client=0.0.0.0:7777 --grpc=0.0.0.0:2379 --data=/var/lib/caucus-kv
+    ports: ["127.0.0.1:7102:7101", "127.0.0.1:7778:7777", "127.0.0.1:22379:2379"]
+    volumes: ["kv2:/var/lib/caucus-kv"]
+  kv3:
+    <<: *node
+    command: >-
+      serve --join-at=kv1:7101,kv2:7101,kv3:7101 --advertise=kv3:7101
+      --listen=0.0.0.0:7101 --client=0.0.0.0:7777 --grpc=0.0.0.0:2379 --data=/var/lib/caucus-kv
+    ports: ["127.0.0.1:7103:7101", "127.0.0.1:7779:7777", "127.0.0.1:32379:2379"]
+    volumes: ["kv3:/var/lib/caucus-kv"]
+
+volumes:
+  kv1: {}
+  kv2: {}
+  kv3: {}
