@@ -25,6 +25,7 @@ function(caucus_manual_test name)
 endfunction()
 
 caucus_manual_test(text text_test.py)
+caucus_manual_test(site site_test.py)
 
 file(GLOB_RECURSE all_pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/*.md)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${all_pages} ${CMAKE_SOURCE_DIR}/README.md)
