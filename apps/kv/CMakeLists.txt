@@ -2,7 +2,7 @@ find_package(nlohmann_json REQUIRED)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp client/*.cpp etcd/*.cpp server/*.cpp store/*.cpp watch/*.cpp)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
-# A library, so that the tests can have its parts.
+# A library, so that the unit tests can link the same code.
 add_library(caucus_kv STATIC ${sources})
 target_link_libraries(caucus_kv PUBLIC caucus_serving nlohmann_json::nlohmann_json PRIVATE caucus_warnings)
 include(find_grpc)
@@ -15,7 +15,7 @@ caucus_unit(caucus_kv commands COLD)
 add_executable(caucus-kv main.cpp)
 target_compile_definitions(caucus-kv PRIVATE CAUCUS_VERSION="${CAUCUS_VERSION}")
 target_link_libraries(caucus-kv PRIVATE caucus_kv caucus_warnings)
-caucus_link_first(caucus-kv caucus_kv) # The JSON of the server, not that of the commands.
+caucus_link_first(caucus-kv caucus_kv) # Prefers the server's optimized copy of the inline JSON code.
 caucus_allocate_across_threads(caucus-kv)
 install(TARGETS caucus-kv COMPONENT store)
 install(FILES caucus-kv.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT store)

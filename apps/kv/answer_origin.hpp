@@ -4,10 +4,10 @@
 
 namespace kv {
 
-/// What each answer's header says beside the revision.
+/// The fields of etcd's response header other than the revision.
 struct answer_origin {
   uint64_t cluster = 0;
-  uint64_t member = 0; ///< The node that answers.
+  uint64_t member = 0; ///< The id of the node that answers.
   uint64_t term = 0;
 };
 

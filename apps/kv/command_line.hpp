@@ -2,8 +2,8 @@
 
 namespace kv {
 
-/// Parses the command line and runs what it says. Returns the exit status: 0 done, 1 refused or
-/// failed, 2 a wrong command line, 3 an outcome that is unknown.
+/// Parses the command line and runs the command. Returns the exit status: 0 for success, 1 if the
+/// request was refused or failed, 2 for an invalid command line, 3 if the outcome is unknown.
 int run_command_line(int argc, char** argv, const char* version);
 
 } // namespace kv

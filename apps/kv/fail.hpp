@@ -7,9 +7,9 @@
 
 namespace kv {
 
-/// Says why a command has failed. @returns its exit status.
-inline int fail(const std::string& why) {
-  std::cerr << caucus::journal_prefix(caucus::log_level::error) << "caucus-kv: " << why
+/// Prints an error message. @returns the exit status for a failed command.
+inline int fail(const std::string& message) {
+  std::cerr << caucus::journal_prefix(caucus::log_level::error) << "caucus-kv: " << message
             << std::endl;
   return 1;
 }

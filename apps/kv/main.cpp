@@ -1,4 +1,4 @@
-// caucus-kv: a replicated key-value store, its nodes and its clients.
+// caucus-kv: the server and the command-line client of a replicated key-value store.
 
 #include "apps/kv/command_line.hpp"
 #include "apps/kv/fail.hpp"
@@ -8,7 +8,7 @@
 int main(int argc, char** argv) {
   try {
     return kv::run_command_line(argc, argv, CAUCUS_VERSION);
-  } catch (const std::exception& problem) {
-    return kv::fail(problem.what());
+  } catch (const std::exception& error) {
+    return kv::fail(error.what());
   }
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// The store as a replicated actor: all else here is how programs and people talk to it.
+// The store as a replicated actor. The rest of the program connects clients to this actor.
 
 #include "apps/kv/store/messages.hpp"
 
@@ -11,44 +11,44 @@
 
 namespace kv {
 
-/// What is asked of a lease, and what it answers.
+/// The answer to a request about one lease, and to a compaction.
 struct lease_answer {
-  fault refused = fault::none;
+  store_error error = store_error::none;
   int64_t revision = 0;
   int64_t id = 0;
-  int64_t ttl_s = -1;    ///< What is left of it; -1: there is no such lease.
-  int64_t granted_s = 0; ///< All of it.
+  int64_t ttl_s = -1;    ///< The remaining TTL, or -1 if there is no such lease.
+  int64_t granted_s = 0; ///< The TTL with which the lease was granted.
   std::vector<std::string> keys{};
 };
 
 template <class F>
 auto inspect(F& f, lease_answer& x) {
   using caucus::field;
-  return caucus::versioned<1>(f, "lease_answer", field("refused", x.refused),
-                              field("revision", x.revision), field("id", x.id),
-                              field("ttl_s", x.ttl_s), field("granted_s", x.granted_s),
-                              field("keys", x.keys));
+  return caucus::versioned<1>(
+    f, "lease_answer", field("refused", x.error), field("revision", x.revision), field("id", x.id),
+    field("ttl_s", x.ttl_s), field("granted_s", x.granted_s), field("keys", x.keys));
 }
 
-// Answers to queries never leave their node, so they change without a version.
+// Answers to queries never leave their node, so their fields can change without a new version.
 
 struct leases_answer {
   int64_t revision = 0;
   std::vector<int64_t> ids{};
-  fault refused = fault::none;
+  store_error error = store_error::none;
 };
 
 template <class F>
 auto inspect(F& f, leases_answer& x) {
   using caucus::field;
   return caucus::versioned<1>(f, "leases_answer", field("revision", x.revision),
-                              field("ids", x.ids), field("refused", x.refused));
+                              field("ids", x.ids), field("refused", x.error));
 }
 
-/// How much the store keeps. Equal on all replicas: the newest command that says it counts.
+/// The store's size and history limits. They are replicated, so the last command that sets them
+/// applies to all nodes.
 struct store_limits {
-  uint64_t bytes_max = uint64_t{2} << 30;          ///< Of keys and values.
-  uint64_t history_bytes_max = uint64_t{64} << 20; ///< Of what was replaced or deleted.
+  uint64_t bytes_max = uint64_t{2} << 30;          ///< For the current keys and values.
+  uint64_t history_bytes_max = uint64_t{64} << 20; ///< For replaced and deleted records.
   int64_t history_ms = 300'000;
 };
 
@@ -60,12 +60,14 @@ auto inspect(F& f, store_limits& x) {
                               field("history_ms", x.history_ms));
 }
 
-/// The command that switches to version 2 of the rules (docs/reference/store.md). Entries before it
-/// are executed by version 1, which older nodes have. It is repeated when one of its fields
-/// changes.
+/// The command that switches the store to version 2 of the rules (docs/reference/store.md). Earlier
+/// log entries are executed by version 1, which is all that older nodes know. The command is sent
+/// again when one of its fields changes.
 struct adopt_rules {
-  uint64_t founding = 0;    ///< Of the cluster. Another one than before: the store was restored.
-  bool is_restored = false; ///< Decides that for a store whose rules are still of version 1.
+  /// Identifies the cluster's founding. If it differs from the stored one, the store was restored.
+  uint64_t founding = 0;
+  /// Whether the store was restored. Needed under version 1 of the rules, which stores no founding.
+  bool is_restored = false;
   int64_t election_ms = 0;
 };
 
@@ -77,9 +79,9 @@ auto inspect(F& f, adopt_rules& x) {
                               field("election_ms", x.election_ms));
 }
 
-/// All 0 until the rules are of version 2.
+/// Both fields are 0 until the store adopts version 2 of the rules.
 struct store_identity {
-  uint64_t id = 0; ///< Random; clients see it as `cluster_id`.
+  uint64_t id = 0; ///< A random number that clients see as `cluster_id`.
   uint64_t founding = 0;
 };
 
@@ -89,18 +91,19 @@ auto inspect(F& f, store_identity& x) {
                               caucus::field("founding", x.founding));
 }
 
-/// How the store is, and where its nodes serve their clients.
+/// The store's status, and the addresses at which its nodes serve clients.
 struct store_about {
   int64_t revision = 0;
   int64_t compacted = 0; ///< The oldest revision that can be read.
   uint64_t keys = 0;
-  uint64_t bytes = 0; ///< Of keys, values and leases.
+  uint64_t bytes = 0; ///< The size of all keys, values and leases.
   uint64_t history_bytes = 0;
   store_limits limits{};
-  std::map<uint64_t, std::string> addresses{}; ///< HOST:PORT, by node.
+  /// HOST:PORT by node id; see also `grpc_address_id`.
+  std::map<uint64_t, std::string> addresses{};
   store_identity identity{};
   int64_t election_ms = 0;
-  bool has_garbage = false; ///< Compacted revisions aren't freed yet.
+  bool has_garbage = false; ///< Whether some compacted revisions aren't freed yet.
 
   [[nodiscard]] bool has_rules_2() const noexcept { return identity.id != 0; }
   [[nodiscard]] bool is_full() const noexcept { return bytes > limits.bytes_max; }
@@ -116,16 +119,16 @@ auto inspect(F& f, store_about& x) {
     field("election_ms", x.election_ms), field("has_garbage", x.has_garbage));
 }
 
-/// What has changed since a revision, for the watches of this node.
+/// A batch of changes from a given revision on, for the watches of this node.
 struct changes_answer {
-  int64_t revision = 0;  ///< The store's, now.
-  int64_t compacted = 0; ///< No new watch can begin before this revision.
+  int64_t revision = 0;  ///< The store's current revision.
+  int64_t compacted = 0; ///< A new watch can't start before this revision.
   std::vector<std::pair<int64_t, std::vector<change>>> changes{};
-  int64_t oldest = 0; ///< Open watches still get the changes from this revision on.
+  int64_t oldest = 0; ///< The oldest revision that open watches can still get.
   int64_t history_ms = store_limits{}.history_ms;
 
-  /// The answer has all changes up to this revision.
-  [[nodiscard]] int64_t through() const {
+  /// The revision up to which this answer is complete.
+  [[nodiscard]] int64_t last_revision() const {
     return changes.empty() ? revision : changes.back().first;
   }
 };
@@ -176,55 +179,59 @@ using store_actor = caucus::interface<
   caf::result<range_answer>(range_query), caf::result<put_answer>(put_request),
   caf::result<erase_answer>(erase_request), caf::result<transaction_answer>(transaction),
   caf::result<lease_answer>(compact_atom, int64_t),
-  caf::result<lease_answer>(grant_atom, int64_t, int64_t), // Id (0: any) and seconds.
+  // The lease's id (0 lets the store choose) and its TTL in seconds.
+  caf::result<lease_answer>(grant_atom, int64_t, int64_t),
   caf::result<lease_answer>(revoke_atom, int64_t), caf::result<lease_answer>(renew_atom, int64_t),
   caf::result<lease_answer>(lease_atom, int64_t), caf::result<leases_answer>(leases_atom),
   caf::result<changes_answer>(changes_atom, int64_t), caf::result<void>(store_limits),
   caf::result<void>(tidy_atom), caf::result<store_about>(about_atom),
-  caf::result<void>(announce_atom, uint64_t, std::string), // A node, and its clients' address.
+  caf::result<void>(announce_atom, uint64_t, std::string), // A node's id and its client address.
   caf::result<void>(adopt_rules),
-  // The same requests, refused if the answer has more than so many bytes. Older nodes don't know
-  // these commands, so they wait for `adopt_rules`.
+  // Variants of the requests above that are refused if the answer exceeds the given number of
+  // bytes. Older nodes don't know these commands, so they may be sent only after `adopt_rules`. For
+  // `lease_atom`, a limit of 0 omits the lease's keys.
   caf::result<range_answer>(within_atom, uint64_t, range_query),
   caf::result<leases_answer>(within_atom, uint64_t, leases_atom),
   caf::result<put_answer>(within_atom, uint64_t, put_request),
   caf::result<erase_answer>(within_atom, uint64_t, erase_request),
   caf::result<transaction_answer>(within_atom, uint64_t, transaction),
-  caf::result<lease_answer>(within_atom, uint64_t, lease_atom, int64_t)>; // 0 bytes: without keys.
+  caf::result<lease_answer>(within_atom, uint64_t, lease_atom, int64_t)>;
 
-/// The store, its limits, and the timer that ends leases and frees the history.
+/// The replicated actor's state and handlers: the store, its limits, and the timer that expires
+/// leases and prunes the history.
 class store_state {
 public:
   store_state() { content_.set_bytes_max(limits_.bytes_max); }
 
-  range_answer operator()(const range_query& x) const { return content_.range(x); }
-  put_answer operator()(caucus::effects& out, put_request x) {
-    return (*this)(out, within_atom_v, UINT64_MAX, std::move(x));
+  range_answer operator()(const range_query& request) const { return content_.range(request); }
+  put_answer operator()(caucus::effects& effects, put_request request) {
+    return (*this)(effects, within_atom_v, UINT64_MAX, std::move(request));
   }
-  erase_answer operator()(caucus::effects& out, const erase_request& x) {
-    return (*this)(out, within_atom_v, UINT64_MAX, x);
+  erase_answer operator()(caucus::effects& effects, const erase_request& request) {
+    return (*this)(effects, within_atom_v, UINT64_MAX, request);
   }
-  transaction_answer operator()(caucus::effects& out, transaction x) {
-    return (*this)(out, within_atom_v, UINT64_MAX, std::move(x));
+  transaction_answer operator()(caucus::effects& effects, transaction request) {
+    return (*this)(effects, within_atom_v, UINT64_MAX, std::move(request));
   }
-  lease_answer operator()(caucus::effects& out, compact_atom, int64_t revision);
+  lease_answer operator()(caucus::effects& effects, compact_atom, int64_t revision);
 
-  range_answer operator()(within_atom, uint64_t bytes, const range_query& x) const {
-    return content_.range(x, bytes);
+  range_answer operator()(within_atom, uint64_t bytes, const range_query& request) const {
+    return content_.range(request, bytes);
   }
-  put_answer operator()(caucus::effects& out, within_atom, uint64_t bytes, put_request x);
-  erase_answer operator()(caucus::effects& out, within_atom, uint64_t bytes,
-                          const erase_request& x);
-  transaction_answer operator()(caucus::effects& out, within_atom, uint64_t bytes, transaction x);
+  put_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes, put_request request);
+  erase_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes,
+                          const erase_request& request);
+  transaction_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes,
+                                transaction request);
 
-  lease_answer operator()(caucus::effects& out, grant_atom, int64_t id, int64_t ttl_s);
-  lease_answer operator()(const caucus::context& now, revoke_atom, int64_t id);
-  lease_answer operator()(const caucus::context& now, renew_atom, int64_t id);
-  /// A command, since only commands know what time it is.
-  lease_answer operator()(const caucus::context& now, lease_atom, int64_t id) {
-    return (*this)(now, within_atom_v, UINT64_MAX, lease_atom_v, id);
+  lease_answer operator()(caucus::effects& effects, grant_atom, int64_t id, int64_t ttl_s);
+  lease_answer operator()(const caucus::context& context, revoke_atom, int64_t id);
+  lease_answer operator()(const caucus::context& context, renew_atom, int64_t id);
+  /// This read is a command, because only commands know the log's time.
+  lease_answer operator()(const caucus::context& context, lease_atom, int64_t id) {
+    return (*this)(context, within_atom_v, UINT64_MAX, lease_atom_v, id);
   }
-  lease_answer operator()(const caucus::context& now, within_atom, uint64_t bytes, lease_atom,
+  lease_answer operator()(const caucus::context& context, within_atom, uint64_t bytes, lease_atom,
                           int64_t id);
   leases_answer operator()(leases_atom) const {
     return (*this)(within_atom_v, UINT64_MAX, leases_atom_v);
@@ -232,14 +239,14 @@ public:
   leases_answer operator()(within_atom, uint64_t bytes, leases_atom) const;
 
   changes_answer operator()(changes_atom, int64_t first_revision) const;
-  void operator()(caucus::effects& out, const store_limits& x);
-  void operator()(caucus::effects& out, const adopt_rules& x);
-  void operator()(caucus::effects& out, tidy_atom);
+  void operator()(caucus::effects& effects, const store_limits& limits);
+  void operator()(caucus::effects& effects, const adopt_rules& rules);
+  void operator()(caucus::effects& effects, tidy_atom);
 
   store_about operator()(about_atom) const;
   void operator()(announce_atom, uint64_t node, std::string address);
 
-  /// For `status`.
+  /// Returns a summary in JSON for the group's status.
   [[nodiscard]] std::string describe() const;
 
   template <class F>
@@ -250,25 +257,26 @@ public:
       std::tuple{field("content", x.content_), field("limits", x.limits_), field("timer", x.timer_),
                  field("timer_ms", x.timer_ms_), field("addresses", x.addresses_),
                  field("last_lease", x.last_lease_)},
-      caucus::since<2>("identity", x.identity_), caucus::since<2>("forgot_ms", x.forgot_ms_));
+      caucus::since<2>("identity", x.identity_), caucus::since<2>("forgot_ms", x.last_pruned_ms_));
   }
 
 private:
-  /// Frees some of the history, as each change does. With version 2 of the rules, the timer frees
-  /// the rest.
-  void forget(caucus::effects& out, bool is_thorough = false);
-  /// Makes the timer go off at this time of the log, unless it does sooner.
-  void set_timer(caucus::effects& out, std::optional<int64_t> due_ms);
-  [[nodiscard]] lease_answer answer(int64_t id, fault refused = fault::none) const;
+  /// Prunes a few revisions of the history, or many if `is_large_batch` is set. Each put, delete
+  /// and transaction calls this. Under version 2 of the rules, the timer prunes the rest.
+  void prune_history(caucus::effects& effects, bool is_large_batch = false);
+  /// Schedules the timer for this log time, unless it is already due earlier.
+  void set_timer(caucus::effects& effects, std::optional<int64_t> due_ms);
+  [[nodiscard]] lease_answer lease_status(int64_t id, store_error error = store_error::none) const;
 
   store content_;
   store_limits limits_;
   uint64_t timer_ = 0;
-  int64_t timer_ms_ = 0; ///< When it goes off; 0: there is none.
+  int64_t timer_ms_ = 0; ///< When the timer is due, or 0 if it isn't set.
   std::map<uint64_t, std::string> addresses_;
-  int64_t last_lease_ = 0; ///< The last id that was chosen here.
+  int64_t last_lease_ = 0; ///< The last lease id that the store generated.
   store_identity identity_;
-  int64_t forgot_ms_ = 0; ///< When a revision was last forgotten, by version 2 of the rules.
+  /// When a revision was last pruned. Only set under version 2 of the rules.
+  int64_t last_pruned_ms_ = 0;
 };
 
 inline auto make_store() { return caucus::replicated<store_actor, store_state>().by_class(); }

@@ -11,7 +11,7 @@
 
 namespace kv {
 
-/// Something to do on the caller's actor.
+/// A function to run on the actor of a `store_caller`.
 struct store_call {
   std::function<void(caf::event_based_actor*)> run;
 };
@@ -24,8 +24,8 @@ CAUCUS_END_LOCAL_MESSAGES(kv_local)
 
 namespace kv {
 
-/// How threads without an actor of their own ask the store. What is asked meanwhile goes out
-/// together: the handle makes batches.
+/// Sends requests to the store on behalf of threads that aren't actors, such as the HTTP and gRPC
+/// threads. The store's handle batches concurrent requests.
 class store_caller {
 public:
   store_caller(caf::actor_system& system, store_actor store);
@@ -33,34 +33,35 @@ public:
   store_caller(const store_caller&) = delete;
   store_caller& operator=(const store_caller&) = delete;
 
-  /// `on_answer` and `on_error` run on the actor and mustn't wait. Thread-safe.
+  /// Calls `on_answer` or `on_error` on this object's actor, so neither may block. Thread-safe.
   template <class Answer, class... Request>
   void ask(const std::function<void(Answer&)>& on_answer,
            const std::function<void(const caf::error&)>& on_error, Request... request) const {
     call({[=, store = store_](caf::event_based_actor* self) {
       self->request(store, caf::infinite, request...)
-        .then([on_answer](Answer& x) { on_answer(x); },
-              [on_error](const caf::error& why) { on_error(why); });
+        .then([on_answer](Answer& answer) { on_answer(answer); },
+              [on_error](const caf::error& error) { on_error(error); });
     }});
   }
 
-  /// Runs `then` on the actor after the delay. Thread-safe.
-  void after(std::chrono::milliseconds delay, std::function<void()> then) const;
+  /// Runs `callback` on the actor after the delay. Thread-safe.
+  void after(std::chrono::milliseconds delay, std::function<void()> callback) const;
 
 private:
-  void call(store_call x) const;
+  void call(store_call task) const;
 
   store_actor store_;
   caf::actor actor_;
 };
 
-/// The two ways to ask.
+/// A caller for each of the two read consistencies.
 struct store_access {
   store_access(caf::actor_system& system, const store_actor& store)
-    : shared{system, store}, own{system, caucus::reading(store, caucus::consistency::local)} {}
+    : linearizable{system, store},
+      local{system, caucus::reading(store, caucus::consistency::local)} {}
 
-  store_caller shared; ///< Its reads are linearizable.
-  store_caller own;    ///< Reads this node's replica as it is, also without a leader.
+  store_caller linearizable; ///< For writes and linearizable reads.
+  store_caller local; ///< For reads of this node's replica. They may be stale, but need no leader.
 };
 
 } // namespace kv

@@ -1,8 +1,8 @@
 #include "apps/kv/client/commands.hpp"
 
 #include "apps/kv/client/http_client.hpp"
+#include "apps/kv/etcd/api_error.hpp"
 #include "apps/kv/etcd/json_fields.hpp"
-#include "apps/kv/etcd/refusal.hpp"
 #include "apps/kv/fail.hpp"
 #include "apps/serving/remove_at_signal.hpp"
 #include "apps/serving/text_table.hpp"
@@ -18,7 +18,7 @@ namespace kv {
 
 namespace {
 
-constexpr int unknown_status = 3;
+constexpr int exit_outcome_unknown = 3;
 
 std::string base64(std::string_view bytes) {
   std::string text;
@@ -26,19 +26,19 @@ std::string base64(std::string_view bytes) {
   return text;
 }
 
-std::string bytes_of(const json& from, const char* field) {
-  return from.contains(field) ? caucus::from_base64(from[field].get<std::string>()).value_or("")
-                              : "";
+std::string bytes_field(const json& object, const char* field) {
+  return object.contains(field) ? caucus::from_base64(object[field].get<std::string>()).value_or("")
+                                : "";
 }
 
-/// 64-bit numbers are texts; 0 is left out.
-std::string number_of(const json& from, const char* field) { return from.value(field, "0"); }
+/// Returns a 64-bit number, which etcd's JSON has as a string and omits if it is 0.
+std::string number_field(const json& object, const char* field) { return object.value(field, "0"); }
 
-/// Nothing that a terminal would act on.
-std::string printable(const std::string& x) {
+/// Escapes control characters, so that a terminal doesn't interpret them.
+std::string printable(const std::string& bytes) {
   constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
-  for (const char c : x) {
+  for (const char c : bytes) {
     const auto byte = static_cast<unsigned char>(c);
     if (byte < ' ' || byte == 0x7f)
       text += {'\\', 'x', digits[byte >> 4], digits[byte & 15]};
@@ -48,235 +48,243 @@ std::string printable(const std::string& x) {
   return text;
 }
 
-/// A text, or what stands for it where JSON can't have it.
-void put_bytes(json& to, const std::string& name, const std::string& bytes) {
-  if (is_text(bytes))
-    to[name] = bytes;
+/// Sets the field `name`, or `name_base64` if the bytes aren't UTF-8.
+void set_bytes_field(json& object, const std::string& name, const std::string& bytes) {
+  if (is_utf8(bytes))
+    object[name] = bytes;
   else
-    to[name + "_base64"] = base64(bytes);
+    object[name + "_base64"] = base64(bytes);
 }
 
-json described(const json& record) {
-  json x;
-  put_bytes(x, "key", bytes_of(record, "key"));
-  put_bytes(x, "value", bytes_of(record, "value"));
+json record_to_json(const json& record) {
+  json result;
+  set_bytes_field(result, "key", bytes_field(record, "key"));
+  set_bytes_field(result, "value", bytes_field(record, "value"));
   for (const auto& [name, field] : {std::pair{"revision", "mod_revision"},
                                     {"created", "create_revision"},
                                     {"version", "version"},
                                     {"lease", "lease"}})
-    x[name] = std::stoll(number_of(record, field));
-  return x;
+    result[name] = std::stoll(number_field(record, field));
+  return result;
 }
 
-/// The fields that say which keys are meant.
-json keys_of(const std::string& key, bool is_prefix) {
-  json x{{"key", base64(key)}};
+/// Returns the fields `key` and `range_end` that select a key or a prefix.
+json range_fields(const std::string& key, bool is_prefix) {
+  json result{{"key", base64(key)}};
   if (!is_prefix)
-    return x;
+    return result;
   auto end = key;
   while (!end.empty() && end.back() == '\xff')
     end.pop_back();
   if (end.empty())
-    end.assign(1, '\0'); // No limit.
+    end.assign(1, '\0'); // The range has no upper bound.
   else
     ++end.back();
-  x["range_end"] = base64(end);
+  result["range_end"] = base64(end);
   if (key.empty())
-    x["key"] = base64(std::string_view{"\0", 1});
-  return x;
+    result["key"] = base64(std::string_view{"\0", 1});
+  return result;
 }
 
-/// What etcd's clients compare, as people want to read it.
-std::string plain_words(const std::string& why) {
-  if (why == no_leader.text)
+/// Translates etcd's error messages into messages for people.
+std::string explain_error(const std::string& message) {
+  if (message == no_leader.text)
     return "no leader: a majority of the nodes must run and reach each other; nothing has happened";
-  if (why == timed_out.text)
+  if (message == timed_out.text)
     return "no answer in time: it may have happened, or may still happen";
-  if (why == refusal_of(fault::no_space).text)
+  if (message == to_api_error(store_error::no_space).text)
     return "the store is full: delete keys, or raise the limit with serve --space-mib";
-  if (why == refusal_of(fault::key_missing).text)
+  if (message == to_api_error(store_error::key_empty).text)
     return "the key is empty";
-  return why;
+  return message;
 }
 
-/// Says why an answer has no result. @returns the exit status.
+/// Prints the error in a failed response. @returns the exit status.
 int report_failure(unsigned status, const json& answer, bool is_read) {
   const auto found = answer.find("error");
-  const auto why = found != answer.end() && found->is_string() ? found->get<std::string>() : "";
-  const auto named = "status " + std::to_string(status);
-  // Only the store's refusals have a code. A proxy may have passed the request on before it failed.
+  const auto message = found != answer.end() && found->is_string() ? found->get<std::string>() : "";
+  const auto status_text = "status " + std::to_string(status);
+  // Only the store's own errors have a code. A proxy may have forwarded the request before it
+  // failed.
   if (!is_read && status >= 500 && !answer.contains("code")) {
-    fail(named + ": it may have happened, or may still happen");
-    return unknown_status;
+    fail(status_text + ": it may have happened, or may still happen");
+    return exit_outcome_unknown;
   }
-  if (why.empty())
-    return fail(status < 500 ? named + ": is that a node's port for HTTP clients?" : named);
-  fail(plain_words(why));
-  return !is_read && why == timed_out.text ? unknown_status : 1;
+  if (message.empty())
+    return fail(status < 500 ? status_text + ": is that a node's port for HTTP clients?"
+                             : status_text);
+  fail(explain_error(message));
+  return !is_read && message == timed_out.text ? exit_outcome_unknown : 1;
 }
 
-/// Asks, and hands the answer to `use`; or says why there is none.
-template <class Use>
+/// Sends a request and passes the response to `on_success`, or prints the error.
+/// @returns the exit status.
+template <class Handler>
 int ask(const client_options& options, const char* path, const json& body, bool is_read,
-        const Use& use) {
+        const Handler& on_success) {
   http_client client{options.nodes, options.timeout};
   try {
     const auto answer = client.ask("POST", path, body.dump(), is_read);
-    const auto read = json::parse(answer.body, nullptr, false);
-    if (answer.status == 200 && read.is_object())
-      return use(read);
-    return report_failure(answer.status, read, is_read);
-  } catch (const no_answer& problem) {
-    fail(problem.what());
-    return problem.is_unknown ? unknown_status : 1;
+    const auto parsed = json::parse(answer.body, nullptr, false);
+    if (answer.status == 200 && parsed.is_object())
+      return on_success(parsed);
+    return report_failure(answer.status, parsed, is_read);
+  } catch (const request_failed& error) {
+    fail(error.what());
+    return error.is_outcome_unknown ? exit_outcome_unknown : 1;
   }
 }
 
 std::string mib(const json& bytes) { return std::to_string(bytes.get<uint64_t>() >> 20); }
 
-std::string revision_of(const json& answer) { return number_of(answer["header"], "revision"); }
+std::string revision_of(const json& answer) { return number_field(answer["header"], "revision"); }
 
 } // namespace
 
 int run_put(const client_options& options, const std::string& key, const std::string& value) {
   return ask(options, "/v3/kv/put", {{"key", base64(key)}, {"value", base64(value)}}, false,
-             [&](const json& done) {
+             [&](const json& response) {
                if (options.as_json)
-                 std::cout << R"({"revision":)" << revision_of(done) << "}\n";
+                 std::cout << R"({"revision":)" << revision_of(response) << "}\n";
                else
-                 std::cout << "revision " << revision_of(done) << '\n';
+                 std::cout << "revision " << revision_of(response) << '\n';
                return 0;
              });
 }
 
 int run_get(const client_options& options, const std::string& key) {
   return ask(
-    options, "/v3/kv/range", keys_of(key, options.is_prefix), true, [&](const json& found) {
-      if (!found.contains("kvs"))
+    options, "/v3/kv/range", range_fields(key, options.is_prefix), true, [&](const json& response) {
+      if (!response.contains("kvs"))
         return options.is_prefix ? 0 : fail("there is no such key");
       if (options.is_raw) {
-        for (const auto& x : found["kvs"])
-          std::cout << bytes_of(x, "value");
+        for (const auto& record : response["kvs"])
+          std::cout << bytes_field(record, "value");
         return 0;
       }
-      serving::table lines{{"REVISION", "VERSION", "KEY", "VALUE"}};
-      for (const auto& x : found["kvs"])
+      serving::table rows{{"REVISION", "VERSION", "KEY", "VALUE"}};
+      for (const auto& record : response["kvs"])
         if (options.as_json)
-          std::cout << described(x).dump() << '\n';
+          std::cout << record_to_json(record).dump() << '\n';
         else
-          lines.push_back({number_of(x, "mod_revision"), number_of(x, "version"),
-                           printable(bytes_of(x, "key")), printable(bytes_of(x, "value"))});
+          rows.push_back({number_field(record, "mod_revision"), number_field(record, "version"),
+                          printable(bytes_field(record, "key")),
+                          printable(bytes_field(record, "value"))});
       if (!options.as_json)
-        std::cout << serving::aligned(lines);
+        std::cout << serving::aligned(rows);
       return 0;
     });
 }
 
 int run_delete(const client_options& options, const std::string& key) {
-  return ask(
-    options, "/v3/kv/deleterange", keys_of(key, options.is_prefix), false, [&](const json& done) {
-      const auto count = number_of(done, "deleted");
-      if (options.as_json)
-        std::cout << R"({"deleted":)" << count << R"(,"revision":)" << revision_of(done) << "}\n";
-      else
-        std::cout << count << " deleted\n";
-      return 0;
-    });
+  return ask(options, "/v3/kv/deleterange", range_fields(key, options.is_prefix), false,
+             [&](const json& response) {
+               const auto count = number_field(response, "deleted");
+               if (options.as_json)
+                 std::cout << R"({"deleted":)" << count << R"(,"revision":)"
+                           << revision_of(response) << "}\n";
+               else
+                 std::cout << count << " deleted\n";
+               return 0;
+             });
 }
 
 int run_watch(const client_options& options, const std::string& key, int64_t revision) {
-  auto wanted = keys_of(key, options.is_prefix);
-  wanted["progress_notify"] = true; // So that a key that never changes can be resumed.
+  auto create_request = range_fields(key, options.is_prefix);
+  // Keeps the revision recent enough to resume, even if the key never changes.
+  create_request["progress_notify"] = true;
   http_client client{options.nodes, options.timeout};
-  std::string over; ///< Why no other node can go on.
+  std::string cancel_reason; // Set when the watch can't be resumed on any node.
   const auto print = [&](const json& event) {
     const auto& record = event["kv"];
     const bool is_deleted = event.value("type", "") == "DELETE";
-    revision = std::stoll(number_of(record, "mod_revision")) + 1;
+    revision = std::stoll(number_field(record, "mod_revision")) + 1;
     if (options.as_json) {
-      auto line = described(record);
+      auto line = record_to_json(record);
       line["deleted"] = is_deleted;
       std::cout << line.dump() << std::endl;
     } else {
-      std::cout << number_of(record, "mod_revision") << (is_deleted ? " deleted " : " put ")
-                << printable(bytes_of(record, "key"))
-                << (is_deleted ? "" : " " + printable(bytes_of(record, "value"))) << std::endl;
+      std::cout << number_field(record, "mod_revision") << (is_deleted ? " deleted " : " put ")
+                << printable(bytes_field(record, "key"))
+                << (is_deleted ? "" : " " + printable(bytes_field(record, "value"))) << std::endl;
     }
   };
-  bool is_heard = false; ///< By the node that is asked now.
+  bool has_received = false; // Whether the current node has sent a message.
   const auto on_line = [&](std::string_view line) {
-    const auto read = json::parse(line, nullptr, false);
-    if (!read.is_object()) // A proxy's error page.
+    const auto parsed = json::parse(line, nullptr, false);
+    if (!parsed.is_object()) // Skips a proxy's error page.
       return true;
-    is_heard = true;
-    const auto result = read.value("result", json::object());
+    has_received = true;
+    const auto result = parsed.value("result", json::object());
     const bool is_progress =
       !result.contains("events") && !result.contains("created") && !result.contains("canceled");
     if (result.contains("header")
-        && (revision == 0 || is_progress)) // Where another node would begin.
+        && (revision == 0 || is_progress)) // Remembers where to resume on another node.
       revision = std::max<int64_t>(revision, std::stoll(revision_of(result)) + 1);
     for (const auto& event : result.value("events", json::array()))
       print(event);
     if (result.value("canceled", false))
-      over = "changes before revision " + number_of(result, "compact_revision") + " are forgotten";
-    return over.empty();
+      cancel_reason =
+        "changes before revision " + number_field(result, "compact_revision") + " are forgotten";
+    return cancel_reason.empty();
   };
-  auto lost = std::chrono::steady_clock::now();
-  while (over.empty()) {
-    wanted["start_revision"] = std::to_string(revision);
+  auto disconnected_at = std::chrono::steady_clock::now();
+  while (cancel_reason.empty()) {
+    create_request["start_revision"] = std::to_string(revision);
     try {
-      client.listen("/v3/watch", json{{"create_request", wanted}}.dump(), on_line);
-    } catch (const no_answer& problem) { // The next node goes on.
-      if (std::exchange(is_heard, false))
-        lost = std::chrono::steady_clock::now();
-      if (std::chrono::steady_clock::now() - lost > options.timeout)
-        return fail(problem.what());
+      client.stream_lines("/v3/watch", json{{"create_request", create_request}}.dump(), on_line);
+    } catch (const request_failed& error) { // Resumes on the next node.
+      if (std::exchange(has_received, false))
+        disconnected_at = std::chrono::steady_clock::now();
+      if (std::chrono::steady_clock::now() - disconnected_at > options.timeout)
+        return fail(error.what());
       std::this_thread::sleep_for(std::chrono::milliseconds{100});
     }
   }
-  return fail(over);
+  return fail(cancel_reason);
 }
 
 int run_status(const client_options& options) {
-  serving::table lines{{"ADDRESS", "NODE", "LEADER", "TERM", "COMMIT", "REVISION", "MIB", "OF"}};
-  bool is_reached = false;
+  serving::table rows{{"ADDRESS", "NODE", "LEADER", "TERM", "COMMIT", "REVISION", "MIB", "OF"}};
+  bool has_reached_any = false;
   for (const auto& node : options.nodes) {
     http_client client{{node}, options.timeout};
     json line{{"address", to_string(node)}};
     try {
-      const auto told =
+      const auto response =
         json::parse(client.ask("POST", "/v3/maintenance/status", "{}", true).body, nullptr, false);
-      if (!told.is_object() || !told.contains("header"))
-        throw no_answer{"it answers something else", false};
-      is_reached = true;
-      const auto& header = told["header"];
-      for (const auto& [name, value] : {std::pair{"node", number_of(header, "member_id")},
-                                        {"leader", number_of(told, "leader")},
-                                        {"term", number_of(header, "raft_term")},
-                                        {"commit", number_of(told, "raftIndex")},
-                                        {"revision", number_of(header, "revision")},
-                                        {"bytes", number_of(told, "dbSizeInUse")},
-                                        {"bytes_max", number_of(told, "dbSizeQuota")}})
+      if (!response.is_object() || !response.contains("header"))
+        throw request_failed{"it answers something else", false};
+      has_reached_any = true;
+      const auto& header = response["header"];
+      for (const auto& [name, value] : {std::pair{"node", number_field(header, "member_id")},
+                                        {"leader", number_field(response, "leader")},
+                                        {"term", number_field(header, "raft_term")},
+                                        {"commit", number_field(response, "raftIndex")},
+                                        {"revision", number_field(header, "revision")},
+                                        {"bytes", number_field(response, "dbSizeInUse")},
+                                        {"bytes_max", number_field(response, "dbSizeQuota")}})
         line[name] = std::stoull(value);
-      lines.push_back({to_string(node), line["node"].dump(),
-                       line["leader"] == 0 ? "none" : line["leader"].dump(), line["term"].dump(),
-                       line["commit"].dump(), line["revision"].dump(), mib(line["bytes"]),
-                       mib(line["bytes_max"])});
-    } catch (const no_answer& problem) {
-      line["problem"] = problem.what();
-      lines.push_back({to_string(node), "?", problem.what()});
+      rows.push_back({to_string(node), line["node"].dump(),
+                      line["leader"] == 0 ? "none" : line["leader"].dump(), line["term"].dump(),
+                      line["commit"].dump(), line["revision"].dump(), mib(line["bytes"]),
+                      mib(line["bytes_max"])});
+    } catch (const request_failed& error) {
+      line["problem"] = error.what();
+      rows.push_back({to_string(node), "?", error.what()});
     }
     if (options.as_json)
-      std::cout << to_text(line) << '\n';
+      std::cout << to_json_text(line) << '\n';
   }
   if (!options.as_json)
-    std::cout << serving::aligned(lines);
-  return is_reached ? 0 : 1;
+    std::cout << serving::aligned(rows);
+  return has_reached_any ? 0 : 1;
 }
 
 int run_snapshot(const client_options& options) {
-  return ask(options, "/v1/snapshot", json::object(), true, [](const json& made) {
-    std::cout << "index " << made["index"] << ", " << made["detail"].get<std::string>() << '\n';
+  return ask(options, "/v1/snapshot", json::object(), true, [](const json& response) {
+    std::cout << "index " << response["index"] << ", " << response["detail"].get<std::string>()
+              << '\n';
     return 0;
   });
 }
@@ -284,15 +292,15 @@ int run_snapshot(const client_options& options) {
 int run_backup(const client_options& options, const std::string& path, bool may_replace) {
   http_client client{options.nodes, options.timeout};
   try {
-    // Whoever is asked has all that was acknowledged once it has answered this.
-    const auto newest = client.ask("POST", "/v3/kv/range", keys_of("a", false).dump(), true);
+    // After a linearizable read, the node that answered it has all acknowledged writes.
+    const auto newest = client.ask("POST", "/v3/kv/range", range_fields("a", false).dump(), true);
     if (newest.status != 200)
       return fail("no node can confirm now that it has all acknowledged commands: " + newest.body);
     client = http_client{{client.node()}, options.timeout};
-    const auto made = client.ask("POST", "/v1/snapshot", "{}", true);
-    if (made.status != 200)
-      return fail(made.body);
-    const auto index = json::parse(made.body).at("index").get<uint64_t>();
+    const auto response = client.ask("POST", "/v1/snapshot", "{}", true);
+    if (response.status != 200)
+      return fail(response.body);
+    const auto index = json::parse(response.body).at("index").get<uint64_t>();
     const auto root = "/v1/snapshot/" + std::to_string(index) + '/';
     serving::remove_at_signal(caucus::persistence::backup_file::temporary_of(path));
     const auto written = caucus::write_backup(
@@ -307,8 +315,8 @@ int run_backup(const client_options& options, const std::string& path, bool may_
     std::cout << path << ": index " << written->index.value() << ", " << written->file_bytes
               << " bytes\n";
     return 0;
-  } catch (const no_answer& problem) {
-    return fail(problem.what());
+  } catch (const request_failed& error) {
+    return fail(error.what());
   }
 }
 

@@ -26,62 +26,67 @@ using std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds retry_pause{100};
 
-/// One request, with a limit for each step.
+/// A blocking connection for one request. All steps share one deadline.
 class connection {
 public:
   using parser = beast::http::response_parser<beast::http::string_body>;
 
   explicit connection(steady_clock::time_point deadline) : deadline_{deadline} {
-    // Not `none`: Boost 1.74 finds every Content-Length too large for that.
+    // Not `boost::none`, with which Boost 1.74 rejects every Content-Length as too large.
     parser_.body_limit(std::numeric_limits<uint64_t>::max());
   }
 
-  beast::error_code connect(const caucus::endpoint& to) {
+  beast::error_code connect(const caucus::endpoint& address) {
     asio::ip::tcp::resolver resolver{io_};
-    beast::error_code failed;
-    const auto found = resolver.resolve(to.host, std::to_string(to.port), failed);
-    return failed ? failed : run([&](auto done) { stream_.async_connect(found, std::move(done)); });
+    beast::error_code error;
+    const auto addresses = resolver.resolve(address.host, std::to_string(address.port), error);
+    return error ? error
+                 : run([&](auto on_done) { stream_.async_connect(addresses, std::move(on_done)); });
   }
 
-  beast::error_code send(const caucus::endpoint& to, const std::string& method,
+  beast::error_code send(const caucus::endpoint& address, const std::string& method,
                          const std::string& path, const std::string& body) {
     beast::http::request<beast::http::string_body> request;
     request.method_string(method);
     request.target(path);
-    request.set(beast::http::field::host, to_string(to));
+    request.set(beast::http::field::host, to_string(address));
     request.set(beast::http::field::content_type, "application/json");
     request.body() = body;
     request.prepare_payload();
-    return run([&](auto done) { beast::http::async_write(stream_, request, std::move(done)); });
+    return run(
+      [&](auto on_done) { beast::http::async_write(stream_, request, std::move(on_done)); });
   }
 
   beast::error_code read() {
-    return run(
-      [&](auto done) { beast::http::async_read(stream_, buffer_, parser_, std::move(done)); });
+    return run([&](auto on_done) {
+      beast::http::async_read(stream_, buffer_, parser_, std::move(on_done));
+    });
   }
 
-  /// `is_begun`: without a limit for the silence between two messages.
-  beast::error_code read_some(bool is_begun) {
-    if (is_begun) {
-      notice_death();
+  /// Once the first line has arrived, the deadline no longer applies, because a stream may be idle
+  /// for any time.
+  beast::error_code read_some(bool has_first_line) {
+    if (has_first_line) {
+      enable_keepalive();
       stream_.expires_never();
     } else {
       stream_.expires_at(deadline_);
     }
-    return run_freely(
-      [&](auto done) { beast::http::async_read_some(stream_, buffer_, parser_, std::move(done)); });
+    return run_to_completion([&](auto on_done) {
+      beast::http::async_read_some(stream_, buffer_, parser_, std::move(on_done));
+    });
   }
 
-  [[nodiscard]] parser& answer() { return parser_; }
+  [[nodiscard]] parser& response_parser() { return parser_; }
 
 private:
-  template <class Begin>
-  beast::error_code run(const Begin& begin) {
+  template <class Initiator>
+  beast::error_code run(const Initiator& initiate) {
     stream_.expires_at(deadline_);
-    return run_freely(begin);
+    return run_to_completion(initiate);
   }
-  /// A machine without power says nothing, and neither does a store in which nothing happens.
-  void notice_death() {
+  /// Without TCP keepalive, a machine that has lost power would look like an idle store.
+  void enable_keepalive() {
     const int socket = stream_.socket().native_handle();
     for (const auto& [level, name, value] : {std::array{SOL_SOCKET, SO_KEEPALIVE, 1},
                                              {IPPROTO_TCP, TCP_KEEPIDLE, 10},
@@ -89,10 +94,10 @@ private:
                                              {IPPROTO_TCP, TCP_KEEPCNT, 3}})
       static_cast<void>(::setsockopt(socket, level, name, &value, sizeof value));
   }
-  template <class Begin>
-  beast::error_code run_freely(const Begin& begin) {
+  template <class Initiator>
+  beast::error_code run_to_completion(const Initiator& initiate) {
     beast::error_code result = asio::error::operation_aborted;
-    begin([&result](beast::error_code failed, const auto&...) { result = failed; });
+    initiate([&result](beast::error_code error, const auto&...) { result = error; });
     io_.restart();
     io_.run();
     return result;
@@ -105,74 +110,76 @@ private:
   parser parser_;
 };
 
-std::string describe(const caucus::endpoint& node, beast::error_code why) {
+std::string describe(const caucus::endpoint& node, beast::error_code error) {
   return to_string(node) + ": "
-         + (why == beast::http::error::end_of_stream || why == beast::http::error::bad_version
+         + (error == beast::http::error::end_of_stream || error == beast::http::error::bad_version
               ? "it ends the connection; is this the node's address for clients?"
-              : why.message());
+              : error.message());
 }
 
 } // namespace
 
-http_answer http_client::ask(const std::string& method, const std::string& path,
-                             const std::string& body, bool is_read) {
+http_response http_client::ask(const std::string& method, const std::string& path,
+                               const std::string& body, bool is_read) {
   const auto deadline = steady_clock::now() + timeout_;
-  std::string problem = "no node answers";
-  http_answer refused; // By a node that runs: that says more than those that don't.
-  for (size_t tried = 1;; ++tried) {
-    connection link{deadline};
-    const auto to = node();
-    auto failed = link.connect(to);
-    const bool is_sent = !failed;
-    if (!failed)
-      failed = link.send(to, method, path, body);
-    if (!failed)
-      failed = link.read();
-    if (!failed) {
-      http_answer told{link.answer().get().result_int(), link.answer().get().body()};
-      // What certainly hasn't happened, another node may do.
-      const bool is_refused = told.status == 503 && told.body.find("no leader") != told.body.npos;
+  std::string failure = "no node answers";
+  http_response last_refusal; // Reported in preference to connection errors, because it says more.
+  for (size_t attempts = 1;; ++attempts) {
+    connection client{deadline};
+    const auto address = node();
+    auto error = client.connect(address);
+    const bool is_sent = !error;
+    if (!error)
+      error = client.send(address, method, path, body);
+    if (!error)
+      error = client.read();
+    if (!error) {
+      http_response response{client.response_parser().get().result_int(),
+                             client.response_parser().get().body()};
+      // This error guarantees that the request wasn't executed, so another node can be tried.
+      const bool is_refused =
+        response.status == 503 && response.body.find("no leader") != response.body.npos;
       if (!is_refused)
-        return told;
-      refused = std::move(told);
+        return response;
+      last_refusal = std::move(response);
     } else {
-      problem = describe(to, failed);
+      failure = describe(address, error);
       if (is_sent && !is_read)
-        throw no_answer{problem, true};
+        throw request_failed{failure, true};
     }
     if (steady_clock::now() + retry_pause > deadline) {
-      if (refused.status != 0)
-        return refused;
-      throw no_answer{problem, false};
+      if (last_refusal.status != 0)
+        return last_refusal;
+      throw request_failed{failure, false};
     }
     next_ = (next_ + 1) % nodes_.size();
-    if (tried % nodes_.size() == 0)
+    if (attempts % nodes_.size() == 0)
       std::this_thread::sleep_for(retry_pause);
   }
 }
 
-void http_client::listen(const std::string& path, const std::string& body,
-                         const std::function<bool(std::string_view)>& on_line) {
-  connection link{steady_clock::now() + timeout_};
-  auto failed = link.connect(node());
-  if (!failed)
-    failed = link.send(node(), "POST", path, body);
+void http_client::stream_lines(const std::string& path, const std::string& body,
+                               const std::function<bool(std::string_view)>& on_line) {
+  connection client{steady_clock::now() + timeout_};
+  auto error = client.connect(node());
+  if (!error)
+    error = client.send(node(), "POST", path, body);
   std::string text;
-  bool is_begun = false;
-  while (!failed && !link.answer().is_done()) {
-    failed = link.read_some(is_begun);
-    text += std::exchange(link.answer().get().body(), {});
+  bool has_first_line = false;
+  while (!error && !client.response_parser().is_done()) {
+    error = client.read_some(has_first_line);
+    text += std::exchange(client.response_parser().get().body(), {});
     for (size_t end = 0; (end = text.find('\n')) != text.npos; text.erase(0, end + 1)) {
-      is_begun = true;
+      has_first_line = true;
       if (!on_line(std::string_view{text}.substr(0, end)))
         return;
     }
   }
-  const auto problem = failed ? describe(node(), failed)
-                              : to_string(node()) + ": the stream has ended with status "
-                                  + std::to_string(link.answer().get().result_int());
+  const auto failure = error ? describe(node(), error)
+                             : to_string(node()) + ": the stream has ended with status "
+                                 + std::to_string(client.response_parser().get().result_int());
   next_ = (next_ + 1) % nodes_.size();
-  throw no_answer{problem, false};
+  throw request_failed{failure, false};
 }
 
 } // namespace kv

@@ -10,35 +10,36 @@
 
 namespace kv {
 
-struct http_answer {
+struct http_response {
   unsigned status = 0;
   std::string body;
 };
 
-/// A request that has no answer. `is_unknown`: it may have been executed all the same.
-class no_answer : public std::runtime_error {
+/// Thrown if no node responds. If `is_outcome_unknown` is set, the request may have been executed.
+class request_failed : public std::runtime_error {
 public:
-  no_answer(const std::string& why, bool may_be_executed)
-    : std::runtime_error{why}, is_unknown{may_be_executed} {}
+  request_failed(const std::string& message, bool may_be_executed)
+    : std::runtime_error{message}, is_outcome_unknown{may_be_executed} {}
 
-  const bool is_unknown;
+  const bool is_outcome_unknown;
 };
 
-/// Asks the nodes of a store, one after the other, until one answers. Blocks.
+/// A blocking HTTP client that tries the nodes of a store in turn until one responds.
 class http_client {
 public:
   http_client(std::vector<caucus::endpoint> nodes, std::chrono::milliseconds timeout)
     : nodes_{std::move(nodes)}, timeout_{timeout} {}
 
-  /// Asks another node as long as it is certain that nothing has happened, or nothing can happen:
-  /// `is_read`. Throws `no_answer`.
-  http_answer ask(const std::string& method, const std::string& path, const std::string& body,
-                  bool is_read);
-  /// Hands out each line of a stream, until `on_line` returns false. The first one has to come in
-  /// time. Throws `no_answer` when the node is lost; another call then asks the next one.
-  void listen(const std::string& path, const std::string& body,
-              const std::function<bool(std::string_view)>& on_line);
-  /// The node that answered last; the first one before.
+  /// Retries on the next node if the request certainly wasn't executed, or if `is_read` says that
+  /// repeating it is harmless. Throws `request_failed`.
+  http_response ask(const std::string& method, const std::string& path, const std::string& body,
+                    bool is_read);
+  /// Posts a request and passes each line of the response to `on_line` until that returns false.
+  /// The first line must arrive within the timeout. Throws `request_failed` if the stream ends or
+  /// fails; the next call then uses the next node.
+  void stream_lines(const std::string& path, const std::string& body,
+                    const std::function<bool(std::string_view)>& on_line);
+  /// The node that responded last, or initially the first node.
   [[nodiscard]] const caucus::endpoint& node() const { return nodes_[next_]; }
 
 private:

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/etcd/refusal.hpp"
+#include "apps/kv/etcd/api_error.hpp"
 #include "apps/kv/send_budget.hpp"
 #include "apps/kv/store_caller.hpp"
 
@@ -9,55 +9,58 @@
 
 namespace kv {
 
-/// The client of one request, over HTTP or gRPC.
-struct requester {
-  std::function<void(const refusal&)> refuse;
+/// The operations on the client of one request, independent of HTTP and gRPC.
+struct client_callbacks {
+  std::function<void(const api_error&)> refuse;
   std::function<void()> disconnect;
-  /// Keeps the object until the client has taken the answer, or has gone.
+  /// Keeps the object alive until the answer is sent or the client has disconnected.
   std::function<void(std::shared_ptr<void>)> keep_until_sent;
 };
 
-/// The memory that a node spends on large answers.
+/// Limits for the memory that a node uses for large answers.
 struct answer_limits {
   explicit answer_limits(uint64_t bytes)
     : bytes_max{bytes}, budget{std::make_shared<send_budget>(2 * bytes)} {}
 
-  uint64_t bytes_max; ///< Of one answer.
+  uint64_t bytes_max; ///< The limit for a single answer.
   std::shared_ptr<send_budget> budget;
 };
 
-/// A request whose answer may be large. It is first asked with a small limit. The store refuses it
-/// without any effect if the answer exceeds that, and it is asked again with a higher one, as soon
-/// as the budget has room. So no answer is ever made for which there is no memory.
+/// A request whose answer may be large. The first attempt has a small size limit. If the answer
+/// would exceed it, the store refuses the request without any effect, and the request is retried
+/// with a higher limit as soon as the budget has room. The node therefore never builds an answer
+/// for which it has no memory.
 class bounded_request : public std::enable_shared_from_this<bounded_request> {
 public:
-  /// Asks the store with a limit, and calls `take` or `refuse`. `is_first`: not asked before.
+  /// Sends the request with a limit of `bytes`, and later calls `accept` or `refuse`.
   using attempt =
     std::function<void(const std::shared_ptr<bounded_request>&, uint64_t bytes, bool is_first)>;
 
-  /// Answers up to this size need no room in the budget.
-  static constexpr uint64_t free_bytes = uint64_t{16} << 10;
+  /// Answers up to this size don't count against the budget.
+  static constexpr uint64_t unbudgeted_bytes = uint64_t{16} << 10;
 
-  bounded_request(requester client, answer_limits limits, std::shared_ptr<const store_access> store,
-                  attempt ask)
+  bounded_request(client_callbacks client, answer_limits limits,
+                  std::shared_ptr<const store_access> store, attempt send_attempt)
     : client_{std::move(client)},
       limits_{std::move(limits)},
       store_{std::move(store)},
-      ask_{std::move(ask)} {}
+      attempt_{std::move(send_attempt)} {}
 
-  void start() { ask_(shared_from_this(), bytes_, true); }
-  /// @returns whether the answer is to be sent now. Otherwise it is refused, or asked for again.
-  bool take(fault refused);
-  void refuse(const refusal& why) const { client_.refuse(why); }
+  void start() { attempt_(shared_from_this(), bytes_, true); }
+  /// Handles the result of an attempt.
+  /// @returns true if the caller should send the answer. Otherwise the request has been refused or
+  /// will be retried.
+  bool accept(store_error error);
+  void refuse(const api_error& error) const { client_.refuse(error); }
 
 private:
   void await_room(std::chrono::milliseconds waited);
 
-  const requester client_;
+  const client_callbacks client_;
   const answer_limits limits_;
   const std::shared_ptr<const store_access> store_;
-  const attempt ask_;
-  uint64_t bytes_ = free_bytes;
+  const attempt attempt_;
+  uint64_t bytes_ = unbudgeted_bytes;
   std::shared_ptr<send_budget::share> share_;
 };
 

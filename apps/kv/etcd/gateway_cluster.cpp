@@ -4,118 +4,121 @@ namespace kv {
 
 namespace {
 
-std::string write_members(const answer_origin& from, const std::vector<cluster_view::member>& all,
+std::string write_members(const answer_origin& origin,
+                          const std::vector<cluster_view::member>& members,
                           const store_about& about) {
-  json_text to;
-  to.begin();
-  write_header(to, from, 0);
-  to.begin("members", '[');
-  for (const auto& one : all) {
-    to.begin();
-    to.id("ID", one.id);
-    to.word("name", member_name(one.id));
-    to.begin("peerURLs", '[');
-    to.literal({}, to_text("http://" + one.peer));
-    to.end(']');
-    to.begin("clientURLs", '[');
-    if (const auto client = about.addresses.find(one.id); client != about.addresses.end())
-      to.literal({}, to_text("http://" + client->second));
-    to.end(']');
-    to.flag("isLearner", one.is_learner);
-    to.end();
+  json_writer writer;
+  writer.begin();
+  write_header(writer, origin, 0);
+  writer.begin("members", '[');
+  for (const auto& member : members) {
+    writer.begin();
+    writer.id("ID", member.id);
+    writer.string("name", member_name(member.id));
+    writer.begin("peerURLs", '[');
+    writer.literal({}, to_json_text("http://" + member.peer));
+    writer.end(']');
+    writer.begin("clientURLs", '[');
+    if (const auto client = about.addresses.find(member.id); client != about.addresses.end())
+      writer.literal({}, to_json_text("http://" + client->second));
+    writer.end(']');
+    writer.flag("isLearner", member.is_learner);
+    writer.end();
   }
-  to.end(']');
-  to.end();
-  return to.take();
+  writer.end(']');
+  writer.end();
+  return writer.take();
 }
 
-std::string write_status(const answer_origin& from, uint64_t leader, uint64_t commit,
-                         const store_about& x) {
-  json_text to;
-  to.begin();
-  write_header(to, from, x.revision);
-  to.word("version", api_version);
-  to.id("dbSize", database_bytes(x));
-  to.id("dbSizeInUse", x.bytes);
-  to.id("dbSizeQuota", x.limits.bytes_max);
-  to.id("leader", leader);
-  to.id("raftIndex", commit);
-  to.id("raftTerm", from.term);
-  to.id("raftAppliedIndex", commit);
-  if (leader == 0 || x.is_full()) {
-    to.begin("errors", '[');
+std::string write_status(const answer_origin& origin, uint64_t leader, uint64_t commit,
+                         const store_about& about) {
+  json_writer writer;
+  writer.begin();
+  write_header(writer, origin, about.revision);
+  writer.string("version", api_version);
+  writer.id("dbSize", database_bytes(about));
+  writer.id("dbSizeInUse", about.bytes);
+  writer.id("dbSizeQuota", about.limits.bytes_max);
+  writer.id("leader", leader);
+  writer.id("raftIndex", commit);
+  writer.id("raftTerm", origin.term);
+  writer.id("raftAppliedIndex", commit);
+  if (leader == 0 || about.is_full()) {
+    writer.begin("errors", '[');
     if (leader == 0)
-      to.word({}, no_leader.text);
-    if (x.is_full())
-      to.word({}, no_space_error(from.member));
-    to.end(']');
+      writer.string({}, no_leader.text);
+    if (about.is_full())
+      writer.string({}, no_space_error(origin.member));
+    writer.end(']');
   }
-  to.end();
-  return to.take();
+  writer.end();
+  return writer.take();
 }
 
 } // namespace
 
-void etcd_gateway::members(http_exchange x, const json& body) const {
-  std::string wrong;
-  const bool is_linearizable = json_fields{body, wrong}.flag("linearizable");
-  if (check(x, wrong))
+void etcd_gateway::members(http_exchange exchange, const json& body) const {
+  std::string error;
+  const bool is_linearizable = json_fields{body, error}.flag("linearizable");
+  if (check_parsed(exchange, error))
     forward<store_about>(
-      is_linearizable ? store_->shared : store_->own, x,
-      [cluster = cluster_](const answer_origin& from, const store_about& about) {
-        return write_members(from, cluster->members(), about);
+      is_linearizable ? store_->linearizable : store_->local, exchange,
+      [cluster = cluster_](const answer_origin& origin, const store_about& about) {
+        return write_members(origin, cluster->members(), about);
       },
       about_atom_v);
 }
 
-void etcd_gateway::status(http_exchange x, const json&) const {
+void etcd_gateway::status(http_exchange exchange, const json&) const {
   forward<store_about>(
-    store_->own, x,
-    [leader = cluster_->leader(), commit = cluster_->commit()](const answer_origin& from,
+    store_->local, exchange,
+    [leader = cluster_->leader(), commit = cluster_->commit()](const answer_origin& origin,
                                                                const store_about& about) {
-      return write_status(from, leader, commit, about);
+      return write_status(origin, leader, commit, about);
     },
     about_atom_v);
 }
 
-void etcd_gateway::header(http_exchange x, const json&) const {
+void etcd_gateway::header_only(http_exchange exchange, const json&) const {
   forward<store_about>(
-    store_->own, x,
-    [](const answer_origin& from, const store_about& now) {
-      return write_header_alone(from, now.revision);
+    store_->local, exchange,
+    [](const answer_origin& origin, const store_about& about) {
+      return write_header_only(origin, about.revision);
     },
     about_atom_v);
 }
 
-void etcd_gateway::alarm(http_exchange x, const json& body) const {
-  std::string wrong;
-  const json_fields fields{body, wrong};
+void etcd_gateway::alarm(http_exchange exchange, const json& body) const {
+  std::string error;
+  const json_fields fields{body, error};
   const auto action = fields.choice<alarm_action>("action", {"GET", "ACTIVATE", "DEACTIVATE"});
   const auto type = fields.choice<alarm_type>("alarm", {"NONE", "NOSPACE", "CORRUPT"});
-  if (check(x, wrong))
+  if (check_parsed(exchange, error))
     ask_alarms(
       action, type,
-      [x](const answer_origin& from, int64_t /*revision*/, bool is_on) {
-        x->answer({.body = !is_on ? "{}"
-                                  : R"({"alarms":[{"memberID":")" + std::to_string(from.member)
-                                      + R"(","alarm":"NOSPACE"}]})"});
+      [exchange](const answer_origin& origin, int64_t /*revision*/, bool is_active) {
+        exchange->answer({.body = !is_active
+                                    ? "{}"
+                                    : R"({"alarms":[{"memberID":")" + std::to_string(origin.member)
+                                        + R"(","alarm":"NOSPACE"}]})"});
       },
-      requester_of(x).refuse);
+      callbacks_for(exchange).refuse);
 }
 
-void etcd_gateway::defragment(http_exchange x, const json&) const {
-  await_freed([x](const answer_origin&, const store_about&) { x->answer({.body = "{}"}); },
-              requester_of(x).refuse);
+void etcd_gateway::defragment(http_exchange exchange, const json&) const {
+  await_freed(
+    [exchange](const answer_origin&, const store_about&) { exchange->answer({.body = "{}"}); },
+    callbacks_for(exchange).refuse);
 }
 
-void etcd_gateway::no_member(http_exchange x, const json&) const {
-  x->answer(answer_of({404, 5, "etcdserver: member not found"}));
+void etcd_gateway::member_not_found(http_exchange exchange, const json&) const {
+  exchange->answer(error_response({404, 5, "etcdserver: member not found"}));
 }
-void etcd_gateway::no_passwords(http_exchange x, const json&) const {
-  x->answer(answer_of(no_authentication));
+void etcd_gateway::authenticate(http_exchange exchange, const json&) const {
+  exchange->answer(error_response(no_authentication));
 }
-void etcd_gateway::unknown(http_exchange x, const json&) const {
-  x->answer(answer_of(unknown_call));
+void etcd_gateway::unimplemented(http_exchange exchange, const json&) const {
+  exchange->answer(error_response(unimplemented_call));
 }
 
 } // namespace kv

@@ -4,112 +4,118 @@ namespace kv {
 
 namespace {
 
-/// In one request.
+/// The most leases that one keep-alive request may renew.
 constexpr size_t renewals_max = 10'000;
 
-std::string write_lease(const answer_origin& from, const lease_answer& x, bool wants_all) {
-  json_text to;
-  to.begin();
-  write_header(to, from, x.revision);
-  to.number("ID", x.id);
-  to.number("TTL", x.ttl_s);
-  if (wants_all)
-    to.number("grantedTTL", x.granted_s);
-  if (!x.keys.empty()) {
-    to.begin("keys", '[');
-    for (const auto& key : x.keys)
-      to.element({}, key);
-    to.end(']');
+std::string write_lease(const answer_origin& origin, const lease_answer& answer,
+                        bool with_granted_ttl) {
+  json_writer writer;
+  writer.begin();
+  write_header(writer, origin, answer.revision);
+  writer.number("ID", answer.id);
+  writer.number("TTL", answer.ttl_s);
+  if (with_granted_ttl)
+    writer.number("grantedTTL", answer.granted_s);
+  if (!answer.keys.empty()) {
+    writer.begin("keys", '[');
+    for (const auto& key : answer.keys)
+      writer.bytes_even_if_empty({}, key);
+    writer.end(']');
   }
-  to.end();
-  return to.take();
+  writer.end();
+  return writer.take();
 }
 
-std::string write_leases(const answer_origin& from, const leases_answer& x) {
-  json_text to;
-  to.begin();
-  write_header(to, from, x.revision);
-  if (!x.ids.empty()) {
-    to.begin("leases", '[');
-    for (const auto id : x.ids) {
-      to.begin();
-      to.number("ID", id);
-      to.end();
+std::string write_leases(const answer_origin& origin, const leases_answer& answer) {
+  json_writer writer;
+  writer.begin();
+  write_header(writer, origin, answer.revision);
+  if (!answer.ids.empty()) {
+    writer.begin("leases", '[');
+    for (const auto id : answer.ids) {
+      writer.begin();
+      writer.number("ID", id);
+      writer.end();
     }
-    to.end(']');
+    writer.end(']');
   }
-  to.end();
-  return to.take();
+  writer.end();
+  return writer.take();
 }
 
 } // namespace
 
-void etcd_gateway::grant(http_exchange x, const json& body) const {
-  std::string wrong;
-  const json_fields fields{body, wrong};
+void etcd_gateway::grant(http_exchange exchange, const json& body) const {
+  std::string error;
+  const json_fields fields{body, error};
   const auto id = fields.number("ID");
   const auto ttl = fields.number("TTL");
-  if (check(x, wrong))
+  if (check_parsed(exchange, error))
     forward<lease_answer>(
-      store_->shared, x,
-      [](const answer_origin& from, const lease_answer& made) {
-        return write_lease(from, made, false);
+      store_->linearizable, exchange,
+      [](const answer_origin& origin, const lease_answer& answer) {
+        return write_lease(origin, answer, false);
       },
       grant_atom_v, id, ttl);
 }
 
-void etcd_gateway::revoke(http_exchange x, const json& body) const {
-  std::string wrong;
-  const auto id = json_fields{body, wrong}.number("ID");
-  if (check(x, wrong))
+void etcd_gateway::revoke(http_exchange exchange, const json& body) const {
+  std::string error;
+  const auto id = json_fields{body, error}.number("ID");
+  if (check_parsed(exchange, error))
     forward<lease_answer>(
-      store_->shared, x,
-      [](const answer_origin& from, const lease_answer& done) {
-        return write_header_alone(from, done.revision);
+      store_->linearizable, exchange,
+      [](const answer_origin& origin, const lease_answer& answer) {
+        return write_header_only(origin, answer.revision);
       },
       revoke_atom_v, id);
 }
 
-/// One message for each object in the body.
-void etcd_gateway::keep_alive(http_exchange x, const json&) const {
+/// Streams one message for each JSON object in the body.
+void etcd_gateway::keep_alive(http_exchange exchange, const json&) const {
   std::vector<int64_t> ids;
-  std::string wrong;
-  for (const auto& one : read_all(x->asked().body, wrong))
-    ids.push_back(json_fields{one, wrong}.number("ID"));
-  if (!check(x, wrong))
+  std::string error;
+  for (const auto& object : parse_json_sequence(exchange->asked().body, error))
+    ids.push_back(json_fields{object, error}.number("ID"));
+  if (!check_parsed(exchange, error))
     return;
   if (ids.empty())
-    return x->end();
+    return exchange->end();
   if (ids.size() > renewals_max)
-    return x->answer(answer_of(too_large));
-  const auto say = [x, left = std::make_shared<size_t>(ids.size())](std::string message) {
-    x->write(std::move(message));
-    if (--*left == 0)
-      x->end();
+    return exchange->answer(error_response(too_large));
+  const auto send_line = [exchange,
+                          remaining = std::make_shared<size_t>(ids.size())](std::string message) {
+    exchange->write(std::move(message));
+    if (--*remaining == 0)
+      exchange->end();
   };
   for (const auto id : ids)
-    store_->shared.ask<lease_answer>(
-      [say, cluster = cluster_](lease_answer& answer) {
-        answer.ttl_s = std::max<int64_t>(answer.ttl_s, 0); // It is left out: the lease is over.
-        say(R"({"result":)" + write_lease(cluster->origin(), answer, false) + "}\n");
+    store_->linearizable.ask<lease_answer>(
+      [send_line, cluster = cluster_](lease_answer& answer) {
+        // An expired lease has a TTL of 0, which JSON omits.
+        answer.ttl_s = std::max<int64_t>(answer.ttl_s, 0);
+        send_line(R"({"result":)" + write_lease(cluster->origin(), answer, false) + "}\n");
       },
-      [say](const caf::error& why) { say(message_of(refusal_of(why))); }, renew_atom_v, id);
+      [send_line](const caf::error& failure) {
+        send_line(error_stream_line(to_api_error(failure)));
+      },
+      renew_atom_v, id);
 }
 
-void etcd_gateway::time_to_live(http_exchange x, const json& body) const {
-  std::string wrong;
-  const json_fields fields{body, wrong};
+void etcd_gateway::time_to_live(http_exchange exchange, const json& body) const {
+  std::string error;
+  const json_fields fields{body, error};
   const auto id = fields.number("ID");
   const bool wants_keys = fields.flag("keys");
-  if (check(x, wrong))
-    ask_time_to_live(id, wants_keys, requester_of(x),
-                     [x](const answer_origin& from, const lease_answer& found) {
-                       x->answer({.body = write_lease(from, found, true)});
+  if (check_parsed(exchange, error))
+    ask_time_to_live(id, wants_keys, callbacks_for(exchange),
+                     [exchange](const answer_origin& origin, const lease_answer& answer) {
+                       exchange->answer({.body = write_lease(origin, answer, true)});
                      });
 }
 
-void etcd_gateway::leases(http_exchange x, const json&) const {
-  forward_within_budget<leases_answer>(store_->own, x, &write_leases, leases_atom_v);
+void etcd_gateway::leases(http_exchange exchange, const json&) const {
+  forward_within_budget<leases_answer>(store_->local, exchange, &write_leases, leases_atom_v);
 }
 
 } // namespace kv

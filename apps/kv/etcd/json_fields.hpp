@@ -12,49 +12,50 @@ namespace kv {
 
 using json = nlohmann::json;
 
-/// Whatever text is in it: bytes that are no UTF-8 are replaced.
-std::string to_text(const json& x);
+/// Serializes JSON. Bytes that aren't valid UTF-8 are replaced instead of causing an exception.
+std::string to_json_text(const json& item);
 
-/// Whether it is UTF-8, as a JSON string has to be.
-bool is_text(const std::string& x);
+/// Whether the bytes are valid UTF-8, as a JSON string must be.
+bool is_utf8(const std::string& bytes);
 
-/// The first JSON value of a text; what follows isn't looked at. An empty text is an empty object.
-/// `wrong` gets the parser's text if it is none.
-json read_first(const std::string& text, std::string& wrong);
+/// Parses the first JSON value in `text` and ignores the rest. An empty text gives an empty object.
+/// On invalid JSON, sets `error` to the parser's message.
+json parse_first_json(const std::string& text, std::string& error);
 
-/// The JSON values that follow one another in a text. `wrong` gets the parser's text if one is
-/// none; those before it are returned.
-std::vector<json> read_all(const std::string& text, std::string& wrong);
+/// Parses a sequence of JSON values. On invalid JSON, sets `error` to the parser's message and
+/// returns the values before it.
+std::vector<json> parse_json_sequence(const std::string& text, std::string& error);
 
-/// The fields of a JSON object as protobuf's rules have them: names with underscores or in
-/// lowerCamelCase, 64-bit numbers also as strings, bytes as base64, null like no field. Who reads
-/// asks for one after the other, then whether anything was wrong.
+/// Reads the fields of a JSON object by protobuf's JSON mapping: names are in snake_case or
+/// lowerCamelCase, 64-bit numbers may be strings, bytes are base64, and null counts as absent. The
+/// getters return a default for an absent or invalid field, so read all fields and then check the
+/// error.
 class json_fields {
 public:
-  /// `wrong` gets the first mistake's text. Both must outlive this.
-  json_fields(const json& object, std::string& wrong);
+  /// The first error is stored in `error`. Both arguments must outlive this object.
+  json_fields(const json& object, std::string& error);
 
   [[nodiscard]] bool has(std::string_view name) const { return find(name) != nullptr; }
   std::string bytes(std::string_view name) const;
   int64_t number(std::string_view name) const;
   bool flag(std::string_view name) const;
-  /// The enum's names in the order of their numbers, from 0.
+  /// Reads an enum. `names` lists the names of its values in order, starting with 0.
   template <class T>
   T choice(std::string_view name, std::initializer_list<std::string_view> names) const {
-    return static_cast<T>(index(name, names));
+    return static_cast<T>(choice_index(name, names));
   }
-  /// An empty object if it isn't there.
+  /// Returns an empty object if the field is absent.
   [[nodiscard]] const json& object(std::string_view name) const;
-  /// An empty list if it isn't there.
+  /// Returns an empty list if the field is absent.
   [[nodiscard]] const json& list(std::string_view name) const;
 
 private:
   [[nodiscard]] const json* find(std::string_view name) const;
-  size_t index(std::string_view name, std::initializer_list<std::string_view> names) const;
-  void refuse(std::string_view name, const char* expected) const;
+  size_t choice_index(std::string_view name, std::initializer_list<std::string_view> names) const;
+  void set_error(std::string_view name, const char* expected) const;
 
   const json& object_;
-  std::string& wrong_;
+  std::string& error_;
 };
 
 } // namespace kv

@@ -6,18 +6,18 @@ namespace kv {
 
 namespace {
 
-void note(std::string& wrong, const char* text) {
-  if (wrong.empty())
-    wrong = text;
+void set_first_error(std::string& error, const char* text) {
+  if (error.empty())
+    error = text;
 }
 
-condition read_condition(const json& from, std::string& wrong) {
-  const json_fields fields{from, wrong};
-  condition x;
-  x.key = fields.bytes("key");
-  x.range_end = fields.bytes("range_end");
-  x.result = fields.choice<comparison>("result", {"EQUAL", "GREATER", "LESS", "NOT_EQUAL"});
-  x.target =
+condition read_condition(const json& object, std::string& error) {
+  const json_fields fields{object, error};
+  condition compare;
+  compare.key = fields.bytes("key");
+  compare.range_end = fields.bytes("range_end");
+  compare.result = fields.choice<comparison>("result", {"EQUAL", "GREATER", "LESS", "NOT_EQUAL"});
+  compare.target =
     fields.choice<compare_target>("target", {"VERSION", "CREATE", "MOD", "VALUE", "LEASE"});
   static constexpr const char* names[] = {"version", "create_revision", "mod_revision", "value",
                                           "lease"};
@@ -25,105 +25,108 @@ condition read_condition(const json& from, std::string& wrong) {
   for (const auto* name : names)
     given += fields.has(name) ? 1 : 0;
   if (given > 1)
-    note(wrong, "a compare has more than one of version, create_revision, mod_revision, value and "
-                "lease");
-  const auto* expected = names[static_cast<size_t>(x.target)];
-  if (x.target == compare_target::value)
-    x.value = fields.bytes(expected);
+    set_first_error(
+      error, "a compare has more than one of version, create_revision, mod_revision, value and "
+             "lease");
+  const auto* expected = names[static_cast<size_t>(compare.target)];
+  if (compare.target == compare_target::value)
+    compare.value = fields.bytes(expected);
   else
-    x.number = fields.number(expected);
-  return x;
+    compare.number = fields.number(expected);
+  return compare;
 }
 
-transaction read_nested(const json& from, std::string& wrong, size_t depth);
+transaction read_nested(const json& object, std::string& error, size_t depth);
 
-operation read_operation(const json& from, std::string& wrong, size_t depth) {
+operation read_operation(const json& object, std::string& error, size_t depth) {
   using kind = enum operation::kind;
-  const json_fields fields{from, wrong};
-  operation x;
-  for (const auto& [name, of] : {std::pair{"request_range", kind::range},
-                                 {"request_put", kind::put},
-                                 {"request_delete_range", kind::erase},
-                                 {"request_txn", kind::transaction}}) {
+  const json_fields fields{object, error};
+  operation op;
+  for (const auto& [name, field_kind] : {std::pair{"request_range", kind::range},
+                                         {"request_put", kind::put},
+                                         {"request_delete_range", kind::erase},
+                                         {"request_txn", kind::transaction}}) {
     if (!fields.has(name))
       continue;
-    if (x.kind != kind::none)
-      note(wrong, "an operation of a transaction has more than one request");
-    x.kind = of;
+    if (op.kind != kind::none)
+      set_first_error(error, "an operation of a transaction has more than one request");
+    op.kind = field_kind;
     const auto& request = fields.object(name);
-    switch (of) {
-      case kind::range: x.range = read_range(request, wrong); break;
-      case kind::put: x.put = read_put(request, wrong); break;
-      case kind::erase: x.erase = read_erase(request, wrong); break;
-      case kind::transaction: x.transaction = read_nested(request, wrong, depth + 1); break;
+    switch (field_kind) {
+      case kind::range: op.range = read_range(request, error); break;
+      case kind::put: op.put = read_put(request, error); break;
+      case kind::erase: op.erase = read_erase(request, error); break;
+      case kind::transaction: op.transaction = read_nested(request, error, depth + 1); break;
       case kind::none: break;
     }
   }
-  return x;
+  return op;
 }
 
-/// Each level has an operation less, so a deeper one is refused anyway.
-transaction read_nested(const json& from, std::string& wrong, size_t depth) {
-  transaction x;
+/// Limits the recursion. Each level uses up one operation, so the store would refuse a deeper
+/// transaction anyway.
+transaction read_nested(const json& object, std::string& error, size_t depth) {
+  transaction request;
   if (depth > operations_max) {
-    note(wrong, "etcdserver: too many operations in txn request");
-    return x;
+    set_first_error(error, "etcdserver: too many operations in txn request");
+    return request;
   }
-  const json_fields fields{from, wrong};
-  for (const auto& one : fields.list("compare"))
-    x.conditions.push_back(read_condition(one, wrong));
-  for (const auto& one : fields.list("success"))
-    x.success.push_back(read_operation(one, wrong, depth));
-  for (const auto& one : fields.list("failure"))
-    x.failure.push_back(read_operation(one, wrong, depth));
-  return x;
+  const json_fields fields{object, error};
+  for (const auto& item : fields.list("compare"))
+    request.conditions.push_back(read_condition(item, error));
+  for (const auto& item : fields.list("success"))
+    request.success.push_back(read_operation(item, error, depth));
+  for (const auto& item : fields.list("failure"))
+    request.failure.push_back(read_operation(item, error, depth));
+  return request;
 }
 
 } // namespace
 
-range_query read_range(const json& from, std::string& wrong) {
-  const json_fields fields{from, wrong};
-  range_query x;
-  x.key = fields.bytes("key");
-  x.range_end = fields.bytes("range_end");
-  x.limit = fields.number("limit");
-  x.revision = fields.number("revision");
-  x.order = fields.choice<sort_order>("sort_order", {"NONE", "ASCEND", "DESCEND"});
-  x.target =
+range_query read_range(const json& object, std::string& error) {
+  const json_fields fields{object, error};
+  range_query request;
+  request.key = fields.bytes("key");
+  request.range_end = fields.bytes("range_end");
+  request.limit = fields.number("limit");
+  request.revision = fields.number("revision");
+  request.order = fields.choice<sort_order>("sort_order", {"NONE", "ASCEND", "DESCEND"});
+  request.target =
     fields.choice<sort_target>("sort_target", {"KEY", "VERSION", "CREATE", "MOD", "VALUE"});
-  static_cast<void>(fields.flag("serializable")); // Whoever asks the store looks at it.
-  x.keys_only = fields.flag("keys_only");
-  x.count_only = fields.flag("count_only");
-  x.modified_min = fields.number("min_mod_revision");
-  x.modified_max = fields.number("max_mod_revision");
-  x.created_min = fields.number("min_create_revision");
-  x.created_max = fields.number("max_create_revision");
-  return x;
+  // Only validated here; the caller reads this field.
+  static_cast<void>(fields.flag("serializable"));
+  request.keys_only = fields.flag("keys_only");
+  request.count_only = fields.flag("count_only");
+  request.modified_min = fields.number("min_mod_revision");
+  request.modified_max = fields.number("max_mod_revision");
+  request.created_min = fields.number("min_create_revision");
+  request.created_max = fields.number("max_create_revision");
+  return request;
 }
 
-put_request read_put(const json& from, std::string& wrong) {
-  const json_fields fields{from, wrong};
-  put_request x;
-  x.key = fields.bytes("key");
-  x.value = fields.bytes("value");
-  x.lease = fields.number("lease");
-  x.wants_previous = fields.flag("prev_kv");
-  x.keeps_value = fields.flag("ignore_value");
-  x.keeps_lease = fields.flag("ignore_lease");
-  return x;
+put_request read_put(const json& object, std::string& error) {
+  const json_fields fields{object, error};
+  put_request request;
+  request.key = fields.bytes("key");
+  request.value = fields.bytes("value");
+  request.lease = fields.number("lease");
+  request.wants_previous = fields.flag("prev_kv");
+  request.keeps_value = fields.flag("ignore_value");
+  request.keeps_lease = fields.flag("ignore_lease");
+  return request;
 }
 
-erase_request read_erase(const json& from, std::string& wrong) {
-  const json_fields fields{from, wrong};
-  erase_request x;
-  x.key = fields.bytes("key");
-  x.range_end = fields.bytes("range_end");
-  x.wants_previous = fields.flag("prev_kv");
-  return x;
+erase_request read_erase(const json& object, std::string& error) {
+  const json_fields fields{object, error};
+  erase_request request;
+  request.key = fields.bytes("key");
+  request.range_end = fields.bytes("range_end");
+  request.wants_previous = fields.flag("prev_kv");
+  return request;
 }
 
-transaction read_transaction(const json& from, std::string& wrong) {
-  return read_nested(from, wrong, 0);
+transaction read_transaction(const json& object, std::string& error) {
+  return read_nested(object, error, 0);
 }
 
 } // namespace kv

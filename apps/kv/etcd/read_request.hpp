@@ -5,10 +5,11 @@
 
 namespace kv {
 
-// The messages of etcd's API. `wrong` gets the text of the first mistake, if there is any.
-range_query read_range(const json& from, std::string& wrong);
-put_request read_put(const json& from, std::string& wrong);
-erase_request read_erase(const json& from, std::string& wrong);
-transaction read_transaction(const json& from, std::string& wrong);
+// These functions read etcd's request messages from JSON. On invalid input, they set `error` to a
+// description of the first problem.
+range_query read_range(const json& object, std::string& error);
+put_request read_put(const json& object, std::string& error);
+erase_request read_erase(const json& object, std::string& error);
+transaction read_transaction(const json& object, std::string& error);
 
 } // namespace kv

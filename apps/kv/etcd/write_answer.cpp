@@ -4,148 +4,155 @@ namespace kv {
 
 namespace {
 
-void write_records(json_text& to, std::string_view name, const std::vector<record_ptr>& records) {
+void write_records(json_writer& writer, std::string_view name,
+                   const std::vector<record_ptr>& records) {
   if (records.empty())
     return;
-  to.begin(name, '[');
-  for (const auto& x : records)
-    write_record(to, {}, *x);
-  to.end(']');
+  writer.begin(name, '[');
+  for (const auto& entry : records)
+    write_record(writer, {}, *entry);
+  writer.end(']');
 }
 
-void write_fields(json_text& to, const range_answer& x) {
-  write_records(to, "kvs", x.records);
-  to.flag("more", x.has_more);
-  to.number("count", x.count);
+void write_fields(json_writer& writer, const range_answer& answer) {
+  write_records(writer, "kvs", answer.records);
+  writer.flag("more", answer.has_more);
+  writer.number("count", answer.count);
 }
-void write_fields(json_text& to, const put_answer& x) {
-  if (x.previous)
-    write_record(to, "prev_kv", *x.previous);
+void write_fields(json_writer& writer, const put_answer& answer) {
+  if (answer.previous)
+    write_record(writer, "prev_kv", *answer.previous);
 }
-void write_fields(json_text& to, const erase_answer& x) {
-  to.number("deleted", x.count);
-  write_records(to, "prev_kvs", x.previous);
+void write_fields(json_writer& writer, const erase_answer& answer) {
+  writer.number("deleted", answer.count);
+  write_records(writer, "prev_kvs", answer.previous);
 }
 
-void write_fields(json_text& to, const transaction_answer& x);
+void write_fields(json_writer& writer, const transaction_answer& answer);
 
-/// In a transaction a header has the revision alone.
+/// Within a transaction, an answer's header has only the revision.
 template <class Answer>
-void write_part(json_text& to, std::string_view name, const Answer& x) {
-  to.begin();
-  to.begin(name);
-  to.begin("header");
-  to.number("revision", x.revision);
-  to.end();
-  write_fields(to, x);
-  to.end();
-  to.end();
+void write_nested(json_writer& writer, std::string_view name, const Answer& answer) {
+  writer.begin();
+  writer.begin(name);
+  writer.begin("header");
+  writer.number("revision", answer.revision);
+  writer.end();
+  write_fields(writer, answer);
+  writer.end();
+  writer.end();
 }
 
-void write_operation(json_text& to, const operation_answer& x) {
+void write_operation(json_writer& writer, const operation_answer& answer) {
   using kind = enum operation::kind;
-  switch (x.kind) {
-    case kind::range: return write_part(to, "response_range", x.range);
-    case kind::put: return write_part(to, "response_put", x.put);
-    case kind::erase: return write_part(to, "response_delete_range", x.erase);
+  switch (answer.kind) {
+    case kind::range: return write_nested(writer, "response_range", answer.range);
+    case kind::put: return write_nested(writer, "response_put", answer.put);
+    case kind::erase: return write_nested(writer, "response_delete_range", answer.erase);
     case kind::transaction:
-      to.begin();
-      to.begin("response_txn");
-      to.begin("header"); // etcd leaves it empty here.
-      to.end();
-      write_fields(to, x.transaction);
-      to.end();
-      to.end();
+      writer.begin();
+      writer.begin("response_txn");
+      writer.begin("header"); // etcd leaves the header of a nested transaction empty.
+      writer.end();
+      write_fields(writer, answer.transaction);
+      writer.end();
+      writer.end();
       return;
     case kind::none: return;
   }
 }
 
-void write_fields(json_text& to, const transaction_answer& x) {
-  to.flag("succeeded", x.has_succeeded);
-  if (x.answers.empty())
+void write_fields(json_writer& writer, const transaction_answer& answer) {
+  writer.flag("succeeded", answer.has_succeeded);
+  if (answer.answers.empty())
     return;
-  to.begin("responses", '[');
-  for (const auto& one : x.answers)
-    write_operation(to, one);
-  to.end(']');
+  writer.begin("responses", '[');
+  for (const auto& nested : answer.answers)
+    write_operation(writer, nested);
+  writer.end(']');
 }
 
 template <class Answer>
-std::string write_whole(const answer_origin& from, const Answer& x) {
-  json_text to;
-  to.begin();
-  write_header(to, from, x.revision);
-  write_fields(to, x);
-  to.end();
-  return to.take();
+std::string write_top_level(const answer_origin& origin, const Answer& answer) {
+  json_writer writer;
+  writer.begin();
+  write_header(writer, origin, answer.revision);
+  write_fields(writer, answer);
+  writer.end();
+  return writer.take();
 }
 
 } // namespace
 
-void write_header(json_text& to, const answer_origin& from, int64_t revision) {
-  to.begin("header");
-  to.id("cluster_id", from.cluster);
-  to.id("member_id", from.member);
-  to.number("revision", revision);
-  to.id("raft_term", from.term);
-  to.end();
+void write_header(json_writer& writer, const answer_origin& origin, int64_t revision) {
+  writer.begin("header");
+  writer.id("cluster_id", origin.cluster);
+  writer.id("member_id", origin.member);
+  writer.number("revision", revision);
+  writer.id("raft_term", origin.term);
+  writer.end();
 }
 
-std::string write_header_alone(const answer_origin& from, int64_t revision) {
-  json_text to;
-  to.begin();
-  write_header(to, from, revision);
-  to.end();
-  return to.take();
+std::string write_header_only(const answer_origin& origin, int64_t revision) {
+  json_writer writer;
+  writer.begin();
+  write_header(writer, origin, revision);
+  writer.end();
+  return writer.take();
 }
 
-void write_record(json_text& to, std::string_view name, const record& x) {
-  to.begin(name);
-  to.bytes("key", x.key);
-  to.number("create_revision", x.created);
-  to.number("mod_revision", x.modified);
-  to.number("version", x.version);
-  to.bytes("value", x.value);
-  to.number("lease", x.lease);
-  to.end();
+void write_record(json_writer& writer, std::string_view name, const record& entry) {
+  writer.begin(name);
+  writer.bytes("key", entry.key);
+  writer.number("create_revision", entry.created);
+  writer.number("mod_revision", entry.modified);
+  writer.number("version", entry.version);
+  writer.bytes("value", entry.value);
+  writer.number("lease", entry.lease);
+  writer.end();
 }
 
-std::string write(const answer_origin& from, const range_answer& x) { return write_whole(from, x); }
-std::string write(const answer_origin& from, const put_answer& x) { return write_whole(from, x); }
-std::string write(const answer_origin& from, const erase_answer& x) { return write_whole(from, x); }
-std::string write(const answer_origin& from, const transaction_answer& x) {
-  return write_whole(from, x);
+std::string write(const answer_origin& origin, const range_answer& answer) {
+  return write_top_level(origin, answer);
+}
+std::string write(const answer_origin& origin, const put_answer& answer) {
+  return write_top_level(origin, answer);
+}
+std::string write(const answer_origin& origin, const erase_answer& answer) {
+  return write_top_level(origin, answer);
+}
+std::string write(const answer_origin& origin, const transaction_answer& answer) {
+  return write_top_level(origin, answer);
 }
 
-std::string write_line(const watch_reply& x) {
-  json_text to;
-  to.begin();
-  to.begin("result");
-  write_header(to, x.from, x.revision);
-  to.number("watch_id", x.id);
-  to.flag("created", x.is_created);
-  to.flag("canceled", x.is_canceled);
-  to.number("compact_revision", x.compacted);
-  if (!x.reason.empty())
-    to.word("cancel_reason", x.reason);
-  if (!x.events.empty()) {
-    to.begin("events", '[');
-    for (const auto& one : x.events) {
-      to.begin();
-      if (one.is_delete)
-        to.word("type", "DELETE");
-      write_record(to, "kv", *one.now);
-      if (one.previous)
-        write_record(to, "prev_kv", *one.previous);
-      to.end();
+std::string write_watch_line(const watch_reply& reply) {
+  json_writer writer;
+  writer.begin();
+  writer.begin("result");
+  write_header(writer, reply.origin, reply.revision);
+  writer.number("watch_id", reply.id);
+  writer.flag("created", reply.is_created);
+  writer.flag("canceled", reply.is_canceled);
+  writer.number("compact_revision", reply.compacted);
+  if (!reply.reason.empty())
+    writer.string("cancel_reason", reply.reason);
+  if (!reply.events.empty()) {
+    writer.begin("events", '[');
+    for (const auto& event : reply.events) {
+      writer.begin();
+      if (event.is_delete)
+        writer.string("type", "DELETE");
+      write_record(writer, "kv", *event.current);
+      if (event.previous)
+        write_record(writer, "prev_kv", *event.previous);
+      writer.end();
     }
-    to.end(']');
+    writer.end(']');
   }
-  to.flag("fragment", x.is_fragment);
-  to.end();
-  to.end();
-  return to.take() + '\n';
+  writer.flag("fragment", reply.is_fragment);
+  writer.end();
+  writer.end();
+  return writer.take() + '\n';
 }
 
 } // namespace kv

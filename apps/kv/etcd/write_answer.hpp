@@ -1,21 +1,22 @@
 #pragma once
 
 #include "apps/kv/answer_origin.hpp"
-#include "apps/kv/etcd/json_text.hpp"
+#include "apps/kv/etcd/json_writer.hpp"
 #include "apps/kv/store/operations.hpp"
 #include "apps/kv/watch/watch_reply.hpp"
 
 namespace kv {
 
-void write_header(json_text& to, const answer_origin& from, int64_t revision);
-std::string write_header_alone(const answer_origin& from, int64_t revision);
-void write_record(json_text& to, std::string_view name, const record& x);
+// These functions write the store's answers as the JSON of etcd's response messages.
+void write_header(json_writer& writer, const answer_origin& origin, int64_t revision);
+std::string write_header_only(const answer_origin& origin, int64_t revision);
+void write_record(json_writer& writer, std::string_view name, const record& entry);
 
-std::string write(const answer_origin& from, const range_answer& x);
-std::string write(const answer_origin& from, const put_answer& x);
-std::string write(const answer_origin& from, const erase_answer& x);
-std::string write(const answer_origin& from, const transaction_answer& x);
-/// Each message is a line of the stream.
-std::string write_line(const watch_reply& x);
+std::string write(const answer_origin& origin, const range_answer& answer);
+std::string write(const answer_origin& origin, const put_answer& answer);
+std::string write(const answer_origin& origin, const erase_answer& answer);
+std::string write(const answer_origin& origin, const transaction_answer& answer);
+/// Formats a message of a watch stream, including the final newline.
+std::string write_watch_line(const watch_reply& reply);
 
 } // namespace kv

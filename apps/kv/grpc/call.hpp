@@ -8,40 +8,40 @@
 
 namespace kv::rpc {
 
-/// One call of gRPC, with its messages as bytes. Thread-safe. Once it is over, nothing has an
-/// effect any more.
+/// One gRPC call, with its messages as serialized bytes. Thread-safe. Once the call is over, reads
+/// and writes have no effect.
 class call {
 public:
-  /// None: the client has said all.
+  /// Receives the next message, or nothing if the client has closed its side of the stream.
   using reader = std::function<void(std::optional<std::string>)>;
 
   virtual ~call() = default;
 
-  /// `/package.Service/Method`
+  /// The full name, in the form `/package.Service/Method`.
   [[nodiscard]] virtual const std::string& method() const noexcept = 0;
-  /// Empty if the client has sent none of this name.
+  /// Returns an empty string if the client has sent no metadata of this name.
   [[nodiscard]] virtual std::string metadata(const std::string& name) const = 0;
 
-  /// Gives the next message to `then`, on the server's thread. One read at a time. While the client
-  /// has much to take yet, nothing is read.
-  virtual void read(reader then) = 0;
-  /// @returns how many bytes wait to be sent.
+  /// Passes the next message to `on_message`, on the server's thread. Only one read may be pending.
+  /// Reading pauses while many bytes wait to be sent to the client.
+  virtual void read(reader on_message) = 0;
+  /// Queues a message. @returns the number of unsent bytes.
   virtual size_t write(std::string message) = 0;
-  [[nodiscard]] virtual size_t waiting_bytes() const = 0;
-  /// The end, at once: what waits is dropped.
+  [[nodiscard]] virtual size_t unsent_bytes() const = 0;
+  /// Ends the call at once and drops unsent messages.
   virtual void cancel() = 0;
-  /// The last message, and the end with success.
+  /// Sends the last message and ends the call with success.
   virtual void answer(std::string message) = 0;
-  /// The end, after all messages. `code` is gRPC's; 0: success.
+  /// Ends the call after all queued messages. `code` is a gRPC status code; 0 means success.
   virtual void finish(int code, std::string_view text) = 0;
 
-  /// `run` is called when all is sent, and when the call is over.
-  virtual void on_progress(std::function<void()> run) = 0;
+  /// `callback` is called whenever all messages are sent, and when the call is over.
+  virtual void on_progress(std::function<void()> callback) = 0;
   [[nodiscard]] virtual bool is_over() const = 0;
 };
 
 using call_ptr = std::shared_ptr<call>;
-/// On the server's thread: it mustn't wait for anything. It has to end each call.
+/// Runs on the server's thread, so it must not block. It must see to it that each call is ended.
 using call_handler = std::function<void(const call_ptr&)>;
 
 } // namespace kv::rpc

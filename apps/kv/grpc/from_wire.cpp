@@ -6,138 +6,140 @@ namespace kv {
 
 namespace {
 
-/// `last` is the enumeration's highest value.
+/// Returns false if `number` exceeds `last`, the enum's highest value.
 template <class Enum>
-bool take_choice(Enum& into, uint32_t number, Enum last) {
-  into = static_cast<Enum>(number);
+bool read_enum(Enum& converted, uint32_t number, Enum last) {
+  converted = static_cast<Enum>(number);
   return number <= static_cast<uint32_t>(last);
 }
 
-bool take_condition(condition& into, const wire::Condition& x) {
-  if (!take_choice(into.result, x.result(), comparison::not_equal)
-      || !take_choice(into.target, x.target(), compare_target::lease))
+bool convert_condition(condition& converted, const wire::Compare& message) {
+  if (!read_enum(converted.result, message.result(), comparison::not_equal)
+      || !read_enum(converted.target, message.target(), compare_target::lease))
     return false;
-  into.key = x.key();
-  into.range_end = x.range_end();
-  switch (into.target) {
-    case compare_target::version: into.number = x.version(); break;
-    case compare_target::created: into.number = x.created(); break;
-    case compare_target::modified: into.number = x.modified(); break;
-    case compare_target::value: into.value = x.value(); break;
-    case compare_target::lease: into.number = x.lease(); break;
+  converted.key = message.key();
+  converted.range_end = message.range_end();
+  switch (converted.target) {
+    case compare_target::version: converted.number = message.version(); break;
+    case compare_target::created: converted.number = message.created(); break;
+    case compare_target::modified: converted.number = message.modified(); break;
+    case compare_target::value: converted.value = message.value(); break;
+    case compare_target::lease: converted.number = message.lease(); break;
   }
   return true;
 }
 
 template <class T>
-bool take_known(T& into, std::optional<T> x) {
-  if (!x)
+bool assign_if_valid(T& converted, std::optional<T> value) {
+  if (!value)
     return false;
-  into = *std::move(x);
+  converted = *std::move(value);
   return true;
 }
 
-/// Protobuf's parser limits how deep transactions nest.
-bool take_operation(operation& into, const wire::Operation& x) {
+/// The recursion is bounded, because protobuf's parser limits the nesting of messages.
+bool convert_operation(operation& converted, const wire::RequestOp& message) {
   using kind = enum operation::kind;
-  switch (x.kind_case()) {
-    case wire::Operation::kRange:
-      into.kind = kind::range;
-      return take_known(into.range, from_wire(x.range()));
-    case wire::Operation::kPut:
-      into.kind = kind::put;
-      into.put = from_wire(x.put());
+  switch (message.kind_case()) {
+    case wire::RequestOp::kRange:
+      converted.kind = kind::range;
+      return assign_if_valid(converted.range, from_wire(message.range()));
+    case wire::RequestOp::kPut:
+      converted.kind = kind::put;
+      converted.put = from_wire(message.put());
       break;
-    case wire::Operation::kErase:
-      into.kind = kind::erase;
-      into.erase = from_wire(x.erase());
+    case wire::RequestOp::kErase:
+      converted.kind = kind::erase;
+      converted.erase = from_wire(message.erase());
       break;
-    case wire::Operation::kTransaction:
-      into.kind = kind::transaction;
-      return take_known(into.transaction, from_wire(x.transaction()));
-    case wire::Operation::KIND_NOT_SET: break;
+    case wire::RequestOp::kTransaction:
+      converted.kind = kind::transaction;
+      return assign_if_valid(converted.transaction, from_wire(message.transaction()));
+    case wire::RequestOp::KIND_NOT_SET: break;
   }
   return true;
 }
 
-/// Of all levels.
-int count_parts(const wire::Transaction& x) {
-  auto count = x.conditions_size() + x.success_size() + x.failure_size();
-  for (const auto* list : {&x.success(), &x.failure()})
-    for (const auto& one : *list)
-      count += one.has_transaction() ? count_parts(one.transaction()) : 0;
+/// Counts conditions and operations, including those of nested transactions.
+int count_operations(const wire::TxnRequest& message) {
+  auto count = message.conditions_size() + message.success_size() + message.failure_size();
+  for (const auto* list : {&message.success(), &message.failure()})
+    for (const auto& item : *list)
+      count += item.has_transaction() ? count_operations(item.transaction()) : 0;
   return count;
 }
 
-watch_create watch_of(const wire::WatchCreate& x) {
-  watch_create made{.id = x.id(),
-                    .keys = watched_interval(x.key(), x.range_end()),
-                    .start_revision = x.start_revision(),
-                    .wants_previous = x.wants_previous(),
-                    .wants_progress = x.wants_progress(),
-                    .takes_fragments = x.takes_fragments()};
-  for (const auto filter : x.filters()) {
-    made.sees_puts = made.sees_puts && filter != 0;
-    made.sees_deletes = made.sees_deletes && filter != 1;
-    made.has_unknown_filter = made.has_unknown_filter || filter > 1;
+watch_create watch_of(const wire::WatchCreateRequest& message) {
+  watch_create result{.id = message.id(),
+                      .keys = watched_interval(message.key(), message.range_end()),
+                      .start_revision = message.start_revision(),
+                      .wants_previous = message.wants_previous(),
+                      .wants_progress = message.wants_progress(),
+                      .allows_fragments = message.allows_fragments()};
+  for (const auto filter : message.filters()) {
+    result.wants_puts = result.wants_puts && filter != 0;
+    result.wants_deletes = result.wants_deletes && filter != 1;
+    result.has_unknown_filter = result.has_unknown_filter || filter > 1;
   }
-  return made;
+  return result;
 }
 
 } // namespace
 
-std::optional<range_query> from_wire(const wire::Range& x) {
-  range_query made{.key = x.key(),
-                   .range_end = x.range_end(),
-                   .limit = x.limit(),
-                   .revision = x.revision(),
-                   .keys_only = x.keys_only(),
-                   .count_only = x.count_only(),
-                   .modified_min = x.modified_min(),
-                   .modified_max = x.modified_max(),
-                   .created_min = x.created_min(),
-                   .created_max = x.created_max()};
-  if (!take_choice(made.order, x.order(), sort_order::descend)
-      || !take_choice(made.target, x.target(), sort_target::value))
+std::optional<range_query> from_wire(const wire::RangeRequest& message) {
+  range_query result{.key = message.key(),
+                     .range_end = message.range_end(),
+                     .limit = message.limit(),
+                     .revision = message.revision(),
+                     .keys_only = message.keys_only(),
+                     .count_only = message.count_only(),
+                     .modified_min = message.modified_min(),
+                     .modified_max = message.modified_max(),
+                     .created_min = message.created_min(),
+                     .created_max = message.created_max()};
+  if (!read_enum(result.order, message.order(), sort_order::descend)
+      || !read_enum(result.target, message.target(), sort_target::value))
     return std::nullopt;
-  return made;
+  return result;
 }
 
-put_request from_wire(const wire::Put& x) {
-  return {.key = x.key(),
-          .value = x.value(),
-          .lease = x.lease(),
-          .wants_previous = x.wants_previous(),
-          .keeps_value = x.keeps_value(),
-          .keeps_lease = x.keeps_lease()};
+put_request from_wire(const wire::PutRequest& message) {
+  return {.key = message.key(),
+          .value = message.value(),
+          .lease = message.lease(),
+          .wants_previous = message.wants_previous(),
+          .keeps_value = message.keeps_value(),
+          .keeps_lease = message.keeps_lease()};
 }
 
-erase_request from_wire(const wire::Erase& x) {
-  return {.key = x.key(), .range_end = x.range_end(), .wants_previous = x.wants_previous()};
+erase_request from_wire(const wire::DeleteRangeRequest& message) {
+  return {.key = message.key(),
+          .range_end = message.range_end(),
+          .wants_previous = message.wants_previous()};
 }
 
-std::optional<transaction> from_wire(const wire::Transaction& x) {
-  transaction made;
-  bool is_known = true;
-  for (const auto& one : x.conditions())
-    is_known = is_known && take_condition(made.conditions.emplace_back(), one);
-  for (const auto& one : x.success())
-    is_known = is_known && take_operation(made.success.emplace_back(), one);
-  for (const auto& one : x.failure())
-    is_known = is_known && take_operation(made.failure.emplace_back(), one);
-  return is_known ? std::optional{std::move(made)} : std::nullopt;
+std::optional<transaction> from_wire(const wire::TxnRequest& message) {
+  transaction result;
+  bool is_valid = true;
+  for (const auto& item : message.conditions())
+    is_valid = is_valid && convert_condition(result.conditions.emplace_back(), item);
+  for (const auto& item : message.success())
+    is_valid = is_valid && convert_operation(result.success.emplace_back(), item);
+  for (const auto& item : message.failure())
+    is_valid = is_valid && convert_operation(result.failure.emplace_back(), item);
+  return is_valid ? std::optional{std::move(result)} : std::nullopt;
 }
 
-bool has_too_many_parts(const wire::Transaction& x) {
-  return static_cast<size_t>(count_parts(x)) > operations_max * operations_max;
+bool has_too_many_operations(const wire::TxnRequest& message) {
+  return static_cast<size_t>(count_operations(message)) > operations_max * operations_max;
 }
 
-std::optional<watch_request> from_wire(const wire::Watch& x) {
-  switch (x.kind_case()) {
-    case wire::Watch::kCreate: return watch_of(x.create());
-    case wire::Watch::kCancel: return watch_cancel{x.cancel().id()};
-    case wire::Watch::kProgress: return watch_progress{};
-    case wire::Watch::KIND_NOT_SET: break;
+std::optional<watch_request> from_wire(const wire::WatchRequest& message) {
+  switch (message.kind_case()) {
+    case wire::WatchRequest::kCreate: return watch_of(message.create());
+    case wire::WatchRequest::kCancel: return watch_cancel{message.cancel().id()};
+    case wire::WatchRequest::kProgress: return watch_progress{};
+    case wire::WatchRequest::KIND_NOT_SET: break;
   }
   return std::nullopt;
 }

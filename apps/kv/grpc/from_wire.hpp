@@ -1,6 +1,7 @@
 #pragma once
 
-// The store's requests from etcd's messages. None: an enumeration has a value that isn't known.
+// Converts etcd's protobuf messages to the store's requests. The functions return nothing if an
+// enum has an unknown value.
 
 #include "apps/kv/store/operations.hpp"
 #include "apps/kv/watch/watch_request.hpp"
@@ -11,13 +12,14 @@
 
 namespace kv {
 
-std::optional<range_query> from_wire(const wire::Range& x);
-put_request from_wire(const wire::Put& x);
-erase_request from_wire(const wire::Erase& x);
-std::optional<transaction> from_wire(const wire::Transaction& x);
-/// An operation may be two bytes on the wire, and is hundreds in the store: ask this first.
-bool has_too_many_parts(const wire::Transaction& x);
-/// None also if it asks for nothing.
-std::optional<watch_request> from_wire(const wire::Watch& x);
+std::optional<range_query> from_wire(const wire::RangeRequest& message);
+put_request from_wire(const wire::PutRequest& message);
+erase_request from_wire(const wire::DeleteRangeRequest& message);
+std::optional<transaction> from_wire(const wire::TxnRequest& message);
+/// Call this before `from_wire`: an operation can take two bytes on the wire, but takes hundreds
+/// once it is converted.
+bool has_too_many_operations(const wire::TxnRequest& message);
+/// Also returns nothing if the message contains no request.
+std::optional<watch_request> from_wire(const wire::WatchRequest& message);
 
 } // namespace kv

@@ -6,22 +6,23 @@
 
 namespace kv::rpc {
 
-/// A gRPC server without TLS, with a thread for its calls and one that accepts. It knows nothing of
-/// what is asked.
+/// A generic gRPC server without TLS, which passes every call to one handler. It has one thread for
+/// calls and one that accepts connections.
 class server {
 public:
-  /// More calls at once, or a larger message, are refused with `RESOURCE_EXHAUSTED`.
+  /// Calls and messages beyond these limits are refused with `RESOURCE_EXHAUSTED`.
   static constexpr size_t calls_max = 100'000;
   static constexpr int message_bytes_max = 2 << 20;
 
   explicit server(call_handler handler);
-  /// Ends all connections, with the calls that aren't answered soon. Waits for a handler that runs.
+  /// Gives active calls a short time to finish, then closes all connections. Waits for a running
+  /// handler to return.
   ~server();
   server(const server&) = delete;
   server& operator=(const server&) = delete;
 
-  /// Once. @returns the address with its port, of which 0 is any.
-  caucus::result<caucus::endpoint> listen(const caucus::endpoint& where);
+  /// Call this only once. Port 0 selects a free port. @returns the address that was bound.
+  caucus::result<caucus::endpoint> listen(const caucus::endpoint& address);
 
 private:
   class impl;

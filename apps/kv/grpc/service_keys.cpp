@@ -6,56 +6,59 @@ namespace kv {
 
 namespace {
 
-constexpr auto as_message = [](const answer_origin& from, const auto& x) {
-  return to_wire(from, x);
+constexpr auto as_message = [](const answer_origin& origin, const auto& answer) {
+  return to_wire(origin, answer);
 };
 
 } // namespace
 
-void etcd_service::range(grpc_call x, const std::string& message) const {
-  wire::Range asked;
-  if (!parse(x, message, asked))
+void etcd_service::range(grpc_call call, const std::string& message) const {
+  wire::RangeRequest request;
+  if (!parse(call, message, request))
     return;
-  auto query = from_wire(asked);
+  auto query = from_wire(request);
   if (!query)
-    return end_with(x, {400, 3, "etcdserver: invalid sort option"});
-  forward_within_budget<range_answer>(asked.is_local() ? store_->own : store_->shared, x,
-                                      as_message, *std::move(query));
+    return finish_with_error(call, {400, 3, "etcdserver: invalid sort option"});
+  forward_within_budget<range_answer>(request.serializable() ? store_->local : store_->linearizable,
+                                      call, as_message, *std::move(query));
 }
 
-void etcd_service::put(grpc_call x, const std::string& message) const {
-  wire::Put asked;
-  if (!parse(x, message, asked))
+void etcd_service::put(grpc_call call, const std::string& message) const {
+  wire::PutRequest request;
+  if (!parse(call, message, request))
     return;
-  if (asked.wants_previous())
-    forward_within_budget<put_answer>(store_->shared, x, as_message, from_wire(asked));
+  if (request.wants_previous())
+    forward_within_budget<put_answer>(store_->linearizable, call, as_message, from_wire(request));
   else
-    forward<put_answer>(store_->shared, x, as_message, from_wire(asked));
+    forward<put_answer>(store_->linearizable, call, as_message, from_wire(request));
 }
 
-void etcd_service::erase(grpc_call x, const std::string& message) const {
-  if (wire::Erase asked; parse(x, message, asked))
-    forward_within_budget<erase_answer>(store_->shared, x, as_message, from_wire(asked));
+void etcd_service::erase(grpc_call call, const std::string& message) const {
+  if (wire::DeleteRangeRequest request; parse(call, message, request))
+    forward_within_budget<erase_answer>(store_->linearizable, call, as_message, from_wire(request));
 }
 
-void etcd_service::run(grpc_call x, const std::string& message) const {
-  wire::Transaction asked;
-  if (!parse(x, message, asked))
+void etcd_service::txn(grpc_call call, const std::string& message) const {
+  wire::TxnRequest request;
+  if (!parse(call, message, request))
     return;
-  if (has_too_many_parts(asked))
-    return end_with(x, refusal_of(fault::too_many_operations));
-  auto request = from_wire(asked);
-  if (!request)
-    return end_with(x, unreadable_request);
-  forward_within_budget<transaction_answer>(store_->shared, x, as_message, *std::move(request));
+  if (has_too_many_operations(request))
+    return finish_with_error(call, to_api_error(store_error::too_many_operations));
+  auto txn_request = from_wire(request);
+  if (!txn_request)
+    return finish_with_error(call, malformed_request);
+  forward_within_budget<transaction_answer>(store_->linearizable, call, as_message,
+                                            *std::move(txn_request));
 }
 
-void etcd_service::compact(grpc_call x, const std::string& message) const {
-  if (wire::Compact asked; parse(x, message, asked))
+void etcd_service::compact(grpc_call call, const std::string& message) const {
+  if (wire::CompactionRequest request; parse(call, message, request))
     ask_compaction(
-      asked.revision(), asked.is_physical(),
-      [x](const answer_origin& from, int64_t newest) { x->answer(header_to_wire(from, newest)); },
-      requester_of(x).refuse);
+      request.revision(), request.is_physical(),
+      [call](const answer_origin& origin, int64_t current_revision) {
+        call->answer(header_to_wire(origin, current_revision));
+      },
+      callbacks_for(call).refuse);
 }
 
 } // namespace kv

@@ -8,111 +8,115 @@ namespace kv {
 
 namespace {
 
-wire::LeaseAnswer lease_message(const answer_origin& from, const lease_answer& x) {
-  wire::LeaseAnswer to;
-  fill_header(*to.mutable_header(), from, x.revision);
-  to.set_id(x.id);
-  to.set_seconds(x.ttl_s);
-  return to;
+wire::LeaseResponse lease_message(const answer_origin& origin, const lease_answer& answer) {
+  wire::LeaseResponse response;
+  fill_header(*response.mutable_header(), origin, answer.revision);
+  response.set_id(answer.id);
+  response.set_ttl(answer.ttl_s);
+  return response;
 }
 
-/// One stream of renewals. A client renews all its leases in one, so many may be under way.
-class renewals : public std::enable_shared_from_this<renewals>, private etcd_front {
+/// One LeaseKeepAlive stream. A client renews all its leases on one stream, so many renewals may be
+/// in flight.
+class keep_alive_stream : public std::enable_shared_from_this<keep_alive_stream>,
+                          private api_backend {
 public:
-  renewals(const etcd_front& store, rpc::call_ptr of) : etcd_front{store}, of_{std::move(of)} {}
+  keep_alive_stream(const api_backend& backend, rpc::call_ptr call)
+    : api_backend{backend}, call_{std::move(call)} {}
 
   void read_next() {
-    of_->read([self = shared_from_this()](const std::optional<std::string>& message) {
+    call_->read([self = shared_from_this()](const std::optional<std::string>& message) {
       if (!message)
-        self->note_end();
-      else if (wire::Lease asked; parse(self->of_, *message, asked))
-        self->renew(asked.id());
+        self->on_end_of_requests();
+      else if (wire::LeaseRequest request; parse(self->call_, *message, request))
+        self->renew(request.id());
     });
   }
 
 private:
-  static constexpr size_t under_way_max = 256;
+  static constexpr size_t in_flight_max = 256;
 
   void renew(int64_t id) {
     const std::lock_guard guard{mutex_};
     ask<lease_answer>(
-      store_->shared,
-      [self = shared_from_this()](const answer_origin& from, lease_answer& x) {
-        self->tell(from, x);
+      store_->linearizable,
+      [self = shared_from_this()](const answer_origin& origin, lease_answer& answer) {
+        self->send_answer(origin, answer);
       },
-      [of = of_](const refusal& why) { end_with(of, why); }, renew_atom_v, id);
-    if (++under_way_ < under_way_max)
+      [call = call_](const api_error& error) { finish_with_error(call, error); }, renew_atom_v, id);
+    if (++in_flight_ < in_flight_max)
       read_next();
   }
 
-  void tell(const answer_origin& from, lease_answer& answer) {
-    answer.ttl_s = std::max<int64_t>(answer.ttl_s, 0); // 0: the lease is over.
-    of_->write(lease_message(from, answer).SerializeAsString());
+  void send_answer(const answer_origin& origin, lease_answer& answer) {
+    // 0 tells the client that the lease has expired.
+    answer.ttl_s = std::max<int64_t>(answer.ttl_s, 0);
+    call_->write(lease_message(origin, answer).SerializeAsString());
     const std::lock_guard guard{mutex_};
-    if (under_way_-- == under_way_max)
+    if (in_flight_-- == in_flight_max)
       read_next();
     finish_if_done();
   }
 
-  void note_end() {
+  void on_end_of_requests() {
     const std::lock_guard guard{mutex_};
-    has_all_ = true;
+    has_all_requests_ = true;
     finish_if_done();
   }
 
   void finish_if_done() {
-    if (has_all_ && under_way_ == 0)
-      of_->finish(0, {});
+    if (has_all_requests_ && in_flight_ == 0)
+      call_->finish(0, {});
   }
 
-  const rpc::call_ptr of_;
-  std::mutex mutex_; ///< Guards what follows.
-  size_t under_way_ = 0;
-  bool has_all_ = false; ///< The client has said all.
+  const rpc::call_ptr call_;
+  std::mutex mutex_; ///< Guards the members below.
+  size_t in_flight_ = 0;
+  bool has_all_requests_ = false; ///< Whether the client has closed its side of the stream.
 };
 
 } // namespace
 
-void etcd_service::grant(grpc_call x, const std::string& message) const {
-  if (wire::Grant asked; parse(x, message, asked))
+void etcd_service::grant(grpc_call call, const std::string& message) const {
+  if (wire::LeaseGrantRequest request; parse(call, message, request))
     forward<lease_answer>(
-      store_->shared, x,
-      [](const answer_origin& from, const lease_answer& made) {
-        return lease_message(from, made).SerializeAsString();
+      store_->linearizable, call,
+      [](const answer_origin& origin, const lease_answer& answer) {
+        return lease_message(origin, answer).SerializeAsString();
       },
-      grant_atom_v, asked.id(), asked.seconds());
+      grant_atom_v, request.id(), request.ttl());
 }
 
-void etcd_service::revoke(grpc_call x, const std::string& message) const {
-  if (wire::Lease asked; parse(x, message, asked))
-    forward<lease_answer>(store_->shared, x, as_header, revoke_atom_v, asked.id());
+void etcd_service::revoke(grpc_call call, const std::string& message) const {
+  if (wire::LeaseRequest request; parse(call, message, request))
+    forward<lease_answer>(store_->linearizable, call, as_header, revoke_atom_v, request.id());
 }
 
-void etcd_service::keep_alive(grpc_call x) const {
-  std::make_shared<renewals>(*this, x)->read_next();
+void etcd_service::keep_alive(grpc_call call) const {
+  std::make_shared<keep_alive_stream>(*this, call)->read_next();
 }
 
-void etcd_service::time_to_live(grpc_call x, const std::string& message) const {
-  if (wire::Lease asked; parse(x, message, asked))
-    ask_time_to_live(asked.id(), asked.wants_keys(), requester_of(x),
-                     [x](const answer_origin& from, const lease_answer& found) {
-                       auto to = lease_message(from, found);
-                       to.set_granted_seconds(found.granted_s);
-                       for (const auto& key : found.keys)
-                         to.add_keys(key);
-                       x->answer(to.SerializeAsString());
+void etcd_service::time_to_live(grpc_call call, const std::string& message) const {
+  if (wire::LeaseRequest request; parse(call, message, request))
+    ask_time_to_live(request.id(), request.wants_keys(), callbacks_for(call),
+                     [call](const answer_origin& origin, const lease_answer& answer) {
+                       auto response = lease_message(origin, answer);
+                       response.set_granted_ttl(answer.granted_s);
+                       for (const auto& key : answer.keys)
+                         response.add_keys(key);
+                       call->answer(response.SerializeAsString());
                      });
 }
 
-void etcd_service::leases(grpc_call x, const std::string& /*message*/) const {
+void etcd_service::leases(grpc_call call, const std::string& /*message*/) const {
   forward_within_budget<leases_answer>(
-    store_->own, x,
-    [](const answer_origin& from, const leases_answer& all) {
-      wire::LeasesAnswer to;
-      fill_header(*to.mutable_header(), from, all.revision);
-      for (const auto id : all.ids)
-        to.add_leases()->set_id(id);
-      return to.SerializeAsString();
+    store_->local, call,
+    [](const answer_origin& origin, const leases_answer& answer) {
+      wire::LeaseLeasesResponse response;
+      fill_header(*response.mutable_header(), origin, answer.revision);
+      for (const auto id : answer.ids)
+        response.add_leases()->set_id(id);
+      return response.SerializeAsString();
     },
     leases_atom_v);
 }

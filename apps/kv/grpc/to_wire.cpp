@@ -4,107 +4,107 @@ namespace kv {
 
 namespace {
 
-void fill(wire::Record& to, const record& x) {
-  to.set_key(x.key);
-  to.set_created(x.created);
-  to.set_modified(x.modified);
-  to.set_version(x.version);
-  to.set_value(x.value);
-  to.set_lease(x.lease);
+void fill(wire::KeyValue& message, const record& entry) {
+  message.set_key(entry.key);
+  message.set_created(entry.created);
+  message.set_modified(entry.modified);
+  message.set_version(entry.version);
+  message.set_value(entry.value);
+  message.set_lease(entry.lease);
 }
 
-void fill(wire::RangeAnswer& to, const range_answer& x) {
-  for (const auto& one : x.records)
-    fill(*to.add_records(), *one);
-  to.set_is_cut(x.has_more);
-  to.set_count(x.count);
+void fill(wire::RangeResponse& message, const range_answer& answer) {
+  for (const auto& entry : answer.records)
+    fill(*message.add_records(), *entry);
+  message.set_has_more(answer.has_more);
+  message.set_count(answer.count);
 }
 
-void fill(wire::PutAnswer& to, const put_answer& x) {
-  if (x.previous)
-    fill(*to.mutable_previous(), *x.previous);
+void fill(wire::PutResponse& message, const put_answer& answer) {
+  if (answer.previous)
+    fill(*message.mutable_previous(), *answer.previous);
 }
 
-void fill(wire::EraseAnswer& to, const erase_answer& x) {
-  to.set_count(x.count);
-  for (const auto& one : x.previous)
-    fill(*to.add_previous(), *one);
+void fill(wire::DeleteRangeResponse& message, const erase_answer& answer) {
+  message.set_count(answer.count);
+  for (const auto& entry : answer.previous)
+    fill(*message.add_previous(), *entry);
 }
 
-void fill(wire::TransactionAnswer& to, const transaction_answer& x) {
+void fill(wire::TxnResponse& message, const transaction_answer& answer) {
   using kind = enum operation::kind;
-  // In a transaction a header has the revision alone.
-  const auto fill_part = [](auto* part, const auto& answer) {
-    part->mutable_header()->set_revision(answer.revision);
-    fill(*part, answer);
+  // Within a transaction, an answer's header has only the revision.
+  const auto fill_nested = [](auto* part, const auto& nested) {
+    part->mutable_header()->set_revision(nested.revision);
+    fill(*part, nested);
   };
-  to.set_succeeded(x.has_succeeded);
-  for (const auto& one : x.answers) {
-    auto& part = *to.add_answers();
-    switch (one.kind) {
-      case kind::range: fill_part(part.mutable_range(), one.range); break;
-      case kind::put: fill_part(part.mutable_put(), one.put); break;
-      case kind::erase: fill_part(part.mutable_erase(), one.erase); break;
-      case kind::transaction: fill_part(part.mutable_transaction(), one.transaction); break;
+  message.set_succeeded(answer.has_succeeded);
+  for (const auto& entry : answer.answers) {
+    auto& part = *message.add_answers();
+    switch (entry.kind) {
+      case kind::range: fill_nested(part.mutable_range(), entry.range); break;
+      case kind::put: fill_nested(part.mutable_put(), entry.put); break;
+      case kind::erase: fill_nested(part.mutable_erase(), entry.erase); break;
+      case kind::transaction: fill_nested(part.mutable_transaction(), entry.transaction); break;
       case kind::none: break;
     }
   }
 }
 
 template <class Message, class Answer>
-std::string whole_message(const answer_origin& from, const Answer& x) {
-  Message to;
-  fill_header(*to.mutable_header(), from, x.revision);
-  fill(to, x);
-  return to.SerializeAsString();
+std::string serialize_answer(const answer_origin& origin, const Answer& answer) {
+  Message message;
+  fill_header(*message.mutable_header(), origin, answer.revision);
+  fill(message, answer);
+  return message.SerializeAsString();
 }
 
 } // namespace
 
-void fill_header(wire::Header& to, const answer_origin& from, int64_t revision) {
-  to.set_cluster(from.cluster);
-  to.set_member(from.member);
-  to.set_revision(revision);
-  to.set_term(from.term);
+void fill_header(wire::ResponseHeader& message, const answer_origin& origin, int64_t revision) {
+  message.set_cluster(origin.cluster);
+  message.set_member(origin.member);
+  message.set_revision(revision);
+  message.set_term(origin.term);
 }
 
-std::string header_to_wire(const answer_origin& from, int64_t revision) {
-  wire::HeaderAnswer to;
-  fill_header(*to.mutable_header(), from, revision);
-  return to.SerializeAsString();
+std::string header_to_wire(const answer_origin& origin, int64_t revision) {
+  wire::HeaderOnlyResponse message;
+  fill_header(*message.mutable_header(), origin, revision);
+  return message.SerializeAsString();
 }
 
-std::string to_wire(const answer_origin& from, const range_answer& x) {
-  return whole_message<wire::RangeAnswer>(from, x);
+std::string to_wire(const answer_origin& origin, const range_answer& answer) {
+  return serialize_answer<wire::RangeResponse>(origin, answer);
 }
-std::string to_wire(const answer_origin& from, const put_answer& x) {
-  return whole_message<wire::PutAnswer>(from, x);
+std::string to_wire(const answer_origin& origin, const put_answer& answer) {
+  return serialize_answer<wire::PutResponse>(origin, answer);
 }
-std::string to_wire(const answer_origin& from, const erase_answer& x) {
-  return whole_message<wire::EraseAnswer>(from, x);
+std::string to_wire(const answer_origin& origin, const erase_answer& answer) {
+  return serialize_answer<wire::DeleteRangeResponse>(origin, answer);
 }
-std::string to_wire(const answer_origin& from, const transaction_answer& x) {
-  return whole_message<wire::TransactionAnswer>(from, x);
+std::string to_wire(const answer_origin& origin, const transaction_answer& answer) {
+  return serialize_answer<wire::TxnResponse>(origin, answer);
 }
 
-std::string to_wire(const watch_reply& x) {
-  wire::WatchAnswer to;
-  fill_header(*to.mutable_header(), x.from, x.revision);
-  to.set_id(x.id);
-  to.set_is_created(x.is_created);
-  to.set_is_canceled(x.is_canceled);
-  to.set_compacted(x.compacted);
-  if (!x.reason.empty())
-    to.set_reason(std::string{x.reason});
-  to.set_is_fragment(x.is_fragment);
-  for (const auto& one : x.events) {
-    auto& event = *to.add_events();
-    event.set_is_delete(one.is_delete);
-    fill(*event.mutable_now(), *one.now);
-    if (one.previous)
-      fill(*event.mutable_previous(), *one.previous);
+std::string to_wire(const watch_reply& reply) {
+  wire::WatchResponse message;
+  fill_header(*message.mutable_header(), reply.origin, reply.revision);
+  message.set_id(reply.id);
+  message.set_is_created(reply.is_created);
+  message.set_is_canceled(reply.is_canceled);
+  message.set_compacted(reply.compacted);
+  if (!reply.reason.empty())
+    message.set_reason(std::string{reply.reason});
+  message.set_is_fragment(reply.is_fragment);
+  for (const auto& entry : reply.events) {
+    auto& event = *message.add_events();
+    event.set_is_delete(entry.is_delete);
+    fill(*event.mutable_current(), *entry.current);
+    if (entry.previous)
+      fill(*event.mutable_previous(), *entry.previous);
   }
-  return to.SerializeAsString();
+  return message.SerializeAsString();
 }
 
 } // namespace kv

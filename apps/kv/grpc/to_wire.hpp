@@ -1,6 +1,6 @@
 #pragma once
 
-// The bytes of etcd's messages for the store's answers.
+// Serializes the store's answers as etcd's protobuf messages.
 
 #include "apps/kv/answer_origin.hpp"
 #include "apps/kv/store/operations.hpp"
@@ -10,17 +10,17 @@
 
 namespace kv {
 
-void fill_header(wire::Header& to, const answer_origin& from, int64_t revision);
+void fill_header(wire::ResponseHeader& message, const answer_origin& origin, int64_t revision);
 
-std::string header_to_wire(const answer_origin& from, int64_t revision);
-/// For the calls whose answer has nothing but a header.
-inline constexpr auto as_header = [](const answer_origin& from, const auto& x) {
-  return header_to_wire(from, x.revision);
+std::string header_to_wire(const answer_origin& origin, int64_t revision);
+/// An encoder for the calls whose response has only a header.
+inline constexpr auto as_header = [](const answer_origin& origin, const auto& answer) {
+  return header_to_wire(origin, answer.revision);
 };
-std::string to_wire(const answer_origin& from, const range_answer& x);
-std::string to_wire(const answer_origin& from, const put_answer& x);
-std::string to_wire(const answer_origin& from, const erase_answer& x);
-std::string to_wire(const answer_origin& from, const transaction_answer& x);
-std::string to_wire(const watch_reply& x);
+std::string to_wire(const answer_origin& origin, const range_answer& answer);
+std::string to_wire(const answer_origin& origin, const put_answer& answer);
+std::string to_wire(const answer_origin& origin, const erase_answer& answer);
+std::string to_wire(const answer_origin& origin, const transaction_answer& answer);
+std::string to_wire(const watch_reply& reply);
 
 } // namespace kv

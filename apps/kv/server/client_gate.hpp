@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/etcd/refusal.hpp"
+#include "apps/kv/etcd/api_error.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -11,34 +11,35 @@
 
 namespace kv {
 
-/// Keeps clients from a node that has no state to serve them from. Until the gate is first opened,
-/// their requests wait. Thread-safe.
+/// Holds back client requests while the node has no state to serve them from. Requests wait until
+/// the gate is first opened or closed; a closed gate refuses them. Thread-safe.
 class client_gate {
 public:
   using clock = std::chrono::steady_clock;
-  using on_refusal = std::function<void(const refusal&)>;
+  using error_callback = std::function<void(const api_error&)>;
 
   [[nodiscard]] bool is_open() const noexcept { return is_open_; }
-  /// Calls one of the two, once: now, or on the thread that opens or closes the gate.
-  void pass(std::function<void()> proceed, on_refusal refuse);
+  /// Calls either `proceed` or `refuse` once: at once, or later on the thread that opens or closes
+  /// the gate.
+  void pass(std::function<void()> proceed, error_callback refuse);
 
-  void open() { settle(std::nullopt); }
-  void close(const refusal& why) { settle(why); }
-  /// Refuses the requests that came before this time.
-  void refuse_waiting(clock::time_point before, const refusal& why);
+  void open() { set_state(std::nullopt); }
+  void close(const api_error& error) { set_state(error); }
+  /// Refuses the waiting requests that arrived no later than `before`.
+  void refuse_waiting(clock::time_point before, const api_error& error);
 
 private:
   struct waiting_request {
     clock::time_point since;
     std::function<void()> proceed;
-    on_refusal refuse;
+    error_callback refuse;
   };
 
-  void settle(std::optional<refusal> why_closed);
+  void set_state(std::optional<api_error> close_error);
 
   std::atomic<bool> is_open_{false};
-  std::mutex mutex_; ///< Guards what follows.
-  std::optional<refusal> why_closed_;
+  std::mutex mutex_; ///< Guards the members below.
+  std::optional<api_error> close_error_;
   std::deque<waiting_request> waiting_;
 };
 

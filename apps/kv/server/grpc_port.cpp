@@ -11,17 +11,18 @@ namespace kv {
 
 bool grpc_port::is_built_in() { return true; }
 
-caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& where, const etcd_front& store,
+caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& address,
+                                          const api_backend& backend,
                                           std::shared_ptr<client_gate> gate) {
-  const auto service = std::make_shared<const etcd_service>(store);
+  const auto service = std::make_shared<const etcd_service>(backend);
   const auto server =
-    std::make_shared<rpc::server>([service, gate = std::move(gate)](const rpc::call_ptr& x) {
-      if (gate->is_open() || x->method() == "/etcdserverpb.Maintenance/Status")
-        service->serve(x);
+    std::make_shared<rpc::server>([service, gate = std::move(gate)](const rpc::call_ptr& call) {
+      if (gate->is_open() || call->method() == "/etcdserverpb.Maintenance/Status")
+        service->serve(call);
       else
-        gate->pass([service, x] { service->serve(x); }, requester_of(x).refuse);
+        gate->pass([service, call] { service->serve(call); }, callbacks_for(call).refuse);
     });
-  const auto listening = server->listen(where);
+  const auto listening = server->listen(address);
   if (!listening)
     return listening.reason();
   return grpc_port{*listening, server};
@@ -31,8 +32,8 @@ caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& where, const e
 
 bool grpc_port::is_built_in() { return false; }
 
-caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& /*where*/,
-                                          const etcd_front& /*store*/,
+caucus::result<grpc_port> grpc_port::open(const caucus::endpoint& /*address*/,
+                                          const api_backend& /*backend*/,
                                           std::shared_ptr<client_gate> /*gate*/) {
   return caucus::error{caucus::errc::invalid_option, "this program was built without gRPC"};
 }

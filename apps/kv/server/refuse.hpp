@@ -5,12 +5,14 @@
 
 namespace kv {
 
-/// The answer of the paths below `/v1` when they can't do what they were asked.
-inline void refuse(const caucus::http::exchange_ptr& x, unsigned status, const std::string& why) {
-  caucus::http::response answer{.status = status, .body = to_text({{"error", why}}) + '\n'};
+/// Sends an error response in the format of the paths below `/v1`.
+inline void refuse(const caucus::http::exchange_ptr& exchange, unsigned status,
+                   const std::string& message) {
+  caucus::http::response answer{.status = status,
+                                .body = to_json_text({{"error", message}}) + '\n'};
   if (status == 503)
     answer.headers.emplace_back("Retry-After", "1");
-  x->answer(std::move(answer));
+  exchange->answer(std::move(answer));
 }
 
 } // namespace kv

@@ -3,7 +3,7 @@
 #include "actors/messages/message_instances.hpp"
 #include "apps/kv/etcd/gateway.hpp"
 #include "apps/kv/fail.hpp"
-#include "apps/kv/server/cluster_news.hpp"
+#include "apps/kv/server/cluster_tracker.hpp"
 #include "apps/kv/server/data_api.hpp"
 #include "apps/kv/server/grpc_port.hpp"
 #include "apps/kv/server/snapshot_api.hpp"
@@ -108,8 +108,8 @@ caucus::http::request_handler route_http(const etcd_gateway& etcd, const snapsho
         {.status = 503,
          .body = R"({"health":"false","reason":"no leader has brought this node up to date"})"});
     else
-      gate->pass([serve, x] { serve(x); },
-                 path.starts_with("/v1") ? data_api::refuser(x) : requester_of(x).refuse);
+      gate->pass([serve, x] { serve(x); }, path.starts_with("/v1") ? data_api::error_callback_for(x)
+                                                                   : callbacks_for(x).refuse);
   };
 }
 
@@ -121,7 +121,7 @@ void stop_and_wait(caf::actor_system& system, const caf::actor& actor) {
 
 /// Opens the ports for clients, and writes those that were to be any into `options`.
 caucus::result<grpc_port> listen(store_options& options, caucus::http::server& http,
-                                 const etcd_front& store,
+                                 const api_backend& store,
                                  const std::shared_ptr<client_gate>& gate) {
   const auto refusal_at = [](const caucus::endpoint& where, const caucus::error& why) {
     return caucus::error{why.code, "can't serve clients at " + to_string(where) + ": " + why.what};
@@ -161,7 +161,7 @@ int serve(caf::actor_system& system, store_options options,
   const auto access = std::make_shared<const store_access>(system, store);
   const std::chrono::milliseconds election_timeout{told.tick_ms * told.election_ticks};
   const auto news =
-    std::make_shared<cluster_news>(id_of(told.cluster), told.id.value(), 2 * election_timeout);
+    std::make_shared<cluster_tracker>(id_of(told.cluster), told.id.value(), 2 * election_timeout);
   const auto follower = follow_group(system, *group, news);
   const auto own = caucus::reading(store, caucus::consistency::local);
   const caf::actor watches = system.spawn<watch_hub>(own, *group, news);
@@ -169,8 +169,8 @@ int serve(caf::actor_system& system, store_options options,
   const snapshot_api snapshots{system, *group};
   const auto gate = std::make_shared<client_gate>();
   const caf::actor opener = system.spawn<store_opener>(
-    store_opener::parts{*node, store, news, gate, watches, election_timeout,
-                        std::chrono::milliseconds{told.proposal_timeout_ms}});
+    store_opener::dependencies{*node, store, news, gate, watches, election_timeout,
+                               std::chrono::milliseconds{told.proposal_timeout_ms}});
   auto http = std::make_unique<caucus::http::server>(
     caucus::http::server_limits{.body_bytes_max = size_t{4} << 20,
                                 .partial_bytes_max = size_t{1} << 30},
@@ -197,7 +197,7 @@ int serve(caf::actor_system& system, store_options options,
   gate->close(stopping);
   http.reset();
   if (grpc)
-    grpc->serves.reset();
+    grpc->server_handle.reset();
   for (const auto& actor : helpers)
     caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
   return problem.empty() ? 0 : fail(problem);

@@ -9,9 +9,9 @@
 
 namespace kv {
 
-/// A request that the group is to answer.
+/// Passes an HTTP request to the actor that forwards it to the group.
 struct snapshot_exchange {
-  caucus::http::exchange_ptr x;
+  caucus::http::exchange_ptr exchange;
 };
 
 } // namespace kv
@@ -25,15 +25,15 @@ namespace kv {
 namespace {
 
 constexpr std::string_view snapshot_root = "/v1/snapshot";
-/// Before a busy group is asked again: one part that is missing would end the whole backup.
-constexpr std::chrono::milliseconds busy_pause{100};
+/// The delay before retrying a busy group. Failing one part would abort the whole backup.
+constexpr std::chrono::milliseconds busy_retry_delay{100};
 
-std::string reason_of(const caucus::outcome& x) {
-  return x.detail.empty() ? std::string{to_string(x.reason)} : x.detail;
+std::string reason_of(const caucus::outcome& outcome) {
+  return outcome.detail.empty() ? std::string{to_string(outcome.reason)} : outcome.detail;
 }
 
-/// INDEX/OFFSET
-std::optional<caucus::read_snapshot> part_of(std::string_view path) {
+/// Parses `INDEX/OFFSET`.
+std::optional<caucus::read_snapshot> parse_part_path(std::string_view path) {
   const auto slash = path.find('/');
   if (slash == path.npos)
     return std::nullopt;
@@ -42,32 +42,37 @@ std::optional<caucus::read_snapshot> part_of(std::string_view path) {
   return index && offset ? std::optional{caucus::read_snapshot{*index, *offset}} : std::nullopt;
 }
 
-caf::behavior asker(caf::event_based_actor* self, const caucus::group_actor& group) {
-  return {[self, group](const snapshot_exchange& of) {
-    const auto fail = [x = of.x](const caf::error& why) { refuse(x, 503, caf::to_string(why)); };
-    if (of.x->asked().method == "POST") {
+caf::behavior snapshot_forwarder(caf::event_based_actor* self, const caucus::group_actor& group) {
+  return {[self, group](const snapshot_exchange& pending) {
+    const auto fail = [exchange = pending.exchange](const caf::error& error) {
+      refuse(exchange, 503, caf::to_string(error));
+    };
+    if (pending.exchange->asked().method == "POST") {
       self->request(group, caf::infinite, caucus::take_snapshot{})
         .then(
-          [x = of.x](const caucus::outcome& made) {
-            if (made.kind != caucus::outcome_kind::committed)
-              return refuse(x, 503, reason_of(made));
-            x->answer({.body = to_text({{"index", made.index}, {"detail", made.detail}}) + '\n'});
+          [exchange = pending.exchange](const caucus::outcome& outcome) {
+            if (outcome.kind != caucus::outcome_kind::committed)
+              return refuse(exchange, 503, reason_of(outcome));
+            exchange->answer(
+              {.body =
+                 to_json_text({{"index", outcome.index}, {"detail", outcome.detail}}) + '\n'});
           },
           fail);
       return;
     }
-    const auto part =
-      *part_of(std::string_view{of.x->asked().path}.substr(snapshot_root.size() + 1));
+    const auto part = *parse_part_path(
+      std::string_view{pending.exchange->asked().path}.substr(snapshot_root.size() + 1));
     self->request(group, caf::infinite, part)
       .then(
-        [self, x = of.x](const caucus::outcome& read) {
-          if (read.reason == caucus::errc::proposal_dropped && !x->is_over()) {
-            self->delayed_send(self, busy_pause, snapshot_exchange{x});
+        [self, exchange = pending.exchange](const caucus::outcome& outcome) {
+          if (outcome.reason == caucus::errc::proposal_dropped && !exchange->is_over()) {
+            self->delayed_send(self, busy_retry_delay, snapshot_exchange{exchange});
             return;
           }
-          if (read.kind != caucus::outcome_kind::committed)
-            return refuse(x, 404, reason_of(read));
-          x->answer({.type = "application/octet-stream", .body = std::string{read.reply.view()}});
+          if (outcome.kind != caucus::outcome_kind::committed)
+            return refuse(exchange, 404, reason_of(outcome));
+          exchange->answer(
+            {.type = "application/octet-stream", .body = std::string{outcome.reply.view()}});
         },
         fail);
   }};
@@ -76,22 +81,22 @@ caf::behavior asker(caf::event_based_actor* self, const caucus::group_actor& gro
 } // namespace
 
 snapshot_api::snapshot_api(caf::actor_system& system, const caucus::group_actor& group)
-  : asker_{system.spawn(asker, group)} {}
+  : forwarder_{system.spawn(snapshot_forwarder, group)} {}
 
-snapshot_api::~snapshot_api() { caf::anon_send_exit(asker_, caf::exit_reason::user_shutdown); }
+snapshot_api::~snapshot_api() { caf::anon_send_exit(forwarder_, caf::exit_reason::user_shutdown); }
 
-bool snapshot_api::serve(const caucus::http::exchange_ptr& x) const {
-  const auto& asked = x->asked();
-  if (!asked.path.starts_with(snapshot_root))
+bool snapshot_api::serve(const caucus::http::exchange_ptr& exchange) const {
+  const auto& request = exchange->asked();
+  if (!request.path.starts_with(snapshot_root))
     return false;
-  const auto rest = std::string_view{asked.path}.substr(snapshot_root.size());
-  const auto* wanted = rest.empty() ? "POST" : "GET";
-  if (!rest.empty() && (rest.front() != '/' || !part_of(rest.substr(1))))
+  const auto rest = std::string_view{request.path}.substr(snapshot_root.size());
+  const auto* allowed_method = rest.empty() ? "POST" : "GET";
+  if (!rest.empty() && (rest.front() != '/' || !parse_part_path(rest.substr(1))))
     return false;
-  if (asked.method == wanted)
-    caf::anon_send(asker_, snapshot_exchange{x});
+  if (request.method == allowed_method)
+    caf::anon_send(forwarder_, snapshot_exchange{exchange});
   else
-    x->answer({.status = 405, .type = "", .headers = {{"Allow", wanted}}});
+    exchange->answer({.status = 405, .type = "", .headers = {{"Allow", allowed_method}}});
   return true;
 }
 

@@ -7,10 +7,10 @@
 
 namespace kv {
 
-/// `/v1/snapshot`, from which `caucus-kv backup` makes a file:
+/// `/v1/snapshot`, which `caucus-kv backup` uses to download a snapshot:
 ///
-///     POST /v1/snapshot                makes one of this node's state: {"index":7,"detail":"…"}
-///     GET  /v1/snapshot/INDEX/OFFSET   the next bytes of its file; none: that was all
+///     POST /v1/snapshot                takes a snapshot on this node: {"index":7,"detail":"…"}
+///     GET  /v1/snapshot/INDEX/OFFSET   returns the next bytes of its file, or none at the end
 class snapshot_api {
 public:
   snapshot_api(caf::actor_system& system, const caucus::group_actor& group);
@@ -18,11 +18,11 @@ public:
   snapshot_api(const snapshot_api&) = delete;
   snapshot_api& operator=(const snapshot_api&) = delete;
 
-  /// @returns false if the path isn't one of these: nothing has happened then.
-  bool serve(const caucus::http::exchange_ptr& x) const;
+  /// @returns false, without touching the exchange, if the path isn't part of this API.
+  bool serve(const caucus::http::exchange_ptr& exchange) const;
 
 private:
-  caf::actor asker_;
+  caf::actor forwarder_;
 };
 
 } // namespace kv

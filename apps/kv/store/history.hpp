@@ -11,22 +11,24 @@ namespace kv {
 
 /// What a revision did to one key.
 struct change {
-  record_ptr before; ///< None: the key didn't exist.
-  record_ptr after;  ///< None: it was deleted.
+  record_ptr before; ///< Null if the key didn't exist.
+  record_ptr after;  ///< Null if the key was deleted.
 
   [[nodiscard]] const std::string& key() const { return (after ? after : before)->key; }
 };
 
-/// All that one command changed, in the order of its operations.
+/// The changes of one revision, in the order of the operations that made them.
 struct revision_changes {
-  int64_t time_ms = 0; ///< By the log.
+  int64_t time_ms = 0; ///< The command's time in the log.
   std::vector<change> changes;
 };
 
+/// The changes of each revision, indexed by revision.
 using history = caucus::shared_map<int64_t, revision_changes>;
 
-/// A revision can be read for `history_ms` after it was superseded, and for this long beyond that.
-/// An idle watcher hears of its progress at least as often, so it may be away for all `history_ms`.
+/// The longest interval between progress notifications for an idle watch. A superseded revision
+/// stays readable for `history_ms` plus this period, so a client can be disconnected for all of
+/// `history_ms` and still resume its watch.
 constexpr int64_t progress_period_ms(int64_t history_ms) {
   return std::min<int64_t>(history_ms / 4, 600'000);
 }

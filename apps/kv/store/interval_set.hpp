@@ -6,23 +6,23 @@
 
 namespace kv {
 
-/// Keys that are in any of many intervals. Finding one doesn't take longer with each of them.
+/// A union of intervals, with lookup in logarithmic time.
 class interval_set {
 public:
-  void add(interval x) {
-    if (x.is_past(x.first))
-      return; // It has no keys.
-    auto next = ends_.upper_bound(x.first);
-    if (next != ends_.begin() && reaches(std::prev(next)->second, x.first)) {
+  void add(interval keys) {
+    if (keys.is_past(keys.first))
+      return; // The interval is empty.
+    auto next = ends_.upper_bound(keys.first);
+    if (next != ends_.begin() && touches(std::prev(next)->second, keys.first)) {
       --next;
-      x.first = next->first;
+      keys.first = next->first;
     }
-    while (next != ends_.end() && reaches(x.end, next->first)) {
-      if (x.end && (!next->second || *next->second > *x.end))
-        x.end = std::move(next->second);
+    while (next != ends_.end() && touches(keys.end, next->first)) {
+      if (keys.end && (!next->second || *next->second > *keys.end))
+        keys.end = std::move(next->second);
       next = ends_.erase(next);
     }
-    ends_.emplace_hint(next, std::move(x.first), std::move(x.end));
+    ends_.emplace_hint(next, std::move(keys.first), std::move(keys.end));
   }
 
   [[nodiscard]] bool contains(const std::string& key) const {
@@ -33,16 +33,17 @@ public:
     return !end || key < *end;
   }
 
-  [[nodiscard]] const std::map<std::string, std::optional<std::string>>& all() const {
+  [[nodiscard]] const std::map<std::string, std::optional<std::string>>& intervals() const {
     return ends_;
   }
 
 private:
-  static bool reaches(const std::optional<std::string>& end, const std::string& key) {
+  static bool touches(const std::optional<std::string>& end, const std::string& key) {
     return !end || key <= *end;
   }
 
-  std::map<std::string, std::optional<std::string>> ends_; ///< By their first keys; none touch.
+  /// Maps each interval's first key to its end. Intervals that overlap or touch are merged.
+  std::map<std::string, std::optional<std::string>> ends_;
 };
 
 } // namespace kv

@@ -7,51 +7,54 @@ namespace kv {
 
 namespace {
 
-/// No store makes revisions faster.
+/// An upper bound for the rate at which any store makes revisions.
 constexpr int64_t revisions_per_ms_max = 1000;
-/// What a restore adds at least, in case that the clock is behind the backup's.
+/// The least that a restore skips, in case the clock is behind that of the backup.
 constexpr int64_t skipped_min = 1'000'000;
-/// 2026-12-01. No store has skipped revisions before, so this stands for a backup of unknown age.
+/// 2026-12-01, the assumed time of a backup of unknown age. No store skipped revisions before.
 constexpr int64_t first_skip_ms = 1'796'083'200'000;
 
-/// Of what only the history has.
-uint64_t bytes_of(const change& x) {
-  return record_overhead_bytes + (x.before ? bytes_of(*x.before) : 0);
+/// The memory that a change adds to the history.
+uint64_t bytes_of(const change& entry) {
+  return record_overhead_bytes + (entry.before ? bytes_of(*entry.before) : 0);
 }
 
 } // namespace
 
-key_space::key_space(stored_keys from) : revision_{from.revision}, compacted_{from.compacted} {
-  std::map<std::string, record_ptr> later; // What the next change of a key replaced.
-  for (auto& x : from.records) {
-    bytes_ += bytes_of(*x);
-    keys_[x->key] = std::move(x);
+key_space::key_space(stored_keys stored)
+  : revision_{stored.revision}, compacted_{stored.compacted} {
+  // For each key, the record that its next change replaced.
+  std::map<std::string, record_ptr> next_before;
+  for (auto& entry : stored.records) {
+    bytes_ += bytes_of(*entry);
+    keys_[entry->key] = std::move(entry);
   }
-  for (auto at = from.history.size(); at-- > 0;) {
-    auto& x = from.history[at];
-    revision_changes made{x.time_ms, std::vector<change>(x.changes.size())};
-    for (auto i = made.changes.size(); i-- > 0;) {
-      auto& [key, before] = x.changes[i];
+  for (auto position = stored.history.size(); position-- > 0;) {
+    auto& saved = stored.history[position];
+    revision_changes restored{saved.time_ms, std::vector<change>(saved.changes.size())};
+    for (auto i = restored.changes.size(); i-- > 0;) {
+      auto& [key, before] = saved.changes[i];
       if (before)
         key = before->key;
-      auto [after, is_newest] = later.try_emplace(key);
-      made.changes[i] = {before, is_newest ? find(key) : after->second};
+      auto [after, is_newest] = next_before.try_emplace(key);
+      restored.changes[i] = {before, is_newest ? find(key) : after->second};
       after->second = before;
-      history_bytes_ += bytes_of(made.changes[i]);
+      history_bytes_ += bytes_of(restored.changes[i]);
     }
-    history_[x.revision] = std::move(made);
+    history_[saved.revision] = std::move(restored);
   }
 }
 
-stored_keys key_space::parts() const {
-  stored_keys all{all_in({}), {}, revision_, compacted_};
-  all.history.reserve(history_.size());
-  for (const auto& [revision, made] : history_) {
-    auto& to = all.history.emplace_back(stored_revision{revision, made.time_ms, {}});
-    for (const auto& x : made.changes)
-      to.changes.push_back({x.before ? std::string{} : x.key(), x.before});
+stored_keys key_space::to_stored() const {
+  stored_keys stored{records_in({}), {}, revision_, compacted_};
+  stored.history.reserve(history_.size());
+  for (const auto& [revision, entry] : history_) {
+    auto& saved = stored.history.emplace_back(stored_revision{revision, entry.time_ms, {}});
+    for (const auto& key_change : entry.changes)
+      saved.changes.push_back(
+        {key_change.before ? std::string{} : key_change.key(), key_change.before});
   }
-  return all;
+  return stored;
 }
 
 record_ptr key_space::find(const std::string& key) const {
@@ -59,34 +62,35 @@ record_ptr key_space::find(const std::string& key) const {
   return found == keys_.end() ? nullptr : found->second;
 }
 
-fault key_space::check_revision(int64_t revision) const noexcept {
+store_error key_space::check_revision(int64_t revision) const noexcept {
   if (revision <= 0)
-    return fault::none;
-  return revision > revision_    ? fault::future_revision
-         : revision < compacted_ ? fault::compacted
-                                 : fault::none;
+    return store_error::none;
+  return revision > revision_    ? store_error::future_revision
+         : revision < compacted_ ? store_error::compacted
+                                 : store_error::none;
 }
 
-template <class Take>
-void key_space::scan(const interval& keys, const old_records& changed, const Take& take) const {
-  auto now = keys_.lower_bound(keys.first);
+template <class Consumer>
+void key_space::scan(const interval& keys, const old_records& changed,
+                     const Consumer& consume) const {
+  auto current = keys_.lower_bound(keys.first);
   auto old = changed.begin();
   for (bool wants_more = true; wants_more;) {
-    const bool has_now = now != keys_.end() && !keys.is_past(now->first);
-    if (old != changed.end() && (!has_now || old->first <= now->first)) {
-      if (has_now && old->first == now->first)
-        ++now;
-      wants_more = !old->second || take(old->second);
+    const bool has_current = current != keys_.end() && !keys.is_past(current->first);
+    if (old != changed.end() && (!has_current || old->first <= current->first)) {
+      if (has_current && old->first == current->first)
+        ++current;
+      wants_more = !old->second || consume(old->second);
       ++old;
     } else {
-      wants_more = has_now && take((now++)->second);
+      wants_more = has_current && consume((current++)->second);
     }
   }
 }
 
 range_answer key_space::range(const range_query& query, uint64_t bytes_max) const {
-  if (const auto refused = check_revision(query.revision); refused != fault::none)
-    return {.refused = refused, .revision = revision()};
+  if (const auto error = check_revision(query.revision); error != store_error::none)
+    return {.error = error, .revision = revision()};
   const auto keys = interval_of(query.key, query.range_end);
   const auto changed = query.revision <= 0 ? old_records{} : changed_since(keys, query.revision);
   const auto needed = records_needed(query);
@@ -95,41 +99,41 @@ range_answer key_space::range(const range_query& query, uint64_t bytes_max) cons
   std::vector<record_ptr> records;
   uint64_t bytes = 0;
   if (needed > 0)
-    scan(keys, changed, [&](const record_ptr& x) {
-      records.push_back(x);
+    scan(keys, changed, [&](const record_ptr& entry) {
+      records.push_back(entry);
       if (returns_all && records.size() < needed) // Stops early if the answer will be refused.
-        bytes += bytes_of(*x) - (query.keys_only ? x->value.size() : 0);
+        bytes += bytes_of(*entry) - (query.keys_only ? entry->value.size() : 0);
       return records.size() < needed && bytes <= bytes_max;
     });
   if (bytes > bytes_max)
-    return {.refused = fault::answer_too_large, .revision = revision()};
+    return {.error = store_error::answer_too_large, .revision = revision()};
   const bool has_all = records.size() < needed;
   auto answer = select(query, std::move(records));
   if (bytes_of(answer.records) > bytes_max)
-    return {.refused = fault::answer_too_large, .revision = revision()};
+    return {.error = store_error::answer_too_large, .revision = revision()};
   if (!has_all)
     answer.count = count(keys, changed);
   answer.revision = revision();
   return answer;
 }
 
-std::vector<record_ptr> key_space::all_in(const interval& keys) const {
+std::vector<record_ptr> key_space::records_in(const interval& keys) const {
   std::vector<record_ptr> found;
-  for (auto x = keys_.lower_bound(keys.first); x != keys_.end() && !keys.is_past(x->first); ++x)
-    found.push_back(x->second);
+  for (auto it = keys_.lower_bound(keys.first); it != keys_.end() && !keys.is_past(it->first); ++it)
+    found.push_back(it->second);
   return found;
 }
 
 key_space::old_records key_space::changed_since(const interval& keys, int64_t revision) const {
   old_records changed;
-  const auto note = [&](const std::vector<change>& changes) {
-    for (const auto& x : changes)
-      if (keys.contains(x.key()))
-        changed.try_emplace(x.key(), x.before);
+  const auto collect = [&](const std::vector<change>& changes) {
+    for (const auto& entry : changes)
+      if (keys.contains(entry.key()))
+        changed.try_emplace(entry.key(), entry.before);
   };
-  for (auto x = history_.lower_bound(revision + 1); x != history_.end(); ++x)
-    note(x->second.changes);
-  note(uncommitted_);
+  for (auto it = history_.lower_bound(revision + 1); it != history_.end(); ++it)
+    collect(it->second.changes);
+  collect(uncommitted_);
   return changed;
 }
 
@@ -145,40 +149,40 @@ int64_t key_space::count(const interval& keys, const old_records& changed) const
 
 record_ptr key_space::put(std::string key, std::string value, int64_t lease) {
   const auto revision = revision_ + 1;
-  auto& held = keys_[key];
-  auto before = held;
-  held = make_record({std::move(key), std::move(value), before ? before->created : revision,
-                      revision, before ? before->version + 1 : 1, lease});
-  bytes_ += bytes_of(*held) - (before ? bytes_of(*before) : 0);
-  uncommitted_.push_back({before, held});
+  auto& current = keys_[key];
+  auto before = current;
+  current = make_record({std::move(key), std::move(value), before ? before->created : revision,
+                         revision, before ? before->version + 1 : 1, lease});
+  bytes_ += bytes_of(*current) - (before ? bytes_of(*before) : 0);
+  uncommitted_.push_back({before, current});
   return before;
 }
 
 std::vector<record_ptr> key_space::erase(const interval& keys) {
-  auto gone = all_in(keys);
-  for (const auto& x : gone) {
-    keys_.erase(x->key);
-    bytes_ -= bytes_of(*x);
-    uncommitted_.push_back({x, nullptr});
+  auto deleted = records_in(keys);
+  for (const auto& entry : deleted) {
+    keys_.erase(entry->key);
+    bytes_ -= bytes_of(*entry);
+    uncommitted_.push_back({entry, nullptr});
   }
-  return gone;
+  return deleted;
 }
 
 void key_space::commit(int64_t time_ms) {
   if (uncommitted_.empty())
     return;
-  for (const auto& x : uncommitted_)
-    history_bytes_ += bytes_of(x);
+  for (const auto& entry : uncommitted_)
+    history_bytes_ += bytes_of(entry);
   history_[++revision_] = {time_ms, std::exchange(uncommitted_, {})};
 }
 
-fault key_space::compact(int64_t revision) {
+store_error key_space::compact(int64_t revision) {
   if (revision <= compacted_)
-    return fault::compacted;
+    return store_error::compacted;
   if (revision > revision_)
-    return fault::future_revision;
+    return store_error::future_revision;
   compacted_ = revision;
-  return fault::none;
+  return store_error::none;
 }
 
 void key_space::skip_revisions(int64_t time_ms, bool may_have_changed) {
@@ -188,19 +192,18 @@ void key_space::skip_revisions(int64_t time_ms, bool may_have_changed) {
   revision_ += std::max((time_ms - since_ms) * revisions_per_ms_max, skipped_min);
   compacted_ = revision_;
   history_.clear();
-  recently_forgotten_.clear();
+  recently_pruned_.clear();
   history_bytes_ = 0;
   history_[revision_].time_ms = time_ms;
 }
 
-bool key_space::forget(const history_limits& limits) {
-  while (!recently_forgotten_.empty()
-         && recently_forgotten_.begin()->second.time_ms < limits.recent_ms)
-    recently_forgotten_.erase(int64_t{recently_forgotten_.begin()->first});
-  for (int freed = 0; !history_.empty(); ++freed) {
+bool key_space::prune_history(const history_limits& limits) {
+  while (!recently_pruned_.empty() && recently_pruned_.begin()->second.time_ms < limits.recent_ms)
+    recently_pruned_.erase(int64_t{recently_pruned_.begin()->first});
+  for (int pruned = 0; !history_.empty(); ++pruned) {
     const auto oldest = history_.begin();
     const auto revision = oldest->first;
-    // The newest revision stays: who reads it wants to watch from there.
+    // The newest revision is never pruned, because a client that reads it may watch from there.
     if (revision == revision_)
       return false;
     const auto aged_from =
@@ -208,15 +211,15 @@ bool key_space::forget(const history_limits& limits) {
     if (revision >= compacted_ && aged_from >= limits.oldest_ms
         && history_bytes_ <= limits.bytes_max)
       return false;
-    if (freed == limits.freed_max)
+    if (pruned == limits.pruned_max)
       return true;
-    for (const auto& x : oldest->second.changes)
-      history_bytes_ -= bytes_of(x);
+    for (const auto& entry : oldest->second.changes)
+      history_bytes_ -= bytes_of(entry);
     compacted_ = std::max(compacted_, revision + 1);
     if (oldest->second.time_ms >= limits.recent_ms)
-      recently_forgotten_[revision] = std::move(history_[revision]);
+      recently_pruned_[revision] = std::move(history_[revision]);
     else
-      recently_forgotten_.clear(); // It has no gaps.
+      recently_pruned_.clear(); // Keeping older revisions would leave a gap.
     history_.erase(revision);
   }
   return false;

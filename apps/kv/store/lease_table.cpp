@@ -9,27 +9,27 @@ namespace {
 
 constexpr int64_t ttl_s_min = 2;
 constexpr int64_t ttl_s_max = 9'000'000'000;
-/// A lease is prolonged for so many elections after its last renewal, by an election timeout each.
-constexpr int64_t prolongations_max = 3;
+/// Elections extend a lease by at most this many election timeouts after its last renewal.
+constexpr int64_t extensions_max = 3;
 
 } // namespace
 
-lease_table::lease_table(stored_leases from, const lease_clock& clock)
-  : leases_{std::move(from.leases)},
-    now_ms_{from.now_ms},
-    term_{from.term},
-    led_since_ms_{from.led_since_ms},
+lease_table::lease_table(stored_leases stored, const lease_clock& clock)
+  : leases_{std::move(stored.leases)},
+    now_ms_{stored.now_ms},
+    term_{stored.term},
+    elected_ms_{stored.elected_ms},
     clock_{clock} {
-  for (const auto& [id, x] : leases_)
-    checks_[{x.checked_ms, id}];
+  for (const auto& [id, entry] : leases_)
+    checks_[{entry.check_at_ms, id}];
 }
 
-stored_leases lease_table::parts() const { return {leases_, now_ms_, term_, led_since_ms_}; }
+stored_leases lease_table::to_stored() const { return {leases_, now_ms_, term_, elected_ms_}; }
 
-void lease_table::advance(const moment& now) {
+void lease_table::advance(const command_time& now) {
   const bool is_new_term = std::exchange(term_, now.term) != now.term;
   const auto gap_ms = now.ms - clock_.paused_ms - now_ms_;
-  // Within one term, a majority can have been frozen, or its disks full.
+  // A pause can also occur within a term, if a majority was frozen or had full disks.
   const bool has_paused = is_new_term || gap_ms > heartbeat_ms() + clock_.election_ms;
   if (clock_.election_ms != 0 && has_paused && !leases_.empty()) {
     clock_.paused_ms += gap_ms;
@@ -38,25 +38,25 @@ void lease_table::advance(const moment& now) {
   }
   now_ms_ += gap_ms;
   if (clock_.election_ms == 0 && is_new_term)
-    led_since_ms_ = now_ms_;
+    elected_ms_ = now_ms_;
 }
 
-fault lease_table::grant(int64_t id, int64_t ttl_s) {
+store_error lease_table::grant(int64_t id, int64_t ttl_s) {
   if (ttl_s > ttl_s_max)
-    return fault::ttl_too_long;
+    return store_error::ttl_too_long;
   if (leases_.contains(id))
-    return fault::lease_taken;
-  lease made{std::max(ttl_s, ttl_s_min), now_ms_, 0};
-  made.checked_ms = end_ms(made);
-  leases_[id] = made;
-  checks_[{made.checked_ms, id}];
-  return fault::none;
+    return store_error::lease_exists;
+  lease granted{std::max(ttl_s, ttl_s_min), now_ms_, 0};
+  granted.check_at_ms = expiry_ms(granted);
+  leases_[id] = granted;
+  checks_[{granted.check_at_ms, id}];
+  return store_error::none;
 }
 
 bool lease_table::renew(int64_t id) {
   if (!leases_.contains(id))
     return false;
-  leases_[id].renewed_ms = now_ms_; // The next check finds that its end has moved.
+  leases_[id].renewed_ms = now_ms_; // `next_expired` reschedules the check when it is due.
   return true;
 }
 
@@ -66,7 +66,7 @@ void lease_table::remove(int64_t id) {
     return;
   for (const auto& key : keys_of(id))
     detach(id, key);
-  checks_.erase({found->checked_ms, id});
+  checks_.erase({found->check_at_ms, id});
   leases_.erase(id);
 }
 
@@ -75,23 +75,23 @@ std::optional<lease> lease_table::find(int64_t id) const {
   return found == leases_.end() ? std::nullopt : std::optional{found->second};
 }
 
-int64_t lease_table::end_ms(const lease& x) const {
-  const auto end = std::max(x.renewed_ms, led_since_ms_) + 1000 * x.ttl_s;
-  if (clock_.resumed_ms < x.renewed_ms)
+int64_t lease_table::expiry_ms(const lease& entry) const {
+  const auto end = std::max(entry.renewed_ms, elected_ms_) + 1000 * entry.ttl_s;
+  if (clock_.resumed_ms < entry.renewed_ms)
     return end;
   return std::clamp(clock_.resumed_ms + clock_.election_ms, end,
-                    end + prolongations_max * clock_.election_ms);
+                    end + extensions_max * clock_.election_ms);
 }
 
-int64_t lease_table::ms_left(const lease& x) const {
-  return std::clamp<int64_t>(end_ms(x) - now_ms_, 0, 1000 * x.ttl_s);
+int64_t lease_table::remaining_ms(const lease& entry) const {
+  return std::clamp<int64_t>(expiry_ms(entry) - now_ms_, 0, 1000 * entry.ttl_s);
 }
 
 std::vector<int64_t> lease_table::ids() const {
-  std::vector<int64_t> all;
-  for (const auto& x : leases_)
-    all.push_back(x.first);
-  return all;
+  std::vector<int64_t> result;
+  for (const auto& entry : leases_)
+    result.push_back(entry.first);
+  return result;
 }
 
 void lease_table::attach(int64_t id, const std::string& key) {
@@ -105,21 +105,21 @@ void lease_table::detach(int64_t id, const std::string& key) {
 }
 
 std::vector<std::string> lease_table::keys_of(int64_t id) const {
-  std::vector<std::string> all;
-  for (auto x = keys_.lower_bound({id, {}}); x != keys_.end() && x->first.first == id; ++x)
-    all.push_back(x->first.second);
-  return all;
+  std::vector<std::string> keys;
+  for (auto it = keys_.lower_bound({id, {}}); it != keys_.end() && it->first.first == id; ++it)
+    keys.push_back(it->first.second);
+  return keys;
 }
 
 std::optional<int64_t> lease_table::next_expired() {
   while (!checks_.empty() && checks_.begin()->first.first <= now_ms_) {
-    const auto [checked_ms, id] = checks_.begin()->first;
-    auto& x = leases_[id];
-    if (end_ms(x) <= now_ms_)
+    const auto [check_at_ms, id] = checks_.begin()->first;
+    auto& entry = leases_[id];
+    if (expiry_ms(entry) <= now_ms_)
       return id;
-    checks_.erase({checked_ms, id});
-    x.checked_ms = end_ms(x);
-    checks_[{x.checked_ms, id}];
+    checks_.erase({check_at_ms, id});
+    entry.check_at_ms = expiry_ms(entry);
+    checks_[{entry.check_at_ms, id}];
   }
   return std::nullopt;
 }
@@ -128,8 +128,8 @@ std::optional<int64_t> lease_table::next_check_ms() const {
   if (checks_.empty())
     return std::nullopt;
   auto next = checks_.begin()->first.first;
-  // Only the time between two commands of one term counts. So they come quickly after an election,
-  // or short terms would never count.
+  // Only the time between two commands of the same term counts for leases. Checks are therefore
+  // frequent right after an election; otherwise leases would never expire during short terms.
   if (clock_.election_ms != 0)
     next = std::min(
       next, now_ms_ + std::clamp(now_ms_ - clock_.resumed_ms, heartbeat_ms() / 8, heartbeat_ms()));

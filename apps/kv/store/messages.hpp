@@ -1,7 +1,7 @@
 #pragma once
 
-// How requests and answers become bytes. The log keeps requests for as long as no snapshot has
-// taken their place, and a snapshot keeps answers: each may get new fields (`caucus::since`).
+// Serialization of requests and answers. The log stores requests and snapshots store answers, so
+// the format must stay readable: add new fields with `caucus::since`.
 
 #include "apps/kv/store/storage.hpp"
 
@@ -21,7 +21,7 @@ auto inspect(F& f, range_query& x) {
 template <class F>
 auto inspect(F& f, range_answer& x) {
   using caucus::field;
-  return caucus::versioned<1>(f, "range_answer", field("refused", x.refused),
+  return caucus::versioned<1>(f, "range_answer", field("refused", x.error),
                               field("revision", x.revision), field("records", x.records),
                               field("count", x.count), field("has_more", x.has_more));
 }
@@ -38,7 +38,7 @@ auto inspect(F& f, put_request& x) {
 template <class F>
 auto inspect(F& f, put_answer& x) {
   using caucus::field;
-  return caucus::versioned<1>(f, "put_answer", field("refused", x.refused),
+  return caucus::versioned<1>(f, "put_answer", field("refused", x.error),
                               field("revision", x.revision), field("previous", x.previous));
 }
 
@@ -53,7 +53,7 @@ auto inspect(F& f, erase_request& x) {
 template <class F>
 auto inspect(F& f, erase_answer& x) {
   using caucus::field;
-  return caucus::versioned<1>(f, "erase_answer", field("refused", x.refused),
+  return caucus::versioned<1>(f, "erase_answer", field("refused", x.error),
                               field("revision", x.revision), field("count", x.count),
                               field("previous", x.previous));
 }
@@ -81,12 +81,12 @@ caucus::spelling::inspect_result<F> inspect(F& f, transaction& x) {
 template <class F>
 caucus::spelling::inspect_result<F> inspect(F& f, transaction_answer& x) {
   using caucus::field;
-  return caucus::versioned<1>(f, "transaction_answer", field("refused", x.refused),
+  return caucus::versioned<1>(f, "transaction_answer", field("refused", x.error),
                               field("revision", x.revision),
                               field("has_succeeded", x.has_succeeded), field("answers", x.answers));
 }
 
-/// A field that only operations of its kind have.
+/// A field that is serialized only if the operation is of the kind `wanted`.
 template <class T>
 struct field_of_kind {
   const enum operation::kind& kind;
@@ -109,7 +109,7 @@ void show(F& f, field_of_kind<T>& x) {
     f(x.value);
 }
 
-/// An operation and its answer have the same parts.
+/// Serializes an `operation` or an `operation_answer`, whose members have the same names.
 template <class F, class T>
 caucus::spelling::inspect_result<F> inspect_by_kind(F& f, const char* name, T& x) {
   using kind = enum operation::kind;

@@ -6,11 +6,12 @@ namespace kv {
 
 namespace {
 
-bool is_within(int64_t x, int64_t min, int64_t max) {
-  return (min == 0 || x >= min) && (max == 0 || x <= max);
+bool is_within(int64_t value, int64_t min, int64_t max) {
+  return (min == 0 || value >= min) && (max == 0 || value <= max);
 }
 
-/// By the target. What is equal there stays in the order of its keys, downwards too.
+/// Sorts by `member`. Records with equal values stay in ascending key order, even in a descending
+/// sort.
 template <class Member>
 void sort_by(std::vector<record_ptr>& records, sort_order order, Member member) {
   std::stable_sort(records.begin(), records.end(), [=](const auto& a, const auto& b) {
@@ -31,14 +32,15 @@ void sort(std::vector<record_ptr>& records, sort_order order, sort_target target
   }
 }
 
-record_ptr without_value(const record& x) {
-  return make_record({x.key, {}, x.created, x.modified, x.version, x.lease});
+record_ptr without_value(const record& entry) {
+  return make_record({entry.key, {}, entry.created, entry.modified, entry.version, entry.lease});
 }
 
 } // namespace
 
-bool has_bounds(const range_query& x) {
-  return x.modified_min != 0 || x.modified_max != 0 || x.created_min != 0 || x.created_max != 0;
+bool has_bounds(const range_query& query) {
+  return query.modified_min != 0 || query.modified_max != 0 || query.created_min != 0
+         || query.created_max != 0;
 }
 
 size_t records_needed(const range_query& query) {
@@ -55,22 +57,22 @@ range_answer select(const range_query& query, std::vector<record_ptr> records) {
   answer.count = static_cast<int64_t>(records.size());
   if (query.count_only)
     return answer;
-  std::erase_if(records, [&](const auto& x) {
-    return !is_within(x->modified, query.modified_min, query.modified_max)
-           || !is_within(x->created, query.created_min, query.created_max);
+  std::erase_if(records, [&](const auto& entry) {
+    return !is_within(entry->modified, query.modified_min, query.modified_max)
+           || !is_within(entry->created, query.created_min, query.created_max);
   });
   const auto limit = query.limit > 0 ? static_cast<uint64_t>(query.limit) : records.size();
   if (limit < records.size()) {
     answer.has_more = true;
-    // Without an order etcd reads one more than the limit by their keys, and sorts those.
+    // Without a sort order, etcd reads `limit + 1` records in key order and sorts only those.
     if (query.order == sort_order::none && !has_bounds(query))
       records.resize(limit + 1);
   }
   sort(records, query.order, query.target);
   records.resize(std::min(limit, records.size()));
   if (query.keys_only)
-    for (auto& x : records)
-      x = without_value(*x);
+    for (auto& entry : records)
+      entry = without_value(*entry);
   answer.records = std::move(records);
   return answer;
 }

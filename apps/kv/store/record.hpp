@@ -7,37 +7,38 @@
 
 namespace kv {
 
-/// A key since it was put last. Never changed: the keys, their history and answers share it.
+/// One version of a key (etcd's `KeyValue`). Records are immutable, because the key space, the
+/// history and answers share them.
 struct record {
   std::string key;
   std::string value{};
-  int64_t created = 0;  ///< The revision since which the key has existed without a break.
-  int64_t modified = 0; ///< The revision of this put.
-  int64_t version = 0;  ///< Puts since the key was created.
-  int64_t lease = 0;    ///< The key ends with it; 0: with none.
+  int64_t created = 0;  ///< The revision at which the key was last created.
+  int64_t modified = 0; ///< The revision of the put that made this record.
+  int64_t version = 0;  ///< The number of puts since the key was created.
+  int64_t lease = 0;    ///< The id of the attached lease, or 0.
 
   friend bool operator==(const record&, const record&) = default;
 };
 
-/// About what the containers take for a record beside its texts.
+/// The approximate memory that a record takes in addition to its key and value.
 inline constexpr uint64_t record_overhead_bytes = 200;
 
-inline uint64_t bytes_of(const record& x) {
-  return x.key.size() + x.value.size() + record_overhead_bytes;
+inline uint64_t bytes_of(const record& entry) {
+  return entry.key.size() + entry.value.size() + record_overhead_bytes;
 }
 
-/// May be none.
+/// A pointer to a record, or null. It is a type of its own so that it can have an `inspect`.
 struct record_ptr : std::shared_ptr<const record> {
   using std::shared_ptr<const record>::shared_ptr;
 };
 
-inline uint64_t bytes_of(const std::vector<record_ptr>& all) {
+inline uint64_t bytes_of(const std::vector<record_ptr>& records) {
   uint64_t bytes = 0;
-  for (const auto& x : all)
-    bytes += bytes_of(*x);
+  for (const auto& entry : records)
+    bytes += bytes_of(*entry);
   return bytes;
 }
 
-inline record_ptr make_record(record x) { return std::make_shared<record>(std::move(x)); }
+inline record_ptr make_record(record entry) { return std::make_shared<record>(std::move(entry)); }
 
 } // namespace kv

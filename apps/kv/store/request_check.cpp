@@ -9,91 +9,99 @@ namespace kv {
 
 namespace {
 
-fault check_lists(const transaction& x, size_t left);
+store_error check_lists(const transaction& request, size_t limit);
 
-fault check(const operation& x, size_t left) {
-  switch (x.kind) {
-    case operation::kind::range: return check(x.range);
-    case operation::kind::put: return check(x.put);
-    case operation::kind::erase: return check(x.erase);
-    case operation::kind::transaction: return check_lists(x.transaction, left);
+store_error check(const operation& op, size_t limit) {
+  switch (op.kind) {
+    case operation::kind::range: return check(op.range);
+    case operation::kind::put: return check(op.put);
+    case operation::kind::erase: return check(op.erase);
+    case operation::kind::transaction: return check_lists(op.transaction, limit);
     case operation::kind::none: break;
   }
-  return fault::key_unknown; // As etcd says it.
+  return store_error::key_not_found; // etcd returns this error for an empty operation.
 }
 
-fault check_lists(const transaction& x, size_t left) {
-  const auto longest = std::max({x.conditions.size(), x.success.size(), x.failure.size()});
-  if (longest > left)
-    return fault::too_many_operations;
-  for (const auto& one : x.conditions)
-    if (one.key.empty())
-      return fault::key_missing;
-  for (const auto* branch : {&x.success, &x.failure})
-    for (const auto& one : *branch)
-      if (const auto wrong = check(one, left - longest); wrong != fault::none)
-        return wrong;
-  return fault::none;
+store_error check_lists(const transaction& request, size_t limit) {
+  const auto longest =
+    std::max({request.conditions.size(), request.success.size(), request.failure.size()});
+  if (longest > limit)
+    return store_error::too_many_operations;
+  for (const auto& compare : request.conditions)
+    if (compare.key.empty())
+      return store_error::key_empty;
+  for (const auto* branch : {&request.success, &request.failure})
+    for (const auto& op : *branch)
+      if (const auto error = check(op, limit - longest); error != store_error::none)
+        return error;
+  return store_error::none;
 }
 
-/// What a branch writes, with all that its nested transactions may write.
-struct writes {
+/// The keys that a branch writes, including all that its nested transactions may write.
+struct write_set {
   std::set<std::string> put;
   interval_set erased;
 };
 
-/// Takes what a nested transaction's branch puts. Of its two branches only one is carried out, so
-/// that they may put the same keys: those of the other one are `allowed`.
-bool take(writes& all, const writes& nested, const std::set<std::string>& allowed) {
+/// Adds the puts of one branch of a nested transaction. Only one of the two branches runs, so both
+/// may put the same key: `allowed` has the keys of the other branch.
+/// @returns false if a put conflicts with another write.
+bool merge_puts(write_set& writes, const write_set& nested, const std::set<std::string>& allowed) {
   for (const auto& key : nested.put) {
-    if (all.erased.contains(key) || (all.put.contains(key) && !allowed.contains(key)))
+    if (writes.erased.contains(key) || (writes.put.contains(key) && !allowed.contains(key)))
       return false;
-    all.put.insert(key);
+    writes.put.insert(key);
   }
   return true;
 }
 
-/// @returns none if a key is put twice, or put and deleted.
-std::optional<writes> writes_of(const std::vector<operation>& branch) {
-  writes all;
-  for (const auto& x : branch)
-    if (x.kind == operation::kind::erase)
-      all.erased.add(interval_of(x.erase.key, x.erase.range_end));
-  for (const auto& x : branch) {
-    if (x.kind != operation::kind::transaction)
+/// @returns nothing if a key is put twice, or both put and deleted.
+std::optional<write_set> writes_of(const std::vector<operation>& branch) {
+  write_set writes;
+  for (const auto& op : branch)
+    if (op.kind == operation::kind::erase)
+      writes.erased.add(interval_of(op.erase.key, op.erase.range_end));
+  for (const auto& op : branch) {
+    if (op.kind != operation::kind::transaction)
       continue;
-    const auto success = writes_of(x.transaction.success);
-    const auto failure = writes_of(x.transaction.failure);
-    if (!success || !failure || !take(all, *success, {}) || !take(all, *failure, success->put))
+    const auto success = writes_of(op.transaction.success);
+    const auto failure = writes_of(op.transaction.failure);
+    if (!success || !failure || !merge_puts(writes, *success, {})
+        || !merge_puts(writes, *failure, success->put))
       return std::nullopt;
     for (const auto* nested : {&*success, &*failure})
-      for (const auto& [first, end] : nested->erased.all())
-        all.erased.add({first, end});
+      for (const auto& [first, end] : nested->erased.intervals())
+        writes.erased.add({first, end});
   }
-  for (const auto& x : branch)
-    if (x.kind == operation::kind::put
-        && (all.erased.contains(x.put.key) || !all.put.insert(x.put.key).second))
+  for (const auto& op : branch)
+    if (op.kind == operation::kind::put
+        && (writes.erased.contains(op.put.key) || !writes.put.insert(op.put.key).second))
       return std::nullopt;
-  return all;
+  return writes;
 }
 
 } // namespace
 
-fault check(const range_query& x) { return x.key.empty() ? fault::key_missing : fault::none; }
-
-fault check(const put_request& x) {
-  return x.key.empty()                       ? fault::key_missing
-         : x.keeps_value && !x.value.empty() ? fault::value_given
-         : x.keeps_lease && x.lease != 0     ? fault::lease_given
-                                             : fault::none;
+store_error check(const range_query& request) {
+  return request.key.empty() ? store_error::key_empty : store_error::none;
 }
 
-fault check(const erase_request& x) { return x.key.empty() ? fault::key_missing : fault::none; }
+store_error check(const put_request& request) {
+  return request.key.empty()                             ? store_error::key_empty
+         : request.keeps_value && !request.value.empty() ? store_error::value_provided
+         : request.keeps_lease && request.lease != 0     ? store_error::lease_provided
+                                                         : store_error::none;
+}
 
-fault check(const transaction& x) {
-  if (const auto wrong = check_lists(x, operations_max); wrong != fault::none)
-    return wrong;
-  return writes_of(x.success) && writes_of(x.failure) ? fault::none : fault::duplicate_key;
+store_error check(const erase_request& request) {
+  return request.key.empty() ? store_error::key_empty : store_error::none;
+}
+
+store_error check(const transaction& request) {
+  if (const auto error = check_lists(request, operations_max); error != store_error::none)
+    return error;
+  return writes_of(request.success) && writes_of(request.failure) ? store_error::none
+                                                                  : store_error::duplicate_key;
 }
 
 } // namespace kv

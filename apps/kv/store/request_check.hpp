@@ -4,14 +4,14 @@
 
 namespace kv {
 
-/// Most conditions, and most operations, of a transaction. A nested one may have what the longest
-/// list of each transaction around it leaves.
+/// The limit for each list of conditions or operations in a transaction. For a nested transaction,
+/// the limit is reduced by the longest list of each enclosing transaction.
 constexpr size_t operations_max = 128;
 
-/// What is wrong with a request, whatever the store holds.
-fault check(const range_query& x);
-fault check(const put_request& x);
-fault check(const erase_request& x);
-fault check(const transaction& x);
+/// These functions validate a request as far as that is possible without the store's state.
+store_error check(const range_query& request);
+store_error check(const put_request& request);
+store_error check(const erase_request& request);
+store_error check(const transaction& request);
 
 } // namespace kv

@@ -1,6 +1,6 @@
 #pragma once
 
-// How the store and its records become bytes: in the log, in snapshots and between nodes.
+// Serialization of the store and its records, for the log, snapshots and messages between nodes.
 
 #include "apps/kv/store/store.hpp"
 
@@ -8,15 +8,15 @@
 
 namespace kv {
 
-/// None is a record without a key, which no real one is.
+/// A null pointer is stored as a record with an empty key, which no real record has.
 template <class F>
 caucus::spelling::inspect_result<F> inspect(F& f, record_ptr& x) {
-  record read;
-  // It only reads then.
-  auto& of = caucus::spelling::is_saving<F> && x ? const_cast<record&>(*x) : read;
+  record loaded;
+  // The cast is safe because saving doesn't modify the record.
+  auto& fields = caucus::spelling::is_saving<F> && x ? const_cast<record&>(*x) : loaded;
   return caucus::spelling::each_then(
-    f, [&] { x = read.key.empty() ? record_ptr{} : make_record(std::move(read)); }, of.key,
-    of.value, of.created, of.modified, of.version, of.lease);
+    f, [&] { x = loaded.key.empty() ? record_ptr{} : make_record(std::move(loaded)); }, fields.key,
+    fields.value, fields.created, fields.modified, fields.version, fields.lease);
 }
 
 template <class F>
@@ -38,14 +38,14 @@ auto inspect(F& f, stored_keys& x) {
 
 template <class F>
 auto inspect(F& f, lease& x) {
-  return caucus::spelling::each(f, x.ttl_s, x.renewed_ms, x.checked_ms);
+  return caucus::spelling::each(f, x.ttl_s, x.renewed_ms, x.check_at_ms);
 }
 
 template <class F>
 auto inspect(F& f, stored_leases& x) {
   return caucus::versioned<1>(f, "leases", caucus::field("leases", x.leases),
                               caucus::field("now", x.now_ms), caucus::field("term", x.term),
-                              caucus::field("led since", x.led_since_ms));
+                              caucus::field("led since", x.elected_ms));
 }
 
 template <class F>
@@ -57,18 +57,18 @@ auto inspect(F& f, lease_clock& x) {
 
 template <class F>
 auto inspect(F& f, store& x) {
-  stored_store parts;
+  stored_store stored;
   if constexpr (!F::is_loading)
-    parts = x.parts();
-  auto failed = caucus::versioned_when<2>(f, "store", x.has_rules_2(),
-                                          std::tuple{caucus::field("keys", parts.keys),
-                                                     caucus::field("leases", parts.leases),
-                                                     caucus::field("bytes max", parts.bytes_max)},
-                                          caucus::since<2>("lease clock", parts.clock));
+    stored = x.to_stored();
+  auto error = caucus::versioned_when<2>(f, "store", x.has_rules_2(),
+                                         std::tuple{caucus::field("keys", stored.keys),
+                                                    caucus::field("leases", stored.leases),
+                                                    caucus::field("bytes max", stored.bytes_max)},
+                                         caucus::since<2>("lease clock", stored.clock));
   if constexpr (F::is_loading)
-    if (!failed)
-      x = store{std::move(parts)};
-  return failed;
+    if (!error)
+      x = store{std::move(stored)};
+  return error;
 }
 
 } // namespace kv

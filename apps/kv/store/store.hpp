@@ -6,6 +6,7 @@
 
 namespace kv {
 
+/// The form of a `store` in a snapshot.
 struct stored_store {
   stored_keys keys;
   stored_leases leases;
@@ -13,77 +14,86 @@ struct stored_store {
   lease_clock clock{};
 };
 
-/// What the replicated actor holds: keys with their history, and leases. It knows no clock and no
-/// actor, so that equal commands make equal stores. Each command makes one revision, or none if it
-/// changes no key.
+/// The state of the replicated actor: the keys with their history, and the leases. It depends on no
+/// clock and no actor, so the same commands always produce the same state. A request makes one
+/// revision, or none if it changes no key.
 class store {
 public:
   store() = default;
-  explicit store(stored_store from);
-  [[nodiscard]] stored_store parts() const;
+  explicit store(stored_store stored);
+  [[nodiscard]] stored_store to_stored() const;
 
   [[nodiscard]] const key_space& keys() const noexcept { return keys_; }
   [[nodiscard]] const lease_table& leases() const noexcept { return leases_; }
 
-  /// What counts against the size limit.
+  /// The size that counts against the limit of `set_bytes_max`.
   [[nodiscard]] uint64_t bytes() const noexcept {
     return keys_.bytes() + (has_rules_2() ? leases_.size() * record_overhead_bytes : 0);
   }
   [[nodiscard]] bool is_full() const noexcept { return bytes() > bytes_max_; }
 
-  /// Version 2 of the rules: the leases have a clock, and take space.
+  /// Whether version 2 of the rules applies, in which leases have a clock that pauses, and count
+  /// against the size limit.
   [[nodiscard]] bool has_rules_2() const noexcept { return leases_.clock().election_ms != 0; }
-  void adopt_rules_2(const moment& now, int64_t election_ms) {
+  void adopt_rules_2(const command_time& now, int64_t election_ms) {
     leases_.advance(now);
     leases_.start_clock(std::max<int64_t>(election_ms, 1));
   }
-  /// By version 1 of the rules, a restored store serves before it has skipped.
-  void skip_revisions(const moment& now) { keys_.skip_revisions(now.ms, !has_rules_2()); }
+  /// See `key_space::skip_revisions`. Under version 1 of the rules, a restored store may have
+  /// accepted writes before this call.
+  void skip_revisions(const command_time& now) { keys_.skip_revisions(now.ms, !has_rules_2()); }
 
-  // These are refused if the records in their answers might have more than `answer_max` bytes.
+  // These requests are refused if the records in their answers might exceed `answer_bytes_max`.
   [[nodiscard]] range_answer range(const range_query& query,
-                                   uint64_t answer_max = UINT64_MAX) const;
-  put_answer put(const moment& now, put_request x, uint64_t answer_max = UINT64_MAX);
-  erase_answer erase(const moment& now, const erase_request& x, uint64_t answer_max = UINT64_MAX);
-  transaction_answer run(const moment& now, transaction x, uint64_t answer_max = UINT64_MAX);
+                                   uint64_t answer_bytes_max = UINT64_MAX) const;
+  put_answer put(const command_time& now, put_request request,
+                 uint64_t answer_bytes_max = UINT64_MAX);
+  erase_answer erase(const command_time& now, const erase_request& request,
+                     uint64_t answer_bytes_max = UINT64_MAX);
+  transaction_answer run(const command_time& now, transaction request,
+                         uint64_t answer_bytes_max = UINT64_MAX);
 
-  fault compact(int64_t revision) { return keys_.compact(revision); }
+  store_error compact(int64_t revision) { return keys_.compact(revision); }
 
-  fault grant(const moment& now, int64_t id, int64_t ttl_s);
-  fault revoke(const moment& now, int64_t id);
-  /// @returns its time in seconds, or none if there is no such lease.
-  std::optional<int64_t> renew(const moment& now, int64_t id);
-  /// What time it is, for who asks how much of a lease is left.
-  void advance(const moment& now) { leases_.advance(now); }
-  /// Ends leases whose time is over: a few, so that no command takes long.
-  /// @returns whether there are more.
-  bool end_leases(const moment& now);
+  store_error grant(const command_time& now, int64_t id, int64_t ttl_s);
+  store_error revoke(const command_time& now, int64_t id);
+  /// @returns the lease's TTL in seconds, or nothing if there is no such lease.
+  std::optional<int64_t> renew(const command_time& now, int64_t id);
+  /// Updates the time of the leases, for commands that only read a lease's remaining TTL.
+  void advance(const command_time& now) { leases_.advance(now); }
+  /// Deletes expired leases and their keys. One call handles a limited number of leases, so that no
+  /// command takes long.
+  /// @returns whether more leases may have expired.
+  bool expire_leases(const command_time& now);
 
-  /// Puts and new leases are refused while the keys take more.
-  void set_bytes_max(uint64_t x) noexcept { bytes_max_ = x; }
-  bool forget(const history_limits& limits) { return keys_.forget(limits); }
+  /// Puts and new leases are refused while `bytes()` exceeds the limit.
+  void set_bytes_max(uint64_t limit) noexcept { bytes_max_ = limit; }
+  bool prune_history(const history_limits& limits) { return keys_.prune_history(limits); }
 
 private:
-  /// Which branch of each transaction runs, an outer one before those in it.
+  /// For each transaction that will run, whether its conditions hold. A transaction comes before
+  /// those nested in it.
   using branches = std::vector<bool>;
 
-  [[nodiscard]] fault check_lease(const put_request& x) const;
-  [[nodiscard]] fault check_old(const put_request& x) const;
-  [[nodiscard]] bool holds(const condition& x) const;
-  /// All conditions see the store as it was before.
-  void choose(const transaction& x, branches& chosen) const;
-  [[nodiscard]] fault check_chosen(const transaction& x, const branches& chosen) const;
-  // These take the size of the answer from `room`, or refuse it.
-  [[nodiscard]] fault fit(const range_query& x, uint64_t& room) const;
-  [[nodiscard]] fault fit(const put_request& x, uint64_t& room) const;
-  [[nodiscard]] fault fit(const erase_request& x, uint64_t& room) const;
-  [[nodiscard]] fault fit(const transaction& x, const branches& chosen, uint64_t room) const;
+  [[nodiscard]] store_error check_lease(const put_request& request) const;
+  [[nodiscard]] store_error check_key_exists(const put_request& request) const;
+  [[nodiscard]] bool holds(const condition& compare) const;
+  /// Evaluates all conditions before any operation runs, so they all see the same state.
+  void choose_branches(const transaction& request, branches& chosen) const;
+  [[nodiscard]] store_error check_chosen(const transaction& request, const branches& chosen) const;
+  // These functions subtract the size of the answer from `bytes_left`, or fail if it doesn't fit.
+  [[nodiscard]] store_error reserve_answer(const range_query& request, uint64_t& bytes_left) const;
+  [[nodiscard]] store_error reserve_answer(const put_request& request, uint64_t& bytes_left) const;
+  [[nodiscard]] store_error reserve_answer(const erase_request& request,
+                                           uint64_t& bytes_left) const;
+  [[nodiscard]] store_error reserve_answer(const transaction& request, const branches& chosen,
+                                           uint64_t bytes_left) const;
 
-  put_answer do_put(put_request x);
-  erase_answer do_erase(const erase_request& x);
-  transaction_answer do_all(transaction x, branches::const_iterator& succeeds);
-  operation_answer do_one(operation x, branches::const_iterator& succeeds);
-  void end_lease(int64_t id);
+  put_answer apply_put(put_request request);
+  erase_answer apply_erase(const erase_request& request);
+  transaction_answer apply_transaction(transaction request, branches::const_iterator& next_branch);
+  operation_answer apply_operation(operation op, branches::const_iterator& next_branch);
+  void delete_lease(int64_t id);
 
   key_space keys_;
   lease_table leases_;

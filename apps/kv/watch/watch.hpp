@@ -9,40 +9,44 @@
 
 namespace kv {
 
-/// What one watch wants, and how far it has come. It knows no connection.
+/// The options and the position of one watch, independent of the client's connection.
 struct watch {
-  uint64_t stream = 0;
+  uint64_t stream_id = 0;
   int64_t id = 0;
-  watch_create wanted;
-  int64_t next = 0; ///< Of older revisions it has everything, or wants nothing.
-  std::chrono::steady_clock::time_point told{}; ///< When it got its last message.
+  watch_create options;
+  int64_t next_revision = 0; ///< Older revisions were sent already, or weren't requested.
+  /// When the last message was sent for this watch.
+  std::chrono::steady_clock::time_point last_sent{};
 };
 
-/// Makes a watch's messages of changes. A client that resumes after a message's revision misses
-/// nothing.
+/// Builds the messages of one watch from changes. A client that resumes after the revision in a
+/// message's header misses no event.
 class watch_messages {
 public:
-  /// A message has at most so many bytes of records, unless one revision has more. That one comes
-  /// in fragments if the client takes them. gRPC's clients refuse more than 4 MiB by default.
+  /// The limit for the records in one message, which stays below the 4 MiB that gRPC clients accept
+  /// by default. A single larger revision is split into fragments if the watch allows that, and is
+  /// sent whole otherwise.
   static constexpr size_t message_bytes_max = size_t{3} << 19;
 
-  watch_messages(const watch& of, const answer_origin& from) : of_{of}, from_{from} {}
+  watch_messages(const watch& watcher, const answer_origin& origin)
+    : watch_{watcher}, origin_{origin} {}
 
-  /// Adds what the watch wants of a revision. Revisions come in their order.
+  /// Adds the changes of a revision that match the watch. Revisions must be added in order.
   void add(int64_t revision, const std::vector<change>& changes);
-  /// Of the records in all messages.
+  /// The size of the records in all messages.
   [[nodiscard]] size_t bytes() const noexcept { return bytes_; }
-  /// `through`: the watch has all its changes up to this revision then.
-  std::vector<watch_reply> take(int64_t through);
+  /// Returns the messages. The last one tells the client that it has all events up to
+  /// `last_revision`.
+  std::vector<watch_reply> take(int64_t last_revision);
 
 private:
   void begin_message();
 
-  const watch& of_;
-  const answer_origin from_;
+  const watch& watch_;
+  const answer_origin origin_;
   std::vector<watch_reply> messages_;
   size_t bytes_ = 0;
-  size_t bytes_in_last_ = 0;
+  size_t last_message_bytes_ = 0;
 };
 
 } // namespace kv

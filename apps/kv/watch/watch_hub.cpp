@@ -9,26 +9,26 @@ namespace kv {
 namespace {
 
 constexpr std::chrono::milliseconds tick_period{100};
-/// Every stream may have watches of so many bytes, whatever the others have.
-constexpr size_t own_watch_bytes = 8 * watch_limits::watch_bytes;
+/// Each stream may use this much memory for watches, even if the node's limit is exhausted.
+constexpr size_t guaranteed_watch_bytes = 8 * watch_limits::watch_bytes;
 
-size_t bytes_of(const watch_create& x) {
-  return watch_limits::watch_bytes + 2 * x.keys.first.size()
-         + (x.keys.end ? x.keys.end->size() : 0);
+size_t bytes_of(const watch_create& options) {
+  return watch_limits::watch_bytes + 2 * options.keys.first.size()
+         + (options.keys.end ? options.keys.end->size() : 0);
 }
 
 } // namespace
 
 caf::behavior watch_hub::make_behavior() {
   return {
-    [this](watch_open& x) { on_open(x); },
-    [this](const watch_stream_news& x) { on_stream_news(x.stream); },
-    [this](watch_look) { look(); },
-    [this](const watch_close& x) {
-      why_closed_ = x.why;
-      if (x.why)
-        for (const auto& [id, in] : streams_)
-          in.to->refuse(*x.why);
+    [this](watch_open& event) { on_open(event); },
+    [this](const watch_stream_update& event) { on_stream_update(event.stream_id); },
+    [this](watch_poll) { poll_changes(); },
+    [this](const watch_close& event) {
+      close_error_ = event.error;
+      if (event.error)
+        for (const auto& [stream_id, stream] : streams_)
+          stream.sink->refuse(*event.error);
     },
     [this](watch_tick) { on_tick(); },
   };
@@ -38,137 +38,147 @@ void watch_hub::on_exit() {
   if (listener_)
     anon_send_exit(listener_, caf::exit_reason::user_shutdown);
   listener_ = nullptr;
-  static_cast<void>(live_.clear());
+  static_cast<void>(synced_.clear());
   streams_.clear();
 }
 
-/// Hears of all that is executed after the next question to the store.
-void watch_hub::listen() {
-  const auto tell = [](caucus::command_listener::pointer,
-                       const caf::actor& to) -> caucus::command_listener::behavior_type {
-    return {[to](const caucus::commands_executed&) { caf::anon_send(to, watch_look{}); }};
+/// Subscribes to the replica's executed commands. The subscription covers every command that is
+/// executed after the hub's next request to the store.
+void watch_hub::subscribe() {
+  const auto forward_to_hub = [](caucus::command_listener::pointer,
+                                 const caf::actor& hub) -> caucus::command_listener::behavior_type {
+    return {[hub](const caucus::commands_executed&) { caf::anon_send(hub, watch_poll{}); }};
   };
-  listener_ = system().spawn(tell, caf::actor{this});
+  listener_ = system().spawn(forward_to_hub, caf::actor{this});
   anon_send(group_, listener_);
 }
 
-void watch_hub::on_open(watch_open& x) {
-  if (why_closed_)
-    return x.to->refuse(*why_closed_);
-  const auto known = ids_.find(x.to.get());
-  const auto id = known == ids_.end() ? add_stream(x.to) : known->second;
-  // Of no change, but with the newest revision.
-  request(own_, caf::infinite, changes_atom_v, INT64_MAX)
-    .then([this, id, requests = std::move(x.requests)](
-            const changes_answer& now) { begin(id, requests, now); },
-          [to = x.to](const caf::error&) { to->refuse(catching_up); });
+void watch_hub::on_open(watch_open& event) {
+  if (close_error_)
+    return event.sink->refuse(*close_error_);
+  const auto existing = stream_ids_.find(event.sink.get());
+  const auto stream_id = existing == stream_ids_.end() ? add_stream(event.sink) : existing->second;
+  // This query returns no changes, only the current and the compacted revision.
+  request(local_store_, caf::infinite, changes_atom_v, INT64_MAX)
+    .then([this, stream_id, requests = std::move(event.requests)](
+            const changes_answer& status) { handle_requests(stream_id, requests, status); },
+          [sink = event.sink](const caf::error&) { sink->refuse(catching_up); });
 }
 
-uint64_t watch_hub::add_stream(const watch_sink_ptr& to) {
+uint64_t watch_hub::add_stream(const watch_sink_ptr& sink) {
   if (!listener_)
-    listen();
-  const auto id = ++last_stream_;
-  auto& in = streams_[id];
-  in.to = to;
-  in.share = budget_->open([to] { to->disconnect(); });
-  ids_[to.get()] = id;
-  to->on_progress([id, hub = caf::actor{this}] { caf::anon_send(hub, watch_stream_news{id}); });
+    subscribe();
+  const auto stream_id = ++last_stream_id_;
+  auto& stream = streams_[stream_id];
+  stream.sink = sink;
+  stream.share = budget_->open([sink] { sink->disconnect(); });
+  stream_ids_[sink.get()] = stream_id;
+  sink->on_progress(
+    [stream_id, hub = caf::actor{this}] { caf::anon_send(hub, watch_stream_update{stream_id}); });
   if (!std::exchange(is_ticking_, true))
     delayed_send(this, tick_period, watch_tick{});
-  return id;
+  return stream_id;
 }
 
-void watch_hub::begin(uint64_t id, const std::vector<watch_request>& requests,
-                      const changes_answer& now) {
-  const auto found = streams_.find(id);
+void watch_hub::handle_requests(uint64_t stream_id, const std::vector<watch_request>& requests,
+                                const changes_answer& status) {
+  const auto found = streams_.find(stream_id);
   if (found == streams_.end())
     return; // The client has gone.
-  auto& in = found->second;
-  history_ms_ = now.history_ms;
-  for (const auto& one : requests) {
-    if (const auto* wanted = std::get_if<watch_create>(&one)) {
-      create(id, in, *wanted, now);
-    } else if (const auto* canceled = std::get_if<watch_cancel>(&one)) {
-      if (const auto x = in.watches.find(canceled->id); x != in.watches.end()) {
-        write(in, {.from = cluster_->origin(),
-                   .revision = now.revision,
-                   .id = x->first,
-                   .is_canceled = true});
-        end(x->second);
+  auto& stream = found->second;
+  history_ms_ = status.history_ms;
+  for (const auto& item : requests) {
+    if (const auto* options = std::get_if<watch_create>(&item)) {
+      create(stream_id, stream, *options, status);
+    } else if (const auto* canceled = std::get_if<watch_cancel>(&item)) {
+      if (const auto it = stream.watches.find(canceled->id); it != stream.watches.end()) {
+        write(stream, {.origin = cluster_->origin(),
+                       .revision = status.revision,
+                       .id = it->first,
+                       .is_canceled = true});
+        remove_watch(it->second);
       }
     } else {
-      in.owed_progress = std::max(in.owed_progress, now.revision);
-      owing_.insert(id);
+      stream.progress_revision_min = std::max(stream.progress_revision_min, status.revision);
+      progress_requests_.insert(stream_id);
     }
   }
-  tell_progress(id);
-  in.to->ask_for_more();
-  catch_up(id);
-  look(); // What has happened since is told to those that were there.
+  answer_progress_request(stream_id);
+  stream.sink->read_next_request();
+  catch_up(stream_id);
+  poll_changes(); // Delivers the changes that were made since the query.
 }
 
-/// A stream may have as much as is left for all others, so no client can take everything.
-std::string_view watch_hub::why_refused(const stream& in, const watch_create& wanted) const {
-  if (wanted.keys.end && *wanted.keys.end <= wanted.keys.first)
+/// Returns why the watch can't be created, or an empty string. A stream may use at most as much
+/// memory as remains free, so that no single client can take all of it.
+std::string_view watch_hub::check_create(const stream_state& stream,
+                                         const watch_create& options) const {
+  if (options.keys.end && *options.keys.end <= options.keys.first)
     return "mvcc: watcher range is empty";
-  if (wanted.id != 0 && in.watches.contains(wanted.id))
+  if (options.id != 0 && stream.watches.contains(options.id))
     return "mvcc: duplicate watch ID provided on the WatchStream";
-  if (wanted.has_unknown_filter)
+  if (options.has_unknown_filter)
     return "caucus-kv: a filter is neither NOPUT nor NODELETE";
-  const auto left = limits_.watches - std::min(watch_bytes_, limits_.watches);
-  if (in.watch_bytes + bytes_of(wanted) > std::max(left, own_watch_bytes))
+  const auto free_bytes = limits_.watches - std::min(watch_bytes_, limits_.watches);
+  if (stream.watch_bytes + bytes_of(options) > std::max(free_bytes, guaranteed_watch_bytes))
     return "caucus-kv: this stream has too many watches: cancel some";
   return {};
 }
 
-void watch_hub::create(uint64_t id, stream& in, const watch_create& wanted,
-                       const changes_answer& now) {
-  const auto from = cluster_->origin();
-  if (const auto wrong = why_refused(in, wanted); !wrong.empty())
-    return write(in, {.from = from,
-                      .revision = now.revision,
-                      .is_created = true,
-                      .is_canceled = true,
-                      .reason = wrong});
-  auto which = wanted.id;
-  if (which == 0) {
-    while (in.watches.contains(in.next_id))
-      ++in.next_id;
-    which = in.next_id++;
+void watch_hub::create(uint64_t stream_id, stream_state& stream, const watch_create& options,
+                       const changes_answer& status) {
+  const auto origin = cluster_->origin();
+  if (const auto error = check_create(stream, options); !error.empty())
+    return write(stream, {.origin = origin,
+                          .revision = status.revision,
+                          .is_created = true,
+                          .is_canceled = true,
+                          .reason = error});
+  auto watch_id = options.id;
+  if (watch_id == 0) {
+    while (stream.watches.contains(stream.next_watch_id))
+      ++stream.next_watch_id;
+    watch_id = stream.next_watch_id++;
   }
-  const auto next = wanted.start_revision == 0 ? now.revision + 1 : wanted.start_revision;
-  write(in, {.from = from, .revision = now.revision, .id = which, .is_created = true});
-  if (next < now.compacted)
-    return write(in, {.from = from, .id = which, .is_canceled = true, .compacted = now.compacted});
-  auto& made = in.watches[which] = {id, which, wanted, next, clock().now()};
-  in.watch_bytes += bytes_of(wanted);
-  watch_bytes_ += bytes_of(wanted);
-  if (next > now.revision)
-    make_live(made, now.revision);
+  const auto next_revision =
+    options.start_revision == 0 ? status.revision + 1 : options.start_revision;
+  write(stream,
+        {.origin = origin, .revision = status.revision, .id = watch_id, .is_created = true});
+  if (next_revision < status.compacted)
+    return write(
+      stream,
+      {.origin = origin, .id = watch_id, .is_canceled = true, .compacted = status.compacted});
+  auto& watcher =
+    stream.watches[watch_id] = {stream_id, watch_id, options, next_revision, clock().now()};
+  stream.watch_bytes += bytes_of(options);
+  watch_bytes_ += bytes_of(options);
+  if (next_revision > status.revision)
+    mark_synced(watcher, status.revision);
   else
-    fall_behind(made);
+    mark_unsynced(watcher);
 }
 
-void watch_hub::write(stream& in, const watch_reply& message) {
-  in.waiting_bytes = in.to->write(message);
-  in.share->set_waiting(in.waiting_bytes, clock().now());
+void watch_hub::write(stream_state& stream, const watch_reply& message) {
+  stream.unsent_bytes = stream.sink->write(message);
+  stream.share->set_unsent(stream.unsent_bytes, clock().now());
 }
 
-void watch_hub::on_stream_news(uint64_t id) {
-  const auto found = streams_.find(id);
+void watch_hub::on_stream_update(uint64_t stream_id) {
+  const auto found = streams_.find(stream_id);
   if (found == streams_.end())
     return;
-  auto& in = found->second;
-  if (!in.to->is_over()) {
-    in.waiting_bytes = in.to->waiting_bytes();
-    in.share->set_waiting(0, clock().now()); // It hasn't stalled, even if more waits by now.
-    in.share->set_waiting(in.waiting_bytes, clock().now());
-    return catch_up(id);
+  auto& stream = found->second;
+  if (!stream.sink->is_over()) {
+    stream.unsent_bytes = stream.sink->unsent_bytes();
+    // Resets the stall timer: the client is making progress.
+    stream.share->set_unsent(0, clock().now());
+    stream.share->set_unsent(stream.unsent_bytes, clock().now());
+    return catch_up(stream_id);
   }
-  while (!in.watches.empty())
-    end(in.watches.begin()->second);
-  owing_.erase(id);
-  ids_.erase(in.to.get());
+  while (!stream.watches.empty())
+    remove_watch(stream.watches.begin()->second);
+  progress_requests_.erase(stream_id);
+  stream_ids_.erase(stream.sink.get());
   streams_.erase(found);
   if (streams_.empty() && listener_) {
     anon_send_exit(listener_, caf::exit_reason::user_shutdown);
@@ -176,59 +186,65 @@ void watch_hub::on_stream_news(uint64_t id) {
   }
 }
 
-void watch_hub::end(kv::watch& x) {
-  auto& in = streams_[x.stream];
-  if (in.behind.erase({x.next, x.id}) == 0)
-    live_.remove(x.wanted.keys, &x);
-  in.watch_bytes -= bytes_of(x.wanted);
-  watch_bytes_ -= bytes_of(x.wanted);
-  in.watches.erase(int64_t{x.id});
+void watch_hub::remove_watch(kv::watch& watcher) {
+  auto& stream = streams_[watcher.stream_id];
+  if (stream.unsynced.erase({watcher.next_revision, watcher.id}) == 0)
+    synced_.remove(watcher.options.keys, &watcher);
+  stream.watch_bytes -= bytes_of(watcher.options);
+  watch_bytes_ -= bytes_of(watcher.options);
+  stream.watches.erase(int64_t{watcher.id});
 }
 
 void watch_hub::on_tick() {
-  // A node that is cut off would tell of no change, and its clients would never know.
+  // A partitioned node would see no changes, and its clients wouldn't notice.
   if (cluster_->is_leaderless())
-    for (const auto& [id, in] : streams_)
-      if (in.to->needs_leader())
-        in.to->refuse(no_leader);
-  tell_progress_to_idle();
-  if (looks_again_) // The replica has refused a question.
-    look();
-  budget_->has_room(0, clock().now()); // Disconnects stalled clients if there is none.
-  ask_for_past();
+    for (const auto& [stream_id, stream] : streams_)
+      if (stream.sink->needs_leader())
+        stream.sink->refuse(no_leader);
+  notify_idle_watches();
+  if (needs_poll_) // The replica has refused the last query.
+    poll_changes();
+  budget_->has_room(0, clock().now()); // Disconnects stalled clients if the budget is exceeded.
+  read_history();
   is_ticking_ = !streams_.empty();
   if (is_ticking_)
     delayed_send(this, tick_period, watch_tick{});
 }
 
-/// A client resumes all its watches after this revision. So it is never below an event that one of
-/// them has got, nor below the start of one: the answer waits until the node is that far.
-void watch_hub::tell_progress(uint64_t id) {
-  if (!owing_.contains(id))
+/// Answers a pending progress request. The client resumes all its watches after the reported
+/// revision, which therefore must not lie before an event that was sent, or before the start of a
+/// watch. The answer is delayed until this node has reached such a revision.
+void watch_hub::answer_progress_request(uint64_t stream_id) {
+  if (!progress_requests_.contains(stream_id))
     return;
-  auto& in = streams_[id];
-  if (!in.behind.empty() || (!in.watches.empty() && known_ < in.owed_progress))
+  auto& stream = streams_[stream_id];
+  if (!stream.unsynced.empty()
+      || (!stream.watches.empty() && synced_revision_ < stream.progress_revision_min))
     return;
-  if (std::any_of(in.watches.begin(), in.watches.end(),
-                  [this](const auto& x) { return x.second.next - 1 > known_; }))
+  if (std::any_of(stream.watches.begin(), stream.watches.end(), [this](const auto& entry) {
+        return entry.second.next_revision - 1 > synced_revision_;
+      }))
     return;
-  owing_.erase(id);
-  write(in, {.from = cluster_->origin(), .revision = std::max(in.owed_progress, known_)});
+  progress_requests_.erase(stream_id);
+  write(stream, {.origin = cluster_->origin(),
+                 .revision = std::max(stream.progress_revision_min, synced_revision_)});
 }
 
-void watch_hub::tell_progress_to_idle() {
+void watch_hub::notify_idle_watches() {
   const auto now = clock().now();
   const std::chrono::milliseconds period{progress_period_ms(history_ms_)};
-  if (now - idle_told_ < period / 8)
+  if (now - last_idle_check_ < period / 8)
     return;
-  idle_told_ = now;
-  const auto from = cluster_->origin();
-  for (auto& [id, in] : streams_)
-    for (auto& [which, one] : in.watches)
-      if (one.wanted.wants_progress && now - one.told >= period * 3 / 4 && one.next - 1 <= known_
-          && !in.behind.contains({one.next, which}) && (in.waiting_bytes == 0 || has_room(in))) {
-        one.told = now;
-        write(in, {.from = from, .revision = known_, .id = which});
+  last_idle_check_ = now;
+  const auto origin = cluster_->origin();
+  for (auto& [stream_id, stream] : streams_)
+    for (auto& [watch_id, watcher] : stream.watches)
+      if (watcher.options.wants_progress && now - watcher.last_sent >= period * 3 / 4
+          && watcher.next_revision - 1 <= synced_revision_
+          && !stream.unsynced.contains({watcher.next_revision, watch_id})
+          && (stream.unsent_bytes == 0 || has_room(stream))) {
+        watcher.last_sent = now;
+        write(stream, {.origin = origin, .revision = synced_revision_, .id = watch_id});
       }
 }
 

@@ -19,130 +19,142 @@
 
 namespace kv {
 
-/// A client opens a stream of watches, or asks for more in one that is open.
+/// Opens a client's stream of watches, or brings further requests for an open stream.
 struct watch_open {
-  watch_sink_ptr to;
+  watch_sink_ptr sink;
   std::vector<watch_request> requests;
 };
-/// A stream has sent all that it had, or its client has gone.
-struct watch_stream_news {
-  uint64_t stream;
+/// Tells the hub that a stream has sent all its messages, or that its client has disconnected.
+struct watch_stream_update {
+  uint64_t stream_id;
 };
-/// This node has executed commands.
-struct watch_look {};
-/// Ends all streams with this refusal, and refuses new ones. Without one: accepts them again.
+/// Tells the hub that this node has executed commands, so there may be new changes.
+struct watch_poll {};
+/// Ends all streams with the error and refuses new ones. Without an error, the hub accepts streams
+/// again.
 struct watch_close {
-  std::optional<refusal> why;
+  std::optional<api_error> error;
 };
-/// INTERNAL: comes regularly while there are streams.
+/// The hub sends this to itself periodically while it has streams.
 struct watch_tick {};
 
 } // namespace kv
 
 CAUCUS_BEGIN_LOCAL_MESSAGES(kv_watch_local, 110)
 CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_open)
-CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_stream_news)
-CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_look)
+CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_stream_update)
+CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_poll)
 CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_close)
 CAUCUS_LOCAL_MESSAGE(kv_watch_local, kv::watch_tick)
 CAUCUS_END_LOCAL_MESSAGES(kv_watch_local)
 
 namespace kv {
 
-/// The memory that a node spends on watches, in bytes.
+/// Limits for the memory that a node uses for watches, in bytes.
 struct watch_limits {
-  /// What a watch costs beside its keys.
+  /// The approximate memory that a watch takes in addition to its keys.
   static constexpr size_t watch_bytes = 512;
 
   size_t watches = 200'000 * watch_bytes;  ///< For the watches themselves.
-  size_t stream_waiting = size_t{4} << 20; ///< For messages that one client hasn't taken yet.
-  size_t all_waiting = size_t{256} << 20;  ///< The same for all clients.
+  size_t stream_unsent = size_t{4} << 20;  ///< For the unsent messages of one stream.
+  size_t total_unsent = size_t{256} << 20; ///< For the unsent messages of all streams.
 };
 
-/// The watches of all clients of this node, fed by its own replica. Live watches get each change
-/// as it comes. A watch that begins in the past, or whose client takes its messages slowly, is
-/// behind: it reads the store's history until it has caught up. So little waits for a slow client,
-/// and a client that is too slow for the history hears that it was compacted.
+/// Serves the watches of all clients of this node from the local replica. As in etcd, a watch is
+/// synced or unsynced. A synced watch gets each change as it happens. A watch that starts in the
+/// past, or whose client reads slowly, is unsynced and reads the store's history until it has
+/// caught up. Little is therefore buffered for a slow client. If the history is compacted before a
+/// watch has read it, the watch is canceled.
 class watch_hub : public caf::event_based_actor {
 public:
-  /// `own` reads the replica of this node as it is.
-  watch_hub(caf::actor_config& config, store_actor own, caucus::group_actor group,
+  /// `local_store` must be a handle with `consistency::local`.
+  watch_hub(caf::actor_config& config, store_actor local_store, caucus::group_actor group,
             std::shared_ptr<const cluster_view> cluster, const watch_limits& limits = {})
     : caf::event_based_actor{config},
-      own_{std::move(own)},
+      local_store_{std::move(local_store)},
       group_{std::move(group)},
       cluster_{std::move(cluster)},
       limits_{limits},
-      budget_{std::make_shared<send_budget>(limits.all_waiting)} {}
+      budget_{std::make_shared<send_budget>(limits.total_unsent)} {}
 
   caf::behavior make_behavior() override;
   const char* name() const override { return "watch_hub"; }
   void on_exit() override;
 
 private:
-  // `kv::watch` is written in full, because actors of CAF 1.x have a function `watch`.
-  struct stream {
-    watch_sink_ptr to;
+  // `kv::watch` is qualified because actors in CAF 1.x have a member function `watch`.
+  struct stream_state {
+    watch_sink_ptr sink;
     std::shared_ptr<send_budget::share> share;
     std::map<int64_t, kv::watch> watches;
-    std::set<std::pair<int64_t, int64_t>> behind; ///< The next revision and the id of each.
-    int64_t next_id = 0;
+    /// The next revision and the id of each unsynced watch.
+    std::set<std::pair<int64_t, int64_t>> unsynced;
+    int64_t next_watch_id = 0;
     size_t watch_bytes = 0;
-    size_t waiting_bytes = 0;
-    int64_t owed_progress = 0; ///< No progress that it is told may be lower.
-    bool is_queued = false;    ///< It is in `late_`, or its past is being read.
+    size_t unsent_bytes = 0;
+    int64_t progress_revision_min = 0; ///< The lowest revision that may answer a progress request.
+    /// Whether the stream is in `catch_up_queue_` or has a history read in flight.
+    bool is_queued = false;
   };
 
-  // watch_hub.cpp: streams, and their requests.
-  void listen();
-  void on_open(watch_open& x);
-  uint64_t add_stream(const watch_sink_ptr& to);
-  void begin(uint64_t id, const std::vector<watch_request>& requests, const changes_answer& now);
-  void create(uint64_t id, stream& in, const watch_create& wanted, const changes_answer& now);
-  [[nodiscard]] std::string_view why_refused(const stream& in, const watch_create& wanted) const;
-  void write(stream& in, const watch_reply& message);
-  void on_stream_news(uint64_t id);
-  void end(kv::watch& x);
+  // watch_hub.cpp: streams and their requests.
+  void subscribe();
+  void on_open(watch_open& event);
+  uint64_t add_stream(const watch_sink_ptr& sink);
+  void handle_requests(uint64_t stream_id, const std::vector<watch_request>& requests,
+                       const changes_answer& status);
+  void create(uint64_t stream_id, stream_state& stream, const watch_create& options,
+              const changes_answer& status);
+  [[nodiscard]] std::string_view check_create(const stream_state& stream,
+                                              const watch_create& options) const;
+  void write(stream_state& stream, const watch_reply& message);
+  void on_stream_update(uint64_t stream_id);
+  void remove_watch(kv::watch& watcher);
   void on_tick();
-  void tell_progress(uint64_t id);
-  void tell_progress_to_idle();
+  void answer_progress_request(uint64_t stream_id);
+  void notify_idle_watches();
 
-  // watch_hub_changes.cpp: reading changes, and sending them.
-  /// Reads changes for the live watches.
-  void look();
-  void deliver(const changes_answer& x);
-  /// Sends the watch its changes among `x.changes[first, end)`, which are all that it has in `x`.
-  /// @returns false if its client has no room for them.
-  bool send_changes(stream& in, kv::watch& to, const changes_answer& x, size_t first, size_t end);
-  [[nodiscard]] bool has_room(const stream& in);
-  /// For a watch that has all changes up to `through`, and isn't live.
-  void make_live(kv::watch& x, int64_t through);
-  void fall_behind(kv::watch& x);
-  /// Queues the stream for reading the history, if it has watches that are behind.
-  void catch_up(uint64_t id);
-  void ask_for_past();
-  void deliver_past(uint64_t id, int64_t since, const changes_answer& x);
+  // watch_hub_changes.cpp: reading and sending changes.
+  /// Reads new changes for the synced watches.
+  void poll_changes();
+  void deliver(const changes_answer& answer);
+  /// Sends the matching events in `answer.changes[first, end)`. The rest of the answer must have no
+  /// events for this watch.
+  /// @returns false if there is no room to buffer the messages.
+  bool send_changes(stream_state& stream, kv::watch& watcher, const changes_answer& answer,
+                    size_t first, size_t end);
+  [[nodiscard]] bool has_room(const stream_state& stream);
+  /// Adds a watch that has all changes up to `last_revision` to the synced watches. It stays
+  /// unsynced if those are already further.
+  void mark_synced(kv::watch& watcher, int64_t last_revision);
+  void mark_unsynced(kv::watch& watcher);
+  /// Queues the stream for a history read if it has unsynced watches.
+  void catch_up(uint64_t stream_id);
+  /// Starts history reads for the queued streams, as far as the limits allow.
+  void read_history();
+  void deliver_history(uint64_t stream_id, int64_t first_revision, const changes_answer& answer);
 
-  store_actor own_;
+  store_actor local_store_;
   caucus::group_actor group_;
   std::shared_ptr<const cluster_view> cluster_;
   const watch_limits limits_;
   const std::shared_ptr<send_budget> budget_;
-  caucus::command_listener listener_; ///< While there are streams.
-  std::optional<refusal> why_closed_;
-  std::map<uint64_t, stream> streams_;
-  std::map<const watch_sink*, uint64_t> ids_; ///< Of the streams.
-  watch_table<kv::watch> live_;
-  std::set<uint64_t> owing_;  ///< Streams that have asked for their progress.
-  std::deque<uint64_t> late_; ///< Streams that want the past.
-  size_t asked_ = 0;          ///< Questions about the past that are under way.
+  caucus::command_listener listener_; ///< Exists only while there are streams.
+  std::optional<api_error> close_error_;
+  std::map<uint64_t, stream_state> streams_;
+  std::map<const watch_sink*, uint64_t> stream_ids_;
+  watch_table<kv::watch> synced_;
+  std::set<uint64_t> progress_requests_; ///< The streams with an unanswered progress request.
+  std::deque<uint64_t> catch_up_queue_;  ///< The streams that wait for a history read.
+  size_t history_reads_ = 0;             ///< The number of history reads in flight.
   size_t watch_bytes_ = 0;
-  uint64_t last_stream_ = 0;
-  int64_t known_ = 0; ///< The live watches have all changes up to this revision.
+  uint64_t last_stream_id_ = 0;
+  int64_t synced_revision_ = 0; ///< The synced watches have all changes up to this revision.
   int64_t history_ms_ = store_limits{}.history_ms;
-  std::chrono::steady_clock::time_point idle_told_{}; ///< When `tell_progress_to_idle` last ran.
-  bool is_looking_ = false;
-  bool looks_again_ = false;
+  /// When `notify_idle_watches` last checked the watches.
+  std::chrono::steady_clock::time_point last_idle_check_{};
+  bool is_polling_ = false;
+  bool needs_poll_ = false;
   bool is_ticking_ = false;
 };
 

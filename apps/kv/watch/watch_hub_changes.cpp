@@ -1,4 +1,4 @@
-// The other half of watch_hub: reading changes, and sending them.
+// The part of watch_hub that reads changes from the replica and sends them to clients.
 
 #include "apps/kv/watch/watch_hub.hpp"
 
@@ -8,173 +8,184 @@ namespace kv {
 
 namespace {
 
-/// Of the questions about the past that are under way: each may get some MiB.
-constexpr size_t asked_max = 4;
-/// A client that has taken everything gets so much even while others have used up the budget.
-constexpr size_t small_bytes = size_t{4} << 10;
+/// The limit for concurrent history reads, each of which may return several MiB.
+constexpr size_t history_reads_max = 4;
+/// A client without unsent messages gets this much even if others have exhausted the budget.
+constexpr size_t guaranteed_send_bytes = size_t{4} << 10;
 
 } // namespace
 
-void watch_hub::look() {
-  if (live_.empty())
+void watch_hub::poll_changes() {
+  if (synced_.empty())
     return;
-  if (std::exchange(is_looking_, true)) {
-    looks_again_ = true;
+  if (std::exchange(is_polling_, true)) {
+    needs_poll_ = true;
     return;
   }
-  looks_again_ = false;
-  request(own_, caf::infinite, changes_atom_v, known_ + 1)
+  needs_poll_ = false;
+  request(local_store_, caf::infinite, changes_atom_v, synced_revision_ + 1)
     .then(
-      [this, after = known_](const changes_answer& x) {
-        is_looking_ = false;
-        history_ms_ = x.history_ms;
-        if (after <= known_) // Otherwise all watches have ended, and others are live now.
-          deliver(x);
-        if (known_ < x.revision || looks_again_)
-          look();
+      [this, polled_after = synced_revision_](const changes_answer& answer) {
+        is_polling_ = false;
+        history_ms_ = answer.history_ms;
+        // Skips the answer if the synced watches were replaced by ones that need older changes.
+        if (polled_after <= synced_revision_)
+          deliver(answer);
+        if (synced_revision_ < answer.revision || needs_poll_)
+          poll_changes();
       },
-      [this](const caf::error&) { // It has too much to do.
-        is_looking_ = false;
-        looks_again_ = true;
+      [this](const caf::error&) { // The replica is overloaded. The next tick retries.
+        is_polling_ = false;
+        needs_poll_ = true;
       });
 }
 
-void watch_hub::deliver(const changes_answer& x) {
-  if (x.oldest > known_ + 1) { // All are behind, and most will hear that it is too late.
-    for (auto* one : live_.clear()) {
-      one->next = std::max(one->next, known_ + 1);
-      fall_behind(*one);
-      catch_up(one->stream);
+void watch_hub::deliver(const changes_answer& answer) {
+  // The next changes are compacted. Most watches will be canceled when they try to catch up.
+  if (answer.oldest > synced_revision_ + 1) {
+    for (auto* watcher : synced_.clear()) {
+      watcher->next_revision = std::max(watcher->next_revision, synced_revision_ + 1);
+      mark_unsynced(*watcher);
+      catch_up(watcher->stream_id);
     }
     return;
   }
   struct match {
     kv::watch* watch;
-    size_t first; ///< Places in `x.changes`.
+    size_t first; ///< `first` and `last` are indexes into `answer.changes`.
     size_t last;
   };
   std::map<std::pair<uint64_t, int64_t>, match> matches;
-  for (size_t i = 0; i < x.changes.size(); ++i)
-    if (x.changes[i].first > known_)
-      for (const auto& one : x.changes[i].second)
-        live_.for_each(one.key(), [&](kv::watch& to) {
-          matches.try_emplace({to.stream, to.id}, match{&to, i, i}).first->second.last = i;
+  for (size_t i = 0; i < answer.changes.size(); ++i)
+    if (answer.changes[i].first > synced_revision_)
+      for (const auto& key_change : answer.changes[i].second)
+        synced_.for_each(key_change.key(), [&](kv::watch& watcher) {
+          matches.try_emplace({watcher.stream_id, watcher.id}, match{&watcher, i, i})
+            .first->second.last = i;
         });
-  for (const auto& [place, found] : matches) {
-    auto& to = *found.watch;
-    // It has no changes before this one, so it can go on from there even if those are forgotten.
-    to.next = std::max(to.next, x.changes[found.first].first);
-    if (send_changes(streams_[to.stream], to, x, found.first, found.last + 1))
+  for (const auto& [ids, found] : matches) {
+    auto& watcher = *found.watch;
+    // The watch has no events before this revision, so it can resume here even if earlier revisions
+    // are compacted.
+    watcher.next_revision = std::max(watcher.next_revision, answer.changes[found.first].first);
+    if (send_changes(streams_[watcher.stream_id], watcher, answer, found.first, found.last + 1))
       continue;
-    live_.remove(to.wanted.keys, &to);
-    fall_behind(to);
-    catch_up(to.stream);
+    synced_.remove(watcher.options.keys, &watcher);
+    mark_unsynced(watcher);
+    catch_up(watcher.stream_id);
   }
-  known_ = std::max(known_, x.through());
-  for (const auto id : std::set<uint64_t>{owing_})
-    tell_progress(id);
+  synced_revision_ = std::max(synced_revision_, answer.last_revision());
+  for (const auto stream_id : std::set<uint64_t>{progress_requests_})
+    answer_progress_request(stream_id);
 }
 
-bool watch_hub::has_room(const stream& in) {
-  return in.waiting_bytes <= limits_.stream_waiting && budget_->has_room(0, clock().now());
+bool watch_hub::has_room(const stream_state& stream) {
+  return stream.unsent_bytes <= limits_.stream_unsent && budget_->has_room(0, clock().now());
 }
 
-bool watch_hub::send_changes(stream& in, kv::watch& to, const changes_answer& x, size_t first,
-                             size_t end) {
-  const bool takes_any = has_room(in);
-  if (!takes_any && in.waiting_bytes != 0)
+bool watch_hub::send_changes(stream_state& stream, kv::watch& watcher, const changes_answer& answer,
+                             size_t first, size_t end) {
+  const bool has_budget = has_room(stream);
+  if (!has_budget && stream.unsent_bytes != 0)
     return false;
-  watch_messages messages{to, cluster_->origin()};
+  watch_messages messages{watcher, cluster_->origin()};
   for (auto i = first; i < end; ++i) {
-    messages.add(x.changes[i].first, x.changes[i].second);
-    if (!takes_any && messages.bytes() > small_bytes)
+    messages.add(answer.changes[i].first, answer.changes[i].second);
+    if (!has_budget && messages.bytes() > guaranteed_send_bytes)
       return false;
   }
-  for (const auto& message : messages.take(x.through())) {
-    write(in, message);
-    to.told = clock().now();
+  for (const auto& message : messages.take(answer.last_revision())) {
+    write(stream, message);
+    watcher.last_sent = clock().now();
   }
-  to.next = std::max(to.next, x.through() + 1);
+  watcher.next_revision = std::max(watcher.next_revision, answer.last_revision() + 1);
   return true;
 }
 
-void watch_hub::make_live(kv::watch& x, int64_t through) {
-  if (live_.empty())
-    known_ = through;
-  if (x.next <= known_) // The live ones are further by now.
-    fall_behind(x);
+void watch_hub::mark_synced(kv::watch& watcher, int64_t last_revision) {
+  if (synced_.empty())
+    synced_revision_ = last_revision;
+  // The synced watches have moved on in the meantime.
+  if (watcher.next_revision <= synced_revision_)
+    mark_unsynced(watcher);
   else
-    live_.add(x.wanted.keys, &x);
+    synced_.add(watcher.options.keys, &watcher);
 }
 
-void watch_hub::fall_behind(kv::watch& x) { streams_[x.stream].behind.emplace(x.next, x.id); }
-
-void watch_hub::catch_up(uint64_t id) {
-  auto& in = streams_[id];
-  if (!in.behind.empty() && in.waiting_bytes <= limits_.stream_waiting
-      && !std::exchange(in.is_queued, true))
-    late_.push_back(id);
-  ask_for_past();
+void watch_hub::mark_unsynced(kv::watch& watcher) {
+  streams_[watcher.stream_id].unsynced.emplace(watcher.next_revision, watcher.id);
 }
 
-void watch_hub::ask_for_past() {
-  while (!late_.empty() && asked_ < asked_max && budget_->has_room(0, clock().now())) {
-    const auto id = late_.front();
-    late_.pop_front();
-    const auto found = streams_.find(id);
+void watch_hub::catch_up(uint64_t stream_id) {
+  auto& stream = streams_[stream_id];
+  if (!stream.unsynced.empty() && stream.unsent_bytes <= limits_.stream_unsent
+      && !std::exchange(stream.is_queued, true))
+    catch_up_queue_.push_back(stream_id);
+  read_history();
+}
+
+void watch_hub::read_history() {
+  while (!catch_up_queue_.empty() && history_reads_ < history_reads_max
+         && budget_->has_room(0, clock().now())) {
+    const auto stream_id = catch_up_queue_.front();
+    catch_up_queue_.pop_front();
+    const auto found = streams_.find(stream_id);
     if (found == streams_.end())
       continue;
-    auto& in = found->second;
-    in.is_queued = !in.behind.empty() && in.waiting_bytes <= limits_.stream_waiting;
-    if (!in.is_queued) // It comes again when its client has taken what waits.
+    auto& stream = found->second;
+    stream.is_queued = !stream.unsynced.empty() && stream.unsent_bytes <= limits_.stream_unsent;
+    // The stream is queued again once its client has received the unsent messages.
+    if (!stream.is_queued)
       continue;
-    ++asked_;
-    const auto since = in.behind.begin()->first;
-    request(own_, caf::infinite, changes_atom_v, since)
+    ++history_reads_;
+    const auto first_revision = stream.unsynced.begin()->first;
+    request(local_store_, caf::infinite, changes_atom_v, first_revision)
       .then(
-        [this, id, since](const changes_answer& past) {
-          --asked_;
-          if (streams_.contains(id))
-            deliver_past(id, since, past);
-          ask_for_past();
+        [this, stream_id, first_revision](const changes_answer& answer) {
+          --history_reads_;
+          if (streams_.contains(stream_id))
+            deliver_history(stream_id, first_revision, answer);
+          read_history();
         },
-        [this, id](const caf::error&) { // The next tick asks again.
-          --asked_;
-          late_.push_back(id);
+        [this, stream_id](const caf::error&) { // The next tick retries.
+          --history_reads_;
+          catch_up_queue_.push_back(stream_id);
         });
   }
 }
 
-/// One answer serves all watches of the stream that need it.
-void watch_hub::deliver_past(uint64_t id, int64_t since, const changes_answer& x) {
-  auto& in = streams_[id];
-  in.is_queued = false;
-  const bool has_all = x.through() == x.revision;
+/// One history read serves all unsynced watches of the stream that it covers.
+void watch_hub::deliver_history(uint64_t stream_id, int64_t first_revision,
+                                const changes_answer& answer) {
+  auto& stream = streams_[stream_id];
+  stream.is_queued = false;
+  const bool has_all = answer.last_revision() == answer.revision;
   std::vector<kv::watch*> served;
-  for (auto next = in.behind.lower_bound({since, INT64_MIN});
-       next != in.behind.end() && (has_all || next->first <= x.through());) {
-    auto& to = in.watches.at(next->second);
-    if (to.next < x.oldest) {
-      ++next;
-      write(
-        in,
-        {.from = cluster_->origin(), .id = to.id, .is_canceled = true, .compacted = x.compacted});
-      end(to);
+  for (auto it = stream.unsynced.lower_bound({first_revision, INT64_MIN});
+       it != stream.unsynced.end() && (has_all || it->first <= answer.last_revision());) {
+    auto& watcher = stream.watches.at(it->second);
+    if (watcher.next_revision < answer.oldest) {
+      ++it;
+      write(stream, {.origin = cluster_->origin(),
+                     .id = watcher.id,
+                     .is_canceled = true,
+                     .compacted = answer.compacted});
+      remove_watch(watcher);
       continue;
     }
-    if (!send_changes(in, to, x, 0, x.changes.size()))
+    if (!send_changes(stream, watcher, answer, 0, answer.changes.size()))
       break;
-    next = in.behind.erase(next);
-    served.push_back(&to);
+    it = stream.unsynced.erase(it);
+    served.push_back(&watcher);
   }
-  for (auto* one : served)
+  for (auto* watcher : served)
     if (has_all)
-      make_live(*one, x.revision);
+      mark_synced(*watcher, answer.revision);
     else
-      fall_behind(*one);
-  tell_progress(id);
-  catch_up(id);
-  look(); // What has happened since its answer was under way.
+      mark_unsynced(*watcher);
+  answer_progress_request(stream_id);
+  catch_up(stream_id);
+  poll_changes(); // Delivers the changes that were made during the history read.
 }
 
 } // namespace kv

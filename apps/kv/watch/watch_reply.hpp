@@ -10,25 +10,25 @@ namespace kv {
 
 struct watch_event {
   bool is_delete = false;
-  record_ptr now;        ///< Of a deleted key: the key and the revision alone.
-  record_ptr previous{}; ///< If it was wanted and there was one.
+  record_ptr current;    ///< For a deleted key, has only the key and the revision.
+  record_ptr previous{}; ///< Set if the watch wants it and the key existed.
 };
 
-/// One message of a stream of watches. If it says nothing else, then that all events up to its
-/// revision were sent.
+/// One message on a watch stream (etcd's `WatchResponse`). A message without events or flags is a
+/// progress notification: all events up to its revision have been sent.
 struct watch_reply {
-  /// Instead of an id: the whole stream, or a watch that wasn't made.
+  /// The id in messages about the whole stream, or about a watch that couldn't be created.
   static constexpr int64_t no_id = -1;
 
-  answer_origin from;
+  answer_origin origin;
   int64_t revision = 0;
   int64_t id = no_id;
   bool is_created = false;
   bool is_canceled = false;
-  std::string_view reason{}; ///< Why it is canceled; a literal.
-  int64_t compacted = 0;     ///< Or: the oldest revision that is known.
+  std::string_view reason{}; ///< Why the watch was canceled. Must point to a string literal.
+  int64_t compacted = 0;     ///< If canceled by compaction: the oldest readable revision.
   std::vector<watch_event> events{};
-  bool is_fragment = false; ///< The next message has more events.
+  bool is_fragment = false; ///< Whether the next message has more events of the same revision.
 };
 
 } // namespace kv

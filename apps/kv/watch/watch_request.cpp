@@ -8,43 +8,43 @@ namespace {
 
 enum class filter : uint8_t { no_put, no_delete };
 
-watch_create read_create(const json& from, std::string& wrong) {
-  const json_fields fields{from, wrong};
-  watch_create x;
-  x.id = fields.number("watch_id");
+watch_create read_create(const json& object, std::string& error) {
+  const json_fields fields{object, error};
+  watch_create options;
+  options.id = fields.number("watch_id");
   auto key = fields.bytes("key");
-  x.keys = watched_interval(std::move(key), fields.bytes("range_end"));
-  x.start_revision = fields.number("start_revision");
-  x.wants_previous = fields.flag("prev_kv");
-  x.wants_progress = fields.flag("progress_notify");
-  x.takes_fragments = fields.flag("fragment");
-  for (const auto& one : fields.list("filters")) {
-    if (one.is_structured()) {
-      wrong = "field filters: expected NOPUT or NODELETE";
+  options.keys = watched_interval(std::move(key), fields.bytes("range_end"));
+  options.start_revision = fields.number("start_revision");
+  options.wants_previous = fields.flag("prev_kv");
+  options.wants_progress = fields.flag("progress_notify");
+  options.allows_fragments = fields.flag("fragment");
+  for (const auto& item : fields.list("filters")) {
+    if (item.is_structured()) {
+      error = "field filters: expected NOPUT or NODELETE";
       break;
     }
-    const json named{{"filters", one}};
-    const auto which = json_fields{named, wrong}.choice<filter>("filters", {"NOPUT", "NODELETE"});
-    (which == filter::no_put ? x.sees_puts : x.sees_deletes) = false;
+    const json wrapped{{"filters", item}};
+    const auto kind = json_fields{wrapped, error}.choice<filter>("filters", {"NOPUT", "NODELETE"});
+    (kind == filter::no_put ? options.wants_puts : options.wants_deletes) = false;
   }
-  return x;
+  return options;
 }
 
 } // namespace
 
-std::vector<watch_request> read_watch_requests(const std::string& body, std::string& wrong) {
-  std::vector<watch_request> all;
-  for (const auto& one : read_all(body, wrong)) {
-    const json_fields fields{one, wrong};
+std::vector<watch_request> read_watch_requests(const std::string& body, std::string& error) {
+  std::vector<watch_request> requests;
+  for (const auto& object : parse_json_sequence(body, error)) {
+    const json_fields fields{object, error};
     if (fields.has("create_request"))
-      all.emplace_back(read_create(fields.object("create_request"), wrong));
+      requests.emplace_back(read_create(fields.object("create_request"), error));
     else if (fields.has("cancel_request"))
-      all.emplace_back(
-        watch_cancel{json_fields{fields.object("cancel_request"), wrong}.number("watch_id")});
+      requests.emplace_back(
+        watch_cancel{json_fields{fields.object("cancel_request"), error}.number("watch_id")});
     else if (fields.has("progress_request"))
-      all.emplace_back(watch_progress{});
+      requests.emplace_back(watch_progress{});
   }
-  return all;
+  return requests;
 }
 
 } // namespace kv

@@ -9,19 +9,20 @@
 
 namespace kv {
 
+/// The options of a new watch (etcd's `WatchCreateRequest`).
 struct watch_create {
-  int64_t id = 0; ///< 0: any.
+  int64_t id = 0; ///< 0 lets the server choose an id.
   interval keys;
-  int64_t start_revision = 0; ///< 0: from now on.
-  bool sees_puts = true;
-  bool sees_deletes = true;
+  int64_t start_revision = 0; ///< 0 means that the watch starts with the next change.
+  bool wants_puts = true;
+  bool wants_deletes = true;
   bool wants_previous = false;
-  bool wants_progress = false;  ///< A message from time to time when nothing happens.
-  bool takes_fragments = false; ///< A large message comes in parts.
+  bool wants_progress = false;   ///< Asks for periodic progress notifications while idle.
+  bool allows_fragments = false; ///< Allows a large revision to be split over several messages.
   bool has_unknown_filter = false;
 };
 
-/// A watch without a key begins with the lowest one.
+/// Like `interval_of`, but an empty key stands for the lowest possible key.
 inline interval watched_interval(std::string key, std::string_view range_end) {
   return interval_of(key.empty() ? std::string(1, '\0') : std::move(key), range_end);
 }
@@ -32,10 +33,10 @@ struct watch_cancel {
 
 struct watch_progress {};
 
-/// What a client says in a stream of watches.
+/// One request on a watch stream.
 using watch_request = std::variant<watch_create, watch_cancel, watch_progress>;
 
-/// The body is one JSON object after the other; `wrong` gets the first mistake's text.
-std::vector<watch_request> read_watch_requests(const std::string& body, std::string& wrong);
+/// Parses a body that is a sequence of JSON objects. On invalid input, sets `error`.
+std::vector<watch_request> read_watch_requests(const std::string& body, std::string& error);
 
 } // namespace kv

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/etcd/refusal.hpp"
+#include "apps/kv/etcd/api_error.hpp"
 #include "apps/kv/watch/watch_reply.hpp"
 
 #include <functional>
@@ -8,25 +8,28 @@
 
 namespace kv {
 
-/// The client of a stream of watches, over HTTP or gRPC. The hub holds it until it is over.
+/// The connection of a watch stream to its client, over HTTP or gRPC. The hub holds the sink until
+/// the stream is over.
 class watch_sink {
 public:
   virtual ~watch_sink() = default;
 
-  /// @returns how many bytes wait to be sent; the client may be slow.
-  virtual size_t write(const watch_reply& x) = 0;
-  [[nodiscard]] virtual size_t waiting_bytes() const = 0;
-  /// Ends the stream at once, and drops what waits.
+  /// Queues a message. @returns the number of unsent bytes, which grows if the client is slow.
+  virtual size_t write(const watch_reply& reply) = 0;
+  [[nodiscard]] virtual size_t unsent_bytes() const = 0;
+  /// Ends the stream at once and drops unsent messages.
   virtual void disconnect() = 0;
-  /// Ends the stream after what waits.
-  virtual void refuse(const refusal& why) = 0;
-  /// `run` is called on any thread when all is sent, and when the stream is over.
-  virtual void on_progress(std::function<void()> run) = 0;
+  /// Ends the stream with an error, after the unsent messages.
+  virtual void refuse(const api_error& error) = 0;
+  /// `callback` is called on any thread whenever all messages are sent, and when the stream is
+  /// over.
+  virtual void on_progress(std::function<void()> callback) = 0;
   [[nodiscard]] virtual bool is_over() const = 0;
 
-  /// Its requests are done: it may bring more.
-  virtual void ask_for_more() {}
-  /// Its client wants to hear it if the node has no leader, and go to another one.
+  /// Called when the hub has handled the stream's requests and is ready for more.
+  virtual void read_next_request() {}
+  /// Whether the client has asked for an error if the node has no leader, so that it can switch to
+  /// another node.
   [[nodiscard]] virtual bool needs_leader() const { return false; }
 };
 

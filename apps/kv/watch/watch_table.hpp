@@ -10,24 +10,24 @@
 
 namespace kv {
 
-/// Who watches what. Watches are filed under the prefix that all their keys share. So adding one,
-/// removing one and finding those of a key cost little, however many others there are.
+/// Finds the watches whose range contains a key. Each watch is indexed by the prefix that all keys
+/// of its range share, so adding, removing and finding stay cheap with many watches.
 template <class Watch>
 class watch_table {
 public:
   [[nodiscard]] bool empty() const noexcept { return by_prefix_.empty(); }
 
-  /// `keys` has to stay where it is until the watch is removed.
-  void add(const interval& keys, Watch* who) {
+  /// `keys` must stay at its address until the watch is removed.
+  void add(const interval& keys, Watch* watcher) {
     const auto prefix = prefix_of(keys);
-    by_prefix_[std::string{prefix}].emplace(who, &keys);
+    by_prefix_[std::string{prefix}].emplace(watcher, &keys);
     ++lengths_[prefix.size()];
   }
 
-  void remove(const interval& keys, Watch* who) {
+  void remove(const interval& keys, Watch* watcher) {
     const auto prefix = prefix_of(keys);
     const auto found = by_prefix_.find(prefix);
-    if (found == by_prefix_.end() || found->second.erase(who) == 0)
+    if (found == by_prefix_.end() || found->second.erase(watcher) == 0)
       return;
     if (found->second.empty())
       by_prefix_.erase(found);
@@ -35,26 +35,26 @@ public:
       lengths_.erase(prefix.size());
   }
 
-  template <class Use>
-  void for_each(std::string_view key, const Use& use) const {
+  template <class Visitor>
+  void for_each(std::string_view key, const Visitor& visitor) const {
     for (auto length = lengths_.begin(); length != lengths_.end() && length->first <= key.size();
          ++length)
       if (const auto found = by_prefix_.find(key.substr(0, length->first));
           found != by_prefix_.end())
-        for (const auto& [who, keys] : found->second)
+        for (const auto& [watcher, keys] : found->second)
           if (keys->contains(key))
-            use(*who);
+            visitor(*watcher);
   }
 
-  /// Takes all out.
+  /// Removes all watches and returns them.
   std::vector<Watch*> clear() {
-    std::vector<Watch*> all;
-    for (const auto& filed : by_prefix_)
-      for (const auto& x : filed.second)
-        all.push_back(x.first);
+    std::vector<Watch*> removed;
+    for (const auto& bucket : by_prefix_)
+      for (const auto& entry : bucket.second)
+        removed.push_back(entry.first);
     by_prefix_.clear();
     lengths_.clear();
-    return all;
+    return removed;
   }
 
 private:
@@ -71,7 +71,7 @@ private:
   }
 
   std::map<std::string, std::map<Watch*, const interval*>, std::less<>> by_prefix_;
-  std::map<size_t, size_t> lengths_; ///< How many watches have a prefix of each length.
+  std::map<size_t, size_t> lengths_; ///< The number of watches for each prefix length.
 };
 
 } // namespace kv

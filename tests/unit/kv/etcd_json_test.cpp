@@ -1,4 +1,4 @@
-// etcd's messages in JSON: what is accepted, and how answers look.
+// Tests which JSON requests of etcd's API are accepted, and how answers are written.
 
 #include "apps/kv/etcd/read_request.hpp"
 #include "apps/kv/etcd/write_answer.hpp"
@@ -13,17 +13,17 @@ using caucus::from_base64;
 
 namespace {
 
-std::string to_base64(std::string_view x) {
+std::string to_base64(std::string_view bytes) {
   std::string text;
-  append_base64(text, x);
+  append_base64(text, bytes);
   return text;
 }
 
-/// The first mistake.
-std::string refusal(const char* text) {
-  std::string wrong;
-  read_range(json::parse(text), wrong);
-  return wrong;
+/// Returns the first error in a range request, or an empty string.
+std::string range_error(const char* text) {
+  std::string error;
+  read_range(json::parse(text), error);
+  return error;
 }
 
 } // namespace
@@ -42,45 +42,45 @@ TEST_CASE("base64 is read as it was written, whatever the bytes are") {
   }
   CHECK(to_base64("\xfb\xff") == "+/8=");
   CHECK(from_base64("-_8") == "\xfb\xff");
-  for (const auto* wrong : {"a", "a!==", "YQ=", "YQ==YQ==", "====", "Y Q="})
-    CHECK_FALSE(from_base64(wrong));
+  for (const auto* invalid : {"a", "a!==", "YQ=", "YQ==YQ==", "====", "Y Q="})
+    CHECK_FALSE(from_base64(invalid));
 }
 
 TEST_CASE("a request's fields may be spelled in any way that etcd takes") {
-  std::string wrong;
-  const auto x = read_range(json::parse(R"({"key": "YQ==", "rangeEnd": "AA==", "limit": "5",
+  std::string error;
+  const auto query = read_range(json::parse(R"({"key": "YQ==", "rangeEnd": "AA==", "limit": "5",
     "revision": 7.0, "sort_order": "DESCEND", "sortTarget": 3, "keys_only": null, "other": [1]})"),
-                            wrong);
-  CHECK(wrong.empty());
-  CHECK(x.key == "a");
-  CHECK(x.range_end == std::string(1, '\0'));
-  CHECK(x.limit == 5);
-  CHECK(x.revision == 7);
-  CHECK(x.order == sort_order::descend);
-  CHECK(x.target == sort_target::modified);
+                                error);
+  CHECK(error.empty());
+  CHECK(query.key == "a");
+  CHECK(query.range_end == std::string(1, '\0'));
+  CHECK(query.limit == 5);
+  CHECK(query.revision == 7);
+  CHECK(query.order == sort_order::descend);
+  CHECK(query.target == sort_target::modified);
 }
 
 TEST_CASE("a field of a wrong type is named") {
-  CHECK(refusal(R"({"serializable": "true"})").find("serializable") != std::string::npos);
-  CHECK(refusal(R"({"limit": 1.5})").find("limit") != std::string::npos);
-  CHECK(refusal(R"({"limit": "two"})").find("limit") != std::string::npos);
-  CHECK(refusal(R"({"limit": ""})").find("limit") != std::string::npos);
-  CHECK(refusal(R"({"limit": 9223372036854775808})").find("limit") != std::string::npos);
-  CHECK(refusal(R"({"key": 5})").find("key") != std::string::npos);
-  CHECK(refusal(R"({"sort_order": "UP"})").find("sort_order") != std::string::npos);
-  CHECK_FALSE(refusal("[]").empty());
+  CHECK(range_error(R"({"serializable": "true"})").find("serializable") != std::string::npos);
+  CHECK(range_error(R"({"limit": 1.5})").find("limit") != std::string::npos);
+  CHECK(range_error(R"({"limit": "two"})").find("limit") != std::string::npos);
+  CHECK(range_error(R"({"limit": ""})").find("limit") != std::string::npos);
+  CHECK(range_error(R"({"limit": 9223372036854775808})").find("limit") != std::string::npos);
+  CHECK(range_error(R"({"key": 5})").find("key") != std::string::npos);
+  CHECK(range_error(R"({"sort_order": "UP"})").find("sort_order") != std::string::npos);
+  CHECK_FALSE(range_error("[]").empty());
 }
 
 TEST_CASE("what is no JSON is refused, with the parser's words") {
   for (const auto* text : {"{", "{\"a\":1e999}", "nothing"}) {
-    std::string wrong;
-    read_first(text, wrong);
-    CHECK_FALSE(wrong.empty());
+    std::string error;
+    parse_first_json(text, error);
+    CHECK_FALSE(error.empty());
   }
-  std::string wrong;
-  CHECK(read_first(" ", wrong) == json::object());
-  CHECK(read_first("{\"a\":1} {", wrong) == json{{"a", 1}});
-  CHECK(wrong.empty());
+  std::string error;
+  CHECK(parse_first_json(" ", error) == json::object());
+  CHECK(parse_first_json("{\"a\":1} {", error) == json{{"a", 1}});
+  CHECK(error.empty());
 }
 
 TEST_CASE("a transaction that goes too deep is refused without following it") {
@@ -91,28 +91,28 @@ TEST_CASE("a transaction that goes too deep is refused without following it") {
     end += "}]}";
   }
   text += "{}" + end;
-  std::string wrong;
-  read_transaction(json::parse(text), wrong);
-  CHECK(wrong == "etcdserver: too many operations in txn request");
+  std::string error;
+  read_transaction(json::parse(text), error);
+  CHECK(error == "etcdserver: too many operations in txn request");
 }
 
 TEST_CASE("an answer leaves out what is zero, and has 64-bit numbers as strings") {
-  const answer_origin from{1, 2, 3};
-  range_answer found{.revision = 9, .count = 1};
-  found.records.push_back(make_record({"a", "", 5, 6, 2, -7}));
-  CHECK(write(from, found)
+  const answer_origin origin{1, 2, 3};
+  range_answer answer{.revision = 9, .count = 1};
+  answer.records.push_back(make_record({"a", "", 5, 6, 2, -7}));
+  CHECK(write(origin, answer)
         == R"({"header":{"cluster_id":"1","member_id":"2","revision":"9","raft_term":"3"},)"
            R"("kvs":[{"key":"YQ==","create_revision":"5","mod_revision":"6",)"
            R"("version":"2","lease":"-7"}],)"
            R"("count":"1"})");
   CHECK(write({}, erase_answer{}) == R"({"header":{}})");
-  transaction_answer ran;
-  ran.has_succeeded = true;
-  operation_answer one;
-  one.kind = operation::kind::put;
-  one.put.revision = 4;
-  ran.answers.push_back(one);
-  CHECK(write({}, ran)
+  transaction_answer txn_answer;
+  txn_answer.has_succeeded = true;
+  operation_answer nested;
+  nested.kind = operation::kind::put;
+  nested.put.revision = 4;
+  txn_answer.answers.push_back(nested);
+  CHECK(write({}, txn_answer)
         == R"({"header":{},"succeeded":true,)"
            R"("responses":[{"response_put":{"header":{"revision":"4"}}}]})");
 }

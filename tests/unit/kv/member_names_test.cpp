@@ -38,12 +38,12 @@ TEST_CASE("what is no member stays as it is, to be refused") {
 }
 
 TEST_CASE("a mistake in a list of nodes is named with its place") {
-  const auto why = [](const char* text) {
+  const auto error_of = [](const char* text) {
     const auto read = read_list(text);
     return read ? "" : read.reason().what;
   };
   const auto has = [&](const char* text, const char* part) {
-    return why(text).find(part) != std::string::npos;
+    return error_of(text).find(part) != std::string::npos;
   };
   CHECK(has("[{\n\"node_id\": 1,,}]", "line 2, column"));
   CHECK(has("[\n{\"node_id\": null}]",

@@ -6,7 +6,7 @@ using namespace kv;
 
 namespace {
 
-/// Revisions 2 to 6: c=3 a=1 b=2 b=2 d=1.
+/// Makes the revisions 2 to 6 with the puts c=3, a=1, b=2, b=2 and d=1.
 key_space five_puts() {
   key_space keys;
   for (const auto& [key, value] :
@@ -17,11 +17,11 @@ key_space five_puts() {
   return keys;
 }
 
-std::string keys_of(const range_answer& x) {
-  std::string all;
-  for (const auto& one : x.records)
-    all += one->key;
-  return all;
+std::string keys_of(const range_answer& answer) {
+  std::string keys;
+  for (const auto& entry : answer.records)
+    keys += entry->key;
+  return keys;
 }
 
 range_query everything() { return {.key = "a", .range_end = std::string(1, '\0')}; }
@@ -35,7 +35,7 @@ TEST_CASE("a range comes by its keys, or by what is asked for") {
   query.order = sort_order::descend;
   CHECK(keys_of(keys.range(query)) == "dcba");
   query.target = sort_target::value;
-  CHECK(keys_of(keys.range(query)) == "cbad"); // What is equal stays in the order of its keys.
+  CHECK(keys_of(keys.range(query)) == "cbad"); // Equal values stay in key order.
   query.order = sort_order::none;
   CHECK(keys_of(keys.range(query)) == "adbc");
   query.target = sort_target::modified;

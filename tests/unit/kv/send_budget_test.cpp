@@ -10,8 +10,8 @@ TEST_CASE("only clients that have stalled are disconnected, and only when room i
   auto stalled = budget->open([&] { disconnected += 's'; });
   const auto recent = budget->open([&] { disconnected += 'r'; });
   const auto next = budget->open([&] { disconnected += 'n'; });
-  stalled->set_waiting(50, start);
-  recent->set_waiting(30, start + 9s);
+  stalled->set_unsent(50, start);
+  recent->set_unsent(30, start + 9s);
   CHECK(next->reserve(20, start + 10s));
   CHECK(disconnected.empty());
   CHECK_FALSE(next->reserve(21, start + 10s));

@@ -9,24 +9,24 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// Asks for a part of a snapshot.
+/// A fake HTTP exchange that requests a part of a snapshot and records the response.
 class part_request final : public caucus::http::exchange {
 public:
-  caucus::http::response told{.status = 0};
+  caucus::http::response recorded{.status = 0};
 
-  [[nodiscard]] const caucus::http::request& asked() const noexcept override { return asked_; }
+  [[nodiscard]] const caucus::http::request& asked() const noexcept override { return request_; }
   [[nodiscard]] std::string_view header(std::string_view) const override { return {}; }
-  void answer(caucus::http::response x) override { told = std::move(x); }
+  void answer(caucus::http::response response) override { recorded = std::move(response); }
   size_t write(std::string) override { return 0; }
   void end() override {}
   void on_progress(std::function<void()>) override {}
   [[nodiscard]] bool is_over() const noexcept override { return false; }
 
 private:
-  caucus::http::request asked_{.method = "GET", .path = "/v1/snapshot/7/0"};
+  caucus::http::request request_{.method = "GET", .path = "/v1/snapshot/7/0"};
 };
 
-/// A group that has no room for the first request.
+/// A fake group that rejects the first request as overloaded.
 caf::behavior busy_at_first(caf::event_based_actor*, const std::shared_ptr<int>& requests) {
   return {[=](const caucus::read_snapshot&) {
     if (++*requests == 1)
@@ -48,8 +48,8 @@ TEST_CASE("a part of a snapshot comes later if the group is busy") {
     CHECK(api.serve(request));
     world.advance(1s);
   }
-  CHECK(request->told.status == 200);
-  CHECK(request->told.body == "state");
+  CHECK(request->recorded.status == 200);
+  CHECK(request->recorded.body == "state");
   caf::anon_send_exit(group, caf::exit_reason::user_shutdown);
   world.settle();
 }

@@ -1,5 +1,5 @@
-// What clients of the store see while its nodes crash and lose each other, judged by the checker of
-// the simulator. CAUCUS_SEEDS: how many runs.
+// Records what clients of the store see during crashes and partitions, and checks the history with
+// the simulator's linearizability checker. CAUCUS_SEEDS sets the number of runs.
 
 #include "apps/kv/store_actor.hpp"
 #include "apps/sim/history/checker.hpp"
@@ -18,50 +18,51 @@ namespace {
 
 using caucus::sim::history::action;
 using caucus::sim::history::answer;
-using operation_seen = caucus::sim::history::operation;
+using recorded_operation = caucus::sim::history::operation;
 using verdict = enum caucus::sim::history::verdict;
 
-/// An object is a key, whose value is a number's text; 0: there is none.
-std::string key_of(const action& x) { return "key " + std::to_string(x.object); }
-int64_t number_of(const record_ptr& x) { return x ? std::stoll(x->value) : 0; }
+/// Each of the checker's objects is a key whose value is a decimal number. 0 stands for a missing
+/// key.
+std::string key_of(const action& step) { return "key " + std::to_string(step.object); }
+int64_t number_of(const record_ptr& entry) { return entry ? std::stoll(entry->value) : 0; }
 
-put_request put_of(const action& x) {
+put_request put_of(const action& step) {
   put_request put;
-  put.key = key_of(x);
-  put.value = std::to_string(x.argument);
+  put.key = key_of(step);
+  put.value = std::to_string(step.argument);
   put.wants_previous = true;
   return put;
 }
 
-transaction compare_and_set(const action& x) {
-  condition holds;
-  holds.key = key_of(x);
-  if (x.expected != 0) {
-    holds.target = compare_target::value;
-    holds.value = std::to_string(x.expected);
+transaction compare_and_set(const action& step) {
+  condition compare;
+  compare.key = key_of(step);
+  if (step.expected != 0) {
+    compare.target = compare_target::value;
+    compare.value = std::to_string(step.expected);
   }
   operation put;
   put.kind = operation::kind::put;
-  put.put = put_of(x);
+  put.put = put_of(step);
   operation read;
   read.kind = operation::kind::range;
-  read.range.key = holds.key;
-  return {{holds}, {put}, {read}};
+  read.range.key = compare.key;
+  return {{compare}, {put}, {read}};
 }
 
-answer told_by(const transaction_answer& x) {
-  const auto& one = x.answers.front();
-  if (x.has_succeeded)
-    return {number_of(one.put.previous), true};
-  return {one.range.records.empty() ? 0 : number_of(one.range.records.front()), false};
+answer result_of(const transaction_answer& result) {
+  const auto& first = result.answers.front();
+  if (result.has_succeeded)
+    return {number_of(first.put.previous), true};
+  return {first.range.records.empty() ? 0 : number_of(first.range.records.front()), false};
 }
 
-/// Nodes, clients that each have one operation under way, and what they saw.
+/// A cluster, clients with one operation in flight each, and the history of their results.
 class recorded_run {
 public:
   explicit recorded_run(uint64_t seed,
                         caucus::consistency reads = caucus::consistency::linearizable)
-    : nodes_{{.seed = seed, .adjust = [](auto& x) { x.snapshot_entries = 60; }}},
+    : nodes_{{.seed = seed, .adjust = [](auto& options) { options.snapshot_entries = 60; }}},
       random_{caucus::rng::mix(seed)},
       reads_{reads} {
     nodes_.start_all();
@@ -76,8 +77,8 @@ public:
   caucus::sim::history::judgement run(size_t operations) {
     while (history_.size() < operations) {
       if (random_.chance(5))
-        disturb();
-      if (under_way_ < 5 && !stores_.empty())
+        inject_fault();
+      if (in_flight_ < 5 && !stores_.empty())
         call();
       for (auto steps = random_.below(40); steps > 0; --steps)
         nodes_.step();
@@ -85,18 +86,18 @@ public:
         nodes_.advance(std::chrono::milliseconds{random_.below(300)});
     }
     nodes_.network().heal_all();
-    nodes_.run_until([&] { return under_way_ == 0; }, 60s);
-    std::erase_if(history_, [](const operation_seen& x) {
-      return x.client == nobody || (x.is_open() && x.what.kind == action::kind::get);
+    nodes_.run_until([&] { return in_flight_ == 0; }, 60s);
+    std::erase_if(history_, [](const recorded_operation& op) {
+      return op.client == no_client || (op.is_open() && op.what.kind == action::kind::get);
     });
     return check(history_);
   }
   [[nodiscard]] auto answered() const {
-    return std::count_if(history_.begin(), history_.end(), [](auto& x) { return !x.is_open(); });
+    return std::count_if(history_.begin(), history_.end(), [](auto& op) { return !op.is_open(); });
   }
 
 private:
-  static constexpr uint32_t nobody = UINT32_MAX;
+  static constexpr uint32_t no_client = UINT32_MAX;
 
   void open(uint64_t id) {
     stores_[id] = caucus::reading(caf::actor_cast<store_actor>(nodes_.node_of(id).open_replicated(
@@ -105,56 +106,58 @@ private:
   }
 
   void call() {
-    auto on = stores_.begin();
-    std::advance(on, static_cast<std::ptrdiff_t>(random_.below(stores_.size())));
-    action what{
+    auto chosen = stores_.begin();
+    std::advance(chosen, static_cast<std::ptrdiff_t>(random_.below(stores_.size())));
+    action step{
       .kind = std::array{action::kind::get, action::kind::put, action::kind::cas}[random_.below(3)],
       .object = static_cast<uint32_t>(random_.below(3))};
-    if (what.kind != action::kind::get)
-      what.argument = ++last_value_;
-    if (what.kind == action::kind::cas)
-      what.expected = last_seen_;
-    const auto at = history_.size();
-    history_.push_back({.client = static_cast<uint32_t>(at), .what = what, .called = ++moments_});
-    ++under_way_;
-    nodes_.system().spawn([](caf::event_based_actor* self, recorded_run* of, size_t position,
-                             const store_actor& whom) { of->ask(self, position, whom); },
-                          this, at, on->second);
+    if (step.kind != action::kind::get)
+      step.argument = ++last_value_;
+    if (step.kind == action::kind::cas)
+      step.expected = last_seen_;
+    const auto index = history_.size();
+    history_.push_back(
+      {.client = static_cast<uint32_t>(index), .what = step, .called = ++event_count_});
+    ++in_flight_;
+    nodes_.system().spawn([](caf::event_based_actor* self, recorded_run* owner, size_t position,
+                             const store_actor& target) { owner->ask(self, position, target); },
+                          this, index, chosen->second);
   }
 
-  void ask(caf::event_based_actor* self, size_t position, const store_actor& whom) {
-    const auto told = [this, position](const answer& x) {
-      --under_way_;
-      history_[position].returned = ++moments_;
-      history_[position].told = x;
-      last_seen_ = x.value;
+  void ask(caf::event_based_actor* self, size_t position, const store_actor& target) {
+    const auto on_result = [this, position](const answer& result) {
+      --in_flight_;
+      history_[position].returned = ++event_count_;
+      history_[position].told = result;
+      last_seen_ = result.value;
     };
-    const auto failed = [this, position](const caf::error& why) {
-      --under_way_;
-      if (caucus::is_not_executed(why)) // As if it had never been called.
-        history_[position].client = nobody;
+    const auto on_error = [this, position](const caf::error& error) {
+      --in_flight_;
+      if (caucus::is_not_executed(error)) // Drops the operation from the history.
+        history_[position].client = no_client;
     };
-    const auto& what = history_[position].what;
-    if (what.kind == action::kind::put)
-      self->request(whom, caf::infinite, put_of(what))
+    const auto& step = history_[position].what;
+    if (step.kind == action::kind::put)
+      self->request(target, caf::infinite, put_of(step))
         .then(
-          [told](const put_answer& x) {
-            told({number_of(x.previous), true});
+          [on_result](const put_answer& result) {
+            on_result({number_of(result.previous), true});
           },
-          failed);
-    else if (what.kind == action::kind::cas)
-      self->request(whom, caf::infinite, compare_and_set(what))
-        .then([told](const transaction_answer& x) { told(told_by(x)); }, failed);
+          on_error);
+    else if (step.kind == action::kind::cas)
+      self->request(target, caf::infinite, compare_and_set(step))
+        .then([on_result](const transaction_answer& result) { on_result(result_of(result)); },
+              on_error);
     else
-      self->request(whom, caf::infinite, range_query{.key = key_of(what), .range_end = {}})
+      self->request(target, caf::infinite, range_query{.key = key_of(step), .range_end = {}})
         .then(
-          [told](const range_answer& x) {
-            told({x.records.empty() ? 0 : number_of(x.records.front()), true});
+          [on_result](const range_answer& result) {
+            on_result({result.records.empty() ? 0 : number_of(result.records.front()), true});
           },
-          failed);
+          on_error);
   }
 
-  void disturb() {
+  void inject_fault() {
     const auto id = 1 + random_.below(3);
     const auto other = id % 3 + 1;
     const auto cut = [this](uint64_t a, uint64_t b) {
@@ -162,20 +165,20 @@ private:
     };
     switch (random_.below(5)) {
       case 0:
-        if (stores_.size() == 3) { // A majority has to be left.
+        if (stores_.size() == 3) { // Keeps a majority running.
           stores_.erase(id);
           nodes_.crash(id);
         }
         break;
       case 1:
-        for (uint64_t gone = 1; gone <= 3; ++gone)
-          if (!nodes_.is_running(gone)) {
-            REQUIRE(nodes_.start(gone).ok());
-            open(gone);
+        for (uint64_t stopped = 1; stopped <= 3; ++stopped)
+          if (!nodes_.is_running(stopped)) {
+            REQUIRE(nodes_.start(stopped).ok());
+            open(stopped);
           }
         break;
       case 2: cut(id, other); break;
-      case 3: // Alone: perhaps the leader, who doesn't know it yet.
+      case 3: // Isolates the node, which may be a leader that doesn't notice at once.
         cut(id, other);
         cut(id, other % 3 + 1);
         break;
@@ -187,26 +190,26 @@ private:
   caucus::rng random_;
   const caucus::consistency reads_;
   std::map<uint64_t, store_actor> stores_;
-  std::vector<operation_seen> history_;
-  int64_t moments_ = 0; ///< Calls and returns so far: they happen one after the other.
+  std::vector<recorded_operation> history_;
+  int64_t event_count_ = 0; ///< Counts calls and returns, and serves as the history's logical time.
   int64_t last_value_ = 0;
   int64_t last_seen_ = 0;
-  size_t under_way_ = 0;
+  size_t in_flight_ = 0;
 };
 
 } // namespace
 
 TEST_CASE("puts, reads and transactions are linearizable under crashes and partitions") {
-  const auto* wanted = std::getenv("CAUCUS_SEEDS");
-  const uint64_t seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 20;
+  const auto* setting = std::getenv("CAUCUS_SEEDS");
+  const uint64_t seeds = setting != nullptr ? std::strtoull(setting, nullptr, 10) : 20;
   int64_t answered = 0;
   for (uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);
-    recorded_run x{seed};
-    const auto found = x.run(200);
+    recorded_run recording{seed};
+    const auto found = recording.run(200);
     CAPTURE(found.why);
     REQUIRE(found.verdict == verdict::linearizable);
-    answered += x.answered();
+    answered += recording.answered();
   }
   CHECK(answered > static_cast<int64_t>(seeds) * 100);
 }

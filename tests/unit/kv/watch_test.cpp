@@ -1,4 +1,4 @@
-// What a watch tells of changes, and who sees which.
+// Tests which messages a watch makes of changes, and which watches a change matches.
 
 #include "apps/kv/etcd/write_answer.hpp"
 #include "apps/kv/watch/watch.hpp"
@@ -19,43 +19,43 @@ record_ptr make(const char* key, std::string value, int64_t revision) {
 }
 
 std::vector<watch_request> read(const std::string& body) {
-  std::string wrong;
-  auto all = read_watch_requests(body, wrong);
-  CHECK(wrong.empty());
-  return all;
+  std::string error;
+  auto requests = read_watch_requests(body, error);
+  CHECK(error.empty());
+  return requests;
 }
 
 } // namespace
 
 TEST_CASE("a body has as many requests as it has objects") {
-  const auto all = read(R"({"create_request": {"watch_id": 7, "filters": ["NOPUT"]}}
+  const auto requests = read(R"({"create_request": {"watch_id": 7, "filters": ["NOPUT"]}}
     {"cancelRequest": {"watchId": "7"}}{"progress_request": {}} {} {"other": 1})");
-  REQUIRE(all.size() == 3);
-  const auto& wanted = std::get<watch_create>(all[0]);
-  CHECK(wanted.id == 7);
-  CHECK(wanted.keys.first == std::string(1, '\0'));
-  CHECK_FALSE(wanted.sees_puts);
-  CHECK(wanted.sees_deletes);
-  CHECK(std::get<watch_cancel>(all[1]).id == 7);
-  std::string wrong;
-  CHECK(read_watch_requests(R"({"create_request": {"key": 1}})", wrong).size() == 1);
-  CHECK(wrong == "field key: expected base64");
-  wrong.clear();
+  REQUIRE(requests.size() == 3);
+  const auto& options = std::get<watch_create>(requests[0]);
+  CHECK(options.id == 7);
+  CHECK(options.keys.first == std::string(1, '\0'));
+  CHECK_FALSE(options.wants_puts);
+  CHECK(options.wants_deletes);
+  CHECK(std::get<watch_cancel>(requests[1]).id == 7);
+  std::string error;
+  CHECK(read_watch_requests(R"({"create_request": {"key": 1}})", error).size() == 1);
+  CHECK(error == "field key: expected base64");
+  error.clear();
   const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
-  static_cast<void>(read_watch_requests(R"({"create_request":{"filters":)" + deep + "}}", wrong));
-  CHECK(wrong == "field filters: expected NOPUT or NODELETE");
+  static_cast<void>(read_watch_requests(R"({"create_request":{"filters":)" + deep + "}}", error));
+  CHECK(error == "field filters: expected NOPUT or NODELETE");
 }
 
 TEST_CASE("a watch tells what it was asked for, from its revision on") {
-  const watch x{
-    1, 3, {.keys = interval_of("a", ""), .sees_deletes = false, .wants_previous = true}, 6};
-  watch_messages messages{x, {}};
+  const watch watcher{
+    1, 3, {.keys = interval_of("a", ""), .wants_deletes = false, .wants_previous = true}, 6};
+  watch_messages messages{watcher, {}};
   messages.add(5, {{nullptr, make("a", "1", 5)}});
   messages.add(6, {{make("a", "1", 5), nullptr}, {nullptr, make("b", "1", 6)}});
   messages.add(7, {{make("a", "1", 5), make("a", "2", 7)}});
   const auto parts = messages.take(7);
   REQUIRE(parts.size() == 1);
-  CHECK(write_line(parts[0])
+  CHECK(write_watch_line(parts[0])
         == R"({"result":{"header":{"revision":"7"},"watch_id":"3","events":[{"kv":{)"
            R"("key":"YQ==","create_revision":"2","mod_revision":"7","version":"1",)"
            R"("value":"Mg=="},"prev_kv":{)"
@@ -68,22 +68,23 @@ TEST_CASE("large changes are divided between revisions, and within one if the cl
   const auto put = [](const char* key, int64_t revision) {
     return change{nullptr, make(key, std::string(size_t{1} << 20, 'x'), revision)};
   };
-  for (const bool takes : {true, false}) {
-    const watch x{1, 0, {.keys = interval_of("a", "c"), .takes_fragments = takes}, 1};
-    watch_messages messages{x, {}};
+  for (const bool is_fragmented : {true, false}) {
+    const watch watcher{
+      1, 0, {.keys = interval_of("a", "c"), .allows_fragments = is_fragmented}, 1};
+    watch_messages messages{watcher, {}};
     messages.add(2, {put("a", 2)});
     messages.add(3, {put("a", 3), put("b", 3)});
     messages.add(4, {put("a", 4)});
-    std::string told;
+    std::string summary;
     for (const auto& part : messages.take(9))
-      told += std::to_string(part.revision) + (part.is_fragment ? "+" : " ");
-    CHECK(told == (takes ? "2 3+3 9 " : "2 3 9 "));
+      summary += std::to_string(part.revision) + (part.is_fragment ? "+" : " ");
+    CHECK(summary == (is_fragmented ? "2 3+3 9 " : "2 3 9 "));
   }
 }
 
 TEST_CASE("a change finds the watches of its key and of the ranges around it") {
   caucus::rng random{1};
-  const auto some_key = [&] {
+  const auto random_key = [&] {
     std::string key;
     for (auto left = 1 + random.below(3); left > 0; --left)
       key += std::string_view{"\0ab\xff", 4}[random.below(4)];
@@ -91,14 +92,14 @@ TEST_CASE("a change finds the watches of its key and of the ranges around it") {
   };
   std::vector<interval> ranges(300);
   watch_table<const interval> table;
-  for (auto& x : ranges) {
-    x = interval_of(some_key(), random.chance(30) ? "" : some_key());
-    table.add(x, &x);
+  for (auto& range : ranges) {
+    range = interval_of(random_key(), random.chance(30) ? "" : random_key());
+    table.add(range, &range);
   }
   for (size_t removed = 0; removed < ranges.size(); ++removed) {
-    const auto key = some_key();
+    const auto key = random_key();
     std::multiset<const interval*> found;
-    table.for_each(key, [&](const interval& x) { found.insert(&x); });
+    table.for_each(key, [&](const interval& range) { found.insert(&range); });
     std::multiset<const interval*> expected;
     for (auto i = removed; i < ranges.size(); ++i)
       if (ranges[i].contains(key))

@@ -9,8 +9,8 @@
 
 namespace kv {
 
-/// A node that always has a leader.
-class led_node final : public cluster_view {
+/// A view of a cluster that always has a leader.
+class cluster_with_leader final : public cluster_view {
 public:
   [[nodiscard]] answer_origin origin() const override { return {}; }
   [[nodiscard]] uint64_t leader() const override { return 1; }
@@ -19,67 +19,68 @@ public:
   [[nodiscard]] std::vector<member> members() const override { return {}; }
 };
 
-/// The client of a stream, which keeps all that it is sent.
+/// A watch client that records all messages.
 class recording_sink final : public watch_sink {
 public:
   std::vector<watch_reply> messages;
-  bool hangs = false;
+  bool is_stalled = false;
 
-  size_t write(const watch_reply& x) override {
+  size_t write(const watch_reply& reply) override {
     if (is_over_)
       return 0;
-    messages.push_back(x);
-    for (const auto& one : x.events)
-      waiting_ += hangs ? bytes_of(*one.now) : 0;
-    return waiting_;
+    messages.push_back(reply);
+    for (const auto& event : reply.events)
+      unsent_bytes_ += is_stalled ? bytes_of(*event.current) : 0;
+    return unsent_bytes_;
   }
-  [[nodiscard]] size_t waiting_bytes() const override { return waiting_; }
+  [[nodiscard]] size_t unsent_bytes() const override { return unsent_bytes_; }
   void disconnect() override {
     is_over_ = true;
-    go_on();
+    drain();
   }
-  void refuse(const refusal& /*why*/) override { disconnect(); }
-  void on_progress(std::function<void()> run) override { progress_ = std::move(run); }
+  void refuse(const api_error& /*error*/) override { disconnect(); }
+  void on_progress(std::function<void()> callback) override { progress_ = std::move(callback); }
   [[nodiscard]] bool is_over() const override { return is_over_; }
 
-  /// Takes all that waits.
-  void go_on() {
-    waiting_ = 0;
-    if (const auto run = is_over_ ? std::exchange(progress_, nullptr) : progress_)
-      run();
+  /// Simulates that the client has received all unsent messages.
+  void drain() {
+    unsent_bytes_ = 0;
+    if (const auto callback = is_over_ ? std::exchange(progress_, nullptr) : progress_)
+      callback();
   }
-  /// Of all events.
+  /// Returns the revision of each received event.
   [[nodiscard]] std::vector<int64_t> revisions() const {
-    std::vector<int64_t> all;
-    for (const auto& x : messages)
-      for (const auto& one : x.events)
-        all.push_back(one.now->modified);
-    return all;
+    std::vector<int64_t> result;
+    for (const auto& reply : messages)
+      for (const auto& event : reply.events)
+        result.push_back(event.current->modified);
+    return result;
   }
   [[nodiscard]] size_t canceled() const {
-    return static_cast<size_t>(
-      std::count_if(messages.begin(), messages.end(), [](const auto& x) { return x.is_canceled; }));
+    return static_cast<size_t>(std::count_if(messages.begin(), messages.end(),
+                                             [](const auto& reply) { return reply.is_canceled; }));
   }
 
 private:
   std::function<void()> progress_;
-  size_t waiting_ = 0;
+  size_t unsent_bytes_ = 0;
   bool is_over_ = false;
 };
 
-/// Three nodes of the store in virtual time, each with a hub for watches.
+/// Three nodes of the store in virtual time, each with a watch hub.
 class watched_store {
 public:
   caucus::testing::virtual_cluster nodes;
 
-  explicit watched_store(const store_limits& limits, const watch_limits& of_hubs = {},
+  explicit watched_store(const store_limits& limits, const watch_limits& hub_limits = {},
                          uint64_t seed = 1)
-    : nodes{{.seed = seed, .adjust = [](auto& x) { x.snapshot_entries = 60; }}}, of_hubs_{of_hubs} {
+    : nodes{{.seed = seed, .adjust = [](auto& options) { options.snapshot_entries = 60; }}},
+      hub_limits_{hub_limits} {
     nodes.start_all();
     for (uint64_t id = 1; id <= 3; ++id)
       open(id);
-    tell(limits);
-    tell(adopt_rules{.founding = 1, .election_ms = 1000});
+    send_and_wait(limits);
+    send_and_wait(adopt_rules{.founding = 1, .election_ms = 1000});
   }
   ~watched_store() {
     while (!hubs_.empty())
@@ -98,7 +99,7 @@ public:
     open(id);
   }
 
-  /// Doesn't wait for the answer.
+  /// Sends a request without waiting for the answer.
   template <class... Ts>
   void send(Ts... request) {
     caf::anon_send(stores_.begin()->second, std::move(request)...);
@@ -107,9 +108,9 @@ public:
   Answer ask(Ts... request) {
     const auto answer = std::make_shared<std::optional<Answer>>();
     nodes.system().spawn(
-      [=](caf::event_based_actor* self, const store_actor& to) {
-        self->request(to, caf::infinite, request...).then([answer](const Answer& x) {
-          *answer = x;
+      [=](caf::event_based_actor* self, const store_actor& target) {
+        self->request(target, caf::infinite, request...).then([answer](const Answer& result) {
+          *answer = result;
         });
       },
       stores_.begin()->second);
@@ -119,22 +120,22 @@ public:
   int64_t put(std::string key, std::string value = "1") {
     const auto revision =
       ask<put_answer>(put_request{.key = std::move(key), .value = std::move(value)}).revision;
-    nodes.advance(std::chrono::milliseconds{200}); // Until all nodes have executed it.
+    nodes.advance(std::chrono::milliseconds{200}); // Lets all nodes execute the put.
     return revision;
   }
 
-  /// What each running replica has since the revision.
+  /// Reads the changes since revision `first` from each running replica.
   std::vector<changes_answer> read_each(int64_t first) {
-    const auto all = std::make_shared<std::vector<changes_answer>>();
-    for (const auto& [id, own] : replicas_)
+    const auto answers = std::make_shared<std::vector<changes_answer>>();
+    for (const auto& [id, replica] : replicas_)
       nodes.system().spawn(
-        [all, first](caf::event_based_actor* self, const store_actor& to) {
-          self->request(to, caf::infinite, changes_atom_v, first)
-            .then([all](const changes_answer& x) { all->push_back(x); });
+        [answers, first](caf::event_based_actor* self, const store_actor& target) {
+          self->request(target, caf::infinite, changes_atom_v, first)
+            .then([answers](const changes_answer& result) { answers->push_back(result); });
         },
-        own);
+        replica);
     nodes.settle();
-    return *all;
+    return *answers;
   }
 
   std::shared_ptr<recording_sink> watch(uint64_t id, std::vector<watch_request> requests) {
@@ -147,7 +148,7 @@ public:
 
 private:
   template <class T>
-  void tell(const T& command) {
+  void send_and_wait(const T& command) {
     send(command);
     nodes.advance(std::chrono::seconds{4});
   }
@@ -155,18 +156,19 @@ private:
     auto& node = nodes.node_of(id);
     stores_[id] = caf::actor_cast<store_actor>(node.open_replicated("store", make_store().table()));
     replicas_[id] = caucus::reading(stores_[id], caucus::consistency::local);
-    hubs_[id] = nodes.system().spawn<watch_hub>(replicas_[id], *node.find_group("store"),
-                                                std::make_shared<led_node>(), of_hubs_);
+    hubs_[id] =
+      nodes.system().spawn<watch_hub>(replicas_[id], *node.find_group("store"),
+                                      std::make_shared<cluster_with_leader>(), hub_limits_);
   }
   void close(uint64_t id) {
-    for (auto x = sinks_.lower_bound(id); x != sinks_.upper_bound(id); x = sinks_.erase(x))
-      x->second->disconnect();
+    for (auto it = sinks_.lower_bound(id); it != sinks_.upper_bound(id); it = sinks_.erase(it))
+      it->second->disconnect();
     caf::anon_send_exit(hubs_.extract(id).mapped(), caf::exit_reason::user_shutdown);
     stores_.erase(id);
     replicas_.erase(id);
   }
 
-  const watch_limits of_hubs_;
+  const watch_limits hub_limits_;
   std::map<uint64_t, store_actor> stores_;
   std::map<uint64_t, store_actor> replicas_; ///< For local reads.
   std::map<uint64_t, caf::actor> hubs_;

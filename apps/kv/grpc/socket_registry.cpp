@@ -1,4 +1,4 @@
-#include "apps/kv/grpc/lent_sockets.hpp"
+#include "apps/kv/grpc/socket_registry.hpp"
 
 #include <fcntl.h>
 #include <optional>
@@ -19,14 +19,15 @@ std::optional<ino_t> inode_of_socket(int descriptor) {
 
 } // namespace
 
-void lent_sockets::add(int descriptor) {
+void socket_registry::add(int descriptor) {
   if (const auto inode = inode_of_socket(descriptor))
     inodes_.insert_or_assign(descriptor, *inode);
 }
 
-void lent_sockets::hang_up() const {
+void socket_registry::shut_down_all() const {
   for (const auto& [descriptor, inode] : inodes_) {
-    // The copy stays the same file between the check and the shutdown.
+    // gRPC may close the descriptor at any time. A duplicate keeps referring to the same file
+    // between the check and the shutdown.
     const int copy = ::fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
     if (copy < 0)
       continue;

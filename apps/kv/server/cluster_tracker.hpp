@@ -1,0 +1,54 @@
+#pragma once
+
+#include "apps/kv/cluster_view.hpp"
+#include "apps/kv/store_actor.hpp"
+
+#include <caf/actor_system.hpp>
+#include <caucus/messages.hpp>
+
+#include <atomic>
+#include <chrono>
+#include <mutex>
+
+namespace kv {
+
+/// Caches the latest status and members of the group, as reported by this node's replica.
+class cluster_tracker final : public cluster_view {
+public:
+  /// `cluster` is the cluster id to report until the store has generated its own. The node counts
+  /// as leaderless once it has known no leader for `election_grace`.
+  cluster_tracker(uint64_t cluster, uint64_t node, std::chrono::milliseconds election_grace)
+    : cluster_{cluster}, node_{node}, election_grace_{election_grace} {}
+
+  [[nodiscard]] answer_origin origin() const override;
+  [[nodiscard]] uint64_t leader() const override;
+  [[nodiscard]] bool is_leaderless() const override;
+  [[nodiscard]] uint64_t commit() const override;
+  [[nodiscard]] std::vector<member> members() const override;
+  [[nodiscard]] bool has_rules_2() const override { return has_rules_2_; }
+  /// False if this node has been removed or hasn't been added yet, or if its replica has failed.
+  [[nodiscard]] bool is_member() const;
+
+  void update(const store_identity& identity);
+  void update(const caucus::group_changed& status);
+  void update(const caucus::group_members& membership);
+
+private:
+  using clock = std::chrono::steady_clock;
+
+  std::atomic<uint64_t> cluster_;
+  std::atomic<bool> has_rules_2_{false};
+  const uint64_t node_;
+  const std::chrono::milliseconds election_grace_;
+  mutable std::mutex mutex_;
+  caucus::group_changed status_;
+  std::vector<member> members_;
+  bool is_member_ = true;
+  clock::time_point leader_seen_at_ = clock::now(); ///< The last time at which a leader was known.
+};
+
+/// Spawns an actor that keeps the tracker up to date. The caller must send it an exit message.
+caucus::group_listener follow_group(caf::actor_system& system, const caucus::group_actor& group,
+                                    std::shared_ptr<cluster_tracker> tracker);
+
+} // namespace kv
