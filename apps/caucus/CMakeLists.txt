@@ -1,10 +1,10 @@
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
-# For those who run Caucus programs, whatever these are called. A folder for each family of commands.
-# A library, so that the tests can have its parts.
+# The operators' tool, which works with any Caucus program. Each family of commands has its own folder.
+# The code is a library so that the unit tests can link it.
 file(GLOB sources CONFIGURE_DEPENDS */*.cpp)
-# What of the nodes' code has no actor in it.
+# The sources from actors/ are shared with the nodes and contain no actors.
 add_library(caucus_tool STATIC ${sources} command_line.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/options/saved_text.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/access/token_file.cpp
@@ -13,7 +13,7 @@ add_library(caucus_tool STATIC ${sources} command_line.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/startup/backup_index.cpp
                                ${PROJECT_SOURCE_DIR}/actors/storage/backup.cpp)
 caucus_unit(caucus_tool all)
-target_compile_options(caucus_tool PRIVATE -Og) # It waits for nodes and for people.
+target_compile_options(caucus_tool PRIVATE -Og) # Compiles faster; the tool mostly waits for the network.
 target_include_directories(caucus_tool PUBLIC ${PROJECT_SOURCE_DIR}/include)
 target_link_libraries(caucus_tool PUBLIC caucus::transport caucus_wal_tool CLI11::CLI11 nlohmann_json::nlohmann_json
                                   PRIVATE caucus_warnings)

@@ -7,15 +7,15 @@
 
 namespace caucus_tool {
 
-/// What the command line asks for. Returns the exit status: 0 done; 1 refused or failed, with the
-/// reason on standard error; 2 a wrong command line; 3 nobody knows what came of it; 4 an actor's
-/// handler has returned an error.
+/// The action that the command line selects. Returns the exit status: 0 for success; 1 if the
+/// request was refused or failed, with the reason on standard error; 2 for a wrong command line; 3
+/// if the outcome is unknown; 4 if an actor's handler returned an error.
 using command = std::function<int()>;
 
-/// Ends a command with this status and text.
+/// Thrown to end a command with an exit status and a message for standard error.
 class failure : public std::runtime_error {
 public:
-  failure(int status, const std::string& why) : std::runtime_error{why}, status_{status} {}
+  failure(int status, const std::string& message) : std::runtime_error{message}, status_{status} {}
 
   [[nodiscard]] int status() const noexcept { return status_; }
 

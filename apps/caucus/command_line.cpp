@@ -26,39 +26,41 @@ Exit status: 0 done, 1 refused or not executed, 2 wrong command line, 3 unknown,
 4 the called actor has returned an error.
 )";
 
-/// The first word that is no command where one is needed. Nothing if that isn't what is wrong.
+/// Returns the argument that stands where a subcommand is required but names none. Returns null if
+/// the command line has another kind of mistake.
 const char* unknown_command(const CLI::App& app, int argc, char** argv) {
-  const auto* at = &app;
-  int words = 1;
-  for (; !at->get_subcommands().empty(); ++words)
-    at = at->get_subcommands().front();
-  const bool needs_one = !at->get_subcommands([](const CLI::App*) { return true; }).empty();
-  return needs_one && words < argc && *argv[words] != '-' ? argv[words] : nullptr;
+  const auto* innermost = &app;
+  int position = 1;
+  for (; !innermost->get_subcommands().empty(); ++position)
+    innermost = innermost->get_subcommands().front();
+  const bool needs_subcommand =
+    !innermost->get_subcommands([](const CLI::App*) { return true; }).empty();
+  return needs_subcommand && position < argc && *argv[position] != '-' ? argv[position] : nullptr;
 }
 
 int parse_and_run(int argc, char** argv, const std::string& version) {
   CLI::App app{description, "caucus"};
   app.set_version_flag("--version", "caucus " + version);
   app.require_subcommand(1);
-  command chosen;
-  describe_cluster(app, chosen);
-  describe_cert(app, chosen);
+  command selected;
+  add_cluster_commands(app, selected);
+  add_cert_commands(app, selected);
   caucus::wal_tool::own_name = "caucus log";
   auto* log = app.add_subcommand("log", "look at the log of a stopped node, or repair it");
   log->footer(caucus::wal_tool::log_examples());
-  caucus::wal_tool::describe_log(*log, chosen);
+  caucus::wal_tool::describe_log(*log, selected);
   try {
     app.parse(argc, argv);
-  } catch (const CLI::Success& asked) {
-    return app.exit(asked);
-  } catch (const CLI::ParseError& wrong) {
-    std::string text = wrong.what();
+  } catch (const CLI::Success& help_or_version) {
+    return app.exit(help_or_version);
+  } catch (const CLI::ParseError& parse_error) {
+    std::string text = parse_error.what();
     if (const auto* unknown = unknown_command(app, argc, argv))
       text = std::string{"there is no command "} + unknown;
     std::cerr << "caucus: " << text.substr(0, text.find('\n')) << "; see --help\n";
     return 2;
   }
-  const auto status = chosen();
+  const auto status = selected();
   if (std::cout.flush())
     return status;
   std::cerr << "caucus: standard output can't be written\n";
@@ -70,12 +72,12 @@ int parse_and_run(int argc, char** argv, const std::string& version) {
 int run_command_line(int argc, char** argv, const std::string& version) {
   try {
     return parse_and_run(argc, argv, version);
-  } catch (const failure& ended) {
+  } catch (const failure& command_failure) {
     std::cout.flush();
-    std::cerr << "caucus: " << printable_lines(ended.what()) << '\n';
-    return ended.status();
-  } catch (const std::exception& problem) {
-    std::cerr << "caucus: " << problem.what() << '\n';
+    std::cerr << "caucus: " << printable_lines(command_failure.what()) << '\n';
+    return command_failure.status();
+  } catch (const std::exception& exception) {
+    std::cerr << "caucus: " << exception.what() << '\n';
     return 1;
   }
 }

@@ -10,7 +10,7 @@ struct actor_address {
   std::string kind;
   std::string name;
 
-  /// Throws `failure`.
+  /// Throws `failure` if the kind or the name is missing.
   static actor_address parse(const std::string& text) {
     const auto slash = text.find('/');
     if (slash == text.npos || slash == 0 || slash + 1 == text.size())

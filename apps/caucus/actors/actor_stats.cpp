@@ -1,63 +1,64 @@
 #include "apps/caucus/actors/actor_stats.hpp"
 
 #include "actors/messages/shard_names.hpp"
-#include "apps/caucus/cluster/asked_nodes.hpp"
-#include "apps/caucus/cluster/group_pages.hpp"
+#include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/cluster/target_nodes.hpp"
 
 namespace caucus_tool {
 
-actor_stats actor_stats::gather(cluster_client& nodes) {
-  constexpr std::chrono::seconds silence{5};
-  actor_stats found;
-  auto cluster = or_fail(nodes.get("/v1/cluster"));
-  if (list_of(cluster.fields, "nodes").empty()) // That node hasn't read the catalog.
-    cluster = or_fail(nodes.get("/v1/cluster?fresh=true"));
-  for (const auto& node : list_of(cluster.fields, "nodes")) {
-    const auto id = static_cast<uint64_t>(number_of(node, "node"));
-    if (!truth_of(node, "is_connected")) {
-      found.silent_nodes.push_back(id);
+actor_stats actor_stats::gather(cluster_client& client) {
+  constexpr std::chrono::seconds node_timeout{5};
+  actor_stats stats;
+  auto cluster = value_or_throw(client.get("/v1/cluster"));
+  if (array_field(cluster.fields, "nodes").empty()) // That node hasn't read the catalog.
+    cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
+  for (const auto& node : array_field(cluster.fields, "nodes")) {
+    const auto id = static_cast<uint64_t>(int_field(node, "node"));
+    if (!bool_field(node, "is_connected")) {
+      stats.unresponsive_nodes.push_back(id);
       continue;
     }
-    const auto address = number_of(node, "node") == number_of(cluster.fields, "node")
+    const auto address = int_field(node, "node") == int_field(cluster.fields, "node")
                            ? cluster.from
-                           : caucus::parse_endpoint(text_of(node, "address"));
-    const auto page = only_from(id, address ? nodes.get_from(*address, "/v1/actor-stats", silence)
-                                            : address.reason());
-    if (!page) {
-      const bool is_older = page.reason().code == caucus::errc::not_found;
-      (is_older ? found.older_nodes : found.silent_nodes).push_back(id);
-      found.has_unasked_replicas = found.has_unasked_replicas || !is_older;
+                           : caucus::parse_endpoint(string_field(node, "address"));
+    const auto response = require_from_node(
+      id, address ? client.get_from(*address, "/v1/actor-stats", node_timeout) : address.reason());
+    if (!response) {
+      const bool is_older = response.reason().code == caucus::errc::not_found;
+      (is_older ? stats.older_nodes : stats.unresponsive_nodes).push_back(id);
+      stats.has_unqueried_replicas = stats.has_unqueried_replicas || !is_older;
       continue;
     }
-    found.feature_level = std::max(found.feature_level, number_of(page->fields, "feature_level"));
-    for (const auto& group : list_of(page->fields, "groups")) {
-      const auto name = text_of(group, "group");
-      auto& memory = found.memory_bytes[name];
-      memory = std::max(memory, number_of(group, "memory_bytes"));
-      auto& known = found.groups[name];
-      if (known.is_null() || truth_of(group, "is_leader"))
+    stats.feature_level =
+      std::max(stats.feature_level, int_field(response->fields, "feature_level"));
+    for (const auto& group : array_field(response->fields, "groups")) {
+      const auto name = string_field(group, "group");
+      auto& memory = stats.memory_bytes[name];
+      memory = std::max(memory, int_field(group, "memory_bytes"));
+      auto& known = stats.groups[name];
+      if (known.is_null() || bool_field(group, "is_leader"))
         (known = group)["node"] = id;
     }
   }
-  return found;
+  return stats;
 }
 
-group_coverage group_coverage::gather(cluster_client& nodes) {
-  group_coverage found;
-  const auto listed = or_fail(groups_of_cluster(nodes));
-  for (const auto& group : list_of(listed.fields, "groups")) {
-    const auto state = text_of(group, "state");
+group_coverage group_coverage::gather(cluster_client& client) {
+  group_coverage coverage;
+  const auto listed = value_or_throw(list_catalog_groups(client));
+  for (const auto& group : array_field(listed.fields, "groups")) {
+    const auto state = string_field(group, "state");
     if (state == "deleting")
       continue;
-    found.unavailable += state == "lost" || truth_of(group, "lacks_majority") ? 1 : 0;
-    const auto name = text_of(group, "group");
+    coverage.unavailable += state == "lost" || bool_field(group, "lacks_majority") ? 1 : 0;
+    const auto name = string_field(group, "group");
     if (const auto shard = caucus::parse_shard_name(name)) {
-      auto& [present, all] = found.shards[name.substr(0, name.find('/'))];
+      auto& [present, total] = coverage.shards[name.substr(0, name.find('/'))];
       ++present;
-      all = shard->count;
+      total = shard->count;
     }
   }
-  return found;
+  return coverage;
 }
 
 std::string group_coverage::warning() const {

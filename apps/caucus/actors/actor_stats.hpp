@@ -1,36 +1,37 @@
 #pragma once
 
-#include "apps/caucus/cluster/cluster_line.hpp"
+#include "apps/caucus/cluster/cluster_options.hpp"
 
 #include <map>
 
 namespace caucus_tool {
 
-/// What the nodes say about their shards, and about the groups that exchange messages.
+/// Statistics from all nodes about their shards and about the groups that exchange messages.
 struct actor_stats {
-  /// By group: the page of its leader, or of another replica if no leader has answered.
+  /// Each group's statistics, from its leader or, if no leader responded, from another replica.
   std::map<std::string, json> groups;
-  /// By group: the most memory that one of its replicas takes.
+  /// The memory use of each group's largest replica.
   std::map<std::string, int64_t> memory_bytes;
-  std::vector<uint64_t> silent_nodes;
-  std::vector<uint64_t> older_nodes; ///< Their release has no named actors.
-  bool has_unasked_replicas = false; ///< A silent node is connected to the others.
-  int64_t feature_level = 0;         ///< The highest that a node has in force.
+  std::vector<uint64_t> unresponsive_nodes;
+  std::vector<uint64_t> older_nodes; ///< Nodes whose release predates named actors.
+  /// A node didn't respond although the cluster is connected to it.
+  bool has_unqueried_replicas = false;
+  int64_t feature_level = 0; ///< The highest level in force on any node.
 
-  /// Asks every node that is connected. Throws `failure` if none answers.
-  static actor_stats gather(cluster_client& nodes);
+  /// Queries every connected node. Throws `failure` if the list of nodes can't be read.
+  static actor_stats gather(cluster_client& client);
 };
 
-/// What the catalog says about the groups that the numbers may lack.
+/// What the catalog knows about groups that may be missing from `actor_stats`.
 struct group_coverage {
-  /// Lost, or without a majority: their numbers are missing or old.
+  /// The number of groups that are lost or have no majority. Their statistics are missing or stale.
   int64_t unavailable = 0;
-  /// By kind of named actors: how many shards the catalog has, and how many it should have.
+  /// For each kind of named actors, how many shards the catalog has and how many it should have.
   std::map<std::string, std::pair<int64_t, int64_t>> shards;
 
-  /// Throws `failure`.
-  static group_coverage gather(cluster_client& nodes);
-  /// For people; empty if all groups are available.
+  /// Throws `failure` if the catalog can't be read.
+  static group_coverage gather(cluster_client& client);
+  /// A warning that the output may be incomplete. Empty if all groups are available.
   [[nodiscard]] std::string warning() const;
 };
 

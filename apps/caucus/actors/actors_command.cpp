@@ -1,10 +1,10 @@
-// `caucus actors`: the kinds of named actors, their busiest shards, and the messages under way.
+// `caucus actors`: the kinds of named actors, their busiest shards, and undelivered messages.
 
 #include "apps/caucus/actors/actor_stats.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/moment.hpp"
-#include "apps/caucus/text/page_table.hpp"
 #include "apps/caucus/text/printable.hpp"
+#include "apps/caucus/text/terminal_table.hpp"
+#include "apps/caucus/text/time_format.hpp"
 
 #include <iostream>
 #include <thread>
@@ -15,14 +15,14 @@ namespace {
 
 constexpr size_t busiest_shown = 5;
 constexpr size_t senders_shown = 10;
-constexpr std::chrono::milliseconds sample_time{500};
+constexpr std::chrono::milliseconds sample_interval{500};
 
-std::string in_mebibytes(int64_t bytes) {
+std::string format_mebibytes(int64_t bytes) {
   const auto tenths = (bytes * 10 + (1 << 19)) >> 20;
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " MiB";
 }
 
-json kinds_in(const actor_stats& stats, const group_coverage& coverage) {
+json summarize_kinds(const actor_stats& stats, const group_coverage& coverage) {
   std::map<std::string, std::map<std::string, int64_t>> sums;
   for (const auto& [kind, counts] : coverage.shards)
     sums[kind] = {{"all_shards", counts.second},
@@ -32,12 +32,12 @@ json kinds_in(const actor_stats& stats, const group_coverage& coverage) {
                   {"memory_bytes", 0},
                   {"file_bytes", 0}};
   for (const auto& [name, group] : stats.groups) {
-    if (!truth_of(group, "is_shard"))
+    if (!bool_field(group, "is_shard"))
       continue;
     auto& kind = sums[name.substr(0, name.find('/'))];
     ++kind["shards"];
-    kind["actors"] += number_of(group, "actors");
-    kind["file_bytes"] += number_of(group, "file_bytes");
+    kind["actors"] += int_field(group, "actors");
+    kind["file_bytes"] += int_field(group, "file_bytes");
     kind["memory_bytes"] += stats.memory_bytes.at(name);
   }
   auto kinds = json::array();
@@ -48,42 +48,44 @@ json kinds_in(const actor_stats& stats, const group_coverage& coverage) {
   return kinds;
 }
 
-json busiest_between(const actor_stats& before, const actor_stats& now, double seconds) {
+/// The shards that executed the most commands between two samples that are `seconds` apart.
+json find_busiest_shards(const actor_stats& before, const actor_stats& now, double seconds) {
   std::vector<json> shards;
   for (const auto& [name, group] : now.groups) {
     const auto earlier = before.groups.find(name);
-    // Each replica counts since it was opened, so only the same one can be compared.
+    // A replica's counters start when it is opened, so both samples must come from the same node.
     if (earlier == before.groups.end() || earlier->second["node"] != group["node"])
       continue;
-    const auto commands = number_of(group, "commands") - number_of(earlier->second, "commands");
+    const auto commands = int_field(group, "commands") - int_field(earlier->second, "commands");
     if (commands > 0)
       shards.push_back(
         {{"group", name},
-         {"actors", number_of(group, "actors")},
+         {"actors", int_field(group, "actors")},
          {"commands_per_second", std::llround(static_cast<double>(commands) / seconds)}});
   }
-  std::ranges::stable_sort(shards, std::greater{},
-                           [](const json& x) { return number_of(x, "commands_per_second"); });
+  std::ranges::stable_sort(shards, std::greater{}, [](const json& shard) {
+    return int_field(shard, "commands_per_second");
+  });
   shards.resize(std::min(shards.size(), busiest_shown));
   return shards;
 }
 
-json messages_in(const actor_stats& stats) {
+json summarize_messages(const actor_stats& stats) {
   int64_t undelivered = 0;
   int64_t dead_letters = 0;
   int64_t held = 0;
   std::vector<json> senders;
   for (const auto& [name, group] : stats.groups) {
-    undelivered += number_of(group, "undelivered");
-    dead_letters += number_of(group, "dead_letters");
-    held += truth_of(group, "is_held") && number_of(group, "undelivered") != 0 ? 1 : 0;
-    if (number_of(group, "undelivered") != 0)
+    undelivered += int_field(group, "undelivered");
+    dead_letters += int_field(group, "dead_letters");
+    held += bool_field(group, "is_held") && int_field(group, "undelivered") != 0 ? 1 : 0;
+    if (int_field(group, "undelivered") != 0)
       senders.push_back({{"group", name},
-                         {"undelivered", number_of(group, "undelivered")},
-                         {"oldest_ms", number_of(group, "oldest_undelivered_ms")}});
+                         {"undelivered", int_field(group, "undelivered")},
+                         {"oldest_ms", int_field(group, "oldest_undelivered_ms")}});
   }
   std::ranges::stable_sort(senders, std::greater{},
-                           [](const json& x) { return number_of(x, "oldest_ms"); });
+                           [](const json& sender) { return int_field(sender, "oldest_ms"); });
   senders.resize(std::min(senders.size(), senders_shown));
   return {{"undelivered", undelivered},
           {"dead_letters", dead_letters},
@@ -91,67 +93,71 @@ json messages_in(const actor_stats& stats) {
           {"oldest_senders", senders}};
 }
 
-void print_actors(const json& all, const group_coverage& coverage) {
-  const auto number = [](const json& x, const char* field) {
-    return std::to_string(number_of(x, field));
+void print_actors(const json& summary, const group_coverage& coverage) {
+  const auto number = [](const json& object, const char* field) {
+    return std::to_string(int_field(object, field));
   };
-  page_table kinds{{"KIND", "SHARDS", "ACTORS", "MEMORY", "FILES"}};
-  for (const auto& x : all["kinds"]) {
-    kinds.add({text_of(x, "kind"), number(x, "all_shards"), number(x, "actors"),
-               in_mebibytes(number_of(x, "memory_bytes")),
-               in_mebibytes(number_of(x, "file_bytes"))});
-    if (number_of(x, "missing_shards") != 0)
-      kinds.add_note("the cluster lacks " + number(x, "missing_shards")
+  terminal_table kinds{{"KIND", "SHARDS", "ACTORS", "MEMORY", "FILES"}};
+  for (const auto& kind : summary["kinds"]) {
+    kinds.add({string_field(kind, "kind"), number(kind, "all_shards"), number(kind, "actors"),
+               format_mebibytes(int_field(kind, "memory_bytes")),
+               format_mebibytes(int_field(kind, "file_bytes"))});
+    if (int_field(kind, "missing_shards") != 0)
+      kinds.add_note("the cluster lacks " + number(kind, "missing_shards")
                      + " of its shards: restore them, or begin them empty");
-    if (number_of(x, "shards") + number_of(x, "missing_shards") < number_of(x, "all_shards"))
-      kinds.add_note("these numbers are of " + number(x, "shards")
+    if (int_field(kind, "shards") + int_field(kind, "missing_shards")
+        < int_field(kind, "all_shards"))
+      kinds.add_note("these numbers are of " + number(kind, "shards")
                      + " shards; the others aren't open on any node that has answered");
   }
   std::cout << (kinds.is_empty() ? "no named actors\n" : kinds.text());
-  page_table busiest{{"BUSIEST SHARD", "COMMANDS/S", "ACTORS"}};
-  for (const auto& x : all["busiest_shards"])
-    busiest.add({text_of(x, "group"), number(x, "commands_per_second"), number(x, "actors")});
-  page_table senders{{"SENDER", "UNDELIVERED", "OLDEST"}};
-  for (const auto& x : all["oldest_senders"])
-    senders.add(
-      {text_of(x, "group"), number(x, "undelivered"), duration(number_of(x, "oldest_ms"))});
+  terminal_table busiest{{"BUSIEST SHARD", "COMMANDS/S", "ACTORS"}};
+  for (const auto& shard : summary["busiest_shards"])
+    busiest.add({string_field(shard, "group"), number(shard, "commands_per_second"),
+                 number(shard, "actors")});
+  terminal_table senders{{"SENDER", "UNDELIVERED", "OLDEST"}};
+  for (const auto& sender : summary["oldest_senders"])
+    senders.add({string_field(sender, "group"), number(sender, "undelivered"),
+                 format_duration(int_field(sender, "oldest_ms"))});
   for (const auto* table : {&busiest, &senders})
     if (!table->is_empty())
       std::cout << '\n' << table->text();
-  std::cout << "\nundelivered messages: " << number(all, "undelivered")
-            << ", dead letters: " << number(all, "dead_letters")
-            << (all["dead_letters"] != 0 ? " (see caucus dead-letters)\n" : "\n");
-  if (all["held_senders"] != 0)
-    std::cout << "a backup holds the messages of " << number(all, "held_senders")
+  std::cout << "\nundelivered messages: " << number(summary, "undelivered")
+            << ", dead letters: " << number(summary, "dead_letters")
+            << (summary["dead_letters"] != 0 ? " (see caucus dead-letters)\n" : "\n");
+  if (summary["held_senders"] != 0)
+    std::cout << "a backup holds the messages of " << number(summary, "held_senders")
               << " groups; if its tool has ended, that expires by itself\n";
   if (!coverage.warning().empty())
     std::cout << coverage.warning() << '\n';
-  if (!all["older_nodes"].empty())
-    std::cout << "these nodes run an older release: " << with_commas(all["older_nodes"]) << '\n';
-  if (!all["silent_nodes"].empty())
-    std::cout << "no answer from these nodes: " << with_commas(all["silent_nodes"]) << '\n';
+  if (!summary["older_nodes"].empty())
+    std::cout << "these nodes run an older release: " << join_with_commas(summary["older_nodes"])
+              << '\n';
+  if (!summary["silent_nodes"].empty())
+    std::cout << "no answer from these nodes: " << join_with_commas(summary["silent_nodes"])
+              << '\n';
 }
 
 } // namespace
 
-int run_actors(const cluster_line& x) {
-  auto nodes = x.open();
-  const auto began = std::chrono::steady_clock::now();
-  const auto before = actor_stats::gather(nodes);
-  std::this_thread::sleep_for(sample_time);
-  const std::chrono::duration<double> passed = std::chrono::steady_clock::now() - began;
-  const auto now = actor_stats::gather(nodes);
-  auto all = messages_in(now);
-  const auto coverage = group_coverage::gather(nodes);
-  all["kinds"] = kinds_in(now, coverage);
-  all["unavailable_groups"] = coverage.unavailable;
-  all["older_nodes"] = now.older_nodes;
-  all["busiest_shards"] = busiest_between(before, now, passed.count());
-  all["silent_nodes"] = now.silent_nodes;
-  if (x.as_json)
-    std::cout << printable_json(all.dump()) << '\n';
+int run_actors(const cluster_options& options) {
+  auto client = options.make_client();
+  const auto start = std::chrono::steady_clock::now();
+  const auto before = actor_stats::gather(client);
+  std::this_thread::sleep_for(sample_interval);
+  const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
+  const auto now = actor_stats::gather(client);
+  auto summary = summarize_messages(now);
+  const auto coverage = group_coverage::gather(client);
+  summary["kinds"] = summarize_kinds(now, coverage);
+  summary["unavailable_groups"] = coverage.unavailable;
+  summary["older_nodes"] = now.older_nodes;
+  summary["busiest_shards"] = find_busiest_shards(before, now, elapsed.count());
+  summary["silent_nodes"] = now.unresponsive_nodes;
+  if (options.as_json)
+    std::cout << printable_json(summary.dump()) << '\n';
   else
-    print_actors(all, coverage);
+    print_actors(summary, coverage);
   return 0;
 }
 

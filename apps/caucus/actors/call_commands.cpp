@@ -13,9 +13,9 @@ namespace caucus_tool {
 
 namespace {
 
-/// A node takes less, and says how much.
+/// Bounds the tool's memory only. Nodes have a lower limit, and report it when they refuse a call.
 constexpr size_t arguments_bytes_max = size_t{16} << 20;
-/// Printing JSON recurses.
+/// Printing JSON is recursive, so deeper nesting could overflow the stack.
 constexpr int printed_depth_max = 1000;
 
 std::string read_standard_input() {
@@ -30,36 +30,40 @@ std::string read_standard_input() {
   return text->text();
 }
 
-/// As they were written, so that no number is rounded. Empty if there are none.
-std::string read_arguments(const cluster_line& x) {
-  if (!x.arguments)
+/// Validates the JSON arguments and returns them verbatim, so that no number is rounded. Returns an
+/// empty string if there are none.
+std::string read_arguments(const cluster_options& options) {
+  if (!options.arguments)
     return {};
-  auto text = *x.arguments == "-" ? read_standard_input() : *x.arguments;
+  auto text = *options.arguments == "-" ? read_standard_input() : *options.arguments;
   try {
     [[maybe_unused]] const auto checked = json::parse(text);
-  } catch (const json::exception& wrong) {
-    const std::string_view why = wrong.what(); // "[json.exception.parse_error.101] parse error…"
-    throw failure{2, "the arguments aren't JSON: " + std::string{why.substr(why.find(' ') + 1)}};
+  } catch (const json::exception& parse_error) {
+    // "[json.exception.parse_error.101] parse error…"
+    const std::string_view message = parse_error.what();
+    throw failure{2, "the arguments aren't JSON: "
+                       + std::string{message.substr(message.find(' ') + 1)}};
   }
   return text;
 }
 
-message_caller::idempotency choose_key(const cluster_line& x) {
-  if (!x.idempotency_key) {
-    std::random_device chance;
+/// Returns the user's idempotency key or else a random one, which the call may drop.
+message_caller::idempotency choose_key(const cluster_options& options) {
+  if (!options.idempotency_key) {
+    std::random_device entropy;
     std::string key;
     while (key.size() < 32)
-      key += "0123456789abcdef"[chance() % 16];
+      key += "0123456789abcdef"[entropy() % 16];
     return {key, true};
   }
-  const auto& key = *x.idempotency_key;
+  const auto& key = *options.idempotency_key;
   if (key.empty()
       || !std::all_of(key.begin(), key.end(), [](char c) { return c > ' ' && c < 127; }))
     throw failure{2, "--idempotency-key must consist of visible ASCII characters, without blanks"};
   return {key};
 }
 
-/// Keeps the order of the fields.
+/// Parses JSON and preserves the order of its fields.
 nlohmann::ordered_json parse_for_printing(const std::string& text) {
   return nlohmann::ordered_json::parse(text, [](int depth, auto /*event*/, auto& /*value*/) {
     if (depth > printed_depth_max)
@@ -74,8 +78,8 @@ void print_json(std::string_view text) {
 
 void print_event(const event_reader::event& event) {
   if (event.type == "failure") {
-    const auto why = text_of(json::parse(event.data, nullptr, false), "message");
-    std::cerr << "caucus: " << printable(why.empty() ? event.data : why) << '\n';
+    const auto message = string_field(json::parse(event.data, nullptr, false), "message");
+    std::cerr << "caucus: " << printable(message.empty() ? event.data : message) << '\n';
   } else if (json::accept(event.data)) {
     print_json(event.data);
     if (!std::cout.flush())
@@ -85,30 +89,31 @@ void print_event(const event_reader::event& event) {
 
 } // namespace
 
-int run_call(const cluster_line& x) {
-  const auto path = actor_address::parse(x.actor).message_path(x.message);
-  const auto key = choose_key(x);
-  const auto arguments = read_arguments(x);
-  message_caller caller{x.open(), std::chrono::milliseconds{x.timeout_ms}};
-  if (x.watches)
-    caller.watch(path + (x.arguments ? "?arguments=" + caucus::http::to_percent(arguments) : ""),
+int run_call(const cluster_options& options) {
+  const auto path = actor_address::parse(options.actor).message_path(options.message);
+  const auto key = choose_key(options);
+  const auto arguments = read_arguments(options);
+  message_caller caller{options.make_client(), std::chrono::milliseconds{options.timeout_ms}};
+  if (options.watches)
+    caller.watch(path
+                   + (options.arguments ? "?arguments=" + caucus::http::to_percent(arguments) : ""),
                  print_event);
-  const auto returned = caller.call({path, arguments}, key);
-  print_json(x.as_json ? returned : parse_for_printing(returned).dump(2));
+  const auto result_json = caller.call({path, arguments}, key);
+  print_json(options.as_json ? result_json : parse_for_printing(result_json).dump(2));
   return 0;
 }
 
-int run_show_state(const cluster_line& x) {
-  const auto path = actor_address::parse(x.actor).state_path();
-  const auto answer = or_fail(x.open().get(path));
-  if (x.as_json) {
-    print_json(answer.text);
+int run_show_state(const cluster_options& options) {
+  const auto path = actor_address::parse(options.actor).state_path();
+  const auto response = value_or_throw(options.make_client().get(path));
+  if (options.as_json) {
+    print_json(response.text);
     return 0;
   }
-  if (!truth_of(answer.fields, "exists"))
-    throw failure{1, x.actor + " has no stored state"};
-  print_json(parse_for_printing(answer.text)["state"].dump(2));
-  if (truth_of(answer.fields, "is_truncated"))
+  if (!bool_field(response.fields, "exists"))
+    throw failure{1, options.actor + " has no stored state"};
+  print_json(parse_for_printing(response.text)["state"].dump(2));
+  if (bool_field(response.fields, "is_truncated"))
     std::cerr << "caucus: the state is large, and this is only a part of it\n";
   return 0;
 }

@@ -2,9 +2,9 @@
 
 #include "apps/caucus/actors/actor_stats.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/moment.hpp"
-#include "apps/caucus/text/page_table.hpp"
 #include "apps/caucus/text/printable.hpp"
+#include "apps/caucus/text/terminal_table.hpp"
+#include "apps/caucus/text/time_format.hpp"
 #include "transport/http/percent.hpp"
 
 #include <iostream>
@@ -19,127 +19,133 @@ std::string path_of_group(const std::string& group) {
   return "/v1/groups/" + caucus::http::to_percent(group);
 }
 
-/// The answer, or the end of the command with the group's name.
-node_answer of_group(const std::string& group, caucus::result<node_answer> answer) {
-  if (answer)
-    return *std::move(answer);
-  auto why = answer.reason();
-  why.what = why.code == caucus::errc::no_such_group
-               ? "no node has the group '" + printable(group)
-                   + "' open; caucus groups --all lists the groups"
-             : why.code == caucus::errc::not_found
-               ? "the nodes run an older release, which has no dead letters"
-               : "group '" + printable(group) + "': " + why.what;
-  return or_fail(caucus::result<node_answer>{why});
+/// Returns the response, or throws a `failure` that is worded for this command and group.
+node_response response_or_throw(const std::string& group, caucus::result<node_response> response) {
+  if (response)
+    return *std::move(response);
+  auto reason = response.reason();
+  reason.what = reason.code == caucus::errc::no_such_group
+                  ? "no node has the group '" + printable(group)
+                      + "' open; caucus groups --all lists the groups"
+                : reason.code == caucus::errc::not_found
+                  ? "the nodes run an older release, which has no dead letters"
+                  : "group '" + printable(group) + "': " + reason.what;
+  return value_or_throw(caucus::result<node_response>{reason});
 }
 
-/// The group on the command line, or all that have dead letters.
-std::vector<std::string> groups_with_dead_letters(const cluster_line& x, cluster_client& nodes) {
-  if (!x.group.empty())
-    return {x.group};
-  const auto stats = actor_stats::gather(nodes);
+/// The group that the command line names, or else all groups that have dead letters.
+std::vector<std::string> groups_with_dead_letters(const cluster_options& options,
+                                                  cluster_client& client) {
+  if (!options.group.empty())
+    return {options.group};
+  const auto stats = actor_stats::gather(client);
   std::vector<std::string> names;
   for (const auto& [name, group] : stats.groups)
-    if (number_of(group, "dead_letters") != 0)
+    if (int_field(group, "dead_letters") != 0)
       names.push_back(name);
   return names;
 }
 
-/// Calls `visit` with each dead letter from the id `first` on, until that returns false.
-void visit_dead_letters(cluster_client& nodes, const std::string& group, uint64_t first,
-                        const std::function<bool(const json&)>& visit) {
-  constexpr std::chrono::seconds silence{5};
+/// Calls `callback` for each dead letter whose id is at least `first`, until it returns false.
+void for_each_dead_letter(cluster_client& client, const std::string& group, uint64_t first,
+                          const std::function<bool(const json&)>& callback) {
+  constexpr std::chrono::seconds node_timeout{5};
   for (;;) {
-    const auto page = of_group(
-      group,
-      nodes.get(path_of_group(group) + "/dead-letters?first=" + std::to_string(first), silence));
-    const auto& letters = list_of(page.fields, "dead_letters");
-    if (letters.empty() || !std::ranges::all_of(letters, visit))
+    const auto page = response_or_throw(
+      group, client.get(path_of_group(group) + "/dead-letters?first=" + std::to_string(first),
+                        node_timeout));
+    const auto& letters = array_field(page.fields, "dead_letters");
+    if (letters.empty() || !std::ranges::all_of(letters, callback))
       return;
-    first = static_cast<uint64_t>(number_of(letters.back(), "id")) + 1;
+    first = static_cast<uint64_t>(int_field(letters.back(), "id")) + 1;
   }
 }
 
-failure no_such_letter(const cluster_line& x) {
-  return {1,
-          "group '" + printable(x.group) + "' has no dead letter " + std::to_string(x.dead_letter)};
+failure no_such_letter(const cluster_options& options) {
+  return {1, "group '" + printable(options.group) + "' has no dead letter "
+               + std::to_string(options.dead_letter_id)};
 }
 
-void list_dead_letters(const cluster_line& x, cluster_client& nodes) {
-  auto all = json::array();
-  for (const auto& group : groups_with_dead_letters(x, nodes))
-    visit_dead_letters(nodes, group, x.dead_letter, [&](const json& letter) {
-      if (all.size() > dead_letters_shown
-          || (x.dead_letter != 0 && letter.value("id", uint64_t{0}) != x.dead_letter))
+void list_dead_letters(const cluster_options& options, cluster_client& client) {
+  auto listed = json::array();
+  for (const auto& group : groups_with_dead_letters(options, client))
+    for_each_dead_letter(client, group, options.dead_letter_id, [&](const json& letter) {
+      if (listed.size() > dead_letters_shown
+          || (options.dead_letter_id != 0
+              && letter.value("id", uint64_t{0}) != options.dead_letter_id))
         return false;
-      all.push_back(letter);
-      all.back()["group"] = group;
+      listed.push_back(letter);
+      listed.back()["group"] = group;
       return true;
     });
-  if (all.empty() && x.dead_letter != 0)
-    throw no_such_letter(x);
-  const bool has_more = all.size() > dead_letters_shown;
+  if (listed.empty() && options.dead_letter_id != 0)
+    throw no_such_letter(options);
+  const bool has_more = listed.size() > dead_letters_shown;
   if (has_more)
-    all.erase(dead_letters_shown);
-  if (x.as_json) {
-    std::cout << printable_json(json{{"dead_letters", all}, {"has_more", has_more}}.dump()) << '\n';
+    listed.erase(dead_letters_shown);
+  if (options.as_json) {
+    std::cout << printable_json(json{{"dead_letters", listed}, {"has_more", has_more}}.dump())
+              << '\n';
     return;
   }
-  page_table table{{"GROUP", "ID", "SINCE", "FROM", "TO", "MESSAGE"}};
-  for (const auto& letter : all) {
-    table.add({text_of(letter, "group"), std::to_string(number_of(letter, "id")),
-               clock_time(number_of(letter, "since_ms")), text_of(letter, "from"),
-               text_of(letter, "to"), text_of(letter, "message")});
-    table.add_note(text_of(letter, "reason"));
-    if (truth_of(letter, "is_in_doubt"))
+  terminal_table table{{"GROUP", "ID", "SINCE", "FROM", "TO", "MESSAGE"}};
+  for (const auto& letter : listed) {
+    table.add({string_field(letter, "group"), std::to_string(int_field(letter, "id")),
+               format_clock_time(int_field(letter, "since_ms")), string_field(letter, "from"),
+               string_field(letter, "to"), string_field(letter, "message")});
+    table.add_note(string_field(letter, "reason"));
+    if (bool_field(letter, "is_in_doubt"))
       table.add_note("in doubt: the receiver may have executed it before it lost its state");
   }
   std::cout << (table.is_empty() ? "no dead letters\n" : table.text())
             << (has_more ? "there are more: retry or discard these, or name a group\n" : "");
 }
 
-/// @returns how many there were.
-int64_t retry_or_discard(const cluster_line& x, cluster_client& nodes, const std::string& group) {
-  auto last = x.dead_letter;
-  if (last == 0) // Fixed first: one that fails again comes back with a higher id.
-    visit_dead_letters(nodes, group, 0, [&](const json& letter) {
-      last = static_cast<uint64_t>(number_of(letter, "id"));
+/// Returns the number of dead letters that were retried or discarded.
+int64_t retry_or_discard(const cluster_options& options, cluster_client& client,
+                         const std::string& group) {
+  auto last = options.dead_letter_id;
+  // Fix the range first, because a retried message that fails again gets a higher id.
+  if (last == 0)
+    for_each_dead_letter(client, group, 0, [&](const json& letter) {
+      last = static_cast<uint64_t>(int_field(letter, "id"));
       return true;
     });
   const auto path =
-    path_of_group(group) + (x.retries ? "/retry-dead-letters" : "/discard-dead-letters");
+    path_of_group(group) + (options.retries ? "/retry-dead-letters" : "/discard-dead-letters");
   for (int64_t total = 0;;) {
-    const auto done = of_group(group, nodes.post(path, {{"first", x.dead_letter}, {"last", last}}));
-    if (number_of(done.fields, "count") == 0)
+    const auto response = response_or_throw(
+      group, client.post(path, {{"first", options.dead_letter_id}, {"last", last}}));
+    if (int_field(response.fields, "count") == 0)
       return total;
-    total += number_of(done.fields, "count");
+    total += int_field(response.fields, "count");
   }
 }
 
-void change_dead_letters(const cluster_line& x, cluster_client& nodes) {
+void change_dead_letters(const cluster_options& options, cluster_client& client) {
   int64_t count = 0;
-  for (const auto& group : groups_with_dead_letters(x, nodes))
-    count += retry_or_discard(x, nodes, group);
-  if (count == 0 && x.dead_letter != 0)
-    throw no_such_letter(x);
-  if (x.as_json)
+  for (const auto& group : groups_with_dead_letters(options, client))
+    count += retry_or_discard(options, client, group);
+  if (count == 0 && options.dead_letter_id != 0)
+    throw no_such_letter(options);
+  if (options.as_json)
     std::cout << json{{"count", count}}.dump() << '\n';
   else
-    std::cout << (x.retries ? "sent again: " : "discarded: ") << count << '\n';
+    std::cout << (options.retries ? "sent again: " : "discarded: ") << count << '\n';
 }
 
 } // namespace
 
-int run_dead_letters(const cluster_line& x) {
-  if ((x.retries || x.discards) && x.dead_letter == 0 && !x.lists_all)
+int run_dead_letters(const cluster_options& options) {
+  if ((options.retries || options.discards) && options.dead_letter_id == 0 && !options.selects_all)
     throw failure{2, "name a GROUP and an ID, or say --all"};
-  auto nodes = x.open();
-  if (x.retries || x.discards)
-    change_dead_letters(x, nodes);
+  auto client = options.make_client();
+  if (options.retries || options.discards)
+    change_dead_letters(options, client);
   else
-    list_dead_letters(x, nodes);
-  // Silence is no evidence that a group has none.
-  if (const auto warning = x.group.empty() ? group_coverage::gather(nodes).warning() : "";
+    list_dead_letters(options, client);
+  // An unavailable group may have dead letters that we didn't see.
+  if (const auto warning = options.group.empty() ? group_coverage::gather(client).warning() : "";
       !warning.empty())
     throw failure{1, warning};
   return 0;

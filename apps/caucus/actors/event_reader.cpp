@@ -4,25 +4,25 @@
 
 namespace caucus_tool {
 
-caucus::result<std::vector<event_reader::event>> event_reader::take(std::string_view bytes) {
+caucus::result<std::vector<event_reader::event>> event_reader::feed(std::string_view bytes) {
   std::vector<event> complete;
   for (auto end = bytes.find('\n'); end != bytes.npos; end = bytes.find('\n')) {
-    take_line(std::exchange(line_, {}).append(bytes.substr(0, end)), complete);
+    parse_line(std::exchange(partial_line_, {}).append(bytes.substr(0, end)), complete);
     bytes.remove_prefix(end + 1);
   }
-  line_ += bytes;
-  if (line_.size() + next_.data.size() > event_bytes_max)
+  partial_line_ += bytes;
+  if (partial_line_.size() + partial_event_.data.size() > event_bytes_max)
     return caucus::error{caucus::errc::malformed, "an event is too long; is this a node's port?"};
   return complete;
 }
 
-void event_reader::take_line(std::string_view line, std::vector<event>& complete) {
+void event_reader::parse_line(std::string_view line, std::vector<event>& complete) {
   if (line.ends_with('\r'))
     line.remove_suffix(1);
   if (line.empty()) {
-    if (auto whole = std::exchange(next_, {}); !whole.data.empty()) {
-      whole.data.pop_back();
-      complete.push_back(std::move(whole));
+    if (auto finished = std::exchange(partial_event_, {}); !finished.data.empty()) {
+      finished.data.pop_back();
+      complete.push_back(std::move(finished));
     }
     return;
   }
@@ -31,11 +31,11 @@ void event_reader::take_line(std::string_view line, std::vector<event>& complete
   if (value.starts_with(' '))
     value.remove_prefix(1);
   if (field == "data")
-    next_.data.append(value).push_back('\n');
+    partial_event_.data.append(value).push_back('\n');
   else if (field == "id")
-    next_.id = value;
+    partial_event_.id = value;
   else if (field == "event")
-    next_.type = value;
+    partial_event_.type = value;
 }
 
 } // namespace caucus_tool

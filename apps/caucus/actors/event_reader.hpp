@@ -8,25 +8,25 @@
 
 namespace caucus_tool {
 
-/// Splits the bytes of one `text/event-stream`, as nodes write it, into events.
+/// An incremental parser for the server-sent events (`text/event-stream`) of one response.
 class event_reader {
 public:
   static constexpr size_t event_bytes_max = size_t{64} << 20;
 
   struct event {
-    std::string type; ///< Empty for a value.
+    std::string type; ///< Empty for an event that carries a query's result.
     std::string id;
     std::string data;
   };
 
-  /// The events that these bytes complete.
-  caucus::result<std::vector<event>> take(std::string_view bytes);
+  /// Consumes the next bytes of the stream, and returns the events that they complete.
+  caucus::result<std::vector<event>> feed(std::string_view bytes);
 
 private:
-  void take_line(std::string_view line, std::vector<event>& complete);
+  void parse_line(std::string_view line, std::vector<event>& complete);
 
-  std::string line_; ///< Whose end hasn't come yet.
-  event next_;
+  std::string partial_line_; ///< The start of a line whose end hasn't arrived yet.
+  event partial_event_;
 };
 
 } // namespace caucus_tool

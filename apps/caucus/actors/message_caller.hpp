@@ -7,25 +7,28 @@
 
 namespace caucus_tool {
 
-/// Sends an exposed message to one node after the other, as long as repeating it is safe. It needs
-/// no more than the role `caller`. Blocks, and throws `failure` with the command's exit status.
+/// Sends an exposed message to an actor, and retries on other nodes for as long as that is safe.
+/// The role `caller` is sufficient. Calls block, and throw `failure` with the command's exit
+/// status.
 class message_caller {
 public:
-  /// The message was executed, and its handler has returned an error.
+  /// The exit status if the message was executed and its handler returned an error.
   static constexpr int handler_failed_status = 4;
 
   struct idempotency {
-    std::string key;          ///< Empty: none.
-    bool is_optional = false; ///< The call goes on without the key if the actor can't keep one.
+    std::string key; ///< If empty, no key is sent.
+    /// Whether to retry without the key if the actor doesn't support keys.
+    bool is_optional = false;
   };
 
-  message_caller(cluster_client cluster, std::chrono::milliseconds timeout)
-    : cluster_{std::move(cluster)}, timeout_{timeout} {}
+  message_caller(cluster_client client, std::chrono::milliseconds timeout)
+    : client_{std::move(client)}, timeout_{timeout} {}
 
-  /// @returns the result, as JSON.
+  /// Returns the handler's result as JSON.
   std::string call(node_request request, idempotency retry);
 
-  /// Subscribes to a query, and reconnects until no node has accepted for the time of the timeout.
+  /// Subscribes to a query and reconnects whenever the stream ends. Throws once no node has
+  /// accepted the subscription within the timeout.
   [[noreturn]] void watch(const std::string& path,
                           const std::function<void(const event_reader::event&)>& on_event);
 
@@ -33,33 +36,33 @@ private:
   using time_point = node_connection::time_point;
 
   struct attempt {
-    enum class outcome {
+    enum class outcome_kind {
       accepted,    ///< Status 200.
       unreachable, ///< Nothing was sent.
       unavailable, ///< Not executed, but it may work later or elsewhere.
-      refused,     ///< Not executed, for good.
+      refused,     ///< Not executed, and retrying won't help.
       failed,      ///< Executed, with an error.
-      unknown,
+      unknown,     ///< The message may have been executed.
     };
-    outcome is = outcome::accepted;
-    std::string text{}; ///< What went wrong, for people.
-    std::string code{}; ///< The node's `error`.
+    outcome_kind outcome = outcome_kind::accepted;
+    std::string text{}; ///< The error message for the user.
+    std::string code{}; ///< The field `error` of the node's response.
     std::unique_ptr<node_connection> connection{};
   };
 
   /// Reads the body only if the status isn't 200.
-  attempt send(const caucus::endpoint& node, const node_request& request, time_point until);
-  static attempt read_error(node_connection& from, unsigned status, time_point until);
-  /// The node for the next attempt, after a pause if each has had one. None: the time is over, or
-  /// no node has ever been reached.
+  attempt send(const caucus::endpoint& node, const node_request& request, time_point deadline);
+  static attempt read_error(node_connection& connection, unsigned status, time_point deadline);
+  /// Returns the node for the next attempt, and pauses after each round through all nodes. Returns
+  /// nothing if time has run out, or if no node was reachable in the first round.
   std::optional<caucus::endpoint> next_node(time_point deadline);
-  void note_problem(const caucus::endpoint& node, const attempt& tried);
-  /// The last problem of each node.
-  [[nodiscard]] std::string problems() const;
+  void record_problem(const caucus::endpoint& node, const attempt& failed_attempt);
+  /// An error message that lists each node's most recent problem.
+  [[nodiscard]] std::string describe_problems() const;
 
-  cluster_client cluster_;
+  cluster_client client_;
   const std::chrono::milliseconds timeout_;
-  size_t next_ = 0; ///< Index in the cluster's nodes.
+  size_t next_index_ = 0; ///< An index into `client_.nodes()`.
   bool has_reached_node_ = false;
   std::vector<std::pair<caucus::endpoint, std::string>> problems_;
 };

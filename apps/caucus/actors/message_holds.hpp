@@ -1,50 +1,55 @@
 #pragma once
 
-#include "apps/caucus/cluster/cluster_line.hpp"
+#include "apps/caucus/cluster/cluster_options.hpp"
 
 #include <map>
 
 namespace caucus_tool {
 
-/// Makes the backup of a cluster a consistent cut (ADR 0039). Before the first group is copied, all
-/// groups stop executing messages from others and forgetting their own. Each goes on once its copy
-/// is made. Holds expire by themselves, in case this program is killed. All throw `failure`.
+/// Makes a cluster's backup a consistent cut of the messages between actors (ADR 0039). Before the
+/// first group is copied, a hold is placed on every group. A held group neither executes messages
+/// from other groups nor discards the messages that it has sent. Each group is released once it has
+/// been copied. Holds expire unless they are renewed, in case this process is killed. The public
+/// functions throw `failure` if consistency can't be guaranteed.
 class message_holds {
 public:
-  message_holds(const cluster_line& x, cluster_client& nodes);
+  message_holds(const cluster_options& options, cluster_client& client);
   /// Releases the groups that are still held.
   ~message_holds();
   message_holds(const message_holds&) = delete;
   message_holds& operator=(const message_holds&) = delete;
 
-  /// Holds all open groups, unless the cluster exchanges no messages. Lists the groups until no new
-  /// one has appeared. @returns the last list.
+  /// Holds all open groups, unless the cluster exchanges no messages. Lists the groups repeatedly
+  /// until no new group appears, and returns the last list.
   json hold_all();
-  /// To be called every few seconds at least.
+  /// Renews the holds if necessary. Must be called at least every few seconds.
   void renew_if_due();
-  /// The group's copy is made: checks that its hold has lasted, and ends it.
+  /// Checks that the group's hold lasted while the group was copied, and releases the hold.
   void release(const json& group);
-  /// A closed group has no hold, so it must have stayed closed while such groups were copied.
+  /// Checks that the closed groups in `listed` are still closed. They have no holds, so their
+  /// copies are consistent only if they stayed closed.
   void check_closed(const json& listed);
-  /// If nothing was held: checks that there still are no messages.
-  void check_unneeded();
+  /// If no holds were needed at the start, checks that the cluster still exchanges no messages.
+  void check_still_unneeded();
 
 private:
   using clock = std::chrono::steady_clock;
 
   [[nodiscard]] json list_groups();
   [[nodiscard]] bool are_messages_used();
-  /// False if the group is gone. Throws if its hold is.
-  bool change(const std::string& encoded, const std::string& name, const char* verb);
-  void end(const std::string& encoded);
+  /// Places or renews a hold, according to `verb`. Returns false if the group is no longer open.
+  /// Throws if the hold has expired or can't be placed.
+  bool request_hold(const std::string& encoded, const std::string& name, const char* verb);
+  void release_hold(const std::string& encoded);
 
-  cluster_client& nodes_;
+  cluster_client& client_;
   std::chrono::milliseconds timeout_;
   uint64_t id_;
   bool is_needed_ = false;
   std::chrono::milliseconds duration_{0};
   clock::time_point renewed_at_;
-  std::map<std::string, std::string> held_; ///< Names of groups, by their encoded names.
+  /// Maps the percent-encoded name of each held group to its plain name.
+  std::map<std::string, std::string> held_;
 };
 
 } // namespace caucus_tool

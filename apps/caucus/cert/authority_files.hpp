@@ -5,13 +5,15 @@
 
 namespace caucus_tool {
 
-/// A file with certificates or a key, as people save them. The error names the file.
+/// Reads a PEM file with certificates or a key, in any encoding that `saved_text` accepts. An error
+/// names the file.
 caucus::result<caucus::tls::certificate_maker::file> read_pem(const std::string& name);
 
-/// The authority that signs, if it can do that today. Asks for its key's passphrase if it has one.
-caucus::result<caucus::tls::certificate_maker> read_authority(const file_pair& from);
+/// Loads the certificate authority, and fails unless it is currently valid. Prompts for the
+/// passphrase if its key is encrypted.
+caucus::result<caucus::tls::certificate_maker> read_authority(const file_pair& files);
 
-/// `2036-12-19`, in UTC.
-std::string to_date(caucus::tls::certificate_maker::time_point x);
+/// Formats a date as `2036-12-19`, in UTC.
+std::string format_date(caucus::tls::certificate_maker::time_point time);
 
 } // namespace caucus_tool

@@ -4,7 +4,8 @@
 
 namespace caucus_tool {
 
-/// Adds `cert` with its commands, which make and show certificates.
-void describe_cert(CLI::App& app, command& chosen);
+/// Adds `caucus cert` and its subcommands, which create and show certificates. Parsing stores the
+/// action to run in `selected`.
+void add_cert_commands(CLI::App& app, command& selected);
 
 } // namespace caucus_tool

@@ -6,18 +6,20 @@
 
 namespace caucus_tool {
 
-/// The files of a certificate and its key.
+/// A certificate and its key: the paths of the two files or, as the argument of `write`, their
+/// contents.
 struct file_pair {
   std::string certificate;
   std::string key;
 
-  /// `FOLDER/STEM.pem` and `FOLDER/STEM-key.pem`. What a file's name can't have becomes `_`.
+  /// Returns `FOLDER/STEM.pem` and `FOLDER/STEM-key.pem`. Characters that aren't portable in file
+  /// names become `_`.
   static file_pair named(const std::string& folder, const std::string& stem);
 
-  /// `already_exists` if one of them is there. Says which.
+  /// Fails with `already_exists`, naming the file, if either file exists.
   [[nodiscard]] caucus::result<void> check_absent() const;
 
-  /// Writes both, or leaves everything as it was. Nobody but the owner can read the key.
+  /// Writes both files, or leaves everything as it was. Only the owner can read the key.
   [[nodiscard]] caucus::result<void> write(const file_pair& content, bool may_replace) const;
 };
 

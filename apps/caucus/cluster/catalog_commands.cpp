@@ -1,8 +1,8 @@
-#include "apps/caucus/cluster/asked_nodes.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/cluster/group_pages.hpp"
-#include "apps/caucus/text/page_table.hpp"
+#include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/cluster/target_nodes.hpp"
 #include "apps/caucus/text/printable.hpp"
+#include "apps/caucus/text/terminal_table.hpp"
 
 #include <iostream>
 #include <thread>
@@ -11,59 +11,62 @@ namespace caucus_tool {
 
 namespace {
 
-/// The replicas that a placed group should have and hasn't; empty if there are none.
-std::string shortage_of(const json& group) {
-  const auto& nodes = list_of(group, "nodes");
-  for (const auto& id : list_of(group, "chosen"))
-    if (std::find(nodes.begin(), nodes.end(), id) == nodes.end())
+/// Describes the replicas that a placed group lacks. Returns an empty string if it lacks none.
+std::string describe_missing_replicas(const json& group) {
+  const auto& replica_nodes = array_field(group, "nodes");
+  for (const auto& id : array_field(group, "chosen"))
+    if (std::find(replica_nodes.begin(), replica_nodes.end(), id) == replica_nodes.end())
       return "has no replica on its chosen node " + id.dump() + " (see caucus nodes)";
-  const auto wanted = number_of(group, "replicas");
-  return truth_of(group, "is_placed") && !nodes.empty() && std::ssize(nodes) < wanted
-           ? "has " + std::to_string(nodes.size()) + " of its " + std::to_string(wanted)
+  const auto wanted = int_field(group, "replicas");
+  return bool_field(group, "is_placed") && !replica_nodes.empty()
+             && std::ssize(replica_nodes) < wanted
+           ? "has " + std::to_string(replica_nodes.size()) + " of its " + std::to_string(wanted)
                + " replicas"
            : "";
 }
 
-page_table places_of(const json& groups) {
-  page_table table{{"GROUP", "STATE", "NODES", "OPENED BY"}};
-  for (const auto& x : groups) {
-    table.add({text_of(x, "group"), text_of(x, "state"), with_commas(list_of(x, "nodes")),
-               truth_of(x, "is_placed") ? "cluster" : "program"});
-    if (truth_of(x, "lacks_majority"))
+terminal_table placement_table(const json& groups) {
+  terminal_table table{{"GROUP", "STATE", "NODES", "OPENED BY"}};
+  for (const auto& group : groups) {
+    table.add({string_field(group, "group"), string_field(group, "state"),
+               join_with_commas(array_field(group, "nodes")),
+               bool_field(group, "is_placed") ? "cluster" : "program"});
+    if (bool_field(group, "lacks_majority"))
       table.add_note("too many of its nodes are silent or have lost its data");
-    if (const auto& missing = list_of(x, "missing"); !missing.empty())
-      table.add_note("its data is missing on " + with_commas(missing));
-    if (const auto& next = list_of(x, "moves_to"); !next.empty())
-      table.add_note("moves to " + with_commas(next));
-    else if (const auto shortage = shortage_of(x); !shortage.empty())
+    if (const auto& missing = array_field(group, "missing"); !missing.empty())
+      table.add_note("its data is missing on " + join_with_commas(missing));
+    if (const auto& destination = array_field(group, "moves_to"); !destination.empty())
+      table.add_note("moves to " + join_with_commas(destination));
+    else if (const auto shortage = describe_missing_replicas(group); !shortage.empty())
       table.add_note(shortage);
-    if (const auto zone = text_of(x, "critical_zone"); !zone.empty())
+    if (const auto zone = string_field(group, "critical_zone"); !zone.empty())
       table.add_note("loses its majority with the zone " + zone);
   }
   return table;
 }
 
-/// What a group or a kind has after `configure`.
-std::string settings_of(const json& x) {
-  const auto replicas = number_of(x, "replicas");
+/// Formats the configuration that a group or kind has after `caucus configure`.
+std::string format_configuration(const json& configuration) {
+  const auto replicas = int_field(configuration, "replicas");
   auto text = "replicas: " + (replicas == 0 ? "as before" : std::to_string(replicas));
-  if (const auto& chosen = list_of(x, "chosen"); !chosen.empty())
-    text += "\nchosen nodes: " + with_commas(chosen);
-  if (const auto settings = x.find("settings"); settings != x.end() && settings->is_object())
+  if (const auto& chosen_nodes = array_field(configuration, "chosen"); !chosen_nodes.empty())
+    text += "\nchosen nodes: " + join_with_commas(chosen_nodes);
+  if (const auto settings = configuration.find("settings");
+      settings != configuration.end() && settings->is_object())
     for (const auto& [name, value] : settings->items())
       text += "\n" + name + ": " + value.dump();
   return printable_lines(text) + '\n';
 }
 
-json body_of(const cluster_line& x, const std::string& verb) {
+json group_request_body(const cluster_options& options, const std::string& verb) {
   auto body = json::object();
   if (verb == "begin" || verb == "configure")
-    body["replicas"] = x.replicas;
-  if (verb == "begin" || x.is_anywhere || !x.places.empty())
-    body["nodes"] = x.places;
-  for (const auto& name : x.unset)
+    body["replicas"] = options.replicas;
+  if (verb == "begin" || options.is_anywhere || !options.replica_nodes.empty())
+    body["nodes"] = options.replica_nodes;
+  for (const auto& name : options.unset)
     body["unset"].push_back(printable(name));
-  for (const auto& setting : x.settings) {
+  for (const auto& setting : options.settings) {
     const auto equals = setting.find('=');
     if (equals == std::string::npos || equals + 1 == setting.size()
         || setting.find_first_not_of("0123456789", equals + 1) != std::string::npos)
@@ -73,163 +76,174 @@ json body_of(const cluster_line& x, const std::string& verb) {
   return body;
 }
 
-/// A node that is alone founds its catalog only when it is asked for it.
-node_answer ask_for_nodes(cluster_client& nodes) {
-  auto told = or_fail(nodes.get("/v1/cluster"));
-  if (!list_of(told.fields, "nodes").empty())
-    return told;
-  if (text_of(told.fields, "problem").empty())
-    return or_fail(nodes.get("/v1/cluster?fresh=true"));
-  for (const auto& other : asked_nodes({}, nodes)) // The first one may have lost its disk.
-    if (auto better =
-          other.address ? nodes.get_from(*other.address, "/v1/cluster") : other.address.reason();
-        better && !list_of(better->fields, "nodes").empty())
-      return *std::move(better);
-  return told;
+/// Fetches `/v1/cluster`, preferring a response that lists the nodes. A single node creates its
+/// catalog only on demand, which `fresh=true` triggers.
+node_response fetch_cluster_info(cluster_client& client) {
+  auto response = value_or_throw(client.get("/v1/cluster"));
+  if (!array_field(response.fields, "nodes").empty())
+    return response;
+  if (string_field(response.fields, "problem").empty())
+    return value_or_throw(client.get("/v1/cluster?fresh=true"));
+  for (const auto& other : target_nodes({}, client)) // The first node may have lost its disk.
+    if (auto candidate =
+          other.address ? client.get_from(*other.address, "/v1/cluster") : other.address.reason();
+        candidate && !array_field(candidate->fields, "nodes").empty())
+      return *std::move(candidate);
+  return response;
 }
 
-/// A node may never hear that it was removed: then another one says so.
-node_answer or_removal(cluster_client& nodes, node_answer told, uint64_t id) {
-  if (static_cast<uint64_t>(number_of(told.fields, "node")) != id
-      || text_of(told.fields, "problem").empty())
-    return told;
-  for (const auto& x : list_of(told.fields, "nodes")) {
-    const auto address = caucus::parse_endpoint(text_of(x, "address"));
-    const auto other = address ? nodes.get_from(*address, "/v1/cluster") : address.reason();
+/// A removed node may never learn of its removal. If `response` comes from node `id` itself and
+/// reports a problem, returns the response of another node that confirms the removal, if there is
+/// one.
+node_response confirm_removal(cluster_client& client, node_response response, uint64_t id) {
+  if (static_cast<uint64_t>(int_field(response.fields, "node")) != id
+      || string_field(response.fields, "problem").empty())
+    return response;
+  for (const auto& node : array_field(response.fields, "nodes")) {
+    const auto address = caucus::parse_endpoint(string_field(node, "address"));
+    const auto other = address ? client.get_from(*address, "/v1/cluster") : address.reason();
     if (!other)
       continue;
-    if (const auto& removed = list_of(other->fields, "removed");
+    if (const auto& removed = array_field(other->fields, "removed");
         std::find(removed.begin(), removed.end(), id) != removed.end())
       return *other;
   }
-  return told;
+  return response;
 }
 
 struct node_progress {
-  std::string words;
-  std::optional<int> status{}; ///< It is over.
+  std::string message;
+  std::optional<int> status{}; ///< The exit status, once the operation has finished.
 };
 
-node_progress progress_in(const json& cluster, uint64_t id, const std::string& verb) {
-  const auto who = "node " + std::to_string(id);
-  for (const auto& x : list_of(cluster, "nodes")) {
-    if (static_cast<uint64_t>(number_of(x, "node")) != id)
+node_progress read_progress(const json& cluster, uint64_t id, const std::string& verb) {
+  const auto node_name = "node " + std::to_string(id);
+  for (const auto& node : array_field(cluster, "nodes")) {
+    if (static_cast<uint64_t>(int_field(node, "node")) != id)
       continue;
-    const auto state = text_of(x, "state");
+    const auto state = string_field(node, "state");
     if (state != "draining" && state != "leaving")
-      return {who + " stays in the cluster", verb == "keep" ? 0 : 1};
-    auto words = text_of(x, "progress");
-    if (state == "draining" && number_of(x, "replicas") == 0)
-      return {words, verb == "drain" ? 0 : 1};
+      return {node_name + " stays in the cluster", verb == "keep" ? 0 : 1};
+    auto message = string_field(node, "progress");
+    if (state == "draining" && int_field(node, "replicas") == 0)
+      return {message, verb == "drain" ? 0 : 1};
     for (const auto* field : {"obstacle", "problem"})
-      if (const auto why = text_of(cluster, field); !why.empty())
-        words += "\n  waits: " + printable(why);
-    return {words};
+      if (const auto reason = string_field(cluster, field); !reason.empty())
+        message += "\n  waits: " + printable(reason);
+    return {message};
   }
-  // A node that hasn't read the catalog lists nobody. That is no evidence.
-  if (const auto& removed = list_of(cluster, "removed");
+  // Absence from the list doesn't prove removal: a node that hasn't read the catalog lists no
+  // nodes.
+  if (const auto& removed = array_field(cluster, "removed");
       std::find(removed.begin(), removed.end(), id) == removed.end())
-    return {"waits: node " + std::to_string(number_of(cluster, "node"))
+    return {"waits: node " + std::to_string(int_field(cluster, "node"))
             + ", which was asked, hasn't read the catalog yet"};
-  return {who + " is removed" + (verb == "leave" ? "; stop it and delete its data directory" : ""),
+  return {node_name + " is removed"
+            + (verb == "leave" ? "; stop it and delete its data directory" : ""),
           0};
 }
 
 } // namespace
 
-int run_nodes(const cluster_line& x) {
-  auto nodes = x.open();
-  const auto told = ask_for_nodes(nodes);
-  if (x.as_json) {
-    std::cout << printable_json(told.text) << '\n';
+int run_nodes(const cluster_options& options) {
+  auto client = options.make_client();
+  const auto response = fetch_cluster_info(client);
+  if (options.as_json) {
+    std::cout << printable_json(response.text) << '\n';
     return 0;
   }
-  const auto& all = told.fields;
-  const bool has_zones = std::ranges::any_of(
-    list_of(all, "nodes"), [](const json& node) { return !text_of(node, "zone").empty(); });
-  const auto with_zone = [has_zones](page_table::row cells, const std::string& zone) {
+  const auto& cluster = response.fields;
+  const bool has_zones = std::ranges::any_of(array_field(cluster, "nodes"), [](const json& node) {
+    return !string_field(node, "zone").empty();
+  });
+  const auto with_zone = [has_zones](terminal_table::row cells, const std::string& zone) {
     if (has_zones)
       cells.insert(cells.begin() + 2, zone.empty() ? "-" : zone);
     return cells;
   };
-  page_table table{with_zone({"NODE", "ADDRESS", "STATE", "REPLICAS", "CATALOG", "KINDS"}, "ZONE")};
-  for (const auto& node : list_of(all, "nodes")) {
-    const auto id = number_of(node, "node");
+  terminal_table table{
+    with_zone({"NODE", "ADDRESS", "STATE", "REPLICAS", "CATALOG", "KINDS"}, "ZONE")};
+  for (const auto& node : array_field(cluster, "nodes")) {
+    const auto id = int_field(node, "node");
     table.add(
-      with_zone({std::to_string(static_cast<uint64_t>(id)), text_of(node, "address"),
-                 text_of(node, "state") + (truth_of(node, "is_connected") ? "" : ", silent"),
-                 std::to_string(number_of(node, "replicas")),
-                 id == number_of(all, "leader") ? "leader"
-                 : truth_of(node, "is_voter")   ? "voter"
-                                                : "learner",
-                 with_commas(list_of(node, "kinds"))},
-                text_of(node, "zone")));
-    if (const auto progress = text_of(node, "progress"); !progress.empty())
+      with_zone({std::to_string(static_cast<uint64_t>(id)), string_field(node, "address"),
+                 string_field(node, "state") + (bool_field(node, "is_connected") ? "" : ", silent"),
+                 std::to_string(int_field(node, "replicas")),
+                 id == int_field(cluster, "leader") ? "leader"
+                 : bool_field(node, "is_voter")     ? "voter"
+                                                    : "learner",
+                 join_with_commas(array_field(node, "kinds"))},
+                string_field(node, "zone")));
+    if (const auto progress = string_field(node, "progress"); !progress.empty())
       table.add_note(progress);
   }
   if (!table.is_empty())
-    std::cout << table.text() << "\ngroups: " << number_of(all, "groups")
-              << ", moving: " << number_of(all, "moving")
-              << ", removed nodes: " << printable(with_commas(list_of(all, "removed"))) << '\n';
+    std::cout << table.text() << "\ngroups: " << int_field(cluster, "groups")
+              << ", moving: " << int_field(cluster, "moving")
+              << ", removed nodes: " << printable(join_with_commas(array_field(cluster, "removed")))
+              << '\n';
   for (const auto* field : {"obstacle", "problem", "unreachable", "zone_risk"})
-    if (const auto why = text_of(all, field); !why.empty())
-      std::cout << printable(why) << '\n';
+    if (const auto reason = string_field(cluster, field); !reason.empty())
+      std::cout << printable(reason) << '\n';
   return 0;
 }
 
-int run_all_groups(const cluster_line& x) {
-  auto nodes = x.open();
-  const auto cluster = ask_for_nodes(nodes);
-  if (list_of(cluster.fields, "nodes").empty())
-    throw failure{1, text_of(cluster.fields, "problem")};
-  const auto told = or_fail(groups_of_cluster(nodes, cluster.from));
-  std::cout << (x.as_json ? printable_json(told.fields.dump()) + '\n'
-                          : places_of(list_of(told.fields, "groups")).text());
+int run_all_groups(const cluster_options& options) {
+  auto client = options.make_client();
+  const auto cluster = fetch_cluster_info(client);
+  if (array_field(cluster.fields, "nodes").empty())
+    throw failure{1, string_field(cluster.fields, "problem")};
+  const auto response = value_or_throw(list_catalog_groups(client, cluster.from));
+  std::cout << (options.as_json ? printable_json(response.fields.dump()) + '\n'
+                                : placement_table(array_field(response.fields, "groups")).text());
   return 0;
 }
 
-int run_node_wish(const cluster_line& x, const std::string& verb) {
+int run_node_operation(const cluster_options& options, const std::string& verb) {
   using namespace std::chrono_literals;
-  auto nodes = x.open();
-  or_fail(nodes.get("/v1/status")); // Learns of the others: the node that was named may go.
-  auto told =
-    or_fail(nodes.post("/v1/nodes/" + std::to_string(x.node) + "/" + verb, json::object()));
-  std::string said;
+  auto client = options.make_client();
+  // Discovers the other nodes first, because the configured node may be the one that leaves.
+  value_or_throw(client.get("/v1/status"));
+  auto response = value_or_throw(
+    client.post("/v1/nodes/" + std::to_string(options.node) + "/" + verb, json::object()));
+  std::string last_printed;
   for (auto pause = 100ms;; pause = std::min(pause + 50ms, 2000ms)) {
-    const auto now = progress_in(told.fields, x.node, verb);
-    if (std::exchange(said, now.words) != now.words)
-      std::cout << (x.as_json ? printable_json(told.text) : printable_lines(now.words))
+    const auto progress = read_progress(response.fields, options.node, verb);
+    if (std::exchange(last_printed, progress.message) != progress.message)
+      std::cout << (options.as_json ? printable_json(response.text)
+                                    : printable_lines(progress.message))
                 << std::endl;
-    if (now.status || x.returns_at_once)
-      return now.status.value_or(0);
+    if (progress.status || options.no_wait)
+      return progress.status.value_or(0);
     std::this_thread::sleep_for(pause);
-    auto next = nodes.get("/v1/cluster");
+    auto next = client.get("/v1/cluster");
     if (!next)
       throw failure{3, "the cluster goes on with it, but " + next.reason().what};
-    told = or_removal(nodes, *std::move(next), x.node);
+    response = confirm_removal(client, *std::move(next), options.node);
   }
 }
 
-int run_group_wish(const cluster_line& x, const std::string& verb) {
-  if (verb == "delete" && !x.is_confirmed)
+int run_group_operation(const cluster_options& options, const std::string& verb) {
+  if (verb == "delete" && !options.is_confirmed)
     throw failure{2, "this deletes the group's state on all nodes, for good: add --yes"};
-  if (verb == "configure" && (x.replicas == 1 || x.replicas == 2) && !x.is_confirmed)
+  if (verb == "configure" && (options.replicas == 1 || options.replicas == 2)
+      && !options.is_confirmed)
     throw failure{
       2, "with fewer than three replicas a group doesn't outlast the loss of a node: add --yes"};
-  const auto body = body_of(x, verb);
-  auto nodes = x.open();
-  const auto told = or_fail(nodes.post(x.group_path() + "/" + verb, body));
-  if (x.as_json)
-    std::cout << printable_json(told.text) << '\n';
+  const auto body = group_request_body(options, verb);
+  auto client = options.make_client();
+  const auto response = value_or_throw(client.post(options.group_path() + "/" + verb, body));
+  if (options.as_json)
+    std::cout << printable_json(response.text) << '\n';
   else if (verb == "configure")
-    std::cout << settings_of(told.fields);
-  else if (text_of(told.fields, "state") == "forgotten")
+    std::cout << format_configuration(response.fields);
+  else if (string_field(response.fields, "state") == "forgotten")
     std::cout << "The catalog forgets the group, unless a node has it open. Nothing is deleted: "
                  "programs open this group themselves.\n";
   else
-    std::cout << (verb == "delete" ? "deleted " + printable(x.group) + '\n'
-                                   : places_of(json::array({told.fields})).text());
-  if (verb == "begin" && text_of(told.fields, "state") == "lost")
+    std::cout << (verb == "delete" ? "deleted " + printable(options.group) + '\n'
+                                   : placement_table(json::array({response.fields})).text());
+  if (verb == "begin" && string_field(response.fields, "state") == "lost")
     throw failure{1, "the group exists, and is lost (see caucus why)"};
   return 0;
 }

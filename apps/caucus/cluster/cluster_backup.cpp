@@ -22,42 +22,44 @@ using caucus::result;
 
 constexpr auto unfinished_name = "unfinished";
 
-void or_no_backup(const result<void>& done) {
-  if (!done)
-    throw failure{1, "no backup: " + done.reason().what};
+void check_backup_step(const result<void>& step) {
+  if (!step)
+    throw failure{1, "no backup: " + step.reason().what};
 }
 
-/// The nodes that have the group, as far as the catalog's lists say.
-std::vector<caucus::endpoint> holders_of(const json& group, const json& cluster) {
-  std::vector<caucus::endpoint> found;
-  const auto& ids = list_of(group, "nodes");
-  for (const auto& node : list_of(cluster, "nodes"))
-    if (const auto address = caucus::parse_endpoint(text_of(node, "address"));
-        address && truth_of(node, "is_connected")
+/// The addresses of the connected nodes that have a replica of the group, according to the catalog.
+std::vector<caucus::endpoint> replica_addresses(const json& group, const json& cluster) {
+  std::vector<caucus::endpoint> addresses;
+  const auto& ids = array_field(group, "nodes");
+  for (const auto& node : array_field(cluster, "nodes"))
+    if (const auto address = caucus::parse_endpoint(string_field(node, "address"));
+        address && bool_field(node, "is_connected")
         && std::find(ids.begin(), ids.end(), node.value("node", json{})) != ids.end())
-      found.push_back(*address);
-  return found;
+      addresses.push_back(*address);
+  return addresses;
 }
 
-/// Nothing if the group was deleted meanwhile.
-std::optional<backup_info> fetch_group(const cluster_line& x, cluster_client& nodes,
-                                       const json& group, std::vector<caucus::endpoint> holders,
+/// Downloads a group's backup under the name `unfinished_name`. Returns nothing if the group has
+/// been deleted in the meantime.
+std::optional<backup_info> fetch_group(const cluster_options& options, cluster_client& client,
+                                       const json& group, std::vector<caucus::endpoint> replicas,
                                        message_holds& holds) {
   using namespace std::chrono;
-  const auto path = "/v1/groups/" + text_of(group, "encoded");
-  const auto until = steady_clock::now() + std::min<milliseconds>(milliseconds{x.timeout_ms}, 20s);
+  const auto path = "/v1/groups/" + string_field(group, "encoded");
+  const auto deadline =
+    steady_clock::now() + std::min<milliseconds>(milliseconds{options.timeout_ms}, 20s);
   const auto attempt = [&] {
     return fetch_backup(
-      [&] { return nodes.open_stream(path + backup_page, std::exchange(holders, {})); },
-      x.files.front() + "/" + unfinished_name, true, milliseconds{x.timeout_ms},
+      [&] { return client.open_stream(path + backup_path_suffix, std::exchange(replicas, {})); },
+      options.files.front() + "/" + unfinished_name, true, milliseconds{options.timeout_ms},
       [&] { holds.renew_if_due(); });
   };
   bool is_held = false;
   auto written = attempt();
-  while (!written && !truth_of(group, "lacks_majority")
-         && steady_clock::now() < until) { // It is closed, has moved, or elects a leader.
-    if (truth_of(group, "is_placed")) {
-      const auto held = nodes.post(path + "/hold", json::object());
+  // The group may be closed, have moved, or be electing a leader.
+  while (!written && !bool_field(group, "lacks_majority") && steady_clock::now() < deadline) {
+    if (bool_field(group, "is_placed")) {
+      const auto held = client.post(path + "/hold", json::object());
       if (!held && held.reason().code == errc::no_such_group)
         return std::nullopt;
       is_held = true;
@@ -66,31 +68,31 @@ std::optional<backup_info> fetch_group(const cluster_line& x, cluster_client& no
     holds.renew_if_due();
     written = attempt();
   }
-  if (is_held) // If this fails, the group only stays in memory.
-    static_cast<void>(nodes.post(path + "/release", json::object()));
+  if (is_held) // If the release fails, the group merely stays in memory.
+    static_cast<void>(client.post(path + "/release", json::object()));
   if (!written)
-    throw failure{1, "the backup is incomplete: group '" + printable(text_of(group, "group"))
+    throw failure{1, "the backup is incomplete: group '" + printable(string_field(group, "group"))
                        + "': " + written.reason().what + "; it must run on a majority of the nodes "
-                       + list_of(group, "nodes").dump() + ", or be deleted"};
+                       + array_field(group, "nodes").dump() + ", or be deleted"};
   return *written;
 }
 
-/// Last, so that a folder with an index is complete.
+/// The index is written last, so that a folder with an index is a complete backup.
 void write_index(caucus::persistence::directory& folder,
                  const std::vector<backed_up_group>& groups) {
   const auto text = caucus::write_backup_index(groups);
-  or_no_backup(folder.sync());
-  const auto file = or_fail(folder.create(unfinished_name));
-  or_no_backup(file->write_at(0, std::as_bytes(std::span{text})));
-  or_no_backup(file->sync());
-  or_no_backup(folder.rename(unfinished_name, caucus::backup_index_name));
-  or_no_backup(folder.sync());
+  check_backup_step(folder.sync());
+  const auto file = value_or_throw(folder.create(unfinished_name));
+  check_backup_step(file->write_at(0, std::as_bytes(std::span{text})));
+  check_backup_step(file->sync());
+  check_backup_step(folder.rename(unfinished_name, caucus::backup_index_name));
+  check_backup_step(folder.sync());
 }
 
 } // namespace
 
 result<backup_info> fetch_backup(const stream_opener& open, const std::string& file,
-                                 bool may_replace, std::chrono::milliseconds silence,
+                                 bool may_replace, std::chrono::milliseconds idle_timeout,
                                  const std::function<void()>& between_parts) {
   std::unique_ptr<node_connection> connection;
   return caucus::write_backup(file, may_replace, [&](uint64_t) -> result<caucus::shared_bytes> {
@@ -102,56 +104,58 @@ result<backup_info> fetch_backup(const stream_opener& open, const std::string& f
     }
     if (between_parts)
       between_parts();
-    auto part = connection->read_some(std::chrono::steady_clock::now() + silence);
+    auto part = connection->read_some(std::chrono::steady_clock::now() + idle_timeout);
     if (!part)
       return caucus::error{part.reason().code, "the node was lost: " + part.reason().what};
     return caucus::shared_bytes::copy_of(*part);
   });
 }
 
-int run_cluster_backup(const cluster_line& x) {
-  const auto& path = x.files.front();
+int run_cluster_backup(const cluster_options& options) {
+  const auto& path = options.files.front();
   if (std::error_code ignored;
       std::filesystem::exists(path, ignored) && !std::filesystem::is_empty(path, ignored))
     throw failure{1, "no backup: " + path + " isn't empty; name a new folder"};
-  auto nodes = x.open();
-  const auto cluster = or_fail(nodes.get("/v1/cluster?fresh=true"));
-  const auto folder = or_fail(caucus::persistence::open_posix_directory(path));
-  or_no_backup(folder->remove("lock")); // The folder itself stays locked.
+  auto client = options.make_client();
+  const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
+  const auto folder = value_or_throw(caucus::persistence::open_posix_directory(path));
+  check_backup_step(folder->remove("lock")); // The lock on the folder itself remains.
   std::vector<backed_up_group> groups;
   uint64_t bytes = 0;
-  message_holds holds{x, nodes};
+  message_holds holds{options, client};
   auto listed = holds.hold_all();
   // Closed groups have no holds, so they are copied while all others still have theirs.
-  const auto first_open = std::stable_partition(listed.begin(), listed.end(), [](const json& one) {
-    return text_of(one, "state") == "closed";
-  });
+  const auto first_open =
+    std::stable_partition(listed.begin(), listed.end(), [](const json& group) {
+      return string_field(group, "state") == "closed";
+    });
   for (auto next = listed.begin(); next != listed.end(); ++next) {
     if (next == first_open)
       holds.check_closed(listed);
     const auto& group = *next;
-    const auto state = text_of(group, "state");
+    const auto state = string_field(group, "state");
     if (state == "lost")
-      std::cerr << "caucus: left out, because it is lost: " << printable(text_of(group, "group"))
-                << '\n';
+      std::cerr << "caucus: left out, because it is lost: "
+                << printable(string_field(group, "group")) << '\n';
     if (state == "lost" || state == "deleting")
       continue;
-    const auto written = fetch_group(x, nodes, group, holders_of(group, cluster.fields), holds);
+    const auto written =
+      fetch_group(options, client, group, replica_addresses(group, cluster.fields), holds);
     if (!written)
       continue;
     holds.release(group);
-    backed_up_group kept{
+    backed_up_group entry{
       written->group_name, written->id,
-      truth_of(group, "is_placed") ? static_cast<uint64_t>(number_of(group, "replicas")) : 0,
+      bool_field(group, "is_placed") ? static_cast<uint64_t>(int_field(group, "replicas")) : 0,
       state == "closed"};
-    kept.settings = group.value("settings", kept.settings);
-    or_no_backup(folder->rename(unfinished_name, kept.file()));
-    groups.push_back(std::move(kept));
+    entry.settings = group.value("settings", entry.settings);
+    check_backup_step(folder->rename(unfinished_name, entry.file()));
+    groups.push_back(std::move(entry));
     bytes += written->file_bytes;
     if (groups.size() % 1000 == 0)
       std::cerr << groups.size() << " of " << listed.size() << " groups\n";
   }
-  holds.check_unneeded();
+  holds.check_still_unneeded();
   std::ranges::sort(groups, {}, &backed_up_group::name);
   write_index(*folder, groups);
   std::cout << "groups: " << groups.size() << ", bytes: " << bytes
@@ -159,21 +163,21 @@ int run_cluster_backup(const cluster_line& x) {
   return 0;
 }
 
-checked_folder check_cluster_backup(const std::string& folder) {
-  checked_folder found;
-  for (const auto& group : or_fail(caucus::read_backup_index(folder))) {
-    auto file = or_fail(caucus::inspect_backup(folder + "/" + group.file()));
+cluster_backup_summary check_cluster_backup(const std::string& folder) {
+  cluster_backup_summary summary;
+  for (const auto& group : value_or_throw(caucus::read_backup_index(folder))) {
+    auto file = value_or_throw(caucus::inspect_backup(folder + "/" + group.file()));
     if (file.id != group.id || file.group_name != group.name)
       throw failure{1, folder + "/" + group.file() + " is another backup than the index says"};
-    ++found.groups;
+    ++summary.groups;
     if (const auto shard = caucus::parse_shard_name(group.name)) {
-      auto& [present, all] = found.shards[group.name.substr(0, group.name.find('/'))];
+      auto& [present, total] = summary.shards[group.name.substr(0, group.name.find('/'))];
       ++present;
-      all = shard->count;
+      total = shard->count;
     }
-    found.members.merge(file.members);
+    summary.members.merge(file.members);
   }
-  return found;
+  return summary;
 }
 
 } // namespace caucus_tool

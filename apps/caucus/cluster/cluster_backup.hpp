@@ -6,21 +6,24 @@
 namespace caucus_tool {
 
 using stream_opener = std::function<caucus::result<std::unique_ptr<node_connection>>()>;
-/// Behind a group's path. The parameter says that this program knows of messages between actors.
-inline constexpr auto backup_page = "/backup?with-messages=true";
-/// Writes a group's backup as a node sends it. Nobody is asked if the file can't be written.
+/// Appended to a group's path to request its backup. The parameter tells the node that this tool
+/// knows about messages between actors.
+inline constexpr auto backup_path_suffix = "/backup?with-messages=true";
+/// Streams a group's backup from a node into `file`. Calls `open` only after the file has been
+/// created, and `between_parts` before each read. Fails if the node sends nothing for
+/// `idle_timeout`.
 caucus::result<caucus::backup_info> fetch_backup(const stream_opener& open, const std::string& file,
                                                  bool may_replace,
-                                                 std::chrono::milliseconds silence,
+                                                 std::chrono::milliseconds idle_timeout,
                                                  const std::function<void()>& between_parts = {});
 
-struct checked_folder {
+struct cluster_backup_summary {
   size_t groups = 0;
-  std::map<caucus::node_id, caucus::endpoint> members{}; ///< Of any of them.
-  /// By kind of named actors: how many shards the folder has, and how many the kind has.
+  std::map<caucus::node_id, caucus::endpoint> members{}; ///< The members of all groups together.
+  /// For each kind of named actors, how many shards the backup has and how many it should have.
   std::map<std::string, std::pair<uint32_t, uint32_t>> shards{};
 };
-/// Reads all files of a cluster's backup. Throws `failure`.
-checked_folder check_cluster_backup(const std::string& folder);
+/// Verifies every file of a cluster's backup against its index. Throws `failure`.
+cluster_backup_summary check_cluster_backup(const std::string& folder);
 
 } // namespace caucus_tool

@@ -4,7 +4,7 @@
 
 namespace caucus_tool {
 
-/// Adds the commands that ask the nodes of a cluster.
-void describe_cluster(CLI::App& app, command& chosen);
+/// Adds the commands that contact a cluster. Parsing stores the action to run in `selected`.
+void add_cluster_commands(CLI::App& app, command& selected);
 
 } // namespace caucus_tool

@@ -11,30 +11,31 @@ namespace caucus_tool {
 namespace {
 
 int64_t count_active_nodes(const json& cluster) {
-  const auto& all = list_of(cluster, "nodes");
-  return std::count_if(all.begin(), all.end(), [](const json& node) {
-    return text_of(node, "state") == "active" && truth_of(node, "is_connected");
+  const auto& listed_nodes = array_field(cluster, "nodes");
+  return std::count_if(listed_nodes.begin(), listed_nodes.end(), [](const json& node) {
+    return string_field(node, "state") == "active" && bool_field(node, "is_connected");
   });
 }
 
 } // namespace
 
-int run_init(const cluster_line& x) {
+int run_init(const cluster_options& options) {
   using namespace std::chrono;
   auto body = json::object();
   std::string paths;
-  for (const auto& file : x.files)
+  for (const auto& file : options.files)
     paths += (paths.empty() ? "" : ",") + std::filesystem::absolute(file).string();
   if (!paths.empty())
     body["restore"] = paths;
-  auto nodes = x.open();
-  const auto deadline = steady_clock::now() + milliseconds{x.timeout_ms};
-  const auto founders = number_of(or_fail(nodes.post_unprobed("/v1/init", body)).fields, "nodes");
+  auto client = options.make_client();
+  const auto deadline = steady_clock::now() + milliseconds{options.timeout_ms};
+  const auto founders =
+    int_field(value_or_throw(client.post_without_probe("/v1/init", body)).fields, "nodes");
   for (;; std::this_thread::sleep_for(100ms)) {
-    const auto cluster = nodes.get("/v1/cluster");
+    const auto cluster = client.get("/v1/cluster");
     if (cluster && count_active_nodes(cluster->fields) >= founders) {
-      std::cout << (x.as_json ? printable_json(cluster->text)
-                              : "The cluster is founded; nodes: " + std::to_string(founders))
+      std::cout << (options.as_json ? printable_json(cluster->text)
+                                    : "The cluster is founded; nodes: " + std::to_string(founders))
                 << '\n';
       return 0;
     }

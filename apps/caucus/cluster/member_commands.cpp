@@ -1,7 +1,7 @@
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/nodes/named_member.hpp"
-#include "apps/caucus/text/page_table.hpp"
+#include "apps/caucus/nodes/member_address.hpp"
 #include "apps/caucus/text/printable.hpp"
+#include "apps/caucus/text/terminal_table.hpp"
 #include "apps/serving/patient_change.hpp"
 
 #include <algorithm>
@@ -11,116 +11,124 @@ namespace caucus_tool {
 
 namespace {
 
-bool is_leaders(const json& x) { return text_of(x, "role") == "leader"; }
+bool is_from_leader(const json& group) { return string_field(group, "role") == "leader"; }
 
-/// Where the leader is that this answer names. Null if it names none.
-const json* leader_in(const json& group) {
-  for (const auto& x : list_of(group, "members"))
-    if (number_of(x, "node") == number_of(group, "leader"))
-      return &x;
+/// Returns the leader's entry in the group's list of members, or null if there is none.
+const json* find_leader(const json& group) {
+  for (const auto& member : array_field(group, "members"))
+    if (int_field(member, "node") == int_field(group, "leader"))
+      return &member;
   return nullptr;
 }
 
-std::string members_in(const json& group) {
-  page_table table{{"NODE", "ADDRESS", "ROLE", "MATCH", "ACTIVE"}};
-  // Only the leader knows how far the others are.
-  const bool is_known = is_leaders(group);
-  for (const auto& x : list_of(group, "members"))
-    table.add({std::to_string(number_of(x, "node")), text_of(x, "address"),
-               text_of(x, "role") + (&x == leader_in(group) ? " (leader)" : ""),
-               // 0 of one that hasn't answered this leader: it may have all.
-               is_known && (truth_of(x, "is_active") || number_of(x, "match") != 0)
-                 ? std::to_string(number_of(x, "match"))
-                 : "-",
-               !is_known                  ? "-"
-               : truth_of(x, "is_active") ? "yes"
-                                          : "no"});
-  return "configuration " + std::to_string(number_of(group, "configuration"))
-         + (truth_of(group, "is_joint") ? ", joint" : "") + '\n' + table.text();
+std::string format_members(const json& group) {
+  terminal_table table{{"NODE", "ADDRESS", "ROLE", "MATCH", "ACTIVE"}};
+  // Only the leader knows the progress of the other members.
+  const bool knows_progress = is_from_leader(group);
+  for (const auto& member : array_field(group, "members"))
+    table.add(
+      {std::to_string(int_field(member, "node")), string_field(member, "address"),
+       string_field(member, "role") + (&member == find_leader(group) ? " (leader)" : ""),
+       // A match index of 0 means "unknown" until the member has responded to this leader.
+       knows_progress && (bool_field(member, "is_active") || int_field(member, "match") != 0)
+         ? std::to_string(int_field(member, "match"))
+         : "-",
+       !knows_progress                   ? "-"
+       : bool_field(member, "is_active") ? "yes"
+                                         : "no"});
+  return "configuration " + std::to_string(int_field(group, "configuration"))
+         + (bool_field(group, "is_joint") ? ", joint" : "") + '\n' + table.text();
 }
 
-std::string explain_source(const json& group) {
-  const auto fault = text_of(group, "fault");
-  return "no leader answers; this list comes from node " + std::to_string(number_of(group, "node"))
+/// The warning for a list of members that doesn't come from the leader.
+std::string stale_members_warning(const json& group) {
+  const auto fault = string_field(group, "fault");
+  return "no leader answers; this list comes from node " + std::to_string(int_field(group, "node"))
          + (fault.empty() ? "" : ", which says '" + fault + "',") + " and may be out of date";
 }
 
-json change_of(const cluster_line& x, const char* kind) {
-  if (x.member.empty())
-    return {{"kind", kind}, {"node", x.node}};
-  const auto member = named_member::parse(x.member);
+json membership_change(const cluster_options& options, const char* kind) {
+  if (options.member.empty())
+    return {{"kind", kind}, {"node", options.node}};
+  const auto member = member_address::parse(options.member);
   if (!member)
     throw failure{2, member.reason().what};
   return {{"kind", kind}, {"node", member->id}, {"address", to_string(member->address)}};
 }
 
-/// Whether the change adds a voter that the group has already: with --join-at a node adds itself.
-bool has_added(const json& group, const json& change) {
-  const auto& members = list_of(group, "members");
-  return text_of(change, "kind") == "add"
-         && std::any_of(members.begin(), members.end(), [&](const json& x) {
-              return number_of(x, "node") == number_of(change, "node")
-                     && text_of(x, "address") == text_of(change, "address")
-                     && (text_of(x, "role") == "voter" || text_of(x, "role") == "staging");
+/// Whether the change adds a voter that the group already has. That is normal with --join-at, where
+/// a node adds itself.
+bool is_already_added(const json& group, const json& change) {
+  const auto& members = array_field(group, "members");
+  return string_field(change, "kind") == "add"
+         && std::any_of(members.begin(), members.end(), [&](const json& member) {
+              return int_field(member, "node") == int_field(change, "node")
+                     && string_field(member, "address") == string_field(change, "address")
+                     && (string_field(member, "role") == "voter"
+                         || string_field(member, "role") == "staging");
             });
 }
 
 } // namespace
 
-int run_members(const cluster_line& x) {
-  auto nodes = x.open();
-  auto told = or_fail(nodes.get(x.group_path()));
-  if (const auto* leader = leader_in(told.fields); leader != nullptr && !is_leaders(told.fields))
-    if (const auto address = caucus::parse_endpoint(text_of(*leader, "address")))
-      if (auto better = nodes.get_from(*address, x.group_path());
-          better && is_leaders(better->fields))
-        told = *std::move(better);
-  if (!is_leaders(told.fields))
-    std::cerr << "caucus: " << printable(explain_source(told.fields)) << '\n';
-  std::cout << (x.as_json ? printable_json(told.text) + "\n" : members_in(told.fields));
+int run_members(const cluster_options& options) {
+  auto client = options.make_client();
+  auto response = value_or_throw(client.get(options.group_path()));
+  if (const auto* leader = find_leader(response.fields);
+      leader != nullptr && !is_from_leader(response.fields))
+    if (const auto address = caucus::parse_endpoint(string_field(*leader, "address")))
+      if (auto from_leader = client.get_from(*address, options.group_path());
+          from_leader && is_from_leader(from_leader->fields))
+        response = *std::move(from_leader);
+  if (!is_from_leader(response.fields))
+    std::cerr << "caucus: " << printable(stale_members_warning(response.fields)) << '\n';
+  std::cout << (options.as_json ? printable_json(response.text) + "\n"
+                                : format_members(response.fields));
   return 0;
 }
 
-int run_change(const cluster_line& x, const char* kind) {
-  json body{{"changes", json::array({change_of(x, kind)})}};
-  if (x.expected_configuration)
-    body["expected_configuration"] = *x.expected_configuration;
-  auto nodes = x.open();
-  caucus::result<node_answer> last{caucus::error{}};
-  serving::change_patiently(std::chrono::milliseconds{x.timeout_ms}, [&] {
-    last = nodes.post(x.group_path() + "/members", body);
-    return last ? caucus::errc::none : last.reason().code;
+int run_membership_change(const cluster_options& options, const char* kind) {
+  json body{{"changes", json::array({membership_change(options, kind)})}};
+  if (options.expected_configuration)
+    body["expected_configuration"] = *options.expected_configuration;
+  auto client = options.make_client();
+  caucus::result<node_response> outcome{caucus::error{}};
+  serving::change_patiently(std::chrono::milliseconds{options.timeout_ms}, [&] {
+    outcome = client.post(options.group_path() + "/members", body);
+    return outcome ? caucus::errc::none : outcome.reason().code;
   });
-  if (!last && last.reason().code == caucus::errc::invalid_change)
-    if (auto group = nodes.get(x.group_path());
-        group && has_added(group->fields, body["changes"][0]))
-      last = std::move(group);
-  const auto told = or_fail(std::move(last));
-  if (x.as_json)
-    std::cout << printable_json(told.text) << '\n';
+  if (!outcome && outcome.reason().code == caucus::errc::invalid_change)
+    if (auto group = client.get(options.group_path());
+        group && is_already_added(group->fields, body["changes"][0]))
+      outcome = std::move(group);
+  const auto response = value_or_throw(std::move(outcome));
+  if (options.as_json)
+    std::cout << printable_json(response.text) << '\n';
   else
-    std::cout << "configuration " << number_of(told.fields, "configuration") << '\n';
+    std::cout << "configuration " << int_field(response.fields, "configuration") << '\n';
   return 0;
 }
 
-int run_transfer(const cluster_line& x) {
-  auto nodes = x.open();
-  const auto told = or_fail(nodes.post(x.group_path() + "/transfer", {{"to", x.node}}));
-  if (x.as_json)
-    std::cout << printable_json(told.text) << '\n';
+int run_transfer(const cluster_options& options) {
+  auto client = options.make_client();
+  const auto response =
+    value_or_throw(client.post(options.group_path() + "/transfer", {{"to", options.node}}));
+  if (options.as_json)
+    std::cout << printable_json(response.text) << '\n';
   else
-    std::cout << "leader " << number_of(told.fields, "leader") << " term "
-              << number_of(told.fields, "term") << '\n';
+    std::cout << "leader " << int_field(response.fields, "leader") << " term "
+              << int_field(response.fields, "term") << '\n';
   return 0;
 }
 
-int run_step_down(const cluster_line& x) {
-  auto nodes = x.open();
-  const auto told = or_fail(nodes.post(x.group_path() + "/step-down", json::object()));
-  if (x.as_json)
-    std::cout << printable_json(told.text) << '\n';
+int run_step_down(const cluster_options& options) {
+  auto client = options.make_client();
+  const auto response =
+    value_or_throw(client.post(options.group_path() + "/step-down", json::object()));
+  if (options.as_json)
+    std::cout << printable_json(response.text) << '\n';
   else
-    std::cout << "stepped down in term " << number_of(told.fields, "term") << '\n';
+    std::cout << "stepped down in term " << int_field(response.fields, "term") << '\n';
   return 0;
 }
 

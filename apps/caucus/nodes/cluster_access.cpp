@@ -15,31 +15,34 @@ namespace {
 
 constexpr size_t file_bytes_max = size_t{1} << 20;
 constexpr auto default_port = ":7101";
-/// Of names and numbers. Anything else is a mistake, such as another kind of comment.
+/// The characters of host names and IP addresses. Any other character indicates a mistake, such as
+/// an unsupported comment syntax.
 constexpr std::string_view host_characters =
   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._:%";
 
-std::string variable(const char* name) {
+std::string environment_variable(const char* name) {
   const auto* value = std::getenv(name);
   return value != nullptr ? value : "";
 }
 
-/// Where a user's own settings are (XDG Base Directory Specification).
-std::string own_file() {
-  const auto folder = variable("XDG_CONFIG_HOME");
+/// The path of the user's default configuration file (XDG Base Directory Specification).
+std::string default_config_path() {
+  const auto folder = environment_variable("XDG_CONFIG_HOME");
   if (folder.starts_with('/'))
     return folder + "/caucus/nodes";
-  const auto home = variable("HOME");
+  const auto home = environment_variable("HOME");
   return home.empty() ? "" : home + "/.config/caucus/nodes";
 }
 
-std::string path_in(const std::string& folder, std::string_view name) {
+std::string resolve_path(const std::string& folder, std::string_view name) {
   if (name.starts_with("~/"))
-    return variable("HOME") + std::string{name.substr(1)};
+    return environment_variable("HOME") + std::string{name.substr(1)};
   return name.empty() || name.front() == '/' ? std::string{name} : folder + std::string{name};
 }
 
-result<void> take_line(std::string_view line, const std::string& folder, cluster_access& into) {
+/// Applies one line of the configuration file to `access`.
+result<void> parse_config_line(std::string_view line, const std::string& folder,
+                               cluster_access& access) {
   const auto equals = line.find('=');
   const auto name = caucus::trimmed(line.substr(0, equals));
   const bool is_member = name.find_first_not_of("0123456789") == name.npos; // 1=HOST:PORT
@@ -48,10 +51,10 @@ result<void> take_line(std::string_view line, const std::string& folder, cluster
   if (!value)
     return value.reason();
   for (auto [option, file] :
-       {std::pair{"tls-cert", &into.tls.certificate}, std::pair{"tls-key", &into.tls.key},
-        std::pair{"tls-ca", &into.tls.authorities}, std::pair{"token-file", &into.token_file}})
+       {std::pair{"tls-cert", &access.tls.certificate}, std::pair{"tls-key", &access.tls.key},
+        std::pair{"tls-ca", &access.tls.authorities}, std::pair{"token-file", &access.token_file}})
     if (has_name && name == option) {
-      *file = path_in(folder, *value);
+      *file = resolve_path(folder, *value);
       return {};
     }
   if (has_name && name != "nodes")
@@ -61,7 +64,7 @@ result<void> take_line(std::string_view line, const std::string& folder, cluster
   auto nodes = cluster_access::parse_nodes(*value);
   if (!nodes)
     return std::move(nodes).reason();
-  into.nodes.insert(into.nodes.end(), nodes->begin(), nodes->end());
+  access.nodes.insert(access.nodes.end(), nodes->begin(), nodes->end());
   return {};
 }
 
@@ -89,7 +92,7 @@ result<std::vector<endpoint>> cluster_access::parse_nodes(std::string_view text)
     auto node = caucus::parse_endpoint(std::string{item} + (has_port ? "" : default_port));
     if (!node)
       return std::move(node).reason();
-    // Only an IPv6 address has brackets; else it is the heading of a section.
+    // Brackets around anything but an IPv6 address are an INI section heading.
     const bool is_heading = item.starts_with('[') && node->host.find(':') == std::string::npos;
     if (node->host.empty() || node->port == 0 || is_heading
         || node->host.find_first_not_of(host_characters) != std::string::npos)
@@ -103,53 +106,56 @@ result<std::vector<endpoint>> cluster_access::parse_nodes(std::string_view text)
 }
 
 result<cluster_access> cluster_access::parse(const saved_text& file, const std::string& folder) {
-  cluster_access found;
+  cluster_access access;
   const std::string_view text = file.text();
-  for (size_t at = 0; at < text.size();) {
-    const auto line = text.substr(at, text.find('\n', at) - at);
+  for (size_t offset = 0; offset < text.size();) {
+    const auto line = text.substr(offset, text.find('\n', offset) - offset);
     const auto content = caucus::trimmed(line);
     if (!caucus::says_nothing(content))
-      if (auto taken = take_line(content, folder, found); !taken) {
-        const auto place = file.place(at);
-        return error{taken.reason().code,
-                     place.substr(0, place.find(',')) + ": " + taken.reason().what};
+      if (auto parsed = parse_config_line(content, folder, access); !parsed) {
+        const auto position = file.place(offset);
+        return error{parsed.reason().code,
+                     position.substr(0, position.find(',')) + ": " + parsed.reason().what};
       }
-    at += line.size() + 1;
+    offset += line.size() + 1;
   }
-  return found;
+  return access;
 }
 
-result<cluster_access> cluster_access::find(cluster_access line, const std::string& config) {
-  const auto path = config.empty() ? own_file() : config;
-  cluster_access saved;
+result<cluster_access> cluster_access::merge(cluster_access given, const std::string& config) {
+  const auto path = config.empty() ? default_config_path() : config;
+  cluster_access from_file;
   if (auto text = path.empty() ? result<saved_text>{error{errc::not_found, ""}}
                                : saved_text::read(path, file_bytes_max)) {
-    auto found = parse(*text, path.substr(0, path.rfind('/') + 1)); // npos + 1 is 0.
-    if (!found)
-      return error{found.reason().code, path + ", " + found.reason().what};
-    saved = *std::move(found);
+    // Without a slash, npos + 1 is 0 and the folder is empty.
+    auto parsed = parse(*text, path.substr(0, path.rfind('/') + 1));
+    if (!parsed)
+      return error{parsed.reason().code, path + ", " + parsed.reason().what};
+    from_file = *std::move(parsed);
   } else if (!config.empty() || text.reason().code != errc::not_found) {
     return error{text.reason().code, path + " can't be read: " + text.reason().what};
   }
-  if (line.nodes.empty()) {
-    auto named = parse_nodes(variable("CAUCUS_NODES"));
-    if (!named)
-      return error{named.reason().code, "CAUCUS_NODES: " + named.reason().what};
-    line.nodes = !named->empty() ? *std::move(named) : std::move(saved.nodes);
+  if (given.nodes.empty()) {
+    auto from_environment = parse_nodes(environment_variable("CAUCUS_NODES"));
+    if (!from_environment)
+      return error{from_environment.reason().code,
+                   "CAUCUS_NODES: " + from_environment.reason().what};
+    given.nodes =
+      !from_environment->empty() ? *std::move(from_environment) : std::move(from_file.nodes);
   }
-  line.is_guess = line.nodes.empty();
-  if (line.is_guess)
-    line.nodes = {{"127.0.0.1", 7101}};
+  given.uses_default_address = given.nodes.empty();
+  if (given.uses_default_address)
+    given.nodes = {{"127.0.0.1", 7101}};
   // A token on the command line replaces the file's certificate, which may have more rights.
-  if (!line.token_file.empty() && line.tls.certificate.empty() && line.tls.key.empty())
-    saved.tls.certificate = saved.tls.key = {};
-  if (line.token_file.empty())
-    line.token_file = saved.token_file;
+  if (!given.token_file.empty() && given.tls.certificate.empty() && given.tls.key.empty())
+    from_file.tls.certificate = from_file.tls.key = {};
+  if (given.token_file.empty())
+    given.token_file = from_file.token_file;
   for (auto part : {&caucus::tls::identity_files::certificate, &caucus::tls::identity_files::key,
                     &caucus::tls::identity_files::authorities})
-    if ((line.tls.*part).empty())
-      line.tls.*part = saved.tls.*part;
-  return line;
+    if ((given.tls.*part).empty())
+      given.tls.*part = from_file.tls.*part;
+  return given;
 }
 
 } // namespace caucus_tool

@@ -8,25 +8,27 @@
 
 namespace caucus_tool {
 
-/// Where the nodes of a cluster are, and the certificate or token that opens their ports.
+/// The addresses of a cluster's nodes, and the certificate or token with which to authenticate.
 struct cluster_access {
   std::vector<caucus::endpoint> nodes{};
-  caucus::tls::identity_files tls{}; ///< All empty: without TLS.
-  bool is_guess = false;             ///< Nobody has said where the nodes are.
-  std::string token_file{};          ///< Empty: no token is sent.
+  caucus::tls::identity_files tls{}; ///< If all paths are empty, TLS isn't used.
+  bool uses_default_address = false; ///< The user has configured no address.
+  std::string token_file{};          ///< If empty, no token is sent.
 
-  /// Addresses between commas or spaces, also a node's list of members, `1=HOST:PORT,…`. Without a
-  /// port they have that of the documents' examples.
+  /// Parses addresses that are separated by commas or white space. Also accepts the format of
+  /// `--members`, `1=HOST:PORT,…`. The default port is 7101.
   static caucus::result<std::vector<caucus::endpoint>> parse_nodes(std::string_view text);
 
-  /// A file that people write: `NAME = VALUE` in each line, with the names of the options, or
-  /// addresses alone. The error names the line. `folder`: of the file, for relative names in it.
+  /// Parses a configuration file. Each line is either `NAME = VALUE`, with the name of a
+  /// command-line option, or a list of addresses. Relative paths start at `folder`. An error names
+  /// the line.
   static caucus::result<cluster_access> parse(const caucus::saved_text& file,
                                               const std::string& folder);
 
-  /// What the command line says goes first. Else the environment's `CAUCUS_NODES` names the nodes.
-  /// The rest comes from the file, which is `config` or the user's own if there is one.
-  static caucus::result<cluster_access> find(cluster_access line, const std::string& config);
+  /// Merges the sources of settings. The command line has precedence, then `CAUCUS_NODES` (for
+  /// addresses only), then the configuration file: `config`, or the user's default file if `config`
+  /// is empty.
+  static caucus::result<cluster_access> merge(cluster_access given, const std::string& config);
 };
 
 } // namespace caucus_tool

@@ -1,110 +1,123 @@
 #pragma once
 
 #include "apps/caucus/nodes/cluster_access.hpp"
-#include "apps/caucus/nodes/node_answer.hpp"
 #include "apps/caucus/nodes/node_connection.hpp"
+#include "apps/caucus/nodes/node_response.hpp"
 
 #include <memory>
 #include <utility>
 
 namespace caucus_tool {
 
-/// Asks the nodes of a cluster, one after the other, until one answers. Nodes that weren't named
-/// are learnt from those that were. Blocks.
+/// A blocking HTTP client that tries the nodes of a cluster in turn until one responds. It starts
+/// with the configured addresses and discovers the other nodes from their responses.
 class cluster_client {
 public:
   using milliseconds = std::chrono::milliseconds;
 
-  /// How long a node may be silent before the next one is asked.
-  static constexpr milliseconds patience{1000};
+  /// How long a node may take to respond before the next node is tried.
+  static constexpr milliseconds default_node_timeout{1000};
 
-  /// `timeout`: of a whole request. The error says what is wrong with the TLS files or the token's.
+  /// Loads the TLS files and the token, and fails if one of them is unusable. `timeout` applies to
+  /// each request as a whole.
   static caucus::result<cluster_client> open(cluster_access access, milliseconds timeout);
 
-  /// What changes nothing. The error names each node and why it doesn't help, or is the refusal of
-  /// one that does.
-  caucus::result<node_answer> get(const std::string& path, milliseconds silence = patience);
-  /// The same from this node alone.
-  caucus::result<node_answer> get_from(const caucus::endpoint& node, const std::string& path,
-                                       milliseconds silence = patience);
+  /// Sends a read-only request to any node. On failure, returns a node's error response or, if
+  /// there was none, an error that lists each node's problem.
+  caucus::result<node_response> get(const std::string& path,
+                                    milliseconds node_timeout = default_node_timeout);
+  /// Like `get`, but tries only `node`.
+  caucus::result<node_response> get_from(const caucus::endpoint& node, const std::string& path,
+                                         milliseconds node_timeout = default_node_timeout);
 
-  /// What changes something. It isn't sent again unless it certainly wasn't executed. Where that is
-  /// open, the error's code says so (`may_be_executed`).
-  caucus::result<node_answer> post(const std::string& path, const json& body);
-  caucus::result<node_answer> post_to(const caucus::endpoint& node, const std::string& path,
-                                      const json& body);
-  /// For nodes that don't have a cluster yet, and so no status.
-  caucus::result<node_answer> post_unprobed(const std::string& path, const json& body);
-  static bool may_be_executed(caucus::errc x) noexcept;
+  /// Sends a request that changes state. It goes to another node only if it certainly wasn't
+  /// executed. If the outcome is unknown, `may_be_executed` is true for the error's code.
+  caucus::result<node_response> post(const std::string& path, const json& body);
+  caucus::result<node_response> post_to(const caucus::endpoint& node, const std::string& path,
+                                        const json& body);
+  /// Like `post`, but doesn't first probe the node's status, which a node without a cluster doesn't
+  /// serve.
+  caucus::result<node_response> post_without_probe(const std::string& path, const json& body);
+  /// Whether a request that failed with `code` may have been executed nevertheless.
+  static bool may_be_executed(caucus::errc code) noexcept;
 
-  /// An answer of many bytes, of which none is read yet.
+  /// Requests a large response, and returns the connection from which to read its body. Tries
+  /// `targets`, or all nodes if that is empty.
   caucus::result<std::unique_ptr<node_connection>>
-  open_stream(const std::string& path, std::vector<caucus::endpoint> whom = {});
+  open_stream(const std::string& path, std::vector<caucus::endpoint> targets = {});
 
-  /// By what the nodes say of each other.
+  /// Looks up a node's address in the cluster's status.
   caucus::result<caucus::endpoint> address_of(uint64_t node);
 
-  // For commands with their own rules for retries.
+  // The following functions serve commands that have their own retry rules.
+
   [[nodiscard]] const std::vector<caucus::endpoint>& nodes() const noexcept { return nodes_; }
-  /// Appends the nodes that the named ones know, once. A caller isn't told them.
+  /// Adds the nodes that the configured nodes know, unless that was done before. Finds none with
+  /// the role `caller`, which may not read the status.
   void discover_nodes();
-  /// A connection for one request, with the certificate and the token.
+  /// Opens a connection for one request, with the client's certificate and token.
   [[nodiscard]] caucus::result<std::unique_ptr<node_connection>>
-  connect(const caucus::endpoint& node, node_connection::time_point until) const;
+  connect(const caucus::endpoint& node, node_connection::time_point deadline) const;
 
 private:
   using time_point = node_connection::time_point;
 
-  struct wish {
+  /// A request, and the rules for choosing the node that gets it.
+  struct request_plan {
     node_request request;
-    milliseconds silence;
-    std::vector<caucus::endpoint> whom{}; ///< Empty: whoever answers.
-    /// It may take the whole time, or can't be sent again: only a node that has just answered a
-    /// question gets it. `silence` is of that question.
-    bool is_long = false;
+    milliseconds node_timeout;
+    std::vector<caucus::endpoint> targets{}; ///< The nodes to try. If empty, all nodes are tried.
+    /// Set if the request may take the whole timeout or can't be repeated. It is then sent only to
+    /// a node that has just answered a status probe, and `node_timeout` applies to that probe.
+    bool needs_probe = false;
   };
-  /// What came of one try with one node.
+  /// The result of sending a request to one node.
   struct attempt {
-    enum class outcome {
-      done,
-      silent,    ///< It may answer if it gets more time.
-      elsewhere, ///< Nothing was executed, and another node may do it.
-      over,      ///< Asking others would be no use, or wrong.
+    enum class outcome_kind {
+      succeeded,
+      timed_out,     ///< The node may still respond if it gets more time.
+      try_next_node, ///< Nothing was executed, and another node may succeed.
+      give_up,       ///< Trying other nodes would be useless or unsafe.
     };
-    outcome is = outcome::done;
-    caucus::error why{};
-    bool is_refusal = false; ///< The node has said it, not the connection.
+    outcome_kind outcome = outcome_kind::succeeded;
+    caucus::error reason{};
+    bool is_refusal = false; ///< The error comes from the node's response, not from the connection.
     std::unique_ptr<node_connection> connection{};
   };
 
-  cluster_client(cluster_access access, milliseconds timeout, caucus::tls::identity_ptr own,
+  cluster_client(cluster_access access, milliseconds timeout, caucus::tls::identity_ptr identity,
                  std::string token)
-    : named_{access.nodes},
+    : configured_nodes_{access.nodes},
       nodes_{std::move(access.nodes)},
-      is_guess_{access.is_guess},
+      uses_default_address_{access.uses_default_address},
       timeout_{timeout},
-      own_{std::move(own)},
+      identity_{std::move(identity)},
       token_{std::move(token)} {}
 
-  caucus::result<node_answer> ask(const wish& x);
-  /// The answer's status was 200. `from`: who gave it.
-  caucus::result<std::unique_ptr<node_connection>> reach(const wish& x, caucus::endpoint& from);
-  attempt try_with(const caucus::endpoint& node, const wish& x, milliseconds silence);
-  attempt send_to(const caucus::endpoint& node, const node_request& x, time_point until);
-  attempt read_refusal(node_connection& from, unsigned status, const node_request& x,
-                       time_point until);
+  /// Sends the request and parses the response's body.
+  caucus::result<node_response> fetch_json(const request_plan& plan);
+  /// Tries nodes until one responds with status 200, stores that node's address in `responder`, and
+  /// returns the connection with the body unread.
+  caucus::result<std::unique_ptr<node_connection>> send_with_failover(const request_plan& plan,
+                                                                      caucus::endpoint& responder);
+  attempt try_node(const caucus::endpoint& node, const request_plan& plan,
+                   milliseconds node_timeout);
+  attempt send_to(const caucus::endpoint& node, const node_request& request, time_point deadline);
+  attempt read_refusal(node_connection& connection, unsigned status, const node_request& request,
+                       time_point deadline);
   [[nodiscard]] caucus::error
-  nobody(const std::vector<std::pair<caucus::endpoint, caucus::error>>& problems) const;
-  /// Adds the nodes that a status names.
-  void learn(const json& status);
+  unreachable_error(const std::vector<std::pair<caucus::endpoint, caucus::error>>& problems) const;
+  /// Adds the nodes that a response of `/v1/status` lists.
+  void add_nodes_from(const json& status);
 
-  std::vector<caucus::endpoint> named_; ///< By the user.
-  std::vector<caucus::endpoint> nodes_; ///< The one that answered last is the first.
-  bool is_guess_;
+  std::vector<caucus::endpoint> configured_nodes_; ///< The addresses that the user gave.
+  /// All known nodes, beginning with the one that responded last.
+  std::vector<caucus::endpoint> nodes_;
+  bool uses_default_address_;
   milliseconds timeout_;
-  caucus::tls::identity_ptr own_;
+  caucus::tls::identity_ptr identity_;
   std::string token_;
-  bool has_learnt_ = false;
+  bool has_discovered_ = false;
 };
 
 } // namespace caucus_tool

@@ -10,49 +10,52 @@
 
 namespace caucus_tool {
 
-/// What a node is asked over HTTP.
+/// An HTTP request to a node.
 struct node_request {
-  std::string path;                  ///< Percent-encoded, with its query.
-  std::optional<std::string> body{}; ///< JSON; with it this is a POST, which may change something.
+  std::string path; ///< Percent-encoded, including the query string.
+  /// A JSON body makes the request a POST, which may change state. Otherwise it is a GET.
+  std::optional<std::string> body{};
   std::string accept = "*/*";
   std::vector<std::pair<std::string, std::string>> headers{};
 };
 
-/// A connection to a node's port for one request, plain or encrypted. All calls block until the
-/// given time at most; then they fail with `timeout`.
+/// An HTTP connection to a node for a single request, with or without TLS. Calls block, and fail
+/// with `timeout` when their deadline passes.
 class node_connection {
 public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// `own` null: without TLS.
+  /// Connects to `address`. Uses TLS unless `identity` is null.
   static caucus::result<std::unique_ptr<node_connection>>
-  open(const caucus::endpoint& to, const caucus::tls::identity_ptr& own, time_point until);
+  open(const caucus::endpoint& address, const caucus::tls::identity_ptr& identity,
+       time_point deadline);
 
-  /// The request will have this bearer token.
+  /// Sets the bearer token that `send` includes in the request.
   void authorize(std::string token) { token_ = std::move(token); }
-  /// If it fails, the node may have got the request all the same.
-  caucus::result<void> send(const node_request& x, time_point until);
-  /// The answer's status.
-  caucus::result<unsigned> read_status(time_point until);
-  /// The next bytes of the answer's body; none at its end.
-  caucus::result<std::string> read_some(time_point until);
-  /// The whole body, if it isn't too long.
-  caucus::result<std::string> read_all(time_point until);
+  /// Sends the request. The node may have received it even if this fails.
+  caucus::result<void> send(const node_request& request, time_point deadline);
+  /// Reads the response's header and returns its HTTP status.
+  caucus::result<unsigned> read_status(time_point deadline);
+  /// Returns the next part of the body, or an empty string at its end.
+  caucus::result<std::string> read_some(time_point deadline);
+  /// Returns the whole body. Fails if it exceeds 64 MiB.
+  caucus::result<std::string> read_all(time_point deadline);
 
 private:
-  explicit node_connection(caucus::endpoint to) : to_{std::move(to)} {}
+  explicit node_connection(caucus::endpoint address) : address_{std::move(address)} {}
 
-  caucus::result<void> connect(time_point until);
-  caucus::result<void> shake_hands(const caucus::tls::identity_ptr& own, time_point until);
-  /// Until the socket is ready for it (poll(2)).
-  caucus::result<void> wait(short what, time_point until);
-  /// More bytes of the answer. False: there are no more.
-  caucus::result<bool> receive(time_point until);
-  [[nodiscard]] caucus::error lost(const caucus::transport::error_code& why) const;
+  caucus::result<void> connect(time_point deadline);
+  caucus::result<void> tls_handshake(const caucus::tls::identity_ptr& identity,
+                                     time_point deadline);
+  /// Waits until the socket reports one of the poll(2) `events`.
+  caucus::result<void> wait(short events, time_point deadline);
+  /// Reads more bytes into the buffer. Returns false at the end of the stream.
+  caucus::result<bool> receive(time_point deadline);
+  [[nodiscard]] caucus::error connection_error(const caucus::transport::error_code& cause) const;
 
-  const caucus::endpoint to_;
+  const caucus::endpoint address_;
   std::string token_;
-  caucus::transport::asio::io_context io_{1}; ///< The socket needs it while it connects.
+  caucus::transport::asio::io_context io_{1}; ///< Runs only while the socket connects.
   std::optional<caucus::transport::stream> stream_;
   boost::beast::flat_buffer received_;
   boost::beast::http::response_parser<boost::beast::http::buffer_body> parser_;

@@ -1,10 +1,10 @@
-#include "apps/caucus/cluster/asked_nodes.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/cluster/group_pages.hpp"
+#include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/cluster/target_nodes.hpp"
 #include "apps/caucus/recovery/stopped_nodes.hpp"
-#include "apps/caucus/text/for_shell.hpp"
-#include "apps/caucus/text/page_table.hpp"
 #include "apps/caucus/text/printable.hpp"
+#include "apps/caucus/text/shell_quote.hpp"
+#include "apps/caucus/text/terminal_table.hpp"
 
 #include <iostream>
 #include <set>
@@ -13,41 +13,43 @@ namespace caucus_tool {
 
 namespace {
 
-/// For people, who look at the first ones. `--json` has all.
-constexpr size_t losses_max = 20;
+/// The text output lists at most this many groups with losses. `--json` lists all.
+constexpr size_t losses_shown_max = 20;
 
-struct who_is_left {
+struct remaining_nodes {
   std::vector<survivor> survivors;
-  std::map<uint64_t, std::string> silent; ///< Nodes, and why.
+  /// The error for each node that didn't respond, by id.
+  std::map<uint64_t, std::string> unresponsive;
 };
 
-std::string name_of(uint64_t node) { return "node " + std::to_string(node); }
+std::string node_label(uint64_t node) { return "node " + std::to_string(node); }
 
-/// What the node told of its groups. `leaders`: an example of a group for each leader.
-survivor read_groups(uint64_t node, const node_answer& told,
+/// Builds a survivor from a node's list of groups. For each leader that the node knows, adds the
+/// name of one of its groups to `leaders`.
+survivor read_groups(uint64_t node, const node_response& response,
                      std::map<uint64_t, std::string>& leaders) {
-  const auto number = [](const json& x, const char* name) {
-    return static_cast<uint64_t>(number_of(x, name));
+  const auto number = [](const json& object, const char* name) {
+    return static_cast<uint64_t>(int_field(object, name));
   };
-  survivor x{.node = node, .place = to_string(told.from)};
-  for (const auto& one : list_of(told.fields, "groups")) {
-    const auto name = text_of(one, "group");
-    if (const auto leader = number(one, "leader"); leader != 0)
+  survivor state{.node = node, .location = to_string(response.from)};
+  for (const auto& group : array_field(response.fields, "groups")) {
+    const auto name = string_field(group, "group");
+    if (const auto leader = number(group, "leader"); leader != 0)
       leaders.emplace(leader, name);
-    x.groups[name] = {.last = number(one, "last"),
-                      .last_term = number(one, "last_term"),
-                      .committed = number(one, "committed"),
-                      .is_usable = text_of(one, "role") != "quarantined"};
+    state.groups[name] = {.last = number(group, "last"),
+                          .last_term = number(group, "last_term"),
+                          .committed = number(group, "committed"),
+                          .is_usable = string_field(group, "role") != "quarantined"};
   }
-  return x;
+  return state;
 }
 
-/// A group with a leader has its majority.
-void check_leaders(const std::map<uint64_t, std::string>& leaders,
-                   const std::map<uint64_t, std::string>& silent) {
+/// Throws `failure` if any group has a leader, because such a group still has its majority.
+void require_no_leader(const std::map<uint64_t, std::string>& leaders,
+                       const std::map<uint64_t, std::string>& unresponsive) {
   for (const auto& [leader, group] : leaders) {
-    const auto text = "group '" + group + "' has a leader, " + name_of(leader);
-    if (silent.contains(leader))
+    const auto text = "group '" + group + "' has a leader, " + node_label(leader);
+    if (unresponsive.contains(leader))
       throw failure{3, text + ", which doesn't answer: ask again in a few seconds"};
     throw failure{1, text
                        + ": this cluster hasn't lost its majority. If a node has just died, ask "
@@ -56,149 +58,153 @@ void check_leaders(const std::map<uint64_t, std::string>& leaders,
   }
 }
 
-/// Whether a node has nothing of a group that another one has.
-bool has_wiped_node(const std::vector<survivor>& all) {
+/// Whether a node has an empty log for a group that has entries on another node.
+bool has_wiped_node(const std::vector<survivor>& survivors) {
   std::map<std::string, std::set<bool>> emptiness;
-  for (const auto& one : all)
-    for (const auto& [group, replica] : one.groups)
+  for (const auto& node : survivors)
+    for (const auto& [group, replica] : node.groups)
       emptiness[group].insert(replica.last == 0);
   return std::any_of(emptiness.begin(), emptiness.end(),
-                     [](const auto& x) { return x.second.size() == 2; });
+                     [](const auto& entry) { return entry.second.size() == 2; });
 }
 
-who_is_left ask_nodes(const cluster_line& x) {
-  auto nodes = x.open();
-  who_is_left found;
+remaining_nodes query_running_nodes(const cluster_options& options) {
+  auto client = options.make_client();
+  remaining_nodes remaining;
   std::map<uint64_t, std::string> leaders;
-  for (const auto& node : asked_nodes(x, nodes)) {
-    const auto told = node.address
-                        ? only_from(node.id, all_groups(nodes, false, SIZE_MAX, *node.address))
-                        : caucus::result<node_answer>{node.address.reason()};
-    if (told)
-      found.survivors.push_back(read_groups(node.id, *told, leaders));
+  for (const auto& node : target_nodes(options, client)) {
+    const auto response =
+      node.address
+        ? require_from_node(node.id, list_node_groups(client, false, SIZE_MAX, *node.address))
+        : caucus::result<node_response>{node.address.reason()};
+    if (response)
+      remaining.survivors.push_back(read_groups(node.id, *response, leaders));
     else
-      found.silent.emplace(node.id, told.reason().what);
+      remaining.unresponsive.emplace(node.id, response.reason().what);
   }
-  check_leaders(leaders, found.silent);
-  if (found.silent.empty() && !has_wiped_node(found.survivors))
+  require_no_leader(leaders, remaining.unresponsive);
+  if (remaining.unresponsive.empty() && !has_wiped_node(remaining.survivors))
     throw failure{1, "all nodes answer, so nothing is lost; 'caucus status' tells what is wrong"};
-  if (found.survivors.empty())
-    throw failure{3, "no node answers for itself: " + found.silent.begin()->second};
-  return found;
+  if (remaining.survivors.empty())
+    throw failure{3, "no node answers for itself: " + remaining.unresponsive.begin()->second};
+  return remaining;
 }
 
-who_is_left read_directories(const cluster_line& x) {
-  who_is_left found;
-  for (const auto& directory : x.files) {
-    auto told = read_survivor(directory);
-    if (!told)
-      throw failure{1, told.reason().what};
-    found.survivors.push_back(*std::move(told));
+remaining_nodes read_directories(const cluster_options& options) {
+  remaining_nodes remaining;
+  for (const auto& directory : options.files) {
+    auto loaded = read_survivor(directory);
+    if (!loaded)
+      throw failure{1, loaded.reason().what};
+    remaining.survivors.push_back(*std::move(loaded));
   }
-  return found;
+  return remaining;
 }
 
-std::string end_of(const survivor::replica& x) {
-  if (!x.is_usable)
+std::string format_log_end(const survivor::replica& log) {
+  if (!log.is_usable)
     return "damaged";
-  return x.last == 0 ? "nothing"
-                     : std::to_string(x.last) + " of term " + std::to_string(x.last_term);
+  return log.last == 0 ? "nothing"
+                       : std::to_string(log.last) + " of term " + std::to_string(log.last_term);
 }
 
-json to_json(const who_is_left& left, const recovery_plan& plan) {
+json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
   auto survivors = json::array();
-  for (size_t i = 0; i < left.survivors.size(); ++i) {
+  for (size_t i = 0; i < remaining.survivors.size(); ++i) {
     auto losses = json::array();
-    for (const auto& x : plan.choices[i].losses)
-      losses.push_back({{"group", x.group},
-                        {"last", x.here.last},
-                        {"last_term", x.here.last_term},
-                        {"newest", x.there.last},
-                        {"newest_term", x.there.last_term},
-                        {"newest_on", x.holder},
-                        {"committed_lost", x.committed}});
-    const auto& one = left.survivors[i];
-    survivors.push_back({{"node", one.node},
-                         {"place", one.place},
-                         {"groups", one.groups.size()},
+    for (const auto& loss : plan.choices[i].losses)
+      losses.push_back({{"group", loss.group},
+                        {"last", loss.local.last},
+                        {"last_term", loss.local.last_term},
+                        {"newest", loss.newest.last},
+                        {"newest_term", loss.newest.last_term},
+                        {"newest_on", loss.holder},
+                        {"committed_lost", loss.committed_lost}});
+    const auto& node = remaining.survivors[i];
+    survivors.push_back({{"node", node.node},
+                         {"place", node.location},
+                         {"groups", node.groups.size()},
                          {"losses", std::move(losses)}});
   }
-  auto silent = json::array();
-  for (const auto& [node, why] : left.silent)
-    silent.push_back({{"node", node}, {"problem", why}});
-  return {{"best", left.survivors[plan.best].node},
+  auto unresponsive = json::array();
+  for (const auto& [node, reason] : remaining.unresponsive)
+    unresponsive.push_back({{"node", node}, {"problem", reason}});
+  return {{"best", remaining.survivors[plan.best].node},
           {"survivors", std::move(survivors)},
-          {"silent", std::move(silent)}};
+          {"silent", std::move(unresponsive)}};
 }
 
-std::string to_text(const who_is_left& left, const recovery_plan& plan) {
+std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan) {
   std::string text;
-  for (const auto& [node, why] : left.silent)
-    text += printable(name_of(node) + " doesn't answer: " + why) + '\n';
-  if (!left.silent.empty())
+  for (const auto& [node, reason] : remaining.unresponsive)
+    text += printable(node_label(node) + " doesn't answer: " + reason) + '\n';
+  if (!remaining.unresponsive.empty())
     text += "If enough of them can be started again, do that: then nothing is lost.\n\n";
-  page_table nodes{{"NODE", "WHERE", "GROUPS", "BEHIND IN", "COMMITTED ENTRIES LOST"}};
-  for (size_t i = 0; i < left.survivors.size(); ++i) {
-    const auto& x = left.survivors[i];
-    nodes.add({std::to_string(x.node), x.place, std::to_string(x.groups.size()),
-               std::to_string(plan.choices[i].losses.size()),
-               std::to_string(plan.choices[i].committed)});
+  terminal_table nodes_summary{{"NODE", "WHERE", "GROUPS", "BEHIND IN", "COMMITTED ENTRIES LOST"}};
+  for (size_t i = 0; i < remaining.survivors.size(); ++i) {
+    const auto& node = remaining.survivors[i];
+    nodes_summary.add({std::to_string(node.node), node.location, std::to_string(node.groups.size()),
+                       std::to_string(plan.choices[i].losses.size()),
+                       std::to_string(plan.choices[i].committed_lost)});
   }
-  text += nodes.text() + '\n';
-  const auto& best = left.survivors[plan.best];
+  text += nodes_summary.text() + '\n';
+  const auto& best = remaining.survivors[plan.best];
   const auto& losses = plan.choices[plan.best].losses;
   if (losses.empty()) {
-    text += "Of what is left, " + name_of(best.node) + " has the newest state of every group.\n";
+    text += "Of what is left, " + node_label(best.node) + " has the newest state of every group.\n";
   } else {
-    text += "No node has the newest state of every group. With " + name_of(best.node)
+    text += "No node has the newest state of every group. With " + node_label(best.node)
             + ", the least is lost:\n";
-    page_table table{{"GROUP", "ENDS AT ENTRY", "ELSEWHERE AT", "ON NODE"}};
-    for (size_t i = 0; i < std::min(losses.size(), losses_max); ++i)
-      table.add({losses[i].group, end_of(losses[i].here), end_of(losses[i].there),
+    terminal_table table{{"GROUP", "ENDS AT ENTRY", "ELSEWHERE AT", "ON NODE"}};
+    for (size_t i = 0; i < std::min(losses.size(), losses_shown_max); ++i)
+      table.add({losses[i].group, format_log_end(losses[i].local), format_log_end(losses[i].newest),
                  std::to_string(losses[i].holder)});
     text += table.text();
-    if (losses.size() > losses_max)
-      text += "and " + std::to_string(losses.size() - losses_max) + " more groups (--json)\n";
+    if (losses.size() > losses_shown_max)
+      text += "and " + std::to_string(losses.size() - losses_shown_max) + " more groups (--json)\n";
   }
   return text + "What only the lost nodes had is lost as well. Nobody can tell how much that is.\n";
 }
 
-std::string what_next(const cluster_line& x, const survivor& best) {
+std::string next_steps(const cluster_options& options, const survivor& best) {
   std::string text = "\nNothing was changed. ";
-  if (x.files.size() == 1)
+  if (options.files.size() == 1)
     text += "If other nodes are left, compare them first: name all their directories.\n";
-  return text + "To go on with " + name_of(best.node)
-         + (x.files.empty() ? ", stop it. Then run this on its machine, with its data directory:\n"
-                              "  caucus recover DIRECTORY"
-                            : " alone:\n  caucus recover " + for_shell(best.place))
+  return text + "To go on with " + node_label(best.node)
+         + (options.files.empty()
+              ? ", stop it. Then run this on its machine, with its data directory:\n"
+                "  caucus recover DIRECTORY"
+              : " alone:\n  caucus recover " + shell_quote(best.location))
          + " --yes\n";
 }
 
 } // namespace
 
-int run_recover(const cluster_line& x) {
-  if (x.is_confirmed && x.files.size() != 1)
+int run_recover(const cluster_options& options) {
+  if (options.is_confirmed && options.files.size() != 1)
     throw failure{2, "--yes needs one DIRECTORY: the data of the node to go on with, which is "
                      "stopped"};
-  const auto left = x.files.empty() ? ask_nodes(x) : read_directories(x);
-  const auto plan = recovery_plan::of(left.survivors);
-  if (left.survivors.size() > 1 && plan.groups_lost == 0 && plan.groups_known > 0)
+  const auto remaining =
+    options.files.empty() ? query_running_nodes(options) : read_directories(options);
+  const auto plan = recovery_plan::of(remaining.survivors);
+  if (remaining.survivors.size() > 1 && plan.groups_without_majority == 0
+      && plan.groups_with_known_members > 0)
     throw failure{1, "these nodes are a majority of the members of every group: start them, and "
                      "nothing is lost. If they refuse each other, go on with the newest alone: "
                      "caucus recover "
-                       + for_shell(left.survivors[plan.best].place) + " --yes"};
-  const auto& best = left.survivors[plan.best];
-  if (x.as_json)
+                       + shell_quote(remaining.survivors[plan.best].location) + " --yes"};
+  const auto& best = remaining.survivors[plan.best];
+  if (options.as_json)
     std::cout << printable_json(
-      to_json(left, plan).dump(-1, ' ', false, json::error_handler_t::replace))
+      to_json(remaining, plan).dump(-1, ' ', false, json::error_handler_t::replace))
               << '\n';
-  else if (!x.is_confirmed)
-    std::cout << to_text(left, plan) << printable_lines(what_next(x, best));
-  if (!x.is_confirmed)
+  else if (!options.is_confirmed)
+    std::cout << to_text(remaining, plan) << printable_lines(next_steps(options, best));
+  if (!options.is_confirmed)
     return 0;
-  if (const auto done = make_alone(best.place); !done)
+  if (const auto done = make_sole_member(best.location); !done)
     throw failure{1, done.reason().what};
-  if (!x.as_json)
+  if (!options.as_json)
     std::cout << "Node " << best.node
               << " is the only member of its groups now. Start it without --restore; caucus-kv "
                  "also needs --members with this node alone.\n"

@@ -11,75 +11,78 @@ namespace {
 
 using replica = survivor::replica;
 
-/// As voters compare logs: the later term, then the longer log.
-auto newness_of(const replica& x) {
-  return x.is_usable ? std::tuple{x.last_term, x.last} : std::tuple{uint64_t{0}, uint64_t{0}};
+/// A key that orders logs as Raft's voters do: by the last term, then by length.
+auto log_rank(const replica& log) {
+  return log.is_usable ? std::tuple{log.last_term, log.last} : std::tuple{uint64_t{0}, uint64_t{0}};
 }
 
-/// The best that is left of a group.
-struct remains {
+/// The newest surviving replica of a group.
+struct best_replica {
   const survivor* holder = nullptr;
   replica newest{};
-  uint64_t committed = 0; ///< As far as anybody knows.
+  uint64_t committed = 0; ///< The highest commit index that any survivor knows.
 };
 
-std::map<std::string, remains> find_remains(const std::vector<survivor>& all) {
-  std::map<std::string, remains> found;
-  for (const auto& one : all)
-    for (const auto& [group, has] : one.groups) {
-      auto& x = found[group];
-      if (x.holder == nullptr || newness_of(has) > newness_of(x.newest)) {
-        x.holder = &one;
-        x.newest = has;
+std::map<std::string, best_replica> find_best_replicas(const std::vector<survivor>& survivors) {
+  std::map<std::string, best_replica> found;
+  for (const auto& node : survivors)
+    for (const auto& [group, log] : node.groups) {
+      auto& best = found[group];
+      if (best.holder == nullptr || log_rank(log) > log_rank(best.newest)) {
+        best.holder = &node;
+        best.newest = log;
       }
-      if (has.is_usable)
-        x.committed = std::max(x.committed, has.committed);
+      if (log.is_usable)
+        best.committed = std::max(best.committed, log.committed);
     }
   return found;
 }
 
 bool has_majority(const caucus::membership::configuration& members,
-                  const std::vector<survivor>& left) {
+                  const std::vector<survivor>& survivors) {
   using caucus::membership::vote;
-  const auto tell = [&](caucus::node_id id) {
-    const auto is_it = [id](const survivor& x) { return x.node == id.value(); };
-    return std::any_of(left.begin(), left.end(), is_it) ? vote::granted : vote::refused;
+  const auto vote_of = [&](caucus::node_id id) {
+    const auto has_id = [id](const survivor& node) { return node.node == id.value(); };
+    return std::any_of(survivors.begin(), survivors.end(), has_id) ? vote::granted : vote::refused;
   };
-  return tally_votes(members, tell) == caucus::membership::vote_result::won;
+  return tally_votes(members, vote_of) == caucus::membership::vote_result::won;
 }
 
-recovery_plan::choice judge(const survivor& one, const std::map<std::string, remains>& all) {
-  recovery_plan::choice told;
-  for (const auto& [group, left] : all) {
-    const auto found = one.groups.find(group);
-    const auto here = found == one.groups.end() ? replica{} : found->second;
-    const bool has_none = found == one.groups.end() || !here.is_usable;
-    if (!has_none && newness_of(here) == newness_of(left.newest))
+/// Computes what is lost if the cluster continues from `node` alone.
+recovery_plan::choice evaluate_choice(const survivor& node,
+                                      const std::map<std::string, best_replica>& best_replicas) {
+  recovery_plan::choice choice;
+  for (const auto& [group, best] : best_replicas) {
+    const auto found = node.groups.find(group);
+    const auto local = found == node.groups.end() ? replica{} : found->second;
+    const bool has_none = found == node.groups.end() || !local.is_usable;
+    if (!has_none && log_rank(local) == log_rank(best.newest))
       continue;
-    const auto kept = has_none ? 0 : here.last;
-    const auto lost = left.committed > kept ? left.committed - kept : 0;
-    told.losses.push_back({group, here, left.newest, left.holder->node, lost});
-    told.committed += lost;
+    const auto kept = has_none ? 0 : local.last;
+    const auto lost = best.committed > kept ? best.committed - kept : 0;
+    choice.losses.push_back({group, local, best.newest, best.holder->node, lost});
+    choice.committed_lost += lost;
   }
-  return told;
+  return choice;
 }
 
 } // namespace
 
-recovery_plan recovery_plan::of(const std::vector<survivor>& all) {
+recovery_plan recovery_plan::of(const std::vector<survivor>& survivors) {
   recovery_plan plan;
-  const auto left = find_remains(all);
-  for (const auto& [group, x] : left)
-    if (x.newest.is_usable && x.newest.members) {
-      ++plan.groups_known;
-      plan.groups_lost += has_majority(*x.newest.members, all) ? 0 : 1;
+  const auto best_replicas = find_best_replicas(survivors);
+  for (const auto& [group, state] : best_replicas)
+    if (state.newest.is_usable && state.newest.members) {
+      ++plan.groups_with_known_members;
+      plan.groups_without_majority += has_majority(*state.newest.members, survivors) ? 0 : 1;
     }
-  for (const auto& one : all)
-    plan.choices.push_back(judge(one, left));
-  const auto best = std::min_element(
-    plan.choices.begin(), plan.choices.end(), [](const choice& a, const choice& b) {
-      return std::tuple{a.committed, a.losses.size()} < std::tuple{b.committed, b.losses.size()};
-    });
+  for (const auto& node : survivors)
+    plan.choices.push_back(evaluate_choice(node, best_replicas));
+  const auto best = std::min_element(plan.choices.begin(), plan.choices.end(),
+                                     [](const choice& a, const choice& b) {
+                                       return std::tuple{a.committed_lost, a.losses.size()}
+                                              < std::tuple{b.committed_lost, b.losses.size()};
+                                     });
   plan.best = static_cast<size_t>(best - plan.choices.begin());
   return plan;
 }

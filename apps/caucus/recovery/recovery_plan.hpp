@@ -9,45 +9,45 @@
 
 namespace caucus_tool {
 
-/// What a node that is left has of the groups.
+/// A node that has survived the loss of a majority, and the state of its replicas.
 struct survivor {
   struct replica {
-    uint64_t last = 0; ///< Its newest entry; 0: it has none.
+    uint64_t last = 0; ///< The index of the last entry, or 0 if the log is empty.
     uint64_t last_term = 0;
-    uint64_t committed = 0;                          ///< Up to this entry, as far as it knows.
-    bool is_usable = true;                           ///< Its log is whole.
-    caucus::membership::configuration_ptr members{}; ///< Null: unknown.
+    uint64_t committed = 0; ///< The commit index, as far as this node knows.
+    bool is_usable = true;  ///< False if the replica is damaged.
+    caucus::membership::configuration_ptr members{}; ///< Null if the members are unknown.
   };
   uint64_t node = 0;
-  std::string place{}; ///< For people: its address or directory.
+  std::string location{}; ///< The node's address or data directory.
   std::map<std::string, replica> groups{};
 };
 
-/// With whom a cluster can go on that has lost its majority, and what each choice costs. Entries
-/// that only the lost nodes had aren't in it: nobody knows of them.
+/// Compares the survivors from which a cluster could be recovered, by what each choice would lose.
+/// Entries that only the lost nodes had aren't counted, because no survivor knows of them.
 struct recovery_plan {
-  /// A group of which another survivor has more.
+  /// A group of which this survivor lacks the newest usable replica.
   struct loss {
     std::string group{};
-    survivor::replica here{};
-    survivor::replica there{};
-    uint64_t holder = 0;    ///< The node that has more.
-    uint64_t committed = 0; ///< At least so many committed entries are lost.
+    survivor::replica local{};   ///< This survivor's replica.
+    survivor::replica newest{};  ///< The newest replica among all survivors.
+    uint64_t holder = 0;         ///< The node that has the newest replica.
+    uint64_t committed_lost = 0; ///< A lower bound for the number of committed entries lost.
   };
-  /// If this survivor goes on alone.
+  /// What is lost if the cluster continues from one survivor alone.
   struct choice {
     std::vector<loss> losses{};
-    uint64_t committed = 0; ///< Of all groups.
+    uint64_t committed_lost = 0; ///< The sum over all groups.
   };
 
-  /// Of the groups whose members are known, those that have lost their majority.
-  size_t groups_lost = 0;
-  size_t groups_known = 0;
-  std::vector<choice> choices{}; ///< One for each survivor, in their order.
-  size_t best = 0;
+  /// Counts only groups whose members are known.
+  size_t groups_without_majority = 0;
+  size_t groups_with_known_members = 0;
+  std::vector<choice> choices{}; ///< One for each survivor, in the same order.
+  size_t best = 0;               ///< The index of the choice that loses the least.
 
-  /// Precondition: there is one.
-  static recovery_plan of(const std::vector<survivor>& all);
+  /// `survivors` must not be empty.
+  static recovery_plan of(const std::vector<survivor>& survivors);
 };
 
 } // namespace caucus_tool

@@ -19,8 +19,8 @@ using namespace caucus::persistence;
 
 namespace {
 
-/// Nobody's log at all is no survivor's.
-result<wal_identity> owner_of(directory& dir) {
+/// Returns the identity of the node that wrote the log. Fails if the directory has no log.
+result<wal_identity> read_log_owner(directory& dir) {
   const auto self = identity_of(dir);
   if (self.node != node_id{})
     return self;
@@ -28,35 +28,40 @@ result<wal_identity> owner_of(directory& dir) {
                "there is no log in " + dir.path() + "; name the node's data directory"};
 }
 
-/// What root writes, the node's own user couldn't open.
+/// If run as root, switches to the user who owns `path`. Otherwise the node couldn't open the files
+/// that we write.
 result<void> become_owner_of(const std::string& path) {
-  struct stat found {};
-  if (::geteuid() != 0 || ::stat(path.c_str(), &found) != 0 || found.st_uid == 0)
+  struct stat info {};
+  if (::geteuid() != 0 || ::stat(path.c_str(), &info) != 0 || info.st_uid == 0)
     return {};
-  if (::setegid(found.st_gid) == 0 && ::seteuid(found.st_uid) == 0)
+  if (::setegid(info.st_gid) == 0 && ::seteuid(info.st_uid) == 0)
     return {};
   return error{errc::invalid_argument, "run this as the user to whom " + path + " belongs, number "
-                                         + std::to_string(found.st_uid)};
+                                         + std::to_string(info.st_uid)};
 }
 
-/// The node's address by any group's members: others reach it there later.
-caucus::membership::configuration alone(node_id self, const wal_recovery& found) {
+/// A configuration with `self` as the only voter. It keeps the node's address from any group that
+/// has it, so that nodes that are added later can reach this one.
+caucus::membership::configuration single_voter_configuration(node_id self,
+                                                             const wal_recovery& recovered) {
   caucus::membership::configuration members;
   members.voters = {self};
-  for (const auto& group : found.groups) {
+  for (const auto& group : recovered.groups) {
     const auto& known = group.latest_members().addresses;
-    if (const auto own = known.find(self); own != known.end())
-      members.addresses.insert(*own);
+    if (const auto own_address = known.find(self); own_address != known.end())
+      members.addresses.insert(*own_address);
   }
   return members;
 }
 
-result<void> check(const wal_recovery& found, node_id self, const std::string& path) {
-  if (!caucus::has_group_to_go_on(found))
+result<void> check_recoverable(const wal_recovery& recovered, node_id self,
+                               const std::string& path) {
+  if (!caucus::has_group_to_go_on(recovered))
     return error{errc::not_found, "no group in " + path + " can go on"};
-  const bool is_alone = std::all_of(found.groups.begin(), found.groups.end(), [&](const auto& x) {
-    return !caucus::can_go_on(x) || x.latest_members().members() == std::vector{self};
-  });
+  const bool is_alone =
+    std::all_of(recovered.groups.begin(), recovered.groups.end(), [&](const auto& group) {
+      return !caucus::can_go_on(group) || group.latest_members().members() == std::vector{self};
+    });
   if (is_alone)
     return error{errc::already_exists, "node " + std::to_string(self.value()) + " in " + path
                                          + " is the only member already: start it"};
@@ -69,48 +74,49 @@ result<survivor> read_survivor(const std::string& path) {
   auto dir = open_posix_directory_to_read(path);
   if (!dir)
     return std::move(dir).reason();
-  const auto self = owner_of(**dir);
+  const auto self = read_log_owner(**dir);
   if (!self)
     return self.reason();
-  const auto found = caucus::wal_tool::recover(**dir, std::make_shared<log_index>());
-  if (!found)
-    return found.reason();
-  survivor told{.node = self->node.value(), .place = path};
-  for (const auto& x : found->recovery.groups) {
-    const auto generation = x.descriptor.generation;
+  const auto log_contents = caucus::wal_tool::recover(**dir, std::make_shared<log_index>());
+  if (!log_contents)
+    return log_contents.reason();
+  survivor state{.node = self->node.value(), .location = path};
+  for (const auto& group : log_contents->recovery.groups) {
+    const auto generation = group.descriptor.generation;
     if (caucus::is_directory(generation)
-        || (caucus::is_placed(generation) && !x.damaged && !caucus::can_go_on(x)))
-      continue; // No group of the program's, or one that has moved away.
-    const auto& name = x.descriptor.name;
-    const auto last = x.last_entry();
-    told.groups.emplace(
-      name.empty() ? caucus::wal_tool::to_hex(x.descriptor.group.value()) : name,
-      survivor::replica{
-        .last = last.index.value(),
-        .last_term = last.term.value(),
-        .committed = x.hard.commit.value(),
-        .is_usable = caucus::can_go_on(x),
-        .members = std::make_shared<const caucus::membership::configuration>(x.latest_members())});
+        || (caucus::is_placed(generation) && !group.damaged && !caucus::can_go_on(group)))
+      continue; // Skips the catalog, and groups that have moved to other nodes.
+    const auto& name = group.descriptor.name;
+    const auto last = group.last_entry();
+    state.groups.emplace(
+      name.empty() ? caucus::wal_tool::to_hex(group.descriptor.group.value()) : name,
+      survivor::replica{.last = last.index.value(),
+                        .last_term = last.term.value(),
+                        .committed = group.hard.commit.value(),
+                        .is_usable = caucus::can_go_on(group),
+                        .members = std::make_shared<const caucus::membership::configuration>(
+                          group.latest_members())});
   }
-  return told;
+  return state;
 }
 
-result<void> make_alone(const std::string& path) {
+result<void> make_sole_member(const std::string& path) {
   if (auto done = become_owner_of(path); !done)
     return done;
   auto dir = open_posix_directory(path);
   if (!dir)
     return std::move(dir).reason();
-  const auto self = owner_of(**dir);
+  const auto self = read_log_owner(**dir);
   if (!self)
     return self.reason();
-  auto opened = wal::open(**dir, *self, {}, {}, [&](const wal_recovery& found) {
-    return check(found, self->node, path);
+  auto opened = wal::open(**dir, *self, {}, {}, [&](const wal_recovery& recovered) {
+    return check_recoverable(recovered, self->node, path);
   });
   if (!opened)
     return std::move(opened).reason();
-  caucus::null_logger unheard; // What can't go on was told before.
-  return caucus::go_on_alone(*opened, alone(self->node, opened->recovery), unheard);
+  caucus::null_logger no_logging; // The groups that can't be recovered were reported with the plan.
+  return caucus::go_on_alone(*opened, single_voter_configuration(self->node, opened->recovery),
+                             no_logging);
 }
 
 } // namespace caucus_tool

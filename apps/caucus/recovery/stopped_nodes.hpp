@@ -5,11 +5,12 @@
 
 namespace caucus_tool {
 
-/// What the data directory of a stopped node, or a copy of it, has. Writes nothing.
+/// Reads the state of the replicas in a stopped node's data directory, or in a copy of it. Writes
+/// nothing.
 caucus::result<survivor> read_survivor(const std::string& directory);
 
-/// Makes the node of this directory the only member of all its groups, from its next start on.
-/// `already_exists` if it is that.
-caucus::result<void> make_alone(const std::string& directory);
+/// Makes the node that owns this data directory the only member of all its groups, with effect from
+/// its next start. Fails with `already_exists` if it is the only member already.
+caucus::result<void> make_sole_member(const std::string& directory);
 
 } // namespace caucus_tool

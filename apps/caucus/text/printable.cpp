@@ -12,10 +12,11 @@ namespace {
 struct character {
   char32_t code = 0;
   size_t bytes = 1;
-  bool is_sound = false; ///< Else it is a byte that isn't UTF-8.
+  bool is_valid = false; ///< If false, `code` is a single byte that isn't valid UTF-8.
 };
 
-character first_of(std::string_view text) {
+/// Decodes the first UTF-8 character of `text`, which must not be empty.
+character decode_first(std::string_view text) {
   const auto byte = [&](size_t i) { return static_cast<unsigned char>(text[i]); };
   const char32_t lead = byte(0);
   if (lead < 0x80)
@@ -29,19 +30,22 @@ character first_of(std::string_view text) {
       return {lead};
     code = code << 6 | (byte(i) & 0x3F);
   }
-  constexpr std::array<char32_t, 5> least{0, 0, 0x80, 0x800, 0x10000};
-  const bool is_half = code >= 0xD800 && code < 0xE000;
-  return code < least.at(bytes) || is_half || code > 0x10FFFF ? character{lead}
-                                                              : character{code, bytes, true};
+  constexpr std::array<char32_t, 5> code_min_by_length{0, 0, 0x80, 0x800, 0x10000};
+  const bool is_surrogate = code >= 0xD800 && code < 0xE000;
+  return code < code_min_by_length.at(bytes) || is_surrogate || code > 0x10FFFF
+           ? character{lead}
+           : character{code, bytes, true};
 }
 
 bool is_within(char32_t code, std::initializer_list<std::pair<char32_t, char32_t>> ranges) {
-  return std::any_of(ranges.begin(), ranges.end(),
-                     [&](const auto& x) { return code >= x.first && code <= x.second; });
+  return std::any_of(ranges.begin(), ranges.end(), [&](const auto& range) {
+    return code >= range.first && code <= range.second;
+  });
 }
 
-/// Control characters of ASCII and ISO 6429, marks of direction, other ends of lines.
-bool is_harmful(char32_t code) {
+/// Matches the control characters of ASCII and ISO 6429, bidirectional marks, Unicode's line and
+/// paragraph separators, and the byte order mark.
+bool needs_escape(char32_t code) {
   return is_within(code, {{0, 0x1F},
                           {0x7F, 0x9F},
                           {0x61C, 0x61C},
@@ -51,65 +55,67 @@ bool is_harmful(char32_t code) {
                           {0xFEFF, 0xFEFF}});
 }
 
-std::string escaped(const char* form, char32_t code) {
+std::string escaped(const char* format, char32_t code) {
   std::array<char, 16> text{};
-  std::snprintf(text.data(), text.size(), form, static_cast<unsigned>(code));
+  std::snprintf(text.data(), text.size(), format, static_cast<unsigned>(code));
   return text.data();
 }
 
 } // namespace
 
 std::string printable(std::string_view text) {
-  std::string shown;
+  std::string output;
   while (!text.empty()) {
-    const auto x = first_of(text);
-    if (x.is_sound && !is_harmful(x.code))
-      shown += text.substr(0, x.bytes);
+    const auto decoded = decode_first(text);
+    if (decoded.is_valid && !needs_escape(decoded.code))
+      output += text.substr(0, decoded.bytes);
     else
-      shown += escaped(x.code < 0x100 ? "\\x%02x" : "\\u%04x", x.code);
-    text.remove_prefix(x.bytes);
+      output += escaped(decoded.code < 0x100 ? "\\x%02x" : "\\u%04x", decoded.code);
+    text.remove_prefix(decoded.bytes);
   }
-  return shown;
+  return output;
 }
 
 std::string printable_lines(std::string_view text) {
-  std::string shown;
+  std::string output;
   for (auto end = text.find('\n'); end != text.npos; end = text.find('\n')) {
-    shown += printable(text.substr(0, end)) + '\n';
+    output += printable(text.substr(0, end)) + '\n';
     text.remove_prefix(end + 1);
   }
-  return shown + printable(text);
+  return output + printable(text);
 }
 
 std::string printable_json(std::string_view text) {
-  std::string shown;
+  std::string output;
   while (!text.empty()) {
-    const auto x = first_of(text);
-    // Beyond ASCII they only stand in strings; within ASCII only between values, as white space.
-    if (x.is_sound && (x.code < 0x7F || !is_harmful(x.code)))
-      shown += text.substr(0, x.bytes);
+    const auto decoded = decode_first(text);
+    // In JSON, characters from DEL upwards occur only in strings, where an escape is equivalent.
+    // Lower control characters occur only as white space between values, and must stay.
+    if (decoded.is_valid && (decoded.code < 0x7F || !needs_escape(decoded.code)))
+      output += text.substr(0, decoded.bytes);
     else
-      shown += escaped("\\u%04x", x.is_sound ? x.code : 0xFFFD);
-    text.remove_prefix(x.bytes);
+      output += escaped("\\u%04x", decoded.is_valid ? decoded.code : 0xFFFD);
+    text.remove_prefix(decoded.bytes);
   }
-  return shown;
+  return output;
 }
 
-size_t columns_of(std::string_view text) {
+size_t display_width(std::string_view text) {
   size_t columns = 0;
   while (!text.empty()) {
-    const auto x = first_of(text);
-    const bool joins = is_within(x.code, {{0x300, 0x36F}, {0x200B, 0x200D}, {0xFE00, 0xFE0F}});
-    const bool is_wide = is_within(x.code, {{0x1100, 0x115F},
-                                            {0x2E80, 0xA4CF},
-                                            {0xAC00, 0xD7A3},
-                                            {0xF900, 0xFAFF},
-                                            {0xFE30, 0xFE6F},
-                                            {0xFF00, 0xFF60},
-                                            {0x1F300, 0x1FAFF},
-                                            {0x20000, 0x3FFFD}});
-    columns += x.is_sound && joins ? 0 : x.is_sound && is_wide ? 2 : 1;
-    text.remove_prefix(x.bytes);
+    const auto decoded = decode_first(text);
+    const bool is_zero_width =
+      is_within(decoded.code, {{0x300, 0x36F}, {0x200B, 0x200D}, {0xFE00, 0xFE0F}});
+    const bool is_wide = is_within(decoded.code, {{0x1100, 0x115F},
+                                                  {0x2E80, 0xA4CF},
+                                                  {0xAC00, 0xD7A3},
+                                                  {0xF900, 0xFAFF},
+                                                  {0xFE30, 0xFE6F},
+                                                  {0xFF00, 0xFF60},
+                                                  {0x1F300, 0x1FAFF},
+                                                  {0x20000, 0x3FFFD}});
+    columns += decoded.is_valid && is_zero_width ? 0 : decoded.is_valid && is_wide ? 2 : 1;
+    text.remove_prefix(decoded.bytes);
   }
   return columns;
 }

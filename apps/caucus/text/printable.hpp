@@ -5,19 +5,20 @@
 
 namespace caucus_tool {
 
-// What nodes say has names from users in it. A terminal acts on some characters.
+// Responses of nodes contain names that users chose. These functions keep such names from sending
+// control sequences to the operator's terminal.
 
-/// Control characters, also those beyond ASCII, marks that turn the direction of the text, and
-/// bytes that aren't UTF-8 are shown as `\x1b` and `\u202e`.
+/// Escapes control characters (also those beyond ASCII), bidirectional marks and bytes that aren't
+/// valid UTF-8, in the forms `\x1b` and `\u202e`.
 std::string printable(std::string_view text);
 
-/// The same for several lines.
+/// Like `printable`, but keeps line feeds.
 std::string printable_lines(std::string_view text);
 
-/// The same for JSON, which stays the same value.
+/// Like `printable`, but uses JSON's escapes, so that the text still parses to the same value.
 std::string printable_json(std::string_view text);
 
-/// How wide a terminal shows a printable text.
-size_t columns_of(std::string_view text);
+/// The number of terminal columns that `text` occupies. `text` must already be printable.
+size_t display_width(std::string_view text);
 
 } // namespace caucus_tool

@@ -13,7 +13,7 @@ caucus::result<cluster_access> parse_file(std::string_view text) {
   return cluster_access::parse(*caucus::saved_text::decode(text), "/etc/shop/");
 }
 
-std::string refusal_of(std::string_view text) {
+std::string parse_error_of(std::string_view text) {
   const auto parsed = parse_file(text);
   return parsed ? "" : parsed.reason().what;
 }
@@ -25,48 +25,48 @@ TEST_CASE("reads addresses as people write them") {
   using list = std::vector<endpoint>;
   CHECK(read("a:1,b:2") == list{{"a", 1}, {"b", 2}});
   CHECK(read(" a:1 , b:2,, ") == list{{"a", 1}, {"b", 2}});
-  CHECK(read("1=a:1,2=b:2") == list{{"a", 1}, {"b", 2}}); // From --members.
+  CHECK(read("1=a:1,2=b:2") == list{{"a", 1}, {"b", 2}}); // The format of --members.
   CHECK(read("a,[::1]") == list{{"a", 7101}, {"::1", 7101}});
   CHECK(read("a:1,a:1") == list{{"a", 1}});
   CHECK(read("").empty());
-  for (const auto* wrong : {"a:x", "a:0", ":7101", "a:1:2", "x=a:1", "[a]:1", "a;b:1"})
-    CHECK_MESSAGE(!cluster_access::parse_nodes(wrong), wrong);
+  for (const auto* invalid : {"a:x", "a:0", ":7101", "a:1:2", "x=a:1", "[a]:1", "a;b:1"})
+    CHECK_MESSAGE(!cluster_access::parse_nodes(invalid), invalid);
 }
 
 TEST_CASE("reads a file as editors save it") {
-  const auto found = parse_file("\xEF\xBB\xBF# The shop\r\n"
-                                "nodes = a:1, b:2   # two of three\r\n"
-                                "\r\n"
-                                "tls-cert = \"my cert.pem\" // ours\r\n"
-                                "tls-key=/keys/a#1.pem\r\n"
-                                "tls-ca = 'ca.pem'");
-  REQUIRE(found);
-  CHECK(found->nodes == std::vector<endpoint>{{"a", 1}, {"b", 2}});
-  CHECK(found->tls.certificate == "/etc/shop/my cert.pem");
-  CHECK(found->tls.key == "/keys/a#1.pem");
-  CHECK(found->tls.authorities == "/etc/shop/ca.pem");
+  const auto access = parse_file("\xEF\xBB\xBF# The shop\r\n"
+                                 "nodes = a:1, b:2   # two of three\r\n"
+                                 "\r\n"
+                                 "tls-cert = \"my cert.pem\" // ours\r\n"
+                                 "tls-key=/keys/a#1.pem\r\n"
+                                 "tls-ca = 'ca.pem'");
+  REQUIRE(access);
+  CHECK(access->nodes == std::vector<endpoint>{{"a", 1}, {"b", 2}});
+  CHECK(access->tls.certificate == "/etc/shop/my cert.pem");
+  CHECK(access->tls.key == "/keys/a#1.pem");
+  CHECK(access->tls.authorities == "/etc/shop/ca.pem");
 }
 
 TEST_CASE("reads a file that has only addresses") {
-  const auto found = parse_file("a:1\n2=b:2\n c:3, # the last\n");
-  REQUIRE(found);
-  CHECK(found->nodes == std::vector<endpoint>{{"a", 1}, {"b", 2}, {"c", 3}});
+  const auto access = parse_file("a:1\n2=b:2\n c:3, # the last\n");
+  REQUIRE(access);
+  CHECK(access->nodes == std::vector<endpoint>{{"a", 1}, {"b", 2}, {"c", 3}});
 }
 
 TEST_CASE("an address in a comment is none, also where a value is missing") {
-  const auto found = parse_file("nodes = # a:1\n# b:2\n; c:3\n/* d:4 */\n");
-  REQUIRE(found);
-  CHECK(found->nodes.empty());
+  const auto access = parse_file("nodes = # a:1\n# b:2\n; c:3\n/* d:4 */\n");
+  REQUIRE(access);
+  CHECK(access->nodes.empty());
 }
 
 TEST_CASE("names the line that it can't read") {
-  CHECK(refusal_of("nodes = a:1\ntls_cert = x\n")
+  CHECK(parse_error_of("nodes = a:1\ntls_cert = x\n")
         == "line 2: there is no option 'tls_cert'; there are nodes, tls-cert, tls-key, tls-ca and "
            "token-file");
-  CHECK(refusal_of("\n\nnodes = a:b").starts_with("line 3: 'a:b' is not an address"));
-  CHECK(refusal_of("a:1\n! b:2").starts_with("line 2: '!' is not an address"));
-  CHECK(refusal_of("tls-ca = 'a.pem") == "line 1: quotes must enclose the whole value");
-  CHECK(refusal_of("[shop]\nnodes = a:1").starts_with("line 1: '[shop]' is not an address"));
+  CHECK(parse_error_of("\n\nnodes = a:b").starts_with("line 3: 'a:b' is not an address"));
+  CHECK(parse_error_of("a:1\n! b:2").starts_with("line 2: '!' is not an address"));
+  CHECK(parse_error_of("tls-ca = 'a.pem") == "line 1: quotes must enclose the whole value");
+  CHECK(parse_error_of("[shop]\nnodes = a:1").starts_with("line 1: '[shop]' is not an address"));
 }
 
 TEST_SUITE_END();

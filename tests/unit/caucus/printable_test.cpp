@@ -24,9 +24,9 @@ TEST_CASE("shows nothing that a terminal acts on") {
 
 TEST_CASE("shows bytes that are no UTF-8 as numbers") {
   CHECK(printable("\xff") == "\\xff");
-  CHECK(printable("\xe4\xb8") == "\\xe4\\xb8");          // Ends too early.
-  CHECK(printable("\xc0\x9b") == "\\xc0\\x9b");          // Longer than needed: a way to hide one.
-  CHECK(printable("\xed\xa0\x80") == "\\xed\\xa0\\x80"); // One half of a pair.
+  CHECK(printable("\xe4\xb8") == "\\xe4\\xb8");          // A truncated sequence.
+  CHECK(printable("\xc0\x9b") == "\\xc0\\x9b");          // An overlong encoding of ESC.
+  CHECK(printable("\xed\xa0\x80") == "\\xed\\xa0\\x80"); // A UTF-16 surrogate.
 }
 
 TEST_CASE("keeps the ends of lines where there are several") {
@@ -41,10 +41,10 @@ TEST_CASE("leaves JSON the same value") {
 }
 
 TEST_CASE("counts the columns of a terminal") {
-  CHECK(columns_of("abc") == 3);
-  CHECK(columns_of("\u00e4") == 1);
-  CHECK(columns_of("\u4e2d\u6587") == 4);
-  CHECK(columns_of("a\u0308") == 1);
+  CHECK(display_width("abc") == 3);
+  CHECK(display_width("\u00e4") == 1);
+  CHECK(display_width("\u4e2d\u6587") == 4);
+  CHECK(display_width("a\u0308") == 1);
 }
 
 TEST_SUITE_END();

@@ -14,11 +14,11 @@ TEST_CASE("the node whose logs are the newest costs nothing of what is left") {
   CHECK(plan.best == 1); // A later term counts more than a longer log.
   CHECK(plan.choices[1].losses.empty());
   REQUIRE(plan.choices[0].losses.size() == 1);
-  const auto& lost = plan.choices[0].losses.front();
-  CHECK(lost.group == "a");
-  CHECK(lost.here.last == 120);
-  CHECK(lost.there.last == 90);
-  CHECK(lost.holder == 5);
+  const auto& loss = plan.choices[0].losses.front();
+  CHECK(loss.group == "a");
+  CHECK(loss.local.last == 120);
+  CHECK(loss.newest.last == 90);
+  CHECK(loss.holder == 5);
 }
 
 TEST_CASE("committed entries that another node has count more than the number of groups") {
@@ -29,21 +29,21 @@ TEST_CASE("committed entries that another node has count more than the number of
     {{.node = 1, .groups = {{"a", older}, {"b", uncommitted}, {"c", uncommitted}}},
      {.node = 2, .groups = {{"a", newer}, {"b", newer}, {"c", newer}}}});
   CHECK(plan.best == 1);
-  CHECK(plan.choices[0].committed == 3);
+  CHECK(plan.choices[0].committed_lost == 3);
   CHECK(plan.choices[0].losses.size() == 1);
-  CHECK(plan.choices[1].committed == 0);
+  CHECK(plan.choices[1].committed_lost == 0);
   CHECK(plan.choices[1].losses.size() == 2);
 }
 
 TEST_CASE("a group that a node lacks or has damaged is lost with it") {
-  const survivor::replica whole{.last = 10, .last_term = 2, .committed = 9};
+  const survivor::replica intact{.last = 10, .last_term = 2, .committed = 9};
   const survivor::replica damaged{.last = 50, .last_term = 7, .committed = 50, .is_usable = false};
-  const auto plan = recovery_plan::of(
-    {{.node = 1, .groups = {{"a", damaged}}}, {.node = 2, .groups = {{"a", whole}, {"b", whole}}}});
+  const auto plan = recovery_plan::of({{.node = 1, .groups = {{"a", damaged}}},
+                                       {.node = 2, .groups = {{"a", intact}, {"b", intact}}}});
   CHECK(plan.best == 1);
   CHECK(plan.choices[1].losses.empty());
   CHECK(plan.choices[0].losses.size() == 2);
-  CHECK(plan.choices[0].committed == 18);
+  CHECK(plan.choices[0].committed_lost == 18);
 }
 
 TEST_CASE("a group that is damaged on the only node left is told as lost") {
@@ -56,16 +56,16 @@ TEST_CASE("a group has lost its majority if too few of its newest members are le
   const auto members = std::make_shared<caucus::membership::configuration>();
   for (const uint64_t id : {1U, 2U, 3U})
     members->voters.insert(caucus::node_id{id});
-  const survivor::replica has{.last = 1, .last_term = 1, .members = members};
-  const auto lost_with = [&](std::initializer_list<uint64_t> nodes) {
-    std::vector<survivor> left;
+  const survivor::replica replica{.last = 1, .last_term = 1, .members = members};
+  const auto count_without_majority = [&](std::initializer_list<uint64_t> nodes) {
+    std::vector<survivor> survivors;
     for (const auto id : nodes)
-      left.push_back({.node = id, .groups = {{"a", has}}});
-    return recovery_plan::of(left).groups_lost;
+      survivors.push_back({.node = id, .groups = {{"a", replica}}});
+    return recovery_plan::of(survivors).groups_without_majority;
   };
-  CHECK(lost_with({1}) == 1);
-  CHECK(lost_with({1, 4}) == 1);
-  CHECK(lost_with({1, 3}) == 0);
+  CHECK(count_without_majority({1}) == 1);
+  CHECK(count_without_majority({1, 4}) == 1);
+  CHECK(count_without_majority({1, 3}) == 0);
 }
 
 TEST_SUITE_END();

@@ -1,15 +1,15 @@
-#include "apps/caucus/cluster/cluster_line.hpp"
+#include "apps/caucus/cluster/cluster_options.hpp"
 
 #include "transport/http/percent.hpp"
 
 namespace caucus_tool {
 
-cluster_client cluster_line::open() const {
-  auto named = cluster_access::parse_nodes(nodes);
-  if (!named)
-    throw failure{2, "--nodes: " + named.reason().what};
-  auto access = cluster_access::find(
-    {.nodes = *std::move(named), .tls = tls, .token_file = token_file}, config);
+cluster_client cluster_options::make_client() const {
+  auto addresses = cluster_access::parse_nodes(nodes);
+  if (!addresses)
+    throw failure{2, "--nodes: " + addresses.reason().what};
+  auto access = cluster_access::merge(
+    {.nodes = *std::move(addresses), .tls = tls, .token_file = token_file}, config);
   if (!access)
     throw failure{2, access.reason().what};
   auto client = cluster_client::open(*std::move(access), std::chrono::milliseconds{timeout_ms});
@@ -24,7 +24,7 @@ failure failure_of(const caucus::error& reason) {
   return {cluster_client::may_be_executed(reason.code) ? 3 : 1, reason.what};
 }
 
-std::string cluster_line::group_path() const {
+std::string cluster_options::group_path() const {
   return "/v1/groups/" + caucus::http::to_percent(group);
 }
 

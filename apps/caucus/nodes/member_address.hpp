@@ -5,12 +5,12 @@
 
 namespace caucus_tool {
 
-/// A node as `--members` has it: ID=HOST:PORT.
-struct named_member {
+/// A node's id and address, written as in `--members`: `ID=HOST:PORT`.
+struct member_address {
   uint64_t id = 0;
   caucus::endpoint address;
 
-  static caucus::result<named_member> parse(std::string_view text) {
+  static caucus::result<member_address> parse(std::string_view text) {
     const auto equals = std::min(text.find('='), text.size());
     const auto id = serving::parse_whole_number<uint64_t>(text.substr(0, equals)).value_or(0);
     auto address = caucus::parse_endpoint(text.substr(std::min(equals + 1, text.size())));
@@ -18,7 +18,7 @@ struct named_member {
       return caucus::error{caucus::errc::invalid_argument, "'" + std::string{text}
                                                              + "' is not a member; expected "
                                                                "ID=HOST:PORT"};
-    return named_member{id, *std::move(address)};
+    return member_address{id, *std::move(address)};
   }
 };
 

@@ -1,15 +1,15 @@
-#include "apps/caucus/text/page_table.hpp"
+#include "apps/caucus/text/terminal_table.hpp"
 
 #include <doctest/doctest.h>
 
 #include <sstream>
 
-TEST_SUITE_BEGIN("caucus/page_table");
+TEST_SUITE_BEGIN("caucus/terminal_table");
 
-using caucus_tool::page_table;
+using caucus_tool::terminal_table;
 
 TEST_CASE("aligns columns and puts notes below their row") {
-  page_table table{{"NODE", "STATE", "SINCE"}};
+  terminal_table table{{"NODE", "STATE", "SINCE"}};
   CHECK(table.is_empty());
   table.add({"1", "ready", "now"});
   table.add({"12", "silent", "then"});
@@ -23,7 +23,7 @@ TEST_CASE("aligns columns and puts notes below their row") {
 }
 
 TEST_CASE("aligns what isn't ASCII, and keeps a cell in its line") {
-  page_table table{{"GROUP", "ROLE"}};
+  terminal_table table{{"GROUP", "ROLE"}};
   table.add({"\u4e2d\u6587\u4e2d", "leader"});
   table.add({"a\nb", "x"});
   CHECK(table.text()
@@ -33,17 +33,17 @@ TEST_CASE("aligns what isn't ASCII, and keeps a cell in its line") {
 }
 
 TEST_CASE("fits 100 columns with long names and long notes") {
-  page_table table{{"GROUP", "ROLE", "TERM", "LEADER", "COMMIT", "APPLIED"}};
+  terminal_table table{{"GROUP", "ROLE", "TERM", "LEADER", "COMMIT", "APPLIED"}};
   const std::string name(90, 'g');
   table.add({name, "pre_candidate", "123456", "12", "123456789012", "123456789012"});
   std::string note;
   for (int i = 0; i < 60; ++i)
     note += "word" + std::to_string(i) + " ";
   table.add_note(note);
-  std::istringstream shown{table.text()};
+  std::istringstream output{table.text()};
   std::string words;
-  for (std::string line; std::getline(shown, line);) {
-    CHECK(line.size() <= page_table::columns_max);
+  for (std::string line; std::getline(output, line);) {
+    CHECK(line.size() <= terminal_table::columns_max);
     words += line + " ";
   }
   CHECK(words.find(name) != words.npos);

@@ -1,0 +1,165 @@
+#include "actors/node/startup/backup_index.hpp"
+#include "apps/caucus/cluster/cluster_backup.hpp"
+#include "apps/caucus/cluster/commands.hpp"
+#include "apps/caucus/nodes/member_address.hpp"
+#include "apps/caucus/text/printable.hpp"
+#include "apps/caucus/text/shell_quote.hpp"
+#include "apps/caucus/text/terminal_table.hpp"
+#include "apps/serving/remove_at_signal.hpp"
+#include "apps/wal/opened_log.hpp"
+#include "persistence/snapshots/backup_file.hpp"
+
+#include <caucus/backup.hpp>
+
+#include <filesystem>
+#include <iostream>
+
+namespace caucus_tool {
+
+using caucus::backup_info;
+using caucus::errc;
+
+namespace {
+
+terminal_table make_backup_table() {
+  return terminal_table{{"GROUP", "INDEX", "TERM", "BYTES", "FILE"}};
+}
+
+void add_backup_row(terminal_table& table, const std::string& file, const backup_info& backup) {
+  table.add(
+    {backup.group_name.empty() ? caucus::wal_tool::to_hex(backup.group.value()) : backup.group_name,
+     std::to_string(backup.index.value()), std::to_string(backup.term.value()),
+     std::to_string(backup.file_bytes), file});
+}
+
+/// The members of the new cluster: those on the command line, or else those in the backup.
+std::vector<member_address> new_members(const cluster_options& options, const backup_info& backup) {
+  std::vector<member_address> members;
+  for (const auto& [id, address] : backup.members)
+    if (options.members.empty())
+      members.push_back({id.value(), address});
+  for (std::string_view rest = options.members; !rest.empty();) {
+    const auto item = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(item.size() + 1, rest.size()));
+    auto member = member_address::parse(item);
+    if (!member)
+      throw failure{2, "--members: " + member.reason().what};
+    members.push_back(*std::move(member));
+  }
+  return members;
+}
+
+/// The shell commands that start each member from the backup, for the operator to copy.
+std::string restore_commands(const std::vector<member_address>& members, const std::string& files) {
+  std::string list;
+  for (const auto& member : members)
+    list += (list.empty() ? "" : ",") + std::to_string(member.id) + "=" + to_string(member.address);
+  auto text = "M=" + shell_quote(list) + '\n';
+  for (const auto& member : members)
+    text += "PROGRAM --id=" + std::to_string(member.id)
+            + " --members=$M --data=DIRECTORY --restore=" + shell_quote(files) + '\n';
+  return text;
+}
+
+} // namespace
+
+int run_snapshot(const cluster_options& options) {
+  auto client = options.make_client();
+  auto group = value_or_throw(client.get(options.group_path()));
+  auto target = group.from;
+  // Prefer the leader's node, which has every committed entry.
+  if (const auto leader = int_field(group.fields, "leader"); leader != 0)
+    for (const auto& member : array_field(group.fields, "members"))
+      if (const auto address = caucus::parse_endpoint(string_field(member, "address"));
+          address && int_field(member, "node") == leader
+          && leader != int_field(group.fields, "node"))
+        target = *address;
+  const auto path = options.group_path() + "/snapshot";
+  auto response = client.post_to(target, path, json::object());
+  if (!response && response.reason().code == errc::unreachable && target != group.from)
+    response = client.post_to(group.from, path, json::object());
+  const auto snapshot = value_or_throw(std::move(response));
+  if (options.as_json) {
+    std::cout << printable_json(snapshot.text) << '\n';
+    return 0;
+  }
+  terminal_table table{{"INDEX", "SIZE", "NODE"}};
+  table.add({std::to_string(int_field(snapshot.fields, "index")),
+             string_field(snapshot.fields, "size"), to_string(snapshot.from)});
+  std::cout << table.text();
+  return 0;
+}
+
+int run_backup(const cluster_options& options) {
+  auto client = options.make_client();
+  const auto& file = options.files.front();
+  const auto idle_timeout = std::chrono::milliseconds{options.timeout_ms};
+  serving::remove_at_signal(caucus::persistence::backup_file::temporary_of(file));
+  const auto written =
+    fetch_backup([&] { return client.open_stream(options.group_path() + backup_path_suffix); },
+                 file, options.may_replace, idle_timeout);
+  if (!written)
+    throw failure{
+      1, (written.reason().what.starts_with("no backup: ") ? "" : "no backup: ")
+           + written.reason().what
+           + (written.reason().code == errc::already_exists ? "; --force replaces it" : "")};
+  auto table = make_backup_table();
+  add_backup_row(table, file, *written);
+  std::cout << table.text();
+  return 0;
+}
+
+int run_restore(const cluster_options& options) {
+  if (std::error_code ignored;
+      options.files.size() == 1 && std::filesystem::is_directory(options.files.front(), ignored)) {
+    const auto folder = std::filesystem::absolute(options.files.front(), ignored).string();
+    const auto summary = check_cluster_backup(folder);
+    const auto commands =
+      restore_commands(new_members(options, {.members = summary.members}), folder);
+    bool lacks_shards = false;
+    for (const auto& [kind, counts] : summary.shards)
+      if (const auto [present, total] = counts; present < total) {
+        lacks_shards = true;
+        std::cout << "The kind '" << printable(kind) << "' lacks " << total - present << " of its "
+                  << total << " shards, which were lost or deleted. Their actors\nare unavailable "
+                  << "until 'caucus restore' or 'caucus begin' brings each shard back.\n";
+      }
+    std::cout << (lacks_shards ? "The other files are" : "The backup is")
+              << " whole; groups: " << summary.groups
+              << ".\nStart your program once for each node, with an empty directory and the same "
+                 "folder:\n\n"
+              << printable_lines(commands)
+              << "\nFrom then on start it without --restore. For other nodes or addresses, "
+                 "add\n--members 1=HOST:PORT,... to this command. If your nodes have --join-at, "
+                 "start them\nas ever, and run 'caucus init --restore FOLDER' instead.\n";
+    return 0;
+  }
+  auto table = make_backup_table();
+  std::string files;
+  std::vector<member_address> members;
+  for (const auto& file : options.files) {
+    if (std::filesystem::path{file}.filename() == caucus::backup_index_name)
+      throw failure{2, "name the folder of " + file};
+    const auto backup = caucus::inspect_backup(file);
+    if (!backup)
+      throw failure{1, backup.reason().what};
+    add_backup_row(table, file, *backup);
+    if (members.empty())
+      members = new_members(options, *backup);
+    std::error_code ignored;
+    files += (files.empty() ? "" : ",") + std::filesystem::absolute(file, ignored).string();
+  }
+  std::cout
+    << table.text() << (options.files.size() == 1 ? "\nThe backup is" : "\nThe backups are")
+    << " whole. With --yes, a placed group goes into the cluster that runs.\n"
+       "For a new cluster, start your program once for each node, with an empty directory and the "
+       "same files:"
+       "\n\n"
+    << printable_lines(restore_commands(members, files))
+    << "\nFrom then on start it without --restore. For other nodes or addresses, add\n"
+       "--members 1=HOST:PORT,... to this command. caucus-counter and caucus-kv need 'serve' "
+       "and --client, too.\n";
+  return 0;
+}
+
+} // namespace caucus_tool

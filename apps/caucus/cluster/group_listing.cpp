@@ -1,0 +1,63 @@
+#include "apps/caucus/cluster/group_listing.hpp"
+
+#include "transport/http/percent.hpp"
+
+#include <algorithm>
+
+namespace caucus_tool {
+
+using caucus::errc;
+using caucus::error;
+using caucus::result;
+
+namespace {
+
+constexpr size_t groups_per_page = 1000;
+
+/// Returns the cursor for the next page, which is the name of this page's last group. Nodes
+/// percent-encode it, because names may contain any bytes.
+std::string next_cursor(const json& fields) {
+  const auto encoded = string_field(fields, "next");
+  return caucus::http::from_percent(encoded).value_or(encoded);
+}
+
+result<node_response> fetch_all_pages(cluster_client& client, const std::string& path,
+                                      size_t groups_max,
+                                      const std::optional<caucus::endpoint>& from) {
+  auto merged = from ? client.get_from(*from, path) : client.get(path);
+  if (!merged)
+    return merged;
+  auto& fields = merged->fields;
+  if (!fields["groups"].is_array())
+    fields["groups"] = json::array();
+  for (auto next = next_cursor(fields); !next.empty() && fields["groups"].size() < groups_max;) {
+    auto page = client.get_from(merged->from, path + "&after=" + caucus::http::to_percent(next));
+    if (!page)
+      return page;
+    const auto& more = array_field(page->fields, "groups");
+    fields["groups"].insert(fields["groups"].end(), more.begin(), more.end());
+    fields["next"] = page->fields["next"];
+    const auto previous = std::exchange(next, next_cursor(fields));
+    if (!next.empty() && (more.empty() || next <= previous))
+      return error{errc::malformed, to_string(merged->from) + ": its list of groups has no end"};
+  }
+  return merged;
+}
+
+} // namespace
+
+result<node_response> list_node_groups(cluster_client& client, bool only_unhealthy,
+                                       size_t groups_max,
+                                       const std::optional<caucus::endpoint>& from) {
+  const auto path = "/v1/groups?limit=" + std::to_string(std::min(groups_per_page, groups_max))
+                    + (only_unhealthy ? "&only=trouble" : "");
+  return fetch_all_pages(client, path, groups_max, from);
+}
+
+result<node_response> list_catalog_groups(cluster_client& client,
+                                          const std::optional<caucus::endpoint>& from) {
+  return fetch_all_pages(client, "/v1/cluster/groups?limit=" + std::to_string(groups_per_page),
+                         SIZE_MAX, from);
+}
+
+} // namespace caucus_tool

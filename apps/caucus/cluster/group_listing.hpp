@@ -1,0 +1,19 @@
+#pragma once
+
+#include "apps/caucus/nodes/cluster_client.hpp"
+
+namespace caucus_tool {
+
+/// Lists the groups that a node has open, sorted by name. Fetches pages until the list ends or has
+/// at least `groups_max` groups. In the result, `fields` looks like a single page with all these
+/// groups, while `text` is only the first page. Queries the node `from`, or any node if that is
+/// unset.
+caucus::result<node_response> list_node_groups(cluster_client& client, bool only_unhealthy,
+                                               size_t groups_max,
+                                               const std::optional<caucus::endpoint>& from = {});
+
+/// Like `list_node_groups`, but lists all groups in the cluster's catalog.
+caucus::result<node_response> list_catalog_groups(cluster_client& client,
+                                                  const std::optional<caucus::endpoint>& from = {});
+
+} // namespace caucus_tool
