@@ -243,6 +243,15 @@ class Addresses(FakeNodes):
         self.assertIn("missing can't be read", self.refused(2, "status", "--config", self.directory / "missing"))
         self.assertIn("--nodes: 'a:b' is not an address", self.refused(2, "status", "--nodes", "a:b"))
 
+    def test_an_empty_list_of_nodes_is_refused(self) -> None:
+        node = self.node()  # A command that ignored the empty option would fall back to this node.
+        for words in (["status"], ["step-down", "orders"], ["restore", self.directory / "orders.backup"]):
+            for empty in ("", " ", ","):
+                with self.subTest(command=words[0], nodes=empty):
+                    message = self.refused(2, *words, "--nodes", empty, CAUCUS_NODES=node.address)
+                    self.assertIn("--nodes: the list is empty; expected HOST:PORT", message)
+        self.assertEqual(node.asked, [])
+
     def test_a_cluster_with_tls_is_asked_with_the_certificate_of_the_file(self) -> None:
         def cert(*words: str) -> None:
             subprocess.run([PROGRAM, "cert", *words], cwd=self.directory, check=True, capture_output=True, timeout=60)

@@ -16,6 +16,14 @@ constexpr uint64_t catalog_timeout_ms = 15'000;
 
 using command_function = std::function<int(const cluster_options&)>;
 
+/// Returns an error message if the value of `--nodes` has no address, as when a script passes an
+/// unset variable. Falling back to the default could send the command to another cluster.
+/// Malformed addresses are reported by `cluster_options::make_client`.
+std::string check_nodes_not_empty(const std::string& list) {
+  const auto addresses = cluster_access::parse_nodes(list);
+  return addresses && addresses->empty() ? "the list is empty; expected HOST:PORT,…" : "";
+}
+
 /// Adds subcommands to the parser. `add` starts a subcommand, and the other functions apply to the
 /// subcommand that was added last. Each subcommand has its own options, which are shared with its
 /// action because that runs after the parser's callback has returned.
@@ -40,7 +48,8 @@ public:
       ->add_option("--nodes", options_->nodes,
                    "addresses of nodes, as in --members: HOST:PORT,…; one is enough [default: "
                    "CAUCUS_NODES, else the file's, else 127.0.0.1:7101]")
-      ->type_name("LIST");
+      ->type_name("LIST")
+      ->check(check_nodes_not_empty);
     current_
       ->add_option("--config", options_->config,
                    "file with nodes=LIST, tls-cert=FILE, … [default ~/.config/caucus/nodes]")

@@ -5,6 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <string_view>
+
 namespace caucus_tool {
 
 using json = nlohmann::json;
@@ -15,6 +17,13 @@ struct node_response {
   std::string text; ///< The body as received, without trailing line breaks.
   json fields;      ///< The parsed body, which is always a JSON object.
 };
+
+/// Whether `message` is a node's error for a path that it doesn't serve, which means that it runs
+/// an older release than this tool. Only the wording identifies this error: its code, `not_found`,
+/// is also used for things that don't exist.
+inline bool is_unknown_path_error(std::string_view message) {
+  return message.starts_with("There is nothing at this path");
+}
 
 // A node of another release may omit a field or give it another type. These accessors then return
 // an empty string, 0, false or an empty array, so that the rest of the response can still be shown.
