@@ -3,7 +3,7 @@
 #include "apps/kv/client/commands.hpp"
 #include "apps/kv/fail.hpp"
 #include "apps/kv/http_address.hpp"
-#include "apps/kv/server/store_line.hpp"
+#include "apps/kv/server/serve_arguments.hpp"
 #include "apps/serving/number_option.hpp"
 
 #include <CLI/CLI.hpp>
@@ -29,8 +29,8 @@ Then use the store:
   curl localhost:7778/v1/data/a
 )";
 
-/// What was written on the command line of a client.
-struct client_line {
+/// The options of a client's command as they were written.
+struct client_arguments {
   std::string nodes = "127.0.0.1:7777,127.0.0.1:7778,127.0.0.1:7779";
   uint64_t timeout_ms = 10'000;
   client_options options;
@@ -41,17 +41,17 @@ struct client_line {
   bool may_replace = false;
 };
 
-client_options to_options(const client_line& line) {
-  auto options = line.options;
-  options.timeout = std::chrono::milliseconds{line.timeout_ms};
-  std::string_view rest = line.nodes;
+client_options to_options(const client_arguments& arguments) {
+  auto options = arguments.options;
+  options.timeout = std::chrono::milliseconds{arguments.timeout_ms};
+  std::string_view rest = arguments.nodes;
   while (!rest.empty()) {
     const auto item = rest.substr(0, rest.find(','));
     rest.remove_prefix(std::min(rest.size(), item.size() + 1));
-    const auto read = parse_http_address(item);
-    if (!read)
-      throw std::invalid_argument{"--nodes: " + read.reason().what};
-    options.nodes.push_back(caucus::or_loopback(*read));
+    const auto address = parse_http_address(item);
+    if (!address)
+      throw std::invalid_argument{"--nodes: " + address.reason().what};
+    options.nodes.push_back(caucus::or_loopback(*address));
   }
   if (options.nodes.empty())
     throw std::invalid_argument{"--nodes is empty; expected HOST:PORT,HOST:PORT,…"};
@@ -66,71 +66,72 @@ bool implies_serve(const std::vector<std::string>& arguments) {
 
 class client_commands {
 public:
-  client_commands(CLI::App& app, client_line& line) : line_{line} {
-    put_ = describe(app, "put", "store a value under a key");
-    take_key(put_, false);
-    put_->add_option("VALUE", line.value, "the value")->required();
-    get_ = describe(app, "get", "show a key's value");
-    take_key(get_, true);
-    get_->add_flag("--raw", line.options.is_raw, "write the value's bytes and nothing else");
-    delete_ = describe(app, "del", "delete a key; it needn't exist");
-    take_key(delete_, true);
-    watch_ = describe(app, "watch", "print each change of a key");
-    take_key(watch_, true);
-    watch_->add_option("--revision", line.revision, "also those since this revision")
+  client_commands(CLI::App& app, client_arguments& arguments) : arguments_{arguments} {
+    put_ = add_command(app, "put", "store a value under a key");
+    add_key_argument(put_, false);
+    put_->add_option("VALUE", arguments.value, "the value")->required();
+    get_ = add_command(app, "get", "show a key's value");
+    add_key_argument(get_, true);
+    get_->add_flag("--raw", arguments.options.is_raw, "write the value's bytes and nothing else");
+    delete_ = add_command(app, "del", "delete a key; it needn't exist");
+    add_key_argument(delete_, true);
+    watch_ = add_command(app, "watch", "print each change of a key");
+    add_key_argument(watch_, true);
+    watch_->add_option("--revision", arguments.revision, "also those since this revision")
       ->type_name("N")
       ->transform(serving::whole_number<int64_t>(1));
-    status_ = describe(app, "status", "show the state of each node");
-    snapshot_ = describe(app, "snapshot", "make a node write its state to disk now");
-    backup_ = describe(app, "backup", "write the store's state to FILE, for restore");
+    status_ = add_command(app, "status", "show the state of each node");
+    snapshot_ = add_command(app, "snapshot", "make a node write its state to disk now");
+    backup_ = add_command(app, "backup", "write the store's state to FILE, for restore");
     backup_
-      ->add_option("FILE", line.file, "the new file; it gets this name only when it is complete")
+      ->add_option("FILE", arguments.file,
+                   "the new file; it gets this name only when it is complete")
       ->required();
-    backup_->add_flag("--force", line.may_replace, "replace FILE if it exists");
+    backup_->add_flag("--force", arguments.may_replace, "replace FILE if it exists");
   }
 
   int run() {
-    auto options = to_options(line_);
+    auto options = to_options(arguments_);
     if (put_->parsed())
-      return run_put(options, line_.key, line_.value);
+      return run_put(options, arguments_.key, arguments_.value);
     if (get_->parsed())
-      return run_get(options, line_.key);
+      return run_get(options, arguments_.key);
     if (delete_->parsed())
-      return run_delete(options, line_.key);
+      return run_delete(options, arguments_.key);
     if (watch_->parsed())
-      return run_watch(options, line_.key, line_.revision);
+      return run_watch(options, arguments_.key, arguments_.revision);
     if (snapshot_->parsed())
       return run_snapshot(options);
     if (backup_->parsed())
-      return run_backup(options, line_.file, line_.may_replace);
+      return run_backup(options, arguments_.file, arguments_.may_replace);
     if (status_->count("--timeout") == 0)
-      options.timeout = std::chrono::seconds{2}; // A dead node is an answer, too.
+      options.timeout = std::chrono::seconds{2}; // Report a dead node rather than wait for it.
     return run_status(options);
   }
 
 private:
-  CLI::App* describe(CLI::App& parent, const char* name, const char* help) {
+  CLI::App* add_command(CLI::App& parent, const char* name, const char* help) {
     auto* app = parent.add_subcommand(name, help);
     app
-      ->add_option("--nodes", line_.nodes,
+      ->add_option("--nodes", arguments_.nodes,
                    "client addresses of the nodes [default: ports 7777 to 7779 of this machine]")
       ->type_name("HOST:PORT,…");
     app
-      ->add_option("--timeout", line_.timeout_ms,
+      ->add_option("--timeout", arguments_.timeout_ms,
                    "milliseconds until the client gives up [default 10000]")
       ->type_name("MS")
       ->check(CLI::Range(1, 3600000));
-    app->add_flag("--json", line_.options.as_json, "print one JSON object a line");
+    app->add_flag("--json", arguments_.options.as_json, "print one JSON object a line");
     return app;
   }
 
-  void take_key(CLI::App* app, bool may_be_prefix) {
-    app->add_option("KEY", line_.key, "the key")->required();
+  void add_key_argument(CLI::App* app, bool may_be_prefix) {
+    app->add_option("KEY", arguments_.key, "the key")->required();
     if (may_be_prefix)
-      app->add_flag("--prefix", line_.options.is_prefix, "all keys that begin with KEY");
+      app->add_flag("--prefix", arguments_.options.is_prefix, "all keys that begin with KEY");
   }
 
-  client_line& line_;
+  client_arguments& arguments_;
   CLI::App* put_;
   CLI::App* get_;
   CLI::App* delete_;
@@ -147,36 +148,36 @@ int run_command_line(int argc, char** argv, const char* version) {
   app.name("caucus-kv");
   app.set_version_flag("--version", std::string{"caucus-kv "} + version);
   app.require_subcommand(1);
-  store_line serving;
-  client_line asking;
+  serve_arguments for_serve;
+  client_arguments for_client;
   auto* serve = app.add_subcommand("serve", "run one node; implied if the first word is an option");
-  describe_serve(*serve, serving);
-  store_line restoring;
+  describe_serve(*serve, for_serve);
+  serve_arguments for_restore;
   auto* restore = app.add_subcommand(
     "restore", "run one node of a new cluster that begins with a backup; options as for serve");
-  restore->add_option("FILE", restoring.node.restore, "the backup")->required();
-  describe_serve(*restore, restoring);
-  client_commands client{app, asking};
+  restore->add_option("FILE", for_restore.node.restore, "the backup")->required();
+  describe_serve(*restore, for_restore);
+  client_commands client{app, for_client};
   try {
-    std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
-    if (implies_serve(arguments))
-      arguments.insert(arguments.begin(), "serve");
-    std::reverse(arguments.begin(), arguments.end()); // CLI11 takes them from the back.
-    app.parse(arguments);
+    std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
+    if (implies_serve(words))
+      words.insert(words.begin(), "serve");
+    std::reverse(words.begin(), words.end()); // CLI11 takes them from the back.
+    app.parse(words);
     if (serve->parsed())
-      return run_serve(to_options(serving, *serve));
+      return run_serve(to_options(for_serve, *serve));
     if (restore->parsed())
-      return run_serve(to_options(restoring, *restore));
+      return run_serve(to_options(for_restore, *restore));
     return client.run();
-  } catch (const CLI::Success& asked) {
-    return app.exit(asked);
-  } catch (const CLI::ParseError& wrong) {
-    std::string text = wrong.what();
+  } catch (const CLI::Success& help) {
+    return app.exit(help);
+  } catch (const CLI::ParseError& error) {
+    std::string text = error.what();
     if (argc > 1 && *argv[1] != '-' && app.get_subcommands().empty())
       text = std::string{"there is no command "} + argv[1];
     fail(text.substr(0, text.find('\n')) + " (see caucus-kv --help)");
-  } catch (const std::invalid_argument& wrong) {
-    fail(wrong.what());
+  } catch (const std::invalid_argument& error) {
+    fail(error.what());
   }
   return 2;
 }

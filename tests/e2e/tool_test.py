@@ -252,6 +252,12 @@ class Addresses(FakeNodes):
                     self.assertIn("--nodes: the list is empty; expected HOST:PORT", message)
         self.assertEqual(node.asked, [])
 
+    def test_may_i_stop_without_a_node_wants_exactly_one_address(self) -> None:
+        nodes = [self.node(), self.node()]
+        for separator in ", ":
+            message = self.refused(2, "may-i-stop", "--nodes", separator.join(x.address for x in nodes))
+            self.assertIn("NODE or --zone is required", message)
+
     def test_a_cluster_with_tls_is_asked_with_the_certificate_of_the_file(self) -> None:
         def cert(*words: str) -> None:
             subprocess.run([PROGRAM, "cert", *words], cwd=self.directory, check=True, capture_output=True, timeout=60)

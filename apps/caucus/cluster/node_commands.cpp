@@ -58,8 +58,8 @@ int run_why(const cluster_options& options) {
 }
 
 int run_may_stop(const cluster_options& options) {
-  if (options.node == 0 && options.zone.empty()
-      && (options.nodes.empty() || options.nodes.find(',') != options.nodes.npos))
+  const auto addresses = cluster_access::parse_nodes(options.nodes);
+  if (options.node == 0 && options.zone.empty() && addresses && addresses->size() != 1)
     throw failure{2,
                   "NODE or --zone is required, unless --nodes is the address of that node alone"};
   constexpr int rounds_per_line = 10;

@@ -23,7 +23,7 @@ void etcd_gateway::range(http_exchange exchange, const json& body) const {
   std::string error;
   auto query = read_range(body, error);
   const bool is_serializable = json_fields{body, error}.flag("serializable");
-  if (check_parsed(exchange, error))
+  if (check_parsed(exchange, error) && check_size(exchange))
     forward_within_budget<range_answer>(is_serializable ? store_->local : store_->linearizable,
                                         exchange, write_answer, std::move(query));
 }
@@ -43,7 +43,7 @@ void etcd_gateway::put(http_exchange exchange, const json& body) const {
 void etcd_gateway::erase(http_exchange exchange, const json& body) const {
   std::string error;
   auto request = read_erase(body, error);
-  if (check_parsed(exchange, error))
+  if (check_parsed(exchange, error) && check_size(exchange))
     forward_within_budget<erase_answer>(store_->linearizable, exchange, write_answer,
                                         std::move(request));
 }

@@ -18,7 +18,7 @@ struct path_option {
   bool may_be_file;
 };
 
-/// The first that is given gets all data. They may be separate volumes.
+/// These paths may be separate volumes. All data go below the first one that is given.
 constexpr std::array<path_option, 4> path_options{{{"--log-entry-path", false},
                                                    {"--snapshot-path", false},
                                                    {"--raft-state-path", true},
@@ -26,8 +26,9 @@ constexpr std::array<path_option, 4> path_options{{{"--log-entry-path", false},
 
 bool has_log(const fs::path& directory) {
   std::error_code failed;
-  for (fs::directory_iterator x{directory, failed}, end; !failed && x != end; x.increment(failed))
-    if (caucus::persistence::parse_segment_name(x->path().filename().string()))
+  for (fs::directory_iterator file{directory, failed}, end; !failed && file != end;
+       file.increment(failed))
+    if (caucus::persistence::parse_segment_name(file->path().filename().string()))
       return true;
   return false;
 }
@@ -57,8 +58,8 @@ foreign_options::foreign_options(const std::vector<std::string>& words) {
 }
 
 foreign_options::option* foreign_options::find(std::string_view name) {
-  const auto found = std::find_if(options_.rbegin(), options_.rend(), [name](const option& x) {
-    return x.name == name && !x.value.empty();
+  const auto found = std::find_if(options_.rbegin(), options_.rend(), [name](const option& given) {
+    return given.name == name && !given.value.empty();
   });
   return found == options_.rend() ? nullptr : &*found;
 }
@@ -67,7 +68,7 @@ std::string foreign_options::take_data_directory(const std::string& name) {
   std::vector<fs::path> candidates;
   for (const auto& [option_name, may_be_file] : path_options)
     if (auto* given = find(option_name)) {
-      given->is_taken = true;
+      given->is_used = true;
       candidates.push_back(directory_of(given->value, may_be_file) / name);
     }
   if (candidates.empty())
@@ -81,7 +82,7 @@ std::string foreign_options::take_data_directory(const std::string& name) {
     return name;
   }
   auto chosen = (in_use == candidates.end() ? candidates.front() : *in_use).string();
-  std::error_code ignored; // The start says why it can't create the directory itself.
+  std::error_code ignored; // The node's start reports a directory that can't be created.
   fs::create_directories(fs::path{chosen}.parent_path(), ignored);
   if (candidates.size() > 1)
     directory_warning_ =
@@ -89,7 +90,7 @@ std::string foreign_options::take_data_directory(const std::string& name) {
   return chosen;
 }
 
-void foreign_options::take_times(caucus::node_options& into, const CLI::App& app) {
+void foreign_options::take_timeouts(caucus::node_options& options, const CLI::App& app) {
   const auto take = [&](std::string_view name, std::string_view own_name, uint64_t unit_ms) {
     auto* given = find(name);
     if (given == nullptr)
@@ -97,37 +98,40 @@ void foreign_options::take_times(caucus::node_options& into, const CLI::App& app
     const auto own = "--" + std::string{own_name};
     const auto ms = serving::parse_whole_number<uint64_t>(given->value);
     if (!ms || app.count(own) > 0) {
-      given->why_ignored = ms ? own + " is given" : "expected a number of milliseconds";
+      given->ignore_reason = ms ? own + " is given" : "expected a number of milliseconds";
       return;
     }
-    auto changed = into;
-    // A heartbeat between two ticks comes at the earlier one.
+    auto changed = options;
+    // The heartbeat interval is rounded down to whole ticks.
     auto done = caucus::set_option(changed, own_name, std::to_string(*ms / unit_ms));
     if (done)
       done = caucus::validate(changed);
-    given->is_taken = done.ok();
+    given->is_used = done.ok();
     if (done)
-      into = std::move(changed);
+      options = std::move(changed);
     else
-      given->why_ignored = done.reason().what;
+      given->ignore_reason = done.reason().what;
   };
-  take("--heartbeat", "heartbeat-ticks", into.tick_ms);
+  take("--heartbeat", "heartbeat-ticks", options.tick_ms);
   take("--api-timeout", "proposal-timeout-ms", 1);
 }
 
 std::vector<std::string> foreign_options::warnings() const {
-  std::vector<std::string> all;
+  std::vector<std::string> lines;
   if (!directory_warning_.empty())
-    all.push_back(directory_warning_);
-  for (const auto& x : options_) {
-    const bool is_path = std::any_of(path_options.begin(), path_options.end(),
-                                     [&](const path_option& y) { return y.name == x.name; });
-    const auto why = is_path && !x.value.empty() ? "--data says where the data are" : x.why_ignored;
-    if (!x.is_taken)
-      all.push_back(x.written
-                    + (why.empty() ? " means nothing here and is ignored" : " is ignored: " + why));
+    lines.push_back(directory_warning_);
+  for (const auto& given : options_) {
+    const bool is_path =
+      std::any_of(path_options.begin(), path_options.end(),
+                  [&](const path_option& path) { return path.name == given.name; });
+    const auto reason =
+      is_path && !given.value.empty() ? "--data says where the data are" : given.ignore_reason;
+    if (!given.is_used)
+      lines.push_back(
+        given.as_written
+        + (reason.empty() ? " means nothing here and is ignored" : " is ignored: " + reason));
   }
-  return all;
+  return lines;
 }
 
 } // namespace kv

@@ -8,31 +8,32 @@
 
 namespace kv {
 
-/// The options of other stores, which may come with `--cluster-config-path`. None of them stops a
-/// start: each is obeyed, or gets a warning.
+/// The options of other stores, which may accompany `--cluster-config-path` or `--join-mode`. None
+/// of them prevents a start: each one is either applied or ignored with a warning.
 class foreign_options {
 public:
-  /// `words`: what the parser didn't know, `--NAME=VALUE` or `--NAME VALUE`.
+  /// `words`: the arguments that the parser didn't recognize, as `--NAME=VALUE` or `--NAME VALUE`.
   explicit foreign_options(const std::vector<std::string>& words);
 
-  /// The directory `name` where the paths lead, unless the working directory has one with data.
+  /// Chooses the data directory: the folder `name` below one of the given paths. If the working
+  /// directory already has such a folder with data, that one stays in use.
   std::string take_data_directory(const std::string& name);
-  /// Options that `app` has parsed win.
-  void take_times(caucus::node_options& into, const CLI::App& app);
+  /// Applies `--heartbeat` and `--api-timeout`, unless `app` has parsed our own equivalents.
+  void take_timeouts(caucus::node_options& options, const CLI::App& app);
 
-  /// For the data directory, and for each option that wasn't taken.
+  /// A warning about the data directory, if any, and one for each option that was ignored.
   [[nodiscard]] std::vector<std::string> warnings() const;
 
 private:
   struct option {
-    std::string written;
+    std::string as_written;
     std::string name;
     std::string value;
-    bool is_taken = false;
-    std::string why_ignored{}; ///< Empty: the option means nothing here.
+    bool is_used = false;
+    std::string ignore_reason{}; ///< Empty: the option means nothing here.
   };
 
-  /// The last one of that name with a value; null if there is none.
+  /// The last option of that name that has a value; null if there is none.
   option* find(std::string_view name);
 
   std::vector<option> options_;

@@ -13,9 +13,9 @@ auto read_list(std::string_view bytes) {
 } // namespace
 
 TEST_CASE("a node's text stands for the same number wherever it is in the list") {
-  CHECK(node_number("7") == 7);
-  CHECK(node_number("node-1") != node_number("node-2"));
-  CHECK(node_number("node-1") > 1'000'000'000);
+  CHECK(id_for_name("7") == 7);
+  CHECK(id_for_name("node-1") != id_for_name("node-2"));
+  CHECK(id_for_name("node-1") > 1'000'000'000);
   const auto a = read_list(R"([
 {"node_id": "node-1", "rpc_url": "http://h:1", "api_url": "h:2"},
 {"node_id": 2, "rpc_url": "[::1]:3/", "api_url": "HTTP://h:4/"}])");
@@ -23,18 +23,18 @@ TEST_CASE("a node's text stands for the same number wherever it is in the list")
                            R"({"NODE_ID": "node-1", "RPC_URL": "h:1", "API_URL": "h:2"}])");
   REQUIRE(a);
   REQUIRE(b);
-  CHECK(a->at(0).id == node_number("node-1"));
+  CHECK(a->at(0).id == id_for_name("node-1"));
   CHECK(a->at(0).id == b->at(0).id);
   CHECK(a->at(0).peer == "h:1");
   CHECK(a->at(1).id == 2);
   CHECK(a->at(1).peer == "[::1]:3");
   CHECK(a->at(1).client == "h:4");
-  CHECK(with_numbers("node-1=h:1,2=h:2") == std::to_string(a->at(0).id) + "=h:1,2=h:2");
+  CHECK(with_numeric_ids("node-1=h:1,2=h:2") == std::to_string(a->at(0).id) + "=h:1,2=h:2");
 }
 
 TEST_CASE("what is no member stays as it is, to be refused") {
   for (const auto* text : {"h:1,h:2", "1:h:1", "", "1=h:1,", " 2=h:1", "=h:1"})
-    CHECK(with_numbers(text) == text);
+    CHECK(with_numeric_ids(text) == text);
 }
 
 TEST_CASE("a mistake in a list of nodes is named with its place") {
@@ -64,6 +64,6 @@ TEST_CASE("a list of nodes is read as people type it") {
 {"node_id": "node-1 ", "rpc_url": " h:1 ", "api_url": "h:2",},
 ])");
   REQUIRE(read);
-  CHECK(read->at(0).id == node_number("node-1"));
+  CHECK(read->at(0).id == id_for_name("node-1"));
   CHECK(read->at(0).peer == "h:1");
 }
