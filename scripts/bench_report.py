@@ -17,6 +17,7 @@ CPU_RATIO_MIN = 10
 # Ours over canonical/raft's: clients, figure, its name, the limit, and whether that is a lower one.
 CRAFT_TARGETS = ((1, "p50", "p50", 1.25, False), (1, "cpu", "CPU per operation", 1.4, False),
                  (1000, "ops", "throughput", 6, True))
+RA_RATIO_MIN = 6
 DISTURBED_CORES = 0.15
 
 
@@ -110,6 +111,30 @@ def print_craft_ratios(points):
                     ratio >= limit if is_lower else ratio <= limit, "%s %g" % (">=" if is_lower else "<=", limit))
 
 
+def print_groups(others):
+    """Prints the results of `caucus-bench groups`, and compares the case with as many groups as Ra had."""
+    rates = {}
+    for line in (x for x in others if x["system"] == "groups"):
+        if "per_second" in line:
+            rates = line["per_second"]
+            for case, rate in rates.items():
+                print("caucus, %-26s %9.0f ops/s %9.1f cpu us/op" % (case, rate, line["cpu_us_each"][case]))
+            for ratio in line["ratios"]:
+                verdict("%s over %s" % (ratio["of"], ratio["to"]), ratio["ratio"], ratio["passed"],
+                        ">= %g" % ratio["wanted"])
+        else:
+            for label, field in (("new", "idle_replica_kib"), ("after the load", "idle_replica_kib_after_load")):
+                limit = line["idle_replica_kib_max"]
+                verdict("KiB of an idle replica, " + label, line[field], line[field] <= limit, "<= %g" % limit)
+    rounds = [x for x in others if x["system"] == "ra"]
+    if rounds:
+        case = "%d groups" % rounds[0]["groups"]
+        rate = median([x["ops_s"] for x in rounds])
+        print("Ra, %-30s %9.0f ops/s %9.1f cpu us/op" % (case, rate, median([uniform_peer(x)["cpu"] for x in rounds])))
+        ratio = rates[case] / rate
+        verdict("throughput over Ra's with " + case, ratio, ratio >= RA_RATIO_MIN, ">= %d" % RA_RATIO_MIN)
+
+
 def print_limits(others):
     limits = [x for x in others if x["system"] == "limits"]
     if not limits:
@@ -132,19 +157,22 @@ def main():
         sys.exit(__doc__)
     points, others, faults = load(sys.argv[1])
     print()
-    print_points(points)
+    if points:
+        print_points(points)
     if points["etcd"] and points["caucus"]:
         print_ratios(points)
     print_craft_ratios(points)
+    print_groups(others)
     print_limits(others)
     for x in others:
         if x["system"] == "failover":
             print("failover: median %.0f ms, longest %.0f ms, %.2f x the election timeout (%d rounds)"
                   % (x["median_ms"], x["max_ms"], x["ratio"], x["rounds"]))
-    foreign = [x["foreign_cores"] for x in others if "foreign_cores" in x and x["system"] == "etcd"]
-    if foreign and median(foreign) > DISTURBED_CORES:
-        print("DISTURBED: other processes took %.1f cores while etcd was measured (median)"
-              % median(foreign))
+    for system, name in (("etcd", "etcd"), ("ra", "Ra")):
+        foreign = [x["foreign_cores"] for x in others if "foreign_cores" in x and x["system"] == system]
+        if foreign and median(foreign) > DISTURBED_CORES:
+            print("DISTURBED: other processes took %.1f cores while %s was measured (median)"
+                  % (median(foreign), name))
     for fault in faults:
         print("FAILED: " + fault, file=sys.stderr)
     return 1 if faults else 0
