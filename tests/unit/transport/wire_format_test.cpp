@@ -43,8 +43,9 @@ std::string documented(const std::string& name) {
   std::ifstream file{path};
   REQUIRE(file.is_open());
   std::string line;
-  while (std::getline(file, line) && line != "```hex " + name)
+  while (std::getline(file, line) && line != "<!-- " + name + " -->")
     ;
+  std::getline(file, line); // The fence.
   std::string text;
   while (std::getline(file, line) && line != "```") {
     for (size_t at = 0; at + 2 <= line.size() && std::isxdigit(static_cast<unsigned char>(line[at]))
