@@ -41,6 +41,7 @@ nav:
           - how-to/keep-a-large-state.md
           - how-to/serve-your-own-http-pages.md
           - how-to/embed-in-a-caf-program.md
+          - how-to/run-as-a-daemon.md
           - how-to/replace-files-network-or-clock.md
       - Install:
           - how-to/install-the-packages.md
@@ -50,6 +51,7 @@ nav:
       - Run a cluster:
           - how-to/found-a-cluster.md
           - how-to/add-and-remove-nodes.md
+          - how-to/grow-from-one-node.md
           - how-to/restart-a-node.md
           - how-to/upgrade-caucus.md
           - how-to/back-up-and-restore.md

@@ -8,8 +8,8 @@
 
 namespace caucus::raft {
 
-// Everything that can happen to a replica. Any order, duplicates and losses of `received` are
-// legal.
+// Everything that can happen to a replica. Messages may be `received` in any order, be lost, or be
+// duplicated, except that a duplicated `forward_proposal` is appended to the log twice.
 
 /// One logical tick has passed.
 struct tick {};

@@ -49,7 +49,7 @@ struct transferred_leadership {
 };
 
 /// A proposal that certainly isn't in any log (errc below 32), or whose fate nobody here will
-/// learn; a read that can't be answered, or a transfer that failed (always below 32).
+/// learn; a read that can't be answered, or a transfer that has failed or timed out.
 struct refused_proposal {
   request_id request;
   errc reason = errc::none;
@@ -81,9 +81,9 @@ struct log_read {
   uint32_t bytes_max = 0;
 };
 
-/// What the shell must do. The parts are independent and may be executed in any order; only two
-/// orders matter and both are FIFO: persist batches to the WAL by `seq`, committed entries to the
-/// machine by index.
+/// What the shell must do. Persist batches go to the WAL in the order of `seq`, committed entries
+/// to the machine in the order of their index, and `accepted` is noted before `committed`. The
+/// other parts may be executed in any order.
 struct ready {
   std::optional<persist_batch> persist;
   std::vector<envelope> messages; ///< May be sent now; what needs durability is still held.

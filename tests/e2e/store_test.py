@@ -109,6 +109,12 @@ class Data(StoreTest):
 
 
 class Etcd(StoreTest):
+    def test_each_request_that_is_too_large_is_refused_as_such(self):
+        node, = self.cluster(1).nodes
+        for call in ("put", "range", "deleterange"):
+            answer = ask(node.client, "POST", f"/v3/kv/{call}", {"key": b64("k" * 2_700_000)})
+            self.assertEqual((answer.status, answer.json()["error"]), (400, "etcdserver: request is too large"))
+
     def test_a_transaction_is_one_revision(self):
         one, two, _ = self.cluster().nodes
         first = self.put(one, "a", "1")

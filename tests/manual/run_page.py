@@ -38,6 +38,7 @@ class Shell:
         self.scratch = scratch
         self.count = 0
         (scratch / "work").mkdir()
+        (scratch / "work" / ".curlrc").write_text("no-progress-meter\n")  # As in a terminal.
         hosts = "".join(f"127.0.0.1{x} host{x}\n" for x in range(1, 10))
         (scratch / "hosts").write_text("127.0.0.1 localhost\n" + hosts)
         environment = {name: value for name, value in os.environ.items()
