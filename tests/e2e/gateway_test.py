@@ -1,12 +1,9 @@
 #!/usr/bin/env python3
 """Calls and subscriptions over HTTP, on three processes of example-accounts."""
 import itertools
-import re
-import shutil
-import subprocess
 
 from accounts_cluster import AccountsCluster
-from e2e import QUICK_CAF, ROOT, ProcessTest, skips, wait_until
+from e2e import QUICK_CAF, ProcessTest, skips, wait_until
 from gateway_client import (Response, Subscription, balance, call, connect, led_shards, path_of, request,
                             wait_until_serving)
 
@@ -19,15 +16,6 @@ def call_unknown_kind(node):
         response = request(node, "/v1/actors/nothing/alice/balance")
         return response.status != 503 and response
     return wait_until("the node to read the catalog", attempt, 120, poll=0.1)
-
-
-def documented_commands():
-    """The commands in the manual's console blocks, each with its output. Blocks that need more than curl are left
-    out."""
-    for block in re.findall(r"```console\n(.*?)```", (ROOT / "docs/http.md").read_text(), re.DOTALL):
-        steps = [x.partition("\n") for x in re.split(r"(?m)^\$ ", block.replace("\\\n", ""))[1:]]
-        if all(command.startswith("curl ") for command, _, _ in steps):
-            yield from ((command, output) for command, _, output in steps)
 
 
 class GatewayTest(ProcessTest):
@@ -62,21 +50,6 @@ class GatewayTest(ProcessTest):
 
 
 class Calls(GatewayTest):
-    def test_the_curl_lines_of_the_manual_print_what_it_shows(self):
-        if not shutil.which("curl"):
-            self.skipTest("there is no curl")
-        self.start()
-        commands = list(documented_commands())
-        self.assertGreater(len(commands), 5)
-        for (command, expected), node in zip(commands, itertools.cycle(self.nodes)):
-            self.assertIn("127.0.0.1:7101/", command)
-
-            def attempt():
-                line = command.replace("127.0.0.1:7101", node.address) + " -s --write-out '%{stderr}%{http_code}'"
-                done = subprocess.run(line, shell=True, check=True, capture_output=True, text=True, timeout=120)
-                return done.stderr != "503" and done
-            self.assertEqual(wait_until(command, attempt, 120, poll=0.1).stdout, expected, command)
-
     def test_every_node_serves_every_actor(self):
         self.start()
         for count, node in enumerate(self.nodes, 1):

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The Debian packages in a bare Debian of this machine's release, booted with systemd; the image under podman; and the
-README's program, from the package and from a git URL. Needs root. Containers have no network but their own loopback.
+manual's program, from the package and from a git URL. Needs root. Containers have no network but their own loopback.
 
 CAUCUS_PACKAGES=DIR takes packages that are built already.
 """
@@ -16,6 +16,7 @@ from pathlib import Path
 from e2e import ROOT, skips, wait_until
 
 OPTIONS = "/etc/caucus-kv/caucus-kv.conf"
+LIBRARY_PAGE = "docs/how-to/add-the-library.md"
 
 
 def run(*command, **options):
@@ -32,7 +33,7 @@ def blocks(document, language):
 
 def write_counter(folder, cmake):
     folder.mkdir()
-    (folder / "main.cpp").write_text(blocks("README.md", "cpp")[0])
+    (folder / "main.cpp").write_text(blocks(LIBRARY_PAGE, "cpp")[0])
     (folder / "CMakeLists.txt").write_text(cmake)
 
 
@@ -124,8 +125,8 @@ class Packages(unittest.TestCase):
         wait_until("the value", lambda: sh("caucus-kv get a --raw || true") == "kept", 60)
 
         sh(f"{install} /packages/libcaucus-dev_*.deb g++ cmake make pkgconf")
-        write_counter(machine.root / "srv" / "counter", blocks("docs/install.md", "cmake")[0])
-        by_hand = next(x for x in blocks("docs/install.md", "sh") if "pkg-config" in x)
+        write_counter(machine.root / "srv" / "counter", blocks(LIBRARY_PAGE, "cmake")[0])
+        by_hand = next(x for x in blocks(LIBRARY_PAGE, "sh") if "pkg-config" in x)
         sh(f"cd /srv/counter; cmake -B build; cmake --build build & {by_hand} wait $!")
         self.assertEqual(sh("cd /srv/counter; build/counter; ./counter"), "count 1\ncount 2\n")
 
@@ -158,11 +159,11 @@ class Packages(unittest.TestCase):
             run(*start, "--rm", f"--entrypoint={json.dumps(check)}", "localhost/caucus-kv")
 
     def test_a_program_builds_from_a_git_url(self):
-        project, fetch = blocks("docs/install.md", "cmake")
+        project, fetch = blocks(LIBRARY_PAGE, "cmake")
         commit = run("git", "-C", ROOT, "rev-parse", "HEAD").strip()
         fetch = fetch.replace(" URL ", f" file://{ROOT} ").replace("COMMIT", commit)
         folder = self.scratch / "fetched"
-        write_counter(folder, project.replace("find_package(caucus REQUIRED)\n", fetch))
+        write_counter(folder, re.sub(r"find_package\(caucus.*\n", fetch, project))
         run("cmake", "-G", "Ninja", "-B", "build", cwd=folder)
         run("cmake", "--build", "build", "--parallel", os.cpu_count(), "--target", "counter", cwd=folder)
         self.assertEqual(run(folder / "build" / "counter", cwd=folder, timeout=60), "count 1\n")

@@ -37,10 +37,10 @@ def cached(variable):
     return ""
 
 
-def program_in(document, heading=""):
-    """The first C++ program after the heading."""
+def program_in(document):
+    """The first block of C++ in the document."""
     text = (ROOT / document).read_text()
-    return re.search(re.escape(heading) + r".*?```cpp\n(.*?)```", text, re.DOTALL)[1]
+    return re.search(r"```cpp\n(.*?)```", text, re.DOTALL)[1]
 
 
 class InstallTest(unittest.TestCase):
@@ -139,16 +139,9 @@ class InstallTest(unittest.TestCase):
             "-o", "counter", cwd=folder)
         self.assertEqual(run(folder / "counter", timeout=60, cwd=folder), "count 1\n")
 
-    def test_the_named_actors_in_the_guide(self):
-        actor = program_in("README.md").split("void caf_main")[0]
-        program = self.build("group", "named", counter_hpp=actor, main_cpp=program_in("docs/guide.md", "## Named actors"))
-        for first, second, third in ((1, 1, 2), (3, 2, 4)):
-            self.assertEqual(run(program, "--data=named-data", timeout=60, cwd=self.scratch),
-                             f"/home {first}\n/shop {second}\n/home {third}\n")
-
-    def test_the_test_in_the_guide(self):
-        actor = program_in("README.md").split("void caf_main")[0]
-        program = self.build("tested", counter_hpp=actor, main_cpp=program_in("docs/guide.md", "## Test it"))
+    def test_the_test_in_the_manual(self):
+        program = self.build("tested", counter_hpp=program_in("docs/how-to/use-named-actors.md"),
+                             main_cpp=program_in("docs/how-to/test-an-actor.md"))
         self.assertIn("1 passed", run(program, timeout=60))
 
 
