@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Three nodes that reach each other only through nginx or HAProxy, set up as docs/operating.md says."""
+"""Three nodes that reach each other only through nginx or HAProxy, set up as the manual says."""
 import http.client
 import os
 import re
@@ -20,7 +20,8 @@ OPTIONS = ["--peer-transport", "http", "--election-ticks", "30", "--snapshot-log
 
 
 def documented(language):
-    return re.search(rf"```{language}\n(.*?)```", (ROOT / "docs" / "operating.md").read_text(), re.DOTALL)[1]
+    page = (ROOT / "docs" / "how-to" / "connect-through-a-proxy.md").read_text()
+    return re.search(rf"```{language}\n(.*?) *```", page, re.DOTALL)[1]
 
 
 class Proxy:
