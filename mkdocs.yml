@@ -55,12 +55,14 @@ nav:
           - how-to/restart-a-node.md
           - how-to/upgrade-caucus.md
           - how-to/back-up-and-restore.md
+          - how-to/back-up-the-store.md
           - how-to/spread-over-zones.md
           - how-to/configure-a-group.md
           - how-to/change-group-members.md
           - how-to/monitor-with-prometheus.md
       - Secure a cluster:
           - how-to/encrypt-connections.md
+          - how-to/renew-certificates.md
           - how-to/admit-callers.md
           - how-to/connect-through-a-proxy.md
       - When something fails:
@@ -84,6 +86,8 @@ nav:
           - reference/options.md
           - reference/cluster-file.md
           - reference/admin-api.md
+          - reference/console.md
+          - reference/certificates.md
           - reference/metrics.md
           - reference/log-lines.md
           - reference/data-directory.md

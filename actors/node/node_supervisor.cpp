@@ -187,7 +187,7 @@ void node_supervisor::warn_of_address(node_id peer, const endpoint& now) {
     node_->log().warning("event=address_differs peer=" + std::to_string(peer.value())
                          + " members=" + to_string(told->second) + " group=" + to_string(now)
                          + " action=\"both are tried: if the peer has moved, change its address in "
-                           "the group (update-member), otherwise correct --members\"");
+                           "the group (caucus move-member), otherwise correct --members\"");
 }
 
 bool node_supervisor::is_needed(node_id peer) const {

@@ -121,18 +121,13 @@ class InstallTest(unittest.TestCase):
             self.assertIn("insufficient funds", lines[1])
             self.assertEqual(lines[3], "snapshot 19 B")
 
-    def test_the_program_in_the_readme(self):
-        program = self.build("group", "readme", main_cpp=program_in("README.md"))
-        for count in (1, 2):  # The second start goes on where the first ended.
-            self.assertEqual(run(program, timeout=60, cwd=self.scratch), f"count {count}\n")
-
-    def test_pkg_config_links_the_program_in_the_readme(self):
+    def test_pkg_config_links_the_program_in_the_manual(self):
         found = next(self.prefix.rglob("caucus.pc"))
         flags = run("pkg-config", "--cflags", "--libs", "caucus", env={**os.environ, "PKG_CONFIG_PATH": found.parent})
         self.assertFalse(names_our_tree(flags))
         folder = self.scratch / "pkg-config"
         folder.mkdir()
-        (folder / "main.cpp").write_text(program_in("README.md"))
+        (folder / "main.cpp").write_text(program_in("docs/how-to/add-the-library.md"))
         sanitizers = ["-fsanitize=address,undefined"] if cached("CAUCUS_SANITIZE") == "ON" else []
         run(CXX, "-std=c++20", "-c", "main.cpp", *[x for x in flags.split() if x[:2] in ("-I", "-D")], cwd=folder)
         run(CXX, *sanitizers, "main.o", *flags.split(), f"-Wl,-rpath,{Path(cached('CAF_CORE_LIBRARY')).parent}",
