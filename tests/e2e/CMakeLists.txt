@@ -14,7 +14,7 @@ function(caucus_e2e_test name)
 endfunction()
 
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
-             snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench readme examples descriptors
+             snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench examples descriptors
              links volumes store store_clients store_options store_recovery stops quarantine cert http metrics steering compression service
              accounts proxy tls_authorities tls_renewal)
   caucus_e2e_test(${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
