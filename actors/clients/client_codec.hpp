@@ -10,35 +10,36 @@
 
 namespace caucus {
 
-// The bodies of the frames `client_request` and `client_answer` (docs/reference/wire-format.md,
-// section 3).
+// Encodes and decodes the bodies of the frames `client_request` and `client_answer`
+// (docs/reference/wire-format.md, section 3).
 
-/// Of which group, and to which number.
+/// The fields that all requests share: the number to respond to, and the target group.
 struct request_head {
   uint64_t number = 0;
   std::string_view group{};
 };
 
-transport::frame encode(const request_head& head, handlers_request what);
-transport::frame encode(const request_head& head, members_request what);
-transport::frame encode(const request_head& head, const open_session& what);
-transport::frame encode(const request_head& head, const close_session& what);
-transport::frame encode(const request_head& head, const command_batch& what);
-transport::frame encode(const request_head& head, const query_batch& what);
-transport::frame encode(const request_head& head, const page_request& what);
+transport::frame encode(const request_head& head, handlers_request message);
+transport::frame encode(const request_head& head, members_request message);
+transport::frame encode(const request_head& head, const open_session& message);
+transport::frame encode(const request_head& head, const close_session& message);
+transport::frame encode(const request_head& head, const command_batch& message);
+transport::frame encode(const request_head& head, const query_batch& message);
+transport::frame encode(const request_head& head, const page_request& message);
 
-transport::frame encode(uint64_t number, const client_refusal& what);
-transport::frame encode(uint64_t number, const served_group& what);
-transport::frame encode(uint64_t number, const group_members& what);
-transport::frame encode(uint64_t number, const outcome& what);
-transport::frame encode(uint64_t number, const replica_ended& what);
-transport::frame encode(uint64_t number, const told_page& what);
-/// In as many frames as it takes: no body is longer. An outcome that fits into none becomes one
-/// that says so.
-std::vector<transport::frame> encode(uint64_t number, const std::vector<outcome>& what,
+transport::frame encode(uint64_t number, const client_refusal& message);
+transport::frame encode(uint64_t number, const served_group& message);
+transport::frame encode(uint64_t number, const group_members& message);
+transport::frame encode(uint64_t number, const outcome& message);
+transport::frame encode(uint64_t number, const replica_ended& message);
+transport::frame encode(uint64_t number, const page_response& message);
+/// Splits the outcomes over as many frames as needed to keep each body within `body_bytes_max`. An
+/// outcome that is too large for any frame is replaced by the error `reply_lost`.
+std::vector<transport::frame> encode(uint64_t number, const std::vector<outcome>& message,
                                      uint64_t body_bytes_max);
 
-/// Payloads are windows into what `owner` keeps alive; null: into a copy.
+/// Decoded payloads point into `body` and share ownership of `owner`. If `owner` is null, the body
+/// is copied first.
 result<client_request> decode_client_request(std::span<const std::byte> body,
                                              const std::shared_ptr<const void>& owner = nullptr);
 result<client_answer> decode_client_answer(std::span<const std::byte> body,

@@ -19,14 +19,14 @@ using transport::frame_kind;
 constexpr size_t text_bytes_max = 4096;
 // Upper bounds of encoded sizes.
 constexpr size_t number_size = 9;
-constexpr size_t head_size = 5; ///< Of an array, a text or a payload.
+constexpr size_t head_size = 5; ///< The header of an array, a string or a payload.
 
-std::string_view cut_text(std::string_view x) { return x.substr(0, text_bytes_max); }
+std::string_view truncated_text(std::string_view text) { return text.substr(0, text_bytes_max); }
 
-/// A body on its way into a frame.
+/// Writes a msgpack body into a frame.
 class body_packer {
 public:
-  explicit body_packer(size_t bytes_max) : to_{bytes_max}, out_{to_} {}
+  explicit body_packer(size_t bytes_max) : writer_{bytes_max}, out_{writer_} {}
   body_packer(const body_packer&) = delete;
   body_packer& operator=(const body_packer&) = delete;
 
@@ -34,28 +34,28 @@ public:
     out_.pack_array(static_cast<uint32_t>(fields));
     return *this;
   }
-  body_packer& number(uint64_t x) {
-    out_.pack_uint64(x);
+  body_packer& number(uint64_t value) {
+    out_.pack_uint64(value);
     return *this;
   }
-  body_packer& flag(bool x) {
-    if (x)
+  body_packer& flag(bool value) {
+    if (value)
       out_.pack_true();
     else
       out_.pack_false();
     return *this;
   }
-  body_packer& text(std::string_view x) { return whole_text(cut_text(x)); }
-  body_packer& whole_text(std::string_view x) {
-    out_.pack_str(static_cast<uint32_t>(x.size()));
-    if (!x.empty())
-      out_.pack_str_body(x.data(), static_cast<uint32_t>(x.size()));
+  body_packer& text(std::string_view value) { return whole_text(truncated_text(value)); }
+  body_packer& whole_text(std::string_view value) {
+    out_.pack_str(static_cast<uint32_t>(value.size()));
+    if (!value.empty())
+      out_.pack_str_body(value.data(), static_cast<uint32_t>(value.size()));
     return *this;
   }
-  body_packer& payload(const shared_bytes& x) {
-    out_.pack_bin(static_cast<uint32_t>(x.size()));
-    if (!x.empty())
-      out_.pack_bin_body(x.view().data(), static_cast<uint32_t>(x.size()));
+  body_packer& payload(const shared_bytes& value) {
+    out_.pack_bin(static_cast<uint32_t>(value.size()));
+    if (!value.empty())
+      out_.pack_bin_body(value.view().data(), static_cast<uint32_t>(value.size()));
     return *this;
   }
   body_packer& begin(const request_head& head, request_tag tag, size_t arguments) {
@@ -64,43 +64,44 @@ public:
       .text(head.group)
       .number(static_cast<uint8_t>(tag));
   }
-  body_packer& begin(uint64_t to, answer_tag tag, size_t values) {
-    return array(2 + values).number(to).number(static_cast<uint8_t>(tag));
+  body_packer& begin(uint64_t request_number, answer_tag tag, size_t values) {
+    return array(2 + values).number(request_number).number(static_cast<uint8_t>(tag));
   }
 
-  frame finish(frame_kind kind) { return std::move(to_).finish(kind, false); }
+  frame finish(frame_kind kind) { return std::move(writer_).finish(kind, false); }
 
 private:
-  transport::frame_writer to_;
+  transport::frame_writer writer_;
   msgpack::packer<transport::frame_writer> out_;
 };
 
-size_t size_of(const request_head& x, size_t numbers) {
-  return 2 * head_size + x.group.size() + (2 + numbers) * number_size;
+size_t size_of(const request_head& head, size_t numbers) {
+  return 2 * head_size + head.group.size() + (2 + numbers) * number_size;
 }
 
-size_t size_of(const outcome& x) {
-  return 3 * head_size + outcome_fields * number_size + cut_text(x.detail).size() + x.reply.size();
+size_t size_of(const outcome& ended) {
+  return 3 * head_size + outcome_fields * number_size + truncated_text(ended.detail).size()
+         + ended.reply.size();
 }
 
-void pack_outcome(body_packer& out, const outcome& x) {
+void pack_outcome(body_packer& out, const outcome& ended) {
   out.array(outcome_fields)
-    .number(static_cast<uint8_t>(x.kind))
-    .number(static_cast<uint8_t>(x.reason))
-    .number(x.index)
-    .number(x.term)
-    .number(x.session)
-    .number(x.expected)
-    .number(x.leader)
-    .text(x.detail)
-    .payload(x.reply);
+    .number(static_cast<uint8_t>(ended.kind))
+    .number(static_cast<uint8_t>(ended.reason))
+    .number(ended.index)
+    .number(ended.term)
+    .number(ended.session)
+    .number(ended.expected)
+    .number(ended.leader)
+    .text(ended.detail)
+    .payload(ended.reply);
 }
 
-/// What its command has become is known, and only that.
-outcome without_reply(const outcome& x, uint64_t body_bytes_max) {
+/// Replaces an outcome whose reply is too large for a frame.
+outcome without_reply(const outcome& ended, uint64_t body_bytes_max) {
   return {.kind = outcome_kind::unknown,
           .reason = errc::reply_lost,
-          .detail = "the answer has " + std::to_string(x.reply.size())
+          .detail = "the answer has " + std::to_string(ended.reply.size())
                     + " bytes and doesn't fit into the node's frame-bytes-max "
                     + std::to_string(body_bytes_max) + ": ask for less at once"};
 }
@@ -119,74 +120,75 @@ frame encode(const request_head& head, members_request) {
     .finish(frame_kind::client_request);
 }
 
-frame encode(const request_head& head, const open_session& what) {
+frame encode(const request_head& head, const open_session& message) {
   return body_packer{size_of(head, 1)}
     .begin(head, request_tag::open_session, 1)
-    .number(what.timeout_ms)
+    .number(message.timeout_ms)
     .finish(frame_kind::client_request);
 }
 
-frame encode(const request_head& head, const close_session& what) {
+frame encode(const request_head& head, const close_session& message) {
   return body_packer{size_of(head, 1)}
     .begin(head, request_tag::close_session, 1)
-    .number(what.session)
+    .number(message.session)
     .finish(frame_kind::client_request);
 }
 
-frame encode(const request_head& head, const command_batch& what) {
+frame encode(const request_head& head, const command_batch& message) {
   constexpr size_t own_size = 2 * head_size + (command_fields - 1) * number_size;
-  const auto size =
-    std::accumulate(what.commands.begin(), what.commands.end(), size_of(head, 0) + head_size,
-                    [](size_t sum, const command& x) { return sum + own_size + x.payload.size(); });
+  const auto size = std::accumulate(
+    message.commands.begin(), message.commands.end(), size_of(head, 0) + head_size,
+    [](size_t sum, const command& entry) { return sum + own_size + entry.payload.size(); });
   body_packer out{size};
-  out.begin(head, request_tag::commands, 1).array(what.commands.size());
-  for (const auto& x : what.commands)
+  out.begin(head, request_tag::commands, 1).array(message.commands.size());
+  for (const auto& entry : message.commands)
     out.array(command_fields)
-      .number(x.session)
-      .number(x.sequence)
-      .number(x.lowest_unanswered)
-      .number(x.timeout_ms)
-      .payload(x.payload);
+      .number(entry.session)
+      .number(entry.sequence)
+      .number(entry.lowest_unanswered)
+      .number(entry.timeout_ms)
+      .payload(entry.payload);
   return out.finish(frame_kind::client_request);
 }
 
-frame encode(const request_head& head, const query_batch& what) {
-  const auto size =
-    std::accumulate(what.payloads.begin(), what.payloads.end(), size_of(head, 3) + head_size,
-                    [](size_t sum, const shared_bytes& x) { return sum + head_size + x.size(); });
+frame encode(const request_head& head, const query_batch& message) {
+  const auto size = std::accumulate(
+    message.payloads.begin(), message.payloads.end(), size_of(head, 3) + head_size,
+    [](size_t sum, const shared_bytes& payload) { return sum + head_size + payload.size(); });
   body_packer out{size};
   out.begin(head, request_tag::queries, 4)
-    .number(static_cast<uint8_t>(what.how))
-    .number(what.timeout_ms)
-    .number(what.at_least)
-    .array(what.payloads.size());
-  for (const auto& x : what.payloads)
-    out.payload(x);
+    .number(static_cast<uint8_t>(message.how))
+    .number(message.timeout_ms)
+    .number(message.at_least)
+    .array(message.payloads.size());
+  for (const auto& payload : message.payloads)
+    out.payload(payload);
   return out.finish(frame_kind::client_request);
 }
 
-frame encode(const request_head& head, const page_request& what) {
-  return body_packer{size_of(head, 1) + head_size + cut_text(what.target).size()}
+frame encode(const request_head& head, const page_request& message) {
+  return body_packer{size_of(head, 1) + head_size + truncated_text(message.target).size()}
     .begin(head, request_tag::page, 2)
-    .number(what.node)
-    .text(what.target)
+    .number(message.node)
+    .text(message.target)
     .finish(frame_kind::client_request);
 }
 
-frame encode(uint64_t number, const client_refusal& what) {
-  return body_packer{head_size * 2 + 3 * number_size + cut_text(what.reason).size()}
+frame encode(uint64_t number, const client_refusal& message) {
+  return body_packer{head_size * 2 + 3 * number_size + truncated_text(message.reason).size()}
     .begin(number, answer_tag::refused, 2)
-    .number(static_cast<uint8_t>(what.code))
-    .text(what.reason)
+    .number(static_cast<uint8_t>(message.code))
+    .text(message.reason)
     .finish(frame_kind::client_answer);
 }
 
-frame encode(uint64_t number, const served_group& what) {
-  const auto& [commands, queries, request_bytes_max, results, founding, generation] = what.handlers;
-  const auto size =
-    std::accumulate(results.begin(), results.end(),
-                    4 * head_size + (6 + commands.size() + queries.size()) * number_size,
-                    [](size_t sum, const std::string& x) { return sum + head_size + x.size(); });
+frame encode(uint64_t number, const served_group& message) {
+  const auto& [commands, queries, request_bytes_max, results, founding, generation] =
+    message.handlers;
+  const auto size = std::accumulate(
+    results.begin(), results.end(),
+    4 * head_size + (6 + commands.size() + queries.size()) * number_size,
+    [](size_t sum, const std::string& signature) { return sum + head_size + signature.size(); });
   body_packer out{size};
   out.begin(number, answer_tag::handlers, generation == 0 ? 6 : 7);
   for (const auto* ids : {&commands, &queries}) {
@@ -194,81 +196,81 @@ frame encode(uint64_t number, const served_group& what) {
     for (const auto id : *ids)
       out.number(id);
   }
-  out.number(request_bytes_max).number(what.frame_bytes_max).array(results.size());
-  for (const auto& x : results)
-    out.whole_text(x); // Cut ones would differ from the client's.
+  out.number(request_bytes_max).number(message.frame_bytes_max).array(results.size());
+  for (const auto& signature : results)
+    out.whole_text(signature); // Not truncated, because the client compares them with its own.
   out.number(founding);
   if (generation != 0)
     out.number(generation);
   return out.finish(frame_kind::client_answer);
 }
 
-frame encode(uint64_t number, const group_members& what) {
-  auto size = 3 * head_size + 9 * number_size + cut_text(what.fault).size();
-  for (const auto& x : what.members)
-    size += 3 * head_size + member_fields * number_size + cut_text(x.address).size()
-            + cut_text(x.role).size();
+frame encode(uint64_t number, const group_members& message) {
+  auto size = 3 * head_size + 9 * number_size + truncated_text(message.fault).size();
+  for (const auto& member : message.members)
+    size += 3 * head_size + member_fields * number_size + truncated_text(member.address).size()
+            + truncated_text(member.role).size();
   body_packer out{size};
   out.begin(number, answer_tag::members, 9)
-    .number(what.node)
-    .number(what.term)
-    .flag(what.is_member)
-    .flag(what.is_leader)
-    .text(what.fault)
-    .number(what.configuration)
-    .flag(what.is_joint)
-    .number(what.leader)
-    .array(what.members.size());
-  for (const auto& x : what.members)
+    .number(message.node)
+    .number(message.term)
+    .flag(message.is_member)
+    .flag(message.is_leader)
+    .text(message.fault)
+    .number(message.configuration)
+    .flag(message.is_joint)
+    .number(message.leader)
+    .array(message.members.size());
+  for (const auto& member : message.members)
     out.array(member_fields)
-      .number(x.node)
-      .text(x.address)
-      .text(x.role)
-      .number(x.match)
-      .flag(x.is_active);
+      .number(member.node)
+      .text(member.address)
+      .text(member.role)
+      .number(member.match)
+      .flag(member.is_active);
   return out.finish(frame_kind::client_answer);
 }
 
-frame encode(uint64_t number, const outcome& what) {
-  body_packer out{head_size + 2 * number_size + size_of(what)};
-  pack_outcome(out.begin(number, answer_tag::outcome, 1), what);
+frame encode(uint64_t number, const outcome& message) {
+  body_packer out{head_size + 2 * number_size + size_of(message)};
+  pack_outcome(out.begin(number, answer_tag::outcome, 1), message);
   return out.finish(frame_kind::client_answer);
 }
 
-frame encode(uint64_t number, const replica_ended& what) {
-  return body_packer{3 * head_size + 3 * number_size + cut_text(what.group).size()
-                     + cut_text(what.reason).size()}
+frame encode(uint64_t number, const replica_ended& message) {
+  return body_packer{3 * head_size + 3 * number_size + truncated_text(message.group).size()
+                     + truncated_text(message.reason).size()}
     .begin(number, answer_tag::ended, 3)
-    .text(what.group)
-    .number(static_cast<uint8_t>(what.code))
-    .text(what.reason)
+    .text(message.group)
+    .number(static_cast<uint8_t>(message.code))
+    .text(message.reason)
     .finish(frame_kind::client_answer);
 }
 
-frame encode(uint64_t number, const told_page& what) {
-  return body_packer{2 * head_size + 3 * number_size + what.body.size()}
+frame encode(uint64_t number, const page_response& message) {
+  return body_packer{2 * head_size + 3 * number_size + message.body.size()}
     .begin(number, answer_tag::page, 2)
-    .number(what.status)
-    .payload(what.body)
+    .number(message.status)
+    .payload(message.body)
     .finish(frame_kind::client_answer);
 }
 
-std::vector<frame> encode(uint64_t number, const std::vector<outcome>& what,
+std::vector<frame> encode(uint64_t number, const std::vector<outcome>& message,
                           uint64_t body_bytes_max) {
   constexpr size_t start_size = 3 * head_size + 3 * number_size;
   std::vector<frame> frames;
-  for (auto next = what.begin(); next != what.end();) {
+  for (auto next = message.begin(); next != message.end();) {
     const auto first = next;
     auto size = start_size + std::min(size_of(*next++), body_bytes_max - start_size);
-    for (; next != what.end() && size + size_of(*next) <= body_bytes_max; ++next)
+    for (; next != message.end() && size + size_of(*next) <= body_bytes_max; ++next)
       size += size_of(*next);
     body_packer out{size};
     out.begin(number, answer_tag::outcomes, 2)
-      .flag(next == what.end())
+      .flag(next == message.end())
       .array(static_cast<size_t>(next - first));
-    std::for_each(first, next, [&](const outcome& x) {
-      const bool has_room = start_size + size_of(x) <= body_bytes_max;
-      pack_outcome(out, has_room ? x : without_reply(x, body_bytes_max));
+    std::for_each(first, next, [&](const outcome& ended) {
+      const bool has_room = start_size + size_of(ended) <= body_bytes_max;
+      pack_outcome(out, has_room ? ended : without_reply(ended, body_bytes_max));
     });
     frames.push_back(out.finish(frame_kind::client_answer));
   }

@@ -10,66 +10,68 @@
 
 namespace caucus {
 
-/// Numbers of requests are below it: CAF's ids have a few bits of their own.
+/// Request numbers must be below this, because CAF uses the top bits of a message id for flags.
 inline constexpr uint64_t request_numbers_end = uint64_t{1} << 60;
-/// Of one `command_batch` or `query_batch`.
+/// The most requests in one `command_batch` or `query_batch`.
 inline constexpr size_t batch_requests_max = 1024;
 
-/// Something that this version doesn't know.
+/// A request with a tag that this release doesn't know.
 struct unknown_request {
-  uint64_t what = 0;
+  uint64_t tag = 0;
 };
 
-/// A page that the node has over HTTP: what it knows itself.
+/// Requests one of the node's HTTP pages. The node responds from local knowledge.
 struct page_request {
-  uint64_t node = 0;    ///< Another one refuses; 0: any answers.
-  std::string target{}; ///< Path and query, as HTTP has them.
+  uint64_t node = 0;    ///< Any other node refuses the request; 0 accepts any node.
+  std::string target{}; ///< The path and query, as in HTTP.
 };
 
-/// What a program without a node wants of one.
+/// A request to a node from a client, which is a program that runs no node itself.
 struct client_request {
-  uint64_t number = 0; ///< Its answer has the same; 0: nobody waits for one.
-  std::string group{}; ///< A replicated actor's name; empty if none is asked.
+  uint64_t number = 0; ///< Repeated in the answer; 0 if no answer is wanted.
+  std::string group{}; ///< The name of a replicated actor; empty for a page request.
   std::variant<unknown_request, handlers_request, members_request, open_session, close_session,
                command_batch, query_batch, page_request>
-    what{};
+    content{};
 };
 
-/// Why a request has no other answer. The code's class says whether it may be executed.
+/// An error in place of an answer. The code's class says whether the request may have been
+/// executed.
 struct client_refusal {
   errc code = errc::none;
   std::string reason{};
 };
 
-/// What one batch's requests have become, or the next of them.
+/// The outcomes of a batch's requests, or the next part of them.
 struct batch_outcomes {
-  bool is_last = true; ///< Else another answer with the same number goes on.
+  bool is_last = true; ///< If false, more outcomes follow in an answer with the same number.
   std::vector<outcome> outcomes{};
 };
 
-/// Of which handlers there are, and how long a request's body may be.
+/// The answer to `handlers_request`: the group's handlers, and the node's limit on a request's
+/// size.
 struct served_group {
   handler_kinds handlers{};
   uint64_t frame_bytes_max = 0;
 };
 
-/// To whoever has asked a group something: its replica on this node has stopped.
+/// Notifies a client that has used a group that its replica on this node has stopped.
 struct replica_ended {
   std::string group{};
-  errc code = errc::none; ///< `stopping`: the node is. Else the replica can't go on.
+  errc code = errc::none; ///< `stopping` if the node is stopping; otherwise the replica has failed.
   std::string reason{};
 };
 
-struct told_page {
-  uint64_t status = 200; ///< As HTTP has it.
+struct page_response {
+  uint64_t status = 200; ///< An HTTP status code.
   shared_bytes body{};
 };
 
 struct client_answer {
-  uint64_t number = 0; ///< 0: nobody has asked.
+  uint64_t number = 0; ///< The request's number; 0 for a notification.
   std::variant<client_refusal, served_group, group_members, outcome, batch_outcomes, replica_ended,
-               told_page>
-    what{};
+               page_response>
+    content{};
 };
 
 } // namespace caucus

@@ -5,8 +5,8 @@
 
 namespace caucus {
 
-// On the wire: append only.
-/// What a client asks.
+// These values are part of the wire format: only append new ones.
+/// Identifies the type of a client's request.
 enum class request_tag : uint8_t {
   handlers = 1,
   members = 2,
@@ -16,7 +16,7 @@ enum class request_tag : uint8_t {
   queries = 6,
   page = 7,
 };
-/// What a node tells it.
+/// Identifies the type of a node's answer.
 enum class answer_tag : uint8_t {
   refused = 0,
   handlers = 1,
@@ -27,7 +27,7 @@ enum class answer_tag : uint8_t {
   page = 6,
 };
 
-/// Elements of an array.
+/// The lengths of the msgpack arrays that encode these structures.
 inline constexpr size_t command_fields = 5;
 inline constexpr size_t outcome_fields = 9;
 inline constexpr size_t member_fields = 5;

@@ -1,8 +1,8 @@
 #include "caucus/connect.hpp"
 
+#include "actors/clients/client_credentials.hpp"
 #include "actors/clients/port_connector.hpp"
 #include "actors/clients/remote_shards.hpp"
-#include "actors/clients/shown_certificate.hpp"
 #include "actors/messages/shard_names.hpp"
 #include "actors/replicated/connected_handle.hpp"
 #include "actors/replicated/handler_kinds.hpp"
@@ -18,18 +18,18 @@ namespace caucus {
 
 namespace {
 
-/// How long one host may take to answer; the next may be better.
-constexpr std::chrono::milliseconds reach_max{1000};
+/// How long to wait for one host before trying the next.
+constexpr std::chrono::milliseconds connect_timeout{1000};
 
 result<std::vector<endpoint>> parse_addresses(const std::vector<std::string>& texts) {
   std::vector<endpoint> found;
   for (std::string_view text : texts)
     for (bool is_last = false; !is_last;) {
       const auto comma = text.find(',');
-      auto one = parse_endpoint(text.substr(0, comma));
-      if (!one)
-        return one.reason();
-      found.push_back(*std::move(one));
+      auto address = parse_endpoint(text.substr(0, comma));
+      if (!address)
+        return address.reason();
+      found.push_back(*std::move(address));
       is_last = comma == std::string_view::npos;
       text.remove_prefix(is_last ? text.size() : comma + 1);
     }
@@ -38,7 +38,8 @@ result<std::vector<endpoint>> parse_addresses(const std::vector<std::string>& te
   return found;
 }
 
-/// What would else be silence: CAF drops what it can't write.
+/// Detects a misconfigured actor system early, because CAF silently drops messages that it can't
+/// serialize.
 result<void> check_system(const caf::actor_system& system, bool needs_network) {
   if (needs_network && !system.has_middleman())
     return error{errc::invalid_argument,
@@ -59,16 +60,16 @@ result<void> check_name(const std::string& name) {
 
 result<peer_transport> chosen_transport(const caf::actor_system& system) {
   const auto text = caf::get_or(system.config(), "peer-transport", std::string{"tcp"});
-  node_options told;
-  if (auto done = set_option(told, "peer-transport", text); !done)
+  node_options options;
+  if (auto done = set_option(options, "peer-transport", text); !done)
     return done.reason();
-  return told.peer_transport;
+  return options.peer_transport;
 }
 
-caf::actor make_port_connector(caf::actor_system& system, port_connector::setup how) {
+caf::actor make_port_connector(caf::actor_system& system, port_connector::setup settings) {
   caf::actor_config config;
   return caf::actor_cast<caf::actor>(caf::make_actor<port_connector, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, std::move(how)));
+    system.next_actor_id(), system.node(), &system, config, std::move(settings)));
 }
 
 caf::strong_actor_ptr open_with(caf::actor_system& system, connection& to,
@@ -88,7 +89,7 @@ caf::strong_actor_ptr open_with(caf::actor_system& system, connection& to,
 caf::strong_actor_ptr open_connection(caf::actor_system& system, connection to) {
   return open_with(system, to, check_system(system, true), [&] {
     return caf::actor{
-      system.spawn<node_connector, caf::detached>(std::move(to.interface), reach_max)};
+      system.spawn<node_connector, caf::detached>(std::move(to.interface), connect_timeout)};
   });
 }
 
@@ -97,17 +98,17 @@ caf::strong_actor_ptr open_connection(caf::actor_system& system, const std::stri
   auto ready = check_system(system, false);
   if (ready)
     ready = check_name(name);
-  const auto own = shown_certificate(system);
-  if (ready && !own)
-    ready = own.reason();
-  const auto by = chosen_transport(system);
-  if (ready && !by)
-    ready = by.reason();
+  const auto credentials = load_client_credentials(system);
+  if (ready && !credentials)
+    ready = credentials.reason();
+  const auto protocol = chosen_transport(system);
+  if (ready && !protocol)
+    ready = protocol.reason();
   return open_with(
     system, to, ready,
     [&] {
-      return make_port_connector(system,
-                                 {name, transport::client_dialler::shared(), reach_max, *own, *by});
+      return make_port_connector(system, {name, transport::client_dialler::shared(),
+                                          connect_timeout, *credentials, *protocol});
     },
     parse_shard_name(name).has_value());
 }

@@ -10,43 +10,45 @@
 
 namespace caucus {
 
-/// Connects a program without a node to replicas of one actor, by the port that nodes have for each
-/// other. Answers `connect_to` as a `node_connector` does; the connection ends with whom it has
-/// found. Thread-safe.
+/// Connects a client to the replicas of one actor through the nodes' own ports. Responds to
+/// `connect_to` like a `node_connector`, with a `remote_replica` that owns the connection.
+/// Thread-safe.
 class port_connector final : public mailboxless_actor {
 public:
   struct setup {
     std::string group; ///< The actor's name.
     std::shared_ptr<transport::client_dialler> dialler;
-    std::chrono::milliseconds patience{}; ///< For each address of a host, and for its answer.
-    tls::credentials_ptr own{};           ///< Null: connections are plain.
-    peer_transport by = peer_transport::tcp;
+    /// Applies to each address of a host, and to the handshake.
+    std::chrono::milliseconds timeout{};
+    tls::credentials_ptr credentials{}; ///< Null for connections without TLS.
+    peer_transport protocol = peer_transport::tcp;
   };
 
-  port_connector(caf::actor_config& config, setup how)
-    : mailboxless_actor{config}, how_{std::move(how)} {}
+  port_connector(caf::actor_config& config, setup settings)
+    : mailboxless_actor{config}, setup_{std::move(settings)} {}
 
   const char* name() const override { return "port_connector"; }
 
 private:
-  /// The actor system waits for it: it answers on a thread that the system doesn't know.
+  /// A connection attempt. It counts as a running actor, so that the actor system waits for its
+  /// callback, which runs on the dialler's thread.
   struct attempt {
     explicit attempt(caf::actor_system& system);
     ~attempt();
     attempt(const attempt&) = delete;
     attempt& operator=(const attempt&) = delete;
 
-    caf::strong_actor_ptr found;
+    caf::strong_actor_ptr replica;
     std::optional<reply_address> reply;
 
   private:
     caf::actor_system* system_;
   };
 
-  void handle(caf::mailbox_element_ptr asked, spelling::run_queue* host) override;
-  void connect(caf::mailbox_element& asked, const endpoint& where);
+  void handle(caf::mailbox_element_ptr element, spelling::run_queue* host) override;
+  void connect(caf::mailbox_element& element, const endpoint& where);
 
-  const setup how_;
+  const setup setup_;
 };
 
 } // namespace caucus

@@ -5,8 +5,9 @@
 
 namespace caucus {
 
-/// The shards of a kind for a program without a node. It asks a node once how many there are.
+/// Gives a client access to the shards of a kind. The number of shards is requested from a node
+/// once.
 std::unique_ptr<shard_source> make_remote_shards(caf::actor_system& system, std::string kind,
-                                                 connection to);
+                                                 connection target);
 
 } // namespace caucus

@@ -1,6 +1,6 @@
 #include "actors/gateway/actor_browser.hpp"
 
-#include "actors/admin/http/page_visit.hpp"
+#include "actors/admin/http/admin_request.hpp"
 #include "actors/gateway/responses.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/named/name_list.hpp"
@@ -63,7 +63,7 @@ void answer_names(const http::exchange_ptr& exchange, std::vector<std::string> n
   answer_json(exchange, {{"names", std::move(names)}, {"has_more", has_more}});
 }
 
-void list_actors(const page_visit& visit, const actor_finder& finder, const std::string& kind) {
+void list_actors(const admin_request& visit, const actor_finder& finder, const std::string& kind) {
   const auto& exchange = visit.exchange;
   const auto prefix = visit.parameter("prefix");
   const auto after = visit.parameter("after");
@@ -96,7 +96,7 @@ void list_actors(const page_visit& visit, const actor_finder& finder, const std:
     });
 }
 
-void show_state(const page_visit& visit, actor_finder& finder, const std::string& kind) {
+void show_state(const admin_request& visit, actor_finder& finder, const std::string& kind) {
   static const handler_row query_row{.name = "the query for the state"};
   const auto name = visit.parameter("name");
   const auto actor = finder.identify(kind, name);

@@ -33,7 +33,7 @@ struct group_gauge {
   std::atomic<uint64_t> executed{0};       ///< Entries given to the machine since the node started.
   std::atomic<uint64_t> lag{0};            ///< Leader: entries that the member `last_one` lacks.
   std::atomic<uint64_t> last_one{0};       ///< The member that lags most.
-  mutable survey_note survey;              ///< Guarded by the mutex of `metrics_survey`.
+  mutable survey_note survey;              ///< Guarded by the mutex of `group_scanner`.
 
   void tell_last(raft::entry_id x) {
     last.store(x.index.value(), std::memory_order_release);

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/admin/control/steering_desk.hpp"
+#include "actors/admin/control/control_actor.hpp"
 #include "actors/cluster/catalog/commands.hpp"
 
 #include <string_view>

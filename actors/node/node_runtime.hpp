@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/admin/control/steering.hpp"
+#include "actors/admin/control/control_api.hpp"
 #include "actors/admin/http/node_pages.hpp"
 #include "actors/cluster/replica_host.hpp"
 #include "actors/cluster/rpc_messages.hpp"
@@ -265,7 +265,7 @@ private:
   bool is_stopped_ = false;
   node_pages pages_{*context_, [this] { return health(); },
                     [this](const std::string& name) { return find_group(name); }};
-  steering_actor steering_;
+  control_handle steering_;
   std::atomic<bool> has_started_{false};
   std::atomic<bool> has_ended_{false}; ///< Nothing is left to wait for.
   std::optional<http::lone_port> admin_port_;

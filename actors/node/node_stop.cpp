@@ -225,7 +225,7 @@ void node_runtime::release_all() {
   context_->pulse = nullptr;
   steering_ = nullptr;
   admin_port_.reset();
-  pages_.steer_by(nullptr);
+  pages_.set_control_handler(nullptr);
   context_->supervisor = nullptr;
   // Who is opening a group may still be reading there.
   context_->environment->wait_until([this] { return directory_.use_count() <= 1; },

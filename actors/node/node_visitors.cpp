@@ -1,6 +1,6 @@
 // Another part of node_runtime: who comes to the node's port without being a member.
 
-#include "actors/clients/visiting_client.hpp"
+#include "actors/clients/client_connection.hpp"
 #include "actors/cluster/service.hpp"
 #include "actors/gateway/gateway.hpp"
 #include "actors/node/access/access_gate.hpp"
@@ -28,7 +28,7 @@ transport::visitors node_runtime::visitors() {
       return error{errc::stopping, found->second.what};
     return error{errc::no_such_group, self + " has no replicated actor '" + name + "'"};
   };
-  const visiting_client::setup how{
+  const client_connection::setup how{
     .system = &system_,
     .find = find,
     .frame_bytes_max = context_->options.frame_bytes_max,
@@ -36,7 +36,7 @@ transport::visitors node_runtime::visitors() {
     .pages = [this](const http::exchange_ptr& x) { pages_.serve_own(x); },
     .founding = [this] { return context_->peers->founding().id.value(); }};
   whom.on_client = [how](transport::client_link_ptr link) {
-    return std::make_shared<visiting_client>(how, std::move(link));
+    return std::make_shared<client_connection>(how, std::move(link));
   };
   return whom;
 }
@@ -71,22 +71,22 @@ result<void> node_runtime::open_admin_port() {
 }
 
 void node_runtime::serve_steering() {
-  const auto made = std::make_shared<const steering>(
-    steering::setup{.find = [this](const std::string& name) { return find_group(name); },
-                    .read_change = read_change_body,
-                    .read_level = read_level_body,
-                    .node = context_,
-                    .desk = steering_,
-                    .cluster = cluster_service(),
-                    .read_begin = read_begin_body,
-                    .is_replicated_actor =
-                      [this](const std::string& name) {
-                        const std::lock_guard guard{mutex_};
-                        return lines_.contains(name); // Made before the group, unlike its handle.
-                      },
-                    .read_configure = read_configure_body});
+  const auto made = std::make_shared<const control_api>(control_api::setup{
+    .find_group = [this](const std::string& name) { return find_group(name); },
+    .read_change = read_change_body,
+    .read_level = read_level_body,
+    .node = context_,
+    .actor = steering_,
+    .cluster = cluster_service(),
+    .read_begin = read_begin_body,
+    .is_replicated_actor =
+      [this](const std::string& name) {
+        const std::lock_guard guard{mutex_};
+        return lines_.contains(name); // Made before the group, unlike its handle.
+      },
+    .read_configure = read_configure_body});
   actor_finder_ = make_actor_finder();
-  pages_.steer_by([this, made](const http::exchange_ptr& x) {
+  pages_.set_control_handler([this, made](const http::exchange_ptr& x) {
     return gateway::serve(x, *actor_finder_, *context_) || made->serve(x);
   });
 }

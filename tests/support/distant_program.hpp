@@ -2,8 +2,8 @@
 
 // A program without a node and the nodes that it finds, in one system and in virtual time.
 
+#include "actors/clients/client_connection.hpp"
 #include "actors/clients/port_connector.hpp"
-#include "actors/clients/visiting_client.hpp"
 #include "actors/replicated/connected_handle.hpp"
 #include "caucus/connect.hpp"
 #include "caucus/node_connector.hpp"
@@ -158,11 +158,11 @@ private:
             return error{errc::no_such_group, "no " + name + " here"};
           return caf::actor_cast<caf::strong_actor_ptr>(found->second);
         };
-        return std::make_shared<visiting_client>(
-          visiting_client::setup{.system = &system,
-                                 .find = find,
-                                 .frame_bytes_max = node_options{}.frame_bytes_max,
-                                 .founding = [this] { return founding; }},
+        return std::make_shared<client_connection>(
+          client_connection::setup{.system = &system,
+                                   .find = find,
+                                   .frame_bytes_max = node_options{}.frame_bytes_max,
+                                   .founding = [this] { return founding; }},
           std::move(link));
       };
     caf::actor_config config;

@@ -1,9 +1,9 @@
 
-// The browser for kinds, their actors, and an actor's state. The route holds what is chosen: #/actors/KIND/NAME.
+// The browser for kinds, their actors, and an actor's state. The route holds the selection: #/actors/KIND/NAME.
 
-const actors_a_page = 25;
-/** The node may have to ask other nodes, or wait for an election. */
-const actor_request_ms_max = 15_000;
+const actors_per_page = 25;
+/** Generous, because the node may have to query other nodes or wait for an election. */
+const actor_request_timeout_ms = 15_000;
 /** Writing a large state as JSON delays the actor's commands, so such a state is read less often. */
 const large_state_characters = 50_000;
 const large_state_pause_ms = 10_000;
@@ -21,9 +21,9 @@ function kind_description(kind) {
   }
 }
 
-/** Shows links, of which one may be the chosen one. `choices` lists `{name, route, detail}`. */
+/** Shows a list of links and highlights the one named `chosen`. `choices` lists `{name, route, detail}`. */
 function show_choices(section, rows, choices, chosen) {
-  keep_rows(part(section, "list"), rows, choices.map(x => x.name), name => {
+  sync_rows(part(section, "list"), rows, choices.map(x => x.name), name => {
     const row = make("li");
     row.appendChild(make("a")).append(make("span", "literal", name), make("span", "soft small"));
     return row;
@@ -49,11 +49,11 @@ class actor_browser {
 
   constructor() {
     addEventListener("hashchange", () => this.#choose());
-    repeat(5000, () => this.#refresh_kinds());
-    repeat(1000, () => this.#refresh_state());
+    poll(5000, () => this.#refresh_kinds());
+    poll(1000, () => this.#refresh_state());
     // A list of names takes a query to every shard, so it is refreshed less often.
-    const refresh_names = repeat(5000, () => this.#refresh_names());
-    this.#pager = new pager(this.#names_section, actors_a_page, refresh_names);
+    const refresh_names = poll(5000, () => this.#refresh_names());
+    this.#pager = new pager(this.#names_section, actors_per_page, refresh_names);
     part(this.#names_section, "prefix").addEventListener("input", () => {
       this.#pager.restart();
       refresh_names();
@@ -98,7 +98,7 @@ class actor_browser {
   async #refresh_kinds() {
     if (!is_in_view("actors"))
       return;
-    const {body, problem} = await try_to_ask("/v1/kinds", actor_request_ms_max);
+    const {body, problem} = await try_fetch_json("/v1/kinds", actor_request_timeout_ms);
     this.#kinds = body?.kinds ?? [];
     fill(this.#kinds_section, {notice: problem ?? (this.#kinds.length > 0 ? "" : "This node has no actors.")});
     this.#show_lists();
@@ -112,8 +112,8 @@ class actor_browser {
       return;
     const position = this.#pager.position;
     const prefix = encodeURIComponent(part(this.#names_section, "prefix").value);
-    const query = `limit=${actors_a_page}&prefix=${prefix}&after=${position.after}`;
-    const {body, problem} = await try_to_ask(`${kind_path(kind)}/actors?${query}`, actor_request_ms_max);
+    const query = `limit=${actors_per_page}&prefix=${prefix}&after=${position.after}`;
+    const {body, problem} = await try_fetch_json(`${kind_path(kind)}/actors?${query}`, actor_request_timeout_ms);
     if (position !== this.#pager.position)
       return;
     this.#names = body?.names ?? [];
@@ -129,8 +129,8 @@ class actor_browser {
     const chosen = this.#chosen;
     if (chosen.name === undefined || performance.now() < chosen.next_read_ms)
       return;
-    const {body, problem} = await try_to_ask(
-      `${kind_path(chosen.kind)}/state?name=${encodeURIComponent(chosen.name)}`, actor_request_ms_max);
+    const {body, problem} = await try_fetch_json(
+      `${kind_path(chosen.kind)}/state?name=${encodeURIComponent(chosen.name)}`, actor_request_timeout_ms);
     if (chosen !== this.#chosen)
       return;
     const state = part(this.#actor_section, "state");
@@ -146,7 +146,7 @@ class actor_browser {
     fill(this.#actor_section, {
       notice: !body.exists ? "This actor has no state: it doesn't exist."
         : body.is_truncated ? "The state is too large to show in full." : "",
-      read_at: `read at ${clock(Date.now(), Date.now())}`,
+      read_at: `read at ${format_time(Date.now(), Date.now())}`,
     });
   }
 }

@@ -1,8 +1,8 @@
-// What the cluster's catalog knows: where the groups are, and what is under way.
+// The section that shows the catalog: where the groups are, and which operations are in progress.
 
 const places_max = 50;
 
-function place_of(group) {
+function describe_placement(group) {
   const state = group.state === "open" ? "" : `, ${group.state}`;
   const move = group.moves_to.length > 0 ? `, moves to ${group.moves_to.join(", ")}` : "";
   const missing = group.missing?.length > 0 ? `, missing on ${group.missing.join(", ")}` : "";
@@ -13,29 +13,30 @@ class cluster_section {
   #section = by_id("cluster");
 
   constructor() {
-    repeat(1000, () => this.#look());
-    const list = repeat(2000, () => this.#list());
-    part(this.#section, "details").addEventListener("toggle", list);
-    part(this.#section, "prefix").addEventListener("input", list);
+    poll(1000, () => this.#refresh_summary());
+    const refresh_places = poll(2000, () => this.#refresh_places());
+    part(this.#section, "details").addEventListener("toggle", refresh_places);
+    part(this.#section, "prefix").addEventListener("input", refresh_places);
   }
 
-  async #look() {
+  async #refresh_summary() {
     if (!is_in_view("cluster"))
       return;
-    const told = await ask("/v1/cluster", 3000);
-    this.#section.hidden = told.nodes.length === 0;
-    const moving = told.moving > 0 ? `, ${told.moving} moving` : "";
-    const shares = told.nodes.map(x => `${numbers.format(x.replicas)} on node ${x.node}`).join(", ");
-    fill(this.#section, {summary: `${count(told.groups, "group")}${moving}. Replicas: ${shares}.`});
-    const sentences = [told.problem, told.unreachable, ...told.nodes.map(x => x.progress), told.obstacle];
+    const cluster = await fetch_json("/v1/cluster", 3000);
+    this.#section.hidden = cluster.nodes.length === 0;
+    const moving = cluster.moving > 0 ? `, ${cluster.moving} moving` : "";
+    const shares = cluster.nodes.map(x => `${numbers.format(x.replicas)} on node ${x.node}`).join(", ");
+    fill(this.#section, {summary: `${count(cluster.groups, "group")}${moving}. Replicas: ${shares}.`});
+    const sentences = [cluster.problem, cluster.unreachable, ...cluster.nodes.map(x => x.progress), cluster.obstacle];
     set_list(part(this.#section, "under_way"), sentences.filter(Boolean).map(capitalized));
   }
 
-  async #list() {
+  async #refresh_places() {
     if (!is_in_view("cluster") || !part(this.#section, "details").open)
       return;
     const prefix = part(this.#section, "prefix").value;
-    const told = await ask(`/v1/cluster/groups?limit=${places_max}&prefix=${encodeURIComponent(prefix)}`);
-    set_list(part(this.#section, "places"), [...told.groups.map(place_of), ...told.next ? ["and more"] : []]);
+    const page = await fetch_json(`/v1/cluster/groups?limit=${places_max}&prefix=${encodeURIComponent(prefix)}`);
+    set_list(part(this.#section, "places"),
+      [...page.groups.map(describe_placement), ...page.next ? ["and more"] : []]);
   }
 }

@@ -1,5 +1,5 @@
-# Joins the files of this folder to the one page that a node serves, and makes it a C++ source. A browser uses the
-# page's style and script only if their hashes are the ones in the page's policy.
+# Joins the files of this folder into the single page that a node serves, and embeds it in a C++ source. Also computes
+# the hashes of the style and the script, which the page's Content-Security-Policy must list.
 
 function(base64_sha256 result text)
   set(digits ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/)
@@ -22,7 +22,7 @@ file(READ ${page_folder}/page.html page_html)
 set(page_files ${page_folder}/page.html)
 foreach(element style script)
   string(REGEX MATCH "<${element}>([^<]*)</${element}>" found "${page_html}")
-  set(names "${CMAKE_MATCH_1}") # As in {{words.js}}{{rows.js}}
+  set(names "${CMAKE_MATCH_1}") # As in {{format.js}}{{dom.js}}
   set(text "")
   string(REGEX MATCHALL "[a-z_]+\\.[a-z]+" files "${names}")
   foreach(file ${files})

@@ -6,7 +6,9 @@ const graph_span_max_ms = 300_000;
 /** Samples that are further apart aren't joined: the page was hidden in between. */
 const graph_gap_ms = 5000;
 
-/** The least of 2, 4, 6, 8, 10, 20 and so on that isn't below the value, so that its half is a round number too. */
+/**
+ * Returns the smallest of 1, 2, 4, 6, 8, 10, 20 and so on that is at least the value, so that its half is round too.
+ */
 function scale_top(value) {
   const unit = 10 ** Math.floor(Math.log10(value));
   return unit * [1, 2, 4, 6, 8, 10].find(x => x * unit >= value);
@@ -27,16 +29,16 @@ function runs_of(samples, is_wanted) {
 }
 
 class graph {
-  #element = made_from("graph").firstElementChild;
+  #element = clone_template("graph").firstElementChild;
   #svg = this.#element.querySelector("svg");
   #options;
   #readouts = [];
   #samples = [];
-  #pointer = null; // Where the pointer is, from 0 to 1; null if it is elsewhere.
+  #pointer = null; // The pointer's position from 0 to 1; null if it is outside the graph.
 
   /**
-   * `series` lists `{label, field}`, where the field is one of the overview's totals. `format` words a value, and
-   * `format_scale` a mark of the scale, whose top is at least `top_min`.
+   * `options.series` lists `{label, field}`, where the field is one of the overview's totals. `format` formats a value,
+   * and `format_scale` a label of the scale, whose top is at least `top_min`.
    */
   constructor(parent, options) {
     this.#options = options;
@@ -86,8 +88,8 @@ class graph {
     fill(this.#element, {
       top: format_scale(top),
       middle: format_scale(top / 2),
-      begin: `${duration(span_ms)} ago`,
-      end: this.#pointer === null ? "now" : `values at ${clock(chosen.clock_ms, Date.now())}`,
+      begin: `${format_duration(span_ms)} ago`,
+      end: this.#pointer === null ? "now" : `values at ${format_time(chosen.clock_ms, Date.now())}`,
     });
     this.#show_values(series.map((_, i) => value(chosen, i)));
   }

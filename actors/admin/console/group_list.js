@@ -1,13 +1,13 @@
-// Groups, a page at a time: this node may have a hundred thousand. A click on a name shows its members.
+// A paged list of this node's groups, of which there may be a hundred thousand. A click on a name shows the details.
 
-const groups_a_page = 50;
+const groups_per_page = 50;
 
-/** The greatest text before `prefix`: what follows it begins with the groups that are named like that. */
+/** Returns a name that sorts directly before all names that begin with `prefix`. */
 function just_before(prefix) {
   const characters = [...prefix];
   const last = characters.pop()?.codePointAt(0) ?? 0;
   const begin = characters.join("");
-  // No character has the numbers from d800 to dfff.
+  // The surrogates d800 to dfff aren't valid characters.
   return last === 0 ? begin : begin + String.fromCodePoint(last === 0xe000 ? 0xd7ff : last - 1) + "\u{10ffff}";
 }
 
@@ -15,56 +15,56 @@ class group_list {
   #section;
   #query;
   #rows = new Map();
-  #details = new Map(); // What is shown below a group's row.
+  #details = new Map(); // The expanded rows, by group name.
   #prefix = "";
   #pager;
-  #look_again;
+  #refresh_soon;
 
-  /** `query`: which groups; the list is hidden while `is_wanted` says so. */
+  /** `query` is appended to the request to filter the groups. The list is hidden while `is_wanted` returns false. */
   constructor(section, query = "", is_wanted = () => true) {
     this.#section = section;
     this.#query = query;
-    section.append(made_from("group-table"));
-    this.#pager = new pager(section, groups_a_page, () => this.#look_again());
-    this.#look_again = repeat(2000, async () => {
+    section.append(clone_template("group-table"));
+    this.#pager = new pager(section, groups_per_page, () => this.#refresh_soon());
+    this.#refresh_soon = poll(2000, async () => {
       section.hidden = !is_wanted();
       if (!section.hidden && is_in_view(section.closest("[data-view]").dataset.view))
-        await this.#look();
+        await this.#refresh();
     });
   }
 
-  /** Only groups whose names begin with this. */
+  /** Shows only groups whose names begin with `prefix`. */
   find(prefix) {
     this.#prefix = prefix;
     this.#pager.restart(encodeURIComponent(just_before(prefix)));
-    this.#look_again();
+    this.#refresh_soon();
   }
 
-  async #look() {
+  async #refresh() {
     const position = this.#pager.position;
-    const told = await ask(`/v1/groups?limit=${groups_a_page}${this.#query}&after=${position.after}`);
+    const page = await fetch_json(`/v1/groups?limit=${groups_per_page}${this.#query}&after=${position.after}`);
     if (position !== this.#pager.position)
-      return; // The page was turned meanwhile.
-    const groups = told.groups.filter(x => x.group.startsWith(this.#prefix));
-    const next = groups.length < told.groups.length ? null : told.next;
-    this.#pager.show(groups.length, next, this.#prefix || this.#query ? null : told.open);
+      return; // The user has moved to another page in the meantime.
+    const groups = page.groups.filter(x => x.group.startsWith(this.#prefix));
+    const next = groups.length < page.groups.length ? null : page.next;
+    this.#pager.show(groups.length, next, this.#prefix || this.#query ? null : page.open);
     this.#show(groups);
   }
 
   #show(groups) {
-    keep_rows(part(this.#section, "table"), this.#rows, groups.map(x => x.group), name => this.#make(name));
+    sync_rows(part(this.#section, "table"), this.#rows, groups.map(x => x.group), name => this.#make_row(name));
     for (const group of groups)
-      this.#fill(this.#rows.get(group.group), group);
+      this.#fill_row(this.#rows.get(group.group), group);
     for (const [name, details] of this.#details) {
       if (this.#rows.has(name))
-        details.look();
+        details.refresh();
       else
         this.#details.delete(name);
     }
   }
 
-  #make(name) {
-    const row = made_from("group-row").firstElementChild;
+  #make_row(name) {
+    const row = clone_template("group-row").firstElementChild;
     const button = part(row, "name");
     button.textContent = name;
     button.addEventListener("click", () => {
@@ -80,16 +80,17 @@ class group_list {
     return row;
   }
 
-  #fill(row, group) {
+  #fill_row(row, group) {
     const now = performance.now();
-    const then = row.reading;
+    const previous = row.reading;
     row.reading = {executed: group.executed, at: now};
-    const a_second = then && now > then.at ? (group.executed - then.executed) / (now - then.at) * 1000 : 0;
+    const per_second = previous && now > previous.at
+      ? (group.executed - previous.executed) / (now - previous.at) * 1000 : 0;
     fill(row, {
       condition: group.problem || "works",
       leader: group.leader ? `node ${group.leader}` : "none",
       committed: numbers.format(group.committed),
-      rate: numbers.format(Math.max(0, Math.round(a_second))),
+      rate: numbers.format(Math.max(0, Math.round(per_second))),
     });
     part(row, "condition").classList.toggle("bad", Boolean(group.problem));
   }

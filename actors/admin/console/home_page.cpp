@@ -9,55 +9,58 @@ namespace caucus {
 
 namespace {
 
-std::string as_text(std::string_view from) {
+std::string escape_html(std::string_view text) {
   std::string html;
-  for (const char x : from) {
-    switch (x) {
+  for (const char character : text) {
+    switch (character) {
       case '&': html += "&amp;"; break;
       case '<': html += "&lt;"; break;
       case '>': html += "&gt;"; break;
       case '"': html += "&quot;"; break;
       case '\'': html += "&#39;"; break;
-      default: html += x;
+      default: html += character;
     }
   }
   return html;
 }
 
-std::string state_of(const node_report::condition& x) {
-  if (x.state == "ready")
+std::string render_state(const node_report::condition& health) {
+  if (health.state == "ready")
     return "<p class=\"state good\">This node is ready.</p>\n";
   std::string html = "<div class=\"state bad\">This node isn't ready:\n<ul>\n";
-  for (const auto& problem : x.problems)
-    html += "<li>" + as_text(problem) + "</li>\n";
+  for (const auto& problem : health.problems)
+    html += "<li>" + escape_html(problem) + "</li>\n";
   return html + "</ul>\n</div>\n";
 }
 
-/// For browsers without a script.
-std::string others_of(const node_report& now) {
+/// Lists the other nodes, for browsers without JavaScript.
+std::string render_peers(const node_report& report) {
   std::string html;
-  for (const auto& [id, x] : now.nodes) {
-    if (id == now.node)
+  for (const auto& [id, peer] : report.nodes) {
+    if (id == report.node)
       continue;
-    html += "<li>Node " + std::to_string(id.value()) + " at " + as_text(x.address) + ": ";
-    if (x.is.problems.empty())
-      html += x.is_connected ? "connected" : "silent";
-    for (const auto& problem : x.is.problems)
-      html += (&problem == &x.is.problems.front() ? "" : "; ") + as_text(problem);
+    html += "<li>Node " + std::to_string(id.value()) + " at " + escape_html(peer.address) + ": ";
+    if (peer.health.problems.empty())
+      html += peer.is_connected ? "connected" : "silent";
+    for (const auto& problem : peer.health.problems)
+      html += (&problem == &peer.health.problems.front() ? "" : "; ") + escape_html(problem);
     html += "</li>\n";
   }
   return html;
 }
 
-std::string list_of(const std::vector<std::string>& paths) {
+std::string render_paths(const std::vector<std::string>& paths) {
   std::string html;
-  for (const auto& x : paths)
-    html += "<li><a href=\"" + as_text(x) + "\">" + as_text(x) + "</a>, by this program</li>\n";
+  for (const auto& path : paths)
+    html += "<li><a href=\"" + escape_html(path) + "\">" + escape_html(path)
+            + "</a>, by this program</li>\n";
   return html;
 }
 
-/// Puts the values where their names stand in the page. What is in a value stays as it is.
-std::string filled(std::string_view page, const std::map<std::string_view, std::string>& values) {
+/// Replaces each `{{name}}` in the page with its value. Placeholders inside a value aren't
+/// expanded.
+std::string fill_template(std::string_view page,
+                          const std::map<std::string_view, std::string>& values) {
   std::string html;
   while (true) {
     const auto begin = page.find("{{");
@@ -70,7 +73,7 @@ std::string filled(std::string_view page, const std::map<std::string_view, std::
   }
 }
 
-std::string policy() {
+std::string content_security_policy() {
   return "default-src 'none'; style-src '" + std::string{page_source::style_hash}
          + "'; script-src '" + std::string{page_source::script_hash}
          + "'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -79,15 +82,16 @@ std::string policy() {
 } // namespace
 
 http::response home_page::answer() const {
-  const auto title = "Node " + std::to_string(now.node.value()) + " of " + as_text(now.cluster);
+  const auto title =
+    "Node " + std::to_string(report.node.value()) + " of " + escape_html(report.cluster);
   return {.type = "text/html; charset=utf-8",
-          .body = filled(page_source::html, {{"title", title},
-                                             {"address", as_text(now.address)},
-                                             {"version", as_text(now.version)},
-                                             {"state", state_of(now.is)},
-                                             {"others", others_of(now)},
-                                             {"paths", list_of(paths)}}),
-          .headers = {{"Content-Security-Policy", policy()}}};
+          .body = fill_template(page_source::html, {{"title", title},
+                                                    {"address", escape_html(report.address)},
+                                                    {"version", escape_html(report.version)},
+                                                    {"state", render_state(report.health)},
+                                                    {"others", render_peers(report)},
+                                                    {"paths", render_paths(paths)}}),
+          .headers = {{"Content-Security-Policy", content_security_policy()}}};
 }
 
 } // namespace caucus

@@ -8,11 +8,11 @@
 
 namespace caucus {
 
-/// What a node's front page says: for people who found the port and wonder what it is, or to see
-/// how the cluster is. Any of the texts may come from users, and stays text.
+/// Renders the console at `/`, which says what the port is for and shows the cluster's health. All
+/// texts may come from users and are escaped.
 struct home_page {
-  node_report now;                  ///< Shown until the page's script has asked for a newer one.
-  std::vector<std::string> paths{}; ///< Of the program's own pages.
+  node_report report;               ///< Shown until the page's script has fetched a newer status.
+  std::vector<std::string> paths{}; ///< The paths of the program's own handlers.
 
   [[nodiscard]] http::response answer() const;
 };

@@ -3,7 +3,7 @@
 
 const unknown_tile = {value: "unknown", detail: ""};
 
-/** A sum to which some nodes may not have contributed. */
+/** Formats a sum, as a lower bound if some nodes haven't contributed to it. */
 function sum_text(value, is_complete) {
   if (value === null || (value === 0 && !is_complete))
     return unknown_tile.value;
@@ -20,7 +20,7 @@ function have_all_leaders_answered(totals) {
   return totals.leaders === totals.groups || (have_all_answered(totals) && totals.replicas_unready === 0);
 }
 
-/** For each tile, what it shows of an overview. */
+/** For each tile, a function that computes its texts from an overview. */
 const tiles = {
   "Nodes": ({totals}) => ({
     value: numbers.format(totals.nodes),
@@ -51,7 +51,7 @@ const tiles = {
       : totals.nodes_measured === totals.nodes ? "none failed" : "",
   }),
   "Latency, p99": ({totals}) => totals.p99_ms !== null
-    ? {value: latency(totals.p99_ms), detail: `median ${latency(totals.p50_ms)}`}
+    ? {value: format_latency(totals.p99_ms), detail: `median ${format_latency(totals.p50_ms)}`}
     : totals.nodes_measured === totals.nodes ? {value: "\u2013", detail: "no commands"} : unknown_tile,
 };
 
@@ -61,7 +61,7 @@ const graph_options = [
     series: [{label: "done", field: "commands_per_second"}, {label: "failed", field: "failures_per_second"}],
   },
   {
-    title: "Latency", top_min: 1, format: latency, format_scale: latency,
+    title: "Latency", top_min: 1, format: format_latency, format_scale: format_latency,
     series: [{label: "median", field: "p50_ms"}, {label: "p99", field: "p99_ms"}],
   },
   {
@@ -90,17 +90,17 @@ class overview_section {
 
   constructor(on_change) {
     this.#on_change = on_change;
-    keep_rows(part(this.#section, "tiles"), this.#tiles, Object.keys(tiles), label => {
-      const tile = made_from("tile").firstElementChild;
+    sync_rows(part(this.#section, "tiles"), this.#tiles, Object.keys(tiles), label => {
+      const tile = clone_template("tile").firstElementChild;
       fill(tile, {label, ...unknown_tile});
       return tile;
     });
-    // In every view, because the headline needs it, and so that the graphs have no gap afterwards.
-    repeat(1000, () => this.#refresh());
+    // Polls in every view, because the headline needs the totals and the graphs should have no gaps.
+    poll(1000, () => this.#refresh());
   }
 
   async #refresh() {
-    const {body: overview = null, problem} = await try_to_ask("/v1/overview", 5000);
+    const {body: overview = null, problem} = await try_fetch_json("/v1/overview", 5000);
     const is_repeated = overview !== null && overview.time_ms === this.newest?.time_ms;
     this.newest = overview;
     for (const [label, tile] of this.#tiles) {
@@ -116,12 +116,12 @@ class overview_section {
 
   #add_sample(totals) {
     const at_ms = performance.now();
-    // The first answer after a pause has no rates at all, which a gap shows.
+    // The first response after a pause has no rates at all. It is drawn as a gap, not as incomplete.
     const is_complete = totals !== null && totals.nodes_answering === totals.nodes
       && [0, totals.nodes].includes(totals.nodes_measured);
     this.#samples = this.#samples.filter(x => at_ms - x.at_ms <= graph_span_max_ms);
     this.#samples.push({at_ms, clock_ms: Date.now(), totals, is_complete});
-    for (const one of this.#graphs)
-      one.show(this.#samples);
+    for (const plot of this.#graphs)
+      plot.show(this.#samples);
   }
 }

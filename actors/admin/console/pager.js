@@ -4,11 +4,11 @@
 class pager {
   #element;
   #page_size;
-  #positions = [{after: ""}]; // Of each page, up to the one that is shown.
-  #next = null;               // The name before the next page.
+  #positions = [{after: ""}]; // The start of each page up to the current one.
+  #next = null;               // The name after which the next page starts.
 
   constructor(parent, page_size, on_turn) {
-    this.#element = made_from("pager").firstElementChild;
+    this.#element = clone_template("pager").firstElementChild;
     this.#element.hidden = true;
     this.#page_size = page_size;
     parent.append(this.#element);
@@ -24,8 +24,8 @@ class pager {
   }
 
   /**
-   * `after` is the name before the page, encoded for a URL. Each turn and restart gives another object, by which a
-   * caller can recognize an answer that is out of date.
+   * `after` is the URL-encoded name after which the page starts. Each page change and restart yields a new object, so a
+   * caller can recognize an outdated response by comparing identity.
    */
   get position() {
     return this.#positions.at(-1);
@@ -44,7 +44,7 @@ class pager {
   show(rows, next, total = null) {
     this.#next = next;
     if (rows === 0 && this.#positions.length > 1)
-      this.#positions.pop(); // The page has gone with its rows.
+      this.#positions.pop(); // All rows of this page have disappeared, so go back.
     const first = (this.#positions.length - 1) * this.#page_size + 1;
     const range = `${numbers.format(first)} to ${numbers.format(first + rows - 1)}`
       + (total === null ? "" : ` of ${numbers.format(total)}`);

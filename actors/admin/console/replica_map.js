@@ -1,11 +1,11 @@
 
 // The map of leaders and replicas: a row for each group and a column for each node, a page at a time.
 
-const map_rows_a_page = 16;
+const map_rows_per_page = 16;
 /** In a larger cluster, only nodes with a replica of one of the shown groups get a column. */
 const map_all_nodes_max = 16;
 
-/** The class of a replica's mark, and the words for it. */
+/** Returns the CSS class and the tooltip of a replica's mark. */
 function mark_of(replica, group) {
   if (replica.role === "unknown")
     return {shape: "unknown", text: "unknown"};
@@ -18,7 +18,7 @@ function mark_of(replica, group) {
   return {shape: ["leader", "learner"].includes(replica.role) ? replica.role : "follower", text: replica.role};
 }
 
-/** What stands in the last column: the slowest replica's lag, or why there is none. */
+/** Returns the text of the last column: the slowest replica's lag, or why there is none. */
 function lag_of(group) {
   const has_unknown = group.replicas.some(x => x.role === "unknown");
   // A leader doesn't know the lag of a member that hasn't answered since the election.
@@ -37,8 +37,8 @@ class replica_map {
   /** `total` returns the number of the cluster's groups, or null. */
   constructor(total) {
     this.#total = total;
-    const refresh = repeat(2000, () => this.#refresh());
-    this.#pager = new pager(this.#section, map_rows_a_page, refresh);
+    const refresh = poll(2000, () => this.#refresh());
+    this.#pager = new pager(this.#section, map_rows_per_page, refresh);
     part(this.#section, "prefix").addEventListener("input", () => {
       this.#pager.restart();
       refresh();
@@ -50,8 +50,8 @@ class replica_map {
       return;
     const position = this.#pager.position;
     const prefix = part(this.#section, "prefix").value;
-    const query = `limit=${map_rows_a_page}&prefix=${encodeURIComponent(prefix)}&after=${position.after}`;
-    const {body, problem} = await try_to_ask(`/v1/replicas?${query}`, 5000);
+    const query = `limit=${map_rows_per_page}&prefix=${encodeURIComponent(prefix)}&after=${position.after}`;
+    const {body, problem} = await try_fetch_json(`/v1/replicas?${query}`, 5000);
     if (position !== this.#pager.position)
       return;
     fill(this.#section, {notice: body ? "" : `The map isn't up to date. ${problem}`});
@@ -60,7 +60,7 @@ class replica_map {
       return;
     this.#show_columns(body);
     // Names that differ only in bytes that aren't UTF-8 look the same, but their encodings don't.
-    keep_rows(part(this.#section, "rows"), this.#rows, body.groups.map(x => x.encoded), () => this.#make_row());
+    sync_rows(part(this.#section, "rows"), this.#rows, body.groups.map(x => x.encoded), () => this.#make_row());
     for (const group of body.groups)
       this.#fill_row(this.#rows.get(group.encoded), group);
     this.#pager.show(body.groups.length, body.next, prefix ? null : this.#total());
@@ -76,7 +76,7 @@ class replica_map {
       const node_cells = columns.map(id => make("th", "cell", id));
       const cells = [make("th", "", "Group \\ node"), ...node_cells, make("th", "number", "Lag")];
       header.replaceChildren(...cells.map(x => Object.assign(x, {scope: "col"})));
-      keep_rows(part(this.#section, "rows"), this.#rows, []);
+      sync_rows(part(this.#section, "rows"), this.#rows, []);
     }
     columns.forEach((id, i) => {
       const problem = nodes.find(x => x.node === id)?.problem ?? `node ${id} isn't known here`;

@@ -10,7 +10,7 @@ function current_route() {
     const route = location.hash.split("/").slice(1).map(decodeURIComponent);
     return view_names.includes(route[0]) ? route : [view_names[0]];
   } catch {
-    return [view_names[0]]; // Somebody has typed a wrong percent sign.
+    return [view_names[0]]; // The fragment has invalid percent-encoding.
   }
 }
 

@@ -1,28 +1,28 @@
 #pragma once
 
-#include "actors/admin/health/voter_troubles.hpp"
+#include "actors/admin/health/voter_problems.hpp"
 #include "membership/configuration.hpp"
 
 namespace caucus {
 
-/// All that a verdict on a group depends on, as the asked node knows it by now.
+/// The inputs for assessing a group's availability, as the local node knows them.
 struct group_facts {
-  node_id asked;
+  node_id local_node;
   int64_t now_ms = 0;
   membership::configuration members;
-  voter_states voters;         ///< Those that aren't here are well.
-  node_id leader;              ///< Whom somebody connected follows; 0: nobody.
-  bool is_leader_busy = false; ///< Its state machine doesn't answer in time.
-  std::string wait{};          ///< For whom a replica says that it waits without a leader.
+  voter_states voters;             ///< Voters without an entry are healthy.
+  node_id leader;                  ///< The leader that a reachable replica follows; 0 if none.
+  bool is_leader_busy = false;     ///< The leader's state machine didn't respond in time.
+  std::string leaderless_reason{}; ///< What a replica without a leader reports that it waits for.
 };
 
-/// Why a group is available or isn't, for people who want to know at three in the morning.
+/// Whether a group is available, with an explanation and advice for the operator.
 struct availability {
-  bool is_available = false; ///< Some node executes its commands, perhaps not the asked one.
-  std::string why{};
-  std::string next_step{}; ///< Empty: nothing is to be done.
+  bool is_available = false; ///< Some node executes commands, not necessarily the local one.
+  std::string explanation{};
+  std::string next_step{}; ///< Empty if no action is needed.
 };
 
-availability judge(const group_facts& x);
+availability assess_availability(const group_facts& facts);
 
 } // namespace caucus

@@ -8,32 +8,34 @@ namespace caucus {
 
 namespace {
 
-cluster::node_set present_voters(const cluster::node_list& all, const cluster::group_record& group,
+cluster::node_set present_voters(const cluster::node_list& nodes,
+                                 const cluster::group_record& group,
                                  const cluster::node_set& connected) {
-  auto present = cluster::intact_voters(all, group);
+  auto present = cluster::intact_voters(nodes, group);
   std::erase_if(present, [&](uint64_t id) { return !connected.contains(id); });
   return present;
 }
 
-/// Nothing is added if the voters that are present keep their majority without those that stop.
-void weigh_stop(const node_context& node, const cluster::node_set& stopping,
-                const std::string& group, const cluster::node_set& voters,
-                const cluster::node_set& present, stop_risks& found) {
-  const auto staying_of = [&](const cluster::node_set& nodes) {
+/// Adds a risk to `found` if stopping the nodes takes away a present voter and leaves the group
+/// without a majority.
+void add_stop_risk(const node_context& node, const cluster::node_set& stopping,
+                   const std::string& group, const cluster::node_set& voters,
+                   const cluster::node_set& present, stop_risks& found) {
+  const auto count_staying = [&](const cluster::node_set& ids) {
     return static_cast<size_t>(
-      std::ranges::count_if(nodes, [&](uint64_t id) { return !stopping.contains(id); }));
+      std::ranges::count_if(ids, [&](uint64_t id) { return !stopping.contains(id); }));
   };
-  if (staying_of(present) == present.size() || 2 * staying_of(present) > voters.size())
+  if (count_staying(present) == present.size() || 2 * count_staying(present) > voters.size())
     return;
-  stop_risk risk{.what = stop_risk::kind::behind, .group = group, .voters = voters.size()};
+  stop_risk risk{.cause = stop_risk::kind::behind, .group = group, .voters = voters.size()};
   std::vector<node_id> silent;
   for (const auto id : voters)
     if (!present.contains(id) && !stopping.contains(id))
       (cluster::is_alive(node, id) ? risk.nodes : silent).emplace_back(id);
-  if (2 * staying_of(voters) <= voters.size()) {
-    risk.what = stop_risk::kind::few_voters;
+  if (2 * count_staying(voters) <= voters.size()) {
+    risk.cause = stop_risk::kind::few_voters;
   } else if (!silent.empty()) {
-    risk.what = stop_risk::kind::silent;
+    risk.cause = stop_risk::kind::silent;
     risk.nodes = silent;
   }
   found.add(std::move(risk));
@@ -50,7 +52,8 @@ catalog_voters catalog_voters::of(const node_context& node) {
   const bool has_leader = cluster::is_alive(node, gauge->leader);
   for (const auto id : members->voters) {
     found.all.insert(id.value());
-    // A peer says only in its hello that it has no votes, so that counts only without a leader.
+    // A peer reports lost votes only in its handshake, so that information may be stale. It counts
+    // only while there is no leader.
     const bool has_vote = id == node.options.id ? !gauge->is_newcomer || node.past->may_found()
                                                 : has_leader || !node.peers->is_blank(id);
     if (cluster::is_alive(node, id.value()) && has_vote)
@@ -59,32 +62,32 @@ catalog_voters catalog_voters::of(const node_context& node) {
   return found;
 }
 
-bool lacks_majority(const cluster::node_list& all, const cluster::group_record& group,
+bool lacks_majority(const cluster::node_list& nodes, const cluster::group_record& group,
                     const cluster::node_set& connected) {
-  return 2 * present_voters(all, group, connected).size() <= group.voters().size();
+  return 2 * present_voters(nodes, group, connected).size() <= group.voters().size();
 }
 
-troubled_groups troubled_groups::of(const node_context& node) {
-  troubled_groups found;
+unhealthy_groups unhealthy_groups::of(const node_context& node) {
+  unhealthy_groups found;
   if (!node.catalog)
     return found;
-  const auto all = node.catalog->all();
-  const auto connected = cluster::alive_nodes(node, *all);
-  if (connected.size() == all->nodes.size() && all->repairing == 0 && all->deleting == 0
-      && all->skipped.empty())
+  const auto nodes = node.catalog->all();
+  const auto connected = cluster::alive_nodes(node, *nodes);
+  if (connected.size() == nodes->nodes.size() && nodes->repairing == 0 && nodes->deleting == 0
+      && nodes->skipped.empty())
     return found;
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
-    const auto add_to = [&](some& those) {
-      if (those.count++ == 0)
-        those.first = name;
+    const auto add_to = [&](tally& counted) {
+      if (counted.count++ == 0)
+        counted.first = name;
     };
     if (!is_placed(group.generation))
       return;
     if (group.state == cluster::group_state::deleting)
       return add_to(found.deleting);
-    if (cluster::is_lost(*all, group))
+    if (cluster::is_lost(*nodes, group))
       return add_to(found.lost);
-    if (lacks_majority(*all, group, connected))
+    if (lacks_majority(*nodes, group, connected))
       add_to(found.without_majority);
     if (group.needs_repair())
       add_to(found.repairing);
@@ -92,24 +95,24 @@ troubled_groups troubled_groups::of(const node_context& node) {
   return found;
 }
 
-bool zone_risks::apply_to(const cluster::node_list& all) {
-  return cluster::zone_names(all).size() >= 2;
+bool zone_risks::apply_to(const cluster::node_list& nodes) {
+  return cluster::zone_names(nodes).size() >= 2;
 }
 
 zone_risks zone_risks::of(const node_context& node, size_t named_max) {
   zone_risks found;
-  const auto all = node.catalog ? node.catalog->all() : nullptr;
-  if (!all || !apply_to(*all))
+  const auto nodes = node.catalog ? node.catalog->all() : nullptr;
+  if (!nodes || !apply_to(*nodes))
     return found;
-  const auto look_at = [&](const std::string& name, const cluster::node_set& voters) {
-    if (auto zone = cluster::critical_zone(*all, voters);
+  const auto check_group = [&](const std::string& name, const cluster::node_set& voters) {
+    if (auto zone = cluster::critical_zone(*nodes, voters);
         !zone.empty() && found.count++ < named_max)
       found.first.emplace_back(name, std::move(zone));
   };
-  look_at(std::string{directory_name}, catalog_voters::of(node).all);
+  check_group(std::string{directory_name}, catalog_voters::of(node).all);
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
     if (group.state != cluster::group_state::deleting)
-      look_at(name, group.voters());
+      check_group(name, group.voters());
   });
   return found;
 }
@@ -120,15 +123,15 @@ stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& s
   if (!node.catalog)
     return found;
   const auto voters = catalog_voters::of(node);
-  weigh_stop(node, stopping, std::string{directory_name}, voters.all, voters.present, found);
-  const auto all = node.catalog->all();
-  const auto connected = cluster::alive_nodes(node, *all);
+  add_stop_risk(node, stopping, std::string{directory_name}, voters.all, voters.present, found);
+  const auto nodes = node.catalog->all();
+  const auto connected = cluster::alive_nodes(node, *nodes);
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
     if (group.state == cluster::group_state::closed
         || (includes_open && is_placed(group.generation)
             && group.state != cluster::group_state::deleting))
-      weigh_stop(node, stopping, name, group.voters(), present_voters(*all, group, connected),
-                 found);
+      add_stop_risk(node, stopping, name, group.voters(), present_voters(*nodes, group, connected),
+                    found);
   });
   return found;
 }

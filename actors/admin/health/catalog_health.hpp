@@ -6,12 +6,13 @@
 
 namespace caucus {
 
-// What a node can tell from its copy of the catalog, without asking a replica. That covers the
-// catalog itself, and groups that are closed or have no replica here. Thread-safe.
+// Health checks that use only the local copy of the catalog and query no replica. They therefore
+// also cover the catalog itself, closed groups and groups without a replica on this node.
+// Thread-safe.
 
 /// The catalog's voters, as this node sees them.
 struct catalog_voters {
-  cluster::node_set all{};     ///< Empty: this node doesn't know of a catalog.
+  cluster::node_set all{};     ///< Empty if this node knows of no catalog.
   cluster::node_set present{}; ///< Connected, and not known to have lost their votes.
 
   static catalog_voters of(const node_context& node);
@@ -19,35 +20,37 @@ struct catalog_voters {
 };
 
 /// Whether too few of the group's voters are connected and have their data.
-bool lacks_majority(const cluster::node_list& all, const cluster::group_record& group,
+bool lacks_majority(const cluster::node_list& nodes, const cluster::group_record& group,
                     const cluster::node_set& connected);
 
-/// Placed groups in trouble: how many, and the first one's name.
-struct troubled_groups {
-  struct some {
+/// Counts the placed groups that have each kind of problem.
+struct unhealthy_groups {
+  struct tally {
     uint64_t count = 0;
-    std::string first{};
+    std::string first{}; ///< The name of the first such group.
   };
-  some lost{};
-  some without_majority{}; ///< Not lost, and perhaps closed.
-  some repairing{};        ///< Not lost.
-  some deleting{};
+  tally lost{};
+  tally without_majority{}; ///< Excludes lost groups, includes closed ones.
+  tally repairing{};        ///< Excludes lost groups.
+  tally deleting{};
 
-  static troubled_groups of(const node_context& node);
+  static unhealthy_groups of(const node_context& node);
 };
 
-/// Groups, and the catalog, that would lose their majority with one zone.
+/// The groups, including the catalog, that would lose their majority if one zone failed.
 struct zone_risks {
   uint64_t count = 0;
-  std::vector<std::pair<std::string, std::string>> first{}; ///< Each group with that zone.
+  /// Up to `named_max` pairs of a group and its critical zone.
+  std::vector<std::pair<std::string, std::string>> first{};
 
-  /// A cluster in one zone makes no claim to outlast it.
-  static bool apply_to(const cluster::node_list& all);
+  /// Returns false for a cluster with fewer than two zones, which isn't meant to survive the loss
+  /// of one.
+  static bool apply_to(const cluster::node_list& nodes);
   static zone_risks of(const node_context& node, size_t named_max);
 };
 
-/// What the catalog and the closed groups risk if these nodes stop. `includes_open`: the same for
-/// all placed groups, as far as their records tell.
+/// Returns the risks to the catalog and to closed groups if the given nodes stop. With
+/// `includes_open`, also assesses open placed groups from their catalog records.
 stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& stopping,
                             bool includes_open);
 

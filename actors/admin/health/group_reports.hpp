@@ -7,24 +7,24 @@
 
 namespace caucus {
 
-/// What the asked node has found out about a group: what each node says of its own replica, and who
-/// is connected.
+/// The raw data for a group's availability: each node's report on its own replica, and the local
+/// node's connections.
 struct group_reports {
   struct peer_link_state {
     bool is_connected = false;
     int64_t since_ms = 0;
-    std::string refusal{}; ///< Why the two nodes don't accept each other, if that is so.
+    std::string refusal{}; ///< Why the handshake was refused; empty if it wasn't.
   };
 
-  node_id asked;
+  node_id local_node;
   int64_t now_ms = 0;
-  bool is_placed = false;                       ///< According to the asked node's catalog.
-  std::map<node_id, result<group_page>> told{}; ///< Also by the asked node itself.
-  std::map<node_id, peer_link_state> links{};   ///< Of the asked node to the others.
+  bool is_placed = false;                        ///< According to the local copy of the catalog.
+  std::map<node_id, result<group_page>> pages{}; ///< Includes the local node's page.
+  std::map<node_id, peer_link_state> links{};    ///< From the local node to each peer.
 
-  /// Of a leader that somebody follows; else whoever knows the newest members. Null: nobody knows
-  /// any.
-  [[nodiscard]] const group_page* best() const;
+  /// Returns the page of the leader with the highest term, or else the page with the newest
+  /// configuration. Null if no page lists any voters.
+  [[nodiscard]] const group_page* most_current() const;
   [[nodiscard]] group_facts facts() const;
 };
 

@@ -10,14 +10,14 @@ namespace caucus {
 
 namespace {
 
-/// All groups of a node may have lost their leader.
+/// Bounds the message, because all groups of a node can lose their leaders at once.
 constexpr size_t groups_shown_max = 8;
 
 } // namespace
 
-std::string_view describe(unready_groups::lack x) {
+std::string_view describe(unready_groups::lack missing) {
   using enum unready_groups::lack;
-  switch (x) {
+  switch (missing) {
     case start: return "isn't open yet, or couldn't be opened";
     case leader: return "has no leader";
     case majority: return "can't reach a majority of its members";
@@ -31,58 +31,64 @@ std::string_view describe(unready_groups::lack x) {
 
 std::string node_checks::fault_of_groups() const {
   const auto unready = node_.unready.look(groups_shown_max);
-  std::string told;
+  std::string text;
   for (const auto& [group, lack] : unready.first)
-    told.append(told.empty() ? "" : "; ").append("group '" + group + "' ").append(describe(lack));
+    text.append(text.empty() ? "" : "; ").append("group '" + group + "' ").append(describe(lack));
   if (unready.all > unready.first.size())
-    told += "; " + std::to_string(unready.all - unready.first.size()) + " more groups aren't ready";
-  // A new or wiped node learns from the catalog which groups it should have, and where all are.
+    text += "; " + std::to_string(unready.all - unready.first.size()) + " more groups aren't ready";
+  // A new or wiped node isn't ready until the catalog has told it which groups it hosts and where
+  // the others are.
   if (const auto status = node_.catalog ? node_.catalog->status() : nullptr;
       status && status->mark != 0 && !status->is_fresh() && node_.board.size() == 0)
-    told +=
-      std::string{told.empty() ? "" : "; "} + "this node hasn't read the cluster's catalog yet";
-  return told;
+    text +=
+      std::string{text.empty() ? "" : "; "} + "this node hasn't read the cluster's catalog yet";
+  return text;
 }
 
-/// Never a failed check: certificates often end together, and existing connections go on.
+/// A certificate problem never fails a check: the certificates of all nodes often expire together,
+/// and existing connections keep working.
 std::string node_checks::certificate_warning() const {
   const auto certificate = node_.links ? node_.links->certificate_state() : std::nullopt;
-  return certificate ? in_one_line(certificate->warning()) : "";
+  return certificate ? to_single_line(certificate->warning()) : "";
 }
 
-std::vector<node_checks::check> node_checks::look(question asked) const {
+std::vector<node_checks::check> node_checks::run_checks(probe kind) const {
   const auto health = health_();
-  std::vector<check> all{{"node", health.healthy ? "" : "the node has failed: " + health.reason}};
-  if (asked == question::is_ready) {
+  std::vector<check> checks{
+    {"node", health.healthy ? "" : "the node has failed: " + health.reason}};
+  if (kind == probe::readiness) {
     const bool stops = node_.led.has_begun() || node_.is_stopping;
-    all.push_back({"shutdown", stops ? "the node is stopping" : ""});
-    all.push_back({"resources", health.trouble});
+    checks.push_back({"shutdown", stops ? "the node is stopping" : ""});
+    checks.push_back({"resources", health.trouble});
     const auto outdated = node_.unready.outdated();
-    all.push_back({"groups", outdated.empty() ? fault_of_groups() : outdated});
-    // A program mostly waits for its groups, and who excludes those doesn't want to wait.
-    if (all.back().fault.empty())
-      all.back().fault = node_.unready.program_reason();
+    checks.push_back({"groups", outdated.empty() ? fault_of_groups() : outdated});
+    // Reported under "groups", because a program mostly waits for its groups. A caller that
+    // excludes this check doesn't want to wait for the program either.
+    if (checks.back().fault.empty())
+      checks.back().fault = node_.unready.program_reason();
   }
-  for (auto& x : all)
-    x.fault = in_one_line(std::move(x.fault));
-  return all;
+  for (auto& checked : checks)
+    checked.fault = to_single_line(std::move(checked.fault));
+  return checks;
 }
 
 node_checks::condition node_checks::describe_condition() const {
-  condition told{.state = "ready", .faults = {}};
-  for (auto& x : look(question::is_ready)) {
-    if (x.fault.empty())
+  condition summary{.state = "ready", .faults = {}};
+  for (auto& checked : run_checks(probe::readiness)) {
+    if (checked.fault.empty())
       continue;
-    if (told.faults.empty())
-      told.state = x.name == "node" ? "failed" : x.name == "shutdown" ? "stopping" : "not_ready";
-    told.faults.push_back(std::move(x.fault));
+    if (summary.faults.empty())
+      summary.state = checked.name == "node"       ? "failed"
+                      : checked.name == "shutdown" ? "stopping"
+                                                   : "not_ready";
+    summary.faults.push_back(std::move(checked.fault));
   }
   if (auto warning = certificate_warning(); !warning.empty())
-    told.faults.push_back(std::move(warning));
-  return told;
+    summary.faults.push_back(std::move(warning));
+  return summary;
 }
 
-http::response node_checks::answer(question asked, std::string_view query) const {
+http::response node_checks::answer(probe kind, std::string_view query) const {
   bool is_verbose = false;
   std::set<std::string> excluded;
   for (auto& [name, value] : http::parameters_of(query)) {
@@ -92,19 +98,22 @@ http::response node_checks::answer(question asked, std::string_view query) const
   }
   std::string lines;
   std::string faults;
-  for (const auto& [name, fault] : look(asked)) {
+  for (const auto& [name, fault] : run_checks(kind)) {
     const bool is_excluded = excluded.contains(std::string{name});
-    const bool is_well = is_excluded || fault.empty();
-    lines.append(is_well ? "[+]" : "[-]").append(name);
-    lines += is_excluded ? " excluded: ok\n" : is_well ? " ok\n" : " failed: " + fault + "\n";
-    faults += is_well ? "" : fault + "\n";
+    const bool has_passed = is_excluded || fault.empty();
+    lines.append(has_passed ? "[+]" : "[-]").append(name);
+    lines += is_excluded ? " excluded: ok\n" : has_passed ? " ok\n" : " failed: " + fault + "\n";
+    faults += has_passed ? "" : fault + "\n";
   }
   if (const auto warning = certificate_warning(); !warning.empty())
     lines += "[+]certificate warning: " + warning + "\n";
-  const bool is_well = faults.empty();
-  lines += asked == question::lives ? "livez" : "readyz";
-  lines += is_well ? " check passed\n" : " check failed\n";
-  return {.status = is_well ? 200U : 503U, .body = is_verbose ? lines : is_well ? "ok" : faults};
+  const bool has_passed = faults.empty();
+  lines += kind == probe::liveness ? "livez" : "readyz";
+  lines += has_passed ? " check passed\n" : " check failed\n";
+  return {.status = has_passed ? 200U : 503U,
+          .body = is_verbose   ? lines
+                  : has_passed ? "ok"
+                               : faults};
 }
 
 } // namespace caucus

@@ -11,26 +11,26 @@
 
 namespace caucus {
 
-/// To follow a group's name: "has no leader".
-std::string_view describe(unready_groups::lack x);
+/// Returns a phrase to follow a group's name, such as "has no leader".
+std::string_view describe(unready_groups::lack missing);
 
-/// Whether a node lives and is ready, for load balancers and whatever restarts programs: `/livez`
-/// and
-/// `/readyz`, with the parameters and lines of Kubernetes' API server. Looks only at what others
-/// have noted, so it answers at once however busy the node is. Thread-safe.
+/// The liveness and readiness probes `/livez` and `/readyz`. Their parameters and output follow
+/// those of the Kubernetes API server. They read only cached state, so they respond at once even on
+/// a busy node. Thread-safe.
 class node_checks {
 public:
   node_checks(const node_context& node, std::function<node_health()> health)
     : node_{node}, health_{std::move(health)} {}
 
-  enum class question : uint8_t {
-    lives,    ///< Else a restart helps.
-    is_ready, ///< To serve clients.
+  enum class probe : uint8_t {
+    liveness,  ///< Fails if the node needs a restart.
+    readiness, ///< Fails if the node can't serve clients.
   };
 
-  [[nodiscard]] http::response answer(question asked, std::string_view query) const;
+  [[nodiscard]] http::response answer(probe kind, std::string_view query) const;
   [[nodiscard]] bool is_ready() const { return describe_condition().state == "ready"; }
-  /// `ready`, `not_ready`, `stopping` or `failed`, and why. Even a ready node may have a warning.
+  /// `state` is `ready`, `not_ready`, `stopping` or `failed`. `faults` has the reasons, and may
+  /// hold a warning even if the node is ready.
   struct condition {
     std::string_view state;
     std::vector<std::string> faults;
@@ -40,10 +40,10 @@ public:
 private:
   struct check {
     std::string_view name;
-    std::string fault; ///< Empty: all is well.
+    std::string fault; ///< Empty if the check passed.
   };
 
-  [[nodiscard]] std::vector<check> look(question asked) const;
+  [[nodiscard]] std::vector<check> run_checks(probe kind) const;
   [[nodiscard]] std::string fault_of_groups() const;
   [[nodiscard]] std::string certificate_warning() const;
 

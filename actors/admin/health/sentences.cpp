@@ -6,24 +6,24 @@ namespace caucus {
 
 namespace {
 
-/// Of a reason within a sentence.
+/// The length at which an error text is cut when it is quoted in a sentence.
 constexpr size_t reason_bytes_max = 300;
 
-bool continues_character(char x) { return (static_cast<unsigned char>(x) & 0xc0U) == 0x80; }
+bool continues_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80; }
 
 } // namespace
 
-std::string name_nodes(const std::vector<node_id>& nodes, std::string_view last) {
-  std::string text = nodes.size() == 1 || last == "or" ? "node " : "nodes ";
+std::string format_nodes(const std::vector<node_id>& nodes, std::string_view conjunction) {
+  std::string text = nodes.size() == 1 || conjunction == "or" ? "node " : "nodes ";
   for (size_t i = 0; i < nodes.size(); ++i) {
     if (i > 0)
-      text += i + 1 < nodes.size() ? ", " : " " + std::string{last} + " ";
+      text += i + 1 < nodes.size() ? ", " : " " + std::string{conjunction} + " ";
     text += std::to_string(nodes[i].value());
   }
   return text;
 }
 
-std::string how_long(int64_t time_ms) {
+std::string format_duration(int64_t time_ms) {
   constexpr int64_t minute = 60;
   constexpr int64_t hour = 60 * minute;
   constexpr int64_t day = 24 * hour;
@@ -46,14 +46,14 @@ std::string as_sentence(std::string text) {
   return text;
 }
 
-std::string in_one_line(std::string text) {
+std::string to_single_line(std::string text) {
   std::replace_if(
     text.begin(), text.end(), [](unsigned char x) { return x < ' ' || x == 0x7f; }, ' ');
   return text;
 }
 
-std::string in_short(std::string text) {
-  text = in_one_line(std::move(text));
+std::string to_short_line(std::string text) {
+  text = to_single_line(std::move(text));
   if (text.size() <= reason_bytes_max)
     return text;
   auto end = reason_bytes_max;

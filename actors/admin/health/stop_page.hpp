@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/admin/health/stop_risk.hpp"
-#include "actors/admin/http/page_visit.hpp"
-#include "actors/admin/peers/peer_pages.hpp"
-#include "actors/admin/status/group_questions.hpp"
+#include "actors/admin/http/admin_request.hpp"
+#include "actors/admin/peers/peer_page_client.hpp"
+#include "actors/admin/status/replica_inspector.hpp"
 #include "actors/messages/node_context.hpp"
 
 #include <functional>
@@ -12,44 +12,50 @@
 
 namespace caucus {
 
-/// `GET /v1/may-stop`: whether the groups can do without this node, or a zone, for a while. Who
-/// leads a group knows how far the others are, so each node is asked about those that it leads.
-/// Thread-safe.
+/// Serves `GET /v1/may-stop`: whether all groups keep their majority while this node, or a zone, is
+/// down. Only a leader knows its followers' progress, so each node is queried about the groups that
+/// it leads. Thread-safe.
 class stop_page {
 public:
   using group_finder = std::function<result<group_actor>(const std::string& name)>;
 
-  /// `node` and `peers` outlive `close`.
-  stop_page(const node_context& node, group_finder find, peer_pages& peers)
+  /// `node` and `peers` must stay valid until `close` has returned.
+  stop_page(const node_context& node, group_finder find, peer_page_client& peers)
     : node_{node}, find_{std::move(find)}, peers_{peers} {}
 
-  /// With `?zone=NAME`: about all nodes of a zone. With `?local` and `node=ID` or a zone: what this
-  /// node knows about those.
-  void show(const page_visit& x);
-  /// Who still waits gets no answer. Call it before that of `peers`.
-  void close() { questions_.close(); }
+  /// With `?zone=NAME`, assesses stopping all nodes of that zone. With `?local` and either
+  /// `node=ID` or a zone, returns only this node's findings, which is how nodes query each other.
+  void show(const admin_request& request);
+  /// Drops pending requests without a response. Call this before closing `peers`.
+  void close() { replicas_.close(); }
 
 private:
-  struct survey;
-  struct inquiry;
+  struct group_scan;
+  struct pending_request;
 
-  /// The groups that this node leads and one of `nodes` votes in. If it is among them, also its
-  /// groups without a leader.
-  void weigh(std::set<node_id> nodes, std::function<void(stop_risks)> done);
-  [[nodiscard]] std::vector<std::string> choose_groups(survey& x) const;
-  void take_first_look(const std::shared_ptr<survey>& x, const std::vector<replica_answer>& told);
-  void take_second_look(const std::shared_ptr<survey>& x, const std::vector<replica_answer>& told);
-  [[nodiscard]] stop_risk untold(const std::string& group) const;
-  [[nodiscard]] led_group describe(const std::string& name, const group_members& told) const;
-  /// What the board says of the groups in which this node votes.
-  void count_groups(inquiry& x) const;
-  void ask_others(const std::shared_ptr<inquiry>& x, const std::set<node_id>& stopping);
+  /// Assesses the groups that this node leads and in which one of `nodes` votes. If this node is
+  /// one of `nodes`, also assesses its leaderless groups.
+  void scan_groups(std::set<node_id> nodes, std::function<void(stop_risks)> done);
+  [[nodiscard]] std::vector<std::string> choose_groups(group_scan& scan) const;
+  void on_first_sample(const std::shared_ptr<group_scan>& scan,
+                       const std::vector<replica_answer>& answers);
+  void on_second_sample(const std::shared_ptr<group_scan>& scan,
+                        const std::vector<replica_answer>& answers);
+  [[nodiscard]] stop_risk unreported(const std::string& group) const;
+  [[nodiscard]] leader_sample describe(const std::string& name,
+                                       const group_members& reported) const;
+  /// Fills in what this node knows without any query: its certificate, its peers, and the groups in
+  /// which it votes.
+  void count_groups(pending_request& pending) const;
+  void query_nodes(const std::shared_ptr<pending_request>& pending,
+                   const std::set<node_id>& stopping);
 
   const node_context& node_;
   const group_finder find_;
-  peer_pages& peers_;
-  std::shared_ptr<void> places_ = std::make_shared<int>(); ///< Each survey has a copy.
-  group_questions questions_;
+  peer_page_client& peers_;
+  /// Each scan holds a copy, so `use_count` counts the scans.
+  std::shared_ptr<void> scan_slots_ = std::make_shared<int>();
+  replica_inspector replicas_;
 };
 
 } // namespace caucus

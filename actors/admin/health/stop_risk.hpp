@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/admin/health/voter_troubles.hpp"
+#include "actors/admin/health/voter_problems.hpp"
 #include "base/result.hpp"
 #include "membership/configuration.hpp"
 
@@ -12,62 +12,66 @@
 
 namespace caucus {
 
-/// A group as its leader sees it at one moment.
-struct led_group {
+/// A sample of a group's replication progress, taken on its leader.
+struct leader_sample {
   struct follower {
-    uint64_t match = 0;     ///< How much of the log it has.
-    bool is_active = false; ///< It has answered lately.
+    uint64_t match = 0;     ///< The last log index that the member is known to have.
+    bool is_active = false; ///< The member has responded recently.
   };
 
   std::string name;
   membership::configuration members;
   uint64_t committed = 0;
   uint64_t last = 0;
-  std::map<node_id, follower> all{}; ///< The leader, too.
-  int64_t time_ms = 0;               ///< By any clock.
+  std::map<node_id, follower> progress{}; ///< Includes the leader.
+  int64_t time_ms = 0;                    ///< Monotonic time of the sample.
 };
 
-/// Why a node had better not stop, as far as one group goes.
+/// The reason why stopping a node would endanger one group.
 struct stop_risk {
-  /// The worse, the greater: how long the group would be without a majority.
+  /// Ordered by severity, which is roughly how long the group would lack a majority.
   enum class kind : uint8_t {
     none,
-    behind,     ///< Until `nodes` have caught up.
-    silent,     ///< Until `nodes` are back.
-    leaderless, ///< It has no leader, and may need the node to elect one.
-    untold,     ///< `nodes` lead it and don't tell how it is, for `reason`.
-    full,       ///< `nodes` have no room for entries.
+    behind,     ///< No majority until `nodes` have caught up.
+    silent,     ///< No majority until `nodes` are back.
+    leaderless, ///< The group may need the stopping node to elect a leader.
+    unreported, ///< `nodes` lead the group but gave no report, for `reason`.
+    full,       ///< The disks of `nodes` are full.
     stopping,   ///< `nodes` are stopping, too.
-    tls, ///< `nodes` take no new connections, for `reason`; empty: a certificate has expired.
-    few_voters, ///< Until the node itself is back: the group has only `voters`.
+    /// `nodes` accept no new connections, for `reason` or, if that is empty, because a certificate
+    /// has expired.
+    tls,
+    few_voters, ///< No majority until the stopping node is back.
   };
 
-  kind what = kind::none;
+  kind cause = kind::none;
   std::string group{};
   std::vector<node_id> nodes{};
-  int64_t wait_ms = 0; ///< About so long; 0: unknown.
+  int64_t wait_ms = 0; ///< Estimated time to catch up; 0 if unknown.
   uint64_t voters = 0;
   std::string reason{};
 };
 
 bool is_worse(const stop_risk& a, const stop_risk& b);
 
-/// What happens to the group if `nodes` stop: one look is enough where the others have all that is
-/// committed.
-stop_risk look_at(const led_group& now, const std::set<node_id>& nodes);
-/// The same with a look from a moment before. Whoever has by now what the leader had then keeps up,
-/// however busy the group is; and how fast the others get on says how long they take.
-stop_risk look_again(const led_group& before, const led_group& now, const std::set<node_id>& nodes);
+/// Assesses from one sample what happens to the group if `nodes` stop. The result is final unless
+/// it is `behind`.
+stop_risk assess_stop(const leader_sample& now, const std::set<node_id>& nodes);
+/// Assesses the same from two samples. A follower counts as caught up if it now has what the leader
+/// had at the first sample, which also works in a busy group. For the other followers, estimates
+/// the time to catch up.
+stop_risk reassess_stop(const leader_sample& before, const leader_sample& now,
+                        const std::set<node_id>& nodes);
 
-/// What one node tells about the groups that it leads, and all of them together.
+/// A summary of the risks to many groups, from one node or merged from several.
 struct stop_risks {
-  uint64_t groups = 0;  ///< In which the node votes.
-  uint64_t at_risk = 0; ///< Of them.
+  uint64_t groups = 0;  ///< The number of groups assessed.
+  uint64_t at_risk = 0; ///< How many of them are at risk.
   stop_risk worst{};
 
-  /// Of so many groups the same is true.
-  void add(stop_risk x, uint64_t groups_alike = 1);
-  void add(const stop_risks& x);
+  /// Adds `groups_alike` groups that have the same risk.
+  void add(stop_risk risk, uint64_t groups_alike = 1);
+  void add(const stop_risks& other);
 
   [[nodiscard]] std::string to_json() const;
   static result<stop_risks> read(std::string_view json);
@@ -75,20 +79,22 @@ struct stop_risks {
 
 struct stop_advice {
   bool may_stop = false;
-  std::string why{};
+  std::string explanation{};
 };
 
-struct stop_question {
+/// The node or zone that is to stop, and what the node knows about itself and its peers.
+struct stop_request {
   node_id node;
-  uint64_t groups = 0;  ///< In which it votes, as far as it knows.
-  uint64_t led = 0;     ///< Of them it leads so many.
-  voter_states peers{}; ///< Those in trouble, as far as it knows.
+  uint64_t groups = 0;  ///< The number of groups in which the node votes.
+  uint64_t led = 0;     ///< How many of them it leads.
+  voter_states peers{}; ///< Only the peers that have a problem.
   int64_t now_ms = 0;
-  node_id returned{}; ///< Connected only just before; its program may not have opened its groups.
+  /// A peer that has just reconnected, and may not have opened its groups yet.
+  node_id reconnected{};
   std::string certificate_warning{};
-  bool has_usable_certificate = true; ///< Otherwise the node couldn't come back.
-  std::string zone{};                 ///< All its nodes are to stop, in place of `node`.
+  bool has_usable_certificate = true; ///< If false, the node couldn't rejoin after a restart.
+  std::string zone{};                 ///< If set, all nodes of this zone stop instead of `node`.
 };
-stop_advice advise(const stop_question& x, const stop_risks& found);
+stop_advice advise_on_stop(const stop_request& request, const stop_risks& found);
 
 } // namespace caucus

@@ -10,14 +10,15 @@ namespace caucus {
 
 namespace {
 
-bool is_at_or_below(std::string_view path, std::string_view top) {
-  return path.starts_with(top) && (path.size() == top.size() || path[top.size()] == '/');
+bool is_at_or_below(std::string_view path, std::string_view prefix) {
+  return path.starts_with(prefix) && (path.size() == prefix.size() || path[prefix.size()] == '/');
 }
 
-/// As clients send it: what would have to be encoded, or is resolved by them, can't be mounted.
+/// Validates a mount path and strips a trailing slash. Rejects paths that a client would
+/// percent-encode or normalize, because no request would match them.
 result<std::string> checked_path(std::string path) {
-  const auto refuse = [&path](const std::string& why) {
-    return error{errc::invalid_argument, "can't serve HTTP at '" + path + "': " + why};
+  const auto refuse = [&path](const std::string& reason) {
+    return error{errc::invalid_argument, "can't serve HTTP at '" + path + "': " + reason};
   };
   if (!path.starts_with('/'))
     return refuse("a path begins with a slash");
@@ -25,12 +26,13 @@ result<std::string> checked_path(std::string path) {
     return refuse("this page is the node's own");
   if (path.ends_with('/'))
     path.pop_back();
-  for (size_t at = 0; at < path.size();) {
-    const auto end = std::min(path.find('/', at + 1), path.size());
-    const auto part = std::string_view{path}.substr(at + 1, end - at - 1);
-    if (part.empty() || part == "." || part == ".." || http::to_percent(part) != part)
+  for (size_t start = 0; start < path.size();) {
+    const auto end = std::min(path.find('/', start + 1), path.size());
+    const auto segment = std::string_view{path}.substr(start + 1, end - start - 1);
+    if (segment.empty() || segment == "." || segment == ".."
+        || http::to_percent(segment) != segment)
       return refuse("between its slashes it has letters, digits and -._~ only, as in /shop/v1");
-    at = end;
+    start = end;
   }
   for (const std::string_view own : {"/livez", "/readyz", "/metrics", "/v1"})
     if (is_at_or_below(path, own))
@@ -40,24 +42,24 @@ result<std::string> checked_path(std::string path) {
 
 } // namespace
 
-/// One handler. Its lock is held while it runs, so that whoever removes it waits for it.
+/// One mounted handler. The mutex is held while the handler runs, so that `remove` waits for it.
 class mounted_pages::page {
 public:
   explicit page(http::request_handler handler) : handler_{std::move(handler)} {}
 
-  /// False: it was removed meanwhile.
-  bool serve(const http::exchange_ptr& x) {
+  /// Returns false if the handler has been removed.
+  bool serve(const http::exchange_ptr& exchange) {
     const std::lock_guard guard{mutex_};
     if (is_removed_)
       return false;
     is_running_ = true;
     try {
-      handler_(x);
+      handler_(exchange);
     } catch (...) {
-      x->answer({.status = 500,
-                 .type = "text/plain; charset=utf-8",
-                 .body = "the handler failed: " + describe_thrown() + "\n",
-                 .headers = {{"X-Content-Type-Options", "nosniff"}}});
+      exchange->answer({.status = 500,
+                        .type = "text/plain; charset=utf-8",
+                        .body = "the handler failed: " + describe_thrown() + "\n",
+                        .headers = {{"X-Content-Type-Options", "nosniff"}}});
     }
     is_running_ = false;
     if (is_removed_)
@@ -65,7 +67,8 @@ public:
     return true;
   }
 
-  /// It isn't called again. Whoever lets go of it last ends the handler.
+  /// Prevents further calls without waiting. The handler is destroyed with the last reference to
+  /// this page.
   void retire() { is_removed_ = true; }
 
   void remove() {
@@ -76,7 +79,7 @@ public:
   }
 
 private:
-  std::recursive_mutex mutex_; ///< A handler may remove itself.
+  std::recursive_mutex mutex_; ///< Recursive, because a handler may remove itself.
   http::request_handler handler_;
   bool is_running_ = false;
   std::atomic<bool> is_removed_{false};
@@ -121,22 +124,22 @@ void mounted_pages::close() {
     is_closed_ = true;
     removed.swap(pages_);
   }
-  for (const auto& [path, one] : removed)
-    one->retire();
+  for (const auto& [path, mounted] : removed)
+    mounted->retire();
 }
 
-bool mounted_pages::serve(const http::exchange_ptr& x) const {
-  const auto [path, found] = find(x->asked().path);
+bool mounted_pages::serve(const http::exchange_ptr& exchange) const {
+  const auto [path, found] = find(exchange->asked().path);
   if (!found)
     return false;
-  const std::lock_guard turn{turn_};
-  const auto note = [this](std::string running) {
+  const std::lock_guard serialized{handler_mutex_};
+  const auto set_running = [this](std::string running) {
     const std::lock_guard guard{mutex_};
     running_ = std::move(running);
   };
-  note(path);
-  const bool is_served = found->serve(x);
-  note({});
+  set_running(path);
+  const bool is_served = found->serve(exchange);
+  set_running({});
   return is_served;
 }
 
@@ -148,7 +151,7 @@ std::string mounted_pages::running() const {
 std::vector<std::string> mounted_pages::paths() const {
   const std::lock_guard guard{mutex_};
   std::vector<std::string> all;
-  for (const auto& [path, one] : pages_)
+  for (const auto& [path, mounted] : pages_)
     all.push_back(path);
   return all;
 }
@@ -157,9 +160,9 @@ std::pair<std::string, std::shared_ptr<mounted_pages::page>>
 mounted_pages::find(std::string_view path) const {
   const std::lock_guard guard{mutex_};
   std::pair<std::string, std::shared_ptr<page>> longest;
-  for (const auto& one : pages_) // A path comes before those that are below it.
-    if (is_at_or_below(path, one.first))
-      longest = one;
+  for (const auto& mounted : pages_) // In sorted order, the last match is the longest.
+    if (is_at_or_below(path, mounted.first))
+      longest = mounted;
   return longest;
 }
 

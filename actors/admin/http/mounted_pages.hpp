@@ -12,21 +12,22 @@
 
 namespace caucus {
 
-/// What the program answers itself on its node's port, by path. Thread-safe.
+/// The program's own HTTP handlers on the node's port, by path. Thread-safe.
 class mounted_pages {
 public:
-  /// Checks the path: letters, digits and `-._~` between slashes. A slash at its end means nothing.
+  /// The path may contain letters, digits and `-._~` between slashes. A trailing slash is ignored.
   result<void> add(const std::string& path, http::request_handler handler);
-  /// Once this returns the handler isn't running and is gone, but for one that removes itself: it
-  /// goes when it has returned.
+  /// Waits until the handler has finished, and destroys it. A handler that removes itself is
+  /// destroyed when it returns.
   result<void> remove(const std::string& path);
-  /// Removes all for good. Doesn't wait for one that runs.
+  /// Removes all handlers and rejects new ones. Doesn't wait for a running handler.
   void close();
-  /// The path of the handler that runs; empty: none does.
+  /// Returns the path of the running handler, or an empty string if none is running.
   [[nodiscard]] std::string running() const;
 
-  /// The longest path wins that the request's path is, or is below. False: there is none.
-  bool serve(const http::exchange_ptr& x) const;
+  /// Calls the handler with the longest path that equals or contains the request's path. Returns
+  /// false if there is none.
+  bool serve(const http::exchange_ptr& exchange) const;
   [[nodiscard]] std::vector<std::string> paths() const;
 
 private:
@@ -38,8 +39,9 @@ private:
   std::map<std::string, std::shared_ptr<page>, std::less<>> pages_;
   bool is_closed_ = false;
   mutable std::string running_;
-  /// Held while a handler runs: two never run at once, although `--admin` has a thread of its own.
-  mutable std::mutex turn_;
+  /// Serializes the handlers, which the node's port and the `--admin` port call from different
+  /// threads.
+  mutable std::mutex handler_mutex_;
 };
 
 } // namespace caucus

@@ -16,7 +16,8 @@ namespace {
 
 constexpr std::string_view text_type = "text/plain; charset=utf-8";
 
-/// What stands for `*` in the pattern, if the path fits it: nothing if there is no `*`.
+/// Matches a path against a pattern. Returns the decoded segment that `*` matched, or an empty
+/// string if the pattern has no `*`.
 std::optional<std::string> match(std::string_view pattern, std::string_view path) {
   const auto star = pattern.find('*');
   if (star == std::string_view::npos)
@@ -29,21 +30,23 @@ std::optional<std::string> match(std::string_view pattern, std::string_view path
   return part.find('/') == std::string_view::npos ? http::from_percent(part) : std::nullopt;
 }
 
-/// Programs read what is below `/v1`, people the rest.
-http::response refuse(const http::request& asked, unsigned status, const error& why) {
-  auto told = asked.path.starts_with("/v1/")
-                ? to_response(why)
-                : http::response{.type = std::string{text_type}, .body = why.what + "\n"};
-  told.status = status;
-  return told;
+/// Formats an error as JSON for paths below `/v1`, and as plain text for the others.
+http::response refuse(const http::request& request, unsigned status, const error& failure) {
+  auto response = request.path.starts_with("/v1/")
+                    ? to_response(failure)
+                    : http::response{.type = std::string{text_type}, .body = failure.what + "\n"};
+  response.status = status;
+  return response;
 }
 
-int64_t since_1970_ms() {
+int64_t unix_time_ms() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
 }
 
-bool reads(const http::request& x) { return x.method == "GET" || x.method == "HEAD"; }
+bool is_read_method(const http::request& request) {
+  return request.method == "GET" || request.method == "HEAD";
+}
 
 } // namespace
 
@@ -53,61 +56,65 @@ node_pages::node_pages(const node_context& node, std::function<node_health()> he
     find_group_{std::move(find_group)},
     checks_{node, std::move(health)},
     peers_{node},
-    started_ms_{since_1970_ms()},
+    started_ms_{unix_time_ms()},
     pages_{all_pages()} {}
 
 std::vector<node_pages::page> node_pages::all_pages() {
-  using enum node_checks::question;
+  using enum node_checks::probe;
   return {
-    {"/livez", [this](const auto& x) { check(lives, x); }, true},
-    {"/readyz", [this](const auto& x) { check(is_ready, x); }, true},
-    {"/", [this](const auto& x) { show_home(x); }},
-    {"/metrics", [this](const auto& x) { x.answer(metrics_.answer(checks_.is_ready())); }},
-    {"/v1/status", [this](const auto& x) { show_status(x); }},
-    {"/v1/overview", [this](const auto& x) { overview_.show(x); }},
-    {"/v1/replicas", [this](const auto& x) { replica_map::show(node_, peers_, x); }},
-    {"/v1/groups", [this](const auto& x) { list_groups(x); }},
-    {"/v1/groups/*", [this](const auto& x) { groups_.show(x); }},
-    {"/v1/groups/*/why", [this](const auto& x) { groups_.explain(x); }},
-    {"/v1/actor-stats", [this](const auto& x) { x.answer({.body = actor_stats_json(node_)}); }},
-    {"/v1/may-stop", [this](const auto& x) { stop_.show(x); }},
+    {"/livez", [this](const auto& request) { check(liveness, request); }, true},
+    {"/readyz", [this](const auto& request) { check(readiness, request); }, true},
+    {"/", [this](const auto& request) { show_home(request); }},
+    {"/metrics",
+     [this](const auto& request) { request.answer(metrics_.answer(checks_.is_ready())); }},
+    {"/v1/status", [this](const auto& request) { show_status(request); }},
+    {"/v1/overview", [this](const auto& request) { overview_.show(request); }},
+    {"/v1/replicas", [this](const auto& request) { replica_map::show(node_, peers_, request); }},
+    {"/v1/groups", [this](const auto& request) { list_groups(request); }},
+    {"/v1/groups/*", [this](const auto& request) { groups_.show(request); }},
+    {"/v1/groups/*/why", [this](const auto& request) { groups_.explain(request); }},
+    {"/v1/actor-stats",
+     [this](const auto& request) { request.answer({.body = actor_stats_json(node_)}); }},
+    {"/v1/may-stop", [this](const auto& request) { stop_.show(request); }},
   };
 }
 
-void node_pages::serve(const http::exchange_ptr& x) const {
-  if (!x->asked().refusal.empty() || (!mounted_.serve(x) && !(steering_ && steering_(x))))
-    serve_own(x);
+void node_pages::serve(const http::exchange_ptr& exchange) const {
+  if (!exchange->asked().refusal.empty()
+      || (!mounted_.serve(exchange) && !(control_handler_ && control_handler_(exchange))))
+    serve_own(exchange);
 }
 
-void node_pages::serve_own(const http::exchange_ptr& x) const {
-  const auto& asked = x->asked();
-  page_visit visit{.exchange = x};
-  const auto fits = [&](const page& one) {
-    const auto name = match(one.path, asked.path);
-    visit.name = name.value_or("");
-    return name && (asked.refusal.empty() || one.is_public);
+void node_pages::serve_own(const http::exchange_ptr& exchange) const {
+  const auto& request = exchange->asked();
+  admin_request routed{.exchange = exchange};
+  const auto matches = [&](const page& route) {
+    const auto name = match(route.path, request.path);
+    routed.name = name.value_or("");
+    return name && (request.refusal.empty() || route.is_public);
   };
-  const auto found = std::find_if(pages_.begin(), pages_.end(), fits);
+  const auto found = std::find_if(pages_.begin(), pages_.end(), matches);
   if (found == pages_.end()) {
-    visit.answer(
-      asked.refusal.empty()
-        ? refuse(asked, 404,
+    routed.answer(
+      request.refusal.empty()
+        ? refuse(request, 404,
                  {errc::not_found, "There is nothing at this path. The page / says what there is."})
-        : refuse(asked, 403, {errc::identity_mismatch, asked.refusal}));
+        : refuse(request, 403, {errc::identity_mismatch, request.refusal}));
     return;
   }
-  if (!reads(asked)) {
-    auto told = refuse(asked, 405, {errc::invalid_argument, "This page takes only GET, HEAD."});
-    told.headers.emplace_back("Allow", "GET, HEAD");
-    visit.answer(std::move(told));
+  if (!is_read_method(request)) {
+    auto response =
+      refuse(request, 405, {errc::invalid_argument, "This page takes only GET, HEAD."});
+    response.headers.emplace_back("Allow", "GET, HEAD");
+    routed.answer(std::move(response));
     return;
   }
-  for (const auto& [key, value] : http::parameters_of(asked.query))
-    visit.is_local |= key == "local";
+  for (const auto& [key, value] : http::parameters_of(request.query))
+    routed.is_local |= key == "local";
   try {
-    found->run(visit);
+    found->run(routed);
   } catch (...) {
-    visit.answer(refuse(asked, 500, {errc::invariant_violated, describe_thrown()}));
+    routed.answer(refuse(request, 500, {errc::invariant_violated, describe_thrown()}));
   }
 }
 
@@ -118,39 +125,41 @@ void node_pages::close() {
   peers_.close();
 }
 
-void node_pages::check(node_checks::question asked, const page_visit& x) const {
-  auto told = checks_.answer(asked, x.asked().query);
-  told.type = text_type;
-  x.answer(std::move(told));
+void node_pages::check(node_checks::probe kind, const admin_request& request) const {
+  auto response = checks_.answer(kind, request.http_request().query);
+  response.type = text_type;
+  request.answer(std::move(response));
 }
 
-void node_pages::show_home(const page_visit& x) const {
+void node_pages::show_home(const admin_request& request) const {
   const home_page home{
-    .now = node_report::of(node_, checks_, started_ms_, conditions_.all()),
+    .report = node_report::of(node_, checks_, started_ms_, conditions_.all()),
     .paths = mounted_.paths(),
   };
-  x.answer(home.answer());
+  request.answer(home.answer());
 }
 
-void node_pages::show_status(const page_visit& x) {
-  const auto tell = [this, x] {
-    x.answer({.body = node_report::of(node_, checks_, started_ms_, conditions_.all()).to_json()});
+void node_pages::show_status(const admin_request& request) {
+  const auto respond = [this, request] {
+    request.answer(
+      {.body = node_report::of(node_, checks_, started_ms_, conditions_.all()).to_json()});
   };
-  if (x.is_local)
-    tell();
+  if (request.is_local)
+    respond();
   else
-    conditions_.refresh(tell);
+    conditions_.refresh(respond);
 }
 
-void node_pages::list_groups(const page_visit& x) const {
-  group_list::question asked{.after = x.parameter("after"),
-                             .only_trouble = x.parameter("only") == "trouble"};
-  const auto limit = x.parameter("limit");
+void node_pages::list_groups(const admin_request& request) const {
+  group_list::filter selection{.after = request.parameter("after"),
+                               .only_unready = request.parameter("only") == "trouble"};
+  const auto limit = request.parameter("limit");
   const auto end = limit.data() + limit.size();
-  if (!limit.empty() && std::from_chars(limit.data(), end, asked.limit).ptr != end)
-    x.answer(to_response({errc::invalid_argument, "limit is a number of groups, as in limit=100"}));
+  if (!limit.empty() && std::from_chars(limit.data(), end, selection.limit).ptr != end)
+    request.answer(
+      to_response({errc::invalid_argument, "limit is a number of groups, as in limit=100"}));
   else
-    x.answer({.body = group_list::of(node_, asked).to_json()});
+    request.answer({.body = group_list::of(node_, selection).to_json()});
 }
 
 } // namespace caucus

@@ -26,27 +26,27 @@ unsigned status_of(errc code) {
     case errc::wal_corrupt:
     case errc::wal_io_failed: return 500;
     case errc::timeout: return 504;
-    default: return 503; // Later, or elsewhere, it may work.
+    default: return 503; // A retry, later or on another node, may succeed.
   }
 }
 
 } // namespace
 
-http::response to_response(const error& why) {
-  const nlohmann::json told{{"error", to_string(why.code)}, {"message", why.what}};
-  return {.status = status_of(why.code),
-          .body = told.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
+http::response to_response(const error& failure) {
+  const nlohmann::json body{{"error", to_string(failure.code)}, {"message", failure.what}};
+  return {.status = status_of(failure.code),
+          .body = body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
 }
 
 error to_error(uint64_t status, std::string_view body) {
-  const auto told = nlohmann::json::parse(body, nullptr, false);
-  if (!told.is_object() || !told.contains("error") || !told["error"].is_string()
-      || !told.contains("message") || !told["message"].is_string())
+  const auto parsed = nlohmann::json::parse(body, nullptr, false);
+  if (!parsed.is_object() || !parsed.contains("error") || !parsed["error"].is_string()
+      || !parsed.contains("message") || !parsed["message"].is_string())
     return {errc::unreachable, "the node answered with status " + std::to_string(status)};
-  const auto& name = told["error"].get_ref<const std::string&>();
+  const auto& name = parsed["error"].get_ref<const std::string&>();
   return {
     parse_errc(name).value_or(name == "bad_request" ? errc::invalid_argument : errc::unreachable),
-    told["message"].get<std::string>()};
+    parsed["message"].get<std::string>()};
 }
 
 } // namespace caucus

@@ -5,11 +5,11 @@
 
 namespace caucus {
 
-/// What a page answers that can't be made: `{"error":"no_such_group","message":"…"}`, with the
-/// status that fits.
-http::response to_response(const error& why);
+/// Converts an error to a response with a matching status and a body such as
+/// `{"error":"no_such_group","message":"…"}`.
+http::response to_response(const error& failure);
 
-/// What a node meant that answered so.
+/// The inverse of `to_response`, for another node's error response.
 error to_error(uint64_t status, std::string_view body);
 
 } // namespace caucus

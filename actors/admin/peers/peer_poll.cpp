@@ -28,7 +28,7 @@ struct running_poll {
 
 } // namespace
 
-void poll_peers(const node_context& node, peer_pages& pages, const std::string& path,
+void poll_peers(const node_context& node, peer_page_client& pages, const std::string& path,
                 std::function<void(const peer_answers&)> done) {
   auto peers = node.cluster.all();
   peers.erase(node.options.id);

@@ -24,62 +24,63 @@ struct kind_totals {
 std::string actor_stats_json(const node_context& node) {
   const auto wall_ns = node.environment->wall_clock_ns();
   auto groups = nlohmann::json::array();
-  for (const auto& x : node.actors->all())
-    groups.push_back({{"group", x->group},
-                      {"is_shard", x->is_shard},
-                      {"is_leader", is_led_here(node, x->group)},
-                      {"is_delivering", x->has_level.load()},
-                      {"is_held", x->is_held.load()},
-                      {"actors", x->actors.load()},
-                      {"commands", x->commands.load()},
-                      {"memory_bytes", x->memory_bytes.load()},
-                      {"file_bytes", x->file_bytes.load()},
-                      {"undelivered", x->undelivered.load()},
-                      {"oldest_undelivered_ms", x->oldest_age_ns(wall_ns) / 1'000'000},
-                      {"dead_letters", x->dead_letters.load()}});
+  for (const auto& stats : node.actors->all())
+    groups.push_back({{"group", stats->group},
+                      {"is_shard", stats->is_shard},
+                      {"is_leader", is_led_here(node, stats->group)},
+                      {"is_delivering", stats->has_level.load()},
+                      {"is_held", stats->is_held.load()},
+                      {"actors", stats->actors.load()},
+                      {"commands", stats->commands.load()},
+                      {"memory_bytes", stats->memory_bytes.load()},
+                      {"file_bytes", stats->file_bytes.load()},
+                      {"undelivered", stats->undelivered.load()},
+                      {"oldest_undelivered_ms", stats->oldest_age_ns(wall_ns) / 1'000'000},
+                      {"dead_letters", stats->dead_letters.load()}});
   const nlohmann::json page{{"node", node.options.id.value()},
                             {"feature_level", node.gate->level()},
                             {"groups", std::move(groups)}};
   return page.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
-void tell_actor_stats(metrics_text& to, const node_context& node) {
-  constexpr auto gauge = metrics_text::kind::gauge;
+void write_actor_stats(metrics_writer& out, const node_context& node) {
+  constexpr auto gauge = metrics_writer::kind::gauge;
   const auto wall_ns = node.environment->wall_clock_ns();
   std::map<std::string, kind_totals> kinds;
   uint64_t undelivered = 0;
   uint64_t dead_letters = 0;
   int64_t oldest_ns = 0;
-  for (const auto& x : node.actors->all()) {
-    const bool is_led = is_led_here(node, x->group); // So that a sum over nodes counts each once.
-    if (x->is_shard) {
-      auto& kind = kinds[cluster::kind_of(x->group)];
-      kind.actors += is_led ? x->actors.load() : 0;
-      kind.memory_bytes += x->memory_bytes;
-      kind.file_bytes += x->file_bytes;
+  for (const auto& stats : node.actors->all()) {
+    // Only leaders count, so that a sum over all nodes counts each group once.
+    const bool is_led = is_led_here(node, stats->group);
+    if (stats->is_shard) {
+      auto& kind = kinds[cluster::kind_of(stats->group)];
+      kind.actors += is_led ? stats->actors.load() : 0;
+      kind.memory_bytes += stats->memory_bytes;
+      kind.file_bytes += stats->file_bytes;
     }
     if (!is_led)
       continue;
-    undelivered += x->undelivered;
-    dead_letters += x->dead_letters;
-    oldest_ns = std::max(oldest_ns, x->oldest_age_ns(wall_ns));
+    undelivered += stats->undelivered;
+    dead_letters += stats->dead_letters;
+    oldest_ns = std::max(oldest_ns, stats->oldest_age_ns(wall_ns));
   }
   const auto by_kind = [&](const char* name, const char* help, uint64_t kind_totals::*value) {
-    to.begin(name, gauge, help);
+    out.begin(name, gauge, help);
     for (const auto& [kind, totals] : kinds)
-      to.add({{"kind", kind}}, totals.*value);
+      out.add({{"kind", kind}}, totals.*value);
   };
   by_kind("caucus_actors", "Named actors in the shards that this node leads.",
           &kind_totals::actors);
   by_kind("caucus_actor_memory_bytes", "Memory of the states and messages of all shards here.",
           &kind_totals::memory_bytes);
   by_kind("caucus_actor_file_bytes", "Scratch files of all shards here.", &kind_totals::file_bytes);
-  to.tell("caucus_undelivered_messages", gauge,
-          "Messages of the groups led here that their receivers haven't acknowledged.",
-          undelivered);
-  to.begin("caucus_oldest_undelivered_message_seconds", gauge, "The age of the oldest of these.");
-  to.add_seconds({}, static_cast<double>(oldest_ns) / 1e9);
-  to.tell("caucus_dead_letters", gauge, "Dead letters of the groups led here.", dead_letters);
+  out.write("caucus_undelivered_messages", gauge,
+            "Messages of the groups led here that their receivers haven't acknowledged.",
+            undelivered);
+  out.begin("caucus_oldest_undelivered_message_seconds", gauge, "The age of the oldest of these.");
+  out.add_seconds({}, static_cast<double>(oldest_ns) / 1e9);
+  out.write("caucus_dead_letters", gauge, "Dead letters of the groups led here.", dead_letters);
 }
 
 } // namespace caucus

@@ -12,9 +12,9 @@ namespace {
 
 using nlohmann::ordered_json;
 
-/// What happened between two summaries, on one node or on several.
+/// The command rates and latencies between two summaries, of one node or summed over several.
 struct command_activity {
-  uint64_t nodes = 0; ///< 0: nothing was measured.
+  uint64_t nodes = 0; ///< The number of nodes measured.
   double commands_per_second = 0;
   double failures_per_second = 0;
   node_summary::latency_counts latencies{};
@@ -49,7 +49,7 @@ command_activity activity_between(const cluster_overview::round& previous, node_
   return activity;
 }
 
-double round_to_hundredths(double x) { return std::round(x * 100) / 100; }
+double round_to_hundredths(double value) { return std::round(value * 100) / 100; }
 
 /// Interpolates within a bucket, as Prometheus's `histogram_quantile` does.
 ordered_json quantile_ms(const node_summary::latency_counts& counts, double share) {
@@ -69,28 +69,28 @@ ordered_json quantile_ms(const node_summary::latency_counts& counts, double shar
   return lower_ms;
 }
 
-void describe_activity(ordered_json& to, const command_activity& x) {
+void describe_activity(ordered_json& out, const command_activity& activity) {
   const auto rate = [&](double value) {
-    return x.nodes == 0 ? ordered_json{} : ordered_json(round_to_hundredths(value));
+    return activity.nodes == 0 ? ordered_json{} : ordered_json(round_to_hundredths(value));
   };
-  to["commands_per_second"] = rate(x.commands_per_second);
-  to["failures_per_second"] = rate(x.failures_per_second);
-  to["p50_ms"] = quantile_ms(x.latencies, 0.5);
-  to["p99_ms"] = quantile_ms(x.latencies, 0.99);
+  out["commands_per_second"] = rate(activity.commands_per_second);
+  out["failures_per_second"] = rate(activity.failures_per_second);
+  out["p50_ms"] = quantile_ms(activity.latencies, 0.5);
+  out["p99_ms"] = quantile_ms(activity.latencies, 0.99);
 }
 
 node_summary::group_figures sum_group_figures(const cluster_overview::round& summaries) {
   node_summary::group_figures sum;
-  for (const auto& [id, x] : summaries) {
-    if (!x)
+  for (const auto& [id, summary] : summaries) {
+    if (!summary)
       continue;
-    sum.replicas += x->groups.replicas;
-    sum.unready += x->groups.unready;
-    sum.leaders += x->groups.leaders;
-    sum.actors += x->groups.actors;
-    sum.undelivered += x->groups.undelivered;
-    sum.dead_letters += x->groups.dead_letters;
-    for (const auto& [follower, entries] : x->groups.lags)
+    sum.replicas += summary->groups.replicas;
+    sum.unready += summary->groups.unready;
+    sum.leaders += summary->groups.leaders;
+    sum.actors += summary->groups.actors;
+    sum.undelivered += summary->groups.undelivered;
+    sum.dead_letters += summary->groups.dead_letters;
+    for (const auto& [follower, entries] : summary->groups.lags)
       sum.lags[follower] = std::max(sum.lags[follower], entries);
   }
   return sum;
@@ -100,25 +100,27 @@ node_summary::group_figures sum_group_figures(const cluster_overview::round& sum
 
 std::string cluster_overview::to_json() const {
   auto sum = sum_group_figures(current);
-  // The catalog may not have heard of a program's own group yet, but no node has a group twice.
+  // The catalog may not list a program's own group yet. No node has two replicas of a group, so a
+  // node's replica count is a lower bound.
   uint64_t groups = catalog_groups.value_or(0);
   uint64_t answered = 0;
   uint64_t lag = 0;
   command_activity all_activity;
   auto rows = ordered_json::array();
-  for (const auto& [id, x] : current) {
-    ordered_json row{{"node", id.value()}, {"problem", x ? "" : x.reason().what}};
-    row["replicas"] = x ? ordered_json(x->groups.replicas) : ordered_json{};
-    row["leaders"] = x ? ordered_json(x->groups.leaders) : ordered_json{};
-    // The leaders measure the lag, so it may be known of a node that doesn't answer.
-    row["lag_entries"] = x || sum.lags.contains(id) ? ordered_json(sum.lags[id]) : ordered_json{};
-    const auto activity = x ? activity_between(previous, id, *x) : command_activity{};
+  for (const auto& [id, summary] : current) {
+    ordered_json row{{"node", id.value()}, {"problem", summary ? "" : summary.reason().what}};
+    row["replicas"] = summary ? ordered_json(summary->groups.replicas) : ordered_json{};
+    row["leaders"] = summary ? ordered_json(summary->groups.leaders) : ordered_json{};
+    // The leaders measure the lag, so it may be known even for a node that doesn't respond.
+    row["lag_entries"] =
+      summary || sum.lags.contains(id) ? ordered_json(sum.lags[id]) : ordered_json{};
+    const auto activity = summary ? activity_between(previous, id, *summary) : command_activity{};
     describe_activity(row, activity);
     rows.push_back(std::move(row));
     all_activity.add(activity);
-    if (x) {
+    if (summary) {
       ++answered;
-      groups = std::max(groups, x->groups.replicas);
+      groups = std::max(groups, summary->groups.replicas);
     }
   }
   for (const auto& [follower, entries] : sum.lags)

@@ -17,7 +17,7 @@ struct cluster_overview {
   static constexpr int64_t interval_ms_max = 10'000;
 
   int64_t time_ms = 0;
-  std::optional<uint64_t> catalog_groups{}; ///< None if this node has no catalog.
+  std::optional<uint64_t> catalog_groups{}; ///< Empty if this node has no catalog.
   round current{};
   round previous{};
 

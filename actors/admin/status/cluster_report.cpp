@@ -17,23 +17,24 @@ namespace {
 using cluster::node_name;
 using nlohmann::ordered_json;
 
-std::string as_body(const ordered_json& x) {
-  return x.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+std::string as_body(const ordered_json& json) {
+  return json.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }
 
-std::string progress_of(uint64_t id, const cluster::node_record& x) {
-  if (x.state == cluster::node_state::active)
-    return x.has_room()
+std::string progress_of(uint64_t id, const cluster::node_record& record) {
+  if (record.state == cluster::node_state::active)
+    return record.has_room()
              ? ""
-             : node_name(id) + (x.storage.is_full ? " has a full disk" : " is short of disk space")
+             : node_name(id)
+                 + (record.storage.is_full ? " has a full disk" : " is short of disk space")
                  + ", and gets no replicas";
-  if (x.state == cluster::node_state::draining && x.replicas == 0)
+  if (record.state == cluster::node_state::draining && record.replicas == 0)
     return node_name(id) + " is drained";
-  const auto told = node_name(id) + " is " + std::string{to_string(x.state)};
-  return x.stays()
-           ? told
-           : told + ": " + std::to_string(x.replicas) + " of "
-               + std::to_string(std::max(x.replicas, x.replicas_before)) + " replicas are left";
+  const auto text = node_name(id) + " is " + std::string{to_string(record.state)};
+  return record.stays() ? text
+                        : text + ": " + std::to_string(record.replicas) + " of "
+                            + std::to_string(std::max(record.replicas, record.replicas_before))
+                            + " replicas are left";
 }
 
 std::string catalog_problem(const node_context& node) {
@@ -57,30 +58,32 @@ std::string catalog_problem(const node_context& node) {
            "their data, run 'caucus recover --catalog'";
 }
 
-/// Until such a node has announced its disk, the records say that it has its replicas.
+/// Names the nodes that came back with a new disk. Until such a node has registered the disk, the
+/// catalog still lists its replicas.
 std::string describe_wiped(const node_context& node, const cluster::node_list& all) {
   cluster::node_set wiped;
-  for (const auto& [id, x] : all.nodes) {
-    const auto met =
+  for (const auto& [id, record] : all.nodes) {
+    const auto actual_disk =
       node_id{id} == node.options.id ? node.past->own() : node.peers->directory_of(node_id{id});
-    if (x.storage.id != 0 && cluster::is_alive(node, id) && met.value() != x.storage.id)
+    if (record.storage.id != 0 && cluster::is_alive(node, id)
+        && actual_disk.value() != record.storage.id)
       wiped.insert(id);
   }
   return wiped.empty() ? ""
                        : "replicas are missing on the new disk of " + cluster::list_nodes(wiped);
 }
 
-/// Also those of which the asked node has no replica.
-std::string describe_troubled(const troubled_groups& x) {
+/// Covers the whole cluster, including groups without a replica on this node.
+std::string describe_unhealthy(const unhealthy_groups& groups) {
   std::string text;
-  for (const auto& [those, words] :
-       {std::pair{&x.lost, "lost groups"},
-        std::pair{&x.without_majority, "placed groups without a majority of their nodes"},
-        std::pair{&x.repairing, "groups that lack a replica"},
-        std::pair{&x.deleting, "pending deletions"}})
-    if (those->count != 0)
-      text += (text.empty() ? "" : "; ") + std::string{words} + ": " + std::to_string(those->count)
-              + ", such as '" + those->first + "'";
+  for (const auto& [tally, words] :
+       {std::pair{&groups.lost, "lost groups"},
+        std::pair{&groups.without_majority, "placed groups without a majority of their nodes"},
+        std::pair{&groups.repairing, "groups that lack a replica"},
+        std::pair{&groups.deleting, "pending deletions"}})
+    if (tally->count != 0)
+      text += (text.empty() ? "" : "; ") + std::string{words} + ": " + std::to_string(tally->count)
+              + ", such as '" + tally->first + "'";
   return text.empty() ? text : text + " (caucus groups --all)";
 }
 
@@ -95,85 +98,88 @@ std::string describe_zone_risks(const node_context& node) {
 
 ordered_json describe_steps(const cluster::balance_report::plan& plan) {
   auto list = ordered_json::array();
-  for (const auto& x : plan.first)
-    list.push_back({{"group", x.group},
-                    {"from", x.from},
-                    {"to", x.to},
-                    {"reason", x.is_for_zones ? "zones" : "load"}});
+  for (const auto& step : plan.first)
+    list.push_back({{"group", step.group},
+                    {"from", step.from},
+                    {"to", step.to},
+                    {"reason", step.is_for_zones ? "zones" : "load"}});
   return list;
 }
 
-std::string_view state_of(const cluster::node_list& all, const cluster::group_record& x) {
-  return x.state == cluster::group_state::deleting      ? "deleting"
-         : x.places.empty() || cluster::is_lost(all, x) ? "lost"
-         : x.state == cluster::group_state::open        ? "open"
-                                                        : "closed";
+std::string_view state_of(const cluster::node_list& all, const cluster::group_record& record) {
+  return record.state == cluster::group_state::deleting           ? "deleting"
+         : record.places.empty() || cluster::is_lost(all, record) ? "lost"
+         : record.state == cluster::group_state::open             ? "open"
+                                                                  : "closed";
 }
 
 ordered_json describe_record(const cluster::node_list& all, const cluster::node_set& connected,
-                             const std::string& name, const cluster::group_record& x,
+                             const std::string& name, const cluster::group_record& record,
                              bool has_zones) {
   cluster::node_set nodes;
   cluster::node_set missing;
-  for (const auto& at : x.places) {
-    if (!at.is_arriving)
-      nodes.insert(at.node);
-    if (at.state == cluster::replica_state::missing)
-      missing.insert(at.node);
+  for (const auto& replica : record.places) {
+    if (!replica.is_arriving)
+      nodes.insert(replica.node);
+    if (replica.state == cluster::replica_state::missing)
+      missing.insert(replica.node);
   }
   return {{"group", name},
           {"encoded", http::to_percent(name)},
-          {"generation", revision_of(x.generation)},
-          {"is_placed", is_placed(x.generation)},
-          {"state", state_of(all, x)},
-          {"replicas", x.replicas},
+          {"generation", revision_of(record.generation)},
+          {"is_placed", is_placed(record.generation)},
+          {"state", state_of(all, record)},
+          {"replicas", record.replicas},
           {"nodes", nodes},
-          {"moves_to", x.wanted},
-          {"lacks_majority", lacks_majority(all, x, connected)},
-          {"settings", x.settings},
+          {"moves_to", record.wanted},
+          {"lacks_majority", lacks_majority(all, record, connected)},
+          {"settings", record.settings},
           {"missing", missing},
-          {"has_begun", x.history.phase == cluster::group_phase::running},
-          {"chosen", x.chosen},
-          {"critical_zone", has_zones ? cluster::critical_zone(all, x.voters()) : ""}};
+          {"has_begun", record.history.phase == cluster::group_phase::running},
+          {"chosen", record.chosen},
+          {"critical_zone", has_zones ? cluster::critical_zone(all, record.voters()) : ""}};
 }
 
-/// Nothing if the group's replicas can say more.
-std::optional<availability> judge_record(const node_context& node, const cluster::node_list& all,
-                                         const std::string& name, const cluster::group_record& x) {
+/// Assesses a group from its catalog record alone. Returns nothing if the replicas have to be
+/// queried.
+std::optional<availability> assess_record(const node_context& node, const cluster::node_list& all,
+                                          const std::string& name,
+                                          const cluster::group_record& record) {
   using cluster::list_nodes;
-  if (x.state == cluster::group_state::deleting)
-    return availability{.why = as_sentence(cluster::describe_deletion(all, name, x))};
-  if (x.history.phase == cluster::group_phase::importing)
-    return availability{.why = "The group is being restored from a backup.",
+  if (record.state == cluster::group_state::deleting)
+    return availability{.explanation = as_sentence(cluster::describe_deletion(all, name, record))};
+  if (record.history.phase == cluster::group_phase::importing)
+    return availability{.explanation = "The group is being restored from a backup.",
                         .next_step = "If its node has restarted since, restore it again."};
-  if (x.places.empty() || cluster::is_lost(all, x))
-    return availability{.why = as_sentence(cluster::describe_loss(all, name, x)),
+  if (record.places.empty() || cluster::is_lost(all, record))
+    return availability{.explanation = as_sentence(cluster::describe_loss(all, name, record)),
                         .next_step =
                           std::string{"'caucus recover --group GROUP' shows what is left of it. "}
                           + "'caucus restore FILE' brings a backup in. Otherwise delete it."};
   const auto connected = cluster::alive_nodes(node, all);
-  auto silent = x.voters();
+  auto silent = record.voters();
   std::erase_if(silent, [&](uint64_t id) { return connected.contains(id); });
   const auto* const if_gone =
     "Start them. If they are lost for good, remove them ('caucus remove'); then the group can be "
     "recovered, restored or deleted.";
-  if (x.state != cluster::group_state::open)
+  if (record.state != cluster::group_state::open)
     return availability{
-      .why =
+      .explanation =
         "The group is closed."
         + (silent.empty() ? "" : " Of its nodes, these are silent: " + list_nodes(silent) + ".")
-        + (x.needs_repair() ? " It lacks a replica, which is being copied." : ""),
+        + (record.needs_repair() ? " It lacks a replica, which is being copied." : ""),
       .next_step = "'caucus begin' opens it."};
-  if (silent == x.voters())
-    return availability{.why = "All nodes of the group are silent: " + list_nodes(silent) + ".",
+  if (silent == record.voters())
+    return availability{.explanation =
+                          "All nodes of the group are silent: " + list_nodes(silent) + ".",
                         .next_step = if_gone};
-  if (lacks_majority(all, x, connected))
-    return availability{.why =
+  if (lacks_majority(all, record, connected))
+    return availability{.explanation =
                           "Too few nodes of the group are connected and have its data. Silent: "
                           + list_nodes(silent) + ".",
                         .next_step = if_gone};
-  if (x.history.phase == cluster::group_phase::founding && !catalog_problem(node).empty())
-    return availability{.why =
+  if (record.history.phase == cluster::group_phase::founding && !catalog_problem(node).empty())
+    return availability{.explanation =
                           "The group is new, and takes commands once the catalog has marked it.",
                         .next_step = as_sentence(catalog_problem(node))};
   return std::nullopt;
@@ -186,19 +192,19 @@ std::string cluster_report::nodes() const {
   const auto gauge = node.own_board.find(std::string{directory_name});
   const auto members = gauge ? gauge->members() : nullptr;
   auto list = ordered_json::array();
-  for (const auto& [id, x] : all->nodes)
+  for (const auto& [id, record] : all->nodes)
     list.push_back({{"node", id},
-                    {"address", x.address},
-                    {"state", to_string(x.state)},
+                    {"address", record.address},
+                    {"state", to_string(record.state)},
                     {"is_connected", cluster::is_alive(node, id)},
                     {"is_voter", members && members->is_voter(node_id{id})},
-                    {"replicas", x.replicas},
-                    {"kinds", x.kinds},
-                    {"progress", progress_of(id, x)},
-                    {"is_full", x.storage.is_full},
-                    {"is_short_of_space", x.traits.is_short_of_space},
-                    {"zone", x.traits.zone}});
-  const auto troubled = describe_troubled(troubled_groups::of(node));
+                    {"replicas", record.replicas},
+                    {"kinds", record.kinds},
+                    {"progress", progress_of(id, record)},
+                    {"is_full", record.storage.is_full},
+                    {"is_short_of_space", record.traits.is_short_of_space},
+                    {"zone", record.traits.zone}});
+  const auto unhealthy = describe_unhealthy(unhealthy_groups::of(node));
   return as_body({{"node", node.options.id.value()},
                   {"leader", gauge ? gauge->leader.load() : 0},
                   {"problem", catalog_problem(node)},
@@ -208,7 +214,7 @@ std::string cluster_report::nodes() const {
                   {"groups", copy.size()},
                   {"moving", all->moving},
                   {"obstacle", all->obstacle},
-                  {"unreachable", troubled.empty() ? describe_wiped(node, *all) : troubled},
+                  {"unreachable", unhealthy.empty() ? describe_wiped(node, *all) : unhealthy},
                   {"zone_risk", describe_zone_risks(node)}});
 }
 
@@ -225,10 +231,10 @@ std::string cluster_report::groups(const std::string& prefix, const std::string&
                   {"next", found.size() > limit ? http::to_percent(found[limit - 1].first) : ""}});
 }
 
-std::string cluster_report::why_unasked(const std::string& name) const {
+std::string cluster_report::availability_from_catalog(const std::string& name) const {
   std::optional<availability> verdict;
   if (const auto found = copy.find(name); found && is_placed(found->generation)) {
-    verdict = judge_record(node, *copy.all(), name, *found);
+    verdict = assess_record(node, *copy.all(), name, *found);
   } else if (name == directory_name) {
     const auto problem = catalog_problem(node);
     verdict = {problem.empty(),
@@ -237,7 +243,7 @@ std::string cluster_report::why_unasked(const std::string& name) const {
   return !verdict ? ""
                   : as_body({{"group", name},
                              {"is_available", verdict->is_available},
-                             {"why", verdict->why},
+                             {"why", verdict->explanation},
                              {"next_step", verdict->next_step}});
 }
 
@@ -271,15 +277,15 @@ std::string cluster_report::kind(const std::string& name) const {
 std::string cluster_report::balance(const cluster::balance_report& plan) const {
   const auto all = copy.all();
   auto list = ordered_json::array();
-  for (const auto& [id, x] : all->nodes) {
+  for (const auto& [id, record] : all->nodes) {
     const bool has_answered = plan.leaders.contains(id);
     list.push_back({{"node", id},
-                    {"zone", x.traits.zone},
-                    {"replicas", x.replicas},
+                    {"zone", record.traits.zone},
+                    {"replicas", record.replicas},
                     {"leaders", has_answered ? plan.leaders.at(id) : 0},
                     {"has_answered", has_answered},
                     {"is_connected", cluster::is_alive(node, id)},
-                    {"note", progress_of(id, x)}});
+                    {"note", progress_of(id, record)}});
   }
   const auto problem = catalog_problem(node);
   return as_body({{"nodes", std::move(list)},
@@ -295,16 +301,17 @@ std::string cluster_report::balance(const cluster::balance_report& plan) const {
 
 std::string cluster_report::versions(const cluster::kind_reports& all) {
   auto kinds = ordered_json::array();
-  for (const auto& x : all.kinds) {
+  for (const auto& report : all.kinds) {
     auto programs = ordered_json::array();
-    for (const auto& one : x.programs)
-      programs.push_back({{"node", one.node}, {"version", one.version}, {"state", one.state}});
-    kinds.push_back({{"kind", x.key},
-                     {"version", x.version},
+    for (const auto& program : report.programs)
+      programs.push_back(
+        {{"node", program.node}, {"version", program.version}, {"state", program.state}});
+    kinds.push_back({{"kind", report.key},
+                     {"version", report.version},
                      {"programs", std::move(programs)},
-                     {"unswitched", x.unswitched},
-                     {"waits_for", x.obstacle},
-                     {"warnings", x.warnings}});
+                     {"unswitched", report.unswitched},
+                     {"waits_for", report.obstacle},
+                     {"warnings", report.warnings}});
   }
   return as_body({{"kinds", std::move(kinds)}, {"count", all.count}});
 }

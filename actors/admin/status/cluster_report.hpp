@@ -7,20 +7,21 @@
 
 namespace caucus {
 
-/// The cluster's catalog as JSON, as far as this node has it: for scripts, the tool and the page.
+/// Renders this node's copy of the catalog as JSON, for the `caucus` tool, the console and scripts.
 struct cluster_report {
   const node_context& node;
   const cluster::catalog_copy& copy;
 
-  /// With a sentence for each thing that is under way.
+  /// Lists the nodes, with a sentence on each operation in progress.
   [[nodiscard]] std::string nodes() const;
   [[nodiscard]] std::string groups(const std::string& prefix, const std::string& after,
                                    size_t limit) const;
   [[nodiscard]] std::string group(const std::string& name, bool was_placed) const;
   [[nodiscard]] std::string recovery(const cluster::recovery_plan& plan) const;
-  /// The page `why` of the catalog, or of a placed group whose record says it all; else empty.
-  [[nodiscard]] std::string why_unasked(const std::string& name) const;
-  /// What new groups of a kind get.
+  /// Returns the body of `/v1/groups/NAME/why` for the catalog, or for a placed group whose record
+  /// explains its state. Returns an empty string otherwise.
+  [[nodiscard]] std::string availability_from_catalog(const std::string& name) const;
+  /// Returns the defaults for new groups of a kind.
   [[nodiscard]] std::string kind(const std::string& name) const;
   [[nodiscard]] std::string balance(const cluster::balance_report& plan) const;
   [[nodiscard]] static std::string versions(const cluster::kind_reports& all);

@@ -15,71 +15,71 @@ namespace {
 
 using lack = unready_groups::lack;
 
-group_list::group describe_gauge(const std::string& name, const group_gauge& x) {
+group_list::group describe_gauge(const std::string& name, const group_gauge& gauge) {
   return {.name = name,
-          .role = x.has_failed ? "quarantined" : std::string{to_string(x.role.load())},
-          .leader = x.leader,
-          .term = x.term,
-          .committed = x.committed,
-          .applied = x.applied,
-          .last = x.last,
-          .last_term = x.last_term,
-          .executed = x.executed};
+          .role = gauge.has_failed ? "quarantined" : std::string{to_string(gauge.role.load())},
+          .leader = gauge.leader,
+          .term = gauge.term,
+          .committed = gauge.committed,
+          .applied = gauge.applied,
+          .last = gauge.last,
+          .last_term = gauge.last_term,
+          .executed = gauge.executed};
 }
 
 } // namespace
 
-group_list group_list::of(const node_context& node, const question& asked) {
-  const auto limit = std::clamp<size_t>(asked.limit, 1, limit_max);
-  // One more than is told shows whether there are more.
+group_list group_list::of(const node_context& node, const filter& selection) {
+  const auto limit = std::clamp<size_t>(selection.limit, 1, limit_max);
+  // Fetches one more than the limit, to find out whether there is a next page.
   std::map<std::string, group> found;
-  if (!asked.only_trouble)
-    node.board.each_after(asked.after, [&](const std::string& name, const group_gauge& x) {
-      found.emplace(name, describe_gauge(name, x));
+  if (!selection.only_unready)
+    node.board.each_after(selection.after, [&](const std::string& name, const group_gauge& gauge) {
+      found.emplace(name, describe_gauge(name, gauge));
       return found.size() <= limit;
     });
-  for (const auto& [name, what] : node.unready.look_after(asked.after, limit + 1)) {
-    auto& x = found[name];
-    if (const auto gauge = x.name.empty() ? node.board.find(name) : nullptr)
-      x = describe_gauge(name, *gauge);
-    x.name = name;
-    x.problem = describe(what);
-    if (what == lack::membership)
-      x.role = "outsider";
+  for (const auto& [name, missing] : node.unready.look_after(selection.after, limit + 1)) {
+    auto& row = found[name];
+    if (const auto gauge = row.name.empty() ? node.board.find(name) : nullptr)
+      row = describe_gauge(name, *gauge);
+    row.name = name;
+    row.problem = describe(missing);
+    if (missing == lack::membership)
+      row.role = "outsider";
   }
-  group_list told{.node = node.options.id, .open = node.board.size()};
-  for (auto& [name, x] : found) {
-    if (told.groups.size() == limit) {
-      told.next = told.groups.back().name;
+  group_list list{.node = node.options.id, .open = node.board.size()};
+  for (auto& [name, row] : found) {
+    if (list.groups.size() == limit) {
+      list.next = list.groups.back().name;
       break;
     }
-    told.groups.push_back(std::move(x));
+    list.groups.push_back(std::move(row));
   }
-  return told;
+  return list;
 }
 
 std::string group_list::to_json() const {
   using nlohmann::ordered_json;
-  auto all = ordered_json::array();
-  for (const auto& x : groups)
-    all.push_back({{"group", x.name},
-                   {"role", x.role},
-                   {"leader", x.leader},
-                   {"term", x.term},
-                   {"committed", x.committed},
-                   {"applied", x.applied},
-                   {"last", x.last},
-                   {"last_term", x.last_term},
-                   {"executed", x.executed},
-                   {"problem", x.problem}});
-  // Names may have any bytes, JSON may not: `next` is encoded, or the next part would begin
-  // elsewhere.
-  const ordered_json told{
+  auto rows = ordered_json::array();
+  for (const auto& row : groups)
+    rows.push_back({{"group", row.name},
+                    {"role", row.role},
+                    {"leader", row.leader},
+                    {"term", row.term},
+                    {"committed", row.committed},
+                    {"applied", row.applied},
+                    {"last", row.last},
+                    {"last_term", row.last_term},
+                    {"executed", row.executed},
+                    {"problem", row.problem}});
+  // `next` is percent-encoded, because a name may contain bytes that JSON can't carry, and the next
+  // page must start at exactly that name.
+  const ordered_json body{
     {"node", node.value()},
     {"open", open},
-    {"groups", std::move(all)},
+    {"groups", std::move(rows)},
     {"next", next ? ordered_json(http::to_percent(*next)) : ordered_json(nullptr)}};
-  return told.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }
 
 } // namespace caucus

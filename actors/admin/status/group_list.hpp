@@ -8,17 +8,17 @@
 
 namespace caucus {
 
-/// A part of a node's groups in order of their names: for `/v1/groups`, whose fields have these
-/// names. It takes no longer if there are thousands of others.
+/// One page of a node's groups, sorted by name, for `/v1/groups`. The JSON fields have the names of
+/// these members. The cost depends on the page size, not on the number of groups.
 struct group_list {
-  struct question {
-    std::string after{}; ///< The last name of the part before.
+  struct filter {
+    std::string after{}; ///< The last name of the previous page.
     size_t limit = 100;  ///< At most `limit_max`.
-    bool only_trouble = false;
+    bool only_unready = false;
   };
   struct group {
     std::string name{};
-    std::string role{}; ///< As in `group_status`; empty: it isn't open.
+    std::string role{}; ///< As in `group_status`; empty if the group isn't open.
     uint64_t leader = 0;
     uint64_t term = 0;
     uint64_t committed = 0;
@@ -26,17 +26,17 @@ struct group_list {
     uint64_t last = 0;
     uint64_t last_term = 0;
     uint64_t executed = 0; ///< A count of entries since the node started, not an index.
-    std::string problem{}; ///< To follow the name.
+    std::string problem{}; ///< A phrase to follow the name, such as "has no leader".
   };
 
   static constexpr size_t limit_max = 1000;
 
   node_id node{};
-  uint64_t open = 0; ///< All of the node's.
+  uint64_t open = 0; ///< The number of open groups on the node, not on this page.
   std::vector<group> groups{};
-  std::optional<std::string> next{}; ///< Ask for those after it; none: there are no more.
+  std::optional<std::string> next{}; ///< The `after` of the next page; empty on the last page.
 
-  static group_list of(const node_context& node, const question& asked);
+  static group_list of(const node_context& node, const filter& selection);
   [[nodiscard]] std::string to_json() const;
 };
 

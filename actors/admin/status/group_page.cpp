@@ -10,38 +10,39 @@ namespace {
 
 using nlohmann::json;
 
-json describe(const member_info& x) {
-  return {{"node", x.node},
-          {"address", x.address},
-          {"role", x.role},
-          {"match", x.match},
-          {"is_active", x.is_active}};
+json describe(const member_info& member) {
+  return {{"node", member.node},
+          {"address", member.address},
+          {"role", member.role},
+          {"match", member.match},
+          {"is_active", member.is_active}};
 }
 
-json describe(const snapshot_transfer& x) {
-  return {{"peer", x.peer},
-          {"is_incoming", x.is_incoming},
-          {"index", x.index},
-          {"bytes", x.bytes},
-          {"file_bytes", x.file_bytes}};
+json describe(const snapshot_transfer& transfer) {
+  return {{"peer", transfer.peer},
+          {"is_incoming", transfer.is_incoming},
+          {"index", transfer.index},
+          {"bytes", transfer.bytes},
+          {"file_bytes", transfer.file_bytes}};
 }
 
 template <class T>
-json describe_all(const std::vector<T>& all) {
+json describe_all(const std::vector<T>& elements) {
   auto list = json::array();
-  for (const auto& x : all)
-    list.push_back(describe(x));
+  for (const auto& element : elements)
+    list.push_back(describe(element));
   return list;
 }
 
-/// What the machine says is one JSON object, if its programmer has kept the rule.
+/// A state machine should describe itself as a JSON object. Text that isn't JSON is passed on as a
+/// string.
 json read_machine(const std::string& text) {
-  auto told = json::parse(text, nullptr, false);
-  return told.is_discarded() ? json(text) : told;
+  auto parsed = json::parse(text, nullptr, false);
+  return parsed.is_discarded() ? json(text) : parsed;
 }
 
-/// Fields that are missing or of another kind stay as they are: an older or newer node tells
-/// others.
+/// Leaves `into` unchanged if the field is missing or has another type, because the node may run
+/// another release.
 template <class T>
 void read_field(const json& from, const char* name, T& into) {
   const auto found = from.find(name);
@@ -59,33 +60,33 @@ void read_field(const json& from, const char* name, T& into) {
 }
 
 member_info read_member(const json& from) {
-  member_info x;
-  read_field(from, "node", x.node);
-  read_field(from, "address", x.address);
-  read_field(from, "role", x.role);
-  read_field(from, "match", x.match);
-  read_field(from, "is_active", x.is_active);
-  return x;
+  member_info member;
+  read_field(from, "node", member.node);
+  read_field(from, "address", member.address);
+  read_field(from, "role", member.role);
+  read_field(from, "match", member.match);
+  read_field(from, "is_active", member.is_active);
+  return member;
 }
 
 } // namespace
 
 membership::configuration group_page::configuration() const {
-  membership::configuration x;
-  x.outgoing = old_voters;
+  membership::configuration config;
+  config.outgoing = old_voters;
   for (const auto& member : members.members) {
     const node_id id{member.node};
     if (member.role == "voter")
-      x.voters.insert(id);
+      config.voters.insert(id);
     else if (member.role != "leaving")
-      x.learners.insert(id);
+      config.learners.insert(id);
   }
-  return x;
+  return config;
 }
 
-void group_page::take_progress(const group_page& of_leader) {
+void group_page::copy_progress_from(const group_page& leader_page) {
   for (auto& member : members.members) {
-    const auto& known = of_leader.members.members;
+    const auto& known = leader_page.members.members;
     const auto same = std::find_if(known.begin(), known.end(),
                                    [&](const member_info& x) { return x.node == member.node; });
     if (same == known.end())
@@ -99,7 +100,7 @@ std::string group_page::to_json() const {
   auto old = json::array();
   for (const auto id : old_voters)
     old.push_back(id.value());
-  const json told{{"group", status.group},
+  const json body{{"group", status.group},
                   {"node", members.node},
                   {"role", status.role},
                   {"leader", status.leader},
@@ -122,39 +123,39 @@ std::string group_page::to_json() const {
                   {"members", describe_all(members.members)},
                   {"machine", read_machine(status.machine)},
                   {"transfers", describe_all(status.transfers)}};
-  return told.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
+  return body.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
 }
 
 result<group_page> group_page::read(std::string_view text) {
   const auto from = json::parse(text, nullptr, false);
   if (!from.is_object() || !from.contains("members") || !from["members"].is_array())
     return error{errc::malformed, "the node's answer isn't the page of a group"};
-  group_page x;
-  read_field(from, "group", x.status.group);
-  read_field(from, "node", x.members.node);
-  read_field(from, "role", x.status.role);
-  read_field(from, "leader", x.status.leader);
-  read_field(from, "term", x.status.term);
-  read_field(from, "configuration", x.members.configuration);
-  read_field(from, "is_joint", x.members.is_joint);
-  read_field(from, "is_member", x.members.is_member);
-  read_field(from, "fault", x.status.fault);
-  read_field(from, "reason", x.members.fault);
-  read_field(from, "is_busy", x.is_busy);
-  read_field(from, "has_room", x.has_room);
-  read_field(from, "has_vote", x.has_vote);
-  read_field(from, "reaches_leader", x.reaches_leader);
-  x.status.node = x.members.node;
-  x.members.term = x.status.term;
-  x.members.leader = x.status.leader;
-  x.members.is_leader = x.status.role == "leader";
+  group_page page;
+  read_field(from, "group", page.status.group);
+  read_field(from, "node", page.members.node);
+  read_field(from, "role", page.status.role);
+  read_field(from, "leader", page.status.leader);
+  read_field(from, "term", page.status.term);
+  read_field(from, "configuration", page.members.configuration);
+  read_field(from, "is_joint", page.members.is_joint);
+  read_field(from, "is_member", page.members.is_member);
+  read_field(from, "fault", page.status.fault);
+  read_field(from, "reason", page.members.fault);
+  read_field(from, "is_busy", page.is_busy);
+  read_field(from, "has_room", page.has_room);
+  read_field(from, "has_vote", page.has_vote);
+  read_field(from, "reaches_leader", page.reaches_leader);
+  page.status.node = page.members.node;
+  page.members.term = page.status.term;
+  page.members.leader = page.status.leader;
+  page.members.is_leader = page.status.role == "leader";
   for (const auto& member : from["members"])
-    x.members.members.push_back(read_member(member));
+    page.members.members.push_back(read_member(member));
   if (const auto old = from.find("old_voters"); old != from.end() && old->is_array())
     for (const auto& id : *old)
       if (id.is_number_unsigned())
-        x.old_voters.insert(node_id{id.get<uint64_t>()});
-  return x;
+        page.old_voters.insert(node_id{id.get<uint64_t>()});
+  return page;
 }
 
 } // namespace caucus

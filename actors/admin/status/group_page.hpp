@@ -10,21 +10,21 @@
 
 namespace caucus {
 
-/// `GET /v1/groups/NAME`: a group as one node's replica sees it, and what of the node matters to
-/// it.
+/// The body of `GET /v1/groups/NAME`: a group as one replica sees it, and the conditions on that
+/// node that affect it.
 struct group_page {
   group_status status;
   group_members members;
   std::set<node_id> old_voters{}; ///< The outgoing half of a joint configuration.
-  bool is_busy = false;           ///< The state machine didn't answer in time.
-  bool has_room = true;           ///< On the node's disk.
-  bool has_vote = true;           ///< No, after its directory was lost and before it has a leader.
-  bool reaches_leader = false;    ///< It is the leader, or connected to it.
+  bool is_busy = false;           ///< The state machine didn't respond in time.
+  bool has_room = true;           ///< The node's disk isn't full.
+  bool has_vote = true;        ///< False after the node has lost its data, until it has a leader.
+  bool reaches_leader = false; ///< The node is the leader or is connected to it.
 
   [[nodiscard]] bool is_stopped() const { return status.role == "quarantined"; }
   [[nodiscard]] membership::configuration configuration() const;
-  /// What only the leader knows: how far each member is.
-  void take_progress(const group_page& of_leader);
+  /// Copies each member's replication progress, which only the leader knows.
+  void copy_progress_from(const group_page& leader_page);
 
   [[nodiscard]] std::string to_json() const;
   static result<group_page> read(std::string_view json);

@@ -8,20 +8,21 @@
 
 namespace caucus {
 
-/// What a node knows about itself and the cluster: for `/v1/status`, whose fields have these names.
+/// The body of `/v1/status`: what a node knows about itself and its peers. The JSON fields mostly
+/// have the names of these members.
 struct node_report {
-  /// How a node is: `ready`, `not_ready`, `stopping`, `failed`; of others also `silent` (there is
-  /// no connection), `refused` (one of the two nodes doesn't accept the other) and `unknown`.
+  /// A node's health. `state` is `ready`, `not_ready`, `stopping` or `failed`. For a peer it may
+  /// also be `silent` (no connection), `refused` (the handshake was refused) or `unknown`.
   struct condition {
     std::string state = "unknown";
     std::vector<std::string> problems{};
-    std::string address{}; ///< Where it says that it is; empty: it hasn't said.
+    std::string address{}; ///< The address that the node reports; empty if unknown.
   };
   struct peer {
     std::string address{};
     bool is_connected = false;
-    int64_t since_ms = 0; ///< Since 1970: since when it is, or isn't. 0: nobody knows.
-    condition is{};
+    int64_t since_ms = 0; ///< Unix time at which `is_connected` last changed; 0 if unknown.
+    condition health{};
   };
   struct group_counts {
     uint64_t open = 0;
@@ -37,24 +38,21 @@ struct node_report {
   std::string address{};
   int64_t time_ms = 0;
   int64_t started_ms = 0;
-  condition is{};
-  std::map<node_id, peer> nodes{}; ///< With this one.
+  condition health{};
+  std::map<node_id, peer> nodes{}; ///< Includes this node.
   group_counts groups{};
   uint64_t disk_free_bytes = 0;
   uint64_t disk_size_bytes = 0;
-  // Since the node started.
+  // Totals since the node started.
   uint64_t log_batches = 0;
   uint64_t log_syncs = 0;
   uint64_t log_bytes = 0;
   uint64_t executed = 0;
 
-  /// `said`: what others say about themselves.
+  /// `reported` is what the peers report about themselves.
   static node_report of(const node_context& node, const node_checks& checks, int64_t started_ms,
-                        const std::map<node_id, condition>& said);
+                        const std::map<node_id, condition>& reported);
   [[nodiscard]] std::string to_json() const;
 };
-
-/// Where others reach this node.
-endpoint own_address(const node_context& node);
 
 } // namespace caucus

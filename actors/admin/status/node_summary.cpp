@@ -11,16 +11,18 @@ namespace {
 /// No replica can open or close while the board is being read, so it is read in parts.
 constexpr size_t summarized_at_once = 1000;
 
-bool is_leading(const group_gauge& x) { return x.role == raft::role::leader && !x.has_failed; }
+bool is_leading(const group_gauge& gauge) {
+  return gauge.role == raft::role::leader && !gauge.has_failed;
+}
 
 void summarize_replicas(const group_board& board, node_summary::group_figures& figures) {
   std::string last;
   for (bool has_more = true; std::exchange(has_more, false);)
-    board.each_after(std::string{last}, [&](const std::string& name, const group_gauge& x) {
-      if (is_leading(x)) {
+    board.each_after(std::string{last}, [&](const std::string& name, const group_gauge& gauge) {
+      if (is_leading(gauge)) {
         ++figures.leaders;
-        if (const uint64_t lag = x.lag; lag > 0) {
-          auto& most = figures.lags[node_id{x.last_one}];
+        if (const uint64_t lag = gauge.lag; lag > 0) {
+          auto& most = figures.lags[node_id{gauge.last_one}];
           most = std::max(most, lag);
         }
       }
@@ -41,12 +43,12 @@ node_summary::group_figures node_summary::group_figures::of(const node_context& 
   const auto without_majority =
     unready.by_lack.at(static_cast<size_t>(unready_groups::lack::majority));
   figures.leaders -= std::min<uint64_t>(figures.leaders, without_majority);
-  for (const auto& x : node.actors->all()) {
-    if (const auto replica = node.board.find(x->group); !replica || !is_leading(*replica))
+  for (const auto& stats : node.actors->all()) {
+    if (const auto replica = node.board.find(stats->group); !replica || !is_leading(*replica))
       continue;
-    figures.actors += x->actors;
-    figures.undelivered += x->undelivered;
-    figures.dead_letters += x->dead_letters;
+    figures.actors += stats->actors;
+    figures.undelivered += stats->undelivered;
+    figures.dead_letters += stats->dead_letters;
   }
   return figures;
 }
@@ -61,21 +63,22 @@ node_summary node_summary::of(const node_metrics& metrics) {
 result<node_summary> node_summary::read(std::string_view json) {
   try {
     const auto from = nlohmann::json::parse(json);
-    node_summary x;
-    from.at("started_ms").get_to(x.started_ms);
-    from.at("monotonic_ms").get_to(x.monotonic_ms);
-    from.at("commands").get_to(x.commands);
-    from.at("failures").get_to(x.failures);
-    from.at("latencies").get_to(x.latencies);
-    from.at("replicas").get_to(x.groups.replicas);
-    from.at("unready").get_to(x.groups.unready);
-    from.at("leaders").get_to(x.groups.leaders);
-    from.at("actors").get_to(x.groups.actors);
-    from.at("undelivered").get_to(x.groups.undelivered);
-    from.at("dead_letters").get_to(x.groups.dead_letters);
+    node_summary summary;
+    from.at("started_ms").get_to(summary.started_ms);
+    from.at("monotonic_ms").get_to(summary.monotonic_ms);
+    from.at("commands").get_to(summary.commands);
+    from.at("failures").get_to(summary.failures);
+    from.at("latencies").get_to(summary.latencies);
+    from.at("replicas").get_to(summary.groups.replicas);
+    from.at("unready").get_to(summary.groups.unready);
+    from.at("leaders").get_to(summary.groups.leaders);
+    from.at("actors").get_to(summary.groups.actors);
+    from.at("undelivered").get_to(summary.groups.undelivered);
+    from.at("dead_letters").get_to(summary.groups.dead_letters);
     for (const auto& lag : from.at("lags"))
-      x.groups.lags.emplace(lag.at("node").get<uint64_t>(), lag.at("entries").get<uint64_t>());
-    return x;
+      summary.groups.lags.emplace(lag.at("node").get<uint64_t>(),
+                                  lag.at("entries").get<uint64_t>());
+    return summary;
   } catch (const nlohmann::json::exception&) {
     return error{errc::malformed, "the node's answer isn't a summary of its figures"};
   }

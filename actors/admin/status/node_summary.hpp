@@ -12,12 +12,12 @@ namespace caucus {
 struct node_summary {
   using latency_counts = decltype(duration_histogram::reading::counts);
 
-  /// The figures that take a look at every group. Only a group's leader reports its actors and
+  /// The figures that require a scan of all groups. Only a group's leader reports its actors and
   /// messages, so that a sum over all nodes counts each group once.
   struct group_figures {
     uint64_t replicas = 0;
     uint64_t unready = 0; ///< Replicas that can't serve clients, as when they have no leader.
-    uint64_t leaders = 0; ///< Without leaders that have lost their majority.
+    uint64_t leaders = 0; ///< Excludes leaders that have lost their majority.
     uint64_t actors = 0;
     uint64_t undelivered = 0;
     uint64_t dead_letters = 0;

@@ -5,25 +5,25 @@
 
 namespace caucus {
 
-void overview_page::show(const page_visit& visit) {
-  if (visit.is_local) {
-    visit.answer({.body = summarize().to_json()});
+void overview_page::show(const admin_request& request) {
+  if (request.is_local) {
+    request.answer({.body = summarize().to_json()});
     return;
   }
   std::unique_lock guard{mutex_};
   const bool is_polling = !callers_.empty();
   if (callers_.size() >= callers_max) {
     guard.unlock();
-    visit.answer(to_response(
+    request.answer(to_response(
       {errc::proposal_dropped, "too many requests wait for the overview; try again later"}));
   } else if (is_polling) {
-    callers_.push_back(visit);
+    callers_.push_back(request);
   } else if (polled_at_ && now_() - *polled_at_ < reuse_max) {
     auto body = body_;
     guard.unlock();
-    visit.answer({.body = std::move(body)});
+    request.answer({.body = std::move(body)});
   } else {
-    callers_.push_back(visit);
+    callers_.push_back(request);
     polled_at_ = now_();
     guard.unlock();
     poll_peers(node_, peers_, "/v1/overview",
@@ -36,7 +36,7 @@ node_summary overview_page::summarize() {
   auto summary = node_summary::of(*node_.metrics);
   summary.started_ms = started_ms_;
   summary.monotonic_ms = now.time_since_epoch() / std::chrono::milliseconds{1};
-  // All other nodes may be polling this one. They share one look at its groups.
+  // All other nodes may be polling this one, so they share one scan of its groups.
   const std::lock_guard guard{figures_mutex_};
   if (!figures_taken_at_ || now - *figures_taken_at_ >= reuse_max) {
     figures_ = node_summary::group_figures::of(node_);

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/admin/http/page_visit.hpp"
+#include "actors/admin/http/admin_request.hpp"
 #include "actors/admin/peers/peer_poll.hpp"
 #include "actors/admin/status/cluster_overview.hpp"
 
@@ -11,9 +11,8 @@
 
 namespace caucus {
 
-/// Serves `/v1/overview`. Polls the other nodes only while somebody asks, and all callers share one
-/// poll, so more open consoles don't cause more work in the cluster. `node_pages` owns it.
-/// Thread-safe.
+/// Serves `/v1/overview`. Polls the other nodes only on demand, and all callers share one poll, so
+/// more open consoles don't cause more work in the cluster. `node_pages` owns it. Thread-safe.
 class overview_page {
 public:
   using clock = std::chrono::steady_clock;
@@ -24,18 +23,18 @@ public:
   static constexpr size_t callers_max = 1000;
 
   /// `node` and `peers` outlive this, and `peers` is closed before this is destroyed.
-  overview_page(const node_context& node, peer_pages& peers, int64_t started_ms,
+  overview_page(const node_context& node, peer_page_client& peers, int64_t started_ms,
                 std::function<clock::time_point()> now = clock::now)
     : node_{node}, peers_{peers}, started_ms_{started_ms}, now_{std::move(now)} {}
 
-  void show(const page_visit& visit);
+  void show(const admin_request& request);
 
 private:
   node_summary summarize();
   void finish_poll(const peer_answers& answers);
 
   const node_context& node_;
-  peer_pages& peers_;
+  peer_page_client& peers_;
   const int64_t started_ms_;
   const std::function<clock::time_point()> now_;
 
@@ -47,7 +46,7 @@ private:
   cluster_overview overview_;
   std::string body_;
   std::optional<clock::time_point> polled_at_;
-  std::vector<page_visit> callers_; ///< Not empty while a poll runs.
+  std::vector<admin_request> callers_; ///< Not empty while a poll runs.
 };
 
 } // namespace caucus

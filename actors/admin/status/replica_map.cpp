@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::ordered_json;
 
-/// Sorts directly before all names that begin with the prefix.
+/// Returns a name that sorts directly before all names that begin with the prefix.
 std::string name_before_prefix(std::string prefix) {
   constexpr size_t longer_than_any_name = 1024;
   if (prefix.empty())
@@ -27,49 +27,51 @@ std::string name_before_prefix(std::string prefix) {
            : prefix + static_cast<char>(last - 1) + std::string(longer_than_any_name, '\xff');
 }
 
-ordered_json describe_local_replica(const node_context& node, const group_list::group& x) {
-  const auto gauge = node.board.find(x.name);
+ordered_json describe_local_replica(const node_context& node, const group_list::group& row) {
+  const auto gauge = node.board.find(row.name);
   const auto members = gauge ? gauge->members() : nullptr;
-  const bool is_learner = x.role == "follower" && members && !members->is_voter(node.options.id);
+  const bool is_learner = row.role == "follower" && members && !members->is_voter(node.options.id);
   auto member_ids = ordered_json::array();
-  if (members && !(node.catalog && node.catalog->find(x.name))) // Else the asking node knows them.
+  // Members of groups in the catalog are known to the requesting node.
+  if (members && !(node.catalog && node.catalog->find(row.name)))
     for (const auto id : members->members())
       member_ids.push_back(id.value());
   // Names may have any bytes, which JSON can't carry.
-  return {{"encoded", http::to_percent(x.name)},
-          {"role", is_learner ? "learner" : (x.role.empty() ? "absent" : x.role)},
-          {"term", x.term},
+  return {{"encoded", http::to_percent(row.name)},
+          {"role", is_learner ? "learner" : (row.role.empty() ? "absent" : row.role)},
+          {"term", row.term},
           {"lag_entries", gauge ? gauge->lag.load() : 0},
-          {"problem", x.problem},
+          {"problem", row.problem},
           {"members", std::move(member_ids)}};
 }
 
 } // namespace
 
-void replica_map::show(const node_context& node, peer_pages& peers, const page_visit& visit) {
-  range wanted{.prefix = visit.parameter("prefix"), .after = visit.parameter("after")};
-  const auto limit = visit.parameter("limit");
+void replica_map::show(const node_context& node, peer_page_client& peers,
+                       const admin_request& request) {
+  range wanted{.prefix = request.parameter("prefix"), .after = request.parameter("after")};
+  const auto limit = request.parameter("limit");
   const auto* const end = limit.data() + limit.size();
   if (!limit.empty() && std::from_chars(limit.data(), end, wanted.limit).ptr != end) {
-    visit.answer(
+    request.answer(
       to_response({errc::invalid_argument, "limit is a number of groups, as in limit=20"}));
     return;
   }
   wanted.limit = std::clamp<size_t>(wanted.limit, 1, limit_max);
-  if (visit.is_local) {
-    visit.answer({.body = local_json(node, wanted)});
+  if (request.is_local) {
+    request.answer({.body = local_json(node, wanted)});
     return;
   }
   const auto path = "/v1/replicas?limit=" + std::to_string(wanted.limit) + "&prefix="
                     + http::to_percent(wanted.prefix) + "&after=" + http::to_percent(wanted.after);
-  poll_peers(node, peers, path, [&node, visit, wanted](const peer_answers& answers) {
+  poll_peers(node, peers, path, [&node, request, wanted](const peer_answers& answers) {
     replica_map map{wanted};
     map.add_answer(node.options.id, local_json(node, wanted));
     for (const auto& [peer, answer] : answers)
       map.add_answer(peer, answer);
     if (node.catalog)
       map.add_catalog(*node.catalog);
-    visit.answer({.body = map.to_json()});
+    request.answer({.body = map.to_json()});
   });
 }
 
@@ -78,9 +80,9 @@ std::string replica_map::local_json(const node_context& node, const range& wante
     group_list::of(node, {.after = std::max(wanted.after, name_before_prefix(wanted.prefix)),
                           .limit = wanted.limit + 1});
   auto rows = ordered_json::array();
-  for (const auto& x : found.groups)
-    if (x.name.starts_with(wanted.prefix))
-      rows.push_back(describe_local_replica(node, x));
+  for (const auto& row : found.groups)
+    if (row.name.starts_with(wanted.prefix))
+      rows.push_back(describe_local_replica(node, row));
   const ordered_json body{{"replicas", std::move(rows)}};
   return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }
@@ -97,10 +99,10 @@ void replica_map::add_answer(node_id node, const result<std::string>& answer) {
       row.at("term").get_to(reported.term);
       row.at("lag_entries").get_to(reported.lag_entries);
       row.at("problem").get_to(reported.problem);
-      auto& x = groups_[http::from_percent(row.at("encoded").get<std::string>()).value_or("")];
-      x.replicas.emplace(node, std::move(reported));
+      auto& entry = groups_[http::from_percent(row.at("encoded").get<std::string>()).value_or("")];
+      entry.replicas.emplace(node, std::move(reported));
       for (const auto& member : row.at("members"))
-        x.expected.emplace(member.get<uint64_t>());
+        entry.expected.emplace(member.get<uint64_t>());
     }
   } catch (const ordered_json::exception&) {
     problems_[node] = "the node's answer isn't a list of replicas";
@@ -110,10 +112,10 @@ void replica_map::add_answer(node_id node, const result<std::string>& answer) {
 void replica_map::add_catalog(const cluster::catalog_copy& catalog) {
   for (const auto& [name, record] :
        catalog.list(wanted_.prefix, wanted_.after, wanted_.limit + 1)) {
-    auto& x = groups_[name];
-    x.is_closed = !record->runs();
+    auto& entry = groups_[name];
+    entry.is_closed = !record->runs();
     for (const auto& place : record->places)
-      x.expected.emplace(place.node);
+      entry.expected.emplace(place.node);
   }
 }
 
@@ -122,12 +124,12 @@ bool replica_map::has_answered(node_id node) const {
   return found != problems_.end() && found->second.empty();
 }
 
-node_id replica_map::leader_of(const group& x) {
+node_id replica_map::leader_of(const group& entry) {
   uint64_t newest_term = 0;
-  for (const auto& [node, one] : x.replicas)
-    newest_term = std::max(newest_term, one.term);
-  for (const auto& [node, one] : x.replicas)
-    if (one.role == "leader" && one.term == newest_term)
+  for (const auto& [node, reported] : entry.replicas)
+    newest_term = std::max(newest_term, reported.term);
+  for (const auto& [node, reported] : entry.replicas)
+    if (reported.role == "leader" && reported.term == newest_term)
       return node;
   return {};
 }
@@ -138,23 +140,24 @@ std::string replica_map::to_json() const {
     nodes.push_back({{"node", node.value()}, {"problem", problem}});
   auto rows = ordered_json::array();
   ordered_json next;
-  for (const auto& [name, x] : groups_) {
+  for (const auto& [name, entry] : groups_) {
     if (rows.size() == wanted_.limit) {
       next = rows.back().at("encoded");
       break;
     }
-    auto all = x.replicas;
-    for (const auto node : x.expected)
+    auto all = entry.replicas;
+    for (const auto node : entry.expected)
       all.try_emplace(node, replica{.role = has_answered(node) ? "absent" : "unknown"});
     auto replicas = ordered_json::array();
-    for (const auto& [node, one] : all)
-      replicas.push_back({{"node", node.value()}, {"role", one.role}, {"problem", one.problem}});
-    const auto leader = leader_of(x);
+    for (const auto& [node, reported] : all)
+      replicas.push_back(
+        {{"node", node.value()}, {"role", reported.role}, {"problem", reported.problem}});
+    const auto leader = leader_of(entry);
     const bool is_led = leader != node_id{};
     rows.push_back(
       {{"group", name},
        {"encoded", http::to_percent(name)},
-       {"is_closed", x.is_closed},
+       {"is_closed", entry.is_closed},
        {"leader", is_led ? ordered_json(leader.value()) : ordered_json{}},
        {"lag_entries", is_led ? ordered_json(all.at(leader).lag_entries) : ordered_json{}},
        {"replicas", std::move(replicas)}});

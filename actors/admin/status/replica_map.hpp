@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/admin/http/page_visit.hpp"
+#include "actors/admin/http/admin_request.hpp"
 #include "actors/admin/peers/peer_poll.hpp"
 
 #include <map>
@@ -9,8 +9,8 @@
 
 namespace caucus {
 
-/// `GET /v1/replicas`: one page of the cluster's groups, with the role that each replica has on its
-/// node. The work depends on the page's size and on the number of nodes, not of groups.
+/// Serves `GET /v1/replicas`: one page of the cluster's groups, with the role of each replica. The
+/// cost depends on the page size and the number of nodes, not on the number of groups.
 class replica_map {
 public:
   struct range {
@@ -21,10 +21,12 @@ public:
 
   static constexpr size_t limit_max = 100;
 
-  /// Answers the request, after asking the peers unless it is `local`. `node` outlives `peers`.
-  static void show(const node_context& node, peer_pages& peers, const page_visit& visit);
+  /// Responds to the request, after polling the peers unless it is `local`. `node` must outlive
+  /// `peers`.
+  static void show(const node_context& node, peer_page_client& peers, const admin_request& request);
 
-  /// What a node contributes: its first replicas in the range, one more than the limit.
+  /// Returns this node's contribution: its first replicas in the range, up to one more than the
+  /// limit.
   static std::string local_json(const node_context& node, const range& wanted);
 
   explicit replica_map(range wanted) : wanted_{std::move(wanted)} {}
@@ -49,11 +51,12 @@ private:
   };
 
   [[nodiscard]] bool has_answered(node_id node) const;
-  /// None if no node claims to lead the group in the newest term that any replica knows.
-  static node_id leader_of(const group& x);
+  /// Returns 0 if no node claims to lead the group in the newest term that any replica knows.
+  static node_id leader_of(const group& entry);
 
   range wanted_;
-  std::map<node_id, std::string> problems_; ///< Of all nodes; empty for those that have answered.
+  /// Has an entry for every node, which is empty if the node responded.
+  std::map<node_id, std::string> problems_;
   std::map<std::string, group> groups_;
 };
 

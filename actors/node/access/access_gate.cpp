@@ -1,7 +1,7 @@
 #include "actors/node/access/access_gate.hpp"
 
-#include "actors/admin/control/refused_request.hpp"
-#include "actors/admin/http/other_sites.hpp"
+#include "actors/admin/control/json_responses.hpp"
+#include "actors/admin/http/cross_site.hpp"
 #include "actors/node/options/access_options.hpp"
 #include "transport/http/channel.hpp"
 #include "transport/http/media_type.hpp"
@@ -41,7 +41,7 @@ bool lacks_encryption(const http::exchange& x) {
 
 http::response access_refusal(unsigned status, const char* code, const std::string& message) {
   const nlohmann::json body{{"error", code}, {"message", message}, {"outcome", "not_executed"}};
-  auto answer = json_answer(body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  auto answer = json_response(body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
   answer.body += '\n';
   answer.status = status;
   return answer;

@@ -1,6 +1,6 @@
 #include "actors/node/startup/join_requests.hpp"
 
-#include "actors/clients/lone_command.hpp"
+#include "actors/clients/single_command.hpp"
 
 namespace caucus {
 
@@ -23,8 +23,8 @@ result<shared_bytes> call_service(const node_context& node, const endpoint& wher
                                               options.tls_optional, [](const auto&) {});
   if (!own)
     return own.reason();
-  return send_lone_command({where, timeout, *own, {}, options.peer_transport}, service_name,
-                           payload);
+  return send_single_command({where, timeout, *own, {}, options.peer_transport}, service_name,
+                             payload);
 }
 
 } // namespace

@@ -1,8 +1,8 @@
 #include "actors/node/startup/waiting_node.hpp"
 
-#include "actors/admin/control/refused_request.hpp"
-#include "actors/admin/http/other_sites.hpp"
-#include "actors/clients/visiting_client.hpp"
+#include "actors/admin/control/json_responses.hpp"
+#include "actors/admin/http/cross_site.hpp"
+#include "actors/clients/client_connection.hpp"
 #include "actors/cluster/group_proxy.hpp"
 #include "actors/gateway/gateway.hpp"
 #include "actors/node/change_body.hpp"
@@ -75,18 +75,18 @@ result<entry_answer> waiting_node::wait() {
     auto plan = plan_founding(init->restore);
     if (plan) {
       init->exchange->answer(
-        json_answer(R"({"nodes":)" + std::to_string(plan->nodes.size()) + "}\n"));
+        json_response(R"({"nodes":)" + std::to_string(plan->nodes.size()) + "}\n"));
       environment.pause(pause_between_rounds); // For the answer, before the port closes.
       return entry_answer{.plan = *std::move(plan)};
     }
-    init->exchange->answer(refused_request(409, {errc::invalid_change, plan.reason().what}));
+    init->exchange->answer(error_response(409, {errc::invalid_change, plan.reason().what}));
     const std::lock_guard guard{mutex_};
     is_initializing_ = false;
   }
 }
 
 result<void> waiting_node::open_port() {
-  const visiting_client::setup how{
+  const client_connection::setup how{
     .system = &system_,
     .find = [this](const std::string& name) -> result<caf::strong_actor_ptr> {
       if (name != cluster::entry_service_name)
@@ -97,7 +97,7 @@ result<void> waiting_node::open_port() {
     .frame_bytes_max = node_.options.frame_bytes_max};
   node_.links->serve({.on_client =
                         [how](transport::client_link_ptr link) {
-                          return std::make_shared<visiting_client>(how, std::move(link));
+                          return std::make_shared<client_connection>(how, std::move(link));
                         },
                       .on_http = access_.guard([this](const http::exchange_ptr& x) { serve(x); })});
   return node_.links->start({.cluster = hash_cluster_name(node_.options.cluster)}, *this);
@@ -202,7 +202,7 @@ void waiting_node::serve(const http::exchange_ptr& x) {
   if (request.path == "/livez")
     return x->answer(plain_text(200, "ok"));
   if (!request.refusal.empty() && request.path != "/readyz")
-    return x->answer(refused_request(403, {errc::identity_mismatch, request.refusal}));
+    return x->answer(error_response(403, {errc::identity_mismatch, request.refusal}));
   if (request.path == "/v1/init" && request.method == "POST")
     return take_init(x);
   std::string why = waiting_words;
@@ -210,23 +210,23 @@ void waiting_node::serve(const http::exchange_ptr& x) {
     why += " (" + obstacle_ + ")";
   if (gateway::refuse_while_starting(x, why))
     return;
-  x->answer(request.path.starts_with("/v1/") ? refused_request(503, {errc::no_leader, why})
+  x->answer(request.path.starts_with("/v1/") ? error_response(503, {errc::no_leader, why})
                                              : plain_text(503, why + "\n"));
 }
 
 void waiting_node::take_init(const http::exchange_ptr& x) {
-  if (const auto why = why_from_other_site(*x, node_.options); !why.empty())
-    return x->answer(refused_request(403, {errc::identity_mismatch, why}));
+  if (const auto why = cross_site_refusal(*x, node_.options); !why.empty())
+    return x->answer(error_response(403, {errc::identity_mismatch, why}));
   const auto restore = x->header("Content-Type").starts_with("application/json")
                          ? read_init_body(x->asked().body)
                          : error{errc::invalid_argument,
                                  "the request needs the header 'Content-Type: application/json'"};
   if (!restore)
-    return x->answer(refused_request(400, restore.reason()));
+    return x->answer(error_response(400, restore.reason()));
   const std::lock_guard guard{mutex_};
   if (std::exchange(is_initializing_, true))
     return x->answer(
-      refused_request(409, {errc::invalid_change, "this node is taking another 'caucus init'"}));
+      error_response(409, {errc::invalid_change, "this node is taking another 'caucus init'"}));
   init_ = {x, *restore};
   init_has_come_.notify_one();
 }

@@ -20,20 +20,20 @@ std::set<node_id> nodes(std::initializer_list<uint64_t> ids) {
 
 /// Node 1 is asked; all voters are well.
 group_facts facts(std::initializer_list<uint64_t> voters, uint64_t leader) {
-  group_facts x{.asked = node_id{1}, .now_ms = now_ms, .leader = node_id{leader}};
+  group_facts x{.local_node = node_id{1}, .now_ms = now_ms, .leader = node_id{leader}};
   x.members.voters = nodes(voters);
   return x;
 }
 
 voter_state silent_for(int64_t seconds) {
-  return {.trouble = voter_trouble::silent, .since_ms = now_ms - seconds * 1000};
+  return {.problem = voter_problem::disconnected, .since_ms = now_ms - seconds * 1000};
 }
 
 void expect(const group_facts& x, bool is_available, const std::string& why,
             const std::string& next_step) {
-  const auto told = judge(x);
+  const auto told = assess_availability(x);
   CHECK(told.is_available == is_available);
-  CHECK(told.why == why);
+  CHECK(told.explanation == why);
   CHECK(told.next_step == next_step);
 }
 
@@ -46,7 +46,7 @@ TEST_CASE("a group that is well says who leads, and that nothing is to be done")
 TEST_CASE("without a majority each cause is named, and what is enough to have one again") {
   auto x = facts({1, 2, 3}, 0);
   x.voters[node_id{2}] = silent_for(40);
-  x.voters[node_id{3}].trouble = voter_trouble::full;
+  x.voters[node_id{3}].problem = voter_problem::disk_full;
   expect(x, false,
          "2 of 3 members are needed; node 2 has been silent for 40 s, node 3 has a full disk.",
          "Start node 2 again, or make room on the disk of node 3.");
@@ -55,8 +55,8 @@ TEST_CASE("without a majority each cause is named, and what is enough to have on
 TEST_CASE("a leader that can't commit any more makes no group available") {
   auto x = facts({1, 2, 3}, 1);
   x.voters[node_id{2}] = silent_for(1);
-  x.voters[node_id{3}].trouble = voter_trouble::full;
-  CHECK_FALSE(judge(x).is_available);
+  x.voters[node_id{3}].problem = voter_problem::disk_full;
+  CHECK_FALSE(assess_availability(x).is_available);
 }
 
 TEST_CASE("a node that reaches nobody doesn't claim that the others are dead") {
@@ -69,7 +69,7 @@ TEST_CASE("a node that reaches nobody doesn't claim that the others are dead") {
 
 TEST_CASE("a node without its replica of a placed group needs the catalog, not another program") {
   auto x = facts({1, 2, 3}, 0);
-  x.voters[node_id{2}].trouble = voter_trouble::unplaced;
+  x.voters[node_id{2}].problem = voter_problem::replica_missing;
   x.voters[node_id{3}] = silent_for(40);
   expect(x, false,
          "2 of 3 members are needed; node 3 has been silent for 40 s, node 2 has no replica of the "
@@ -83,7 +83,7 @@ TEST_CASE("if all missing nodes are needed, all are to be started") {
   x.voters[node_id{3}] = silent_for(200);
   x.voters[node_id{4}] = silent_for(8000);
   x.voters[node_id{5}] = silent_for(200'000);
-  x.voters[node_id{2}].trouble = voter_trouble::absent;
+  x.voters[node_id{2}].problem = voter_problem::group_not_open;
   expect(
     x, false,
     "3 of 5 members are needed; node 3 has been silent for 3 min, node 4 has been silent for "
@@ -99,8 +99,8 @@ TEST_CASE("nodes that are cut off together don't claim that the others are dead"
     x.voters[node_id{id}] = silent_for(40);
   expect(x, false, "3 of 5 members are needed; nodes 3, 4 and 5 have been silent for 40 s.",
          "Start node 3, 4 or 5 again. If they run, check the network of node 1. " + lost);
-  x.voters[node_id{5}].trouble = voter_trouble::full; // Then no majority can go on anywhere.
-  CHECK(judge(x).next_step.find("network") == std::string::npos);
+  x.voters[node_id{5}].problem = voter_problem::disk_full; // Then no majority can go on anywhere.
+  CHECK(assess_availability(x).next_step.find("network") == std::string::npos);
 }
 
 TEST_CASE("one more loss would be too much, or wouldn't") {
@@ -132,18 +132,19 @@ TEST_CASE("groups that can't lose a node although all are well say so") {
 TEST_CASE("a group with a majority and no leader is electing one") {
   auto x = facts({1, 2, 3}, 0);
   x.voters[node_id{3}] = silent_for(1);
-  const auto told = judge(x);
+  const auto told = assess_availability(x);
   CHECK_FALSE(told.is_available);
-  CHECK(told.why == "The group has no leader at the moment. Enough voters are there to elect one.");
-  x.wait = "no majority of the voters is here; node 2 began with an empty directory";
-  CHECK(judge(x).why
+  CHECK(told.explanation
+        == "The group has no leader at the moment. Enough voters are there to elect one.");
+  x.leaderless_reason = "no majority of the voters is here; node 2 began with an empty directory";
+  CHECK(assess_availability(x).explanation
         == "The group has no leader: no majority of the voters is here; node 2 began with an empty "
            "directory.");
 }
 
 TEST_CASE("a node that is cut off while the others go on is what is wrong, not the group") {
   auto x = facts({1, 2, 3}, 2);
-  x.voters[node_id{1}].trouble = voter_trouble::cut_off;
+  x.voters[node_id{1}].problem = voter_problem::cut_off;
   expect(x, true,
          "Node 2 leads, but node 1 doesn't reach the leader. One more loss would be too much.",
          "Check the network of node 1.");
@@ -151,10 +152,11 @@ TEST_CASE("a node that is cut off while the others go on is what is wrong, not t
 
 TEST_CASE("who isn't a member says so, and still tells how the group is") {
   auto x = facts({2, 3, 4}, 3);
-  CHECK(judge(x).is_available);
-  CHECK(judge(x).why == "Node 3 leads, and all 3 voters are well. Node 1 isn't a member.");
+  CHECK(assess_availability(x).is_available);
+  CHECK(assess_availability(x).explanation
+        == "Node 3 leads, and all 3 voters are well. Node 1 isn't a member.");
   x.members.learners = nodes({1});
-  CHECK(judge(x).why == "Node 3 leads, and all 3 voters are well.");
+  CHECK(assess_availability(x).explanation == "Node 3 leads, and all 3 voters are well.");
 }
 
 TEST_CASE("who knows no members yet says that") {
@@ -167,7 +169,7 @@ TEST_CASE("a replica that has stopped on the asked node is told with its reason"
     "machine_failed: the state machine threw at entry 17: no such item (to "
     "leave out a faulty command, use caucus-wal skip)";
   auto x = facts({1, 2, 3}, 2);
-  x.voters[node_id{1}] = {.trouble = voter_trouble::stopped, .reason = thrown};
+  x.voters[node_id{1}] = {.problem = voter_problem::stopped, .reason = thrown};
   expect(x, true,
          "Node 2 leads, but the group has stopped on node 1: the state machine threw at entry 17: "
          "no such item. One more loss would be too much.",
@@ -176,11 +178,12 @@ TEST_CASE("a replica that has stopped on the asked node is told with its reason"
   x.leader = {};
   x.voters[node_id{2}] = x.voters[node_id{3}] = x.voters[node_id{1}];
   CHECK(
-    judge(x).why
+    assess_availability(x).explanation
     == "2 of 3 members are needed; the group has stopped on nodes 1, 2 and 3: the state machine "
        "threw at entry 17: no such item.");
   x.voters[node_id{1}].reason = "wal_corrupt: segment 3 is damaged";
-  CHECK(judge(x).next_step.find("emove the cause and restart node 1") != std::string::npos);
+  CHECK(assess_availability(x).next_step.find("emove the cause and restart node 1")
+        != std::string::npos);
 }
 
 TEST_CASE("while members are replaced both halves need their majority") {
@@ -193,12 +196,12 @@ TEST_CASE("while members are replaced both halves need their majority") {
          "silent for 40 s.",
          "Start node 4 or 5 again. " + lost);
   x.voters[node_id{1}] = x.voters[node_id{2}] = silent_for(7);
-  CHECK(judge(x).why
+  CHECK(assess_availability(x).explanation
         == "2 of the 3 new members are needed, and 2 of the 3 old members are needed while members "
            "are replaced; nodes 1 and 2 have been silent for 7 s, nodes 4 and 5 have been silent "
            "for 40 s.");
   x.voters.clear();
-  CHECK(judge(x).is_available);
+  CHECK(assess_availability(x).is_available);
 }
 
 TEST_CASE("learners don't count") {
@@ -208,17 +211,19 @@ TEST_CASE("learners don't count") {
   x.voters[node_id{4}] = x.voters[node_id{5}] = silent_for(40);
   expect(x, true, "Node 1 leads, and all 3 voters are well.", "");
   x.voters[node_id{2}] = x.voters[node_id{3}] = silent_for(40);
-  CHECK(judge(x).why == "2 of 3 voters are needed; nodes 2 and 3 have been silent for 40 s.");
+  CHECK(assess_availability(x).explanation
+        == "2 of 3 voters are needed; nodes 2 and 3 have been silent for 40 s.");
 }
 
 TEST_CASE("a node that began empty has no vote until there is a leader") {
   auto x = facts({1, 2, 3}, 0);
-  x.voters[node_id{2}].trouble = voter_trouble::voteless;
+  x.voters[node_id{2}].problem = voter_problem::lost_data;
   x.voters[node_id{3}] = silent_for(40);
-  CHECK(judge(x).why
+  CHECK(assess_availability(x).explanation
         == "2 of 3 members are needed; node 3 has been silent for 40 s, node 2 has lost its data "
            "and has no vote yet.");
-  CHECK(judge(x).next_step.starts_with("Start node 3 again, or go on without the data"));
+  CHECK(
+    assess_availability(x).next_step.starts_with("Start node 3 again, or go on without the data"));
 }
 
 TEST_CASE("a leader whose state machine doesn't get on serves nobody") {
@@ -233,8 +238,8 @@ TEST_CASE("reasons from programs are cut between characters and have one line") 
   std::string reason = "machine_failed: the state machine threw:\n";
   for (int i = 0; i < 500; ++i)
     reason += "ä";
-  x.voters[node_id{1}] = {.trouble = voter_trouble::stopped, .reason = reason};
-  const auto why = judge(x).why;
+  x.voters[node_id{1}] = {.problem = voter_problem::stopped, .reason = reason};
+  const auto why = assess_availability(x).explanation;
   CHECK(why.size() < 400);
   CHECK(why.find('\n') == std::string::npos);
   CHECK(why.ends_with("ä…."));

@@ -2,7 +2,7 @@
 
 #include "actors/admin/status/overview_page.hpp"
 #include "actors/admin/status/replica_map.hpp"
-#include "actors/clients/visiting_client.hpp"
+#include "actors/clients/client_connection.hpp"
 #include "actors/cluster/catalog_copy.hpp"
 #include "caucus/node.hpp"
 #include "tests/support/memory_line.hpp"
@@ -47,7 +47,7 @@ struct polling_node {
   std::shared_ptr<memory_dialler> dialler = std::make_shared<memory_dialler>();
   std::map<uint16_t, http::exchange_ptr> polls;
   node_context node;
-  peer_pages peers{node, dialler};
+  peer_page_client peers{node, dialler};
   overview_page::clock::time_point now{};
   overview_page page{node, peers, 1, [this] { return now; }};
 
@@ -59,12 +59,12 @@ struct polling_node {
     for (uint16_t id = 2; id <= 3; ++id) {
       node.cluster.note_up(node_id{id}, 0);
       dialler->nodes[id] = [this, id](transport::client_link_ptr link) {
-        return std::make_shared<visiting_client>(
-          visiting_client::setup{.system = &system,
-                                 .find = {},
-                                 .frame_bytes_max = 100'000,
-                                 .self = node_id{id},
-                                 .pages = [this, id](const auto& x) { polls[id] = x; }},
+        return std::make_shared<client_connection>(
+          client_connection::setup{.system = &system,
+                                   .find = {},
+                                   .frame_bytes_max = 100'000,
+                                   .self = node_id{id},
+                                   .pages = [this, id](const auto& x) { polls[id] = x; }},
           std::move(link));
       };
     }

@@ -27,9 +27,9 @@ group_page page(uint64_t node, uint64_t leader) {
 
 /// Node 1 is asked, and all is well: node 2 leads.
 group_reports reports() {
-  group_reports x{.asked = node_id{1}, .now_ms = asked_at_ms};
+  group_reports x{.local_node = node_id{1}, .now_ms = asked_at_ms};
   for (const uint64_t id : {1U, 2U, 3U})
-    x.told.emplace(node_id{id}, page(id, 2));
+    x.pages.emplace(node_id{id}, page(id, 2));
   for (const uint64_t id : {2U, 3U})
     x.links[node_id{id}] = {.is_connected = true, .since_ms = asked_at_ms - 9000};
   return x;
@@ -37,17 +37,17 @@ group_reports reports() {
 
 void lose(group_reports& x, uint64_t id) {
   x.links[node_id{id}] = {.is_connected = false, .since_ms = asked_at_ms - 40'000};
-  x.told.insert_or_assign(node_id{id}, error{errc::unreachable, "isn't connected"});
+  x.pages.insert_or_assign(node_id{id}, error{errc::unreachable, "isn't connected"});
 }
 
 void tell(group_reports& x, const group_page& told) {
-  x.told.insert_or_assign(node_id{told.members.node}, told);
+  x.pages.insert_or_assign(node_id{told.members.node}, told);
 }
 
-voter_trouble trouble_of(const group_reports& x, uint64_t id) {
+voter_problem problem_of(const group_reports& x, uint64_t id) {
   const auto facts = x.facts();
   const auto found = facts.voters.find(node_id{id});
-  return found == facts.voters.end() ? voter_trouble::none : found->second.trouble;
+  return found == facts.voters.end() ? voter_problem::none : found->second.problem;
 }
 
 } // namespace
@@ -56,8 +56,8 @@ TEST_CASE("who was connected when the asked node failed may be silent by now") {
   auto x = reports();
   tell(x, page(1, 0));
   for (const uint64_t id : {2U, 3U}) {
-    x.told.insert_or_assign(node_id{id}, error{errc::unreachable, "Connection refused"});
-    CHECK(trouble_of(x, id) == voter_trouble::silent);
+    x.pages.insert_or_assign(node_id{id}, error{errc::unreachable, "Connection refused"});
+    CHECK(problem_of(x, id) == voter_problem::disconnected);
   }
 }
 
@@ -77,21 +77,21 @@ TEST_CASE("a leader that died a moment ago is none, whatever its followers still
     tell(x, follower);
   }
   CHECK(x.facts().leader == node_id{});
-  CHECK(trouble_of(x, 2) == voter_trouble::silent);
+  CHECK(problem_of(x, 2) == voter_problem::disconnected);
   CHECK(x.facts().voters.at(node_id{2}).since_ms == asked_at_ms - 40'000);
 }
 
 TEST_CASE("who hears the leader knows better who is there than who is asked") {
   auto x = reports();
   lose(x, 3);
-  CHECK(trouble_of(x, 3) == voter_trouble::none); // The leader hears it.
+  CHECK(problem_of(x, 3) == voter_problem::none); // The leader hears it.
   auto leader = page(2, 2);
   leader.members.members[2].is_active = false;
   tell(x, leader);
-  CHECK(trouble_of(x, 3) == voter_trouble::silent);
+  CHECK(problem_of(x, 3) == voter_problem::disconnected);
   tell(x, page(3, 2));
   x.links[node_id{3}].is_connected = true;
-  CHECK(trouble_of(x, 3) == voter_trouble::unheard);
+  CHECK(problem_of(x, 3) == voter_problem::inactive_at_leader);
 }
 
 TEST_CASE("the asked node is cut off if another one follows a leader") {
@@ -99,7 +99,7 @@ TEST_CASE("the asked node is cut off if another one follows a leader") {
   lose(x, 2);
   tell(x, page(1, 0));
   CHECK(x.facts().leader == node_id{2});
-  CHECK(trouble_of(x, 1) == voter_trouble::cut_off);
+  CHECK(problem_of(x, 1) == voter_problem::cut_off);
 }
 
 TEST_CASE("what a node says of itself counts: disk, lost directory, a replica that has stopped") {
@@ -107,32 +107,32 @@ TEST_CASE("what a node says of itself counts: disk, lost directory, a replica th
   auto full = page(3, 2);
   full.has_room = false;
   tell(x, full);
-  CHECK(trouble_of(x, 3) == voter_trouble::full);
+  CHECK(problem_of(x, 3) == voter_problem::disk_full);
   full.has_vote = false;
   tell(x, full);
-  CHECK(trouble_of(x, 3) == voter_trouble::voteless);
+  CHECK(problem_of(x, 3) == voter_problem::lost_data);
   full.status.role = "quarantined";
   full.members.fault = "machine_failed: no";
   tell(x, full);
-  CHECK(trouble_of(x, 3) == voter_trouble::stopped);
+  CHECK(problem_of(x, 3) == voter_problem::stopped);
   CHECK(x.facts().voters.at(node_id{3}).reason == "machine_failed: no");
 }
 
 TEST_CASE("why a connected node has no page says what is wrong there") {
   auto x = reports();
-  x.told.erase(node_id{2}); // Else the leader hears it.
+  x.pages.erase(node_id{2}); // Else the leader hears it.
   const auto with = [&](errc code) {
-    x.told.insert_or_assign(node_id{3}, error{code, "because"});
-    return trouble_of(x, 3);
+    x.pages.insert_or_assign(node_id{3}, error{code, "because"});
+    return problem_of(x, 3);
   };
-  CHECK(with(errc::no_such_group) == voter_trouble::absent);
-  CHECK(with(errc::timeout) == voter_trouble::mute);
-  CHECK(with(errc::wal_corrupt) == voter_trouble::stopped);
-  CHECK(with(errc::version_mismatch) == voter_trouble::none); // An older release.
+  CHECK(with(errc::no_such_group) == voter_problem::group_not_open);
+  CHECK(with(errc::timeout) == voter_problem::unresponsive);
+  CHECK(with(errc::wal_corrupt) == voter_problem::stopped);
+  CHECK(with(errc::version_mismatch) == voter_problem::none); // An older release.
   x.is_placed = true;
-  CHECK(with(errc::no_such_group) == voter_trouble::unplaced);
+  CHECK(with(errc::no_such_group) == voter_problem::replica_missing);
   x.links[node_id{3}] = {.is_connected = false, .since_ms = 1, .refusal = "two nodes 3?"};
-  CHECK(with(errc::unreachable) == voter_trouble::refused);
+  CHECK(with(errc::unreachable) == voter_problem::refused);
 }
 
 TEST_CASE("a leader whose machine doesn't answer is busy, and a waiting replica says for whom") {
@@ -146,7 +146,7 @@ TEST_CASE("a leader whose machine doesn't answer is busy, and a waiting replica 
     waiting.status.fault = "waits for node " + std::to_string(id);
     tell(x, waiting);
   }
-  CHECK(x.facts().wait == "waits for node 1"); // The asked one's word first.
+  CHECK(x.facts().leaderless_reason == "waits for node 1"); // The asked one's word first.
 }
 
 TEST_CASE("the newest members are those of the leader, else of the newest configuration") {
@@ -155,12 +155,12 @@ TEST_CASE("the newest members are those of the leader, else of the newest config
   newer.members.configuration = 9;
   newer.members.members.push_back({.node = 4, .role = "staging"});
   tell(x, newer);
-  CHECK(x.best()->members.node == 2);
-  x.told.erase(node_id{2});
-  CHECK(x.best()->members.node == 3);
+  CHECK(x.most_current()->members.node == 2);
+  x.pages.erase(node_id{2});
+  CHECK(x.most_current()->members.node == 3);
   CHECK(x.facts().members.learners.contains(node_id{4}));
-  x.told.clear();
-  CHECK(x.best() == nullptr);
+  x.pages.clear();
+  CHECK(x.most_current() == nullptr);
   CHECK(x.facts().members.voters.empty());
 }
 
@@ -194,7 +194,7 @@ TEST_CASE("only the leader's page says how far each member is") {
     member.match = 0;
     member.is_active = false;
   }
-  own.take_progress(page(2, 2));
+  own.copy_progress_from(page(2, 2));
   CHECK(own.members.members[2].match == 7);
   CHECK(own.members.members[2].is_active);
 }

@@ -30,8 +30,8 @@ home_page page_of(const std::string& cluster) {
   node_report now;
   now.node = node_id{1};
   now.cluster = cluster;
-  now.is.state = "ready";
-  return {.now = std::move(now)};
+  now.health.state = "ready";
+  return {.report = std::move(now)};
 }
 
 } // namespace
@@ -58,8 +58,9 @@ TEST_CASE("the front page has no place left unfilled, and fills none that a valu
 
 TEST_CASE("browsers without a script see how each node was") {
   auto page = page_of("demo");
-  page.now.nodes[node_id{2}] = {.address = "host2:7101", .is_connected = true};
-  page.now.nodes[node_id{3}] = {.address = "host3:7101", .is = {"silent", {"<b>refused</b>", "b"}}};
+  page.report.nodes[node_id{2}] = {.address = "host2:7101", .is_connected = true};
+  page.report.nodes[node_id{3}] = {.address = "host3:7101",
+                                   .health = {"silent", {"<b>refused</b>", "b"}}};
   const auto told = text_between(page.answer().body, "<noscript>", "</noscript>");
   CHECK(told.find("<li>Node 2 at host2:7101: connected</li>") != std::string::npos);
   CHECK(told.find("<li>Node 3 at host3:7101: &lt;b&gt;refused&lt;/b&gt;; b</li>")

@@ -11,7 +11,7 @@ namespace caucus::testing {
 
 namespace {
 
-using time_point = metrics_survey::time_point;
+using time_point = group_scanner::time_point;
 
 /// Groups named g100000 and up; each has executed as many entries as its place says.
 void fill(group_board& board, size_t groups) {
@@ -26,8 +26,8 @@ size_t lines_in(const std::string& text) {
 } // namespace
 
 TEST_CASE("label values may have any bytes, and stay one value of UTF-8") {
-  metrics_text x;
-  x.begin("caucus_x", metrics_text::kind::gauge, "X.");
+  metrics_writer x;
+  x.begin("caucus_x", metrics_writer::kind::gauge, "X.");
   x.add({{"group", "a\"b\\c\nd"}, {"lack", "\xc3\xa9\xff\xed\xa0\x80\xe2\x82"}}, 7);
   CHECK(x.text()
         == "# HELP caucus_x X.\n# TYPE caucus_x gauge\n"
@@ -40,8 +40,8 @@ TEST_CASE("a histogram's buckets add up, with bounds in seconds") {
   measured.observe(std::chrono::microseconds{250}, 2);
   measured.observe(std::chrono::milliseconds{3});
   measured.observe(std::chrono::minutes{1});
-  metrics_text x;
-  x.tell("caucus_x_seconds", "X.", measured);
+  metrics_writer x;
+  x.write("caucus_x_seconds", "X.", measured);
   for (const char* line :
        {"# TYPE caucus_x_seconds histogram\n", "\ncaucus_x_seconds_bucket{le=\"0.0001\"} 0\n",
         "\ncaucus_x_seconds_bucket{le=\"0.00025\"} 2\n",
@@ -55,18 +55,18 @@ TEST_CASE("a histogram's buckets add up, with bounds in seconds") {
 
 TEST_CASE("the busiest groups are those that did most lately") {
   group_board board;
-  metrics_survey survey;
+  group_scanner scanner;
   fill(board, 2500);
   time_point now{std::chrono::hours{1}};
-  auto told = survey.look(board, now);
-  REQUIRE(told.busiest.size() == metrics_survey::busiest_max);
+  auto told = scanner.scan(board, now);
+  REQUIRE(told.busiest.size() == group_scanner::busiest_max);
   CHECK(told.busiest.front().name == "g102499");
   CHECK(told.busiest.front().executed == 2499);
   CHECK(told.busiest.back().name == "g102490");
   const auto late = board.add("late");
   for (int i = 0; i < 3; ++i) {
     late->executed += 1000;
-    told = survey.look(board, now += std::chrono::minutes{1});
+    told = scanner.scan(board, now += std::chrono::minutes{1});
   }
   CHECK(told.busiest.front().name == "late");
   CHECK(told.busiest.front().executed == 3000);
@@ -74,7 +74,7 @@ TEST_CASE("the busiest groups are those that did most lately") {
 
 TEST_CASE("a peer's lag is that of the group where it lacks most, and only leaders tell") {
   group_board board;
-  metrics_survey survey;
+  group_scanner scanner;
   const auto add = [&board](const char* name, raft::role role, uint64_t peer, uint64_t lag) {
     const auto gauge = board.add(name);
     gauge->role = role;
@@ -85,7 +85,7 @@ TEST_CASE("a peer's lag is that of the group where it lacks most, and only leade
   add("b", raft::role::leader, 1, 70);
   add("c", raft::role::leader, 3, 6);
   add("d", raft::role::follower, 3, 900);
-  const auto told = survey.look(board, {});
+  const auto told = scanner.scan(board, {});
   CHECK(told.lags == std::map<node_id, uint64_t>{{node_id{1}, 70}, {node_id{3}, 6}});
 }
 
@@ -105,7 +105,7 @@ TEST_CASE("100,000 groups make no more lines than a few, and a scrape stays quic
   CHECK(x.get("/metrics").status == "200 OK");
   http_answer many;
   check_speed(duration_of([&] { many = x.get("/metrics"); }), std::chrono::milliseconds{250});
-  CHECK(lines_in(many.body) <= lines_in(few.body) + 2 * metrics_survey::busiest_max);
+  CHECK(lines_in(many.body) <= lines_in(few.body) + 2 * group_scanner::busiest_max);
   CHECK(many.has("\ncaucus_groups_open 100002\n"));
   CHECK(many.has("\ncaucus_peer_connected{peer=\"3\"} 0\n"));
   CHECK_FALSE(many.has("peer=\"2\""));

@@ -49,7 +49,7 @@ void check_arrival(Draw draw) {
     const auto got = decode(x, body);
     REQUIRE(got.ok());
     CHECK(got->number == x.number);
-    CHECK(got->what.index() == x.what.index());
+    CHECK(got->content.index() == x.content.index());
     REQUIRE(body_of(*got) == body);
     for (size_t size = 0; size < std::min<size_t>(body.size(), 50); ++size)
       REQUIRE_FALSE(decode(x, std::span{body}.first(size)).ok());
@@ -124,7 +124,7 @@ TEST_SUITE("actors/clients/client_codec") {
     const auto newer = decode_client_request(raw(0x95, 9, 0xa1, 'a', 0xcc, 200, 0xc0, 0xc0));
     REQUIRE(newer.ok());
     CHECK(newer->number == 9);
-    CHECK(std::get<unknown_request>(newer->what).what == 200);
+    CHECK(std::get<unknown_request>(newer->content).tag == 200);
     CHECK_FALSE(decode_client_request(raw(0x92, 9, 0xa1, 'a')).ok());
   }
 
@@ -134,10 +134,10 @@ TEST_SUITE("actors/clients/client_codec") {
       body_of(encode({1, "a"}, command_batch{{{.payload = big}, {.payload = big}}})));
     const auto got = decode_client_request(*body, body);
     REQUIRE(got.ok());
-    const auto& commands = std::get<command_batch>(got->what).commands;
+    const auto& commands = std::get<command_batch>(got->content).commands;
     CHECK(commands[1].payload.data() == body->data() + (body->size() - 1000));
     const auto copied = decode_client_request(*body);
-    CHECK(std::get<command_batch>(copied->what).commands[1].payload == big);
+    CHECK(std::get<command_batch>(copied->content).commands[1].payload == big);
     CHECK(body.use_count() == 3); // Ours, and those of two payloads.
   }
 
@@ -153,7 +153,7 @@ TEST_SUITE("actors/clients/client_codec") {
       CHECK(body.size() <= body_bytes_max);
       auto part = decode_client_answer(body);
       REQUIRE(part.ok());
-      auto& [is_last, outcomes] = std::get<batch_outcomes>(part->what);
+      auto& [is_last, outcomes] = std::get<batch_outcomes>(part->content);
       CHECK(is_last == (&x == &frames.back()));
       std::move(outcomes.begin(), outcomes.end(), std::back_inserter(heard));
     }

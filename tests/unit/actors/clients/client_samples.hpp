@@ -24,7 +24,7 @@ inline body_bytes body_of(const client_request& x) {
       else
         return body_of(encode({x.number, x.group}, what));
     },
-    x.what);
+    x.content);
 }
 
 /// The answer's bodies, one after the other.
@@ -42,7 +42,7 @@ inline body_bytes body_of(const client_answer& x, uint64_t body_bytes_max = 8 <<
         return body_of(encode(x.number, what));
       }
     },
-    x.what);
+    x.content);
 }
 
 /// Messages that are as random as one seed makes them.
@@ -53,19 +53,19 @@ public:
   client_request request() {
     client_request x{.number = number() % request_numbers_end, .group = text()};
     switch (random_.below(7)) {
-      case 0: x.what = handlers_request{}; break;
-      case 1: x.what = members_request{}; break;
-      case 2: x.what = open_session{number()}; break;
-      case 3: x.what = close_session{number()}; break;
+      case 0: x.content = handlers_request{}; break;
+      case 1: x.content = members_request{}; break;
+      case 2: x.content = open_session{number()}; break;
+      case 3: x.content = close_session{number()}; break;
       case 4: {
-        auto& all = x.what.emplace<command_batch>().commands;
+        auto& all = x.content.emplace<command_batch>().commands;
         for (auto left = 1 + random_.below(20); left > 0; --left)
           all.push_back({number(), number(), number(), number(), payload()});
         break;
       }
-      case 5: x.what = page_request{number(), text()}; break;
+      case 5: x.content = page_request{number(), text()}; break;
       default: {
-        auto& asked = x.what.emplace<query_batch>();
+        auto& asked = x.content.emplace<query_batch>();
         asked = {static_cast<freshness>(random_.below(3)), number(), number(), {}};
         for (auto left = 1 + random_.below(20); left > 0; --left)
           asked.payloads.push_back(payload());
@@ -76,27 +76,27 @@ public:
   client_answer answer() {
     client_answer x{.number = number() % request_numbers_end};
     switch (random_.below(7)) {
-      case 0: x.what = client_refusal{errc::no_such_group, text()}; break;
+      case 0: x.content = client_refusal{errc::no_such_group, text()}; break;
       case 1:
-        x.what = served_group{
+        x.content = served_group{
           {{1, UINT32_MAX}, {static_cast<uint32_t>(number())}, number(), {text(), ""}, number()},
           number()};
         break;
       case 2:
-        x.what =
+        x.content =
           group_members{number(), number(), true,
                         false,    text(),   number(),
                         false,    number(), {{number(), text(), text(), number(), true}, {}}};
         break;
-      case 3: x.what = one_outcome(); break;
+      case 3: x.content = one_outcome(); break;
       case 4: {
-        auto& told = x.what.emplace<batch_outcomes>();
+        auto& told = x.content.emplace<batch_outcomes>();
         for (auto left = 1 + random_.below(20); left > 0; --left)
           told.outcomes.push_back(one_outcome());
         break;
       }
-      case 5: x.what = told_page{number(), payload()}; break;
-      default: x.what = replica_ended{text(), errc::machine_failed, text()};
+      case 5: x.content = page_response{number(), payload()}; break;
+      default: x.content = replica_ended{text(), errc::machine_failed, text()};
     }
     return x;
   }

@@ -1,0 +1,154 @@
+// The routes of `control_api` for dead letters, and for holding messages during a backup.
+
+#include "actors/admin/control/control_api.hpp"
+#include "actors/admin/control/route_support.hpp"
+#include "actors/admin/http/admin_request.hpp"
+#include "actors/messaging/formats.hpp"
+#include "actors/replicated/own_commands.hpp"
+#include "transport/http/percent.hpp"
+
+#include <caf/send.hpp>
+#include <nlohmann/json.hpp>
+
+namespace caucus {
+
+namespace {
+
+enum class message_verb : uint8_t { list, retry, discard, hold, renew, release };
+
+constexpr auto message_verbs = std::to_array<std::pair<std::string_view, message_verb>>(
+  {{"dead-letters", message_verb::list},
+   {"retry-dead-letters", message_verb::retry},
+   {"discard-dead-letters", message_verb::discard},
+   {"hold-messages", message_verb::hold},
+   {"renew-hold", message_verb::renew},
+   {"release-messages", message_verb::release}});
+
+constexpr size_t message_body_bytes_max = 1024;
+constexpr size_t shown_argument_bytes = 256;
+
+std::string as_hex(std::string_view bytes) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string hex;
+  for (const auto byte : bytes)
+    hex.append({digits[static_cast<uint8_t>(byte) >> 4], digits[static_cast<uint8_t>(byte) & 15]});
+  return hex;
+}
+
+std::string actor_path(const std::string& kind, const std::string& name) {
+  return kind.empty() ? name : kind + "/" + name;
+}
+
+std::string describe_dead_letters(std::string_view reply) {
+  auto letters = nlohmann::json::array();
+  for (const auto& letter : messaging::decode<std::vector<messaging::dead_letter>>(reply)) {
+    const auto& message = letter.content.message;
+    const std::string_view arguments{message.content.arguments};
+    letters.push_back({{"id", letter.id},
+                       {"from", actor_path(letter.content.sender_kind, letter.content.sender_name)},
+                       {"to", actor_path(message.kind, message.name)},
+                       {"message", message.content.name},
+                       {"arguments_hex", as_hex(arguments.substr(0, shown_argument_bytes))},
+                       {"argument_bytes", arguments.size()},
+                       {"reason", letter.reason},
+                       {"is_in_doubt", letter.is_in_doubt},
+                       {"since_ms", letter.since_ns / 1'000'000}});
+  }
+  return nlohmann::json{{"dead_letters", std::move(letters)}}.dump(
+           -1, ' ', false, nlohmann::json::error_handler_t::replace)
+         + "\n";
+}
+
+/// Reads two required unsigned fields from a JSON body.
+result<std::pair<uint64_t, uint64_t>> read_two_numbers(std::string_view body, const char* first,
+                                                       const char* second) {
+  const auto fields = body.size() <= message_body_bytes_max
+                        ? nlohmann::json::parse(body, nullptr, false)
+                        : nlohmann::json{};
+  for (const auto* name : {first, second})
+    if (!fields.is_object() || !fields.contains(name) || !fields[name].is_number_unsigned())
+      return error{errc::invalid_argument, std::string{"the body is a JSON object with the whole "
+                                                       "numbers \""}
+                                             + first + "\" and \"" + second + "\""};
+  return std::pair{fields[first].get<uint64_t>(), fields[second].get<uint64_t>()};
+}
+
+result<control_call> make_call(const http::exchange_ptr& exchange, message_verb verb) {
+  using enum message_verb;
+  if (verb == list) {
+    const auto first = parse_number_or_zero(admin_request{exchange}.parameter("first"));
+    return control_call{exchange,
+                        {},
+                        query{.payload = encode_own(own_command::list_dead_letters, first)},
+                        describe_dead_letters};
+  }
+  if (verb == retry || verb == discard) {
+    const auto range = read_two_numbers(exchange->asked().body, "first", "last");
+    if (!range)
+      return range.reason();
+    const messaging::dead_letter_order selection{verb == retry, range->first, range->second};
+    return control_call{exchange,
+                        {},
+                        command{.payload = encode_own(own_command::dead_letters, selection)},
+                        [](auto reply) {
+                          return R"({"count":)" + std::to_string(messaging::decode<uint64_t>(reply))
+                                 + "}\n";
+                        }};
+  }
+  const auto numbers = read_two_numbers(exchange->asked().body, "id", "milliseconds");
+  if (!numbers)
+    return numbers.reason();
+  const auto action = verb == hold    ? messaging::hold_action::begin
+                      : verb == renew ? messaging::hold_action::renew
+                                      : messaging::hold_action::end;
+  const messaging::hold change{action, numbers->first, numbers->second};
+  return control_call{
+    exchange, {}, command{.payload = encode_own(own_command::hold, change)}, [](auto reply) {
+      return std::string{R"({"is_held":)"} + (messaging::decode<bool>(reply) ? "true" : "false")
+             + "}\n";
+    }};
+}
+
+/// A node that has lost its disk may not know the feature level, but its replicas may have recorded
+/// it.
+bool may_use_messages(const node_context& node) {
+  const auto gauges = node.actors->all();
+  return node.gate->level() >= feature_level::named_actors
+         || std::ranges::any_of(gauges, [](const auto& x) { return x->has_level.load(); });
+}
+
+} // namespace
+
+bool control_api::serve_messages(const http::exchange_ptr& exchange) const {
+  const auto matched = match_verb(exchange->asked().path, "/v1/groups/", message_verbs);
+  if (!matched)
+    return false;
+  const auto verb = matched->second;
+  if (reject_if_invalid(exchange, verb == message_verb::list ? "GET" : "POST"))
+    return true;
+  const auto name = http::from_percent(matched->first).value_or("");
+  const auto group = name != directory_name
+                       ? setup_.find_group(name)
+                       : error{errc::no_such_group, "the catalog exchanges no messages"};
+  auto call = make_call(exchange, verb);
+  if (!call) {
+    exchange->answer(error_response(400, call.reason()));
+  } else if (!group) {
+    exchange->answer(
+      error_response(group.reason().code == errc::no_such_group ? 404 : 503, group.reason()));
+  } else if (!setup_.is_replicated_actor(name)) {
+    // A custom state machine must not see these commands, and has no messages to hold.
+    exchange->answer(json_response(R"({"is_held":true,"count":0,"dead_letters":[]})"
+                                   "\n"));
+  } else if (verb != message_verb::list && !may_use_messages(*setup_.node)) {
+    exchange->answer(error_response(
+      409, {errc::version_mismatch, "messages between actors need feature level 7, which is in "
+                                    "force once all nodes run this release and are connected"}));
+  } else {
+    call->group = *group;
+    caf::anon_send(setup_.actor, *std::move(call));
+  }
+  return true;
+}
+
+} // namespace caucus

@@ -1,0 +1,81 @@
+#include "actors/admin/peers/peer_page_client.hpp"
+
+#include "actors/admin/peers/peer_page_connection.hpp"
+
+namespace caucus {
+
+namespace {
+
+/// No page has a longer path, and a much longer one wouldn't fit into a request.
+constexpr size_t path_bytes_max = 2048;
+
+} // namespace
+
+peer_page_client::peer_page_client(const node_context& node,
+                                   std::shared_ptr<transport::client_dialler> dialler)
+  : node_{node}, gate_{std::make_shared<callback_gate>()}, dialler_{std::move(dialler)} {}
+
+peer_page_client::~peer_page_client() { close(); }
+
+void peer_page_client::get(node_id peer, const std::string& path, std::chrono::milliseconds timeout,
+                           callback done) {
+  if (path.size() > path_bytes_max) {
+    gate_->call(done, error{errc::invalid_argument, "there is no page with so long a path"});
+    return;
+  }
+  for (;;) { // Retries if the connection ends between the two calls.
+    const auto link = connection_to(peer);
+    if (!link) {
+      gate_->call(done, link.reason());
+      return;
+    }
+    if ((*link)->get(path, timeout, done))
+      return;
+  }
+}
+
+result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(node_id peer) {
+  const auto name = "node " + std::to_string(peer.value());
+  auto known = node_.cluster.find(peer);
+  if (!known)
+    return error{errc::not_found,
+                 peer == node_.options.id
+                   ? name + " needn't ask itself"
+                   : name + " isn't known to node " + std::to_string(node_.options.id.value())};
+  if (!known->is_connected || known->places.empty())
+    return error{errc::unreachable,
+                 name + " isn't connected" + (known->reason.empty() ? "" : ": " + known->reason)};
+  const std::lock_guard guard{mutex_};
+  if (is_closed_)
+    return error{errc::stopping, "this node is stopping"};
+  auto& link = connections_[peer];
+  if (link && !link->has_ended())
+    return link;
+  if (const auto unsupported = link ? link->unsupported_error(known->since_ns) : std::nullopt)
+    return *unsupported;
+  if (!dialler_)
+    dialler_ = transport::client_dialler::shared();
+  const auto& options = node_.options;
+  link = std::make_shared<peer_page_connection>(
+    peer_page_connection::setup{.peer = peer,
+                                .known = *std::move(known),
+                                .dialler = dialler_,
+                                .gate = gate_,
+                                .certificate = {options.tls_cert, options.tls_key, options.tls_ca},
+                                .is_tls_optional = options.tls_optional,
+                                .protocol = options.peer_transport});
+  return link;
+}
+
+void peer_page_client::close() {
+  std::unique_lock guard{mutex_};
+  is_closed_ = true;
+  const auto connections = std::exchange(connections_, {});
+  const auto dialler = std::exchange(dialler_, nullptr);
+  guard.unlock();
+  for (const auto& [peer, link] : connections)
+    link->close({errc::stopping, "this node is stopping"});
+  gate_->wait();
+}
+
+} // namespace caucus
