@@ -240,9 +240,9 @@ result<void> node_runtime::start_actors() {
   context_->snapshots = spawn_blocking<snapshotter>("caucus.snapshot", context_->store,
                                                     recovery_.boot.value(), context_);
   context_->pulse = pulse_actor{spawn_on<pulse>(consensus_home(0), context_)};
-  steering_ = spawn_on<control_actor>(consensus_home(0), context_);
+  control_ = spawn_on<control_actor>(consensus_home(0), context_);
   spawn_cluster();
-  serve_steering();
+  serve_control_api();
   auto watch = [this](const auto& who, std::string name) {
     caf::anon_send(context_->supervisor,
                    node_watch{caf::actor_cast<caf::strong_actor_ptr>(who), std::move(name)});

@@ -153,7 +153,7 @@ private:
   transport::visitors visitors();
   /// Binds the address of `admin`, if it was given. Until the node has started it says so there.
   result<void> open_admin_port();
-  void serve_steering();
+  void serve_control_api();
   std::shared_ptr<gateway::actor_finder> make_actor_finder();
   void add_link(node_id peer);
   void add_peer(node_id peer);
@@ -265,7 +265,7 @@ private:
   bool is_stopped_ = false;
   node_pages pages_{*context_, [this] { return health(); },
                     [this](const std::string& name) { return find_group(name); }};
-  control_handle steering_;
+  control_handle control_;
   std::atomic<bool> has_started_{false};
   std::atomic<bool> has_ended_{false}; ///< Nothing is left to wait for.
   std::optional<http::lone_port> admin_port_;

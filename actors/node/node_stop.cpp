@@ -125,7 +125,7 @@ void node_runtime::stop_services() {
   caf::anon_send(context_->wal, wal_close{});
   auto end = [](const auto& who) { caf::anon_send_exit(who, caf::exit_reason::user_shutdown); };
   end(context_->pulse);
-  end(steering_);
+  end(control_);
   end(context_->reader);
   end(context_->snapshots);
   end(context_->collector);
@@ -223,7 +223,7 @@ void node_runtime::release_all() {
   context_->dispatchers.clear();
   context_->sender = nullptr;
   context_->pulse = nullptr;
-  steering_ = nullptr;
+  control_ = nullptr;
   admin_port_.reset();
   pages_.set_control_handler(nullptr);
   context_->supervisor = nullptr;

@@ -70,13 +70,13 @@ result<void> node_runtime::open_admin_port() {
   return {};
 }
 
-void node_runtime::serve_steering() {
+void node_runtime::serve_control_api() {
   const auto made = std::make_shared<const control_api>(control_api::setup{
     .find_group = [this](const std::string& name) { return find_group(name); },
     .read_change = read_change_body,
     .read_level = read_level_body,
     .node = context_,
-    .actor = steering_,
+    .actor = control_,
     .cluster = cluster_service(),
     .read_begin = read_begin_body,
     .is_replicated_actor =

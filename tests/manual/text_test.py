@@ -77,6 +77,13 @@ class Manual(unittest.TestCase):
         self.assertGreater(len(named), 10)
         self.assertEqual(sorted(x for x in named if not (ROOT / x).exists()), [])
 
+    def test_sources_that_pages_name_exist(self):
+        named = {(page.name, path) for page in all_pages() for path in re.findall(
+            r"`((?:actors|apps|base|include|membership|persistence|raft|testing|tests|transport)/[\w/.-]+)`",
+            prose(page))}
+        self.assertGreater(len(named), 100)
+        self.assertEqual([x for x in sorted(named) if not (ROOT / x[1]).exists()], [])
+
     def test_cpp_code_is_part_of_a_compiled_source(self):
         sources = [squeezed(x.read_text()) for pattern in COMPILED for x in ROOT.glob(pattern)]
         shown = [x for page in all_pages() for x in blocks(page) if x.language == "cpp"]
