@@ -7,8 +7,8 @@ file(GLOB plant_inputs CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
      ${PROJECT_SOURCE_DIR}/membership/*.[ch]pp ${PROJECT_SOURCE_DIR}/raft/*.[ch]pp
      ${PROJECT_SOURCE_DIR}/persistence/*/*.[ch]pp)
 # What of the shell's storage has no actor in it.
-foreach(name messages/machine_image node/group_beginning storage/incoming_snapshot storage/snapshot_store
-             storage/spilling_sink)
+foreach(name messages/machine_image node/startup/group_beginning storage/incoming_snapshot
+             storage/snapshot_store storage/spilling_sink)
   list(APPEND shell_storage actors/${name}.hpp actors/${name}.cpp)
 endforeach()
 list(APPEND plant_inputs ${shell_storage})

@@ -106,7 +106,7 @@ result<wal_storage::beginning> wal_storage::start(const membership::configuratio
   reader_ = log_->reader();
   store_.emplace(*directory_, reader_, cluster);
   auto& recovery = opened->recovery;
-  if (auto done = remove_unknown_snapshots(*directory_, recovery); !done)
+  if (auto done = remove_unknown_snapshots(*directory_, recovery, 0); !done)
     return std::move(done).reason();
   beginning out;
   out.warnings = recovery.warnings;

@@ -43,7 +43,7 @@ struct node_options {
   /// has some.
   bool require_state = false;
   bool require_empty = false;
-  /// Groups that may begin anew here, as what this node has of them is damaged: NAME@N, as the
+  /// Groups that may begin anew here, as what this node has of them is damaged: `NAME@N`, as the
   /// refusal to run them says. Their other members give it back what it had.
   std::set<std::string> begin_anew{};
   /// Peers, never this node itself, that may come with another data directory than before.
