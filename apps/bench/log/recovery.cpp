@@ -18,7 +18,7 @@ namespace {
 
 using clock = std::chrono::steady_clock;
 
-constexpr uint64_t groups = 1000;
+constexpr uint64_t logged_groups = 1000;
 constexpr size_t entries_per_append = 8;
 constexpr size_t appends_per_batch = 64;
 constexpr double gigabytes_per_s_min = 1;
@@ -35,15 +35,15 @@ result<written_log> write_log(persistence::directory& where, uint64_t bytes) {
   if (!opened)
     return opened.reason();
   auto& log = *opened->log;
-  for (uint64_t group = 0; group < groups; ++group)
+  for (uint64_t group = 0; group < logged_groups; ++group)
     log.add(make_log_group(group_id{group + 1}));
   const auto payload = make_log_payload();
   uint64_t appends = 0;
   uint64_t written = 0;
   while (written < bytes) {
     for (size_t i = 0; i < appends_per_batch; ++i, ++appends)
-      log.add(group_id{appends % groups + 1},
-              make_log_batch(appends / groups, entries_per_append, payload));
+      log.add(group_id{appends % logged_groups + 1},
+              make_log_batch(appends / logged_groups, entries_per_append, payload));
     written += log.staged_bytes();
     if (auto done = log.commit(written >= bytes); !done)
       return done.reason();
@@ -118,7 +118,7 @@ result<log_reading> read_raw(persistence::directory& where) {
 void tell(const bench_options& options, const written_log& log, const log_reading& ours,
           const log_reading& raw) {
   if (options.json) {
-    nlohmann::ordered_json point{{"groups", groups},
+    nlohmann::ordered_json point{{"groups", logged_groups},
                                  {"entries", log.entries},
                                  {"log_bytes", log.bytes},
                                  {"seconds", ours.seconds},
@@ -131,9 +131,10 @@ void tell(const bench_options& options, const written_log& log, const log_readin
   }
   std::printf("%llu entries of %llu groups: %.2f GB recovered in %.3f s (CPU %.3f s), %.2f GB/s "
               "(at least %.1f wanted); read and summed only: %.2f GB/s\n",
-              static_cast<unsigned long long>(log.entries), static_cast<unsigned long long>(groups),
-              static_cast<double>(ours.bytes) / 1e9, ours.seconds, ours.cpu_seconds,
-              ours.gigabytes_per_s(), gigabytes_per_s_min, raw.gigabytes_per_s());
+              static_cast<unsigned long long>(log.entries),
+              static_cast<unsigned long long>(logged_groups), static_cast<double>(ours.bytes) / 1e9,
+              ours.seconds, ours.cpu_seconds, ours.gigabytes_per_s(), gigabytes_per_s_min,
+              raw.gigabytes_per_s());
 }
 
 } // namespace

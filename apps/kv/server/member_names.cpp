@@ -83,13 +83,13 @@ std::string with_numeric_ids(std::string_view members) {
 }
 
 caucus::result<std::vector<listed_node>> read_node_list(const caucus::saved_text& file) {
-  const auto json = caucus::read_json(file);
-  if (!json)
-    return invalid_list(json.reason().what);
-  if (json->is != json_part::type::list || json->parts.empty())
+  const auto parsed = caucus::read_json(file);
+  if (!parsed)
+    return invalid_list(parsed.reason().what);
+  if (parsed->is != json_part::type::list || parsed->parts.empty())
     return invalid_list("expected a list of nodes, [{\"node_id\", \"rpc_url\", \"api_url\"}, …]");
   std::vector<listed_node> nodes;
-  for (const auto& item : json->parts) {
+  for (const auto& item : parsed->parts) {
     auto node = read_node(item);
     const auto where =
       file.place(item.at) + ": node " + std::to_string(nodes.size() + 1) + " of the list: ";
