@@ -71,6 +71,7 @@ replica_actor::behavior_type group_replica::make_behavior() {
   announce_members();
   ticks_ = node_->ticks.enter(how_.descriptor.group, node_->options.id, replica_actor{this});
   gauge_->is_newcomer = was_newcomer_ = how_.core.is_newcomer();
+  gauge_->lacks_state = how_.core.lacks_state();
   guarded([this] {
     look_for_room();
     look_at_node();

@@ -292,6 +292,7 @@ kept_snapshot group_replica::load_received(raft::entry_id last) {
   CAUCUS_ASSERT(snapshots_.received && snapshots_.received->at.last == last);
   auto got = *std::exchange(snapshots_.received, std::nullopt);
   load_snapshot(got);
+  gauge_->lacks_state = false;
   pending_.pass(last.index);
   handed_out_ = last.index;
   gauge_->committed = handed_out_.value();

@@ -1,4 +1,4 @@
-"""docs/contributing/hazards.md explains each hazard's id that the tree uses, once, and the core's hazards have tests."""
+"""The page of hazards explains each id that the tree uses, once, and the core's hazards have tests."""
 import re
 import unittest
 from pathlib import Path

@@ -30,6 +30,16 @@ bool has_majority(const group_facts& facts) {
   return has_majority(facts.members, [&](node_id id) { return is_participating(facts, id); });
 }
 
+/// A voter without a state still stores entries. That is enough for a leader that has its state.
+bool has_working_majority(const group_facts& facts) {
+  const bool can_leader_execute =
+    facts.leader != node_id{} && is_participating(facts, facts.leader);
+  return has_majority(facts.members, [&](node_id id) {
+    return is_participating(facts, id)
+           || (can_leader_execute && facts.voters.at(id).problem == voter_problem::lost_state);
+  });
+}
+
 /// Returns whether the group would keep its majority after losing any one more voter.
 bool tolerates_another_failure(const group_facts& facts) {
   const auto voters = facts.members.members();
@@ -199,10 +209,10 @@ availability without_members(const group_facts& facts) {
 availability assess_availability(const group_facts& facts) {
   if (facts.members.voters.empty())
     return without_members(facts);
-  auto verdict = !has_majority(facts)        ? without_majority(facts)
-                 : facts.leader == node_id{} ? without_leader(facts)
-                 : facts.is_leader_busy      ? with_busy_leader(facts)
-                                             : with_leader(facts);
+  auto verdict = !has_working_majority(facts) ? without_majority(facts)
+                 : facts.leader == node_id{}  ? without_leader(facts)
+                 : facts.is_leader_busy       ? with_busy_leader(facts)
+                                              : with_leader(facts);
   if (!facts.members.is_member(facts.local_node))
     verdict.explanation += " " + as_sentence(format_nodes({facts.local_node}) + " isn't a member");
   return verdict;

@@ -23,9 +23,10 @@ voter_state stopped_for(std::string reason) {
 voter_state state_from_page(const group_page& page) {
   if (page.is_stopped())
     return stopped_for(page.members.fault.empty() ? page.status.fault : page.members.fault);
-  return {.problem = !page.has_vote   ? voter_problem::lost_data
-                     : !page.has_room ? voter_problem::disk_full
-                                      : voter_problem::none};
+  return {.problem = !page.has_vote    ? voter_problem::lost_data
+                     : !page.has_room  ? voter_problem::disk_full
+                     : !page.has_state ? voter_problem::lost_state
+                                       : voter_problem::none};
 }
 
 /// Derives a voter's state from the error with which the request for its page failed.

@@ -64,6 +64,7 @@ std::string describe(const problem_nodes& affected) {
     case voter_problem::lost_data:
       return with_verb("has lost its data and has", "have lost their data and have")
              + " no vote yet";
+    case voter_problem::lost_state: return with_verb("has", "have") + " no readable snapshot";
     case voter_problem::group_not_open: return with_verb("hasn't", "haven't") + " opened the group";
     case voter_problem::replica_missing:
       return with_verb("has", "have") + " no replica of the group yet";
@@ -89,6 +90,9 @@ std::string remedy_for(const problem_nodes& affected, std::string_view conjuncti
     case voter_problem::lost_data:
       return "go on without the data of " + subject
              + " (see docs/how-to/replace-a-disk.md, also if the old one is still there)";
+    case voter_problem::lost_state:
+      return "wait until another member has sent a snapshot to " + subject
+             + " (if none has one, see docs/how-to/repair-a-group.md)";
     case voter_problem::group_not_open:
       return "start a program on " + subject + " that opens the group";
     case voter_problem::replica_missing:

@@ -19,6 +19,7 @@ enum class voter_problem : uint8_t {
   cut_off,            ///< The voter knows no leader, although others follow one.
   disk_full,          ///< The voter can't store entries, but still votes.
   lost_data,          ///< The voter lost its data, and votes again once there is a leader.
+  lost_state,         ///< The voter's snapshots are damaged. It votes, but can't execute commands.
   group_not_open,     ///< The voter's program hasn't opened the group.
   replica_missing,    ///< The voter hasn't created its replica of a placed group.
   refused,            ///< The handshake with the local node was refused, for `reason`.

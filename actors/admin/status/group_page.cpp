@@ -119,6 +119,7 @@ std::string group_page::to_json() const {
                   {"is_busy", is_busy},
                   {"has_room", has_room},
                   {"has_vote", has_vote},
+                  {"has_state", has_state},
                   {"reaches_leader", reaches_leader},
                   {"members", describe_all(members.members)},
                   {"machine", read_machine(status.machine)},
@@ -144,6 +145,7 @@ result<group_page> group_page::read(std::string_view text) {
   read_field(from, "is_busy", page.is_busy);
   read_field(from, "has_room", page.has_room);
   read_field(from, "has_vote", page.has_vote);
+  read_field(from, "has_state", page.has_state);
   read_field(from, "reaches_leader", page.reaches_leader);
   page.status.node = page.members.node;
   page.members.term = page.status.term;

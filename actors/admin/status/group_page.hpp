@@ -18,7 +18,8 @@ struct group_page {
   std::set<node_id> old_voters{}; ///< The outgoing half of a joint configuration.
   bool is_busy = false;           ///< The state machine didn't respond in time.
   bool has_room = true;           ///< The node's disk isn't full.
-  bool has_vote = true;        ///< False after the node has lost its data, until it has a leader.
+  bool has_vote = true;  ///< False after the node has lost its data, until it has a leader.
+  bool has_state = true; ///< False while the replica waits for a snapshot, as its own are damaged.
   bool reaches_leader = false; ///< The node is the leader or is connected to it.
 
   [[nodiscard]] bool is_stopped() const { return status.role == "quarantined"; }

@@ -175,6 +175,7 @@ result<group_page> group_pages::make_page(const std::string& name,
   const node_id leader{page.status.leader};
   page.has_room = node_.room.is_there();
   page.has_vote = !node_.past->is_blank();
+  page.has_state = !gauge || !gauge->lacks_state;
   page.reaches_leader =
     leader != node_id{} && (leader == self || node_.peers->is_connected(leader));
   return page;

@@ -29,7 +29,6 @@ public:
     if (auto started = transport_->start({cluster_id{1}, self, directory_id{self.value()}}, *this);
         !started)
       throw std::runtime_error{started.reason().what};
-    transport_->confirm_peer(peer, directory_id{peer.value()});
     if (self == leader_id) // Only one end dials, so no connection replaces another.
       transport_->set_peers({{peer, other.transport_->local_endpoint()}});
   }
@@ -38,7 +37,10 @@ public:
   }
 
   result<void> on_hello(const transport::node_identity& /*peer*/) override { return {}; }
-  void on_peer_up(const transport::node_identity& /*peer*/) override { on_up_(); }
+  void on_peer_up(const transport::node_identity& peer) override {
+    transport_->confirm_peer(peer.node, peer.directory);
+    on_up_();
+  }
   void on_peer_down(node_id /*peer*/, const error& /*reason*/) override {}
   void on_messages(node_id /*from*/, std::vector<transport::routed_message> messages) override {
     for (size_t i = 0; i < messages.size(); ++i)

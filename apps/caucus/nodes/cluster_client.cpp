@@ -290,7 +290,7 @@ error cluster_client::unreachable_error(
     text += "\nIf this node is down, name another one of the cluster: --nodes HOST:PORT,…";
   if (uses_default_address_)
     text += "\nSay where the nodes are: --nodes HOST:PORT,… or the variable CAUCUS_NODES, with "
-            "the addresses of --members";
+            "the addresses of --join-at or --members";
   return {errc::unreachable, text};
 }
 

@@ -164,6 +164,17 @@ TEST_CASE("who knows no members yet says that") {
          "Add it to the group, or start the members that know it.");
 }
 
+TEST_CASE("voters without a readable snapshot count only for a leader that has its state") {
+  auto x = facts({1, 2, 3}, 2);
+  x.voters[node_id{1}] = x.voters[node_id{3}] = {.problem = voter_problem::lost_state};
+  CHECK(assess_availability(x).is_available);
+  CHECK(assess_availability(x).explanation
+        == "Node 2 leads, but nodes 1 and 3 have no readable snapshot. One more loss would be too "
+           "much.");
+  x.leader = node_id{3};
+  CHECK_FALSE(assess_availability(x).is_available);
+}
+
 TEST_CASE("a replica that has stopped on the asked node is told with its reason") {
   const std::string thrown =
     "machine_failed: the state machine threw at entry 17: no such item (to "

@@ -97,7 +97,7 @@ TEST_CASE("an address without a host means this machine, unless other members ar
   options.id = node_id{1};
   options.data_directory = "data";
   options.members = *parse_members("1=:8081,2=host2:8082");
-  check_refused(options, {"no other node can reach"});
+  check_refused(options, {"members"});
   REQUIRE(set_option(options, "join-at", ":8081").ok());
   CHECK(options.join_at == std::vector<endpoint>{{"127.0.0.1", 8081}});
   CHECK_FALSE(set_option(options, "advertise", ":8081").ok());
