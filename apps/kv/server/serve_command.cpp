@@ -146,6 +146,15 @@ caucus::result<grpc_port> listen(store_options& options, caucus::http::server& h
   return grpc;
 }
 
+void print_addresses(const caucus::node& node, const store_options& options) {
+  const auto& node_options = options.serving.node;
+  std::cout << "node " << node_options.id.value() << " of cluster " << node_options.cluster
+            << ": peers " << to_string(node.peer_endpoint()) << ", clients http://"
+            << to_string(options.serving.client)
+            << (options.grpc ? ", gRPC " + to_string(*options.grpc) : "") << ", data "
+            << node_options.data_directory << std::endl;
+}
+
 int serve(caf::actor_system& system, store_options options,
           std::vector<serving::client_port> reserved) {
   auto& node_options = options.serving.node;
@@ -188,11 +197,7 @@ int serve(caf::actor_system& system, store_options options,
   auto grpc = listen(options, *http, etcd, gate);
   if (grpc) {
     helpers.push_back(system.spawn(announcer, store, options));
-    std::cout << "node " << node_options.id.value() << " of cluster " << node_options.cluster
-              << ": peers " << to_string(node->peer_endpoint()) << ", clients http://"
-              << to_string(options.serving.client)
-              << (options.grpc ? ", gRPC " + to_string(*options.grpc) : "") << ", data "
-              << node_options.data_directory << std::endl;
+    print_addresses(*node, options);
     if (const auto health = serving::wait_for_end(*node); !health.healthy)
       problem = "the node has failed: " + health.reason;
   } else {
