@@ -26,10 +26,6 @@ bool has_majority(const Members& members, Counts&& counts) {
          == vote_result::won;
 }
 
-bool has_majority(const group_facts& facts) {
-  return has_majority(facts.members, [&](node_id id) { return is_participating(facts, id); });
-}
-
 /// A voter without a state still stores entries. That is enough for a leader that has its state.
 bool has_working_majority(const group_facts& facts) {
   const bool can_leader_execute =
