@@ -25,6 +25,9 @@ struct json_thunks<Signature, list<Args...>> {
     const auto signature = name_of(static_cast<list<Args...>*>(nullptr));
     auto name = signature.substr(0, signature.find('('));
     name.erase(0, name.rfind(':') + 1); // The namespace of a type.
+    // CAF 1.x gives its own atoms no text, so `caf::get_atom` would have another path there.
+    if (constexpr std::string_view suffix = "_atom"; name.ends_with(suffix))
+      name.resize(name.size() - suffix.size());
     return {.id = hash_of(signature),
             .name = std::move(name),
             .argument_names = argument_names,
