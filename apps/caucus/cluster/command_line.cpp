@@ -45,9 +45,10 @@ public:
   void add_connection_options(uint64_t timeout_ms = 10'000) const {
     options_->timeout_ms = timeout_ms;
     current_
-      ->add_option("--nodes", options_->nodes,
-                   "addresses of nodes, as in --members: HOST:PORT,…; one is enough [default: "
-                   "CAUCUS_NODES, else the file's, else 127.0.0.1:7101]")
+      ->add_option(
+        "--nodes", options_->nodes,
+        "addresses of nodes, as in --join-at or --members: HOST:PORT,…; one is enough [default: "
+        "CAUCUS_NODES, else the file's, else 127.0.0.1:7101]")
       ->type_name("LIST")
       ->check(check_nodes_not_empty);
     current_
