@@ -26,6 +26,9 @@ inline constexpr uint16_t idempotency_keys = 8;
 /// The catalog has format 3, with zones and changes of settings. Groups record the version of their
 /// program, and nodes tell each other their programs and their load.
 inline constexpr uint16_t balance = 9;
-inline constexpr uint16_t newest = balance;
+/// The key-value store may switch to version 3 of its rules: users, roles, alarms and member
+/// records.
+inline constexpr uint16_t store_users = 10;
+inline constexpr uint16_t newest = store_users;
 
 } // namespace caucus::feature_level

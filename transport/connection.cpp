@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <fcntl.h>
 #include <netinet/tcp.h>
@@ -60,6 +61,20 @@ std::optional<std::chrono::microseconds> connection::round_trip() {
       || found.tcpi_rtt == 0)
     return std::nullopt;
   return std::chrono::microseconds{found.tcpi_rtt};
+}
+
+std::optional<std::pair<uint64_t, uint64_t>> connection::sent_and_received() {
+  // The start of Linux's `tcp_info` (linux/tcp.h). glibc's declaration ends before these counters.
+  struct {
+    std::array<std::byte, 120> earlier_fields;
+    uint64_t bytes_acked;
+    uint64_t bytes_received;
+  } found{};
+  socklen_t bytes = sizeof found;
+  if (::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &found, &bytes) != 0
+      || bytes != sizeof found)
+    return std::nullopt;
+  return std::pair{found.bytes_acked, found.bytes_received};
 }
 
 void connection::start() {

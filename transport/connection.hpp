@@ -69,6 +69,8 @@ public:
 
   /// Any thread. To the peer's operating system and back.
   [[nodiscard]] std::optional<std::chrono::microseconds> round_trip();
+  /// The bytes that the operating system has counted in each direction.
+  [[nodiscard]] std::optional<std::pair<uint64_t, uint64_t>> sent_and_received();
 
   /// True if `send` of so many bytes would not be refused for lack of room.
   bool has_room(uint64_t bytes) { return queue_.has_room(bytes); }

@@ -112,16 +112,26 @@ connection_ptr tcp_transport::link_to(node_id peer, peer_role role) {
   return found == links_.end() ? connection_ptr{} : found->second;
 }
 
-std::map<node_id, std::chrono::microseconds> tcp_transport::round_trips() {
+std::vector<std::pair<node_id, connection_ptr>> tcp_transport::member_links() {
   std::vector<std::pair<node_id, connection_ptr>> links;
-  {
-    std::lock_guard guard{links_mutex_};
-    for (const auto& [where, link] : links_)
-      if (where.second == peer_role::member)
-        links.emplace_back(where.first, link);
-  }
+  std::lock_guard guard{links_mutex_};
+  for (const auto& [where, link] : links_)
+    if (where.second == peer_role::member)
+      links.emplace_back(where.first, link);
+  return links;
+}
+
+std::map<node_id, transport::link_traffic> tcp_transport::traffic() {
+  std::map<node_id, link_traffic> all;
+  for (const auto& [peer, link] : member_links())
+    if (const auto counted = link->sent_and_received())
+      all.emplace(peer, link_traffic{counted->first, counted->second});
+  return all;
+}
+
+std::map<node_id, std::chrono::microseconds> tcp_transport::round_trips() {
   std::map<node_id, std::chrono::microseconds> all;
-  for (const auto& [peer, link] : links)
+  for (const auto& [peer, link] : member_links())
     if (const auto measured = link->round_trip())
       all.emplace(peer, *measured);
   return all;

@@ -48,6 +48,7 @@ public:
     return is_door_closed_ && http_ && !http_->has_ended();
   }
   [[nodiscard]] std::map<node_id, std::chrono::microseconds> round_trips() override;
+  [[nodiscard]] std::map<node_id, link_traffic> traffic() override;
   [[nodiscard]] std::optional<std::chrono::system_clock::time_point> certificate_end() override;
   [[nodiscard]] std::optional<tls::certificate_state> certificate_state() override;
   void expect_certificate_for(node_id id, const std::string& host) override;
@@ -155,6 +156,7 @@ private:
   connection_ptr make_connection(stream over, connection::direction who);
   [[nodiscard]] connection::purpose purpose_of(peer_role role) const;
   connection_ptr link_to(node_id peer, peer_role role);
+  std::vector<std::pair<node_id, connection_ptr>> member_links();
   void shut_down();
 
   transport_limits limits_;

@@ -157,6 +157,12 @@ public:
   /// To connected peers and back, as the operating system measures it all the time; none where it
   /// doesn't. Any thread, like the next.
   [[nodiscard]] virtual std::map<node_id, std::chrono::microseconds> round_trips() { return {}; }
+  struct link_traffic {
+    uint64_t sent_bytes = 0;
+    uint64_t received_bytes = 0;
+  };
+  /// The bytes on the current connection to each peer. Snapshots have a connection of their own.
+  [[nodiscard]] virtual std::map<node_id, link_traffic> traffic() { return {}; }
   /// When this node's certificate, or one that it depends on, ends; nothing without TLS.
   [[nodiscard]] virtual std::optional<std::chrono::system_clock::time_point> certificate_end() {
     return std::nullopt;

@@ -82,6 +82,8 @@ cluster_origin node::origin() const {
   return {founding.id.value(), !name.empty() && name != init_origin_name};
 }
 
+std::string node::metrics() const { return runtime_->metrics().body; }
+
 node_counters node::counters() const {
   auto& context = runtime_->context();
   return {.log_batches = context.log_batches.load(std::memory_order_relaxed),

@@ -82,6 +82,7 @@ public:
   /// Those that the program has on the node's port.
   [[nodiscard]] unready_groups& unready() noexcept { return context_->unready; }
   [[nodiscard]] mounted_pages& mounted() noexcept { return pages_.mounted(); }
+  [[nodiscard]] http::response metrics() { return pages_.metrics(); }
   [[nodiscard]] const node_pages& pages() const noexcept { return pages_; }
 
   /// A group's machine on its way to its actor. Shared because closures must be copyable.

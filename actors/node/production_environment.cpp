@@ -30,11 +30,12 @@ result<tls::credentials_ptr> open_credentials(const node_options& options,
                                               std::shared_ptr<logger> log) {
   if (options.tls_cert.empty())
     return tls::credentials_ptr{};
-  return tls::credentials::open({options.tls_cert, options.tls_key, options.tls_ca},
-                                options.tls_optional, [log = std::move(log)](const auto& x) {
-                                  const auto line = "event=tls reason=\"" + x.what + "\"";
-                                  x.is_warning ? log->warning(line) : log->info(line);
-                                });
+  return tls::credentials::open(
+    {options.tls_cert, options.tls_key, options.tls_ca, options.tls_requires_role},
+    options.tls_optional, [log = std::move(log)](const auto& x) {
+      const auto line = "event=tls reason=\"" + x.what + "\"";
+      x.is_warning ? log->warning(line) : log->info(line);
+    });
 }
 
 result<std::unique_ptr<transport::transport>> make_transport(const node_options& options,

@@ -205,6 +205,9 @@ public:
   [[nodiscard]] uint16_t feature_level() const;
   [[nodiscard]] cluster_origin origin() const;
   [[nodiscard]] node_counters counters() const;
+  /// The text of the node's page `/metrics`, for a program that serves it with metrics of its own.
+  /// Call it only before `stop`.
+  [[nodiscard]] std::string metrics() const;
   [[nodiscard]] node_id id() const;
   /// Where peers reach it: the port that was bound, if the options said 0.
   [[nodiscard]] endpoint peer_endpoint() const;

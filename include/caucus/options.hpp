@@ -130,6 +130,10 @@ struct node_options {
   bool defer_upgrades = false;
   /// Snapshot files that each group keeps. A start uses the newest two; older ones are backups.
   uint64_t snapshots_kept = 2;
+  /// If false, a certificate of `tls_ca` that names no role counts as a node's. This is for
+  /// certificates that were issued for another program, by an authority that serves only the
+  /// cluster.
+  bool tls_requires_role = true;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.

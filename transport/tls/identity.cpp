@@ -148,8 +148,8 @@ result<identity_ptr> identity::read(const identity_files& from, const identity* 
 result<void> identity::check_replaces(const identity& old,
                                       const std::optional<expected_node>& node) const {
   const auto name = "tls-cert " + files_.certificate;
-  const peer_certificate before{old.own_chain().leaf(), name};
-  const peer_certificate now{own_chain().leaf(), name};
+  const peer_certificate before{old.own_chain().leaf(), name, files_.requires_role};
+  const peer_certificate now{own_chain().leaf(), name, files_.requires_role};
   const auto fits = [&node](const peer_certificate& x) {
     return node ? x.allows_node(node->id) : x.allows_client();
   };

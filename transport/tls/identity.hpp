@@ -15,9 +15,10 @@ namespace caucus::tls {
 
 /// The PEM files that a process shows itself with, and knows others by.
 struct identity_files {
-  std::string certificate; ///< Option `tls-cert`; may hold the chain that leads to an authority.
-  std::string key;         ///< `tls-key`
-  std::string authorities; ///< `tls-ca`: whoever was certified by one of them belongs here.
+  std::string certificate;   ///< Option `tls-cert`; may hold the chain that leads to an authority.
+  std::string key;           ///< `tls-key`
+  std::string authorities;   ///< `tls-ca`: whoever was certified by one of them belongs here.
+  bool requires_role = true; ///< If false, a certificate that names no role counts as a node's.
 
   friend bool operator==(const identity_files&, const identity_files&) = default;
 };

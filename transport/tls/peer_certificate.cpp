@@ -1,5 +1,6 @@
 #include "transport/tls/peer_certificate.hpp"
 
+#include "transport/tls/identity.hpp"
 #include "transport/tls/trust.hpp"
 #include "transport/tls/verdict.hpp"
 
@@ -41,7 +42,7 @@ error refused(const std::string& what) { return {errc::identity_mismatch, what};
 
 } // namespace
 
-peer_certificate::peer_certificate(const ssl_st* of, const std::string& authorities)
+peer_certificate::peer_certificate(const ssl_st* of, const identity_files& files)
   : shown_{SSL_get1_peer_certificate(of), X509_free} {
   if (!shown_) {
     fault_ = refused("no certificate was shown: who connects here needs tls-cert, tls-key and "
@@ -50,15 +51,15 @@ peer_certificate::peer_certificate(const ssl_st* of, const std::string& authorit
   }
   name_ = "the certificate '" + subject_of(shown_.get()) + "'";
   if (const auto code = SSL_get_verify_result(of); code != X509_V_OK)
-    reject(static_cast<int>(code), authorities);
+    reject(static_cast<int>(code), files.authorities);
   else
     verified_ = std::make_shared<const chain>(chain::of(SSL_get0_verified_chain(of)));
-  read_holders();
+  read_holders(files.requires_role);
 }
 
-peer_certificate::peer_certificate(x509_st* shown, std::string name)
+peer_certificate::peer_certificate(x509_st* shown, std::string name, bool requires_role)
   : shown_{share(shown).release(), X509_free}, name_{std::move(name)} {
-  read_holders();
+  read_holders(requires_role);
 }
 
 void peer_certificate::reject(int code, const std::string& authorities) {
@@ -70,12 +71,14 @@ error peer_certificate::refusal(int code, const std::string& authorities) const 
   return refused(name_ + " " + describe_fault(code, shown_.get(), authorities));
 }
 
-void peer_certificate::read_holders() {
+void peer_certificate::read_holders(bool requires_role) {
   const auto names = names_of(shown_.get());
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i)
     if (const auto* x = sk_GENERAL_NAME_value(names.get(), i); x->type == GEN_URI)
       if (const auto who = parse_holder(text_of(x->d.uniformResourceIdentifier)))
         holders_.push_back(*who);
+  if (holders_.empty() && !requires_role)
+    holders_.push_back({holder::role::node, {}});
 }
 
 result<void> peer_certificate::allows_node(node_id who) const {

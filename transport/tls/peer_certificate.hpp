@@ -13,15 +13,16 @@ struct x509_st;
 namespace caucus::tls {
 
 struct chain;
+struct identity_files;
 
 /// The certificate that the other side of a connection has shown, and what it is good for. The
 /// errors are sentences that both sides understand.
 class peer_certificate {
 public:
-  /// After the handshake. `authorities`: the file that it was checked with.
-  peer_certificate(const ssl_st* of, const std::string& authorities);
+  /// After the handshake. `files` are those that it was checked with.
+  peer_certificate(const ssl_st* of, const identity_files& files);
   /// Of a certificate that is sound. `name` is what messages call it.
-  peer_certificate(x509_st* shown, std::string name);
+  peer_certificate(x509_st* shown, std::string name, bool requires_role = true);
 
   /// The chain that the handshake has verified; null if the certificate is good for nothing.
   [[nodiscard]] const chain* verified() const noexcept { return verified_.get(); }
@@ -40,7 +41,7 @@ public:
   [[nodiscard]] result<void> allows_host(std::string host) const;
 
 private:
-  void read_holders();
+  void read_holders(bool requires_role);
   [[nodiscard]] bool names_host(const std::string& host) const;
   [[nodiscard]] std::string list_hosts() const;
 

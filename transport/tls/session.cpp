@@ -126,7 +126,7 @@ session::status session::shake_hands() {
 }
 
 session::status session::judge() {
-  peer_.emplace(ssl_.get(), own_->files().authorities);
+  peer_.emplace(ssl_.get(), own_->files());
   if (peer_->verified() != nullptr && own_->authorities().has_revoked(*peer_->verified()))
     peer_->reject(X509_V_ERR_CERT_REVOKED, own_->files().authorities);
   if (whom_) {

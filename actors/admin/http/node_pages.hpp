@@ -36,6 +36,7 @@ public:
   void serve_own(const http::exchange_ptr& exchange) const;
   /// Call this after the last request.
   void close();
+  [[nodiscard]] http::response metrics() { return metrics_.answer(checks_.is_ready()); }
   [[nodiscard]] mounted_pages& mounted() noexcept { return mounted_; }
   [[nodiscard]] const mounted_pages& mounted() const noexcept { return mounted_; }
   /// Sets the handler for the routes that change something. The handler returns false for any other

@@ -140,6 +140,14 @@ void metrics_page::write_peers(metrics_writer& out, const std::map<node_id, uint
             "To the peer's machine and back, as the operating system measures it.");
   for (const auto& [peer, time] : node_.links->round_trips())
     out.add_seconds({{"peer", name(peer)}}, std::chrono::duration<double>{time}.count());
+  const auto traffic = node_.links->traffic();
+  out.begin("caucus_peer_sent_bytes_total", counter, "Bytes sent to the peer, without snapshots.");
+  for (const auto& [peer, counted] : traffic)
+    out.add({{"peer", name(peer)}}, counted.sent_bytes);
+  out.begin("caucus_peer_received_bytes_total", counter,
+            "Bytes received from the peer, without snapshots.");
+  for (const auto& [peer, counted] : traffic)
+    out.add({{"peer", name(peer)}}, counted.received_bytes);
   out.begin(
     "caucus_peer_lag_entries", gauge,
     "Log entries that the peer lacks, of the group led here where it is last and lacks most.");

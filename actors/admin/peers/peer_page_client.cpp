@@ -56,14 +56,14 @@ result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(no
   if (!dialler_)
     dialler_ = transport::client_dialler::shared();
   const auto& options = node_.options;
-  link = std::make_shared<peer_page_connection>(
-    peer_page_connection::setup{.peer = peer,
-                                .known = *std::move(known),
-                                .dialler = dialler_,
-                                .gate = gate_,
-                                .certificate = {options.tls_cert, options.tls_key, options.tls_ca},
-                                .is_tls_optional = options.tls_optional,
-                                .protocol = options.peer_transport});
+  link = std::make_shared<peer_page_connection>(peer_page_connection::setup{
+    .peer = peer,
+    .known = *std::move(known),
+    .dialler = dialler_,
+    .gate = gate_,
+    .certificate = {options.tls_cert, options.tls_key, options.tls_ca, options.tls_requires_role},
+    .is_tls_optional = options.tls_optional,
+    .protocol = options.peer_transport});
   return link;
 }
 

@@ -19,7 +19,8 @@ result<shared_bytes> call_service(const node_context& node, const endpoint& wher
              : error{errc::no_such_group, "there is no such service"};
   const auto own = options.tls_cert.empty()
                      ? result{tls::credentials_ptr{}}
-                     : tls::credentials::open({options.tls_cert, options.tls_key, options.tls_ca},
+                     : tls::credentials::open({options.tls_cert, options.tls_key, options.tls_ca,
+                                               options.tls_requires_role},
                                               options.tls_optional, [](const auto&) {});
   if (!own)
     return own.reason();
