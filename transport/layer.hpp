@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <memory>
 #include <span>
+#include <string_view>
 #include <sys/types.h>
 
 struct iovec;
@@ -45,6 +46,9 @@ public:
   virtual ssize_t send(std::span<const iovec> parts) = 0;
   /// Tells the other side that nothing follows.
   virtual void end() = 0;
+
+  /// The user that the other side has proved to be, if this layer authenticates users.
+  [[nodiscard]] virtual std::string_view user() const noexcept { return {}; }
 
   /// After `failed`.
   [[nodiscard]] virtual error failure() const = 0;

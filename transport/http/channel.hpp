@@ -12,12 +12,19 @@ enum class channel { plain, encrypted, caller_certificate };
 class served_exchange : public exchange {
 public:
   [[nodiscard]] virtual channel arrived_by() const noexcept = 0;
+  /// The user that the connection's certificate names, or an empty string.
+  [[nodiscard]] virtual std::string_view certified_user() const noexcept = 0;
 };
 
 /// An exchange of another origin than `server` counts as plain.
 inline channel channel_of(const exchange& x) {
   const auto* served = dynamic_cast<const served_exchange*>(&x);
   return served != nullptr ? served->arrived_by() : channel::plain;
+}
+
+inline std::string_view certified_user_of(const exchange& x) {
+  const auto* served = dynamic_cast<const served_exchange*>(&x);
+  return served != nullptr ? served->certified_user() : std::string_view{};
 }
 
 } // namespace caucus::http

@@ -54,6 +54,7 @@ public:
 
   [[nodiscard]] const request& asked() const noexcept override { return asked_; }
   [[nodiscard]] channel arrived_by() const noexcept override { return of_->channel_; }
+  [[nodiscard]] std::string_view certified_user() const noexcept override { return of_->user_; }
   [[nodiscard]] std::string_view header(std::string_view name) const override {
     const auto value = headers_[{name.data(), name.size()}];
     return {value.data(), value.size()};
@@ -143,6 +144,7 @@ connection::connection(std::shared_ptr<const server_context> of, transport::stre
     channel_{!client_.encrypted                         ? channel::plain
              : client_.encrypted->peer().names_caller() ? channel::caller_certificate
                                                         : channel::encrypted},
+    user_{client_.top() != nullptr ? client_.top()->user() : std::string_view{}},
     limits_{of_->limits} {}
 
 void connection::start() {

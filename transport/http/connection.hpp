@@ -76,6 +76,7 @@ private:
   transport::stream client_;
   const std::string refusal_; ///< Of each request.
   const channel channel_;
+  const std::string user_;
   const server_limits& limits_;
   boost::beast::flat_buffer buffer_;
   std::optional<parser> parser_;
