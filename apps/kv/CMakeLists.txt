@@ -1,15 +1,15 @@
 find_package(nlohmann_json REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(CAUCUS_KV_LIBRARIES REQUIRED IMPORTED_TARGET libnghttp2 libxcrypt yaml-cpp grpc++)
+include(grpc/grpc.cmake)
 
-file(GLOB sources CONFIGURE_DEPENDS *.cpp client/*.cpp etcd/*.cpp server/*.cpp store/*.cpp watch/*.cpp)
+file(GLOB sources CONFIGURE_DEPENDS *.cpp */*.cpp)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
 # A library, so that the unit tests can link the same code.
 add_library(caucus_kv STATIC ${sources})
-target_link_libraries(caucus_kv PUBLIC caucus_serving nlohmann_json::nlohmann_json PRIVATE caucus_warnings)
-include(find_grpc)
-if(CAUCUS_HAS_GRPC)
-  include(grpc/grpc.cmake)
-endif()
-caucus_unit(caucus_kv server MATCHING "^apps/kv/(etcd|grpc|server|store|watch)")
+target_link_libraries(caucus_kv PUBLIC caucus_serving caucus_kv_wire nlohmann_json::nlohmann_json OpenSSL::SSL
+                      PRIVATE PkgConfig::CAUCUS_KV_LIBRARIES caucus_warnings)
+caucus_unit(caucus_kv server MATCHING "^apps/kv/(access|etcd/|grpc|locks|server|store|watch)")
 caucus_unit(caucus_kv commands COLD)
 
 add_executable(caucus-kv main.cpp)

@@ -2,6 +2,7 @@
 
 #include "apps/kv/answer_origin.hpp"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -24,8 +25,16 @@ public:
   [[nodiscard]] virtual bool is_leaderless() const = 0;
   [[nodiscard]] virtual uint64_t commit() const = 0;
   [[nodiscard]] virtual std::vector<member> members() const = 0;
+  /// Whether this node is a member without a vote.
+  [[nodiscard]] bool is_learner() const {
+    const auto all = members();
+    return std::any_of(all.begin(), all.end(), [self = origin().member](const member& node) {
+      return node.id == self && node.is_learner;
+    });
+  }
   /// Whether this node knows that the store uses version 2 of the rules.
   [[nodiscard]] virtual bool has_rules_2() const { return false; }
+  [[nodiscard]] virtual bool has_rules_3() const { return false; }
 };
 
 } // namespace kv

@@ -2,148 +2,13 @@
 
 // The store as a replicated actor. The rest of the program connects clients to this actor.
 
-#include "apps/kv/store/messages.hpp"
+#include "apps/kv/state_copy.hpp"
+#include "apps/kv/store_messages.hpp"
 
 #include <caucus/effects.hpp>
 #include <caucus/replicated.hpp>
 
 #include <map>
-
-namespace kv {
-
-/// The answer to a request about one lease, and to a compaction.
-struct lease_answer {
-  store_error error = store_error::none;
-  int64_t revision = 0;
-  int64_t id = 0;
-  int64_t ttl_s = -1;    ///< The remaining TTL, or -1 if there is no such lease.
-  int64_t granted_s = 0; ///< The TTL with which the lease was granted.
-  std::vector<std::string> keys{};
-};
-
-template <class F>
-auto inspect(F& f, lease_answer& x) {
-  using caucus::field;
-  return caucus::versioned<1>(
-    f, "lease_answer", field("refused", x.error), field("revision", x.revision), field("id", x.id),
-    field("ttl_s", x.ttl_s), field("granted_s", x.granted_s), field("keys", x.keys));
-}
-
-// Answers to queries never leave their node, so their fields can change without a new version.
-
-struct leases_answer {
-  int64_t revision = 0;
-  std::vector<int64_t> ids{};
-  store_error error = store_error::none;
-};
-
-template <class F>
-auto inspect(F& f, leases_answer& x) {
-  using caucus::field;
-  return caucus::versioned<1>(f, "leases_answer", field("revision", x.revision),
-                              field("ids", x.ids), field("refused", x.error));
-}
-
-/// The store's size and history limits. They are replicated, so the last command that sets them
-/// applies to all nodes.
-struct store_limits {
-  uint64_t bytes_max = uint64_t{2} << 30;          ///< For the current keys and values.
-  uint64_t history_bytes_max = uint64_t{64} << 20; ///< For replaced and deleted records.
-  int64_t history_ms = 300'000;
-};
-
-template <class F>
-auto inspect(F& f, store_limits& x) {
-  using caucus::field;
-  return caucus::versioned<1>(f, "store_limits", field("bytes_max", x.bytes_max),
-                              field("history_bytes_max", x.history_bytes_max),
-                              field("history_ms", x.history_ms));
-}
-
-/// The command that switches the store to version 2 of the rules (docs/reference/store.md). Earlier
-/// log entries are executed by version 1, which is all that older nodes know. The command is sent
-/// again when one of its fields changes.
-struct adopt_rules {
-  /// Identifies the cluster's founding. If it differs from the stored one, the store was restored.
-  uint64_t founding = 0;
-  /// Whether the store was restored. Needed under version 1 of the rules, which stores no founding.
-  bool is_restored = false;
-  int64_t election_ms = 0;
-};
-
-template <class F>
-auto inspect(F& f, adopt_rules& x) {
-  using caucus::field;
-  return caucus::versioned<1>(f, "adopt_rules", field("founding", x.founding),
-                              field("is_restored", x.is_restored),
-                              field("election_ms", x.election_ms));
-}
-
-/// Both fields are 0 until the store adopts version 2 of the rules.
-struct store_identity {
-  uint64_t id = 0; ///< A random number that clients see as `cluster_id`.
-  uint64_t founding = 0;
-};
-
-template <class F>
-auto inspect(F& f, store_identity& x) {
-  return caucus::versioned<1>(f, "store_identity", caucus::field("id", x.id),
-                              caucus::field("founding", x.founding));
-}
-
-/// The store's status, and the addresses at which its nodes serve clients.
-struct store_about {
-  int64_t revision = 0;
-  int64_t compacted = 0; ///< The oldest revision that can be read.
-  uint64_t keys = 0;
-  uint64_t bytes = 0; ///< The size of all keys, values and leases.
-  uint64_t history_bytes = 0;
-  store_limits limits{};
-  /// HOST:PORT by node id; see also `grpc_address_id`.
-  std::map<uint64_t, std::string> addresses{};
-  store_identity identity{};
-  int64_t election_ms = 0;
-  bool has_garbage = false; ///< Whether some compacted revisions aren't freed yet.
-
-  [[nodiscard]] bool has_rules_2() const noexcept { return identity.id != 0; }
-  [[nodiscard]] bool is_full() const noexcept { return bytes > limits.bytes_max; }
-};
-
-template <class F>
-auto inspect(F& f, store_about& x) {
-  using caucus::field;
-  return caucus::versioned<1>(
-    f, "store_about", field("revision", x.revision), field("compacted", x.compacted),
-    field("keys", x.keys), field("bytes", x.bytes), field("history_bytes", x.history_bytes),
-    field("limits", x.limits), field("addresses", x.addresses), field("identity", x.identity),
-    field("election_ms", x.election_ms), field("has_garbage", x.has_garbage));
-}
-
-/// A batch of changes from a given revision on, for the watches of this node.
-struct changes_answer {
-  int64_t revision = 0;  ///< The store's current revision.
-  int64_t compacted = 0; ///< A new watch can't start before this revision.
-  std::vector<std::pair<int64_t, std::vector<change>>> changes{};
-  int64_t oldest = 0; ///< The oldest revision that open watches can still get.
-  int64_t history_ms = store_limits{}.history_ms;
-
-  /// The revision up to which this answer is complete.
-  [[nodiscard]] int64_t last_revision() const {
-    return changes.empty() ? revision : changes.back().first;
-  }
-};
-
-template <class F>
-auto inspect(F& f, change& x) {
-  return caucus::spelling::each(f, x.before, x.after);
-}
-
-template <class F>
-auto inspect(F& f, changes_answer& x) {
-  return caucus::spelling::each(f, x.revision, x.compacted, x.changes, x.oldest, x.history_ms);
-}
-
-} // namespace kv
 
 CAF_BEGIN_TYPE_ID_BLOCK(kv, caf::first_custom_type_id)
 CAF_ADD_TYPE_ID(kv, (kv::range_query))
@@ -171,6 +36,19 @@ CAF_ADD_ATOM(kv, kv, about_atom, "about")
 CAF_ADD_ATOM(kv, kv, announce_atom, "announce")
 CAF_ADD_TYPE_ID(kv, (kv::adopt_rules))
 CAF_ADD_ATOM(kv, kv, within_atom, "within")
+CAF_ADD_TYPE_ID(kv, (kv::credentials))
+CAF_ADD_TYPE_ID(kv, (kv::access_change))
+CAF_ADD_TYPE_ID(kv, (kv::access_query))
+CAF_ADD_TYPE_ID(kv, (kv::access_answer))
+CAF_ADD_TYPE_ID(kv, (kv::login_request))
+CAF_ADD_TYPE_ID(kv, (kv::change_answer))
+CAF_ADD_TYPE_ID(kv, (kv::alarm_change))
+CAF_ADD_TYPE_ID(kv, (kv::member_record))
+CAF_ADD_ATOM(kv, kv, rules_3_atom, "rules_3")
+CAF_ADD_ATOM(kv, kv, token_atom, "token")
+CAF_ADD_ATOM(kv, kv, forget_atom, "forget")
+CAF_ADD_ATOM(kv, kv, retain_atom, "retain")
+CAF_ADD_ATOM(kv, kv, copy_atom, "copy")
 CAF_END_TYPE_ID_BLOCK(kv)
 
 namespace kv {
@@ -195,15 +73,49 @@ using store_actor = caucus::interface<
   caf::result<put_answer>(within_atom, uint64_t, put_request),
   caf::result<erase_answer>(within_atom, uint64_t, erase_request),
   caf::result<transaction_answer>(within_atom, uint64_t, transaction),
-  caf::result<lease_answer>(within_atom, uint64_t, lease_atom, int64_t)>;
+  caf::result<lease_answer>(within_atom, uint64_t, lease_atom, int64_t),
+  // Switches to version 3 of the rules. The commands below may be sent only afterwards.
+  caf::result<void>(rules_3_atom),
+  // Variants for a client with credentials. The requests above are those of an anonymous client.
+  caf::result<range_answer>(credentials, within_atom, uint64_t, range_query),
+  caf::result<leases_answer>(credentials, within_atom, uint64_t, leases_atom),
+  caf::result<put_answer>(credentials, within_atom, uint64_t, put_request),
+  caf::result<erase_answer>(credentials, within_atom, uint64_t, erase_request),
+  caf::result<transaction_answer>(credentials, within_atom, uint64_t, transaction),
+  caf::result<lease_answer>(credentials, within_atom, uint64_t, lease_atom, int64_t),
+  caf::result<lease_answer>(credentials, compact_atom, int64_t),
+  caf::result<lease_answer>(credentials, grant_atom, int64_t, int64_t),
+  caf::result<lease_answer>(credentials, revoke_atom, int64_t),
+  caf::result<lease_answer>(credentials, renew_atom, int64_t),
+  // Users, roles and alarms.
+  caf::result<access_answer>(credentials, access_query),
+  caf::result<change_answer>(credentials, access_change), caf::result<change_answer>(login_request),
+  caf::result<change_answer>(credentials, alarm_change),
+  // Renews a token: its digest, and its new lifetime in milliseconds.
+  caf::result<void>(token_atom, std::string, int64_t),
+  // Replace and remove a member's record.
+  caf::result<change_answer>(member_record), caf::result<change_answer>(forget_atom, uint64_t),
+  // Sets `store_about::history_revisions`.
+  caf::result<void>(retain_atom, int64_t),
+  // Changes from a revision on, with the access rules if they are newer than the given generation.
+  caf::result<changes_answer>(changes_atom, int64_t, uint64_t),
+  // Delivers a copy of the state to the `state_copy_ticket` with this number.
+  caf::result<change_answer>(copy_atom, uint64_t)>;
 
-/// The replicated actor's state and handlers: the store, its limits, and the timer that expires
-/// leases and prunes the history.
+/// The replicated actor's state and handlers: the store, its users and limits, and the timer that
+/// expires leases and tokens and prunes the history.
 class store_state {
 public:
   store_state() { content_.set_bytes_max(limits_.bytes_max); }
+  /// The state of a new cluster that takes over another store's data. Unlike a restored backup, it
+  /// goes on with the next revision. The time of its leases and its history begins with its first
+  /// leader.
+  store_state(store content, access_rules access, const store_limits& limits);
 
-  range_answer operator()(const range_query& request) const { return content_.range(request); }
+  // Anonymous clients.
+  range_answer operator()(const range_query& request) const {
+    return (*this)(within_atom_v, UINT64_MAX, request);
+  }
   put_answer operator()(caucus::effects& effects, put_request request) {
     return (*this)(effects, within_atom_v, UINT64_MAX, std::move(request));
   }
@@ -213,38 +125,93 @@ public:
   transaction_answer operator()(caucus::effects& effects, transaction request) {
     return (*this)(effects, within_atom_v, UINT64_MAX, std::move(request));
   }
-  lease_answer operator()(caucus::effects& effects, compact_atom, int64_t revision);
-
-  range_answer operator()(within_atom, uint64_t bytes, const range_query& request) const {
-    return content_.range(request, bytes);
-  }
-  put_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes, put_request request);
-  erase_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes,
-                          const erase_request& request);
-  transaction_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes,
-                                transaction request);
-
-  lease_answer operator()(caucus::effects& effects, grant_atom, int64_t id, int64_t ttl_s);
-  lease_answer operator()(const caucus::context& context, revoke_atom, int64_t id);
-  lease_answer operator()(const caucus::context& context, renew_atom, int64_t id);
-  /// This read is a command, because only commands know the log's time.
   lease_answer operator()(const caucus::context& context, lease_atom, int64_t id) {
     return (*this)(context, within_atom_v, UINT64_MAX, lease_atom_v, id);
   }
-  lease_answer operator()(const caucus::context& context, within_atom, uint64_t bytes, lease_atom,
-                          int64_t id);
   leases_answer operator()(leases_atom) const {
     return (*this)(within_atom_v, UINT64_MAX, leases_atom_v);
   }
-  leases_answer operator()(within_atom, uint64_t bytes, leases_atom) const;
+  range_answer operator()(within_atom, uint64_t bytes, const range_query& request) const {
+    return (*this)(credentials{}, within_atom_v, bytes, request);
+  }
+  put_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes,
+                        put_request request) {
+    return (*this)(effects, credentials{}, within_atom_v, bytes, std::move(request));
+  }
+  erase_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes,
+                          const erase_request& request) {
+    return (*this)(effects, credentials{}, within_atom_v, bytes, request);
+  }
+  transaction_answer operator()(caucus::effects& effects, within_atom, uint64_t bytes,
+                                transaction request) {
+    return (*this)(effects, credentials{}, within_atom_v, bytes, std::move(request));
+  }
+  lease_answer operator()(const caucus::context& context, within_atom, uint64_t bytes, lease_atom,
+                          int64_t id) {
+    return (*this)(context, credentials{}, within_atom_v, bytes, lease_atom_v, id);
+  }
+  leases_answer operator()(within_atom, uint64_t bytes, leases_atom) const {
+    return (*this)(credentials{}, within_atom_v, bytes, leases_atom_v);
+  }
+  lease_answer operator()(caucus::effects& effects, compact_atom, int64_t revision) {
+    return (*this)(effects, credentials{}, compact_atom_v, revision);
+  }
+  lease_answer operator()(caucus::effects& effects, grant_atom, int64_t id, int64_t ttl_s) {
+    return (*this)(effects, credentials{}, grant_atom_v, id, ttl_s);
+  }
+  lease_answer operator()(const caucus::context& context, revoke_atom, int64_t id) {
+    return (*this)(context, credentials{}, revoke_atom_v, id);
+  }
+  lease_answer operator()(const caucus::context& context, renew_atom, int64_t id) {
+    return (*this)(context, credentials{}, renew_atom_v, id);
+  }
 
-  changes_answer operator()(changes_atom, int64_t first_revision) const;
+  // store_actor_keys.cpp: keys and leases.
+  range_answer operator()(const credentials& caller, within_atom, uint64_t bytes,
+                          const range_query& request) const;
+  put_answer operator()(caucus::effects& effects, const credentials& caller, within_atom,
+                        uint64_t bytes, put_request request);
+  erase_answer operator()(caucus::effects& effects, const credentials& caller, within_atom,
+                          uint64_t bytes, const erase_request& request);
+  transaction_answer operator()(caucus::effects& effects, const credentials& caller, within_atom,
+                                uint64_t bytes, transaction request);
+  lease_answer operator()(caucus::effects& effects, const credentials& caller, compact_atom,
+                          int64_t revision);
+  lease_answer operator()(caucus::effects& effects, const credentials& caller, grant_atom,
+                          int64_t id, int64_t ttl_s);
+  lease_answer operator()(const caucus::context& context, const credentials& caller, revoke_atom,
+                          int64_t id);
+  lease_answer operator()(const caucus::context& context, const credentials& caller, renew_atom,
+                          int64_t id);
+  /// This read is a command, because only commands know the log's time.
+  lease_answer operator()(const caucus::context& context, const credentials& caller, within_atom,
+                          uint64_t bytes, lease_atom, int64_t id);
+  leases_answer operator()(const credentials& caller, within_atom, uint64_t bytes,
+                           leases_atom) const;
+  changes_answer operator()(changes_atom, int64_t first_revision) const {
+    return (*this)(changes_atom_v, first_revision, UINT64_MAX);
+  }
+  changes_answer operator()(changes_atom, int64_t first_revision, uint64_t known_generation) const;
+
+  // store_actor_access.cpp: users, tokens and alarms.
+  access_answer operator()(const credentials& caller, const access_query& query) const;
+  change_answer operator()(const credentials& caller, const access_change& change);
+  change_answer operator()(caucus::effects& effects, const login_request& request);
+  void operator()(const caucus::context& context, token_atom, const std::string& digest,
+                  int64_t lifetime_ms);
+  change_answer operator()(const credentials& caller, const alarm_change& change);
+
+  // store_actor.cpp: the requests of the nodes themselves.
   void operator()(caucus::effects& effects, const store_limits& limits);
+  void operator()(caucus::effects& effects, retain_atom, int64_t revisions);
   void operator()(caucus::effects& effects, const adopt_rules& rules);
+  void operator()(rules_3_atom) { has_rules_3_ = content_.has_rules_2(); }
   void operator()(caucus::effects& effects, tidy_atom);
-
   store_about operator()(about_atom) const;
+  change_answer operator()(copy_atom, uint64_t ticket) const;
   void operator()(announce_atom, uint64_t node, std::string address);
+  change_answer operator()(member_record member);
+  change_answer operator()(forget_atom, uint64_t node);
 
   /// Returns a summary in JSON for the group's status.
   [[nodiscard]] std::string describe() const;
@@ -252,15 +219,35 @@ public:
   template <class F>
   friend auto inspect(F& f, store_state& x) {
     using caucus::field;
-    return caucus::versioned_when<2>(
-      f, "store_state", x.content_.has_rules_2(),
-      std::tuple{field("content", x.content_), field("limits", x.limits_), field("timer", x.timer_),
-                 field("timer_ms", x.timer_ms_), field("addresses", x.addresses_),
-                 field("last_lease", x.last_lease_)},
-      caucus::since<2>("identity", x.identity_), caucus::since<2>("forgot_ms", x.last_pruned_ms_));
+    using caucus::since;
+    const std::tuple first_fields{
+      field("content", x.content_),     field("limits", x.limits_),
+      field("timer", x.timer_),         field("timer_ms", x.timer_ms_),
+      field("addresses", x.addresses_), field("last_lease", x.last_lease_)};
+    const auto identity = since<2>("identity", x.identity_);
+    const auto last_pruned = since<2>("forgot_ms", x.last_pruned_ms_);
+    if (!F::is_loading && !x.has_rules_3_)
+      return caucus::versioned_when<2>(f, "store_state", x.content_.has_rules_2(), first_fields,
+                                       identity, last_pruned);
+    return caucus::versioned_when<3>(
+      f, "store_state", true, first_fields, identity, last_pruned,
+      since<3>("has_rules_3", x.has_rules_3_), since<3>("access", x.access_),
+      since<3>("members", x.members_), since<3>("alarms", x.alarms_),
+      since<3>("history_revisions", x.history_revisions_), since<3>("imported_ms", x.imported_ms_));
   }
 
 private:
+  /// The value of `imported_ms_` until the new cluster has had a leader.
+  static constexpr int64_t import_pending = INT64_MAX;
+
+  static command_time time_of(const caucus::context& context);
+  /// Returns why the caller may not make this request, or why no key can be used at all.
+  template <class Request>
+  [[nodiscard]] store_error admit(const credentials& caller, const Request& request) const;
+  [[nodiscard]] bool has_alarm(alarm_type type) const;
+  [[nodiscard]] change_answer outcome_of(store_error error) const {
+    return {error, content_.keys().revision()};
+  }
   /// Prunes a few revisions of the history, or many if `is_large_batch` is set. Each put, delete
   /// and transaction calls this. Under version 2 of the rules, the timer prunes the rest.
   void prune_history(caucus::effects& effects, bool is_large_batch = false);
@@ -277,6 +264,15 @@ private:
   store_identity identity_;
   /// When a revision was last pruned. Only set under version 2 of the rules.
   int64_t last_pruned_ms_ = 0;
+
+  // Version 3 of the rules.
+  bool has_rules_3_ = false;
+  access_control access_;
+  std::map<uint64_t, member_record> members_;
+  std::vector<raised_alarm> alarms_;
+  int64_t history_revisions_ = 0;
+  /// The log time that stands for the age of imported revisions, or 0 if there was no import.
+  int64_t imported_ms_ = 0;
 };
 
 inline auto make_store() { return caucus::replicated<store_actor, store_state>().by_class(); }

@@ -44,6 +44,14 @@ public:
     }});
   }
 
+  /// Sends a command whose outcome doesn't matter. Thread-safe.
+  template <class... Request>
+  void tell(Request... request) const {
+    call({[=, store = store_](caf::event_based_actor* self) {
+      self->request(store, caf::infinite, request...).then([] {}, [](const caf::error&) {});
+    }});
+  }
+
   /// Runs `callback` on the actor after the delay. Thread-safe.
   void after(std::chrono::milliseconds delay, std::function<void()> callback) const;
 
@@ -63,5 +71,48 @@ struct store_access {
   store_caller linearizable; ///< For writes and linearizable reads.
   store_caller local; ///< For reads of this node's replica. They may be stale, but need no leader.
 };
+
+template <class T, class... Candidates>
+inline constexpr bool is_one_of = (std::is_same_v<T, Candidates> || ...);
+
+/// Sends the variant of a request that takes credentials, unless they are empty or there is none.
+template <class Answer, class First, class... Rest>
+void send_with_credentials(const store_caller& route, const credentials& caller,
+                           const std::function<void(Answer&)>& on_answer,
+                           const std::function<void(const caf::error&)>& on_error, First first,
+                           Rest... rest) {
+  if constexpr (is_one_of<First, put_request, erase_request, transaction>) {
+    if (!caller.is_empty())
+      return route.ask<Answer>(on_answer, on_error, caller, within_atom_v, uint64_t{UINT64_MAX},
+                               std::move(first));
+  } else if constexpr (is_one_of<First, within_atom, compact_atom, grant_atom, revoke_atom,
+                                 renew_atom>) {
+    if (!caller.is_empty())
+      return route.ask<Answer>(on_answer, on_error, caller, first, std::move(rest)...);
+  }
+  route.ask<Answer>(on_answer, on_error, std::move(first), std::move(rest)...);
+}
+
+/// Sends a request in the name of `caller`, through one of the two members of `store`. The local
+/// replica may not know a token that another node has just issued, so a local read that is refused
+/// for its token is repeated as a linearizable one.
+template <class Answer, class... Request>
+void ask_as(const std::shared_ptr<const store_access>& store, const store_caller& route,
+            const credentials& caller, const std::function<void(Answer&)>& on_answer,
+            const std::function<void(const caf::error&)>& on_error, Request... request) {
+  if constexpr (is_one_of<Answer, range_answer, leases_answer, access_answer>) {
+    if (&route == &store->local && !caller.token_digest.empty()) {
+      const auto repeat_if_refused = [=](Answer& answer) {
+        if (answer.error == store_error::invalid_token)
+          send_with_credentials<Answer>(store->linearizable, caller, on_answer, on_error,
+                                        request...);
+        else
+          on_answer(answer);
+      };
+      return send_with_credentials<Answer>(route, caller, repeat_if_refused, on_error, request...);
+    }
+  }
+  send_with_credentials<Answer>(route, caller, on_answer, on_error, std::move(request)...);
+}
 
 } // namespace kv

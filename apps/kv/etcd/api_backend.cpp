@@ -64,22 +64,4 @@ void api_backend::ask_time_to_live(
     ask<lease_answer>(store_->linearizable, without_keys, client.refuse, lease_atom_v, id);
 }
 
-void api_backend::ask_alarms(
-  alarm_action action, alarm_type type,
-  const std::function<void(const answer_origin&, int64_t, bool)>& on_answer,
-  const error_callback& on_error) const {
-  if (action != alarm_action::get && action != alarm_action::deactivate)
-    return on_error(unknown_alarm_action);
-  ask<store_about>(
-    store_->local,
-    [=](const answer_origin& origin, const store_about& about) {
-      const bool is_active = about.is_full() && type <= alarm_type::no_space;
-      if (is_active && action == alarm_action::deactivate)
-        on_error(to_api_error(store_error::no_space));
-      else
-        on_answer(origin, about.revision, is_active);
-    },
-    on_error, about_atom_v);
-}
-
 } // namespace kv

@@ -1,27 +1,26 @@
 #pragma once
 
+#include "apps/kv/access/token_renewals.hpp"
+#include "apps/kv/api_settings.hpp"
+#include "apps/kv/background_worker.hpp"
 #include "apps/kv/cluster_view.hpp"
 #include "apps/kv/etcd/bounded_request.hpp"
 #include "apps/kv/store_caller.hpp"
+#include "apps/kv/watch/watch_request.hpp"
+#include "apps/kv/watch/watch_sink.hpp"
 
 #include <memory>
 
 namespace kv {
 
-/// The etcd version that the store reports. Clients expect three numbers, and Kubernetes relies on
-/// progress requests only from 3.5.13 on.
-inline constexpr std::string_view api_version = "3.5.13";
-
-/// The size limit of a request, which is the same as etcd's. A larger request might exceed the
-/// limit for a command.
-inline constexpr size_t request_bytes_max = 1'572'864;
+/// The etcd version that the store reports. Clients expect three numbers, and kubeadm refuses old
+/// versions.
+inline constexpr std::string_view api_version = "3.6.5";
+inline constexpr std::string_view api_minor_version = "3.6.0";
 
 /// The key under which the store keeps a node's gRPC address. The HTTP address is kept under the
 /// node's id itself, so one table and one command serve both.
 constexpr uint64_t grpc_address_id(uint64_t node) { return ~node; }
-
-/// A node's name in `member list`.
-inline std::string member_name(uint64_t node) { return "node-" + std::to_string(node); }
 
 /// The `dbSize` in a member's status. It includes the history, which doesn't count against the
 /// quota, so it is capped to reach the quota only if the store is full. It is never 0, because
@@ -31,35 +30,55 @@ inline uint64_t database_bytes(const store_about& about) {
                   std::min(about.bytes + about.history_bytes + 1, about.limits.bytes_max - 1));
 }
 
-/// The entry in the errors of a member's status while the store is full.
-inline std::string no_space_error(uint64_t member) {
-  return "memberID:" + std::to_string(member) + " alarm:NOSPACE ";
-}
+/// What the requests of all clients of a node share, other than the store.
+struct api_services {
+  explicit api_services(const api_settings& chosen)
+    : settings{chosen}, renewals{chosen.token_idle_time} {}
 
-enum class alarm_action : uint8_t { get, activate, deactivate };
-enum class alarm_type : uint8_t { any, no_space, corrupt };
+  const api_settings settings;
+  token_renewals renewals;
+  background_worker passwords{"kv.passwords", 256};
+  background_worker maintenance{"kv.maintenance", 16}; ///< Reads copies of the whole state.
+};
 
-/// The base of the HTTP and gRPC APIs. It sends requests to the store, translates errors, and holds
-/// the watch hub. Thread-safe.
+/// `token` is the value of the client's header or metadata, and may begin with `Bearer `.
+credentials make_credentials(std::string_view token, std::string_view certified_user);
+
+/// The base of the HTTP and gRPC APIs. It sends requests to the store in the name of one caller,
+/// translates errors, and holds the watch hub. Copies are cheap. Thread-safe.
 class api_backend {
 public:
-  /// `watches` is a `watch_hub`.
+  using error_callback = std::function<void(const api_error&)>;
+
+  /// A backend for an anonymous caller. `watches` is a `watch_hub`.
   api_backend(std::shared_ptr<const store_access> store,
-              std::shared_ptr<const cluster_view> cluster, caf::actor watches, answer_limits limits)
+              std::shared_ptr<const cluster_view> cluster, caf::actor watches, answer_limits limits,
+              std::shared_ptr<api_services> services)
     : store_{std::move(store)},
       cluster_{std::move(cluster)},
       watches_{std::move(watches)},
-      limits_{std::move(limits)} {}
+      limits_{std::move(limits)},
+      services_{std::move(services)} {}
+
+  /// The same backend for another caller.
+  [[nodiscard]] api_backend acting_for(credentials caller) const;
+
+  /// Calls `proceed` if authentication is off or the caller has the role `root`.
+  void require_root(const std::function<void()>& proceed, const error_callback& on_error) const;
+  /// Passes requests of a watch stream to the hub, with the name of the caller.
+  void open_watches(const watch_sink_ptr& sink, std::vector<watch_request> requests) const;
 
 protected:
   /// Sends a request, and later calls either `on_answer(origin, Answer&)` or `on_error(api_error)`
-  /// once.
+  /// once. The caller's credentials are added to the requests that take them.
   template <class Answer, class OnAnswer, class OnError, class... Request>
-  void ask(const store_caller& caller, const OnAnswer& on_answer, const OnError& on_error,
+  void ask(const store_caller& route, const OnAnswer& on_answer, const OnError& on_error,
            Request... request) const {
-    if (&caller == &store_->linearizable && cluster_->is_leaderless())
+    if (&route == &store_->linearizable && cluster_->is_leaderless())
       return on_error(no_leader);
-    caller.ask<Answer>(
+    report_token_use();
+    ask_as<Answer>(
+      store_, route, credentials_to_send(),
       [on_answer, on_error, cluster = cluster_](Answer& result) {
         if constexpr (requires { result.error; })
           if (result.error != store_error::none)
@@ -72,30 +91,43 @@ protected:
 
   /// Like `ask`, for a request whose answer may be large. See `bounded_request`.
   template <class Answer, class OnAnswer, class... Request>
-  void ask_within_budget(const store_caller& caller, client_callbacks client,
+  void ask_within_budget(const store_caller& route, client_callbacks client,
                          const OnAnswer& on_answer, Request... request) const {
     constexpr bool is_read =
       std::is_same_v<Answer, range_answer> || std::is_same_v<Answer, leases_answer>;
     if (!is_read && !cluster_->has_rules_2())
-      return ask<Answer>(caller, on_answer, client.refuse, std::move(request)...);
-    if (&caller == &store_->linearizable && cluster_->is_leaderless())
+      return ask<Answer>(route, on_answer, client.refuse, std::move(request)...);
+    if (&route == &store_->linearizable && cluster_->is_leaderless())
       return client.refuse(no_leader);
+    report_token_use();
     // After one linearizable read, the local replica is fresh enough for further attempts.
     const auto attempt =
-      [store = store_, is_local = &caller == &store_->local, on_answer, cluster = cluster_,
-       ... request = std::move(request)](const std::shared_ptr<bounded_request>& pending,
-                                         uint64_t bytes, bool is_first) {
-        (is_local || (is_read && !is_first) ? store->local : store->linearizable)
-          .template ask<Answer>(
-            [pending, on_answer, cluster](Answer& result) {
-              if (pending->accept(result.error))
-                on_answer(cluster->origin(), result);
-            },
-            [pending](const caf::error& error) { pending->refuse(to_api_error(error)); },
-            within_atom_v, bytes, request...);
+      [store = store_, is_local = &route == &store_->local, on_answer, cluster = cluster_,
+       caller = credentials_to_send(), ... request = std::move(request)](
+        const std::shared_ptr<bounded_request>& pending, uint64_t bytes, bool is_first) {
+        ask_as<Answer>(
+          store, is_local || (is_read && !is_first) ? store->local : store->linearizable, caller,
+          [pending, on_answer, cluster](Answer& result) {
+            if (pending->accept(result.error))
+              on_answer(cluster->origin(), result);
+          },
+          [pending](const caf::error& error) { pending->refuse(to_api_error(error)); },
+          within_atom_v, bytes, request...);
       };
     std::make_shared<bounded_request>(std::move(client), limits_, store_, attempt)->start();
   }
+
+  using access_callback = std::function<void(const answer_origin&, access_answer&)>;
+  /// Asks about users or roles in the caller's name.
+  void ask_access(const store_caller& route, access_query query, const access_callback& on_answer,
+                  const error_callback& on_error) const;
+  /// Calls `proceed` if the store has version 3 of the rules, whose commands older nodes don't
+  /// know.
+  void require_rules_3(const std::function<void()>& proceed, const error_callback& on_error) const;
+  /// Checks that the caller is root, and calls `use` on the maintenance thread with a copy of this
+  /// node's state. The copy has everything that was acknowledged before.
+  void with_state_copy(const std::function<void(const answer_origin&, state_copy)>& use,
+                       const error_callback& on_error) const;
 
   /// Asks for a lease's remaining TTL, and for its keys if `wants_keys` is set.
   void
@@ -103,7 +135,6 @@ protected:
                    const std::function<void(const answer_origin&, lease_answer&)>& on_answer) const;
 
   using about_callback = std::function<void(const answer_origin&, store_about&)>;
-  using error_callback = std::function<void(const api_error&)>;
 
   /// Calls `on_answer` once this node has freed all compacted revisions.
   void await_freed(const about_callback& on_answer, const error_callback& on_error) const;
@@ -112,17 +143,22 @@ protected:
   void ask_compaction(int64_t revision, bool is_physical,
                       const std::function<void(const answer_origin&, int64_t)>& on_answer,
                       const error_callback& on_error) const;
-  /// Tells `on_answer` whether to list the NOSPACE alarm, which is active exactly while the store
-  /// is full.
-  void
-  ask_alarms(alarm_action action, alarm_type type,
-             const std::function<void(const answer_origin&, int64_t revision, bool)>& on_answer,
-             const error_callback& on_error) const;
+
+  [[nodiscard]] const api_settings& settings() const noexcept { return services_->settings; }
+  [[nodiscard]] const credentials& caller() const noexcept { return caller_; }
 
   const std::shared_ptr<const store_access> store_;
   const std::shared_ptr<const cluster_view> cluster_;
   const caf::actor watches_;
   const answer_limits limits_;
+  const std::shared_ptr<api_services> services_;
+
+private:
+  /// Empty before version 3 of the rules, because older nodes don't know commands with credentials.
+  [[nodiscard]] const credentials& credentials_to_send() const;
+  void report_token_use() const;
+
+  credentials caller_;
 };
 
 } // namespace kv

@@ -6,6 +6,40 @@
 
 namespace kv {
 
+namespace {
+
+api_error to_access_error(store_error error) {
+  switch (error) {
+    case store_error::user_empty: return {400, 3, "etcdserver: user name is empty"};
+    case store_error::invalid_token: return {401, 16, "etcdserver: invalid auth token"};
+    case store_error::permission_denied: return {403, 7, "etcdserver: permission denied"};
+    case store_error::authentication_off:
+      return {400, 9, "etcdserver: authentication is not enabled"};
+    case store_error::authentication_failed:
+      return {400, 3, "etcdserver: authentication failed, invalid user ID or password"};
+    case store_error::user_has_no_password:
+      return {500, 2, "auth: authentication failed, password was given for no password user"};
+    case store_error::root_user_missing: return {400, 9, "etcdserver: root user does not exist"};
+    case store_error::root_role_missing:
+      return {400, 9, "etcdserver: root user does not have root role"};
+    case store_error::user_exists: return {400, 9, "etcdserver: user name already exists"};
+    case store_error::user_not_found: return {400, 9, "etcdserver: user name not found"};
+    case store_error::role_empty: return {400, 3, "etcdserver: role name is empty"};
+    case store_error::role_exists: return {400, 9, "etcdserver: role name already exists"};
+    case store_error::role_not_found: return {400, 9, "etcdserver: role name not found"};
+    case store_error::role_not_granted:
+      return {400, 9, "etcdserver: role is not granted to the user"};
+    case store_error::permission_not_granted:
+      return {400, 9, "etcdserver: permission is not granted to the role"};
+    case store_error::invalid_access_change: return {400, 3, "etcdserver: invalid auth management"};
+    case store_error::too_many_users:
+      return {429, 8, "caucus-kv: the users and roles take more than 16 MiB: delete some"};
+    default: return {500, 13, "etcdserver: unknown error"};
+  }
+}
+
+} // namespace
+
 api_error to_api_error(store_error error) {
   switch (error) {
     case store_error::key_empty: return {400, 3, "etcdserver: key is not provided"};
@@ -27,9 +61,15 @@ api_error to_api_error(store_error error) {
     case store_error::answer_too_large:
       return {429, 8,
               "caucus-kv: the answer is larger than --answer-mib: ask for fewer keys at a time"};
-    case store_error::none: break;
+    case store_error::corrupt: return {500, 15, "etcdserver: corrupt cluster"};
+    case store_error::too_many_alarms:
+      return {429, 8, "caucus-kv: too many alarms are raised: disarm some"};
+    case store_error::needs_rules_3:
+      return {400, 9,
+              "caucus-kv: this call needs feature level 10, which is in force once all nodes run "
+              "this release and are connected"};
+    default: return to_access_error(error);
   }
-  return {500, 13, "etcdserver: unknown error"};
 }
 
 api_error to_api_error(const caf::error& error) {
@@ -43,13 +83,15 @@ caucus::http::response error_response(const api_error& error) {
 }
 
 std::string error_stream_line(const api_error& error) {
-  return to_json_text(
-           {{"error",
-             {{"grpc_code", error.code},
-              {"code", error.code},
-              {"http_code", error.status},
-              {"message", error.text},
-              {"http_status", error.status == 503 ? "Service Unavailable" : "Bad Request"}}}})
+  return to_json_text({{"error",
+                        {{"grpc_code", error.code},
+                         {"code", error.code},
+                         {"http_code", error.status},
+                         {"message", error.text},
+                         {"http_status", error.status == 503   ? "Service Unavailable"
+                                         : error.status == 401 ? "Unauthorized"
+                                         : error.status == 403 ? "Forbidden"
+                                                               : "Bad Request"}}}})
          + "\n";
 }
 

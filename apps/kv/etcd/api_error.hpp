@@ -33,10 +33,7 @@ inline constexpr api_error not_serving{
   503, 14, "caucus-kv: no leader serves this node: it isn't a member, or its replica has failed"};
 inline constexpr api_error stopping{503, 14, "caucus-kv: the node is stopping"};
 inline constexpr api_error too_many_requests{429, 8, "etcdserver: too many requests"};
-inline constexpr api_error unknown_alarm_action{
-  400, 3, "caucus-kv: an alarm can be listed or deactivated, not raised"};
 inline constexpr api_error too_large{400, 3, "etcdserver: request is too large"};
-inline constexpr api_error no_authentication{400, 9, "etcdserver: authentication is not enabled"};
 inline constexpr api_error unimplemented_call{
   501, 12, "caucus-kv doesn't have this call: see its documentation"};
 

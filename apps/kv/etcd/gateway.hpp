@@ -15,23 +15,30 @@ inline bool wants_leader(const caucus::http::exchange& exchange) {
   return exchange.header("Grpc-Metadata-hasleader") == "true";
 }
 
-/// Routes and handles etcd's v3 API as JSON over HTTP. Thread-safe.
+/// Returns what follows `/v3/` or one of its older spellings, or nothing for any other path.
+std::optional<std::string_view> gateway_path(std::string_view path);
+/// Checks the method and parses the body of a call. Returns nothing if it has responded instead.
+std::optional<json> read_gateway_body(const caucus::http::exchange_ptr& exchange,
+                                      const cluster_view& cluster);
+
+/// Handles etcd's calls for keys, watches and leases as JSON over HTTP. The other calls needn't be
+/// fast, so `gateway_call` translates them to gRPC. Thread-safe.
 class etcd_gateway : public api_backend {
 public:
-  explicit etcd_gateway(const api_backend& backend) : api_backend{backend} {}
+  explicit etcd_gateway(api_backend backend) : api_backend{std::move(backend)} {}
 
-  /// @returns false, without touching the exchange, if the path isn't part of etcd's API.
-  bool serve(const caucus::http::exchange_ptr& exchange) const;
+  /// `path` is from `gateway_path`. @returns false, without touching the exchange, for other calls.
+  bool serve(const caucus::http::exchange_ptr& exchange, std::string_view path) const;
 
 private:
   using http_exchange = const caucus::http::exchange_ptr&;
   using handler_type = void (etcd_gateway::*)(http_exchange, const json&) const;
 
   static handler_type find_handler(std::string_view path);
-  void serve_version_or_health(http_exchange exchange) const;
-  void serve_health(http_exchange exchange) const;
 
   // gateway_keys.cpp
+  /// Responds with an error and returns false if the request is too large.
+  [[nodiscard]] bool check_size(http_exchange exchange) const;
   void range(http_exchange exchange, const json& body) const;
   void put(http_exchange exchange, const json& body) const;
   void erase(http_exchange exchange, const json& body) const;
@@ -47,16 +54,6 @@ private:
   void keep_alive(http_exchange exchange, const json& body) const;
   void time_to_live(http_exchange exchange, const json& body) const;
   void leases(http_exchange exchange, const json& body) const;
-
-  // gateway_cluster.cpp
-  void members(http_exchange exchange, const json& body) const;
-  void status(http_exchange exchange, const json& body) const;
-  void alarm(http_exchange exchange, const json& body) const;
-  void defragment(http_exchange exchange, const json& body) const;
-  void header_only(http_exchange exchange, const json& body) const;
-  void member_not_found(http_exchange exchange, const json& body) const;
-  void authenticate(http_exchange exchange, const json& body) const;
-  void unimplemented(http_exchange exchange, const json& body) const;
 
   /// Sends a request to the store, and responds with the body that `encode` makes of the answer.
   template <class Answer, class Encoder, class... Request>

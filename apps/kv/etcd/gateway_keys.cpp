@@ -9,15 +9,15 @@ constexpr auto write_answer = [](const answer_origin& origin, const auto& answer
   return write(origin, answer);
 };
 
-bool check_size(const caucus::http::exchange_ptr& exchange) {
+} // namespace
+
+bool etcd_gateway::check_size(http_exchange exchange) const {
   // Almost all of a large request is base64, in which 4 characters stand for 3 bytes.
-  const bool fits = exchange->asked().body.size() / 4 * 3 <= request_bytes_max;
+  const bool fits = exchange->asked().body.size() / 4 * 3 <= settings().request_bytes_max;
   if (!fits)
     exchange->answer(error_response(too_large));
   return fits;
 }
-
-} // namespace
 
 void etcd_gateway::range(http_exchange exchange, const json& body) const {
   std::string error;
@@ -51,9 +51,13 @@ void etcd_gateway::erase(http_exchange exchange, const json& body) const {
 void etcd_gateway::txn(http_exchange exchange, const json& body) const {
   std::string error;
   auto request = read_transaction(body, error);
-  if (check_parsed(exchange, error) && check_size(exchange))
-    forward_within_budget<transaction_answer>(store_->linearizable, exchange, write_answer,
-                                              std::move(request));
+  if (!check_parsed(exchange, error) || !check_size(exchange))
+    return;
+  if (const auto refusal = check_lists(request, settings().transaction_operations_max);
+      refusal != store_error::none)
+    return exchange->answer(error_response(to_api_error(refusal)));
+  forward_within_budget<transaction_answer>(store_->linearizable, exchange, write_answer,
+                                            std::move(request));
 }
 
 void etcd_gateway::compact(http_exchange exchange, const json& body) const {

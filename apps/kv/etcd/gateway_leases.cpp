@@ -1,5 +1,7 @@
 #include "apps/kv/etcd/gateway.hpp"
 
+#include <atomic>
+
 namespace kv {
 
 namespace {
@@ -83,22 +85,21 @@ void etcd_gateway::keep_alive(http_exchange exchange, const json&) const {
     return exchange->end();
   if (ids.size() > renewals_max)
     return exchange->answer(error_response(too_large));
-  const auto send_line = [exchange,
-                          remaining = std::make_shared<size_t>(ids.size())](std::string message) {
+  const auto remaining = std::make_shared<std::atomic<size_t>>(ids.size());
+  const auto send_line = [exchange, remaining](std::string message) {
     exchange->write(std::move(message));
     if (--*remaining == 0)
       exchange->end();
   };
   for (const auto id : ids)
-    store_->linearizable.ask<lease_answer>(
-      [send_line, cluster = cluster_](lease_answer& answer) {
+    ask<lease_answer>(
+      store_->linearizable,
+      [send_line](const answer_origin& origin, lease_answer& answer) {
         // An expired lease has a TTL of 0, which JSON omits.
         answer.ttl_s = std::max<int64_t>(answer.ttl_s, 0);
-        send_line(R"({"result":)" + write_lease(cluster->origin(), answer, false) + "}\n");
+        send_line(R"({"result":)" + write_lease(origin, answer, false) + "}\n");
       },
-      [send_line](const caf::error& failure) {
-        send_line(error_stream_line(to_api_error(failure)));
-      },
+      [send_line](const api_error& failure) { send_line(error_stream_line(failure)); },
       renew_atom_v, id);
 }
 

@@ -1,7 +1,4 @@
 #include "apps/kv/etcd/gateway.hpp"
-#include "apps/kv/watch/watch_hub.hpp"
-
-#include <caf/send.hpp>
 
 namespace kv {
 
@@ -41,8 +38,7 @@ void etcd_gateway::watch(http_exchange exchange, const json&) const {
   std::string error;
   auto requests = read_watch_requests(exchange->asked().body, error);
   if (check_parsed(exchange, error))
-    caf::anon_send(watches_,
-                   watch_open{std::make_shared<http_watch_sink>(exchange), std::move(requests)});
+    open_watches(std::make_shared<http_watch_sink>(exchange), std::move(requests));
 }
 
 } // namespace kv

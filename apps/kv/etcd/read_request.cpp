@@ -63,8 +63,7 @@ operation read_operation(const json& object, std::string& error, size_t depth) {
   return op;
 }
 
-/// Limits the recursion. Each level uses up one operation, so the store would refuse a deeper
-/// transaction anyway.
+/// Limits the recursion. Each level uses up one operation, so only a raised limit would allow more.
 transaction read_nested(const json& object, std::string& error, size_t depth) {
   transaction request;
   if (depth > operations_max) {

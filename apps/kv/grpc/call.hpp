@@ -21,6 +21,10 @@ public:
   [[nodiscard]] virtual const std::string& method() const noexcept = 0;
   /// Returns an empty string if the client has sent no metadata of this name.
   [[nodiscard]] virtual std::string metadata(const std::string& name) const = 0;
+  /// The user that the connection's certificate names, or an empty string.
+  [[nodiscard]] virtual std::string_view certified_user() const noexcept { return {}; }
+  /// Whether the client has made this call as JSON over HTTP.
+  [[nodiscard]] virtual bool is_from_gateway() const noexcept { return false; }
 
   /// Passes the next message to `on_message`, on the server's thread. Only one read may be pending.
   /// Reading pauses while many bytes wait to be sent to the client.

@@ -1,6 +1,7 @@
 #include "apps/kv/grpc/etcd_service.hpp"
 
-#include <map>
+#include <algorithm>
+#include <unordered_map>
 
 namespace kv {
 
@@ -11,47 +12,47 @@ client_callbacks callbacks_for(const rpc::call_ptr& call) {
             [call](std::shared_ptr<void> kept) { call->on_progress([kept = std::move(kept)] {}); }};
 }
 
-etcd_service::handler_type etcd_service::find_handler(std::string_view name) {
-  static const std::map<std::string_view, handler_type> methods{
-    {"/etcdserverpb.KV/Range", &etcd_service::range},
-    {"/etcdserverpb.KV/Put", &etcd_service::put},
-    {"/etcdserverpb.KV/DeleteRange", &etcd_service::erase},
-    {"/etcdserverpb.KV/Txn", &etcd_service::txn},
-    {"/etcdserverpb.KV/Compact", &etcd_service::compact},
-    {"/etcdserverpb.Lease/LeaseGrant", &etcd_service::grant},
-    {"/etcdserverpb.Lease/LeaseRevoke", &etcd_service::revoke},
-    {"/etcdserverpb.Lease/LeaseTimeToLive", &etcd_service::time_to_live},
-    {"/etcdserverpb.Lease/LeaseLeases", &etcd_service::leases},
-    {"/etcdserverpb.Cluster/MemberList", &etcd_service::members},
-    {"/etcdserverpb.Maintenance/Status", &etcd_service::status},
-    {"/etcdserverpb.Maintenance/Alarm", &etcd_service::alarm},
-    {"/etcdserverpb.Maintenance/Defragment", &etcd_service::defragment},
-    {"/etcdserverpb.Auth/Authenticate", &etcd_service::authenticate},
-    {"/etcdserverpb.Auth/AuthDisable", &etcd_service::header_only},
-    {"/etcdserverpb.Auth/AuthStatus", &etcd_service::header_only},
-    {"/etcdserverpb.Auth/UserList", &etcd_service::header_only},
-    {"/etcdserverpb.Auth/RoleList", &etcd_service::header_only}};
-  const auto found = methods.find(name);
-  return found == methods.end() ? nullptr : found->second;
+credentials credentials_of(const rpc::call& call) {
+  auto token = call.metadata("token");
+  if (token.empty())
+    token = call.metadata("authorization");
+  return make_credentials(token, call.certified_user());
+}
+
+const etcd_service::method* etcd_service::find_method(std::string_view name) {
+  static const auto by_name = [] {
+    std::unordered_map<std::string_view, const method*> index;
+    for (const auto& entry : methods())
+      index[entry.name] = &entry;
+    return index;
+  }();
+  const auto found = by_name.find(name);
+  return found == by_name.end() ? nullptr : found->second;
+}
+
+const etcd_service::method* etcd_service::find_gateway_method(std::string_view path) {
+  const auto& all = methods();
+  const auto found = std::find_if(all.begin(), all.end(), [path](const method& entry) {
+    return entry.request != nullptr && entry.path == path;
+  });
+  return found == all.end() ? nullptr : &*found;
 }
 
 void etcd_service::serve(const rpc::call_ptr& call) const {
   if (cluster_->is_leaderless() && wants_leader(*call))
     return finish_with_error(call, no_leader);
-  if (call->method() == "/etcdserverpb.Watch/Watch")
-    return watch(call);
-  if (call->method() == "/etcdserverpb.Lease/LeaseKeepAlive")
-    return keep_alive(call);
-  const auto handler = find_handler(call->method());
-  if (handler == nullptr)
+  const auto* found = find_method(call->method());
+  if (found == nullptr)
     return finish_with_error(call, unimplemented_call);
-  call->read([this, call, handler](const std::optional<std::string>& message) {
+  if (found->type == call_type::bidi_stream)
+    return found->name.ends_with("/Watch") ? watch(call) : keep_alive(call);
+  call->read([self = *this, call, found](const std::optional<std::string>& message) {
     if (!message)
       finish_with_error(call, malformed_request);
-    else if (message->size() > request_bytes_max)
+    else if (message->size() > self.settings().request_bytes_max)
       finish_with_error(call, too_large);
     else
-      (this->*handler)(call, *message);
+      (self.*found->handler)(call, *message);
   });
 }
 

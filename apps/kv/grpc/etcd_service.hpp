@@ -3,24 +3,50 @@
 #include "apps/kv/etcd/api_backend.hpp"
 #include "apps/kv/grpc/call.hpp"
 
+#include <google/protobuf/message.h>
+
 namespace kv {
 
 /// Returns the callbacks for a call, which send errors as a gRPC status.
 client_callbacks callbacks_for(const rpc::call_ptr& call);
 
-/// Routes and handles etcd's v3 API over gRPC. Thread-safe. It must outlive the gRPC server.
+/// The credentials that came with a call.
+credentials credentials_of(const rpc::call& call);
+
+/// Routes and handles etcd's v3 API over gRPC, for one caller. Thread-safe.
 class etcd_service : public api_backend {
 public:
-  explicit etcd_service(const api_backend& backend) : api_backend{backend} {}
+  using grpc_call = const rpc::call_ptr&;
+  /// Handles a call that has one request.
+  using handler_type = void (etcd_service::*)(grpc_call, const std::string&) const;
+
+  enum class call_type : uint8_t { unary, server_stream, bidi_stream };
+  struct method {
+    std::string_view name; ///< In the form `/package.Service/Method`.
+    handler_type handler;  ///< Null for the two calls with a stream of requests.
+    call_type type = call_type::unary;
+    /// For a call that `gateway_call` translates: its path below `/v3/`, and empty messages of its
+    /// request's and its response's types.
+    std::string_view path{};
+    const google::protobuf::Message* request = nullptr;
+    const google::protobuf::Message* response = nullptr;
+  };
+
+  explicit etcd_service(api_backend backend) : api_backend{std::move(backend)} {}
+
+  /// All calls of the API.
+  static const std::vector<method>& methods();
+  /// These two return null if there is no such call.
+  static const method* find_method(std::string_view name);
+  static const method* find_gateway_method(std::string_view path);
 
   void serve(const rpc::call_ptr& call) const;
 
 private:
-  using grpc_call = const rpc::call_ptr&;
-  /// Handles a unary call.
-  using handler_type = void (etcd_service::*)(grpc_call, const std::string&) const;
-
-  static handler_type find_handler(std::string_view name);
+  // service_methods.cpp
+  static std::vector<method> data_methods();
+  static std::vector<method> cluster_methods();
+  static std::vector<method> auth_methods();
 
   // service_keys.cpp
   void range(grpc_call call, const std::string& message) const;
@@ -39,13 +65,60 @@ private:
   void time_to_live(grpc_call call, const std::string& message) const;
   void leases(grpc_call call, const std::string& message) const;
 
-  // service_cluster.cpp
+  // service_members.cpp
   void members(grpc_call call, const std::string& message) const;
+  void add_member(grpc_call call, const std::string& message) const;
+  void remove_member(grpc_call call, const std::string& message) const;
+  void update_member(grpc_call call, const std::string& message) const;
+  void promote_member(grpc_call call, const std::string& message) const;
+  void move_leader(grpc_call call, const std::string& message) const;
+
+  // service_maintenance.cpp
   void status(grpc_call call, const std::string& message) const;
   void alarm(grpc_call call, const std::string& message) const;
   void defragment(grpc_call call, const std::string& message) const;
-  void header_only(grpc_call call, const std::string& message) const;
+  void hash(grpc_call call, const std::string& message) const;
+  void list_alarms(grpc_call call, alarm_type wanted) const;
+  void change_alarm(grpc_call call, const alarm_change& change, const answer_origin& origin,
+                    const store_about& about) const;
+
+  // service_snapshot.cpp
+  void snapshot(grpc_call call, const std::string& message) const;
+
+  // service_auth.cpp
   void authenticate(grpc_call call, const std::string& message) const;
+  void auth_status(grpc_call call, const std::string& message) const;
+  void list_users(grpc_call call, const std::string& message) const;
+  void list_roles(grpc_call call, const std::string& message) const;
+  void get_user(grpc_call call, const std::string& message) const;
+  void get_role(grpc_call call, const std::string& message) const;
+  void enable_auth(grpc_call call, const std::string& message) const;
+  void disable_auth(grpc_call call, const std::string& message) const;
+  void add_user(grpc_call call, const std::string& message) const;
+  void delete_user(grpc_call call, const std::string& message) const;
+  void change_password(grpc_call call, const std::string& message) const;
+  void grant_role(grpc_call call, const std::string& message) const;
+  void revoke_role(grpc_call call, const std::string& message) const;
+  void add_role(grpc_call call, const std::string& message) const;
+  void delete_role(grpc_call call, const std::string& message) const;
+  void grant_permission(grpc_call call, const std::string& message) const;
+  void revoke_permission(grpc_call call, const std::string& message) const;
+  void change_access(grpc_call call, access_change change) const;
+  /// Like `change_access`, after it has put the hash of the password into the change.
+  void change_access_with_password(grpc_call call, access_change change,
+                                   std::string password) const;
+  void log_in(grpc_call call, const std::string& user, const std::string& password_hash) const;
+
+  // service_locks.cpp
+  /// Calls `proceed` with a backend that acts for the caller's user instead of its token.
+  void as_user(grpc_call call, const std::function<void(api_backend)>& proceed) const;
+  void lock(grpc_call call, const std::string& message) const;
+  void unlock(grpc_call call, const std::string& message) const;
+  void campaign(grpc_call call, const std::string& message) const;
+  void proclaim(grpc_call call, const std::string& message) const;
+  void resign(grpc_call call, const std::string& message) const;
+  void leader(grpc_call call, const std::string& message) const;
+  void observe(grpc_call call, const std::string& message) const;
 
   /// Sends a request to the store, and responds with the message that `encode` makes of the answer.
   template <class Answer, class Encoder, class... Request>

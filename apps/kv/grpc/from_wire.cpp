@@ -130,8 +130,9 @@ std::optional<transaction> from_wire(const wire::TxnRequest& message) {
   return is_valid ? std::optional{std::move(result)} : std::nullopt;
 }
 
-bool has_too_many_operations(const wire::TxnRequest& message) {
-  return static_cast<size_t>(count_operations(message)) > operations_max * operations_max;
+bool has_too_many_operations(const wire::TxnRequest& message, size_t list_limit) {
+  return static_cast<size_t>(count_operations(message))
+         > std::max(operations_max * operations_max, 3 * list_limit);
 }
 
 std::optional<watch_request> from_wire(const wire::WatchRequest& message) {

@@ -18,7 +18,7 @@ erase_request from_wire(const wire::DeleteRangeRequest& message);
 std::optional<transaction> from_wire(const wire::TxnRequest& message);
 /// Call this before `from_wire`: an operation can take two bytes on the wire, but takes hundreds
 /// once it is converted.
-bool has_too_many_operations(const wire::TxnRequest& message);
+bool has_too_many_operations(const wire::TxnRequest& message, size_t list_limit);
 /// Also returns nothing if the message contains no request.
 std::optional<watch_request> from_wire(const wire::WatchRequest& message);
 

@@ -42,11 +42,14 @@ void etcd_service::txn(grpc_call call, const std::string& message) const {
   wire::TxnRequest request;
   if (!parse(call, message, request))
     return;
-  if (has_too_many_operations(request))
+  const auto list_limit = settings().transaction_operations_max;
+  if (has_too_many_operations(request, list_limit))
     return finish_with_error(call, to_api_error(store_error::too_many_operations));
   auto txn_request = from_wire(request);
   if (!txn_request)
     return finish_with_error(call, malformed_request);
+  if (const auto error = check_lists(*txn_request, list_limit); error != store_error::none)
+    return finish_with_error(call, to_api_error(error));
   forward_within_budget<transaction_answer>(store_->linearizable, call, as_message,
                                             *std::move(txn_request));
 }

@@ -14,8 +14,8 @@ namespace {
 class grpc_watch_sink final : public watch_sink,
                               public std::enable_shared_from_this<grpc_watch_sink> {
 public:
-  grpc_watch_sink(rpc::call_ptr call, caf::actor hub)
-    : call_{std::move(call)}, hub_{std::move(hub)}, needs_leader_{wants_leader(*call_)} {}
+  grpc_watch_sink(rpc::call_ptr call, api_backend backend)
+    : call_{std::move(call)}, backend_{std::move(backend)}, needs_leader_{wants_leader(*call_)} {}
 
   size_t write(const watch_reply& reply) override { return call_->write(to_wire(reply)); }
   void refuse(const api_error& error) override { finish_with_error(call_, error); }
@@ -32,23 +32,23 @@ public:
       wire::WatchRequest request;
       if (!message || !parse(self->call_, *message, request))
         return; // Watches continue after the client has closed its side of the stream.
-      watch_open event{self, {}};
+      std::vector<watch_request> requests;
       if (auto converted = from_wire(request))
-        event.requests.push_back(*std::move(converted));
-      caf::anon_send(self->hub_, std::move(event));
+        requests.push_back(*std::move(converted));
+      self->backend_.open_watches(self, std::move(requests));
     });
   }
 
 private:
   const rpc::call_ptr call_;
-  const caf::actor hub_;
+  const api_backend backend_;
   const bool needs_leader_;
 };
 
 } // namespace
 
 void etcd_service::watch(grpc_call call) const {
-  caf::anon_send(watches_, watch_open{std::make_shared<grpc_watch_sink>(call, watches_), {}});
+  caf::anon_send(watches_, watch_open{std::make_shared<grpc_watch_sink>(call, *this), {}});
 }
 
 } // namespace kv

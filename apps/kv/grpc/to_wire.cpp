@@ -6,8 +6,8 @@ namespace {
 
 void fill(wire::KeyValue& message, const record& entry) {
   message.set_key(entry.key);
-  message.set_created(entry.created);
-  message.set_modified(entry.modified);
+  message.set_create_revision(entry.created);
+  message.set_mod_revision(entry.modified);
   message.set_version(entry.version);
   message.set_value(entry.value);
   message.set_lease(entry.lease);
@@ -62,11 +62,13 @@ std::string serialize_answer(const answer_origin& origin, const Answer& answer) 
 } // namespace
 
 void fill_header(wire::ResponseHeader& message, const answer_origin& origin, int64_t revision) {
-  message.set_cluster(origin.cluster);
-  message.set_member(origin.member);
+  message.set_cluster_id(origin.cluster);
+  message.set_member_id(origin.member);
   message.set_revision(revision);
-  message.set_term(origin.term);
+  message.set_raft_term(origin.term);
 }
+
+void fill_record(wire::KeyValue& message, const record& entry) { fill(message, entry); }
 
 std::string header_to_wire(const answer_origin& origin, int64_t revision) {
   wire::HeaderOnlyResponse message;

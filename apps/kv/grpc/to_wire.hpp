@@ -11,6 +11,7 @@
 namespace kv {
 
 void fill_header(wire::ResponseHeader& message, const answer_origin& origin, int64_t revision);
+void fill_record(wire::KeyValue& message, const record& entry);
 
 std::string header_to_wire(const answer_origin& origin, int64_t revision);
 /// An encoder for the calls whose response has only a header.

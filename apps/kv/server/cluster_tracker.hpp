@@ -26,10 +26,12 @@ public:
   [[nodiscard]] uint64_t commit() const override;
   [[nodiscard]] std::vector<member> members() const override;
   [[nodiscard]] bool has_rules_2() const override { return has_rules_2_; }
+  [[nodiscard]] bool has_rules_3() const override { return has_rules_3_; }
   /// False if this node has been removed or hasn't been added yet, or if its replica has failed.
   [[nodiscard]] bool is_member() const;
 
-  void update(const store_identity& identity);
+  /// Takes the cluster id and the version of the rules.
+  void update(const store_about& about);
   void update(const caucus::group_changed& status);
   void update(const caucus::group_members& membership);
 
@@ -38,6 +40,7 @@ private:
 
   std::atomic<uint64_t> cluster_;
   std::atomic<bool> has_rules_2_{false};
+  std::atomic<bool> has_rules_3_{false};
   const uint64_t node_;
   const std::chrono::milliseconds election_grace_;
   mutable std::mutex mutex_;

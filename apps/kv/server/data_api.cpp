@@ -10,9 +10,6 @@ using caucus::http::exchange_ptr;
 
 namespace {
 
-/// The limit for key and value together. The body may be larger, because JSON adds escapes.
-constexpr size_t value_bytes_max = size_t{3} << 19;
-
 constexpr auto condition_failed =
   "the key isn't as If-Match or If-None-Match say: nothing has happened";
 
@@ -52,6 +49,10 @@ std::function<void(const api_error&)> data_api::error_callback_for(const exchang
              "the store has reached its size limit: delete keys, or raise the limit");
     else if (error.text == to_api_error(store_error::key_empty).text)
       refuse(exchange, 400, "the key is empty");
+    else if (error.text == to_api_error(store_error::user_empty).text)
+      refuse(exchange, 401,
+             "authentication is on: send a token from /v3/auth/authenticate in the header "
+             "Authorization, or show a certificate");
     else
       refuse(exchange, error.status, std::string{error.text});
   };
@@ -140,8 +141,10 @@ void data_api::post(http_exchange exchange, const precondition& required) const 
 
 void data_api::put(http_exchange exchange, const std::string& key, std::string value,
                    const precondition& required) const {
-  if (key.size() + value.size() > value_bytes_max)
-    return refuse(exchange, 413, "key and value together have more than 1.5 MiB");
+  // The body may exceed the limit, because JSON adds escapes.
+  if (const auto limit = settings().request_bytes_max; key.size() + value.size() > limit)
+    return refuse(exchange, 413,
+                  "key and value together have more than " + std::to_string(limit) + " bytes");
   operation op;
   op.kind = operation::kind::put;
   op.put = {.key = key, .value = std::move(value)};

@@ -14,7 +14,7 @@ namespace kv {
 ///     DELETE /v1/data/KEY
 class data_api : private api_backend {
 public:
-  explicit data_api(const api_backend& backend) : api_backend{backend} {}
+  explicit data_api(api_backend backend) : api_backend{std::move(backend)} {}
 
   /// @returns false, without touching the exchange, if the path isn't part of this API.
   bool serve(const caucus::http::exchange_ptr& exchange) const;

@@ -12,6 +12,8 @@ inline void refuse(const caucus::http::exchange_ptr& exchange, unsigned status,
                                 .body = to_json_text({{"error", message}}) + '\n'};
   if (status == 503)
     answer.headers.emplace_back("Retry-After", "1");
+  if (status == 401)
+    answer.headers.emplace_back("WWW-Authenticate", "Bearer");
   exchange->answer(std::move(answer));
 }
 

@@ -2,7 +2,6 @@
 
 #include "apps/kv/http_address.hpp"
 #include "apps/kv/server/foreign_options.hpp"
-#include "apps/kv/server/grpc_port.hpp"
 #include "apps/kv/server/kubernetes_pod.hpp"
 #include "apps/kv/server/member_names.hpp"
 #include "apps/kv/server/similar_option.hpp"
@@ -96,9 +95,6 @@ void check_unknown_options(const serve_arguments& arguments, const CLI::App& app
 }
 
 caucus::endpoint grpc_address(const std::string& text) {
-  if (!grpc_port::is_built_in())
-    throw std::invalid_argument{
-      "--grpc: this program was built without gRPC; install libgrpc++-dev and build it again"};
   const auto address = parse_http_address(text);
   if (!address)
     throw std::invalid_argument{"--grpc: " + address.reason().what};
@@ -179,9 +175,10 @@ store_options read_options(serve_arguments arguments, const CLI::App& app) {
     defaults.election_ticks = 10;
     defaults.tick_ms = arguments.election_timeout_ms / defaults.election_ticks;
   }
-  store_options options{serving::to_options(node, app, group_name), {}, {}};
+  const auto served = serving::to_options(node, app, group_name);
+  store_options options{.node = served.node, .listeners = {{"--client", served.client}}};
   options.is_pod = runs_as_pod;
-  auto& node_options = options.serving.node;
+  auto& node_options = options.node;
   foreign.take_timeouts(node_options, app);
   for (const auto& warning : foreign.warnings())
     warn(warning);
@@ -195,7 +192,8 @@ store_options read_options(serve_arguments arguments, const CLI::App& app) {
                              : node_options.listen.host,
                            arguments.rpc_port};
   if (app.count("--grpc") > 0)
-    options.grpc = serving::or_peer_host(grpc_address(arguments.grpc), node_options);
+    options.listeners.push_back(
+      {"--grpc", serving::or_peer_host(grpc_address(arguments.grpc), node_options)});
   if (arguments.space_mib + arguments.history_mib + arguments.history_seconds != 0) {
     auto& limits = options.limits.emplace();
     if (arguments.space_mib != 0)
@@ -274,7 +272,7 @@ store_options to_options(serve_arguments& arguments, CLI::App& app) {
   file.apply(app);
   try {
     auto options = read_options(arguments, app);
-    if (const auto valid = serving::validate(options.serving.node, options.for_clients()); !valid)
+    if (const auto valid = serving::validate(options.node, options.for_clients()); !valid)
       throw std::invalid_argument{valid.reason().what};
     return options;
   } catch (const std::invalid_argument& error) {

@@ -28,12 +28,15 @@ caf::behavior store_opener::make_behavior() {
 }
 
 void store_opener::on_tick() {
-  const bool has_level = deps_->node.feature_level() >= caucus::feature_level::store_rules;
+  const auto level = deps_->node.feature_level();
+  const bool can_adopt =
+    (!has_seen_rules_2_ && level >= caucus::feature_level::store_rules)
+    || (!deps_->tracker->has_rules_3() && level >= caucus::feature_level::store_users);
   const bool is_leaderless = deps_->tracker->is_leaderless();
-  if (!is_leaderless && (!has_opened_ || (!has_seen_rules_2_ && has_level)))
+  if (!is_leaderless && (!has_opened_ || can_adopt))
     read_linearizable();
   // Another node may learn the feature level first and adopt the rules.
-  else if (!has_opened_ || !deps_->tracker->has_rules_2())
+  else if (!has_opened_ || !deps_->tracker->has_rules_3())
     read_local();
   if (has_opened_)
     return follow_membership();
@@ -71,6 +74,8 @@ void store_opener::on_linearizable_read(const store_about& about) {
         && about.election_ms
              != std::max(deps_->election_timeout, lease_election_timeout_min).count())
       send_adopt_rules();
+    if (!about.has_rules_3 && deps_->node.feature_level() >= caucus::feature_level::store_users)
+      return adopt(rules_3_atom_v);
     return open(about);
   }
   // A backup with version 2 of the rules can only have been restored by nodes that know them.
@@ -102,14 +107,18 @@ void store_opener::on_local_read(const store_about& about) {
 }
 
 void store_opener::send_adopt_rules() {
+  const auto origin = deps_->node.origin();
+  adopt(adopt_rules{.founding = origin.founding,
+                    .is_restored = origin.is_restored,
+                    .election_ms =
+                      std::max(deps_->election_timeout, lease_election_timeout_min).count()});
+}
+
+template <class Command>
+void store_opener::adopt(Command command) {
   if (std::exchange(is_adopting_, true))
     return;
-  const auto origin = deps_->node.origin();
-  request(deps_->store, caf::infinite,
-          adopt_rules{.founding = origin.founding,
-                      .is_restored = origin.is_restored,
-                      .election_ms =
-                        std::max(deps_->election_timeout, lease_election_timeout_min).count()})
+  request(deps_->store, caf::infinite, std::move(command))
     .then(
       [this] {
         is_adopting_ = false;
@@ -119,8 +128,7 @@ void store_opener::send_adopt_rules() {
 }
 
 void store_opener::open(const store_about& about) {
-  if (about.has_rules_2())
-    deps_->tracker->update(about.identity);
+  deps_->tracker->update(about);
   if (std::exchange(has_opened_, true))
     return;
   if (!about.has_rules_2() && deps_->node.origin().is_restored)

@@ -10,8 +10,8 @@
 namespace kv {
 
 /// Opens the `client_gate` once this node's replica has the store's state, and closes it while the
-/// node isn't a member. It also switches the store to version 2 of the rules when all nodes support
-/// them.
+/// node isn't a member. It also switches the store to each new version of the rules when all nodes
+/// support it.
 class store_opener : public caf::event_based_actor {
 public:
   struct dependencies {
@@ -41,6 +41,8 @@ private:
   void on_linearizable_read(const store_about& about);
   void on_local_read(const store_about& about);
   void send_adopt_rules();
+  template <class Command>
+  void adopt(Command command);
   void open(const store_about& about);
   void follow_membership();
 

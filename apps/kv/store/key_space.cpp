@@ -209,7 +209,7 @@ bool key_space::prune_history(const history_limits& limits) {
     const auto aged_from =
       (limits.ages_once_superseded ? std::next(oldest) : oldest)->second.time_ms;
     if (revision >= compacted_ && aged_from >= limits.oldest_ms
-        && history_bytes_ <= limits.bytes_max)
+        && history_bytes_ <= limits.bytes_max && revision_ - revision <= limits.revisions_max)
       return false;
     if (pruned == limits.pruned_max)
       return true;

@@ -37,6 +37,7 @@ struct history_limits {
   int pruned_max = 16;
   /// Pruned revisions that were made at this time or later are kept in `recently_pruned`.
   int64_t recent_ms = INT64_MAX;
+  int64_t revisions_max = INT64_MAX; ///< How many revisions before the newest one may be kept.
 };
 
 /// The current keys and their history back to the last compaction. A command puts and deletes any

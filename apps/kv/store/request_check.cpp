@@ -9,8 +9,6 @@ namespace kv {
 
 namespace {
 
-store_error check_lists(const transaction& request, size_t limit);
-
 store_error check(const operation& op, size_t limit) {
   switch (op.kind) {
     case operation::kind::range: return check(op.range);
@@ -20,21 +18,6 @@ store_error check(const operation& op, size_t limit) {
     case operation::kind::none: break;
   }
   return store_error::key_not_found; // etcd returns this error for an empty operation.
-}
-
-store_error check_lists(const transaction& request, size_t limit) {
-  const auto longest =
-    std::max({request.conditions.size(), request.success.size(), request.failure.size()});
-  if (longest > limit)
-    return store_error::too_many_operations;
-  for (const auto& compare : request.conditions)
-    if (compare.key.empty())
-      return store_error::key_empty;
-  for (const auto* branch : {&request.success, &request.failure})
-    for (const auto& op : *branch)
-      if (const auto error = check(op, limit - longest); error != store_error::none)
-        return error;
-  return store_error::none;
 }
 
 /// The keys that a branch writes, including all that its nested transactions may write.
@@ -97,8 +80,32 @@ store_error check(const erase_request& request) {
   return request.key.empty() ? store_error::key_empty : store_error::none;
 }
 
-store_error check(const transaction& request) {
-  if (const auto error = check_lists(request, operations_max); error != store_error::none)
+store_error check_lists(const transaction& request, size_t limit) {
+  const auto longest =
+    std::max({request.conditions.size(), request.success.size(), request.failure.size()});
+  if (longest > limit)
+    return store_error::too_many_operations;
+  for (const auto& compare : request.conditions)
+    if (compare.key.empty())
+      return store_error::key_empty;
+  for (const auto* branch : {&request.success, &request.failure})
+    for (const auto& op : *branch)
+      if (const auto error = check(op, limit - longest); error != store_error::none)
+        return error;
+  return store_error::none;
+}
+
+bool may_put(const transaction& request) {
+  const auto puts = [](const operation& op) {
+    return op.kind == operation::kind::put
+           || (op.kind == operation::kind::transaction && may_put(op.transaction));
+  };
+  return std::any_of(request.success.begin(), request.success.end(), puts)
+         || std::any_of(request.failure.begin(), request.failure.end(), puts);
+}
+
+store_error check(const transaction& request, size_t list_limit) {
+  if (const auto error = check_lists(request, list_limit); error != store_error::none)
     return error;
   return writes_of(request.success) && writes_of(request.failure) ? store_error::none
                                                                   : store_error::duplicate_key;

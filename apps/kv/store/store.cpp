@@ -1,7 +1,5 @@
 #include "apps/kv/store/store.hpp"
 
-#include "apps/kv/store/request_check.hpp"
-
 #include <algorithm>
 
 namespace kv {
@@ -31,15 +29,6 @@ bool holds_for(const condition& compare, const record& entry) {
     case compare_target::value: return compares(entry.value, compare.result, compare.value);
   }
   return false;
-}
-
-bool may_put(const transaction& request) {
-  const auto puts = [](const operation& op) {
-    return op.kind == operation::kind::put
-           || (op.kind == operation::kind::transaction && may_put(op.transaction));
-  };
-  return std::any_of(request.success.begin(), request.success.end(), puts)
-         || std::any_of(request.failure.begin(), request.failure.end(), puts);
 }
 
 /// Calls `visitor` with each operation that will run, descending into nested transactions. Stops at
@@ -100,10 +89,10 @@ erase_answer store::erase(const command_time& now, const erase_request& request,
 }
 
 transaction_answer store::run(const command_time& now, transaction request,
-                              uint64_t answer_bytes_max) {
+                              uint64_t answer_bytes_max, size_t list_limit) {
   leases_.advance(now);
   branches chosen;
-  auto error = check(request);
+  auto error = check(request, list_limit);
   if (error == store_error::none && is_full() && may_put(request))
     error = store_error::no_space;
   if (error == store_error::none) {

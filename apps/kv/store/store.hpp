@@ -2,7 +2,7 @@
 
 #include "apps/kv/store/key_space.hpp"
 #include "apps/kv/store/lease_table.hpp"
-#include "apps/kv/store/operations.hpp"
+#include "apps/kv/store/request_check.hpp"
 
 namespace kv {
 
@@ -51,7 +51,8 @@ public:
   erase_answer erase(const command_time& now, const erase_request& request,
                      uint64_t answer_bytes_max = UINT64_MAX);
   transaction_answer run(const command_time& now, transaction request,
-                         uint64_t answer_bytes_max = UINT64_MAX);
+                         uint64_t answer_bytes_max = UINT64_MAX,
+                         size_t list_limit = operations_max);
 
   store_error compact(int64_t revision) { return keys_.compact(revision); }
 

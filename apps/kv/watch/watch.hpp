@@ -17,6 +17,7 @@ struct watch {
   int64_t next_revision = 0; ///< Older revisions were sent already, or weren't requested.
   /// When the last message was sent for this watch.
   std::chrono::steady_clock::time_point last_sent{};
+  std::string user{}; ///< The watch ends when this user may no longer read its keys.
 };
 
 /// Builds the messages of one watch from changes. A client that resumes after the revision in a

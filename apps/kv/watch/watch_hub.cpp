@@ -56,13 +56,14 @@ void watch_hub::subscribe() {
 void watch_hub::on_open(watch_open& event) {
   if (close_error_)
     return event.sink->refuse(*close_error_);
+  const auto sink = event.sink;
   const auto existing = stream_ids_.find(event.sink.get());
   const auto stream_id = existing == stream_ids_.end() ? add_stream(event.sink) : existing->second;
   // This query returns no changes, only the current and the compacted revision.
-  request(local_store_, caf::infinite, changes_atom_v, INT64_MAX)
-    .then([this, stream_id, requests = std::move(event.requests)](
-            const changes_answer& status) { handle_requests(stream_id, requests, status); },
-          [sink = event.sink](const caf::error&) { sink->refuse(catching_up); });
+  request(local_store_, caf::infinite, changes_atom_v, INT64_MAX, access_.generation())
+    .then([this, stream_id, event = std::move(event)](
+            const changes_answer& status) { handle_requests(stream_id, event, status); },
+          [sink](const caf::error&) { sink->refuse(catching_up); });
 }
 
 uint64_t watch_hub::add_stream(const watch_sink_ptr& sink) {
@@ -80,16 +81,17 @@ uint64_t watch_hub::add_stream(const watch_sink_ptr& sink) {
   return stream_id;
 }
 
-void watch_hub::handle_requests(uint64_t stream_id, const std::vector<watch_request>& requests,
+void watch_hub::handle_requests(uint64_t stream_id, const watch_open& event,
                                 const changes_answer& status) {
+  update_access(status);
   const auto found = streams_.find(stream_id);
   if (found == streams_.end())
     return; // The client has gone.
   auto& stream = found->second;
   history_ms_ = status.history_ms;
-  for (const auto& item : requests) {
+  for (const auto& item : event.requests) {
     if (const auto* options = std::get_if<watch_create>(&item)) {
-      create(stream_id, stream, *options, status);
+      create(stream_id, stream, *options, event.caller, status);
     } else if (const auto* canceled = std::get_if<watch_cancel>(&item)) {
       if (const auto it = stream.watches.find(canceled->id); it != stream.watches.end()) {
         write(stream, {.origin = cluster_->origin(),
@@ -126,9 +128,12 @@ std::string_view watch_hub::check_create(const stream_state& stream,
 }
 
 void watch_hub::create(uint64_t stream_id, stream_state& stream, const watch_create& options,
-                       const changes_answer& status) {
+                       const watch_caller& caller, const changes_answer& status) {
   const auto origin = cluster_->origin();
-  if (const auto error = check_create(stream, options); !error.empty())
+  auto error = check_access(caller, options.keys);
+  if (error.empty())
+    error = check_create(stream, options);
+  if (!error.empty())
     return write(stream, {.origin = origin,
                           .revision = status.revision,
                           .is_created = true,
@@ -148,8 +153,8 @@ void watch_hub::create(uint64_t stream_id, stream_state& stream, const watch_cre
     return write(
       stream,
       {.origin = origin, .id = watch_id, .is_canceled = true, .compacted = status.compacted});
-  auto& watcher =
-    stream.watches[watch_id] = {stream_id, watch_id, options, next_revision, clock().now()};
+  auto& watcher = stream.watches[watch_id] = {stream_id,     watch_id,      options,
+                                              next_revision, clock().now(), caller.user};
   stream.watch_bytes += bytes_of(options);
   watch_bytes_ += bytes_of(options);
   if (next_revision > status.revision)
@@ -232,7 +237,9 @@ void watch_hub::answer_progress_request(uint64_t stream_id) {
 
 void watch_hub::notify_idle_watches() {
   const auto now = clock().now();
-  const std::chrono::milliseconds period{progress_period_ms(history_ms_)};
+  const auto period = limits_.progress_period.count() != 0
+                        ? limits_.progress_period
+                        : std::chrono::milliseconds{progress_period_ms(history_ms_)};
   if (now - last_idle_check_ < period / 8)
     return;
   last_idle_check_ = now;

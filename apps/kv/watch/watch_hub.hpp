@@ -23,6 +23,7 @@ namespace kv {
 struct watch_open {
   watch_sink_ptr sink;
   std::vector<watch_request> requests;
+  watch_caller caller{};
 };
 /// Tells the hub that a stream has sent all its messages, or that its client has disconnected.
 struct watch_stream_update {
@@ -50,7 +51,7 @@ CAUCUS_END_LOCAL_MESSAGES(kv_watch_local)
 
 namespace kv {
 
-/// Limits for the memory that a node uses for watches, in bytes.
+/// Limits for the memory that a node uses for watches, in bytes, and for a watch's silence.
 struct watch_limits {
   /// The approximate memory that a watch takes in addition to its keys.
   static constexpr size_t watch_bytes = 512;
@@ -58,6 +59,8 @@ struct watch_limits {
   size_t watches = 200'000 * watch_bytes;  ///< For the watches themselves.
   size_t stream_unsent = size_t{4} << 20;  ///< For the unsent messages of one stream.
   size_t total_unsent = size_t{256} << 20; ///< For the unsent messages of all streams.
+  /// The time between progress notifications for an idle watch. 0 derives it from the history.
+  std::chrono::milliseconds progress_period{0};
 };
 
 /// Serves the watches of all clients of this node from the local replica. As in etcd, a watch is
@@ -101,10 +104,9 @@ private:
   void subscribe();
   void on_open(watch_open& event);
   uint64_t add_stream(const watch_sink_ptr& sink);
-  void handle_requests(uint64_t stream_id, const std::vector<watch_request>& requests,
-                       const changes_answer& status);
+  void handle_requests(uint64_t stream_id, const watch_open& event, const changes_answer& status);
   void create(uint64_t stream_id, stream_state& stream, const watch_create& options,
-              const changes_answer& status);
+              const watch_caller& caller, const changes_answer& status);
   [[nodiscard]] std::string_view check_create(const stream_state& stream,
                                               const watch_create& options) const;
   void write(stream_state& stream, const watch_reply& message);
@@ -113,6 +115,14 @@ private:
   void on_tick();
   void answer_progress_request(uint64_t stream_id);
   void notify_idle_watches();
+
+  // watch_hub_access.cpp: who may watch what.
+  /// Takes the access rules from an answer that has newer ones, and cancels the watches that they
+  /// forbid. Call it before any event of the answer is sent.
+  void update_access(const changes_answer& answer);
+  /// Returns why the caller may not watch these keys, or an empty string.
+  [[nodiscard]] std::string_view check_access(const watch_caller& caller,
+                                              const interval& keys) const;
 
   // watch_hub_changes.cpp: reading and sending changes.
   /// Reads new changes for the synced watches.
@@ -141,6 +151,7 @@ private:
   const std::shared_ptr<send_budget> budget_;
   caucus::command_listener listener_; ///< Exists only while there are streams.
   std::optional<api_error> close_error_;
+  access_rules access_{.revision = 0}; ///< Older than any store's until the first answer comes.
   std::map<uint64_t, stream_state> streams_;
   std::map<const watch_sink*, uint64_t> stream_ids_;
   watch_table<kv::watch> synced_;

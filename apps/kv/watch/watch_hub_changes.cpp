@@ -23,11 +23,12 @@ void watch_hub::poll_changes() {
     return;
   }
   needs_poll_ = false;
-  request(local_store_, caf::infinite, changes_atom_v, synced_revision_ + 1)
+  request(local_store_, caf::infinite, changes_atom_v, synced_revision_ + 1, access_.generation())
     .then(
       [this, polled_after = synced_revision_](const changes_answer& answer) {
         is_polling_ = false;
         history_ms_ = answer.history_ms;
+        update_access(answer);
         // Skips the answer if the synced watches were replaced by ones that need older changes.
         if (polled_after <= synced_revision_)
           deliver(answer);
@@ -139,10 +140,11 @@ void watch_hub::read_history() {
       continue;
     ++history_reads_;
     const auto first_revision = stream.unsynced.begin()->first;
-    request(local_store_, caf::infinite, changes_atom_v, first_revision)
+    request(local_store_, caf::infinite, changes_atom_v, first_revision, access_.generation())
       .then(
         [this, stream_id, first_revision](const changes_answer& answer) {
           --history_reads_;
+          update_access(answer);
           if (streams_.contains(stream_id))
             deliver_history(stream_id, first_revision, answer);
           read_history();

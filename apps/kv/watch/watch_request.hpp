@@ -33,6 +33,12 @@ struct watch_cancel {
 
 struct watch_progress {};
 
+/// Who has sent requests on a watch stream.
+struct watch_caller {
+  std::string user{}; ///< Empty for an anonymous client.
+  bool has_bad_token = false;
+};
+
 /// One request on a watch stream.
 using watch_request = std::variant<watch_create, watch_cancel, watch_progress>;
 

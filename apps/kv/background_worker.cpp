@@ -1,0 +1,47 @@
+#include "apps/kv/background_worker.hpp"
+
+#include <pthread.h>
+
+namespace kv {
+
+background_worker::background_worker(const char* name, size_t waiting_max)
+  : waiting_max_{waiting_max}, thread_{[this, name] {
+      pthread_setname_np(pthread_self(), name);
+      run();
+    }} {}
+
+bool background_worker::submit(std::function<void()> task) {
+  const std::lock_guard guard{mutex_};
+  if (is_stopped_ || waiting_.size() >= waiting_max_)
+    return false;
+  waiting_.push_back(std::move(task));
+  changed_.notify_one();
+  return true;
+}
+
+void background_worker::stop() {
+  std::deque<std::function<void()>> dropped;
+  {
+    const std::lock_guard guard{mutex_};
+    is_stopped_ = true;
+    dropped.swap(waiting_);
+    changed_.notify_one();
+  }
+  if (thread_.joinable())
+    thread_.join();
+}
+
+void background_worker::run() {
+  for (;;) {
+    std::unique_lock guard{mutex_};
+    changed_.wait(guard, [this] { return is_stopped_ || !waiting_.empty(); });
+    if (is_stopped_)
+      return;
+    const auto task = std::move(waiting_.front());
+    waiting_.pop_front();
+    guard.unlock();
+    task();
+  }
+}
+
+} // namespace kv

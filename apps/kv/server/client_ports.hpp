@@ -1,0 +1,13 @@
+#pragma once
+
+#include "apps/kv/server/client_router.hpp"
+#include "apps/kv/server/store_options.hpp"
+
+namespace kv {
+
+/// Opens all client ports, and replaces each port 0 in `options` by the port that was chosen. The
+/// ports close with the last copy of the result, which the router must outlive.
+caucus::result<std::shared_ptr<void>> open_client_ports(store_options& options,
+                                                        const client_router& router);
+
+} // namespace kv

@@ -1,0 +1,89 @@
+#include "apps/kv/server/client_router.hpp"
+
+#include "apps/kv/etcd/gateway.hpp"
+#include "apps/kv/grpc/gateway_call.hpp"
+#include "apps/kv/server/data_api.hpp"
+#include "transport/http/channel.hpp"
+
+namespace kv {
+
+namespace {
+
+void answer_not_found(const caucus::http::exchange_ptr& exchange) {
+  exchange->answer({.status = 404, .type = "text/plain", .body = "Not Found\n"});
+}
+
+credentials credentials_in(const caucus::http::exchange& exchange) {
+  auto token = exchange.header("Authorization");
+  if (token.empty())
+    token = exchange.header("Grpc-Metadata-token");
+  return make_credentials(token, caucus::http::certified_user_of(exchange));
+}
+
+} // namespace
+
+void client_router::serve(const rpc::call_ptr& call) const {
+  const etcd_service service{backend_.acting_for(credentials_of(*call))};
+  if (gate_->is_open() || call->method() == "/etcdserverpb.Maintenance/Status")
+    service.serve(call);
+  else
+    gate_->pass([service, call] { service.serve(call); }, callbacks_for(call).refuse);
+}
+
+void client_router::serve(const caucus::http::exchange_ptr& exchange) const {
+  if (try_status(exchange))
+    return;
+  const auto& path = exchange->asked().path;
+  const auto backend = backend_.acting_for(credentials_in(*exchange));
+  if (path.starts_with(
+        "/v1/snapshot")) // An operator may need the state of a node that doesn't serve.
+    serve_backup(backend, exchange);
+  else if (gate_->is_open() || gateway_path(path) == "maintenance/status")
+    serve_data(backend, exchange);
+  else
+    gate_->pass([this, backend, exchange] { serve_data(backend, exchange); },
+                path.starts_with("/v1") ? data_api::error_callback_for(exchange)
+                                        : callbacks_for(exchange).refuse);
+}
+
+void client_router::serve_status(const caucus::http::exchange_ptr& exchange) const {
+  if (!try_status(exchange))
+    answer_not_found(exchange);
+}
+
+bool client_router::try_status(const caucus::http::exchange_ptr& exchange) const {
+  if (exchange->asked().path != "/metrics")
+    return health_.serve(exchange);
+  serve_metrics_(exchange);
+  return true;
+}
+
+void client_router::serve_data(const api_backend& backend,
+                               const caucus::http::exchange_ptr& exchange) const {
+  const auto path = gateway_path(exchange->asked().path);
+  if (!path) {
+    if (!data_api{backend}.serve(exchange))
+      answer_not_found(exchange);
+    return;
+  }
+  if (etcd_gateway{backend}.serve(exchange, *path))
+    return;
+  const auto* method = etcd_service::find_gateway_method(*path);
+  if (method == nullptr)
+    return answer_not_found(exchange);
+  if (const auto body = read_gateway_body(exchange, *cluster_))
+    if (const auto call = make_gateway_call(exchange, *method, *body))
+      etcd_service{backend}.serve(call);
+}
+
+void client_router::serve_backup(const api_backend& backend,
+                                 const caucus::http::exchange_ptr& exchange) const {
+  backend.require_root(
+    [snapshots = snapshots_, exchange] {
+      if (!snapshots->serve(exchange))
+        answer_not_found(exchange);
+    },
+    data_api::error_callback_for(exchange));
+}
+
+} // namespace kv

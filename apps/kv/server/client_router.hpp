@@ -1,0 +1,43 @@
+#pragma once
+
+#include "apps/kv/grpc/call.hpp"
+#include "apps/kv/server/health_pages.hpp"
+#include "apps/kv/server/snapshot_api.hpp"
+
+namespace kv {
+
+/// Passes each request from a client port to the API that serves it, in the name of its caller.
+/// Requests for the store's data wait at the gate. Thread-safe.
+class client_router {
+public:
+  /// `serve_metrics` answers `/metrics`.
+  client_router(const api_backend& backend, std::shared_ptr<const cluster_view> cluster,
+                std::shared_ptr<const snapshot_api> snapshots,
+                const std::shared_ptr<client_gate>& gate,
+                caucus::http::request_handler serve_metrics)
+    : backend_{backend},
+      cluster_{std::move(cluster)},
+      health_{backend, gate},
+      snapshots_{std::move(snapshots)},
+      gate_{gate},
+      serve_metrics_{std::move(serve_metrics)} {}
+
+  void serve(const rpc::call_ptr& call) const;
+  void serve(const caucus::http::exchange_ptr& exchange) const;
+  /// Serves only the health pages and the metrics.
+  void serve_status(const caucus::http::exchange_ptr& exchange) const;
+
+private:
+  bool try_status(const caucus::http::exchange_ptr& exchange) const;
+  void serve_data(const api_backend& backend, const caucus::http::exchange_ptr& exchange) const;
+  void serve_backup(const api_backend& backend, const caucus::http::exchange_ptr& exchange) const;
+
+  const api_backend backend_;
+  const std::shared_ptr<const cluster_view> cluster_;
+  const health_pages health_;
+  const std::shared_ptr<const snapshot_api> snapshots_;
+  const std::shared_ptr<client_gate> gate_;
+  const caucus::http::request_handler serve_metrics_;
+};
+
+} // namespace kv

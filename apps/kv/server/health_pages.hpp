@@ -1,0 +1,27 @@
+#pragma once
+
+#include "apps/kv/etcd/api_backend.hpp"
+#include "apps/kv/server/client_gate.hpp"
+#include "transport/http/exchange.hpp"
+
+namespace kv {
+
+/// etcd's pages `/health`, `/livez`, `/readyz` and `/version`, which need no credentials.
+/// Thread-safe.
+class health_pages : private api_backend {
+public:
+  health_pages(api_backend backend, std::shared_ptr<const client_gate> gate)
+    : api_backend{std::move(backend)}, gate_{std::move(gate)} {}
+
+  /// @returns false, without touching the exchange, for any other path.
+  bool serve(const caucus::http::exchange_ptr& exchange) const;
+
+private:
+  void serve_health(const caucus::http::exchange_ptr& exchange) const;
+  void serve_probe(const caucus::http::exchange_ptr& exchange,
+                   const std::vector<std::string_view>& checks) const;
+
+  std::shared_ptr<const client_gate> gate_;
+};
+
+} // namespace kv

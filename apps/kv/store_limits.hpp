@@ -1,0 +1,15 @@
+#pragma once
+
+#include <cstdint>
+
+namespace kv {
+
+/// The store's size and history limits. They are replicated, so the last command that sets them
+/// applies to all nodes.
+struct store_limits {
+  uint64_t bytes_max = uint64_t{2} << 30;          ///< For the current keys and values.
+  uint64_t history_bytes_max = uint64_t{64} << 20; ///< For replaced and deleted records.
+  int64_t history_ms = 300'000;
+};
+
+} // namespace kv
