@@ -1,6 +1,7 @@
 #include "apps/kv/server/serve_command.hpp"
 
 #include "actors/messages/message_instances.hpp"
+#include "apps/kv/etcd_snapshot/import.hpp"
 #include "apps/kv/fail.hpp"
 #include "apps/kv/server/announcer.hpp"
 #include "apps/kv/server/client_ports.hpp"
@@ -139,6 +140,7 @@ int serve(caf::actor_system& system, store_options options,
                            + " is a single node's, but --members lists others: list only this "
                              "node, or back it up and restore that into empty directories");
   }
+  finish_import(options);
   const auto problem = serve_clients(system, *node, store, *group, options, std::move(reserved));
   return problem.empty() ? 0 : fail(problem);
 }
@@ -146,6 +148,10 @@ int serve(caf::actor_system& system, store_options options,
 } // namespace
 
 int run_serve(store_options options) {
+  if (const auto imported = prepare_import(options); !imported)
+    return fail(imported.reason().what);
+  if (options.import.is_offline)
+    return 0;
   auto reserved = serving::prepare(options.node, options.for_clients());
   if (!reserved)
     return fail(reserved.reason().what);
