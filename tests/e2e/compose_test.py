@@ -6,7 +6,6 @@ import yaml
 
 import containers
 from e2e import ROOT, ProcessTest, skips, wait_until
-from grpc_cluster import has_grpc
 from store_cluster import ask
 
 FILE = ROOT / "deploy" / "compose.yaml"
@@ -28,8 +27,8 @@ class Compose(ProcessTest):
         self.assertEqual(resolved.returncode, 0, resolved.stderr)
         services = yaml.safe_load(resolved.stdout)["services"]
         self.assertEqual(len(services), 3)
-        if not has_grpc() or not containers.is_available():
-            self.skipTest("needs caucus-kv with gRPC, and namespaces")
+        if not containers.is_available():
+            self.skipTest("needs namespaces")
         nodes = containers.Network(self, [[x] for x in services]).containers
         for node in nodes:
             command = services[node.name]["command"]  # Compose 1 leaves a text as it is.

@@ -12,7 +12,7 @@ from types import SimpleNamespace
 
 import containers
 from e2e import ROOT, ProcessTest, skips, wait_until
-from grpc_cluster import STORE, has_grpc
+from grpc_cluster import STORE
 from store_cluster import ask
 
 try:
@@ -106,8 +106,8 @@ class Pods(ManifestTest):
 
     def setUp(self):
         super().setUp()
-        if not has_grpc() or not containers.is_available():
-            self.skipTest("needs caucus-kv with gRPC, and namespaces")
+        if not containers.is_available():
+            self.skipTest("needs namespaces")
         self.api = ApiServer(self.directory / "account")
         self.addCleanup(lambda: (self.api.shutdown(), self.api.server_close()))
         service = self.peers.metadata.name

@@ -7,7 +7,6 @@ import subprocess
 from unittest import mock
 
 from e2e import BUILD, ROOT, ProcessTest, free_ports, skips, wait_until
-from grpc_cluster import has_grpc
 from store_cluster import ask
 
 STORE = BUILD / "bin" / "caucus-kv"
@@ -36,8 +35,6 @@ class Service(ProcessTest):
         return done.stderr.strip().removeprefix(f"caucus-kv: {self.file}, ")
 
     def test_the_files_of_package_and_image_start_a_node_that_tells_systemd(self):
-        if not has_grpc():
-            self.skipTest("caucus-kv was built without gRPC")
         ports = dict(zip(["7101", "2379", "7777"], [*free_ports(2), self.client.split(":")[1]]))
         for name, address in (("debian/caucus-kv.conf", str(self.directory / "notify")),
                               ("deploy/container.conf", f"@caucus-test-{os.getpid()}")):
@@ -75,8 +72,6 @@ class Service(ProcessTest):
         self.assertIn("is a single node's, but --members lists others", (self.directory / "node-1.log").read_text())
 
     def test_grpc_needs_an_address_of_its_own(self):
-        if not has_grpc():
-            self.skipTest("caucus-kv was built without gRPC")
         for other, told in (("client = 127.0.0.1:9", "also the address in --client"),
                             ("admin = 127.0.0.1:9", "also the address in --admin"),
                             ("members = 1=127.0.0.1:9", "the address for peers")):

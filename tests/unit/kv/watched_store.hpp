@@ -138,10 +138,11 @@ public:
     return *answers;
   }
 
-  std::shared_ptr<recording_sink> watch(uint64_t id, std::vector<watch_request> requests) {
+  std::shared_ptr<recording_sink> watch(uint64_t id, std::vector<watch_request> requests,
+                                        watch_caller caller = {}) {
     auto sink = std::make_shared<recording_sink>();
     sinks_.emplace(id, sink);
-    caf::anon_send(hubs_.at(id), watch_open{sink, std::move(requests)});
+    caf::anon_send(hubs_.at(id), watch_open{sink, std::move(requests), std::move(caller)});
     nodes.settle();
     return sink;
   }

@@ -1,0 +1,133 @@
+#include "apps/kv/metrics/call_metrics.hpp"
+
+#include "apps/kv/grpc/etcd_service.hpp"
+#include "apps/kv/metrics/metrics_text.hpp"
+
+namespace kv {
+
+namespace {
+
+constexpr int status_canceled = 1;
+constexpr int status_unknown = 2;
+constexpr std::array<std::string_view, call_metrics::status_codes> status_names{
+  "OK",       "Canceled",       "Unknown",          "InvalidArgument",   "DeadlineExceeded",
+  "NotFound", "AlreadyExists",  "PermissionDenied", "ResourceExhausted", "FailedPrecondition",
+  "Aborted",  "OutOfRange",     "Unimplemented",    "Internal",          "Unavailable",
+  "DataLoss", "Unauthenticated"};
+
+std::string labels_of(const etcd_service::method& method) {
+  using type = etcd_service::call_type;
+  const auto slash = method.name.rfind('/');
+  return "grpc_method=\"" + std::string{method.name.substr(slash + 1)} + "\",grpc_service=\""
+         + std::string{method.name.substr(1, slash - 1)} + "\",grpc_type=\""
+         + (method.type == type::unary           ? "unary"
+            : method.type == type::server_stream ? "server_stream"
+                                                 : "bidi_stream")
+         + '"';
+}
+
+} // namespace
+
+/// A call counts as handled when it gets its status. If it never does, its client has canceled it,
+/// and its handler lets go of it.
+class call_metrics::counted_call final : public rpc::call {
+public:
+  counted_call(rpc::call_ptr inner, std::shared_ptr<call_metrics> all, method_counts& counts)
+    : inner_{std::move(inner)}, all_{std::move(all)}, counts_{counts} {
+    counts_.started.fetch_add(1, std::memory_order_relaxed);
+  }
+  ~counted_call() override { count_end(status_canceled); }
+  counted_call(const counted_call&) = delete;
+  counted_call& operator=(const counted_call&) = delete;
+
+  [[nodiscard]] const std::string& method() const noexcept override { return inner_->method(); }
+  [[nodiscard]] std::string metadata(const std::string& name) const override {
+    return inner_->metadata(name);
+  }
+  [[nodiscard]] std::string_view certified_user() const noexcept override {
+    return inner_->certified_user();
+  }
+  void read(reader on_message) override {
+    inner_->read(
+      [all = all_, on_message = std::move(on_message)](std::optional<std::string> message) {
+        if (message)
+          all->received_bytes_.fetch_add(message->size(), std::memory_order_relaxed);
+        on_message(std::move(message));
+      });
+  }
+  size_t write(std::string message) override {
+    all_->sent_bytes_.fetch_add(message.size(), std::memory_order_relaxed);
+    return inner_->write(std::move(message));
+  }
+  [[nodiscard]] size_t unsent_bytes() const override { return inner_->unsent_bytes(); }
+  void cancel() override { inner_->cancel(); }
+  void answer(std::string message) override {
+    all_->sent_bytes_.fetch_add(message.size(), std::memory_order_relaxed);
+    count_end(0);
+    inner_->answer(std::move(message));
+  }
+  void finish(int code, std::string_view text) override {
+    count_end(code);
+    inner_->finish(code, text);
+  }
+  void on_progress(std::function<void()> callback) override {
+    inner_->on_progress(std::move(callback));
+  }
+  [[nodiscard]] bool is_over() const override { return inner_->is_over(); }
+
+private:
+  void count_end(int code) {
+    if (is_counted_.exchange(true))
+      return;
+    const auto index = static_cast<size_t>(code);
+    counts_.handled.at(index < status_codes ? index : status_unknown)
+      .fetch_add(1, std::memory_order_relaxed);
+    counts_.duration.observe(std::chrono::steady_clock::now() - started_at_);
+  }
+
+  const rpc::call_ptr inner_;
+  const std::shared_ptr<call_metrics> all_;
+  method_counts& counts_;
+  const std::chrono::steady_clock::time_point started_at_ = std::chrono::steady_clock::now();
+  std::atomic<bool> is_counted_{false};
+};
+
+call_metrics::call_metrics() {
+  for (const auto& method : etcd_service::methods()) {
+    auto& counts = methods_.emplace_back();
+    counts.labels = labels_of(method);
+    by_name_[method.name] = &counts;
+  }
+}
+
+rpc::call_ptr call_metrics::count(const rpc::call_ptr& call) {
+  const auto found = by_name_.find(call->method());
+  if (found == by_name_.end())
+    return call;
+  return std::make_shared<counted_call>(call, shared_from_this(), *found->second);
+}
+
+std::string call_metrics::text() const {
+  metrics_text out;
+  out.write("etcd_network_client_grpc_sent_bytes_total", "counter",
+            "Bytes of the messages sent to gRPC clients.", sent_bytes_);
+  out.write("etcd_network_client_grpc_received_bytes_total", "counter",
+            "Bytes of the messages received from gRPC clients.", received_bytes_);
+  out.begin("grpc_server_started_total", "counter", "gRPC calls that have begun.");
+  for (const auto& counts : methods_)
+    out.add(counts.labels, counts.started);
+  out.begin("grpc_server_handled_total", "counter", "gRPC calls that have ended, by status.");
+  for (const auto& counts : methods_)
+    for (size_t code = 0; code < status_codes; ++code)
+      if (code == 0 || counts.handled.at(code) != 0)
+        out.add("grpc_code=\"" + std::string{status_names.at(code)} + "\"," + counts.labels,
+                counts.handled.at(code));
+  out.begin("grpc_server_handling_seconds", "histogram",
+            "The time from a call's start to its end.");
+  for (const auto& counts : methods_)
+    if (counts.started != 0)
+      out.add(counts.labels, counts.duration);
+  return out.take();
+}
+
+} // namespace kv
