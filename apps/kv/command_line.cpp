@@ -1,14 +1,19 @@
 #include "apps/kv/command_line.hpp"
 
 #include "apps/kv/client/commands.hpp"
+#include "apps/kv/etcd_flags/flag_table.hpp"
+#include "apps/kv/etcd_flags/invocation.hpp"
+#include "apps/kv/etcd_flags/to_store_options.hpp"
 #include "apps/kv/fail.hpp"
 #include "apps/kv/http_address.hpp"
+#include "apps/kv/server/etcd_named_options.hpp"
 #include "apps/kv/server/serve_arguments.hpp"
 #include "apps/serving/number_option.hpp"
 
 #include <CLI/CLI.hpp>
 
 #include <algorithm>
+#include <unistd.h>
 
 namespace kv {
 
@@ -16,7 +21,7 @@ namespace {
 
 constexpr auto description =
   R"(A key-value store that survives the loss of any minority of its nodes.
-It has a small HTTP API at /v1/data, and etcd's v3 API over HTTP and gRPC.
+It has a small HTTP API at /v1/data, and etcd's v3 API over HTTP and gRPC, with TLS and users.
 
 Start three nodes on one machine, each in its own terminal (or append &):
   M=1=127.0.0.1:7101,2=127.0.0.1:7102,3=127.0.0.1:7103
@@ -27,6 +32,10 @@ Then use the store:
   caucus-kv put a 1
   caucus-kv get a
   curl localhost:7778/v1/data/a
+
+A node also starts with the flags, ETCD_* variables or --config-file of an etcd member:
+  caucus-kv --name a --data-dir a.data
+  caucus-kv --name a --help
 )";
 
 /// The options of a client's command as they were written.
@@ -62,6 +71,35 @@ client_options to_options(const client_arguments& arguments) {
 bool implies_serve(const std::vector<std::string>& arguments) {
   return !arguments.empty() && arguments.front().starts_with("--") && arguments.front() != "--help"
          && arguments.front() != "--version";
+}
+
+etcd_flags::invocation describe_invocation(int argc, char** argv, const CLI::App& restore) {
+  etcd_flags::invocation call{.program = argc > 0 ? argv[0] : "",
+                              .words = {argv + std::min(argc, 1), argv + argc},
+                              .is_own_option = [&restore](const std::string& name) {
+                                return restore.get_option_no_throw("--" + name) != nullptr;
+                              }};
+  for (char** variable = environ; variable != nullptr && *variable != nullptr; ++variable)
+    call.variables.emplace_back(*variable);
+  return call;
+}
+
+int run_with_etcd_flags(const etcd_flags::invocation& call, const char* version) {
+  auto flags = etcd_flags::read_flags(call);
+  if (flags.has("help")) {
+    std::cout << etcd_flags::help_text();
+    return 0;
+  }
+  if (flags.is_on("version")) {
+    if (call.is_called_etcd())
+      std::cout << "etcd Version: 3.6.5\n";
+    std::cout << "caucus-kv " << version << '\n';
+    return 0;
+  }
+  auto options = etcd_flags::to_store_options(flags);
+  for (const auto& warning : flags.warnings())
+    std::cerr << "caucus-kv: " << warning << '\n';
+  return run_serve(std::move(options));
 }
 
 class client_commands {
@@ -153,17 +191,25 @@ int run_command_line(int argc, char** argv, const char* version) {
   auto* serve = app.add_subcommand("serve", "run one node; implied if the first word is an option");
   describe_serve(*serve, for_serve);
   serve_arguments for_restore;
-  auto* restore = app.add_subcommand(
-    "restore", "run one node of a new cluster that begins with a backup; options as for serve");
-  restore->add_option("FILE", for_restore.node.restore, "the backup")->required();
+  auto* restore =
+    app.add_subcommand("restore", "run one node of a new cluster that begins with a backup or a "
+                                  "snapshot of etcd; options as for serve");
+  restore->add_option("FILE", for_restore.node.restore, "the backup or snapshot")->required();
+  describe_import_options(*restore);
   describe_serve(*restore, for_restore);
   client_commands client{app, for_client};
   try {
-    std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
+    const auto call = describe_invocation(argc, argv, *restore);
+    if (etcd_flags::uses_etcd_flags(call))
+      return run_with_etcd_flags(call, version);
+    auto words = call.words;
     if (implies_serve(words))
       words.insert(words.begin(), "serve");
     std::reverse(words.begin(), words.end()); // CLI11 takes them from the back.
     app.parse(words);
+    if (const auto warning = etcd_flags::unread_variables_warning(call);
+        !warning.empty() && (serve->parsed() || restore->parsed()))
+      std::cerr << "caucus-kv: " << warning << '\n';
     if (serve->parsed())
       return run_serve(to_options(for_serve, *serve));
     if (restore->parsed())

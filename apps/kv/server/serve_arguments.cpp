@@ -1,6 +1,9 @@
 #include "apps/kv/server/serve_arguments.hpp"
 
+#include "apps/kv/etcd_flags/invocation.hpp"
+#include "apps/kv/etcd_flags/shared_flags.hpp"
 #include "apps/kv/http_address.hpp"
+#include "apps/kv/server/etcd_named_options.hpp"
 #include "apps/kv/server/foreign_options.hpp"
 #include "apps/kv/server/kubernetes_pod.hpp"
 #include "apps/kv/server/member_names.hpp"
@@ -87,10 +90,13 @@ void describe_other_spellings(CLI::App& app, serve_arguments& arguments) {
 void check_unknown_options(const serve_arguments& arguments, const CLI::App& app) {
   for (const auto& argument : app.remaining()) {
     const auto suggestion = similar_option(app, argument);
-    if ((arguments.node_list_file.empty() && arguments.join_mode != "k8s") || !suggestion.empty())
-      throw std::invalid_argument{"serve doesn't know " + argument
-                                  + (suggestion.empty() ? " (see caucus-kv serve --help)"
-                                                        : "; did you mean " + suggestion + "?")};
+    if ((!arguments.node_list_file.empty() || arguments.join_mode == "k8s") && suggestion.empty())
+      continue;
+    if (const auto refusal = etcd_flags::mixed_flag_refusal(argument); !refusal.empty())
+      throw std::invalid_argument{refusal};
+    throw std::invalid_argument{"serve doesn't know " + argument
+                                + (suggestion.empty() ? " (see caucus-kv serve --help)"
+                                                      : "; did you mean " + suggestion + "?")};
   }
 }
 
@@ -148,6 +154,19 @@ bool is_pod(const serve_arguments& arguments) {
   return true;
 }
 
+std::optional<store_limits> given_limits(const serve_arguments& arguments) {
+  if (arguments.space_mib + arguments.history_mib + arguments.history_seconds == 0)
+    return std::nullopt;
+  store_limits limits;
+  if (arguments.space_mib != 0)
+    limits.bytes_max = arguments.space_mib << 20;
+  if (arguments.history_mib != 0)
+    limits.history_bytes_max = arguments.history_mib << 20;
+  if (arguments.history_seconds != 0)
+    limits.history_ms = static_cast<int64_t>(arguments.history_seconds) * 1000;
+  return limits;
+}
+
 store_options read_options(serve_arguments arguments, const CLI::App& app) {
   check_unknown_options(arguments, app);
   foreign_options foreign{app.remaining()};
@@ -194,24 +213,14 @@ store_options read_options(serve_arguments arguments, const CLI::App& app) {
   if (app.count("--grpc") > 0)
     options.listeners.push_back(
       {"--grpc", serving::or_peer_host(grpc_address(arguments.grpc), node_options)});
-  if (arguments.space_mib + arguments.history_mib + arguments.history_seconds != 0) {
-    auto& limits = options.limits.emplace();
-    if (arguments.space_mib != 0)
-      limits.bytes_max = arguments.space_mib << 20;
-    if (arguments.history_mib != 0)
-      limits.history_bytes_max = arguments.history_mib << 20;
-    if (arguments.history_seconds != 0)
-      limits.history_ms = static_cast<int64_t>(arguments.history_seconds) * 1000;
-  }
+  options.limits = given_limits(arguments);
+  apply_etcd_named_options(app, options);
   return options;
 }
 
 } // namespace
 
-serve_arguments::serve_arguments() {
-  node.defaults.proposal_bytes_max = uint64_t{2} << 20; // 1.5 MiB of key and value, and the rest.
-  node.defaults.proposal_timeout_ms = 5000;
-}
+serve_arguments::serve_arguments() { node.defaults = etcd_flags::store_node_defaults(); }
 
 void describe_serve(CLI::App& app, serve_arguments& arguments) {
   app.allow_extras();
@@ -227,13 +236,13 @@ void describe_serve(CLI::App& app, serve_arguments& arguments) {
   app
     .add_option(
       "--client", arguments.node.client,
-      "address for clients, who speak HTTP without authentication: use a loopback address "
-      "or a trusted network [default 127.0.0.1:7777]")
+      "address for clients, with gRPC and HTTP; without --cert-file and users, keep it in a "
+      "trusted network [default 127.0.0.1:7777]")
     ->type_name("HOST:PORT");
   app
     .add_option("--grpc", arguments.grpc,
-                "address for clients of etcd's gRPC API, such as etcdctl; also without "
-                "authentication [default: none]")
+                "a second address for clients, which gRPC clients find in the list of members "
+                "[default: none]")
     ->type_name("HOST:PORT");
   app
     .add_option("--data", arguments.node.data,
@@ -261,6 +270,7 @@ void describe_serve(CLI::App& app, serve_arguments& arguments) {
     ->type_name("N")
     ->transform(whole_number<uint64_t>(2))
     ->check(CLI::Range(2, 2047));
+  describe_etcd_named_options(app);
   describe_other_spellings(app, arguments);
   serving::describe_node(app, arguments.node);
 }
