@@ -13,8 +13,8 @@ class cluster_view {
 public:
   struct member {
     uint64_t id = 0;
-    std::string peer; ///< The address for other nodes, as HOST:PORT.
-    bool is_learner = false;
+    std::string peer;        ///< The address for other nodes, as HOST:PORT.
+    bool is_learner = false; ///< False also for a member that will vote once it has caught up.
   };
 
   virtual ~cluster_view() = default;

@@ -117,7 +117,7 @@ class Etcdctl(WithEtcdctl):
         self.assertEqual({x["Status"]["leader"] for x in told}, {self.store.wait_for_leader().id})
         self.etcdctl("endpoint", "health")
         self.assertEqual(self.etcdctl("alarm", "list"), "")
-        self.assertIn("caucus-kv doesn't have this call", self.run_etcdctl("member", "remove", "2").stderr)
+        self.assertIn("etcdserver: member not found", self.run_etcdctl("member", "remove", "4").stderr)
 
 
 class CheckPerf(WithEtcdctl):

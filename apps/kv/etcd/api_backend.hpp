@@ -30,6 +30,8 @@ inline uint64_t database_bytes(const store_about& about) {
                   std::min(about.bytes + about.history_bytes + 1, about.limits.bytes_max - 1));
 }
 
+class member_service;
+
 /// What the requests of all clients of a node share, other than the store.
 struct api_services {
   explicit api_services(const api_settings& chosen)
@@ -39,6 +41,7 @@ struct api_services {
   token_renewals renewals;
   background_worker passwords{"kv.passwords", 256};
   background_worker maintenance{"kv.maintenance", 16}; ///< Reads copies of the whole state.
+  std::shared_ptr<member_service> members;             ///< Set before the node serves clients.
 };
 
 /// `token` is the value of the client's header or metadata, and may begin with `Bearer `.

@@ -5,9 +5,11 @@
 
 namespace kv {
 
-/// Spawns an actor that records this node's client addresses in the store, and the limits from its
-/// command line. It retries until that succeeds. The caller must send it an exit message.
+/// Spawns an actor that records the limits from this node's command line in the store, then its
+/// client addresses, and under version 3 of the rules its member record. It retries until that
+/// succeeds, and repairs the record if a concurrent change overwrites it. `first_peer_urls` are for
+/// a record that doesn't exist yet. The caller must send the actor an exit message.
 caf::actor spawn_announcer(caf::actor_system& system, const store_actor& store,
-                           const store_options& options);
+                           const store_options& options, std::vector<std::string> first_peer_urls);
 
 } // namespace kv

@@ -52,11 +52,23 @@ void cluster_tracker::update(const caucus::group_changed& status) {
 
 void cluster_tracker::update(const caucus::group_members& membership) {
   const std::lock_guard guard{mutex_};
+  if (members_version{membership.term, membership.configuration} >= members_version_
+      || !membership.fault.empty())
+    take_members(membership);
+}
+
+void cluster_tracker::update_if_newer(const caucus::group_members& membership) {
+  const std::lock_guard guard{mutex_};
+  if (members_version{membership.term, membership.configuration} > members_version_)
+    take_members(membership);
+}
+
+void cluster_tracker::take_members(const caucus::group_members& membership) {
+  members_version_ = {membership.term, membership.configuration};
   is_member_ = membership.is_member || membership.is_leader;
   members_.clear();
   for (const auto& entry : membership.members)
-    members_.push_back(
-      {entry.node, entry.address, entry.role != "voter" && entry.role != "leaving"});
+    members_.push_back({entry.node, entry.address, entry.role == "learner"});
 }
 
 caucus::group_listener follow_group(caf::actor_system& system, const caucus::group_actor& group,

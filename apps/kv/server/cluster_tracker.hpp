@@ -33,9 +33,17 @@ public:
   /// Takes the cluster id and the version of the rules.
   void update(const store_about& about);
   void update(const caucus::group_changed& status);
+  /// Ignores an answer that a newer one has overtaken.
   void update(const caucus::group_members& membership);
+  /// For answers that come from outside `follow_group`, and so in no particular order.
+  void update_if_newer(const caucus::group_members& membership);
 
 private:
+  /// A term and a configuration's number. That number goes back only in a later term.
+  using members_version = std::pair<uint64_t, uint64_t>;
+
+  void take_members(const caucus::group_members& membership);
+
   using clock = std::chrono::steady_clock;
 
   std::atomic<uint64_t> cluster_;
@@ -46,6 +54,7 @@ private:
   mutable std::mutex mutex_;
   caucus::group_changed status_;
   std::vector<member> members_;
+  members_version members_version_;
   bool is_member_ = true;
   clock::time_point leader_seen_at_ = clock::now(); ///< The last time at which a leader was known.
 };

@@ -3,6 +3,9 @@
 #include "actors/messages/message_instances.hpp"
 #include "apps/kv/etcd_snapshot/import.hpp"
 #include "apps/kv/fail.hpp"
+#include "apps/kv/members/bootstrap.hpp"
+#include "apps/kv/members/member_service.hpp"
+#include "apps/kv/members/own_membership.hpp"
 #include "apps/kv/server/announcer.hpp"
 #include "apps/kv/server/client_ports.hpp"
 #include "apps/kv/server/cluster_tracker.hpp"
@@ -16,6 +19,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
+#include <algorithm>
 #include <iostream>
 
 namespace kv {
@@ -76,10 +80,26 @@ void print_addresses(const caucus::node& node, const store_options& options) {
   std::cout << ", data " << options.node.data_directory << std::endl;
 }
 
+/// What a node with etcd's flags has in its data directory. Empty for other nodes.
+using etcd_member = std::optional<member_file>;
+
+member_defaults member_defaults_for(const store_options& options, const etcd_member& member) {
+  return {.founders = member ? member->founders : std::vector<member_record>{},
+          .are_peers_encrypted = !options.node.tls_cert.empty(),
+          .are_clients_encrypted = options.listeners.front().is_encrypted};
+}
+
+std::vector<std::string> first_peer_urls_of(const etcd_member& member) {
+  if (!member)
+    return {};
+  const auto own = std::ranges::find(member->founders, member->id, &member_record::id);
+  return own != member->founders.end() ? own->peer_urls : member->advertised_urls;
+}
+
 /// Serves clients until the node ends, and then stops it. Returns why it has failed, if it has.
 std::string serve_clients(caf::actor_system& system, caucus::node& node, const store_actor& store,
                           const caucus::group_actor& group, store_options& options,
-                          std::vector<serving::client_port> reserved) {
+                          const etcd_member& member, std::vector<serving::client_port> reserved) {
   const std::chrono::milliseconds election_timeout{options.node.tick_ms
                                                    * options.node.election_ticks};
   const auto tracker = std::make_shared<cluster_tracker>(
@@ -89,6 +109,10 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
     system.spawn<watch_hub>(caucus::reading(store, caucus::consistency::local), group, tracker,
                             watch_limits{.progress_period = options.progress_period});
   const auto services = std::make_shared<api_services>(options.api);
+  services->members = std::make_shared<member_service>(
+    member_changer::dependencies{node, options.node, store, group,
+                                 member_defaults_for(options, member), options.api.learners_max},
+    tracker);
   const api_backend backend{std::make_shared<const store_access>(system, store), tracker, watches,
                             answer_limits{options.answer_bytes_max}, services};
   const auto gate = std::make_shared<client_gate>();
@@ -103,7 +127,8 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
   std::string problem;
   auto ports = open_client_ports(options, router);
   if (ports) {
-    helpers.push_back(spawn_announcer(system, store, options));
+    helpers.push_back(spawn_announcer(system, store, options, first_peer_urls_of(member)));
+    const own_membership own{{node, group, tracker, gate, options.node.data_directory, member}};
     print_addresses(node, options);
     if (const auto health = serving::wait_for_end(node); !health.healthy)
       problem = "the node has failed: " + health.reason;
@@ -118,14 +143,25 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
     ports->reset();
   services->passwords.stop();
   services->maintenance.stop();
+  services->members->stop();
   for (const auto& actor : helpers)
     caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
   return problem;
 }
 
-int serve(caf::actor_system& system, store_options options,
-          std::vector<serving::client_port> reserved) {
+caucus::result<caucus::node> start_node(caf::actor_system& system, store_options& options) {
   auto node = serving::start(system, options.node);
+  const bool is_alone_already =
+    !node && node.reason().code == caucus::errc::already_exists && options.node.force_new_cluster;
+  if (!is_alone_already || !options.etcd) // etcd accepts the flag on the only member.
+    return node;
+  options.node.force_new_cluster = false;
+  return serving::start(system, options.node);
+}
+
+int serve(caf::actor_system& system, store_options options, const etcd_member& member,
+          std::vector<serving::client_port> reserved) {
+  auto node = start_node(system, options);
   if (!node)
     return node.reason().code == caucus::errc::stopping ? 0 : fail(node.reason().what);
   node->set_not_ready(store_opener::not_ready);
@@ -133,7 +169,7 @@ int serve(caf::actor_system& system, store_options options,
   options.node.members.emplace(options.node.id, node->address());
   const store_actor store = node->spawn_replicated(group_name, make_store());
   const auto group = node->group(group_name);
-  if (!group || is_alone_by_mistake(system, *group, options.node)) {
+  if (!group || (!member && is_alone_by_mistake(system, *group, options.node))) {
     node->stop();
     return fail(!group ? group.reason().what
                        : options.node.data_directory
@@ -141,17 +177,29 @@ int serve(caf::actor_system& system, store_options options,
                              "node, or back it up and restore that into empty directories");
   }
   finish_import(options);
-  const auto problem = serve_clients(system, *node, store, *group, options, std::move(reserved));
+  const auto problem =
+    serve_clients(system, *node, store, *group, options, member, std::move(reserved));
   return problem.empty() ? 0 : fail(problem);
 }
 
 } // namespace
 
 int run_serve(store_options options) {
+  if (options.etcd && has_restored_membership(options.node.data_directory))
+    options.etcd->joins_existing_cluster = false; // The restore's flags count, not this start's.
   if (const auto imported = prepare_import(options); !imported)
     return fail(imported.reason().what);
-  if (options.import.is_offline)
-    return 0;
+  if (options.import.is_offline) {
+    const auto recorded = record_restored_membership(options);
+    return recorded ? 0 : fail(recorded.reason().what);
+  }
+  etcd_member member;
+  if (options.etcd) {
+    auto chosen = choose_membership(options);
+    if (!chosen)
+      return fail(chosen.reason().what);
+    member = *std::move(chosen);
+  }
   auto reserved = serving::prepare(options.node, options.for_clients());
   if (!reserved)
     return fail(reserved.reason().what);
@@ -164,7 +212,7 @@ int run_serve(store_options options) {
   }
   node_system_config config;
   caf::actor_system system{config};
-  return serve(system, std::move(options), *std::move(reserved));
+  return serve(system, std::move(options), member, *std::move(reserved));
 }
 
 } // namespace kv

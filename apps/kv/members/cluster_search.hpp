@@ -1,0 +1,19 @@
+#pragma once
+
+#include "apps/kv/members/peer_client.hpp"
+
+namespace kv {
+
+/// A cluster that has a leader.
+struct running_cluster {
+  std::string name;
+  std::map<uint64_t, caucus::endpoint> members; ///< As its leader knows them.
+};
+
+/// Asks all these peers at once, and then the leader that they name. Clusters with another name
+/// than `wanted_name` don't count, unless that is empty. The error says what each peer has done.
+caucus::result<running_cluster> find_running_cluster(const peer_client& client,
+                                                     const std::vector<caucus::endpoint>& peers,
+                                                     const std::string& wanted_name);
+
+} // namespace kv
