@@ -5,7 +5,6 @@
 #include "apps/kv/etcd_flags/invocation.hpp"
 #include "apps/kv/etcd_flags/to_store_options.hpp"
 #include "apps/kv/fail.hpp"
-#include "apps/kv/http_address.hpp"
 #include "apps/kv/server/etcd_named_options.hpp"
 #include "apps/kv/server/serve_arguments.hpp"
 #include "apps/serving/number_option.hpp"
@@ -42,6 +41,7 @@ A node also starts with the flags, ETCD_* variables or --config-file of an etcd 
 struct client_arguments {
   std::string nodes = "127.0.0.1:7777,127.0.0.1:7778,127.0.0.1:7779";
   uint64_t timeout_ms = 10'000;
+  std::optional<std::string> user;
   client_options options;
   std::string key;
   std::string value;
@@ -52,18 +52,10 @@ struct client_arguments {
 
 client_options to_options(const client_arguments& arguments) {
   auto options = arguments.options;
-  options.timeout = std::chrono::milliseconds{arguments.timeout_ms};
-  std::string_view rest = arguments.nodes;
-  while (!rest.empty()) {
-    const auto item = rest.substr(0, rest.find(','));
-    rest.remove_prefix(std::min(rest.size(), item.size() + 1));
-    const auto address = parse_http_address(item);
-    if (!address)
-      throw std::invalid_argument{"--nodes: " + address.reason().what};
-    options.nodes.push_back(caucus::or_loopback(*address));
-  }
-  if (options.nodes.empty())
-    throw std::invalid_argument{"--nodes is empty; expected HOST:PORT,HOST:PORT,…"};
+  options.target.timeout = std::chrono::milliseconds{arguments.timeout_ms};
+  set_nodes(options.target, arguments.nodes);
+  if (arguments.user)
+    set_user(options.target, *arguments.user);
   return options;
 }
 
@@ -143,7 +135,7 @@ public:
     if (backup_->parsed())
       return run_backup(options, arguments_.file, arguments_.may_replace);
     if (status_->count("--timeout") == 0)
-      options.timeout = std::chrono::seconds{2}; // Report a dead node rather than wait for it.
+      options.target.timeout = std::chrono::seconds{2}; // Don't wait long for a dead node.
     return run_status(options);
   }
 
@@ -152,7 +144,8 @@ private:
     auto* app = parent.add_subcommand(name, help);
     app
       ->add_option("--nodes", arguments_.nodes,
-                   "client addresses of the nodes [default: ports 7777 to 7779 of this machine]")
+                   "client addresses of the nodes, with https:// for TLS [default: ports 7777 to "
+                   "7779 of this machine]")
       ->type_name("HOST:PORT,…");
     app
       ->add_option("--timeout", arguments_.timeout_ms,
@@ -160,7 +153,29 @@ private:
       ->type_name("MS")
       ->check(CLI::Range(1, 3600000));
     app->add_flag("--json", arguments_.options.as_json, "print one JSON object a line");
+    add_security_options(app);
     return app;
+  }
+
+  void add_security_options(CLI::App* app) {
+    auto& target = arguments_.options.target;
+    const auto add_file = [app](const char* name, std::string& path, const char* help) {
+      const auto is_named = [](const std::string& text) {
+        return text.empty() ? "it is empty" : "";
+      };
+      return app->add_option(name, path, help)->type_name("FILE")->check(is_named);
+    };
+    add_file("--cacert", target.ca_file,
+             "use TLS, and trust the authorities in this PEM file [default: the system's]");
+    auto* cert = add_file("--cert", target.cert_file, "use TLS, and show this certificate");
+    auto* key = add_file("--key", target.key_file, "the key of that certificate");
+    cert->needs(key);
+    key->needs(cert);
+    app
+      ->add_option_function<std::string>(
+        "--user", [this](const std::string& text) { arguments_.user = text; },
+        "log in as this user; the password may be in the variable CAUCUS_KV_PASSWORD instead")
+      ->type_name("NAME:PASSWORD");
   }
 
   void add_key_argument(CLI::App* app, bool may_be_prefix) {

@@ -96,6 +96,8 @@ std::string explain_error(const std::string& message) {
     return "the store is full: delete keys, or raise the limit with serve --space-mib";
   if (message == to_api_error(store_error::key_empty).text)
     return "the key is empty";
+  if (message == to_api_error(store_error::user_empty).text)
+    return "the store's authentication is on: give --user";
   return message;
 }
 
@@ -122,7 +124,7 @@ int report_failure(unsigned status, const json& answer, bool is_read) {
 template <class Handler>
 int ask(const client_options& options, const char* path, const json& body, bool is_read,
         const Handler& on_success) {
-  http_client client{options.nodes, options.timeout};
+  http_client client{options.target};
   try {
     const auto answer = client.ask("POST", path, body.dump(), is_read);
     const auto parsed = json::parse(answer.body, nullptr, false);
@@ -131,13 +133,92 @@ int ask(const client_options& options, const char* path, const json& body, bool 
     return report_failure(answer.status, parsed, is_read);
   } catch (const request_failed& error) {
     fail(error.what());
-    return error.is_outcome_unknown ? exit_outcome_unknown : 1;
+    return error.outcome == request_failed::kind::outcome_unknown ? exit_outcome_unknown : 1;
   }
 }
 
 std::string mib(const json& bytes) { return std::to_string(bytes.get<uint64_t>() >> 20); }
 
 std::string revision_of(const json& answer) { return number_field(answer["header"], "revision"); }
+
+/// Prints the messages of a watch, and remembers where to resume it.
+struct watch_printer {
+  bool as_json = false;
+  int64_t revision = 0;
+  bool has_received = false; ///< Whether the current node has sent a message.
+  bool was_created = false;  ///< Whether a node has accepted the watch since the last login.
+  std::string refusal{};     ///< Set when the watch can't be resumed as it is.
+
+  /// Returns whether the watch goes on.
+  bool on_line(std::string_view line) {
+    const auto parsed = json::parse(line, nullptr, false);
+    if (!parsed.is_object()) // Skips a proxy's error page.
+      return true;
+    has_received = true;
+    // A refused request has the error's fields at the top; a stream has them below "error".
+    const auto& error =
+      parsed.contains("error") && !parsed.contains("code") ? parsed["error"] : parsed;
+    if (error.is_object() && error.contains("code")) {
+      if (const auto& code = error["code"]; code == 3 || code == 7 || code == 16)
+        refusal = error.value("message", "the watch is refused");
+    } else {
+      on_result(parsed.value("result", json::object()));
+    }
+    return refusal.empty();
+  }
+
+  void on_result(const json& result) {
+    if (result.value("canceled", false)) {
+      refusal = result.value("cancel_reason", "changes before revision "
+                                                + number_field(result, "compact_revision")
+                                                + " are forgotten");
+      if (const auto store_text = refusal.find("etcdserver: "); store_text != refusal.npos)
+        refusal.erase(0, store_text);
+      return;
+    }
+    was_created = was_created || result.contains("created");
+    const bool is_progress = !result.contains("events") && !result.contains("created");
+    if (result.contains("header") && (revision == 0 || is_progress))
+      revision = std::max<int64_t>(revision, std::stoll(revision_of(result)) + 1);
+    for (const auto& event : result.value("events", json::array()))
+      print(event);
+  }
+
+  void print(const json& event) {
+    const auto& record = event["kv"];
+    const bool is_deleted = event.value("type", "") == "DELETE";
+    revision = std::stoll(number_field(record, "mod_revision")) + 1;
+    if (as_json) {
+      auto line = record_to_json(record);
+      line["deleted"] = is_deleted;
+      std::cout << line.dump() << std::endl;
+    } else {
+      std::cout << number_field(record, "mod_revision") << (is_deleted ? " deleted " : " put ")
+                << printable(bytes_field(record, "key"))
+                << (is_deleted ? "" : " " + printable(bytes_field(record, "value"))) << std::endl;
+    }
+  }
+};
+
+/// Logs in only if the node demands it: a login needs a leader, and a status must not.
+json ask_status(client_target target, const node_url& node) {
+  target.nodes = {node};
+  auto anonymous = target;
+  anonymous.user.clear();
+  const auto ask_as = [](const client_target& asker) {
+    return http_client{asker}.ask("POST", "/v3/maintenance/status", "{}", true);
+  };
+  auto response = ask_as(anonymous);
+  if (response.status / 100 == 4 && !target.user.empty())
+    response = ask_as(target);
+  auto status = json::parse(response.body, nullptr, false);
+  if (status.is_object() && status.contains("header"))
+    return status;
+  const bool has_error = status.contains("error") && status["error"].is_string();
+  throw request_failed{has_error ? explain_error(status["error"].get<std::string>())
+                                 : "it answers something else",
+                       request_failed::kind::not_executed};
+}
 
 } // namespace
 
@@ -193,68 +274,39 @@ int run_watch(const client_options& options, const std::string& key, int64_t rev
   auto create_request = range_fields(key, options.is_prefix);
   // Keeps the revision recent enough to resume, even if the key never changes.
   create_request["progress_notify"] = true;
-  http_client client{options.nodes, options.timeout};
-  std::string cancel_reason; // Set when the watch can't be resumed on any node.
-  const auto print = [&](const json& event) {
-    const auto& record = event["kv"];
-    const bool is_deleted = event.value("type", "") == "DELETE";
-    revision = std::stoll(number_field(record, "mod_revision")) + 1;
-    if (options.as_json) {
-      auto line = record_to_json(record);
-      line["deleted"] = is_deleted;
-      std::cout << line.dump() << std::endl;
-    } else {
-      std::cout << number_field(record, "mod_revision") << (is_deleted ? " deleted " : " put ")
-                << printable(bytes_field(record, "key"))
-                << (is_deleted ? "" : " " + printable(bytes_field(record, "value"))) << std::endl;
-    }
-  };
-  bool has_received = false; // Whether the current node has sent a message.
-  const auto on_line = [&](std::string_view line) {
-    const auto parsed = json::parse(line, nullptr, false);
-    if (!parsed.is_object()) // Skips a proxy's error page.
-      return true;
-    has_received = true;
-    const auto result = parsed.value("result", json::object());
-    const bool is_progress =
-      !result.contains("events") && !result.contains("created") && !result.contains("canceled");
-    if (result.contains("header")
-        && (revision == 0 || is_progress)) // Remembers where to resume on another node.
-      revision = std::max<int64_t>(revision, std::stoll(revision_of(result)) + 1);
-    for (const auto& event : result.value("events", json::array()))
-      print(event);
-    if (result.value("canceled", false))
-      cancel_reason =
-        "changes before revision " + number_field(result, "compact_revision") + " are forgotten";
-    return cancel_reason.empty();
-  };
+  http_client client{options.target};
+  watch_printer printer{.as_json = options.as_json, .revision = revision};
+  bool has_logged_in_again = false;
   auto disconnected_at = std::chrono::steady_clock::now();
-  while (cancel_reason.empty()) {
-    create_request["start_revision"] = std::to_string(revision);
+  for (;;) {
+    create_request["start_revision"] = std::to_string(printer.revision);
     try {
-      client.stream_lines("/v3/watch", json{{"create_request", create_request}}.dump(), on_line);
+      client.stream_lines("/v3/watch", json{{"create_request", create_request}}.dump(),
+                          [&printer](std::string_view line) { return printer.on_line(line); });
+      if ((has_logged_in_again && !printer.was_created)
+          || !client.forget_token_after(printer.refusal))
+        return fail(explain_error(printer.refusal));
+      has_logged_in_again = true;
+      printer.was_created = false;
+      printer.refusal.clear();
     } catch (const request_failed& error) { // Resumes on the next node.
-      if (std::exchange(has_received, false))
+      if (std::exchange(printer.has_received, false))
         disconnected_at = std::chrono::steady_clock::now();
-      if (std::chrono::steady_clock::now() - disconnected_at > options.timeout)
+      if (error.outcome == request_failed::kind::refused
+          || std::chrono::steady_clock::now() - disconnected_at > options.target.timeout)
         return fail(error.what());
       std::this_thread::sleep_for(std::chrono::milliseconds{100});
     }
   }
-  return fail(cancel_reason);
 }
 
 int run_status(const client_options& options) {
   serving::table rows{{"ADDRESS", "NODE", "LEADER", "TERM", "COMMIT", "REVISION", "MIB", "OF"}};
   bool has_reached_any = false;
-  for (const auto& node : options.nodes) {
-    http_client client{{node}, options.timeout};
-    json line{{"address", to_string(node)}};
+  for (const auto& node : options.target.nodes) {
+    json line{{"address", to_string(node.address)}};
     try {
-      const auto response =
-        json::parse(client.ask("POST", "/v3/maintenance/status", "{}", true).body, nullptr, false);
-      if (!response.is_object() || !response.contains("header"))
-        throw request_failed{"it answers something else", false};
+      const auto response = ask_status(options.target, node);
       has_reached_any = true;
       const auto& header = response["header"];
       for (const auto& [name, value] : {std::pair{"node", number_field(header, "member_id")},
@@ -265,13 +317,13 @@ int run_status(const client_options& options) {
                                         {"bytes", number_field(response, "dbSizeInUse")},
                                         {"bytes_max", number_field(response, "dbSizeQuota")}})
         line[name] = std::stoull(value);
-      rows.push_back({to_string(node), line["node"].dump(),
+      rows.push_back({to_string(node.address), line["node"].dump(),
                       line["leader"] == 0 ? "none" : line["leader"].dump(), line["term"].dump(),
                       line["commit"].dump(), line["revision"].dump(), mib(line["bytes"]),
                       mib(line["bytes_max"])});
     } catch (const request_failed& error) {
       line["problem"] = error.what();
-      rows.push_back({to_string(node), "?", error.what()});
+      rows.push_back({to_string(node.address), "?", error.what()});
     }
     if (options.as_json)
       std::cout << to_json_text(line) << '\n';
@@ -290,16 +342,18 @@ int run_snapshot(const client_options& options) {
 }
 
 int run_backup(const client_options& options, const std::string& path, bool may_replace) {
-  http_client client{options.nodes, options.timeout};
+  http_client client{options.target};
   try {
     // After a linearizable read, the node that answered it has all acknowledged writes.
     const auto newest = client.ask("POST", "/v3/kv/range", range_fields("a", false).dump(), true);
+    if (newest.status / 100 == 4)
+      return report_failure(newest.status, json::parse(newest.body, nullptr, false), true);
     if (newest.status != 200)
       return fail("no node can confirm now that it has all acknowledged commands: " + newest.body);
-    client = http_client{{client.node()}, options.timeout};
+    client.stay_with_node();
     const auto response = client.ask("POST", "/v1/snapshot", "{}", true);
     if (response.status != 200)
-      return fail(response.body);
+      return report_failure(response.status, json::parse(response.body, nullptr, false), true);
     const auto index = json::parse(response.body).at("index").get<uint64_t>();
     const auto root = "/v1/snapshot/" + std::to_string(index) + '/';
     serving::remove_at_signal(caucus::persistence::backup_file::temporary_of(path));

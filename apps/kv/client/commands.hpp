@@ -1,18 +1,13 @@
 #pragma once
 
-#include <caucus/types.hpp>
-
-#include <chrono>
-#include <string>
-#include <vector>
+#include "apps/kv/client/client_target.hpp"
 
 namespace kv {
 
 /// The options of the client commands. Each command returns the exit status: 0 for success, 1 if
 /// the request was refused or failed, 3 if the outcome is unknown.
 struct client_options {
-  std::vector<caucus::endpoint> nodes; ///< The nodes' client addresses.
-  std::chrono::milliseconds timeout{10'000};
+  client_target target;
   bool is_prefix = false; ///< Selects all keys that begin with the given key.
   bool as_json = false;   ///< Prints one JSON object per line instead of a table.
   bool is_raw = false;    ///< Prints only the bytes of the values.

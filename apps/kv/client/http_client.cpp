@@ -1,136 +1,91 @@
 #include "apps/kv/client/http_client.hpp"
 
+#include "apps/kv/client/request_connection.hpp"
+#include "apps/kv/etcd/api_error.hpp"
+#include "apps/kv/etcd/json_fields.hpp"
 #include "base/endpoint.hpp"
 
-#include <boost/asio/connect.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
-#include <boost/beast/http/read.hpp>
-#include <boost/beast/http/string_body.hpp>
-#include <boost/beast/http/write.hpp>
-
-#include <array>
-#include <limits>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
+#include <algorithm>
 #include <thread>
 
 namespace kv {
 
 namespace {
 
-namespace asio = boost::asio;
-namespace beast = boost::beast;
-using std::chrono::steady_clock;
+constexpr std::chrono::milliseconds node_retry_pause{100};
 
-constexpr std::chrono::milliseconds retry_pause{100};
-
-/// A blocking connection for one request. All steps share one deadline.
-class connection {
-public:
-  using parser = beast::http::response_parser<beast::http::string_body>;
-
-  explicit connection(steady_clock::time_point deadline) : deadline_{deadline} {
-    // Not `boost::none`, with which Boost 1.74 rejects every Content-Length as too large.
-    parser_.body_limit(std::numeric_limits<uint64_t>::max());
-  }
-
-  beast::error_code connect(const caucus::endpoint& address) {
-    asio::ip::tcp::resolver resolver{io_};
-    beast::error_code error;
-    const auto addresses = resolver.resolve(address.host, std::to_string(address.port), error);
-    return error ? error
-                 : run([&](auto on_done) { stream_.async_connect(addresses, std::move(on_done)); });
-  }
-
-  beast::error_code send(const caucus::endpoint& address, const std::string& method,
-                         const std::string& path, const std::string& body) {
-    beast::http::request<beast::http::string_body> request;
-    request.method_string(method);
-    request.target(path);
-    request.set(beast::http::field::host, to_string(address));
-    request.set(beast::http::field::content_type, "application/json");
-    request.body() = body;
-    request.prepare_payload();
-    return run(
-      [&](auto on_done) { beast::http::async_write(stream_, request, std::move(on_done)); });
-  }
-
-  beast::error_code read() {
-    return run([&](auto on_done) {
-      beast::http::async_read(stream_, buffer_, parser_, std::move(on_done));
-    });
-  }
-
-  /// Once the first line has arrived, the deadline no longer applies, because a stream may be idle
-  /// for any time.
-  beast::error_code read_some(bool has_first_line) {
-    if (has_first_line) {
-      enable_keepalive();
-      stream_.expires_never();
-    } else {
-      stream_.expires_at(deadline_);
-    }
-    return run_to_completion([&](auto on_done) {
-      beast::http::async_read_some(stream_, buffer_, parser_, std::move(on_done));
-    });
-  }
-
-  [[nodiscard]] parser& response_parser() { return parser_; }
-
-private:
-  template <class Initiator>
-  beast::error_code run(const Initiator& initiate) {
-    stream_.expires_at(deadline_);
-    return run_to_completion(initiate);
-  }
-  /// Without TCP keepalive, a machine that has lost power would look like an idle store.
-  void enable_keepalive() {
-    const int socket = stream_.socket().native_handle();
-    for (const auto& [level, name, value] : {std::array{SOL_SOCKET, SO_KEEPALIVE, 1},
-                                             {IPPROTO_TCP, TCP_KEEPIDLE, 10},
-                                             {IPPROTO_TCP, TCP_KEEPINTVL, 5},
-                                             {IPPROTO_TCP, TCP_KEEPCNT, 3}})
-      static_cast<void>(::setsockopt(socket, level, name, &value, sizeof value));
-  }
-  template <class Initiator>
-  beast::error_code run_to_completion(const Initiator& initiate) {
-    beast::error_code result = asio::error::operation_aborted;
-    initiate([&result](beast::error_code error, const auto&...) { result = error; });
-    io_.restart();
-    io_.run();
-    return result;
-  }
-
-  const steady_clock::time_point deadline_;
-  asio::io_context io_{1};
-  beast::tcp_stream stream_{io_};
-  beast::flat_buffer buffer_;
-  parser parser_;
-};
-
-std::string describe(const caucus::endpoint& node, beast::error_code error) {
-  return to_string(node) + ": "
-         + (error == beast::http::error::end_of_stream || error == beast::http::error::bad_version
-              ? "it ends the connection; is this the node's address for clients?"
-              : error.message());
+bool mentions_error(std::string_view text, store_error error) {
+  return text.find(to_api_error(error).text) != text.npos;
 }
 
 } // namespace
 
+http_client::http_client(client_target target) : target_{std::move(target)} {
+  if (std::any_of(target_.nodes.begin(), target_.nodes.end(),
+                  [](const node_url& node) { return node.is_encrypted; }))
+    tls_ = std::make_shared<request_tls>(target_);
+}
+
 http_response http_client::ask(const std::string& method, const std::string& path,
                                const std::string& body, bool is_read) {
-  const auto deadline = steady_clock::now() + timeout_;
+  log_in_if_needed();
+  auto response = ask_nodes(method, path, body, is_read);
+  if (response.status == 200 || !forget_token_after(response.body))
+    return response;
+  log_in_if_needed();
+  return ask_nodes(method, path, body, is_read);
+}
+
+bool http_client::forget_token_after(std::string_view error) {
+  // The second error means that authentication was turned on after the login.
+  if (target_.user.empty()
+      || !(mentions_error(error, store_error::invalid_token)
+           || mentions_error(error, store_error::user_empty)))
+    return false;
+  token_.reset();
+  return true;
+}
+
+void http_client::stay_with_node() {
+  target_.nodes = {target_.nodes[next_]};
+  next_ = 0;
+}
+
+void http_client::log_in_if_needed() {
+  if (target_.user.empty() || token_)
+    return;
+  const auto response =
+    ask_nodes("POST", "/v3/auth/authenticate",
+              to_json_text({{"name", target_.user}, {"password", target_.password}}), true);
+  const auto answer = json::parse(response.body, nullptr, false);
+  const auto field = [&answer](const char* name) {
+    const auto found = answer.find(name);
+    return found != answer.end() && found->is_string() ? found->get<std::string>() : "";
+  };
+  if (response.status == 200 || mentions_error(response.body, store_error::authentication_off)) {
+    token_ = field("token");
+    return;
+  }
+  const auto error = field("error");
+  throw request_failed{"can't log in as " + target_.user + ": "
+                         + (error.empty() ? "status " + std::to_string(response.status) : error),
+                       response.status > 500 || response.status == 429
+                         ? request_failed::kind::not_executed
+                         : request_failed::kind::refused};
+}
+
+http_response http_client::ask_nodes(const std::string& method, const std::string& path,
+                                     const std::string& body, bool is_read) {
+  const auto deadline = std::chrono::steady_clock::now() + target_.timeout;
   std::string failure = "no node answers";
+  std::string tls_refusal;
   http_response last_refusal; // Reported in preference to connection errors, because it says more.
   for (size_t attempts = 1;; ++attempts) {
-    connection client{deadline};
-    const auto address = node();
-    auto error = client.connect(address);
+    request_connection client{target_.nodes[next_], deadline};
+    auto error = client.connect(tls_.get());
     const bool is_sent = !error;
     if (!error)
-      error = client.send(address, method, path, body);
+      error = client.send(method, path, body, token_.value_or(""));
     if (!error)
       error = client.read();
     if (!error) {
@@ -142,44 +97,56 @@ http_response http_client::ask(const std::string& method, const std::string& pat
       if (!is_refused)
         return response;
       last_refusal = std::move(response);
+    } else if (client.is_tls_refusal(error)) {
+      tls_refusal = client.describe(error);
     } else {
-      failure = describe(address, error);
+      failure = client.describe(error);
       if (is_sent && !is_read)
-        throw request_failed{failure, true};
+        throw request_failed{failure, request_failed::kind::outcome_unknown};
     }
-    if (steady_clock::now() + retry_pause > deadline) {
+    const bool has_tried_all = attempts % target_.nodes.size() == 0;
+    if (has_tried_all && !tls_refusal.empty() && last_refusal.status == 0)
+      throw request_failed{tls_refusal, request_failed::kind::refused};
+    if (std::chrono::steady_clock::now() + node_retry_pause > deadline) {
       if (last_refusal.status != 0)
         return last_refusal;
-      throw request_failed{failure, false};
+      throw request_failed{failure, request_failed::kind::not_executed};
     }
-    next_ = (next_ + 1) % nodes_.size();
-    if (attempts % nodes_.size() == 0)
-      std::this_thread::sleep_for(retry_pause);
+    next_ = (next_ + 1) % target_.nodes.size();
+    if (has_tried_all)
+      std::this_thread::sleep_for(node_retry_pause);
   }
 }
 
 void http_client::stream_lines(const std::string& path, const std::string& body,
                                const std::function<bool(std::string_view)>& on_line) {
-  connection client{steady_clock::now() + timeout_};
-  auto error = client.connect(node());
+  log_in_if_needed();
+  const auto& node = target_.nodes[next_];
+  request_connection client{node, std::chrono::steady_clock::now() + target_.timeout};
+  auto error = client.connect(tls_.get());
   if (!error)
-    error = client.send(node(), "POST", path, body);
+    error = client.send("POST", path, body, token_.value_or(""));
+  auto& response = client.response_parser().get();
   std::string text;
   bool has_first_line = false;
   while (!error && !client.response_parser().is_done()) {
     error = client.read_some(has_first_line);
-    text += std::exchange(client.response_parser().get().body(), {});
+    text += std::exchange(response.body(), {});
+    if (client.response_parser().is_done() && response.result_int() / 100 == 4)
+      text += '\n'; // A refusal has no line end.
     for (size_t end = 0; (end = text.find('\n')) != text.npos; text.erase(0, end + 1)) {
       has_first_line = true;
       if (!on_line(std::string_view{text}.substr(0, end)))
         return;
     }
   }
-  const auto failure = error ? describe(node(), error)
-                             : to_string(node()) + ": the stream has ended with status "
-                                 + std::to_string(client.response_parser().get().result_int());
-  next_ = (next_ + 1) % nodes_.size();
-  throw request_failed{failure, false};
+  const auto failure = error ? client.describe(error)
+                             : to_string(node.address) + ": the stream has ended with status "
+                                 + std::to_string(response.result_int());
+  next_ = (next_ + 1) % target_.nodes.size();
+  const bool is_final = client.is_tls_refusal(error) && target_.nodes.size() == 1;
+  throw request_failed{failure, is_final ? request_failed::kind::refused
+                                         : request_failed::kind::not_executed};
 }
 
 } // namespace kv

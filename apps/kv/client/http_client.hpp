@@ -1,37 +1,45 @@
 #pragma once
 
-#include <caucus/types.hpp>
+#include "apps/kv/client/client_target.hpp"
 
-#include <chrono>
 #include <functional>
+#include <memory>
+#include <optional>
 #include <stdexcept>
-#include <string>
-#include <vector>
 
 namespace kv {
+
+struct request_tls;
 
 struct http_response {
   unsigned status = 0;
   std::string body;
 };
 
-/// Thrown if no node responds. If `is_outcome_unknown` is set, the request may have been executed.
+/// Thrown if a request gets no response.
 class request_failed : public std::runtime_error {
 public:
-  request_failed(const std::string& message, bool may_be_executed)
-    : std::runtime_error{message}, is_outcome_unknown{may_be_executed} {}
+  enum class kind {
+    not_executed,
+    outcome_unknown,
+    refused, ///< Not executed because of a certificate or a password, so a retry won't help.
+  };
 
-  const bool is_outcome_unknown;
+  request_failed(const std::string& message, kind what_happened)
+    : std::runtime_error{message}, outcome{what_happened} {}
+
+  const kind outcome;
 };
 
-/// A blocking HTTP client that tries the nodes of a store in turn until one responds.
+/// A blocking HTTP client that tries the nodes of a store in turn until one responds. If the target
+/// has a user, the client logs in before its first request.
 class http_client {
 public:
-  http_client(std::vector<caucus::endpoint> nodes, std::chrono::milliseconds timeout)
-    : nodes_{std::move(nodes)}, timeout_{timeout} {}
+  /// Throws `std::invalid_argument` if a file for TLS can't be used.
+  explicit http_client(client_target target);
 
   /// Retries on the next node if the request certainly wasn't executed, or if `is_read` says that
-  /// repeating it is harmless. Throws `request_failed`.
+  /// repeating it is harmless. Logs in again once if the token is refused. Throws `request_failed`.
   http_response ask(const std::string& method, const std::string& path, const std::string& body,
                     bool is_read);
   /// Posts a request and passes each line of the response to `on_line` until that returns false.
@@ -39,12 +47,20 @@ public:
   /// fails; the next call then uses the next node.
   void stream_lines(const std::string& path, const std::string& body,
                     const std::function<bool(std::string_view)>& on_line);
-  /// The node that responded last, or initially the first node.
-  [[nodiscard]] const caucus::endpoint& node() const { return nodes_[next_]; }
+  /// Whether a new login may help against this error message. If so, the next request logs in.
+  bool forget_token_after(std::string_view error);
+  /// Sends all further requests to the node that responded last.
+  void stay_with_node();
 
 private:
-  std::vector<caucus::endpoint> nodes_;
-  std::chrono::milliseconds timeout_;
+  void log_in_if_needed();
+  http_response ask_nodes(const std::string& method, const std::string& path,
+                          const std::string& body, bool is_read);
+
+  client_target target_;
+  std::shared_ptr<request_tls> tls_;
+  /// Not set before the login. Empty if the store's authentication is off.
+  std::optional<std::string> token_;
   size_t next_ = 0;
 };
 

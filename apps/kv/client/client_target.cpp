@@ -1,0 +1,38 @@
+#include "apps/kv/client/client_target.hpp"
+
+#include "apps/kv/http_address.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <stdexcept>
+
+namespace kv {
+
+void set_nodes(client_target& target, std::string_view list) {
+  constexpr std::string_view https = "https://";
+  const bool has_tls_files = !target.ca_file.empty() || !target.cert_file.empty();
+  while (!list.empty()) {
+    const auto item = list.substr(0, list.find(','));
+    list.remove_prefix(std::min(list.size(), item.size() + 1));
+    const bool is_https =
+      item.size() >= https.size() && ::strncasecmp(item.data(), https.data(), https.size()) == 0;
+    const auto address = parse_http_address(item.substr(is_https ? https.size() : 0));
+    if (!address)
+      throw std::invalid_argument{"--nodes: " + address.reason().what};
+    target.nodes.push_back({caucus::or_loopback(*address), is_https || has_tls_files});
+  }
+  if (target.nodes.empty())
+    throw std::invalid_argument{"--nodes is empty; expected HOST:PORT,HOST:PORT,…"};
+}
+
+void set_user(client_target& target, const std::string& text) {
+  const auto colon = text.find(':');
+  const char* const from_variable = std::getenv("CAUCUS_KV_PASSWORD");
+  target.user = text.substr(0, colon);
+  if (target.user.empty() || (colon == text.npos && from_variable == nullptr))
+    throw std::invalid_argument{
+      "--user needs NAME:PASSWORD, or NAME with the password in the variable CAUCUS_KV_PASSWORD"};
+  target.password = colon == text.npos ? from_variable : text.substr(colon + 1);
+}
+
+} // namespace kv
