@@ -158,6 +158,20 @@ std::vector<flag> expand_groups() {
   return all;
 }
 
+} // namespace
+
+const std::vector<flag>& flag_table() {
+  static const auto table = expand_groups();
+  return table;
+}
+
+const flag* find_flag(std::string_view name) {
+  const auto& table = flag_table();
+  const auto found = std::find_if(table.begin(), table.end(),
+                                  [name](const flag& known) { return known.name == name; });
+  return found == table.end() ? nullptr : &*found;
+}
+
 std::string list_flags(treatment how) {
   constexpr size_t columns = 100;
   std::string text;
@@ -174,20 +188,6 @@ std::string list_flags(treatment how) {
   return text + line + '\n';
 }
 
-} // namespace
-
-const std::vector<flag>& flag_table() {
-  static const auto table = expand_groups();
-  return table;
-}
-
-const flag* find_flag(std::string_view name) {
-  const auto& table = flag_table();
-  const auto found = std::find_if(table.begin(), table.end(),
-                                  [name](const flag& known) { return known.name == name; });
-  return found == table.end() ? nullptr : &*found;
-}
-
 std::string help_text() {
   return "Runs a node of caucus-kv with the flags, ETCD_* variables or --config-file of an etcd "
          "member.\n"
@@ -195,7 +195,7 @@ std::string help_text() {
          "       caucus-kv restore FILE [--offline] [--skip-hash-check]\n"
          "                 [--bump-revision N --mark-compacted] FLAG...\n"
          "--caucus-NAME=VALUE sets an option of the Caucus node, such as feature-level or admin.\n"
-         "The manual has the details, in reference/etcd-flags.md.\n"
+         "The manual has the details, in docs/reference/etcd-flags.md.\n"
          "\nUsed:\n"
          + list_flags(treatment::used) + "\nIgnored, with a warning:\n"
          + list_flags(treatment::ignored) + "\nRefused, unless they have etcd's default value:\n"

@@ -29,6 +29,9 @@ const std::vector<flag>& flag_table();
 /// Returns null if etcd has no such flag.
 const flag* find_flag(std::string_view name);
 
+/// The names of the flags with this treatment, in indented lines.
+std::string list_flags(treatment how);
+
 /// The text of `--help`, which lists all flags.
 std::string help_text();
 

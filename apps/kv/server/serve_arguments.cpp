@@ -1,5 +1,6 @@
 #include "apps/kv/server/serve_arguments.hpp"
 
+#include "apps/kv/etcd_flags/flag_table.hpp"
 #include "apps/kv/etcd_flags/invocation.hpp"
 #include "apps/kv/etcd_flags/shared_flags.hpp"
 #include "apps/kv/http_address.hpp"
@@ -224,6 +225,9 @@ serve_arguments::serve_arguments() { node.defaults = etcd_flags::store_node_defa
 
 void describe_serve(CLI::App& app, serve_arguments& arguments) {
   app.allow_extras();
+  app.footer(
+    "Instead of these options, a node takes etcd's flags (see caucus-kv --name a --help):\n"
+    + etcd_flags::list_flags(etcd_flags::treatment::used));
   app
     .add_option("--config", arguments.config_file,
                 "file with options, NAME = VALUE on each line; the command line wins over it")
