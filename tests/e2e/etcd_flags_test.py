@@ -131,6 +131,7 @@ class Starting(StoreTest):
         self.assert_fails(2, "--wal-dir isn't supported", *self.flags(), "--wal-dir=wal")
         self.assert_fails(2, "etcd has no flag --unheard-of", *self.flags(), "--unheard-of")
         self.assert_fails(2, "can't be mixed", *self.flags(), "--id=1")
+        self.assert_fails(2, "--cert-file is empty", "--cert-file", "", "--key-file", "")
         self.assert_fails(2, "store.conf, line 2: --client-cert-auth needs --trusted-ca-file", "--config=store.conf")
         self.assertEqual(set(self.directory.iterdir()), before)
 

@@ -414,7 +414,6 @@ TEST_SUITE("kv/etcd_flags") {
     CHECK(!own_options("--client-cert-auth=false").listeners.front().is_encrypted);
     const std::pair<std::string, std::string> cases[] = {
       {"--cert-file c", "--cert-file needs --key-file"},
-      {"--cert-file '' --key-file ''", "--cert-file is empty"},
       {"--trusted-ca-file t", "--trusted-ca-file needs --cert-file"},
       {"--cert-file c --key-file k --client-crl-file r", "needs --trusted-ca-file"},
       {"--id 1 --data-dir d", "--data-dir belongs to etcd's flags"}};
