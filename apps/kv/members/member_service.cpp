@@ -6,18 +6,27 @@
 
 namespace kv {
 
+namespace {
+
+void ask_replica_for_members(caf::event_based_actor* self, const caucus::group_actor& group,
+                             const std::function<void(const caucus::group_members&)>& on_members,
+                             const member_service::callback& on_failure) {
+  self->request(group, caf::infinite, caucus::members_request{})
+    .then([on_members](const caucus::group_members& members) { on_members(members); },
+          [on_failure](const caf::error&) { on_failure({.error = not_serving}); });
+}
+
+} // namespace
+
 void member_service::list(store_about about, callback on_answer) const {
-  const auto on_members = [tracker = tracker_, defaults = deps_.defaults, about = std::move(about),
-                           on_answer](const caucus::group_members& group) {
-    tracker->update_if_newer(group);
-    on_answer({.members = list_members(group, about, defaults)});
-  };
-  deps_.group->home_system().spawn(
-    [group = deps_.group, on_members,
-     on_answer = std::move(on_answer)](caf::event_based_actor* self) {
-      self->request(group, caf::infinite, caucus::members_request{})
-        .then(on_members, [on_answer](const caf::error&) { on_answer({.error = not_serving}); });
-    });
+  std::function<void(const caucus::group_members&)> on_members =
+    [tracker = tracker_, defaults = deps_.defaults, about = std::move(about),
+     on_answer](const caucus::group_members& group) {
+      tracker->update_if_newer(group);
+      on_answer({.members = list_members(group, about, defaults)});
+    };
+  deps_.group->home_system().spawn(ask_replica_for_members, deps_.group, std::move(on_members),
+                                   std::move(on_answer));
 }
 
 void member_service::change(change_type run, std::function<bool()> is_abandoned,
