@@ -22,7 +22,8 @@ credentials credentials_in(const caucus::http::exchange& exchange) {
 
 } // namespace
 
-void client_router::serve(const rpc::call_ptr& call) const {
+void client_router::serve(const rpc::call_ptr& uncounted) const {
+  const auto call = metrics_->calls().count(uncounted);
   const etcd_service service{backend_.acting_for(credentials_of(*call))};
   if (gate_->is_open() || call->method() == "/etcdserverpb.Maintenance/Status")
     service.serve(call);
@@ -54,7 +55,7 @@ void client_router::serve_status(const caucus::http::exchange_ptr& exchange) con
 bool client_router::try_status(const caucus::http::exchange_ptr& exchange) const {
   if (exchange->asked().path != "/metrics")
     return health_.serve(exchange);
-  serve_metrics_(exchange);
+  metrics_->serve(exchange);
   return true;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/kv/grpc/call.hpp"
+#include "apps/kv/metrics/metrics_page.hpp"
 #include "apps/kv/server/health_pages.hpp"
 #include "apps/kv/server/snapshot_api.hpp"
 
@@ -10,19 +11,17 @@ namespace kv {
 /// Requests for the store's data wait at the gate. Thread-safe.
 class client_router {
 public:
-  /// `serve_metrics` answers `/metrics`.
   client_router(const api_backend& backend, std::shared_ptr<const cluster_view> cluster,
                 std::shared_ptr<const snapshot_api> snapshots,
-                const std::shared_ptr<client_gate>& gate,
-                caucus::http::request_handler serve_metrics)
+                const std::shared_ptr<client_gate>& gate, std::shared_ptr<metrics_page> metrics)
     : backend_{backend},
       cluster_{std::move(cluster)},
       health_{backend, gate},
       snapshots_{std::move(snapshots)},
       gate_{gate},
-      serve_metrics_{std::move(serve_metrics)} {}
+      metrics_{std::move(metrics)} {}
 
-  void serve(const rpc::call_ptr& call) const;
+  void serve(const rpc::call_ptr& uncounted) const;
   void serve(const caucus::http::exchange_ptr& exchange) const;
   /// Serves only the health pages and the metrics.
   void serve_status(const caucus::http::exchange_ptr& exchange) const;
@@ -37,7 +36,7 @@ private:
   const health_pages health_;
   const std::shared_ptr<const snapshot_api> snapshots_;
   const std::shared_ptr<client_gate> gate_;
-  const caucus::http::request_handler serve_metrics_;
+  const std::shared_ptr<metrics_page> metrics_;
 };
 
 } // namespace kv

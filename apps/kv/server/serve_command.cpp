@@ -119,9 +119,9 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
   const caf::actor opener = system.spawn<store_opener>(
     store_opener::dependencies{node, store, tracker, gate, watches, election_timeout,
                                std::chrono::milliseconds{options.node.proposal_timeout_ms}});
-  const client_router router{
-    backend, tracker, std::make_shared<const snapshot_api>(system, group), gate,
-    [](const caucus::http::exchange_ptr& exchange) { exchange->answer({.status = 404}); }};
+  const auto metrics = std::make_shared<metrics_page>(backend, system, node, group);
+  const client_router router{backend, tracker, std::make_shared<const snapshot_api>(system, group),
+                             gate, metrics};
   reserved.clear();
   std::vector<caf::actor> helpers{watches, caf::actor_cast<caf::actor>(follower)};
   std::string problem;
@@ -135,6 +135,7 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
   } else {
     problem = ports.reason().what;
   }
+  metrics->close();
   caf::anon_send(watches, watch_close{stopping}); // Their clients go to other nodes at once.
   serving::stop(node, options.node);              // Answers the requests that are in progress.
   stop_and_wait(system, opener);                  // It may still be releasing queued requests.
