@@ -46,6 +46,8 @@ nav:
       - Install:
           - how-to/install-the-packages.md
           - how-to/run-the-store.md
+          - how-to/protect-the-store.md
+          - how-to/replace-etcd.md
           - how-to/run-in-containers.md
           - how-to/run-in-kubernetes.md
       - Run a cluster:
@@ -93,6 +95,12 @@ nav:
           - reference/data-directory.md
           - reference/feature-levels.md
           - reference/store.md
+          - reference/store-ports.md
+          - reference/store-users.md
+          - reference/store-members.md
+          - reference/store-monitoring.md
+          - reference/etcd-flags.md
+          - reference/etcd-snapshots.md
       - General:
           - reference/limits.md
           - reference/stability.md

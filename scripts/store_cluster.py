@@ -33,11 +33,12 @@ class Answer:
         return json.loads(self.body)
 
 
-def ask(client: str, method: str, path: str, body: Any = None, timeout: float = 15) -> Answer:
+def ask(client: str, method: str, path: str, body: Any = None, timeout: float = 15,
+        headers: dict[str, str] | None = None) -> Answer:
     """One request to HOST:PORT; `body` is bytes, or what JSON can have."""
     link = http.client.HTTPConnection(client, timeout=timeout)
     try:
-        link.request(method, path, body if isinstance(body, (bytes, type(None))) else json.dumps(body))
+        link.request(method, path, body if isinstance(body, (bytes, type(None))) else json.dumps(body), headers or {})
         return Answer(link.getresponse())
     finally:
         link.close()

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""The store beside nodes of the release that had only version 1 of its rules, while replicas compare their states.
+"""The store beside nodes of the releases with versions 1 and 2 of its rules, while replicas compare their states.
 
-CAUCUS_OLD_STORE names that release's caucus-kv. Without it, scripts/build_first_release builds one.
+CAUCUS_OLD_STORE_1 and CAUCUS_OLD_STORE_2 name their caucus-kv. Without them, scripts/build_first_release builds those.
 """
 import itertools
 import os
@@ -12,17 +12,17 @@ from e2e import ROOT, skips, wait_until
 from store_cluster import StoreCluster, ask, b64
 from store_test import OPTIONS, PROGRAM, StoreTest
 
-RELEASE = "90746fe"
+RELEASES = {1: "90746fe", 2: "4077230"}
 
 
 class Upgrade(StoreTest):
-    def old_program(self):
-        if "CAUCUS_OLD_STORE" in os.environ:
-            return os.environ["CAUCUS_OLD_STORE"]
-        built = subprocess.run([ROOT / "scripts/build_first_release", RELEASE, "caucus-kv"], stdout=subprocess.PIPE,
-                               text=True, check=False)
+    def old_program(self, rules):
+        if f"CAUCUS_OLD_STORE_{rules}" in os.environ:
+            return os.environ[f"CAUCUS_OLD_STORE_{rules}"]
+        built = subprocess.run([ROOT / "scripts/build_first_release", RELEASES[rules], "caucus-kv"],
+                               stdout=subprocess.PIPE, text=True, check=False)
         if built.returncode == skips.SKIPPED:
-            self.skipTest(f"the history doesn't have {RELEASE}")
+            self.skipTest(f"the history doesn't have {RELEASES[rules]}")
         self.assertEqual(built.returncode, 0)
         return built.stdout.strip()
 
@@ -38,8 +38,15 @@ class Upgrade(StoreTest):
                 ("kv/compaction", {"revision": int(cluster.status(node)["header"]["revision"]) - 40})])
             wait_until("an answer", lambda: ask(node.client, "POST", f"/v3/{path}", fields).status != 503, 60)
 
-    def test_the_rules_change_only_when_all_nodes_are_new(self):
-        old = self.old_program()
+    def test_from_version_1(self):
+        self.check_upgrade(1)
+
+    def test_from_version_2(self):
+        self.check_upgrade(2)
+
+    def check_upgrade(self, rules):
+        """The rules change only when all nodes are new."""
+        old = self.old_program(rules)
         options = [*OPTIONS, "--compare-entries", "10", "--snapshot-entries", "200", "--history-seconds", "1",
                    "--history-mib", "1"]
         cluster = StoreCluster(old, self.directory, 3, options)
@@ -51,6 +58,9 @@ class Upgrade(StoreTest):
 
         def ids():
             return {cluster.status(node)["header"]["cluster_id"] for node in cluster.nodes}
+
+        def add_role():
+            return ask(one.client, "POST", "/v3/auth/role/add", {"name": "new"})
         before = ids()
         one, two, three = cluster.nodes
         for node, program in ((one, PROGRAM), (two, PROGRAM), (one, old), (one, PROGRAM), (three, PROGRAM)):
@@ -59,12 +69,18 @@ class Upgrade(StoreTest):
             node.program = str(program)
             node.start()
             self.work(cluster, dice)
-        wait_until("the store's own id", lambda: len(ids()) == 1 and ids() != before, 60)
+            if one.program != old and three.program == old:
+                self.assertIn("feature level 10", add_role().json()["message"])
+                self.assertEqual(ask(one.client, "POST", "/v3/kv/put", {"key": b64("a")},
+                                     headers={"Authorization": "stale"}).status, 200)
+        wait_until("version 3 of the rules", lambda: add_role().status == 200, 60)
+        wait_until("the store's own id", lambda: len(ids()) == 1 and (ids() != before) == (rules == 1), 60)
         for node in cluster.nodes:  # Each replays entries of both versions.
             node.kill()
             node.start()
             self.work(cluster, dice)
             self.assertEqual(ask(node.client, "GET", "/v1/data/kept?raw").body, b"1")
+            self.assertEqual(ask(node.client, "POST", "/v3/auth/role/list").json()["roles"], ["new"])
         for node in cluster.nodes:
             self.assertNotIn("quarantined", node.log.read_text())
 

@@ -33,16 +33,25 @@ void lock_request::start(int64_t lease, std::string value) {
 /// it from the late `on_abandoned` of an earlier call, which would release a lock that is held.
 void lock_request::put_key(int64_t lease, std::string value) {
   own_ = {.key = name_ + '/' + in_hexadecimal(lease), .lease = lease};
-  ask<put_answer>(
+  transaction request;
+  request.success.resize(2);
+  auto& put = request.success.front();
+  put.kind = operation::kind::put;
+  put.put = {.key = own_.key, .value = std::move(value), .lease = lease, .wants_previous = true};
+  // With this read, a caller who may not see the queue is refused before it has joined it.
+  auto& read = request.success.back();
+  read.kind = operation::kind::range;
+  read.range = queue_query(name_);
+  read.range.count_only = true;
+  ask<transaction_answer>(
     store_->linearizable,
-    [this, self = shared_from_this()](const answer_origin&, const put_answer& answer) {
-      own_.created = answer.previous ? answer.previous->created : answer.revision;
+    [this, self = shared_from_this()](const answer_origin&, const transaction_answer& answer) {
+      const auto& previous = answer.answers.front().put.previous;
+      own_.created = previous ? previous->created : answer.revision;
       own_.modified = answer.revision;
       begin_waiting();
     },
-    failure_callback(),
-    put_request{
-      .key = own_.key, .value = std::move(value), .lease = lease, .wants_previous = true});
+    failure_callback(), std::move(request));
 }
 
 /// Reads the caller's key and the one before it.
