@@ -287,7 +287,7 @@ class Changes(MembersTest):
         lost_id = lost.id()
         lost.end()
         wait_until("the leader to miss the member", lambda: not all(
-            x["active"] for x in ask(leader.peer, "GET", "/v1/groups/kv").json()["members"]), PATIENCE)
+            x["is_active"] for x in ask(leader.peer, "GET", "/v1/groups/kv").json()["members"]), PATIENCE)
         self.assertEqual(follower.call("cluster/member/add", peerURLs=[new.peer_url])["error"],
                          "etcdserver: unhealthy cluster")
         self.assertEqual(leader.call("cluster/member/remove", ID=follower.id())["error"],
@@ -340,9 +340,11 @@ class Starts(MembersTest):
         ids = [x.id() for x in members]
         for member, state in ((late, "existing"), (second, "new")):
             member.wipe()
+            logged = len(member.log.read_text())
             member.lists(members, "--initial-cluster-state", state).start()
             member.await_key("kept")
-            wait_until("its vote", lambda: "group=kv event=votes_again" in member.log.read_text(), PATIENCE)
+            wait_until("its vote", lambda: "group=kv event=votes_again" in member.log.read_text()[logged:], PATIENCE)
+            self.await_voters(members)
         first.end()
         late.put("needs both new disks")
         self.assertEqual([second.id(), late.id()], ids[1:])

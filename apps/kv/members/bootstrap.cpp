@@ -60,7 +60,9 @@ caucus::result<member_file> place_in(running_cluster cluster, member_file file,
       + ": add it with 'etcdctl member add', and start it with --initial-cluster-state existing");
   file.id = own->first;
   file.address = own->second;
-  file.has_joined = true;
+  // The first configuration isn't in the log, so a late founder must bring it along itself.
+  file.has_joined =
+    !cluster.has_first_configuration || !cluster.name.starts_with(cluster_name_prefix);
   file.cluster = std::move(cluster.name);
   file.first_members = std::move(cluster.members);
   std::erase_if(file.founders, [&](const member_record& listed) {

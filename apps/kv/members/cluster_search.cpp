@@ -36,7 +36,7 @@ caucus::result<leader_report> ask_leader_behind(const peer_client& client, caucu
     return name.reason();
   if (!wanted_name.empty() && *name != wanted_name)
     return caucus::error{caucus::errc::identity_mismatch, "it belongs to another cluster"};
-  leader_report report{group->term, {*std::move(name), {}}};
+  leader_report report{group->term, {*std::move(name), {}, group->configuration == 0}};
   for (const auto& member : group->members)
     if (auto parsed = caucus::parse_endpoint(member.address))
       report.cluster.members.emplace(member.node, *std::move(parsed));

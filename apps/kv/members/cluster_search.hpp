@@ -8,6 +8,7 @@ namespace kv {
 struct running_cluster {
   std::string name;
   std::map<uint64_t, caucus::endpoint> members; ///< As its leader knows them.
+  bool has_first_configuration = false; ///< The members have never changed since the founding.
 };
 
 /// Asks all these peers at once, and then the leader that they name. Clusters with another name

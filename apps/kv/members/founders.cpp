@@ -38,7 +38,7 @@ caucus::result<void> check_own_entry(const etcd_membership& flags) {
 } // namespace
 
 std::string cluster_name_for(const std::string& token) {
-  return "etcd-" + to_string(caucus::cluster_id{founding_hash_of(token)});
+  return std::string{cluster_name_prefix} + to_string(caucus::cluster_id{founding_hash_of(token)});
 }
 
 caucus::result<std::vector<member_record>> founders_in(const etcd_membership& flags) {

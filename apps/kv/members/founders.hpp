@@ -12,6 +12,8 @@ namespace kv {
 /// numbers as doubles, such as the console, keep them exact.
 constexpr uint64_t member_id_from(uint64_t bits) { return (bits >> 16) | (uint64_t{1} << 47); }
 
+inline constexpr std::string_view cluster_name_prefix = "etcd-";
+
 /// The name under which the nodes of a cluster with this token recognize each other.
 std::string cluster_name_for(const std::string& token);
 

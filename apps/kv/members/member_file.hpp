@@ -22,7 +22,7 @@ struct member_file {
   stage progress = stage::starting;
   std::string cluster{};
   uint64_t id = 0;
-  bool has_joined = false;    ///< The node has entered a running cluster instead of founding one.
+  bool has_joined = false; ///< The node learns the members from the log; see `node_options::join`.
   caucus::endpoint address{}; ///< Where the others reach this node, as last known.
   /// `--initial-advertise-peer-urls` at the last start, to notice when the operator changes it.
   std::vector<std::string> advertised_urls{};
