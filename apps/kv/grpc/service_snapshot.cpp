@@ -1,9 +1,15 @@
+#include "apps/kv/etcd_snapshot/snapshot_sender.hpp"
 #include "apps/kv/grpc/etcd_service.hpp"
 
 namespace kv {
 
 void etcd_service::snapshot(grpc_call call, const std::string& /*message*/) const {
-  finish_with_error(call, unimplemented_call);
+  const std::shared_ptr<background_worker> worker{services_, &services_->maintenance};
+  with_state_copy(
+    [call, worker](const answer_origin& origin, const state_copy& state) {
+      send_snapshot(call, origin, state, worker);
+    },
+    callbacks_for(call).refuse);
 }
 
 } // namespace kv

@@ -1,5 +1,7 @@
 #include "apps/kv/store/key_space.hpp"
 
+#include "apps/kv/store/unknown_time.hpp"
+
 #include <algorithm>
 #include <map>
 
@@ -11,8 +13,6 @@ namespace {
 constexpr int64_t revisions_per_ms_max = 1000;
 /// The least that a restore skips, in case the clock is behind that of the backup.
 constexpr int64_t skipped_min = 1'000'000;
-/// 2026-12-01, the assumed time of a backup of unknown age. No store skipped revisions before.
-constexpr int64_t first_skip_ms = 1'796'083'200'000;
 
 /// The memory that a change adds to the history.
 uint64_t bytes_of(const change& entry) {

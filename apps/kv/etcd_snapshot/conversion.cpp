@@ -1,0 +1,99 @@
+#include "apps/kv/etcd_snapshot/conversion.hpp"
+
+#include "actors/messages/machine_image.hpp"
+#include "actors/replicated/replicated_machine.hpp"
+#include "apps/kv/etcd_snapshot/child_process.hpp"
+#include "apps/kv/etcd_snapshot/etcd_schema.hpp"
+#include "apps/kv/etcd_snapshot/read_snapshot.hpp"
+#include "apps/kv/server/store_options.hpp"
+#include "apps/kv/store_actor.hpp"
+#include "base/generation.hpp"
+#include "persistence/snapshots/snapshot_writer.hpp"
+
+namespace kv {
+
+namespace {
+
+/// The defaults, or twice what is imported if that is more.
+store_limits limits_for_import(const store& content) {
+  store_limits limits;
+  const auto lease_bytes = content.leases().size() * record_overhead_bytes;
+  limits.bytes_max = std::max(limits.bytes_max, 2 * (content.keys().bytes() + lease_bytes));
+  limits.history_bytes_max = std::max(limits.history_bytes_max, 2 * content.keys().history_bytes());
+  return limits;
+}
+
+/// A restore replaces the cluster and the members. The log's time is 0, so the clock of the first
+/// leader sets it. The uid makes nodes with different snapshots refuse each other.
+caucus::persistence::snapshot_header header_for_import(const conversion_source& source) {
+  const caucus::node_id placeholder{1};
+  auto members = std::make_shared<caucus::membership::configuration>();
+  members->voters = {placeholder};
+  members->addresses[placeholder] = {"localhost", 1};
+  return {.cluster = caucus::hash_cluster_name("etcd"),
+          .group = caucus::hash_group(group_name, 1),
+          .uid = caucus::persistence::snapshot_uid{schema::decode_number(source.digest)},
+          .at = {.last = {.index = caucus::index_t{1}, .term = caucus::term_t{1}},
+                 .members = {.id = {}, .members = std::move(members)}},
+          .group_name = group_name};
+}
+
+/// What a replica with this state, and without sessions or timers, would write as its snapshot.
+caucus::machine_image image_of_import(store_state state) {
+  // A machine gets its first state from a plain function, which can't capture anything.
+  static std::shared_ptr<void> first_state;
+  first_state = std::make_shared<store_state>(std::move(state));
+  caucus::handler_table table{{}, caucus::handlers::operations_of<store_state>()};
+  table.state.make = [](const std::string&) { return std::exchange(first_state, nullptr); };
+  return {caucus::raft::session_table{}.save(), caucus::replicated_machine{table}.take_view()};
+}
+
+class imported_backup_sink final : public caucus::snapshot_sink {
+public:
+  explicit imported_backup_sink(caucus::persistence::snapshot_writer& writer) : writer_{writer} {}
+  caucus::result<void> write(std::span<const std::byte> bytes) override {
+    return writer_.write(bytes);
+  }
+
+private:
+  caucus::persistence::snapshot_writer& writer_;
+};
+
+caucus::result<void> write_imported_backup(const conversion_source& source,
+                                           const caucus::persistence::snapshot_header& header,
+                                           caucus::persistence::directory& into) {
+  auto imported = read_snapshot(source.file, source.bump_revision);
+  if (!imported)
+    return imported.reason();
+  const auto limits = limits_for_import(imported->content);
+  const auto image =
+    image_of_import({std::move(imported->content), std::move(imported->access), limits});
+  auto writer = caucus::persistence::snapshot_writer::create(into, header);
+  if (!writer)
+    return writer.reason();
+  imported_backup_sink sink{*writer};
+  if (auto written = image.write(sink); !written)
+    return written;
+  const auto finished = writer->finish();
+  return finished ? caucus::result<void>{} : finished.reason();
+}
+
+} // namespace
+
+caucus::result<void> convert_to_backup(const conversion_source& source,
+                                       caucus::persistence::directory& into,
+                                       std::string_view name) {
+  const auto header = header_for_import(source);
+  auto done = run_in_child_process([&] { return write_imported_backup(source, header, into); });
+  if (done)
+    done = into.rename(file_name(header.name()), name);
+  if (done)
+    done = into.sync();
+  if (!done)
+    for (const auto& left : {unfinished_file_name(header.name(), header.uid),
+                             file_name(header.name()), std::string{name}})
+      static_cast<void>(into.remove(left)); // At most one of them exists.
+  return done;
+}
+
+} // namespace kv
