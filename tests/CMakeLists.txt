@@ -195,5 +195,6 @@ caucus_unit_tests(caucus LINK caucus_tool LABELS apps)
 # The key-value store's parts.
 caucus_unit_tests(kv LINK caucus_kv caucus_virtual_cluster LABELS apps SOURCES
                    ${CMAKE_SOURCE_DIR}/apps/sim/history/checker.cpp)
+caucus_fuzz_replay(etcd_snapshot LABEL apps LINK caucus_kv)
 add_subdirectory(e2e)
 add_subdirectory(manual)

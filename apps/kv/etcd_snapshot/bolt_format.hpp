@@ -82,7 +82,8 @@ T load(std::string_view bytes, size_t offset = 0) {
 /// FNV-1a of the fields between the page's header and the checksum.
 inline uint64_t checksum_of(const meta& page) {
   uint64_t hash = 0xcbf29ce484222325U;
-  for (const char byte : view_of(page).substr(0, offsetof(meta, checksum)).substr(sizeof page.header))
+  for (const char byte :
+       view_of(page).substr(0, offsetof(meta, checksum)).substr(sizeof page.header))
     hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3U;
   return hash;
 }

@@ -84,14 +84,15 @@ uint64_t writer::bytes_of(const node& parent, size_t position) const {
   if (!parent.is_leaf)
     return bytes;
   const auto& source = buckets_[parent.bucket];
-  return bytes + (source.value_bytes ? source.value_bytes(position) : source.value(position).size());
+  return bytes
+         + (source.value_bytes ? source.value_bytes(position) : source.value(position).size());
 }
 
 std::string writer::encode(const node& planned) const {
   const auto count = planned.end - planned.begin;
-  std::string bytes{view_of(page_header{planned.page, planned.is_leaf ? leaf_page : branch_page,
-                                        static_cast<uint16_t>(count),
-                                        static_cast<uint32_t>(std::max<uint64_t>(planned.pages, 1) - 1)})};
+  std::string bytes{view_of(page_header{
+    planned.page, planned.is_leaf ? leaf_page : branch_page, static_cast<uint16_t>(count),
+    static_cast<uint32_t>(std::max<uint64_t>(planned.pages, 1) - 1)})};
   bytes.resize(sizeof(page_header) + count * element_bytes);
   // Small buckets are encoded during the planning, before the list of buckets exists.
   const bool lists_buckets = root_page_ != 0 && planned.bucket == buckets_.size() - 1;

@@ -14,6 +14,10 @@ namespace kv {
 
 namespace {
 
+/// The backup ends with this log entry, which stands for the import.
+constexpr caucus::raft::entry_id import_entry{.index = caucus::index_t{1},
+                                              .term = caucus::term_t{1}};
+
 /// The defaults, or twice what is imported if that is more.
 store_limits limits_for_import(const store& content) {
   store_limits limits;
@@ -33,8 +37,7 @@ caucus::persistence::snapshot_header header_for_import(const conversion_source& 
   return {.cluster = caucus::hash_cluster_name("etcd"),
           .group = caucus::hash_group(group_name, 1),
           .uid = caucus::persistence::snapshot_uid{schema::decode_number(source.digest)},
-          .at = {.last = {.index = caucus::index_t{1}, .term = caucus::term_t{1}},
-                 .members = {.id = {}, .members = std::move(members)}},
+          .at = {.last = import_entry, .members = {.id = {}, .members = std::move(members)}},
           .group_name = group_name};
 }
 
@@ -45,7 +48,9 @@ caucus::machine_image image_of_import(store_state state) {
   first_state = std::make_shared<store_state>(std::move(state));
   caucus::handler_table table{{}, caucus::handlers::operations_of<store_state>()};
   table.state.make = [](const std::string&) { return std::exchange(first_state, nullptr); };
-  return {caucus::raft::session_table{}.save(), caucus::replicated_machine{table}.take_view()};
+  caucus::raft::session_table sessions;
+  sessions.judge({.id = import_entry, .body = {.kind = caucus::raft::entry_kind::no_op}});
+  return {sessions.save(), caucus::replicated_machine{table}.take_view()};
 }
 
 class imported_backup_sink final : public caucus::snapshot_sink {

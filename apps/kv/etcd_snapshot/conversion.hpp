@@ -12,7 +12,8 @@ struct conversion_source {
 };
 
 /// Writes the snapshot's data as a backup of the store, durably. The same source always gives the
-/// same bytes, so that nodes which convert it separately form one cluster. A failure leaves no file.
+/// same bytes, so that nodes which convert it separately form one cluster. A failure leaves no
+/// file.
 ///
 /// The work is done by a child process, so that all of its memory is back before the node loads the
 /// store. Call this before any thread is started.

@@ -67,8 +67,8 @@ caucus::result<void> import_directory::begin() {
   return write(unfinished_import_file, {});
 }
 
-caucus::result<void> import_directory::run(
-  const std::function<caucus::result<void>()>& write_backup) {
+caucus::result<void>
+import_directory::run(const std::function<caucus::result<void>()>& write_backup) {
   auto done = begin();
   if (done)
     done = write_backup();

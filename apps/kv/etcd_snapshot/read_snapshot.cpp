@@ -18,7 +18,8 @@ namespace {
 
 /// The limit for revisions and versions, which leaves them room to grow without an overflow.
 constexpr int64_t imported_number_max = int64_t{1} << 62;
-/// The size of a database is a multiple of this. So the size of a file shows whether a hash follows.
+/// The size of a database is a multiple of this. So the size of a file shows whether a hash
+/// follows.
 constexpr uint64_t database_block_bytes = 512;
 
 uint64_t size_of_snapshot(caucus::persistence::file& from) {
@@ -43,7 +44,8 @@ auto catch_unusable_file(const Function& run) -> caucus::result<decltype(run())>
 }
 
 bool parse_stored(std::string_view bytes, google::protobuf::MessageLite& into) {
-  return bytes.size() <= INT_MAX && into.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
+  return bytes.size() <= INT_MAX
+         && into.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
 }
 
 int64_t decode_revision(std::string_view key) {
@@ -101,8 +103,8 @@ public:
   stored_keys finish(int64_t compacted, int64_t bump) {
     revision_ = std::max(revision_, compacted);
     if (bump < 0 || bump > imported_number_max - revision_)
-      throw bolt::unusable_file{"its revision " + std::to_string(revision_)
-                                + " can't be raised by " + std::to_string(bump)};
+      throw bolt::unusable_file{"its revision " + std::to_string(revision_) + " can't be raised by "
+                                + std::to_string(bump)};
     revision_ += bump;
     if (revision_ > 1) // The key space expects its newest revision in the history.
       newest_revision();
@@ -245,7 +247,8 @@ caucus::result<void> check_snapshot_hash(caucus::persistence::file& from, std::s
     if (rest == sha256::digest_bytes)
       bolt::throw_damaged("its SHA-256 doesn't match its content");
     if (rest != 0)
-      throw bolt::unusable_file{"it is truncated or has extra bytes: it doesn't end with a SHA-256"};
+      throw bolt::unusable_file{
+        "it is truncated or has extra bytes: it doesn't end with a SHA-256"};
     throw bolt::unusable_file{
       "it has no SHA-256 at its end. Either it is truncated, or it is a copy of member/snap/db, "
       "which may lack etcd's last writes. Make a snapshot with 'etcdctl snapshot save', or accept "

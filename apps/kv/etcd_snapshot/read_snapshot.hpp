@@ -24,8 +24,8 @@ caucus::result<std::string> digest_of_snapshot(caucus::persistence::file& from);
 /// Checks that the snapshot is complete and ends with `digest`.
 caucus::result<void> check_snapshot_hash(caucus::persistence::file& from, std::string_view digest);
 
-/// Reads the database and ignores its hash. If `bump_revision` isn't 0, it is added to the revision,
-/// and all earlier revisions are compacted.
+/// Reads the database and ignores its hash. If `bump_revision` isn't 0, it is added to the
+/// revision, and all earlier revisions are compacted.
 caucus::result<snapshot_content> read_snapshot(caucus::persistence::file& from,
                                                int64_t bump_revision = 0);
 

@@ -30,6 +30,7 @@ public:
   void start(const answer_origin& origin, const state_copy& state) {
     stream_.emplace(state.content, state.access);
     fill_header(*response_.mutable_header(), origin, state.content.keys().revision());
+    // The call owns this object through the callback, which it drops when it is over.
     call_->on_progress([self = shared_from_this()] { self->wake(); });
     take_turn();
   }
@@ -80,7 +81,6 @@ private:
     has_ended_ = true;
     stream_.reset();
     call_->finish(code, text);
-    call_->on_progress([] {}); // The callback and this object owned each other.
   }
 
   const rpc::call_ptr call_;
@@ -121,9 +121,9 @@ void send_snapshot(const rpc::call_ptr& call, const answer_origin& origin, const
   const auto sender = std::make_shared<snapshot_sender>(call, std::move(worker));
   if (admit_snapshot_sender(sender))
     return sender->start(origin, state);
-  call->finish(too_many_requests.code,
-               "caucus-kv: this node is already sending " + std::to_string(snapshots_in_progress_max)
-                 + " snapshots; try again later, or ask another node");
+  call->finish(too_many_requests.code, "caucus-kv: this node is already sending "
+                                         + std::to_string(snapshots_in_progress_max)
+                                         + " snapshots; try again later, or ask another node");
 }
 
 } // namespace kv

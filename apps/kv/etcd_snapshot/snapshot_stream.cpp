@@ -162,7 +162,8 @@ std::vector<bolt::bucket_source> export_buckets(const store& content, const acce
       schema::auth_bucket,
       {{std::string{schema::auth_enabled}, std::string(1, access.is_enabled ? '\1' : '\0')},
        {std::string{schema::auth_revision}, schema::encode_number(access.revision)}})};
-  // A restore writes the new members. Without a cluster version, any release of etcd takes the file.
+  // A restore writes the new members. Without a cluster version, any release of etcd takes the
+  // file.
   for (const auto* name : {"alarm", "cluster", "members", "members_removed"})
     buckets.push_back(bolt::bucket_of(name, {}));
   return buckets;

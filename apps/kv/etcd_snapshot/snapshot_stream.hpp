@@ -8,7 +8,8 @@
 namespace kv {
 
 /// Produces an etcd snapshot of a store piece by piece. It shares the store's records, so the store
-/// may change or end meanwhile. Beyond the records, it needs about 32 bytes for each key and change.
+/// may change or end meanwhile. Beyond the records, it needs about 32 bytes for each key and
+/// change.
 class snapshot_stream {
 public:
   snapshot_stream(const store& content, const access_rules& access,
