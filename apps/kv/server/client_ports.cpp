@@ -1,32 +1,40 @@
 #include "apps/kv/server/client_ports.hpp"
 
-#include "apps/kv/grpc/server.hpp"
-#include "transport/http/server.hpp"
+#include "apps/kv/port/port_server.hpp"
+
+#include <algorithm>
 
 namespace kv {
 
+namespace {
+
+port::port_limits port_limits_for(const api_settings& settings) {
+  port::port_limits limits;
+  limits.message_bytes_max = settings.request_bytes_max + api_settings::request_headroom_bytes;
+  // JSON carries keys and values in base64.
+  limits.body_bytes_max = std::max(limits.body_bytes_max, (limits.message_bytes_max + 2) / 3 * 4);
+  return limits;
+}
+
+} // namespace
+
 caucus::result<std::shared_ptr<void>> open_client_ports(store_options& options,
                                                         const client_router& router) {
-  const auto servers = std::make_shared<std::vector<std::shared_ptr<void>>>();
+  const auto serve = [&router](const auto& request) { router.serve(request); };
+  const auto serve_status = [&router](const auto& request) { router.serve_status(request); };
+  const auto server = std::make_shared<port::port_server>(
+    port_limits_for(options.api), options.tls,
+    port::port_handlers{.on_call = serve, .on_request = serve, .on_status_request = serve_status});
   for (auto& listener : options.listeners) {
-    const auto listen = [&](auto server) {
-      servers->push_back(server);
-      return server->listen(listener.address);
-    };
-    const auto serve = [&router](const auto& request) { router.serve(request); };
-    const auto bound = listener.option == "--grpc"
-                         ? listen(std::make_shared<rpc::server>(serve))
-                         : listen(std::make_shared<caucus::http::server>(
-                           caucus::http::server_limits{.body_bytes_max = size_t{4} << 20,
-                                                       .partial_bytes_max = size_t{1} << 30},
-                           serve));
+    const auto bound = server->listen(listener);
     if (!bound)
       return caucus::error{bound.reason().code, "can't serve clients at "
                                                   + to_string(listener.address) + ": "
                                                   + bound.reason().what};
     listener.address.port = bound->port;
   }
-  return std::shared_ptr<void>{servers};
+  server->start();
+  return std::shared_ptr<void>{server};
 }
 
 } // namespace kv

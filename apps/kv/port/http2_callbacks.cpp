@@ -1,0 +1,184 @@
+// The part of http2_connection that nghttp2 calls. It only records what has happened.
+
+#include "apps/kv/port/grpc_stream.hpp"
+#include "apps/kv/port/http2_connection.hpp"
+#include "apps/kv/port/page_stream.hpp"
+
+namespace kv::port {
+
+struct http2_connection::callbacks {
+  /// Runs `action` with the connection. An exception must not pass through nghttp2.
+  template <class Action>
+  static int guarded(void* connection, Action action) noexcept {
+    try {
+      action(*static_cast<http2_connection*>(connection));
+      return 0;
+    } catch (const std::exception&) {
+      return NGHTTP2_ERR_CALLBACK_FAILURE;
+    }
+  }
+
+  static std::string_view as_text(const uint8_t* bytes, size_t size) {
+    return {reinterpret_cast<const char*>(bytes), size};
+  }
+
+  static bool is_request(const nghttp2_frame& frame) {
+    return frame.hd.type == NGHTTP2_HEADERS && frame.headers.cat == NGHTTP2_HCAT_REQUEST;
+  }
+
+  static bool ends_stream(const nghttp2_frame& frame) {
+    return (frame.hd.type == NGHTTP2_HEADERS || frame.hd.type == NGHTTP2_DATA)
+           && (frame.hd.flags & NGHTTP2_FLAG_END_STREAM) != 0;
+  }
+
+  static int on_begin_headers(nghttp2_session* /*session*/, const nghttp2_frame* /*frame*/,
+                              void* connection) {
+    auto& self = *static_cast<http2_connection*>(connection);
+    self.headers_.clear();
+    self.has_too_many_headers_ = false;
+    // A call beyond the limit takes memory until it is refused, which needs a client that reads.
+    const bool can_refuse = !self.is_waiting_for_room_;
+    return can_refuse || self.context_.open_streams < self.context_.limits.calls_max
+             ? 0
+             : NGHTTP2_ERR_CALLBACK_FAILURE;
+  }
+
+  static int on_header(nghttp2_session* /*session*/, const nghttp2_frame* frame,
+                       const uint8_t* name, size_t name_size, const uint8_t* value,
+                       size_t value_size, uint8_t /*flags*/, void* connection) {
+    return guarded(connection, [&](http2_connection& self) {
+      if (is_request(*frame))
+        self.add_header(as_text(name, name_size), as_text(value, value_size));
+    });
+  }
+
+  static int on_frame(nghttp2_session* /*session*/, const nghttp2_frame* frame, void* connection) {
+    return guarded(connection, [frame](http2_connection& self) {
+      if (is_request(*frame))
+        self.open_stream(frame->hd.stream_id);
+      if (auto* stream = ends_stream(*frame) ? self.touch(frame->hd.stream_id) : nullptr)
+        stream->end_input();
+    });
+  }
+
+  static int on_data(nghttp2_session* session, uint8_t /*flags*/, int32_t id, const uint8_t* bytes,
+                     size_t size, void* connection) {
+    // Only the streams' windows hold a client back, so that one stream can't block the others.
+    nghttp2_session_consume_connection(session, size);
+    return guarded(connection, [&](http2_connection& self) {
+      if (auto* stream = self.touch(id))
+        stream->receive(as_text(bytes, size));
+    });
+  }
+
+  /// After a complete answer, the rest of the request isn't wanted (RFC 9113, section 8.1).
+  static int on_frame_sent(nghttp2_session* session, const nghttp2_frame* frame,
+                           void* /*connection*/) {
+    const auto id = frame->hd.stream_id;
+    if (ends_stream(*frame) && nghttp2_session_get_stream_remote_close(session, id) == 0)
+      nghttp2_submit_rst_stream(session, NGHTTP2_FLAG_NONE, id, NGHTTP2_NO_ERROR);
+    return 0;
+  }
+
+  /// Without this, a stream whose headers are too large to be sent would stay open for ever.
+  static int on_frame_not_sent(nghttp2_session* session, const nghttp2_frame* frame, int error,
+                               void* /*connection*/) {
+    if (frame->hd.type == NGHTTP2_HEADERS && error == NGHTTP2_ERR_FRAME_SIZE_ERROR)
+      nghttp2_submit_rst_stream(session, NGHTTP2_FLAG_NONE, frame->hd.stream_id,
+                                NGHTTP2_INTERNAL_ERROR);
+    return 0;
+  }
+
+  static int on_stream_closed(nghttp2_session* /*session*/, int32_t id, uint32_t /*code*/,
+                              void* connection) {
+    return guarded(connection, [id](http2_connection& self) { self.retire(id); });
+  }
+
+  static ssize_t read_body(nghttp2_session* /*session*/, int32_t id, uint8_t* frame, size_t size,
+                           uint32_t* flags, nghttp2_data_source* /*source*/, void* connection) {
+    ssize_t filled = NGHTTP2_ERR_DEFERRED; // A stream that was released is about to be reset.
+    const auto failure = guarded(connection, [&](http2_connection& self) {
+      if (auto* stream = self.find(id))
+        filled = stream->fill({frame, size}, *flags);
+    });
+    return failure != 0 ? failure : filled;
+  }
+};
+
+nghttp2_data_provider http2_connection::body_provider() { return {{}, callbacks::read_body}; }
+
+http2_connection::session_ptr http2_connection::make_session() {
+  nghttp2_session_callbacks* table = nullptr;
+  nghttp2_option* options = nullptr;
+  nghttp2_session* made = nullptr;
+  if (nghttp2_session_callbacks_new(&table) == 0 && nghttp2_option_new(&options) == 0) {
+    nghttp2_session_callbacks_set_on_begin_headers_callback(table, callbacks::on_begin_headers);
+    nghttp2_session_callbacks_set_on_header_callback(table, callbacks::on_header);
+    nghttp2_session_callbacks_set_on_frame_recv_callback(table, callbacks::on_frame);
+    nghttp2_session_callbacks_set_on_data_chunk_recv_callback(table, callbacks::on_data);
+    nghttp2_session_callbacks_set_on_frame_send_callback(table, callbacks::on_frame_sent);
+    nghttp2_session_callbacks_set_on_frame_not_send_callback(table, callbacks::on_frame_not_sent);
+    nghttp2_session_callbacks_set_on_stream_close_callback(table, callbacks::on_stream_closed);
+    nghttp2_option_set_no_auto_window_update(options, 1);
+    nghttp2_option_set_no_closed_streams(options, 1);
+    // By default, a client is disconnected after it has canceled 1,000 calls in quick succession.
+    // kube-apiserver may cancel all its watches at once.
+    const auto calls = context_.limits.connection_calls_max;
+    nghttp2_option_set_stream_reset_rate_limit(options, 4 * calls, calls);
+    if (nghttp2_session_server_new2(&made, table, this, options) != 0)
+      made = nullptr;
+  }
+  nghttp2_option_del(options);
+  nghttp2_session_callbacks_del(table);
+  if (made == nullptr)
+    throw std::bad_alloc{};
+  return {made, nghttp2_session_del};
+}
+
+http2_stream* http2_connection::find(int32_t id) const {
+  const auto found = streams_.find(id);
+  return found == streams_.end() ? nullptr : found->second.get();
+}
+
+void http2_connection::add_header(std::string_view name, std::string_view value) {
+  if (headers_.bytes() + name.size() + value.size() > context_.limits.header_bytes_max)
+    has_too_many_headers_ = true;
+  else
+    headers_.add(name == ":authority" ? "host" : name, value);
+}
+
+void http2_connection::open_stream(int32_t id) {
+  const http2_stream::origin from{*this, id, headers_, has_too_many_headers_};
+  const bool is_grpc = is_grpc_request(headers_);
+  std::shared_ptr<http2_stream> stream;
+  if (is_grpc)
+    stream = std::make_shared<grpc_stream>(from);
+  else
+    stream = std::make_shared<page_stream>(from);
+  streams_.emplace(id, stream);
+  touched_.push_back(std::move(stream));
+  has_had_request_ = true;
+  has_served_grpc_ = has_served_grpc_ || (is_grpc && !is_status_only_);
+  // Streams take turns, so that a large answer doesn't hold up the small ones behind it.
+  const nghttp2_extpri in_turns{NGHTTP2_EXTPRI_DEFAULT_URGENCY, 1};
+  nghttp2_session_change_extpri_stream_priority(session(), id, &in_turns, 1);
+}
+
+http2_stream* http2_connection::touch(int32_t id) {
+  if (touched_.empty() || touched_.back()->id() != id) {
+    const auto found = streams_.find(id);
+    if (found == streams_.end())
+      return nullptr;
+    touched_.push_back(found->second);
+  }
+  return touched_.back().get();
+}
+
+void http2_connection::retire(int32_t id) {
+  if (const auto found = streams_.find(id); found != streams_.end()) {
+    ended_.push_back(std::move(found->second));
+    streams_.erase(found);
+  }
+}
+
+} // namespace kv::port

@@ -1,0 +1,119 @@
+#include "apps/kv/port/tls_server.hpp"
+
+#include <openssl/err.h>
+
+#include <algorithm>
+#include <iostream>
+#include <sys/stat.h>
+
+namespace kv::port {
+
+namespace {
+
+/// A text that changes whenever the file is written or replaced.
+std::string version_of_file(const std::string& path) {
+  struct stat file {};
+  if (path.empty() || ::stat(path.c_str(), &file) != 0)
+    return "none;";
+  return std::to_string(file.st_ino) + "," + std::to_string(file.st_size) + ","
+         + std::to_string(file.st_ctim.tv_sec) + "," + std::to_string(file.st_ctim.tv_nsec) + ";";
+}
+
+bool is_certified_for_host(X509* certificate, const std::string& host) {
+  const bool is_named = X509_check_ip_asc(certificate, host.c_str(), 0) == 1
+                        || X509_check_host(certificate, host.data(), host.size(),
+                                           X509_CHECK_FLAG_NEVER_CHECK_SUBJECT
+                                             | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS,
+                                           nullptr)
+                             == 1;
+  ERR_clear_error();
+  return is_named;
+}
+
+} // namespace
+
+caucus::result<void> tls_server::load() {
+  // The versions are taken first, so that a change during the reading is noticed later.
+  context_files_.loaded = context_version();
+  authority_files_.loaded = authorities_version();
+  if (auto loaded = load_context(); !loaded)
+    return loaded;
+  return load_authorities();
+}
+
+std::shared_ptr<tls_layer> tls_server::accept(int socket) {
+  reload(context_files_, context_version(), &tls_server::load_context);
+  reload(authority_files_, authorities_version(), &tls_server::load_authorities);
+  tls_layer::ssl_ptr ssl{SSL_new(context_.get())};
+  if (!ssl)
+    throw std::bad_alloc{};
+  if (authorities_) {
+    SSL_set_verify(ssl.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+    for (const auto& authority : authorities_->certificates)
+      SSL_add_client_CA(ssl.get(), authority.get());
+  }
+  return std::make_shared<tls_layer>(std::move(ssl), socket, options_.client_cert_auth);
+}
+
+caucus::result<void> tls_server::load_context() {
+  auto context = load_tls_context(options_);
+  if (!context)
+    return context.reason();
+  context_ = *std::move(context);
+  SSL_CTX_set_cert_verify_callback(context_.get(), verify_client, this);
+  return {};
+}
+
+caucus::result<void> tls_server::load_authorities() {
+  auto authorities = load_client_authorities(options_);
+  if (!authorities)
+    return authorities.reason();
+  authorities_ = *std::move(authorities);
+  return {};
+}
+
+void tls_server::reload(file_pair& files, const std::string& version,
+                        caucus::result<void> (tls_server::*load_files)()) {
+  if (version == files.loaded)
+    return;
+  if (const auto loaded = (this->*load_files)())
+    files.loaded = version;
+  else if (std::exchange(files.reported, version) != version)
+    std::cerr << "caucus-kv: " + loaded.reason().what + "; the earlier files stay in use\n";
+}
+
+std::string tls_server::context_version() const {
+  return version_of_file(options_.cert_file) + version_of_file(options_.key_file);
+}
+
+std::string tls_server::authorities_version() const {
+  return version_of_file(options_.trusted_ca_file) + version_of_file(options_.client_crl_file);
+}
+
+int tls_server::verify_client(X509_STORE_CTX* shown, void* server) {
+  int code = X509_V_OK;
+  try {
+    code = static_cast<const tls_server*>(server)->judge(shown);
+  } catch (const std::exception&) { // It must not pass through OpenSSL.
+    code = X509_V_ERR_OUT_OF_MEM;
+  }
+  X509_STORE_CTX_set_error(shown, code);
+  return code == X509_V_OK ? 1 : 0;
+}
+
+int tls_server::judge(X509_STORE_CTX* shown) const {
+  auto* const leaf = X509_STORE_CTX_get0_cert(shown);
+  auto chain = caucus::tls::chain::of(X509_STORE_CTX_get0_untrusted(shown));
+  chain.certificates.insert(chain.certificates.begin(), caucus::tls::share(leaf));
+  const auto now = std::chrono::system_clock::now();
+  const auto code = authorities_->trust.verify(chain, now, X509_PURPOSE_SSL_CLIENT).code;
+  const auto& hosts = options_.client_cert_allowed_hostnames;
+  if (code != X509_V_OK || hosts.empty())
+    return code;
+  const bool is_allowed = std::any_of(hosts.begin(), hosts.end(), [leaf](const std::string& host) {
+    return is_certified_for_host(leaf, host);
+  });
+  return is_allowed ? X509_V_OK : X509_V_ERR_HOSTNAME_MISMATCH;
+}
+
+} // namespace kv::port
