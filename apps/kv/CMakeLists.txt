@@ -1,6 +1,6 @@
 find_package(nlohmann_json REQUIRED)
 find_package(PkgConfig REQUIRED)
-pkg_check_modules(CAUCUS_KV_LIBRARIES REQUIRED IMPORTED_TARGET libnghttp2 libxcrypt yaml-cpp grpc++)
+pkg_check_modules(CAUCUS_KV_LIBRARIES REQUIRED IMPORTED_TARGET libnghttp2 libxcrypt yaml-cpp)
 include(grpc/grpc.cmake)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp */*.cpp)
@@ -9,7 +9,9 @@ list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
 add_library(caucus_kv STATIC ${sources})
 target_link_libraries(caucus_kv PUBLIC caucus_serving caucus_kv_wire nlohmann_json::nlohmann_json OpenSSL::SSL
                       PRIVATE PkgConfig::CAUCUS_KV_LIBRARIES caucus_warnings)
-caucus_unit(caucus_kv server MATCHING "^apps/kv/(access|etcd/|grpc|locks|server|store|watch)")
+caucus_unit(caucus_kv port MATCHING "^apps/kv/port/") # Includes neither CAF nor protobuf.
+caucus_unit(caucus_kv etcd_snapshot MATCHING "^apps/kv/etcd_snapshot/")
+caucus_unit(caucus_kv server MATCHING "^apps/kv/(access|etcd/|grpc|locks|members|metrics|server|store|watch)")
 caucus_unit(caucus_kv commands COLD)
 
 add_executable(caucus-kv main.cpp)

@@ -142,8 +142,8 @@ std::optional<std::string> grpc_stream::take_message() {
     refuse_input(grpc_unimplemented, "caucus-kv doesn't read compressed messages");
   else if (const auto limit = context().limits.message_bytes_max; size > limit)
     refuse_input(grpc_resource_exhausted, "grpc: received message larger than max ("
-                                            + std::to_string(size) + " vs. "
-                                            + std::to_string(limit) + ")");
+                                            + std::to_string(size) + " vs. " + std::to_string(limit)
+                                            + ")");
   if (ignores_input_ || rest.size() - message_prefix_bytes < size)
     return std::nullopt;
   const auto end = input_offset_ + message_prefix_bytes + size;

@@ -10,7 +10,7 @@ namespace kv::port {
 /// one string, so that a request costs one allocation for them.
 class header_list {
 public:
-  /// `name` is in lower case. Neither argument may contain a zero byte, which nghttp2 ensures.
+  /// `name` is in lower case. Neither argument may contain a zero byte.
   void add(std::string_view name, std::string_view value) {
     text_.append(name).append(1, '\0').append(value).append(1, '\0');
   }

@@ -46,6 +46,9 @@ struct http2_connection::callbacks {
   static int on_header(nghttp2_session* /*session*/, const nghttp2_frame* frame,
                        const uint8_t* name, size_t name_size, const uint8_t* value,
                        size_t value_size, uint8_t /*flags*/, void* connection) {
+    if (nghttp2_check_header_name(name, name_size) == 0
+        || nghttp2_check_header_value(value, value_size) == 0)
+      return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE; // Resets the stream.
     return guarded(connection, [&](http2_connection& self) {
       if (is_request(*frame))
         self.add_header(as_text(name, name_size), as_text(value, value_size));
@@ -121,6 +124,8 @@ http2_connection::session_ptr http2_connection::make_session() {
     nghttp2_session_callbacks_set_on_stream_close_callback(table, callbacks::on_stream_closed);
     nghttp2_option_set_no_auto_window_update(options, 1);
     nghttp2_option_set_no_closed_streams(options, 1);
+    // etcd 3.4's client may send a whole URL as `:authority`, which nghttp2's own checks refuse.
+    nghttp2_option_set_no_http_messaging(options, 1);
     // By default, a client is disconnected after it has canceled 1,000 calls in quick succession.
     // kube-apiserver may cancel all its watches at once.
     const auto calls = context_.limits.connection_calls_max;

@@ -164,15 +164,13 @@ void http2_connection::check_deadlines(clock::time_point now) {
   if (std::exchange(has_had_request_, false) || !streams_.empty())
     idle_since_ = now;
   // gRPC clients keep their connections for as long as they run.
-  else if (!has_served_grpc_ && now - idle_since_ > context_.limits.idle_max)
-    shut_down();
+  if (has_served_grpc_ || now - idle_since_ <= context_.limits.idle_max)
+    return;
+  nghttp2_session_terminate_session(session(), NGHTTP2_NO_ERROR);
+  shut_down();
 }
 
 void http2_connection::shut_down() {
-  flush();
-  if (is_closed() || is_lingering_)
-    return;
-  nghttp2_session_terminate_session(session(), NGHTTP2_NO_ERROR);
   flush();
   linger();
 }

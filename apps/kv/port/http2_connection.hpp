@@ -23,7 +23,8 @@ public:
   /// Writes as many of the pending frames as the socket takes.
   void flush();
   void check_deadlines(clock::time_point now);
-  /// Sends the pending frames and a GOAWAY, and then waits briefly for the client to close.
+  /// Sends the pending frames, ends the connection, and waits briefly for the client to close.
+  /// It sends no GOAWAY, after which gRPC 1.51 for Python can wait for ever for a new call.
   void shut_down();
   void close();
   [[nodiscard]] bool is_closed() const { return !client_.socket.is_open(); }

@@ -98,9 +98,10 @@ void http2_server::wait_until(std::function<bool()> is_done, clock::time_point d
   if (is_done() || clock::now() >= deadline)
     return next();
   stop_timer_.expires_after(stop_poll_period);
-  stop_timer_.async_wait(
-    [this, is_done = std::move(is_done), deadline, next = std::move(next)](
-      transport::error_code /*canceled*/) { wait_until(is_done, deadline, next); });
+  stop_timer_.async_wait([this, is_done = std::move(is_done), deadline,
+                          next = std::move(next)](transport::error_code /*canceled*/) {
+    wait_until(is_done, deadline, next);
+  });
 }
 
 void http2_server::shut_down_connections() {

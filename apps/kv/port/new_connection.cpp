@@ -16,7 +16,9 @@ constexpr std::chrono::seconds alert_linger_time{2};
 } // namespace
 
 new_connection::new_connection(const listener& origin, transport::tcp::socket socket)
-  : listener_{origin}, client_{std::move(socket)}, deadline_{clock::now() + origin.limits.idle_max} {}
+  : listener_{origin},
+    client_{std::move(socket)},
+    deadline_{clock::now() + origin.limits.idle_max} {}
 
 void new_connection::start() {
   transport::error_code ignored;
@@ -47,12 +49,13 @@ void new_connection::close() {
 }
 
 void new_connection::wait(transport::tcp::socket::wait_type event, void (new_connection::*next)()) {
-  client_.socket.async_wait(event, [self = shared_from_this(), next](transport::error_code failure) {
-    if (failure || self->is_done())
-      self->close();
-    else
-      (self.get()->*next)();
-  });
+  client_.socket.async_wait(event,
+                            [self = shared_from_this(), next](transport::error_code failure) {
+                              if (failure || self->is_done())
+                                self->close();
+                              else
+                                (self.get()->*next)();
+                            });
 }
 
 /// A probe that connects and closes without a byte costs no TLS state, and isn't logged.

@@ -177,7 +177,8 @@ void tls_layer::end() {
 
 bool tls_layer::flush() {
   while (!records_.empty()) {
-    const auto sent = ::send(socket_, records_.data(), records_.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+    const auto sent =
+      ::send(socket_, records_.data(), records_.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
     if (sent < 0 && errno != EINTR)
       return false;
     records_.erase(0, sent < 0 ? 0 : static_cast<size_t>(sent));

@@ -48,8 +48,8 @@ private:
   const int socket_;
   const bool names_user_;
   caucus::transport::early_bytes early_;
-  std::string records_;     ///< Encrypted bytes that the socket hasn't taken yet.
-  size_t plain_bytes_ = 0;  ///< How many of the caller's bytes are in `records_`.
+  std::string records_;    ///< Encrypted bytes that the socket hasn't taken yet.
+  size_t plain_bytes_ = 0; ///< How many of the caller's bytes are in `records_`.
   bool is_ready_ = false;
   bool is_drained_ = false; ///< OpenSSL holds at most the beginning of a record.
   bool has_ended_ = false;

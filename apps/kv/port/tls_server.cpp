@@ -20,12 +20,12 @@ std::string version_of_file(const std::string& path) {
 }
 
 bool is_certified_for_host(X509* certificate, const std::string& host) {
-  const bool is_named = X509_check_ip_asc(certificate, host.c_str(), 0) == 1
-                        || X509_check_host(certificate, host.data(), host.size(),
-                                           X509_CHECK_FLAG_NEVER_CHECK_SUBJECT
-                                             | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS,
-                                           nullptr)
-                             == 1;
+  const bool is_named =
+    X509_check_ip_asc(certificate, host.c_str(), 0) == 1
+    || X509_check_host(certificate, host.data(), host.size(),
+                       X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS,
+                       nullptr)
+         == 1;
   ERR_clear_error();
   return is_named;
 }
