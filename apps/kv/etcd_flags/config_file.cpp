@@ -5,6 +5,7 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include <algorithm>
 #include <set>
 #include <stdexcept>
 
@@ -45,6 +46,22 @@ std::string nested_place_of(std::string_view name) {
   return {};
 }
 
+/// Names an invisible or pasted character that may have caused a syntax error. Empty if there is
+/// none.
+std::string likely_cause_in(const std::string& text) {
+  constexpr std::pair<std::string_view, std::string_view> causes[] = {
+    {"\n\t", "is indented with a tab; use spaces"},
+    {"\xc2\xa0", "has a no-break space; use an ordinary one"},
+    {"```", "has a Markdown fence; remove it"}};
+  for (const auto& [pattern, cause] : causes)
+    if (const auto at = text.find(pattern); at != text.npos) {
+      const auto before = std::string_view{text}.substr(0, at + 1);
+      return " (line " + std::to_string(std::count(before.begin(), before.end(), '\n') + 1) + ' '
+             + std::string{cause} + ')';
+    }
+  return {};
+}
+
 class config_reader {
 public:
   config_reader(std::string path, given_flags& flags) : path_{std::move(path)}, flags_{flags} {}
@@ -55,10 +72,13 @@ public:
       for (size_t i = 1; i < documents.size(); ++i)
         if (!documents[i].IsNull())
           refuse(documents[i], "a second YAML document begins; remove the '---' before it");
-      if (!documents.empty())
+      if (documents.empty() || documents.front().IsNull())
+        flags_.warn(path_ + " has no settings, so etcd's defaults apply");
+      else
         read_map(documents.front(), {});
     } catch (const YAML::Exception& error) {
-      throw std::invalid_argument{place(error.mark) + "this isn't valid YAML: " + error.msg};
+      throw std::invalid_argument{place(error.mark) + "this isn't valid YAML: " + error.msg
+                                  + likely_cause_in(text)};
     }
   }
 

@@ -390,11 +390,14 @@ TEST_SUITE("kv/etcd_flags") {
       {"name: a\nmax-txn-ops: many\n", "line 2: max-txn-ops is 'many'"},
       {"name: a\ndata-dir: b: c\n", "line 2: this isn't valid YAML"},
       {"name:\n  data-dir: d\n", "line 1: name must have a value"},
+      {"peer-transport-security:\n\tcert-file: c\n\tkey-file: k\n",
+       "line 2 is indented with a tab"},
       {"ETCD_NAME=a\n", "line 1: expected lines of the form"},
       {"name: a\n---\ndata-dir: d\n", "line 3: a second YAML document"},
       {"name: " + std::string(100'000, '['), "this isn't valid YAML"}};
     for (const auto& refused : cases)
       check_refusal(refused.second, [&] { translate_file(refused.first); });
+    check_warnings(translate_file("# Nothing.\n").warnings, {"has no settings"});
     check_refusal("--config-file absent.yml: ", [] { translate("--config-file absent.yml"); });
   }
 
