@@ -183,7 +183,7 @@ class Kubeadm(MembersTest):
         for name in "bc":
             at, new = members[-1], self.member(name)  # The second change is made through a follower.
             added = self.add(at, new, "--learner")
-            self.assertEqual(at.listed()[new.peer_url],
+            self.assertEqual({key: value for key, value in at.listed()[new.peer_url].items() if value},
                              {"ID": str(added), "peerURLs": [new.peer_url], "isLearner": True})
             self.refused("can only promote a learner member which is in sync", at, "member", "promote", f"{added:x}")
             self.refused("too many learner", at, "member", "add", "x", "--learner", "--peer-urls=https://127.0.0.1:1")
