@@ -21,8 +21,9 @@ inline constexpr api_error member_not_learner{400, 9,
                                               "etcdserver: can only promote a learner member"};
 inline constexpr api_error learner_not_ready{
   400, 9, "etcdserver: can only promote a learner member which is in sync with leader"};
+/// etcd's list of errors has code 9 for this one, but its server sends 2.
 inline constexpr api_error too_few_started{
-  400, 9, "etcdserver: re-configuration failed due to not enough started members"};
+  500, 2, "etcdserver: re-configuration failed due to not enough started members"};
 inline constexpr api_error unhealthy_cluster{503, 14, "etcdserver: unhealthy cluster"};
 inline constexpr api_error member_not_leader{400, 9, "etcdserver: not leader"};
 inline constexpr api_error bad_leader_transferee{400, 9, "etcdserver: bad leader transferee"};

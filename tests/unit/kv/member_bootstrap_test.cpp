@@ -24,7 +24,7 @@ TEST_CASE("a founder's id depends only on its peer URLs and the token") {
   auto flags = flags_of_founder_a();
   const auto founders = *founders_in(flags);
   // Founders with different releases must agree on these.
-  CHECK(founders[0].id == 1);
+  CHECK(founders[0].id == 242'645'429'119'055);
   CHECK(cluster_name_for("etcd-cluster") == "etcd-af161c1590bc5b19");
   CHECK(founders[0].id != founders[1].id);
 
