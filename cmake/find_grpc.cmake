@@ -1,4 +1,5 @@
-# Sets CAUCUS_HAS_GRPC. By pkg-config, because gRPC's CMake package wants the plugins of all languages.
+# Sets CAUCUS_HAS_GRPC, for caucus-bench-links.
+# By pkg-config, because gRPC's CMake package wants the plugins of all languages.
 set(CAUCUS_HAS_GRPC FALSE)
 if(CAUCUS_GRPC)
   find_package(PkgConfig QUIET)
@@ -9,7 +10,7 @@ if(CAUCUS_GRPC)
   if(CAUCUS_GRPC_LIBRARIES_FOUND AND CAUCUS_PROTOC)
     set(CAUCUS_HAS_GRPC TRUE)
   elseif(CAUCUS_GRPC STREQUAL "AUTO")
-    message(STATUS "no gRPC (Debian: libgrpc++-dev protobuf-compiler pkgconf): caucus-kv speaks only HTTP")
+    message(STATUS "no gRPC (Debian: libgrpc++-dev protobuf-compiler pkgconf): caucus-bench-links isn't built")
   else()
     message(FATAL_ERROR "CAUCUS_GRPC needs gRPC and protoc (Debian: libgrpc++-dev protobuf-compiler pkgconf)")
   endif()

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Iterator
 
 from accounts_nodes import AccountsNodes, request
-from bench_kv import Caucus, takes_values
+from bench_kv import Caucus, ClientPorts, takes_values
 from counter_cluster import free_ports, wait_until
 
 RESTATE_SERVER = "@restatedev/restate-server-linux-" + ("arm64" if platform.machine() == "aarch64" else "x64")
@@ -44,9 +44,9 @@ def run_accounts(programs: Path, data: Path) -> Iterator[System]:
 @contextlib.contextmanager
 def run_store(programs: Path, data: Path) -> Iterator[System]:
     with tempfile.TemporaryDirectory(prefix="kv-", dir=data) as directory:
-        store = Caucus(programs / "caucus-kv", Path(directory), has_grpc=False)
+        store = Caucus(programs / "caucus-kv", Path(directory), ClientPorts(Path(directory), has_tls=False))
         try:
-            wait_until("the store to take values", lambda: all(map(takes_values, store.clients)), 60)
+            wait_until("the store to take values", lambda: all(takes_values(store, x) for x in store.clients), 60)
             yield System(store.clients, store.pids)
         finally:
             store.end()

@@ -1,12 +1,15 @@
 #!/usr/bin/env python3
 """Puts values into caucus-kv and etcd in turns, through the same API, three nodes each, and prints medians and
-ratios. What scripts/bench kv does once the programs are there. Standard library only."""
+ratios. Over gRPC it also measures linearizable reads. What scripts/bench kv does once the programs are there.
+Standard library only."""
 from __future__ import annotations
 
 import argparse
+import http.client
 import json
 import os
 import shutil
+import ssl
 import statistics
 import subprocess
 import sys
@@ -15,8 +18,8 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parent))
 from counter_cluster import free_ports, wait_until  # noqa: E402
-from grpc_load import put_over_grpc  # noqa: E402
-from store_cluster import LOOPBACK, StoreCluster, ask, b64  # noqa: E402
+from grpc_load import put_over_grpc, read_over_grpc  # noqa: E402
+from store_cluster import LOOPBACK, Answer, StoreCluster, b64  # noqa: E402
 
 TICKS = os.sysconf("SC_CLK_TCK")
 
@@ -30,19 +33,48 @@ def cpu_seconds(pids: list[int]) -> float:
     return used / TICKS
 
 
+class ClientPorts:
+    """How the client ports of a system are set up and reached. With TLS, it makes a certificate in the directory."""
+
+    def __init__(self, directory: Path, has_tls: bool) -> None:
+        self.scheme = "https" if has_tls else "http"
+        self.options: list[str] = []  # The same for both systems.
+        self.context: ssl.SSLContext | None = None
+        if has_tls:
+            certificate, key = str(directory / "server.pem"), str(directory / "server-key.pem")
+            subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                            "-subj", "/CN=bench", "-addext", f"subjectAltName=IP:{LOOPBACK}", "-days", "1",
+                            "-keyout", key, "-out", certificate], capture_output=True, check=True)
+            self.options = ["--cert-file", certificate, "--key-file", key]
+            self.context = ssl.create_default_context(cafile=certificate)
+
+    def url(self, address: str) -> str:
+        return f"{self.scheme}://{address}"
+
+    def post(self, address: str, path: str, body: dict[str, str]) -> Answer:
+        link = (http.client.HTTPSConnection(address, timeout=15, context=self.context) if self.context
+                else http.client.HTTPConnection(address, timeout=15))
+        try:
+            link.request("POST", path, json.dumps(body))
+            return Answer(link.getresponse())
+        finally:
+            link.close()
+
+
 class Etcd:
     """Three nodes of Debian's etcd."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, client_ports: ClientPorts) -> None:
+        self.ports = client_ports
         ports = free_ports(6)
         peers = [f"http://{LOOPBACK}:{port}" for port in ports[:3]]
         self.clients = [f"{LOOPBACK}:{port}" for port in ports[3:]]
-        self.grpc = self.clients
         cluster = ",".join(f"n{i}={peer}" for i, peer in enumerate(peers))
         self.processes = [
             subprocess.Popen(["etcd", "--name", f"n{i}", "--data-dir", str(directory / f"etcd-{i}"),
                               "--listen-peer-urls", peers[i], "--initial-advertise-peer-urls", peers[i],
-                              "--listen-client-urls", f"http://{client}", "--advertise-client-urls", f"http://{client}",
+                              "--listen-client-urls", self.ports.url(client),
+                              "--advertise-client-urls", self.ports.url(client), *self.ports.options,
                               "--initial-cluster", cluster], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
             for i, client in enumerate(self.clients)]
         self.pids = [process.pid for process in self.processes]
@@ -54,22 +86,20 @@ class Etcd:
 
 
 class Caucus:
-    def __init__(self, program: Path, directory: Path, has_grpc: bool) -> None:
-        self.cluster = StoreCluster(program, directory, 3)
-        if has_grpc:
-            self.cluster.serve_grpc()
-        self.grpc = self.cluster.grpc
+    def __init__(self, program: Path, directory: Path, client_ports: ClientPorts) -> None:
+        self.ports = client_ports
+        self.cluster = StoreCluster(program, directory, 3, client_ports.options)
         self.cluster.start()
         self.clients = [node.client for node in self.cluster.nodes]
-        self.pids = [node.process.pid for node in self.cluster.nodes]
+        self.pids = [node.process.pid for node in self.cluster.nodes if node.process]
 
     def end(self) -> None:
         self.cluster.end()
 
 
-def takes_values(client: str) -> bool:
+def takes_values(system: Etcd | Caucus, client: str) -> bool:
     try:
-        return ask(client, "POST", "/v3/kv/put", {"key": b64("a")}).status == 200
+        return system.ports.post(client, "/v3/kv/put", {"key": b64("a")}).status == 200
     except OSError:
         return False
 
@@ -87,20 +117,35 @@ def measure(system: Etcd | Caucus, load: Path, connections: int, seconds: int) -
 
 
 def revision_of(system: Etcd | Caucus) -> int:
-    return int(ask(system.clients[0], "POST", "/v3/kv/range", {"key": b64("a")}).json()["header"]["revision"])
+    return int(system.ports.post(system.clients[0], "/v3/kv/range", {"key": b64("a")}).json()["header"]["revision"])
 
 
-def measure_grpc(system: Etcd | Caucus, connections: int, seconds: int) -> dict[str, Any]:
+def measure_grpc_puts(system: Etcd | Caucus, connections: int, seconds: int) -> dict[str, Any]:
     first, before = revision_of(system), cpu_seconds(system.pids)
-    found = put_over_grpc(system.grpc, connections, seconds)
+    found = put_over_grpc([system.ports.url(x) for x in system.clients], connections, seconds)
     used, puts = cpu_seconds(system.pids) - before, revision_of(system) - first
     if puts < found["rate"] * seconds:  # To h2load, a refusal of gRPC is an answer.
         raise RuntimeError(f"only {puts} puts were stored")
     return {**found, "cpu_us": 1e6 * used / puts}
 
 
-def report(points: dict[tuple[str, int], list[dict[str, Any]]], connections: list[int]) -> None:
-    print(f"{'clients':>7}  {'':8}{'puts/s':>9}{'p50 us':>9}{'p99 us':>9}{'CPU us':>9}")
+def measure_grpc_reads(system: Etcd | Caucus, connections: int, seconds: int) -> dict[str, Any]:
+    before = cpu_seconds(system.pids)
+    found = read_over_grpc([system.ports.url(x) for x in system.clients], connections, seconds)
+    # The load lasts a second longer than what is counted.
+    return {**found, "cpu_us": 1e6 * (cpu_seconds(system.pids) - before) / (found["rate"] * (seconds + 1))}
+
+
+def measure_all(system: Etcd | Caucus, options: argparse.Namespace, connections: int) -> dict[str, dict[str, Any]]:
+    """The results for each kind of request."""
+    if not options.grpc and not options.tls:
+        return {"puts": measure(system, options.programs / "caucus-bench-http", connections, options.seconds)}
+    return {"puts": measure_grpc_puts(system, connections, options.seconds),
+            "reads": measure_grpc_reads(system, connections, options.seconds)}
+
+
+def report(kind: str, points: dict[tuple[str, int], list[dict[str, Any]]], connections: list[int]) -> None:
+    print(f"{'clients':>7}  {'':8}{kind + '/s':>9}{'p50 us':>9}{'p99 us':>9}{'CPU us':>9}")
     for count in connections:
         medians = {}
         for system in ("caucus", "etcd"):
@@ -119,28 +164,31 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=5)
     parser.add_argument("--clients", default="1,64,256")
     parser.add_argument("--grpc", action="store_true", help="instead of HTTP")
+    parser.add_argument("--tls", action="store_true", help="gRPC with TLS on the client ports")
     options = parser.parse_args()
     connections = [int(x) for x in options.clients.split(",")]
-    points: dict[tuple[str, int], list[dict[str, Any]]] = {}
+    points: dict[str, dict[tuple[str, int], list[dict[str, Any]]]] = {}
     for at in range(options.rounds):
         for name in ("caucus", "etcd"):
             directory = options.data / f"kv-{name}"
             shutil.rmtree(directory, ignore_errors=True)
             directory.mkdir(parents=True)
-            system: Etcd | Caucus = (Etcd(directory) if name == "etcd"
-                                     else Caucus(options.programs / "caucus-kv", directory, options.grpc))
+            ports = ClientPorts(directory, options.tls)
+            system: Etcd | Caucus = (Etcd(directory, ports) if name == "etcd"
+                                     else Caucus(options.programs / "caucus-kv", directory, ports))
             try:
                 for client in system.clients:
-                    wait_until(f"{name} to take values", lambda: takes_values(client), 60)
+                    wait_until(f"{name} to take values", lambda: takes_values(system, client), 60)
                 for count in connections:
-                    found = (measure_grpc(system, count, options.seconds) if options.grpc
-                             else measure(system, options.programs / "caucus-bench-http", count, options.seconds))
-                    points.setdefault((name, count), []).append(found)
-                    print(f"bench: round {at + 1} of {options.rounds}: {name} {json.dumps(found)}", flush=True)
+                    for kind, found in measure_all(system, options, count).items():
+                        points.setdefault(kind, {}).setdefault((name, count), []).append(found)
+                        print(f"bench: round {at + 1} of {options.rounds}: {name} {kind} {json.dumps(found)}",
+                              flush=True)
             finally:
                 system.end()
                 shutil.rmtree(directory, ignore_errors=True)
-    report(points, connections)
+    for kind, of_kind in points.items():
+        report(kind, of_kind, connections)
 
 
 if __name__ == "__main__":
