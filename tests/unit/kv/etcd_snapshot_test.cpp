@@ -157,7 +157,7 @@ TEST_SUITE("kv/etcd_snapshot") {
     CHECK(mentions(sample.flaw_with(element + 16 + second.key_distance + 7, '\2'), "out of order"));
     CHECK(mentions(sample.flaw_with(first_key, '\x7f'), "impossible revision"));
     CHECK(mentions(sample.flaw_with(first_key + 7, '\1'), "a change at revision 1 isn't valid"));
-    CHECK(mentions(sample.flaw_with(sample.bytes.rfind("lease"), 'k'), "has no bucket 'lease'"));
+    CHECK(mentions(sample.flaw_with(sample.bytes.rfind("ease"), 'f'), "has no bucket 'lease'"));
   }
 
   TEST_CASE("a chain of branches that would overflow the stack is refused") {
