@@ -113,8 +113,10 @@ int report_failure(unsigned status, const json& answer, bool is_read) {
     return exit_outcome_unknown;
   }
   if (message.empty())
-    return fail(status < 500 ? status_text + ": is that a node's port for HTTP clients?"
-                             : status_text);
+    return fail(status < 500
+                  ? status_text
+                      + ": is that a node's port for HTTP clients? If it has TLS, give --cacert"
+                  : status_text);
   fail(explain_error(message));
   return !is_read && message == timed_out.text ? exit_outcome_unknown : 1;
 }
