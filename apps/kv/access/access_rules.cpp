@@ -110,11 +110,13 @@ store_error change_role(access_rules& rules, const access_change& change) {
     return std::erase_if(permissions, is_same_range) > 0 ? store_error::none
                                                          : store_error::permission_not_granted;
   const auto is_later = [&](const permission& granted) { return granted.key > named.key; };
-  if (const auto same = std::find_if(permissions.begin(), permissions.end(), is_same_range);
-      same != permissions.end())
-    same->mode = named.mode;
-  else
-    permissions.insert(std::find_if(permissions.begin(), permissions.end(), is_later), named);
+  // A role that was imported from etcd may have the same range more than once.
+  auto place = std::find_if(permissions.begin(), permissions.end(), is_same_range);
+  if (place == permissions.end())
+    place = std::find_if(permissions.begin(), permissions.end(), is_later);
+  place = permissions.insert(place, named);
+  permissions.erase(std::remove_if(std::next(place), permissions.end(), is_same_range),
+                    permissions.end());
   return store_error::none;
 }
 

@@ -99,6 +99,16 @@ TEST_CASE("a role that is deleted and added again has no users") {
   CHECK_FALSE(rules.allows("ann", access_mode::read, interval_of("a", "")));
 }
 
+TEST_CASE("a grant replaces every earlier mode of its range") {
+  auto rules = control_with_two_users().rules;
+  const permission wide{access_mode::read_write, "a", "b"};
+  const permission other{access_mode::read, "a", "c"};
+  const permission narrow{access_mode::read, "a", "b"};
+  rules.roles["staff"] = {wide, other, wide};
+  grant_to(rules, "staff", narrow);
+  CHECK(rules.roles["staff"] == std::vector{narrow, other});
+}
+
 TEST_CASE("the memory of users and roles is limited") {
   access_rules rules;
   const std::string long_name(size_t{1} << 20, 'x');
