@@ -292,6 +292,20 @@ class Accidents(SnapshotTest):
         self.assertEqual(self.restore_offline(backup).returncode, 0)
         self.assertGreater(revision_of(self.check_serves()), revision_of(store) + 1000)
 
+    def test_offline_then_a_start_with_the_flags_of_etcd(self) -> None:
+        self.assertEqual(self.restore_offline(self.snapshot).returncode, 0)
+        peer = f"http://127.0.0.1:{free_ports(1)[0]}"
+        client = f"http://{self.node.client}"
+        with open(self.node.log, "wb") as log:
+            self.node.process = subprocess.Popen(
+                [STORE, "--name=one", f"--data-dir={self.node.directory}", f"--initial-cluster=one={peer}",
+                 f"--initial-advertise-peer-urls={peer}", f"--listen-peer-urls={peer}",
+                 f"--listen-client-urls={client}", f"--advertise-client-urls={client}"],
+                stdout=log, stderr=log, env=ENVIRONMENT)
+        store = Server(self.node.client, self.node.client)
+        store.wait_until_healthy()
+        self.assertEqual((revision_of(store), keys_at(store)), (2, self.keys))
+
     def test_a_crash_during_the_import(self) -> None:
         """Hashing a huge sparse file takes long enough for the kill to come in time."""
         endless = self.directory / "endless"
