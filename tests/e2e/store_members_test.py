@@ -143,13 +143,15 @@ class MembersTest(ProcessTest):
         self.await_started(members)
         self.await_voters(members)
 
-    def await_voters(self, members: Sequence[Member]) -> None:
-        """Waits until these members, and no others, vote in the store's group and in the catalog."""
-        def roles(group: str) -> list[str]:
-            answer = ask(members[0].peer, "GET", f"/v1/groups/{group}")
-            return [x["role"] for x in answer.json().get("members", [])]
-        for group in ("kv", "caucus%2Fdirectory"):
-            wait_until(f"the voters of {group}", lambda: roles(group) == ["voter"] * len(members), PATIENCE, 0.1)
+    def await_voters(self, members: Sequence[Member], after: Sequence[int] = (-1, -1)) -> list[int]:
+        """Waits until these members, and no others, vote in the store's group and in the catalog, in configurations
+        that are newer than `after`. Returns their numbers."""
+        def settled(group: str, old: int) -> Any:
+            page = ask(members[0].peer, "GET", f"/v1/groups/{group}").json()
+            roles = [x["role"] for x in page.get("members", [])]
+            return roles == ["voter"] * len(members) and page["configuration"] > old and page
+        return [wait_until(f"the voters of {group}", lambda: settled(group, old), PATIENCE, 0.1)["configuration"]
+                for group, old in zip(("kv", "caucus%2Fdirectory"), after)]
 
     def leader_first(self, members: Sequence[Member]) -> list[Member]:
         leader = int(wait_until("a leader", lambda: members[0].call("maintenance/status").get("leader"), PATIENCE))
@@ -219,10 +221,10 @@ class Changes(MembersTest):
         founder = members.pop(0)
         answer = founder.call("cluster/member/remove", ID=founder.id())
         self.assertEqual({x["name"] for x in answer["members"]}, {"b", "c"})
+        self.join(self.member("d"), members)
         self.assertEqual(founder.exit_status(), 0)
         self.assertIn("has been removed from its cluster", founder.log.read_text())
         founder.start()
-        self.join(self.member("d"), members)
         # As kubeadm does it, each member is stopped right after its removal.
         while len(members) > 1:
             leader, *members = self.leader_first(members)
@@ -283,6 +285,10 @@ class Changes(MembersTest):
             new.lists([*members, new], "--initial-cluster-state", state).start()
             self.assertEqual(new.exit_status(), 1)
         self.assertEqual(new.log.read_text().count("has no member with the peer URL"), 2)
+        # With another token, it takes itself for the founder of another cluster.
+        new.lists([*members, new], "--initial-cluster-token", "other").start()
+        wait_until("its refusal by the others", lambda: "identity_mismatch" in new.log.read_text(), PATIENCE)
+        new.end()
 
         lost_id = lost.id()
         lost.end()
@@ -336,15 +342,13 @@ class Starts(MembersTest):
         self.assertEqual(first.listed()[late.peer_url]["name"], "c")
         late.start()
         self.await_started(members)
-        self.await_voters(members)
+        configurations = self.await_voters(members)
         ids = [x.id() for x in members]
         for member, state in ((late, "existing"), (second, "new")):
             member.wipe()
-            logged = len(member.log.read_text())
             member.lists(members, "--initial-cluster-state", state).start()
             member.await_key("kept")
-            wait_until("its vote", lambda: "group=kv event=votes_again" in member.log.read_text()[logged:], PATIENCE)
-            self.await_voters(members)
+            configurations = self.await_voters(members, configurations)
         first.end()
         late.put("needs both new disks")
         self.assertEqual([second.id(), late.id()], ids[1:])
