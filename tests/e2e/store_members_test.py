@@ -277,7 +277,8 @@ class Changes(MembersTest):
         with ThreadPoolExecutor() as pool:
             answers = list(pool.map(lambda x: x.call("cluster/member/add", peerURLs=[new.peer_url], isLearner=True),
                                     members))
-        self.assertEqual(sorted(x.get("error", "") for x in answers), ["", *["etcdserver: Peer URLs already exists"] * 2])
+        self.assertEqual(sorted(x.get("error", "") for x in answers),
+                         ["", *["etcdserver: Peer URLs already exists"] * 2])
         self.etcdctl(leader, "member", "remove", f"{int(leader.listed()[new.peer_url]['ID']):x}")
 
         # A node that isn't a member doesn't start, whichever state it claims.
