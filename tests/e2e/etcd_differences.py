@@ -87,6 +87,9 @@ REFUSALS = [
     Difference("a put within a deleted range without an end", "deletes a range with that key",
                lambda c: "duplicate key" in c.ours.text
                and any(x.get("range_end") == b"\0" for x in c.steps("delete_range"))),
+    Difference("MemberUpdate checks its URLs", "member update",
+               lambda c: c.method == "MemberUpdate" and c.request["peerURLs"] == ["no URL"]
+               and c.ours.text == "etcdserver: given member URLs are invalid"),
     Difference("hashedPassword is refused", "hashedPassword", lambda c: "hashedPassword" in c.ours.text),
     Difference("etcd 3.4 grants permissions for empty ranges", OLDER_ETCD,
                lambda c: c.version == "3.4" and c.method == "RoleGrantPermission"
@@ -116,6 +119,12 @@ REPLIES = [
                    c.differs_only_in("compact_revision") or (c.ours.text.endswith("compacted") and c.etcd.code == 0))),
     Difference("etcd 3.4 and 3.5 list no permission of the role root", OLDER_ETCD,
                lambda c: c.method == "RoleGet" and c.request["role"] == "root" and c.differs_only_in("perm")),
+    Difference("etcd refuses a hash at the revision of the last compaction", "hashkv",
+               lambda c: c.method == "HashKV" and c.etcd.text.endswith("compacted")
+               and c.ours.body.get("compact_revision") == str(c.request.get("revision"))),
+    Difference("etcd 3.4 checks only the first key of a watch without an end", OLDER_ETCD,
+               lambda c: c.version == "3.4" and c.request.get("create_request", {}).get("range_end") == b"\0"
+               and c.ours.body.get("cancel_reason", "").endswith(DENIED) and "canceled" not in c.etcd.body),
     Difference("etcd 3.4 has no AuthStatus", OLDER_ETCD,
                lambda c: c.version == "3.4" and c.method == "AuthStatus" and c.etcd.code == 12),
 ]
