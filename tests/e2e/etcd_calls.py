@@ -186,8 +186,8 @@ class GatewayStream:
         if self.response.status == 404 and not text.startswith(b"{"):
             return Reply(12, "no such path", {})
         body = json.loads(text)
-        if isinstance(body.get("error"), dict):
-            return Reply(body["error"]["grpc_code"], body["error"]["message"], {})
+        if isinstance(error := body.get("error"), dict):  # Versions of the gateway differ in the name of the code.
+            return Reply(error.get("grpc_code") or error["code"], error["message"], {})
         if self.response.status != 200:
             return Reply(body["code"], body["message"], {})
         return Reply(0, "", body["result"] if self.is_stream else body)

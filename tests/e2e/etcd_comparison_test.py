@@ -9,6 +9,7 @@ from __future__ import annotations
 import itertools
 import json
 import os
+from base64 import b64decode
 from collections import Counter
 
 from e2e import ROOT, free_ports, skips
@@ -72,6 +73,13 @@ class Store:
         result: Json = without(body, INCOMPARABLE)
         return result
 
+    def lease_has_other_keys(self, operation: Operation) -> bool:
+        if operation.method not in ("Lock", "Campaign", "Proclaim"):
+            return False
+        holder = json.loads(to_json(operation.request.get("leader", operation.request)))
+        lease = self.send(Operation("root", "LeaseTimeToLive", {"ID": holder.get("lease", 0), "keys": True}))
+        return any(not b64decode(key).startswith(b64decode(holder["name"])) for key in lease.body.get("keys", []))
+
     def end(self) -> None:
         self.client.close()
         self.server.end()
@@ -110,11 +118,11 @@ class EtcdComparison(ServerTest):
 
     def compare(self, ours: Store, etcd: Store, operation: Operation, history: list[str]) -> Reply:
         """A call that only etcd would execute isn't sent there, so that the stores keep the same state."""
-        was_enabled, had_alarm = ours.is_enabled, ours.has_alarm
+        before = (ours.is_enabled, ours.has_alarm, ours.lease_has_other_keys(operation))
         our_reply = ours.send(operation)
         history.append(f"{len(history) + 1:5} {operation.caller}, {operation.route}: {operation.method} "
                        f"{operation.request} -> {our_reply.text or 'OK'}")
-        case = Comparison(self.version, was_enabled, had_alarm, operation, our_reply)
+        case = Comparison(self.version, *before, operation, our_reply)
         known = next((x for x in REFUSALS if x.applies(case)), None)
         if not known:
             if NEEDLESS_TOKEN.applies(case):

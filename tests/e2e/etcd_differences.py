@@ -21,6 +21,7 @@ class Comparison(NamedTuple):
     version: str  # Of etcd, such as 3.5.
     is_enabled: bool  # Whether authentication was on before the call.
     has_alarm: bool
+    lease_has_other_keys: bool  # Whether the lease of a lock or election has keys outside its queue.
     operation: Operation
     ours: Reply
     etcd: Reply = NOT_SENT
@@ -80,6 +81,8 @@ REFUSALS = [
                    (c.ours.text in (NO_USER, DENIED, NO_SPACE) and bool(c.steps("txn")))
                    or (c.ours.text == DENIED and any(x.keys() & {"lease", "prev_kv"} for x in c.steps("put")))
                    or (c.ours.text == NO_USER and not any(c.request.values())))),
+    Difference("the lease of a lock or election is checked like that of a put", "nested transactions",
+               lambda c: c.ours.text == DENIED and c.lease_has_other_keys),
     Difference("permissions also hold during an alarm", "during an alarm",
                lambda c: c.has_alarm and c.ours.text in ACCESS_ERRORS),
     Difference("the alarm CORRUPT also stops reads", "CORRUPT",
