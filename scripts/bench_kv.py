@@ -46,7 +46,8 @@ class ClientPorts:
                             "-subj", "/CN=bench", "-addext", f"subjectAltName=IP:{LOOPBACK}", "-days", "1",
                             "-keyout", key, "-out", certificate], capture_output=True, check=True)
             self.options = ["--cert-file", certificate, "--key-file", key]
-            self.context = ssl.create_default_context(cafile=certificate)
+            self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            self.context.load_verify_locations(certificate)
 
     def url(self, address: str) -> str:
         return f"{self.scheme}://{address}"

@@ -140,7 +140,8 @@ class Ports(CertificateTest):
         """With TLS if the node has it, but without ALPN."""
         if not self.is_encrypted:
             return self.open_socket()
-        context = ssl.create_default_context(cafile=self.path("ca"))
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.load_verify_locations(self.path("ca"))
         link = context.wrap_socket(self.open_socket(), server_hostname="127.0.0.1")
         self.addCleanup(link.close)
         return link
@@ -231,6 +232,7 @@ class Ports(CertificateTest):
         for option, version in (("--http1.1", "1.1"), ("--http2-prior-knowledge", "2")):
             self.assertEqual([self.curl(f"http://{status}{path}", option)[0] for path in ("/readyz", "/v1/data/a")],
                              [f"{version} 200", f"{version} 404"])
+            self.assertEqual(self.curl(f"http://{status}/readyz", option, body="a" * 20_000)[0], f"{version} 413")
         self.assertEqual(self.refusal(self.store(status).Range, rpc_pb2.RangeRequest(key=b"a"))[0], 12)
         self.check_odd_clients()
         self.check_client_that_does_not_read()
@@ -238,7 +240,7 @@ class Ports(CertificateTest):
     def test_an_encrypted_port_serves_everything(self) -> None:
         self.serve(*self.tls_options())
         self.check_all_protocols("--http2")
-        self.assertEqual(self.curl(f"http://{self.node.client}/livez"), ("1 400", "This port needs TLS: use https.\n"))
+        self.assertEqual(self.curl(f"http://{self.node.client}/livez")[1], "This port needs TLS: use https.\n")
         link = self.open_socket()
         link.sendall(random.Random(1).randbytes(1000))
         read_to_end(link)

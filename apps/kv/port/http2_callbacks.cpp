@@ -4,6 +4,8 @@
 #include "apps/kv/port/http2_connection.hpp"
 #include "apps/kv/port/page_stream.hpp"
 
+#include <stdexcept>
+
 namespace kv::port {
 
 struct http2_connection::callbacks {
@@ -36,11 +38,7 @@ struct http2_connection::callbacks {
     auto& self = *static_cast<http2_connection*>(connection);
     self.headers_.clear();
     self.has_too_many_headers_ = false;
-    // A call beyond the limit takes memory until it is refused, which needs a client that reads.
-    const bool can_refuse = !self.is_waiting_for_room_;
-    return can_refuse || self.context_.open_streams < self.context_.limits.calls_max
-             ? 0
-             : NGHTTP2_ERR_CALLBACK_FAILURE;
+    return 0;
   }
 
   static int on_header(nghttp2_session* /*session*/, const nghttp2_frame* frame,
@@ -153,8 +151,14 @@ void http2_connection::add_header(std::string_view name, std::string_view value)
 }
 
 void http2_connection::open_stream(int32_t id) {
-  const http2_stream::origin from{*this, id, headers_, has_too_many_headers_};
   const bool is_grpc = is_grpc_request(headers_);
+  auto& count = is_status_only_ ? context_.status_requests
+                : is_grpc       ? context_.calls
+                                : context_.pages;
+  // A request beyond the limit takes memory until it is refused, which needs a client that reads.
+  if (count.open >= count.max && is_waiting_for_room_)
+    throw std::length_error{"too many requests"}; // Closes the connection.
+  const http2_stream::origin from{*this, id, headers_, has_too_many_headers_, count};
   std::shared_ptr<http2_stream> stream;
   if (is_grpc)
     stream = std::make_shared<grpc_stream>(from);

@@ -6,6 +6,13 @@
 
 namespace kv::port {
 
+/// The open streams of one kind. Each kind has its own limit, so that requests for pages, which may
+/// need no credentials, can't crowd out gRPC calls.
+struct stream_count {
+  const size_t max;
+  size_t open = 0;
+};
+
 /// What all HTTP/2 connections and their streams share. Only the HTTP/2 thread uses it.
 struct http2_context {
   /// The most that one system call reads, and about the most that one writes.
@@ -14,7 +21,9 @@ struct http2_context {
   const port_limits limits;
   const port_handlers handlers;
   const std::shared_ptr<stream_queue> queue;
-  size_t open_streams = 0;
+  stream_count calls{limits.calls_max};
+  stream_count pages{limits.pages_max};
+  stream_count status_requests{limits.status_requests_max};
   size_t held_bytes = 0; ///< What counts against `port_limits::partial_bytes_max`.
   /// Connections borrow these two buffers, so that an idle connection needs none.
   std::vector<char> input = std::vector<char>(batch_bytes);

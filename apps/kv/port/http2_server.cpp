@@ -25,8 +25,8 @@ http2_server::http2_server(const port_limits& limits, port_handlers handlers)
 http2_server::~http2_server() {
   const auto stopped = stopped_.get_future();
   transport::asio::post(io_, [this] {
-    wait_until([this] { return context_.open_streams == 0; }, clock::now() + stop_grace,
-               [this] { shut_down_connections(); });
+    wait_until([this] { return context_.calls.open + context_.pages.open == 0; },
+               clock::now() + stop_grace, [this] { shut_down_connections(); });
   });
   stopped.wait();
   thread_.stop([this] {

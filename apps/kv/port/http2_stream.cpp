@@ -48,8 +48,9 @@ http2_stream::http2_stream(const origin& from)
     queue_{from.connection.context().queue},
     id_{from.id},
     has_too_many_headers_{from.has_too_many_headers},
-    connection_{&from.connection} {
-  ++context().open_streams;
+    connection_{&from.connection},
+    count_{from.count} {
+  ++count_.open;
 }
 
 nghttp2_session* http2_stream::session() const { return connection_->session(); }
@@ -139,7 +140,7 @@ void http2_stream::serve_input() {
     is_scheduled_ = false;
   };
   if (!std::exchange(is_started_, true)) {
-    ignores_input_ = has_too_many_headers_ || context().open_streams > context().limits.calls_max;
+    ignores_input_ = has_too_many_headers_ || count_.open > count_.max;
     try {
       if (ignores_input_)
         refuse(has_too_many_headers_ ? refusal::too_many_headers : refusal::too_many_calls, {});
@@ -233,7 +234,7 @@ ssize_t http2_stream::fill(std::span<uint8_t> frame, uint32_t& flags) {
 }
 
 void http2_stream::close() {
-  --context().open_streams;
+  --count_.open;
   context().held_bytes -= held_bytes_;
   connection_ = nullptr;
   std::string{}.swap(input_);

@@ -24,6 +24,7 @@ public:
     int32_t id;
     const header_list& headers;
     bool has_too_many_headers;
+    stream_count& count;
   };
 
   explicit http2_stream(const origin& from);
@@ -120,6 +121,7 @@ private:
 
   // Only the HTTP/2 thread uses these.
   http2_connection* connection_;
+  stream_count& count_;
   size_t front_offset_ = 0; ///< The sent bytes of the first unsent part, including its prefix.
   size_t unacknowledged_bytes_ = 0;
   size_t held_bytes_ = 0;

@@ -78,8 +78,10 @@ void page_stream::check_deadline(clock::time_point now) {
 }
 
 void page_stream::deliver() {
-  if (input_.size() > context().limits.body_bytes_max)
-    return refuse_with(413, "body limit exceeded");
+  const auto& limits = context().limits;
+  if (input_.size()
+      > (connection()->is_status_only() ? limits.status_body_bytes_max : limits.body_bytes_max))
+    return refuse_with(413);
   if (!has_all_input_)
     return open_window(0);
   ignores_input_ = true;
@@ -103,16 +105,16 @@ void page_stream::deliver() {
 
 void page_stream::refuse(refusal reason, std::string_view detail) {
   if (reason == refusal::handler_failed)
-    refuse_with(500, detail);
-  else if (reason == refusal::too_many_headers)
-    refuse_with(431, "header limit exceeded");
+    answer({.status = 500, .type = "text/plain", .body = std::string{detail} + "\n"});
   else
-    refuse_with(503, "too many requests are coming in at once: try again");
+    refuse_with(reason == refusal::too_many_headers ? 431 : 503);
 }
 
-void page_stream::refuse_with(unsigned status, std::string_view text) {
+/// The answer has no body. A client could hold a body up by flow control, and so keep any number of
+/// refused streams open.
+void page_stream::refuse_with(unsigned status) {
   ignores_input_ = true;
-  answer({.status = status, .type = "text/plain", .body = std::string{text} + "\n"});
+  answer({.status = status, .type = ""});
 }
 
 void page_stream::submit_head() {

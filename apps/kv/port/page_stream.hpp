@@ -18,7 +18,7 @@ private:
   void deliver() override;
   void refuse(refusal reason, std::string_view detail) override;
   void submit_head() override;
-  void refuse_with(unsigned status, std::string_view text);
+  void refuse_with(unsigned status);
 
   // For the exchange, on any thread.
   void answer(caucus::http::response response);

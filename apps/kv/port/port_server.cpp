@@ -23,9 +23,10 @@ caucus::http::server_limits http1_limits_for(const port_limits& limits) {
           .request_max = limits.request_max};
 }
 
-/// Health pages and metrics have no bodies, so their ports get the default, small limit for those.
+/// Health pages and metrics have no bodies, so their ports get small limits for those.
 caucus::http::server_limits status_limits_for(const port_limits& limits) {
   auto smaller = http1_limits_for(limits);
+  smaller.body_bytes_max = limits.status_body_bytes_max;
   smaller.partial_bytes_max = caucus::http::server_limits{}.partial_bytes_max;
   return smaller;
 }

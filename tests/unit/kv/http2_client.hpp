@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-namespace kv::testing {
+namespace kv::port_test {
 
 /// A TCP connection to a port on loopback.
 class loopback_socket {
@@ -173,4 +173,4 @@ private:
   bool is_closed_ = false;
 };
 
-} // namespace kv::testing
+} // namespace kv::port_test

@@ -1,5 +1,6 @@
 #include "apps/kv/port/port_server.hpp"
 
+#include "apps/kv/port/check_tls.hpp"
 #include "apps/kv/port/handshake_log.hpp"
 #include "tests/unit/kv/http2_client.hpp"
 
@@ -10,7 +11,7 @@
 
 namespace {
 
-using kv::testing::http2_client;
+using kv::port_test::http2_client;
 
 std::string grpc_framed(const std::string& message) {
   std::string bytes(1, '\0');
@@ -19,7 +20,7 @@ std::string grpc_framed(const std::string& message) {
   return bytes + message;
 }
 
-/// A port whose handlers keep the calls and requests for the test, except those for two paths.
+/// A port whose handlers keep calls and requests for the test, unless these ask to fail or echo.
 class served_port {
 public:
   explicit served_port(const kv::port::port_limits& limits = {}) {
@@ -128,18 +129,22 @@ TEST_CASE("gRPC messages that are too large, compressed or cut short are refused
   CHECK(answer_to(grpc_framed("abc").substr(0, 7))["grpc-status"] == "13");
 }
 
-TEST_CASE("a port refuses calls beyond its limit until others have ended") {
-  served_port server{{.calls_max = 2}};
+TEST_CASE("a port refuses calls and pages beyond their own limits until others have ended") {
+  served_port server{{.calls_max = 2, .pages_max = 1}};
   http2_client client{server.port()};
   auto& first = client.call("");
   client.call("");
   const auto first_call = server.next_call(client);
   server.next_call(client);
   CHECK(client.await(client.call("")).headers["grpc-status"] == "8");
+  client.post("/kept", "");
+  const auto exchange = server.next_exchange(client);
   CHECK(client.await(client.post("/echo", "")).headers[":status"] == "503");
   first_call->answer("done");
   CHECK(client.await(first).body == grpc_framed("done"));
-  CHECK(client.await(client.post("/echo", "")).headers[":status"] == "200");
+  auto& later = client.call("");
+  server.next_call(client)->answer("done");
+  CHECK(client.await(later).headers["grpc-status"] == "0");
 }
 
 TEST_CASE("incomplete requests share a limited memory, which their end returns") {
@@ -303,14 +308,21 @@ TEST_CASE("silent and stalled clients are disconnected, but not an idle gRPC cli
   served_port server{{.idle_max = 2s, .request_max = 1s}};
   http2_client with_grpc{server.port()};
   with_grpc.await(with_grpc.call("", true, {{"fail", "yes"}}));
-  const kv::testing::loopback_socket silent{server.port()};
-  const kv::testing::loopback_socket undecided{server.port()};
+  const kv::port_test::loopback_socket silent{server.port()};
+  const kv::port_test::loopback_socket undecided{server.port()};
   undecided.send("PR");
   http2_client with_pages{server.port()};
   CHECK(with_pages.await(with_pages.post("/echo", "a", false)).close_code == NGHTTP2_CANCEL);
   with_pages.run_until(
     [&] { return with_pages.is_closed() && !silent.receive() && !undecided.receive(); });
   CHECK(with_grpc.await(with_grpc.post("/echo", "a")).body == "a");
+}
+
+TEST_CASE("the files for client TLS can be checked without opening a port") {
+  CHECK(kv::check_client_tls({}));
+  const auto checked = kv::check_client_tls({.cert_file = "/no/cert", .key_file = "/no/key"});
+  REQUIRE_FALSE(checked);
+  CHECK(checked.reason().what.starts_with("--cert-file /no/cert can't be read"));
 }
 
 TEST_CASE("failed handshakes are logged at a bounded rate, with the number left out") {
