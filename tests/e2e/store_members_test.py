@@ -164,7 +164,7 @@ class MembersTest(ProcessTest):
             member.start()
 
 
-class Kubeadm(MembersTest):
+class Sequences(MembersTest):
     def use_peer_tls(self) -> None:
         """One certificate for all members, from an authority that knows nothing of Caucus."""
         def openssl(*words: str) -> None:
@@ -210,8 +210,6 @@ class Kubeadm(MembersTest):
         first.await_key("before")
         self.assertEqual(first.id(), ids[0])
 
-
-class Changes(MembersTest):
     def test_all_members_are_replaced_and_the_cluster_shrinks_to_one(self) -> None:
         members = self.found("a", "--initial-cluster-token", "secret")
         members[0].put("kept")
@@ -239,6 +237,8 @@ class Changes(MembersTest):
         self.await_started(members)
         self.assertEqual(founder.exit_status(), 0)
 
+
+class Changes(MembersTest):
     def test_leadership_and_peer_urls_move(self) -> None:
         members = self.found("abc")
         leader, follower, moved = self.leader_first(members)
