@@ -19,11 +19,14 @@ void watch_messages::add(int64_t revision, const std::vector<change>& changes) {
   for (const auto& key_change : changes)
     if ((key_change.after ? options.wants_puts : options.wants_deletes)
         && options.keys.contains(key_change.key())) {
+      // An import has records without a revision in place of those that etcd had compacted.
+      const bool has_previous =
+        options.wants_previous && key_change.before && key_change.before->modified != 0;
       events.push_back({.is_delete = !key_change.after,
                         .current = key_change.after
                                      ? key_change.after
                                      : make_record({.key = key_change.key(), .modified = revision}),
-                        .previous = options.wants_previous ? key_change.before : nullptr});
+                        .previous = has_previous ? key_change.before : nullptr});
       bytes += bytes_of(events.back());
     }
   if (events.empty())
