@@ -267,7 +267,8 @@ class Grpc(GrpcTest):
         node.options = node.options[:-2]
         node.start()
         members = rpc_pb2_grpc.ClusterStub(self.channel(cluster.grpc[0])).MemberList
-        wait_until("the address to go", lambda: not members(rpc_pb2.MemberListRequest()).members[2].clientURLs, 60)
+        wait_until("its other address",
+                   lambda: members(rpc_pb2.MemberListRequest()).members[2].clientURLs == [f"http://{node.client}"], 60)
 
     def test_a_port_in_use_ends_the_start_before_anything_is_written(self):
         self.cluster(1, PATIENT)  # Skips without gRPC.

@@ -64,6 +64,15 @@ TEST_CASE("a watch tells what it was asked for, from its revision on") {
            "\n");
 }
 
+TEST_CASE("a deletion has no previous value if etcd had compacted that before an import") {
+  const watch watcher{1, 3, {.keys = interval_of("a", ""), .wants_previous = true}, 6};
+  watch_messages messages{watcher, {}};
+  messages.add(6, {{make_record({.key = "a"}), nullptr}});
+  const auto event = messages.take(6).at(0).events.at(0);
+  CHECK(event.is_delete);
+  CHECK_FALSE(event.previous);
+}
+
 TEST_CASE("large changes are divided between revisions, and within one if the client takes that") {
   const auto put = [](const char* key, int64_t revision) {
     return change{nullptr, make(key, std::string(size_t{1} << 20, 'x'), revision)};
