@@ -271,7 +271,6 @@ class Grpc(GrpcTest):
                    lambda: members(rpc_pb2.MemberListRequest()).members[2].clientURLs == [f"http://{node.client}"], 60)
 
     def test_a_port_in_use_ends_the_start_before_anything_is_written(self):
-        self.cluster(1, PATIENT)  # Skips without gRPC.
         with socket.create_server(("127.0.0.1", 0)) as taken:
             done = subprocess.run([STORE, "serve", "--client", f"127.0.0.1:{free_ports(1)[0]}", "--data",
                                    self.directory / "data", "--grpc", f"127.0.0.1:{taken.getsockname()[1]}"],
