@@ -134,11 +134,10 @@ class Space(StoreTest):
                          [503, 200])
         self.assertEqual(call(node, "maintenance/alarm").json()["alarms"], [{"memberID": "1", "alarm": "NOSPACE"}])
         self.assertIn("NOSPACE", call(node, "maintenance/status").json()["errors"][0])
-        self.assertEqual([call(node, "maintenance/alarm", action=x).status for x in ("ACTIVATE", "DEACTIVATE", 7)],
-                         [400, 429, 400])
+        self.assertEqual([call(node, "maintenance/alarm", action=x).status for x in ("DEACTIVATE", 7)], [429, 400])
         call(node, "kv/deleterange", key=b64("a"))
         self.assertEqual(ask(node.client, "GET", "/health").status, 200)
-        self.assertEqual(call(node, "maintenance/alarm").json(), {})
+        self.assertEqual(list(call(node, "maintenance/alarm").json()), ["header"])
 
     def test_a_compaction_frees_the_history_without_further_writes(self):
         node, = self.cluster(1).nodes

@@ -128,7 +128,8 @@ protected:
   /// know.
   void require_rules_3(const std::function<void()>& proceed, const error_callback& on_error) const;
   /// Checks that the caller is root, and calls `use` on the maintenance thread with a copy of this
-  /// node's state. The copy has everything that was acknowledged before.
+  /// node's state. If the node knows a leader, the copy has everything that was acknowledged
+  /// before.
   void with_state_copy(const std::function<void(const answer_origin&, state_copy)>& use,
                        const error_callback& on_error) const;
 

@@ -39,6 +39,8 @@ struct member_defaults {
 struct listed_member {
   member_record record{};
   std::string grpc_url{}; ///< Set if the node has a separate port for gRPC.
+  /// False until the node has recorded its URLs, because older releases serve only HTTP there.
+  bool serves_grpc_at_client_urls = false;
   /// False also for a member that will vote as soon as it has caught up.
   bool is_learner = false;
   // Only a leader knows the last two.

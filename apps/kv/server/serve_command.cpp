@@ -6,6 +6,7 @@
 #include "apps/kv/members/bootstrap.hpp"
 #include "apps/kv/members/member_service.hpp"
 #include "apps/kv/members/own_membership.hpp"
+#include "apps/kv/port/check_tls.hpp"
 #include "apps/kv/server/announcer.hpp"
 #include "apps/kv/server/client_ports.hpp"
 #include "apps/kv/server/cluster_tracker.hpp"
@@ -186,6 +187,9 @@ int serve(caf::actor_system& system, store_options options, const etcd_member& m
 } // namespace
 
 int run_serve(store_options options) {
+  if (!options.import.is_offline)
+    if (const auto checked = check_client_tls(options.tls); !checked)
+      return fail(checked.reason().what);
   if (options.etcd && has_restored_membership(options.node.data_directory))
     options.etcd->joins_existing_cluster = false; // The restore's flags count, not this start's.
   if (const auto imported = prepare_import(options); !imported)
