@@ -25,6 +25,7 @@ except ImportError:
 
 Json = dict[str, Any]
 TIMEOUT = 60
+UNAVAILABLE = 14
 
 # The messages that python3-etcd3 lacks, or has in an older form. Fields are numbered from 1.
 HEADER = "etcdserverpb.ResponseHeader header"
@@ -204,9 +205,12 @@ class Client:
 
     def __init__(self, address: str, grpc_address: str = "") -> None:
         self.address = address
-        self.channel = grpc.insecure_channel(grpc_address or address, [
-            ("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1),
-            ("grpc.initial_reconnect_backoff_ms", 100), ("grpc.max_reconnect_backoff_ms", 100)])
+        self.grpc_address = grpc_address or address
+        self.channel = self.connect()
+
+    def connect(self) -> Any:
+        return grpc.insecure_channel(self.grpc_address,
+                                     [("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)])
 
     def open(self, name: str, request: Json, token: str = "", route: str = GRPC) -> GrpcStream | GatewayStream:
         """Begins a call, and doesn't wait for its reply."""
@@ -218,7 +222,11 @@ class Client:
     def call(self, name: str, request: Json, token: str = "", route: str = GRPC) -> Reply:
         """The reply, or the first one of a stream."""
         with closing(self.open(name, request, token, route)) as stream:
-            return stream.receive()
+            reply = stream.receive()
+        if route == GRPC and reply.code == UNAVAILABLE:  # A channel that has failed takes many seconds to reconnect.
+            self.channel.close()
+            self.channel = self.connect()
+        return reply
 
     def must(self, name: str, request: Json, token: str = "") -> Json:
         reply = self.call(name, request, token)

@@ -37,7 +37,8 @@ class Store:
             name, program, "--name=only", f"--data-dir={test.directory / name}", f"--listen-client-urls={self.url}",
             f"--advertise-client-urls={self.url}", f"--listen-peer-urls={self.peer_url}",
             f"--initial-advertise-peer-urls={self.peer_url}", f"--initial-cluster=only={self.peer_url}",
-            "--bcrypt-cost=4", "--auth-token-ttl=3600", f"--max-txn-ops={OPERATIONS_MAX}")
+            "--bcrypt-cost=4", "--auth-token-ttl=3600", f"--max-txn-ops={OPERATIONS_MAX}",
+            "--backend-batch-limit=1")  # Without it, etcd 3.5.16 sometimes denies root just after a change of users.
         self.client = Client(address)
         self.tokens = {"invalid token": "abcdefghijklmnop.1"}
         self.is_enabled = self.has_alarm = False

@@ -83,6 +83,8 @@ REFUSALS = [
                    or (c.ours.text == NO_USER and not any(c.request.values())))),
     Difference("the lease of a lock or election is checked like that of a put", "nested transactions",
                lambda c: c.ours.text == DENIED and c.lease_has_other_keys),
+    Difference("a refused Campaign leaves no key", "refused `Campaign`",
+               lambda c: c.method == "Campaign" and c.ours.text == DENIED),
     Difference("permissions also hold during an alarm", "during an alarm",
                lambda c: c.has_alarm and c.ours.text in ACCESS_ERRORS),
     Difference("the alarm CORRUPT also stops reads", "CORRUPT",
@@ -125,8 +127,8 @@ REPLIES = [
     Difference("etcd refuses a hash at the revision of the last compaction", "hashkv",
                lambda c: c.method == "HashKV" and c.etcd.text.endswith("compacted")
                and c.ours.body.get("compact_revision") == str(c.request.get("revision"))),
-    Difference("etcd 3.4 checks only the first key of a watch without an end", OLDER_ETCD,
-               lambda c: c.version == "3.4" and c.request.get("create_request", {}).get("range_end") == b"\0"
+    Difference("a watch without an end needs READ on its whole range", "watch without an end",
+               lambda c: c.request.get("create_request", {}).get("range_end") == b"\0"
                and c.ours.body.get("cancel_reason", "").endswith(DENIED) and "canceled" not in c.etcd.body),
     Difference("etcd 3.4 has no AuthStatus", OLDER_ETCD,
                lambda c: c.version == "3.4" and c.method == "AuthStatus" and c.etcd.code == 12),

@@ -10,7 +10,7 @@ import unittest
 from typing import Any, Callable, NamedTuple
 
 from e2e import ROOT, free_ports, skips, wait_until
-from etcd_calls import GRPC, METHODS, PATHS, Client, Json, Reply
+from etcd_calls import GRPC, METHODS, PATHS, UNAVAILABLE, Client, Json, Reply
 from grpc_cluster import GrpcTest
 from store_cluster import Answer, b64
 
@@ -405,7 +405,7 @@ class Tokens(UsersTest):
     def read(self, client: Client, token: str) -> tuple[int, str]:
         """Asks again while the node is unavailable."""
         reply: Reply = wait_until("the node to answer",
-                                  lambda: (x := client.call("Range", NEAR, token)).code != 14 and x, 60)
+                                  lambda: (x := client.call("Range", NEAR, token)).code != UNAVAILABLE and x, 60)
         return reply.status
 
     def test_a_token_holds_in_the_whole_cluster_until_the_password_changes(self) -> None:
