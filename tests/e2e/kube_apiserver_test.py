@@ -22,8 +22,8 @@ from typing import Any, Callable
 
 from e2e import BUILD, free_ports, skips, wait_until
 from etcd_members import STORE, Server, ServerTest, etcd_version, run
-from kubeadm_layout import (DATA, NODE_ADDRESS, NODE_NAME, PKI, PROBES, Pod, etcdctl_command, for_older_etcd,
-                            initial_cluster)
+from kubeadm_layout import (DATA, NODE_ADDRESS, NODE_NAME, PKI, POD_FLAGS, PROBES, Pod, etcdctl_command,
+                            for_older_etcd, initial_cluster)
 from store_cluster import Answer, ask, b64
 
 Json = dict[str, Any]
@@ -132,19 +132,22 @@ class KubeApiserver(ServerTest):
     def run_kubeadm(self) -> list[str]:
         """Makes the certificates, and returns the flags in the manifest of the etcd pod."""
         kubeadm, config = self.programs["kubeadm"], self.directory / "kubeadm.yaml"
+        release = run(kubeadm, "version", "-o", "short").stdout.strip()
         version = {"apiVersion": "kubeadm.k8s.io/v1beta4"}
         config.write_text("\n---\n".join(json.dumps(version | part) for part in (
             {"kind": "InitConfiguration", "localAPIEndpoint": {"advertiseAddress": NODE_ADDRESS},
              "nodeRegistration": {"name": NODE_NAME, "criSocket": f"unix://{self.directory}/none.sock"}},
             {"kind": "ClusterConfiguration", "certificatesDir": str(self.pki), "apiServer": {"certSANs": ["127.0.0.1"]},
-             "kubernetesVersion": run(kubeadm, "version", "-o", "short").stdout.strip(),
-             "etcd": {"local": {"dataDir": str(self.directory / "data")}}})))
+             "kubernetesVersion": release, "etcd": {"local": {"dataDir": str(self.directory / "data")}}})))
         phase = [*IN_OWN_NETWORK, "env", f"KUBEADM_INIT_DRYRUN_DIR={self.directory}", kubeadm, "init", "phase"]
         run(*phase, "certs", "all", "--config", config)
         manifest = run(*phase, "etcd", "local", "--dry-run", "--config", config).stdout
         self.assertEqual(dict(re.findall(r"(\w+)Probe:.*?path: (\S+)", manifest, re.S)), PROBES)
         manifest = manifest.replace(str(self.pki), PKI).replace(str(self.directory / "data"), DATA)
-        return re.findall(r"^ +- (--\S+)$", manifest, re.M)
+        flags = re.findall(r"^ +- (--\S+)$", manifest, re.M)
+        if release.startswith("v1.34."):
+            self.assertEqual(flags, POD_FLAGS, "kubeadm_pod_test.py uses another command line than kubeadm")
+        return flags
 
     def etcdctl(self, pod: Pod, *words: str | Path) -> str:
         return run(*etcdctl_command(self.pki, pod.client_address), *words).stdout
