@@ -130,8 +130,8 @@ class EtcdComparison(ServerTest):
                 self.tolerated[NEEDLESS_TOKEN.name] += 1
                 operation = operation._replace(caller="no token")
             case = case._replace(etcd=etcd.send(operation))
+            self.succeeded[operation.method] += our_reply.code == case.etcd.code == 0
             if case.etcd == our_reply:
-                self.succeeded[operation.method] += our_reply.code == 0
                 return our_reply
             known = next((x for x in REPLIES if x.applies(case)), None)
         if not known:
@@ -160,7 +160,7 @@ class EtcdComparison(ServerTest):
             self.run_seed(seed)
         for name, count in self.tolerated.most_common():
             print(f"{count:6} times: {name}")
-        print(f"{self.succeeded.total()} calls have succeeded with the same response")
+        print(f"{self.succeeded.total()} calls have succeeded at both stores")
         if SEEDS * OPERATIONS >= 10000:  # A generator whose calls are all refused would prove nothing.
             never = {"Observe", "MemberAdd", "MemberRemove", "MemberPromote", "AuthStatus"}
             self.assertEqual(METHODS.keys() - never - (+self.succeeded).keys(), set())
