@@ -60,11 +60,17 @@ bool inbound::has_other_catalog(const transport::node_identity& peer) const {
 bool inbound::shows_older_cluster(const transport::node_identity& peer) const {
   const auto& past = *node_.past;
   const auto founding = node_.peers->founding();
-  if (node_.gate->speaks() < feature_level::founding || !founding.id
-      || peer.founding.id != founding.id || !peer.said.knows || peer.said.knows == past.own())
+  if (node_.gate->speaks() < feature_level::founding || !founding.id || !peer.said.knows
+      || peer.said.knows == past.own())
+    return false;
+  // The list of members doesn't say that their cluster began with a backup or a survivor. So a
+  // member that has lost its disk records another founding, with which it could never return.
+  const bool lacks_origin =
+    membership::origin_name(founding).empty() && !membership::origin_name(peer.founding).empty();
+  if (peer.founding.id != founding.id && !lacks_origin)
     return false;
   if (past.is_news(peer.said.knows))
-    return past.has_founded() && !has_other_catalog(peer);
+    return lacks_origin || (past.has_founded() && !has_other_catalog(peer));
   // A node that has founded its cluster alone has a catalog of its own, too.
   return past.is_first() && !node_.options.join && node_.options.members.size() == 1
          && !node_.peers->has_met_anybody();

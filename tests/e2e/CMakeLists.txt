@@ -36,8 +36,12 @@ caucus_e2e_test(datadriven_published TIMEOUT 60 COMMAND
 
 caucus_e2e_test(etcdctl TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/etcdctl_test.py Etcdctl)
 caucus_e2e_test(grpc SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/grpc_test.py)
-foreach(name store_ports store_users store_locks store_members store_metrics etcd_flags etcd_snapshot kubeadm_pod)
+foreach(name store_ports store_users store_locks store_metrics etcd_flags etcd_snapshot kubeadm_pod)
   caucus_e2e_test(${name} SYSTEM_PYTHON TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+endforeach()
+foreach(part Sequences Changes Starts)
+  string(TOLOWER ${part} name)
+  caucus_e2e_test(store_member_${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/store_members_test.py ${part})
 endforeach()
 foreach(name etcd_comparison etcd_large_import kube_apiserver)
   caucus_e2e_test(${name} SYSTEM_PYTHON TIMEOUT 1800 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)

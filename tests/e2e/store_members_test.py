@@ -201,6 +201,11 @@ class Sequences(MembersTest):
         self.restart(members)
         first.put("after")
         self.assertEqual([x.id() for x in members], ids)
+        listed = subprocess.run(
+            [BUILD / "bin" / "caucus", "members", "kv", "--nodes", first.peer, "--tls-cert", "peer.crt", "--tls-key",
+             "peer.key", "--tls-ca", "ca.crt", "--tls-without-roles"], cwd=self.directory, capture_output=True,
+            text=True, check=False)
+        self.assertEqual(listed.stdout.count("voter"), 3, listed.stderr)
 
         # The first member still lists only itself, but must not found a second cluster.
         for member in members[1:]:
@@ -382,6 +387,47 @@ class Starts(MembersTest):
         members[1].lists(members, "--initial-cluster-state", "existing").start()
         self.await_started(members)
         members[1].await_key("kept")
+
+    def restored_cluster(self) -> list[Member]:
+        """Three members that began with a snapshot in etcd's format, and that are all down now."""
+        source, = self.found("s")
+        source.put("kept")
+        snapshot = str(self.directory / "snapshot.db")
+        self.etcdctl(source, "snapshot", "save", snapshot)
+        source.end()
+        members = [self.member(name) for name in "abc"]
+        for member in members:
+            subprocess.run([str(STORE), "restore", snapshot, "--offline", "--data-dir", str(member.data)], check=True,
+                           capture_output=True, env=ENVIRONMENT)
+            member.lists(members).start()
+        self.await_started(members)
+        for member in members:
+            member.end()
+        return members
+
+    def test_a_restored_cluster_takes_back_a_disk_that_was_lost_without_a_leader(self) -> None:
+        wiped, second, third = self.restored_cluster()
+        wiped.wipe()
+        second.start()
+        wiped.start()
+        self.assertNotEqual(wiped.exit_status(), 0)
+        wiped.start("--force-new-cluster")
+        self.assertNotEqual(wiped.exit_status(), 0)
+        self.assertIn("has no state for a new cluster", wiped.log.read_text())
+        wiped.start()
+        third.start()
+        wiped.await_key("kept")
+
+    def test_an_empty_cluster_stops_when_it_meets_the_restored_one(self) -> None:
+        *wiped, survivor = self.restored_cluster()
+        for member in wiped:
+            member.wipe()
+            member.start()
+        wiped[0].put("in the wrong cluster")
+        survivor.start()
+        for member in wiped:
+            self.assertNotEqual(member.exit_status(), 0)
+            self.assertIn("began a second cluster", member.log.read_text())
 
     def test_wrong_flags_are_refused(self) -> None:
         one, other = self.member("a"), self.member("b")

@@ -25,7 +25,8 @@ bool can_go_on(const recovered_group& x) {
 
 bool has_group_to_go_on(const persistence::wal_recovery& found) {
   return std::any_of(found.groups.begin(), found.groups.end(), [](const auto& x) {
-    return can_go_on(x) && !is_directory(x.descriptor.generation);
+    // A node that has lost its disk knows the members from its options, but has an empty log.
+    return can_go_on(x) && x.last && !is_directory(x.descriptor.generation);
   });
 }
 

@@ -64,6 +64,9 @@ public:
       ->add_option("--tls-ca", options_->tls.authorities,
                    "PEM file with the authorities that certify the cluster")
       ->type_name("FILE");
+    current_->add_flag_callback(
+      "--tls-without-roles", [options = options_] { options->tls.requires_role = false; },
+      "the nodes' certificates name no role, like those that were made for etcd");
     current_
       ->add_option("--token-file", options_->token_file,
                    "file with your token, in place of a certificate; with TLS it needs --tls-ca")

@@ -34,8 +34,14 @@ caucus::error import_refusal(std::string text) {
 }
 
 caucus::result<void> refuse_etcd_directory(const store_options& options) {
-  if (!data_directory_has(options, "member/snap/db") && !data_directory_has(options, "member/wal"))
+  if (!data_directory_has(options, "member/snap/db") && !data_directory_has(options, "member/wal")
+      && !data_directory_has(options, "snap/db"))
     return {};
+  if (data_directory_has(options, "events.jsonl")
+      || data_directory_has(options, import_source_file))
+    return import_refusal("the data directory " + options.node.data_directory
+                          + " holds files of both etcd and caucus-kv. If etcd was started there by "
+                            "mistake, move its folder 'member' away");
   return import_refusal(
     "the data directory " + options.node.data_directory
     + " holds etcd's files, which caucus-kv neither uses nor changes. To import them, run 'etcdctl "
@@ -149,8 +155,11 @@ caucus::result<void> import_named_file(store_options& options) {
     return {};
   }
   if (!is_regular_file(status))
-    return needs_preparing ? import_refusal("cannot import " + path + ": there is no such file")
-                           : caucus::result<void>{};
+    return needs_preparing
+             ? import_refusal("cannot import " + path
+                              + (is_directory(status) ? ": it is a directory, not a snapshot"
+                                                      : ": there is no such file"))
+             : caucus::result<void>{};
   const auto file = open_import_file(path);
   if (!file)
     return file.reason();
