@@ -55,14 +55,16 @@ void change_members_as_root(const api_backend& backend,
 } // namespace
 
 void etcd_service::members(grpc_call call, const std::string& message) const {
-  if (wire::MemberListRequest request; parse(call, message, request))
-    ask<store_about>(
-      request.linearizable() ? store_->linearizable : store_->local,
-      [services = services_, on_answer = answer_with_members<wire::MemberListResponse>(
-                               call, cluster_)](const answer_origin&, store_about& about) {
-        services->members->list(std::move(about), on_answer);
-      },
-      callbacks_for(call).refuse, about_atom_v);
+  wire::MemberListRequest request;
+  if (!parse(call, message, request))
+    return;
+  ask<store_about>(
+    request.linearizable() ? store_->linearizable : store_->local,
+    [services = services_, cluster = cluster_, call](const answer_origin&, store_about& about) {
+      services->members->list(std::move(about),
+                              answer_with_members<wire::MemberListResponse>(call, cluster));
+    },
+    callbacks_for(call).refuse, about_atom_v);
 }
 
 void etcd_service::add_member(grpc_call call, const std::string& message) const {

@@ -181,9 +181,10 @@ bool member_changer::read_state() {
 bool member_changer::read_local_members() {
   auto group =
     await_answer<caucus::group_members>(deps_.group, time_left(), caucus::members_request{});
-  if (group)
-    group_ = *std::move(group);
-  return group.has_value();
+  if (!group)
+    return false;
+  group_ = *std::move(group);
+  return true;
 }
 
 bool member_changer::read_leaders_members() {
