@@ -74,7 +74,8 @@ using store_actor = caucus::interface<
   caf::result<erase_answer>(within_atom, uint64_t, erase_request),
   caf::result<transaction_answer>(within_atom, uint64_t, transaction),
   caf::result<lease_answer>(within_atom, uint64_t, lease_atom, int64_t),
-  // Switches to version 3 of the rules. The commands below may be sent only afterwards.
+  // Switches to version 3 of the rules. The messages below may be sent only afterwards: beside an
+  // older program, Caucus holds back new queries, too.
   caf::result<void>(rules_3_atom),
   // Variants for a client with credentials. The requests above are those of an anonymous client.
   caf::result<range_answer>(credentials, within_atom, uint64_t, range_query),
@@ -188,8 +189,9 @@ public:
                           uint64_t bytes, lease_atom, int64_t id);
   leases_answer operator()(const credentials& caller, within_atom, uint64_t bytes,
                            leases_atom) const;
+  /// Includes the access rules, if the store can have any.
   changes_answer operator()(changes_atom, int64_t first_revision) const {
-    return (*this)(changes_atom_v, first_revision, UINT64_MAX);
+    return (*this)(changes_atom_v, first_revision, has_rules_3_ ? 0 : UINT64_MAX);
   }
   changes_answer operator()(changes_atom, int64_t first_revision, uint64_t known_generation) const;
 

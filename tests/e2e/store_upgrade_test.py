@@ -3,7 +3,10 @@
 
 CAUCUS_OLD_STORE_1 and CAUCUS_OLD_STORE_2 name their caucus-kv. Without them, scripts/build_first_release builds those.
 """
+import contextlib
+import http.client
 import itertools
+import json
 import os
 import random
 import subprocess
@@ -38,6 +41,37 @@ class Upgrade(StoreTest):
                 ("kv/compaction", {"revision": int(cluster.status(node)["header"]["revision"]) - 40})])
             wait_until("an answer", lambda: ask(node.client, "POST", f"/v3/{path}", fields).status != 503, 60)
 
+    def check_old_calls(self, node):
+        """The calls that now check their caller still work before the store can have users."""
+        stale = {"Authorization": "stale"}
+        for path, fields in (("kv/put", {"key": b64("a")}), ("maintenance/alarm", {}), ("maintenance/defragment", {}),
+                             ("auth/status", {}), ("auth/disable", {}), ("auth/user/list", {})):
+            self.assertEqual(ask(node.client, "POST", f"/v3/{path}", fields, headers=stale).status, 200, path)
+        self.assertIn("not enabled", ask(node.client, "POST", "/v3/auth/authenticate", {"name": "a"}).json()["message"])
+        self.assertEqual(ask(node.client, "POST", "/v1/snapshot").status, 200)
+        with contextlib.closing(http.client.HTTPConnection(node.client, timeout=60)) as link:
+            link.request("POST", "/v3/watch", json.dumps({"create_request": {"key": b64("a")}}), stale)
+            events = link.getresponse()
+            self.assertNotIn(b"canceled", events.readline())
+            self.put(node, "a", "watched")
+            self.assertIn(b64("watched").encode(), events.readline())
+
+    def test_a_deferred_upgrade_keeps_the_way_back_open(self):
+        old = self.old_program(2)
+        cluster = StoreCluster(old, self.directory, 3, [*OPTIONS, "--defer-upgrades", "true"])
+        self.clusters.append(cluster)
+        cluster.start()
+        dice = random.Random(1)
+        for program in (PROGRAM, PROGRAM, old):
+            self.work(cluster, dice)
+            for node in cluster.nodes:
+                node.stop()
+                node.program = str(program)
+                node.start()
+                wait_until("the node to serve", lambda: ask(node.client, "GET", "/health").status == 200, 60)
+            self.work(cluster, dice)
+            self.check_old_calls(cluster.nodes[0])
+
     def test_from_version_1(self):
         self.check_upgrade(1)
 
@@ -71,8 +105,7 @@ class Upgrade(StoreTest):
             self.work(cluster, dice)
             if one.program != old and three.program == old:
                 self.assertIn("feature level 10", add_role().json()["message"])
-                self.assertEqual(ask(one.client, "POST", "/v3/kv/put", {"key": b64("a")},
-                                     headers={"Authorization": "stale"}).status, 200)
+                self.check_old_calls(one)
         wait_until("version 3 of the rules", lambda: add_role().status == 200, 60)
         wait_until("the store's own id", lambda: len(ids()) == 1 and (ids() != before) == (rules == 1), 60)
         for node in cluster.nodes:  # Each replays entries of both versions.

@@ -37,7 +37,22 @@ void api_backend::report_token_use() const {
 void api_backend::ask_access(const store_caller& route, access_query query,
                              const access_callback& on_answer,
                              const error_callback& on_error) const {
-  ask<access_answer>(route, on_answer, on_error, caller_, std::move(query));
+  if (cluster_->has_rules_3())
+    return ask<access_answer>(route, on_answer, on_error, caller_, std::move(query));
+  // Beside older nodes the query would be refused. Such a store has no users, so its answer is
+  // known.
+  const auto on_about = [self = *this, &route, query = std::move(query), on_answer,
+                         on_error](const answer_origin& origin, const store_about& about) {
+    if (about.has_rules_3)
+      return self.ask<access_answer>(route, on_answer, on_error, self.caller_, query);
+    auto answer = access_control{}.answer(self.caller_, query);
+    answer.revision = about.revision;
+    if (answer.error == store_error::none)
+      on_answer(origin, answer);
+    else
+      on_error(to_api_error(answer.error));
+  };
+  ask<store_about>(route, on_about, on_error, about_atom_v);
 }
 
 void api_backend::require_root(const std::function<void()>& proceed,
@@ -86,9 +101,12 @@ void api_backend::with_state_copy(const std::function<void(const answer_origin&,
     if (!services->maintenance.submit(task))
       on_error(too_many_requests);
   };
+  const auto on_refused = [cluster = cluster_, on_error](const api_error& error) {
+    on_error(cluster->has_rules_3() ? error : to_api_error(store_error::needs_rules_3));
+  };
   require_root(
-    [self = *this, ticket, on_copied, on_error] {
-      self.ask<change_answer>(self.store_->local, on_copied, on_error, copy_atom_v,
+    [self = *this, ticket, on_copied, on_refused] {
+      self.ask<change_answer>(self.store_->local, on_copied, on_refused, copy_atom_v,
                               ticket->number());
     },
     on_error);

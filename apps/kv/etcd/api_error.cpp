@@ -67,7 +67,7 @@ api_error to_api_error(store_error error) {
     case store_error::needs_rules_3:
       return {400, 9,
               "caucus-kv: this call needs feature level 10, which is in force once all nodes run "
-              "this release and are connected"};
+              "this release and are connected. With --defer-upgrades, also run 'caucus upgrade'"};
     default: return to_access_error(error);
   }
 }

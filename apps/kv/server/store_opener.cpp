@@ -74,8 +74,12 @@ void store_opener::on_linearizable_read(const store_about& about) {
         && about.election_ms
              != std::max(deps_->election_timeout, lease_election_timeout_min).count())
       send_adopt_rules();
-    if (!about.has_rules_3 && deps_->node.feature_level() >= caucus::feature_level::store_users)
-      return adopt(rules_3_atom_v);
+    if (!about.has_rules_3 && deps_->node.feature_level() >= caucus::feature_level::store_users) {
+      adopt(rules_3_atom_v);
+      // Clients wait for one attempt. The command is refused for as long as an upgrade is deferred.
+      if (!has_failed_to_adopt_)
+        return;
+    }
     return open(about);
   }
   // A backup with version 2 of the rules can only have been restored by nodes that know them.
@@ -124,7 +128,10 @@ void store_opener::adopt(Command command) {
         is_adopting_ = false;
         read_linearizable();
       },
-      [this](const caf::error&) { is_adopting_ = false; });
+      [this](const caf::error&) {
+        is_adopting_ = false;
+        has_failed_to_adopt_ = true;
+      });
 }
 
 void store_opener::open(const store_about& about) {

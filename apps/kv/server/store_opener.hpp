@@ -52,6 +52,7 @@ private:
   bool is_reading_linearizable_ = false;
   bool is_reading_local_ = false;
   bool is_adopting_ = false;
+  bool has_failed_to_adopt_ = false;
   bool has_opened_ = false;
   bool is_closed_again_ = false;
   /// Whether a linearizable read has shown version 2 of the rules for this cluster.

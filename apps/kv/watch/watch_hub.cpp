@@ -60,10 +60,12 @@ void watch_hub::on_open(watch_open& event) {
   const auto existing = stream_ids_.find(event.sink.get());
   const auto stream_id = existing == stream_ids_.end() ? add_stream(event.sink) : existing->second;
   // This query returns no changes, only the current and the compacted revision.
-  request(local_store_, caf::infinite, changes_atom_v, INT64_MAX, access_.generation())
-    .then([this, stream_id, event = std::move(event)](
-            const changes_answer& status) { handle_requests(stream_id, event, status); },
-          [sink](const caf::error&) { sink->refuse(catching_up); });
+  read_changes(
+    INT64_MAX,
+    [this, stream_id, event = std::move(event)](const changes_answer& status) {
+      handle_requests(stream_id, event, status);
+    },
+    [sink](const caf::error&) { sink->refuse(catching_up); });
 }
 
 uint64_t watch_hub::add_stream(const watch_sink_ptr& sink) {
@@ -83,7 +85,6 @@ uint64_t watch_hub::add_stream(const watch_sink_ptr& sink) {
 
 void watch_hub::handle_requests(uint64_t stream_id, const watch_open& event,
                                 const changes_answer& status) {
-  update_access(status);
   const auto found = streams_.find(stream_id);
   if (found == streams_.end())
     return; // The client has gone.

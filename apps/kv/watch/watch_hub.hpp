@@ -117,8 +117,11 @@ private:
   void notify_idle_watches();
 
   // watch_hub_access.cpp: who may watch what.
+  /// Reads changes from the replica, and applies newer access rules before it calls `on_answer`.
+  void read_changes(int64_t first_revision, std::function<void(const changes_answer&)> on_answer,
+                    std::function<void(const caf::error&)> on_error);
   /// Takes the access rules from an answer that has newer ones, and cancels the watches that they
-  /// forbid. Call it before any event of the answer is sent.
+  /// forbid.
   void update_access(const changes_answer& answer);
   /// Returns why the caller may not watch these keys, or an empty string.
   [[nodiscard]] std::string_view check_access(const watch_caller& caller,
@@ -151,7 +154,7 @@ private:
   const std::shared_ptr<send_budget> budget_;
   caucus::command_listener listener_; ///< Exists only while there are streams.
   std::optional<api_error> close_error_;
-  access_rules access_{.revision = 0}; ///< Older than any store's until the first answer comes.
+  access_rules access_{.revision = 0}; ///< Revision 0 stands for a store without users.
   std::map<uint64_t, stream_state> streams_;
   std::map<const watch_sink*, uint64_t> stream_ids_;
   watch_table<kv::watch> synced_;

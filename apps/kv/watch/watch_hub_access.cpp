@@ -17,6 +17,24 @@ std::string_view watch_hub::check_access(const watch_caller& caller, const inter
   return {};
 }
 
+void watch_hub::read_changes(int64_t first_revision,
+                             std::function<void(const changes_answer&)> on_answer,
+                             std::function<void(const caf::error&)> on_error) {
+  const auto on_changes = [this, on_answer = std::move(on_answer)](const changes_answer& answer) {
+    update_access(answer);
+    on_answer(answer);
+  };
+  const auto on_failure = [on_error = std::move(on_error)](const caf::error& error) {
+    on_error(error);
+  };
+  if (access_.revision == 0) // Only this query works beside older nodes.
+    request(local_store_, caf::infinite, changes_atom_v, first_revision)
+      .then(on_changes, on_failure);
+  else
+    request(local_store_, caf::infinite, changes_atom_v, first_revision, access_.generation())
+      .then(on_changes, on_failure);
+}
+
 void watch_hub::update_access(const changes_answer& answer) {
   if (!answer.has_access || answer.access.generation() <= access_.generation())
     return;

@@ -23,22 +23,21 @@ void watch_hub::poll_changes() {
     return;
   }
   needs_poll_ = false;
-  request(local_store_, caf::infinite, changes_atom_v, synced_revision_ + 1, access_.generation())
-    .then(
-      [this, polled_after = synced_revision_](const changes_answer& answer) {
-        is_polling_ = false;
-        history_ms_ = answer.history_ms;
-        update_access(answer);
-        // Skips the answer if the synced watches were replaced by ones that need older changes.
-        if (polled_after <= synced_revision_)
-          deliver(answer);
-        if (synced_revision_ < answer.revision || needs_poll_)
-          poll_changes();
-      },
-      [this](const caf::error&) { // The replica is overloaded. The next tick retries.
-        is_polling_ = false;
-        needs_poll_ = true;
-      });
+  read_changes(
+    synced_revision_ + 1,
+    [this, polled_after = synced_revision_](const changes_answer& answer) {
+      is_polling_ = false;
+      history_ms_ = answer.history_ms;
+      // Skips the answer if the synced watches were replaced by ones that need older changes.
+      if (polled_after <= synced_revision_)
+        deliver(answer);
+      if (synced_revision_ < answer.revision || needs_poll_)
+        poll_changes();
+    },
+    [this](const caf::error&) { // The replica is overloaded. The next tick retries.
+      is_polling_ = false;
+      needs_poll_ = true;
+    });
 }
 
 void watch_hub::deliver(const changes_answer& answer) {
@@ -140,19 +139,18 @@ void watch_hub::read_history() {
       continue;
     ++history_reads_;
     const auto first_revision = stream.unsynced.begin()->first;
-    request(local_store_, caf::infinite, changes_atom_v, first_revision, access_.generation())
-      .then(
-        [this, stream_id, first_revision](const changes_answer& answer) {
-          --history_reads_;
-          update_access(answer);
-          if (streams_.contains(stream_id))
-            deliver_history(stream_id, first_revision, answer);
-          read_history();
-        },
-        [this, stream_id](const caf::error&) { // The next tick retries.
-          --history_reads_;
-          catch_up_queue_.push_back(stream_id);
-        });
+    read_changes(
+      first_revision,
+      [this, stream_id, first_revision](const changes_answer& answer) {
+        --history_reads_;
+        if (streams_.contains(stream_id))
+          deliver_history(stream_id, first_revision, answer);
+        read_history();
+      },
+      [this, stream_id](const caf::error&) { // The next tick retries.
+        --history_reads_;
+        catch_up_queue_.push_back(stream_id);
+      });
   }
 }
 

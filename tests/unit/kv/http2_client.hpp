@@ -158,7 +158,7 @@ private:
                               uint32_t* flags, nghttp2_data_source*, void* client) {
     auto& open = find(client, id);
     const auto size = std::min(room, open.request.size() - open.sent_bytes);
-    std::memcpy(frame, open.request.data() + open.sent_bytes, size);
+    std::copy_n(open.request.data() + open.sent_bytes, size, frame);
     open.sent_bytes += size;
     if (open.ends_request && open.sent_bytes == open.request.size())
       *flags |= NGHTTP2_DATA_FLAG_EOF;
