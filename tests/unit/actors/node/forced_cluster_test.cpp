@@ -210,4 +210,17 @@ TEST_CASE("a node without state, and one that is alone already, isn't forced") {
   CHECK(again.reason().code == errc::already_exists);
 }
 
+TEST_CASE("a member with an empty log isn't forced") {
+  memory_disk disk;
+  {
+    auto node = open(disk, options_of({1, 2, 3}));
+    node.log->add(persistence::group_descriptor{hash_group(name, 1), 1, name, replica_uid{1},
+                                                founding_members(options_of({1, 2, 3}))});
+    REQUIRE(node.log->commit(true).ok());
+  }
+  const auto forced = force(disk, options_of({1}));
+  REQUIRE_FALSE(forced.ok());
+  CHECK(forced.reason().code == errc::not_found);
+}
+
 } // namespace caucus::testing::new_cluster
