@@ -14,7 +14,7 @@ namespace caucus {
 /// Its log here is whole and names voters.
 bool can_go_on(const persistence::recovered_group& x);
 
-/// That holds for a group of the program's.
+/// That holds for a group of the program's whose log isn't empty.
 bool has_group_to_go_on(const persistence::wal_recovery& found);
 
 /// The start at which this node began a cluster with what it had; 0: it never did. A directory that
