@@ -212,16 +212,18 @@ store_error store::reserve_answer(const transaction& request, const branches& ch
 }
 
 put_answer store::apply_put(put_request request) {
-  const auto old = keys_.find(request.key);
-  if (old) {
+  // Most puts need only the one search of the keys that `key_space::put` makes.
+  if (const auto kept =
+        request.keeps_value || request.keeps_lease ? keys_.find(request.key) : nullptr) {
     if (request.keeps_value)
-      request.value = old->value;
+      request.value = kept->value;
     if (request.keeps_lease)
-      request.lease = old->lease;
-    leases_.detach(old->lease, request.key);
+      request.lease = kept->lease;
   }
   leases_.attach(request.lease, request.key);
-  keys_.put(std::move(request.key), std::move(request.value), request.lease);
+  const auto old = keys_.put(std::move(request.key), std::move(request.value), request.lease);
+  if (old && old->lease != request.lease)
+    leases_.detach(old->lease, old->key);
   return {store_error::none, keys_.revision(), request.wants_previous ? old : nullptr};
 }
 
