@@ -50,7 +50,10 @@ class KubeadmPod(ServerTest):
 
     def check_member(self) -> str:
         """Returns its id. kubeadm compares the name and the URLs with its own as text."""
-        [member] = json.loads(self.etcdctl("member", "list", "-w", "json"))["members"]
+        def listed() -> list[dict]:
+            return json.loads(self.etcdctl("member", "list", "-w", "json"))["members"]
+        self.server.wait_for("the member to record its URLs", lambda: "clientURLs" in listed()[0])
+        [member] = listed()
         self.assertEqual((member["name"], member["peerURLs"], member["clientURLs"]),
                          (NODE_NAME, [f"https://{self.pod.peer_address}"], [f"https://{self.pod.client_address}"]))
         return str(member["ID"])
