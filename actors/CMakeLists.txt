@@ -25,7 +25,7 @@ caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(group_proxy|request_router|rpc_))")
 caucus_unit(caucus_actors upgrades MATCHING "^actors/upgrades/" COLD)
 caucus_unit(caucus_actors gateway MATCHING "^actors/(json|gateway)/")
-caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|rules)/")
+caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|health|rules)/")
 caucus_unit(caucus_actors cluster MATCHING "^actors/cluster/" COLD)
 caucus_unit(caucus_actors admin MATCHING "^actors/admin/|page_source" COLD)
 caucus_unit(caucus_actors node COLD)

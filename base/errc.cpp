@@ -43,6 +43,7 @@ std::string_view to_string(errc code) noexcept {
     case errc::wal_corrupt: return "wal_corrupt";
     case errc::invariant_violated: return "invariant_violated";
     case errc::machine_failed: return "machine_failed";
+    case errc::history_differs: return "history_differs";
     case errc::io_failed: return "io_failed";
     case errc::wal_truncated: return "wal_truncated";
     case errc::no_space: return "no_space";

@@ -55,6 +55,7 @@ enum class errc : uint8_t {
   wal_corrupt = 65,
   invariant_violated = 66,
   machine_failed = 67,
+  history_differs = 68, ///< Its log and its leader's disagree about what was committed.
 
   // 96..127: local to files, sockets and options; never the answer to a command.
   io_failed = 96,

@@ -29,6 +29,9 @@ inline constexpr uint16_t balance = 9;
 /// The key-value store may switch to version 3 of its rules: users, roles, alarms and member
 /// records.
 inline constexpr uint16_t store_users = 10;
-inline constexpr uint16_t newest = store_users;
+/// Nodes report the health of their replicas and may reserve a stop (catalog format 4). Votes carry
+/// clocks, and appends the stamp of the entry before them.
+inline constexpr uint16_t health = 11;
+inline constexpr uint16_t newest = health;
 
 } // namespace caucus::feature_level

@@ -156,8 +156,12 @@ spec:
                       until caucus leave $id $node; do sleep 1; done
                       touch /var/lib/caucus-kv/left-cluster
                     else
-                      # An update deletes a pod even while another one is down.
-                      caucus may-i-stop --wait $node
+                      # An update deletes a pod even while another one is down or stopping.
+                      # Status 4: with so few pods no wait helps. 5: yes, but not reserved.
+                      until caucus may-i-stop --reserve --wait $node; do
+                        case $? in 4 | 5) break ;; esac
+                        sleep 1
+                      done
                     fi
                     sleep 5 # Until the Service sends new clients elsewhere.
           securityContext:

@@ -32,6 +32,7 @@ core::core(core_options options, recovered_state from_disk)
     // On disk commit is a hint that may lag: what was applied or compacted was committed.
     commit_{std::max(
       {std::min(from_disk.hard.commit, log_.last()), apply_.applied(), log_.before().index})},
+    time_lag_ns_{from_disk.hard.time_lag_ns},
     // A replica that begins with the word that its votes are forgotten has yet to write that.
     handed_hard_{log_.last() == index_t{} && voted_for_ == forgotten_vote ? hard_state{}
                                                                           : from_disk.hard},
@@ -165,6 +166,7 @@ void core::enter_term(term_t term) {
     voted_for_ = {};
   leader_of_term_ = {};
   held_.clear();
+  matched_ = {};
 }
 
 void core::set_leader(node_id leader) {
@@ -175,7 +177,8 @@ void core::set_leader(node_id leader) {
   leader_ = leader;
   if (leader != node_id{}) {
     // Election safety (thesis §3.6.1); two leaders must stop the group, not be tolerated (P-13).
-    CAUCUS_ASSERT(leader_of_term_ == node_id{} || leader_of_term_ == leader);
+    if (leader_of_term_ != node_id{} && leader_of_term_ != leader)
+      stop_at_second_leader();
     leader_of_term_ = leader;
     settle_handover(leader);
   }

@@ -29,7 +29,8 @@ public:
   core(core_options options, recovered_state from_disk);
 
   /// Never fails and never blocks: what makes no sense is counted and dropped. Throws
-  /// `invariant_violation` if a rule of Raft itself is broken; the core is unusable then.
+  /// `invariant_violation` if a rule of Raft itself is broken, or `history_conflict`, which is one;
+  /// the core is unusable then.
   void step(input in, instant now) { step_in_place(in, now); }
   /// The same without moving `in` first. It may be left empty.
   void step_in_place(input& in, instant now);
@@ -100,6 +101,8 @@ public:
   /// What time it is by the log: a leader's next entry will say so.
   [[nodiscard]] const log_time& time() const noexcept { return time_; }
   [[nodiscard]] core_status describe() const;
+  /// Members should have the entries up to `due`, and the first one of this leadership.
+  [[nodiscard]] core_standing standing(index_t due) const;
   /// Leader: the peer that lacks most of the log, and how many entries. A peer that hasn't answered
   /// in this leadership may have all of them, and doesn't count.
   [[nodiscard]] std::optional<std::pair<node_id, uint64_t>> greatest_lag() const noexcept;
@@ -196,8 +199,32 @@ private:
   void note_vain_request(node_id from, const request_vote& x);
   void on_pre_vote(node_id from, const request_vote& x);
   void count_vote(node_id from, bool is_granted);
+  [[nodiscard]] bool is_elected() const;
   [[nodiscard]] bool is_leader_alive() const noexcept;
   [[nodiscard]] bool is_up_to_date(entry_id last) const noexcept;
+
+  // -- timekeeping.cpp ---------------------------------------------------------
+  [[nodiscard]] vote_reply with_clocks(vote_reply reply, const request_vote& asked) const;
+  void note_clocks(node_id from, const vote_reply& x);
+  [[nodiscard]] voter_clocks clocks_of_election() const;
+  /// Candidate: the voters that have answered disagree about the time, and another may soon.
+  [[nodiscard]] bool awaits_clocks() const;
+  /// Candidate, just before it leads.
+  void settle_time();
+  void note_time_lag();
+
+  // -- history.cpp -------------------------------------------------------------
+  [[noreturn]] void stop_at_conflict(index_t at) const;
+  [[noreturn]] void stop_at_second_leader() const;
+  [[nodiscard]] std::optional<int64_t> stamp_at(index_t index, const entry_stamp& looked_up) const;
+  [[nodiscard]] int64_t stamp_to_send(index_t index, const entry_stamp& looked_up = {}) const;
+  [[nodiscard]] bool lacks_stamp_for_probe(const progress& peer) const noexcept;
+  [[nodiscard]] bool wants_stamp_read(const progress& peer) const noexcept;
+  [[nodiscard]] bool compare_stamp(node_id leader, const entry_stamp& theirs);
+  void compare_compacted(const append_entries& x) const;
+  void compare_snapshot(const snapshot_installed& x) const;
+  void note_match(index_t upto);
+  [[nodiscard]] bool shares_history_at(index_t index) const noexcept;
 
   // -- follower.cpp ------------------------------------------------------------
   /// Settles the term of a leader's message and follows it. False: it is of an old leader.
@@ -382,7 +409,9 @@ private:
 
   // -- core_ready.cpp ----------------------------------------------------------
   [[nodiscard]] ready& output() { return out_ ? *out_ : out_.emplace(); }
-  [[nodiscard]] hard_state hard() const noexcept { return {term_, voted_for_, commit_}; }
+  [[nodiscard]] hard_state hard() const noexcept {
+    return {term_, voted_for_, commit_, time_lag_ns_};
+  }
   [[nodiscard]] soft_state soft() const noexcept { return {term_, leader_, role()}; }
   [[nodiscard]] index_t applicable() const noexcept {
     return lacks_state() ? apply_.handed() : std::min(commit_, log_.persisted());
@@ -399,11 +428,14 @@ private:
   configurations configurations_;
   log log_;
   apply_window apply_;
-  index_t compactable_; ///< What a durable snapshot here makes superfluous.
+  index_t compactable_;        ///< What a durable snapshot here makes superfluous.
+  int64_t compactable_ns_ = 0; ///< The stamp there; 0: unknown.
 
   term_t term_;
   node_id voted_for_;
   index_t commit_;
+  int64_t time_lag_ns_ = 0;
+  index_t matched_; ///< Follower: up to here our log is known to equal that of this term's leader.
   hard_state handed_hard_; ///< What the disk was told last.
   persist_seq next_seq_{1};
   persist_seq durable_;         ///< All batches up to it are.

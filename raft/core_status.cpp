@@ -35,6 +35,22 @@ std::optional<std::pair<node_id, uint64_t>> core::greatest_lag() const noexcept 
   return std::pair{slowest->id, log_.last() - slowest->match};
 }
 
+core_standing core::standing(index_t due) const {
+  core_standing out{.commit = commit_, .last = log_.last(), .configuration_id = latest_id()};
+  const auto* leading = as<leader_role>();
+  if (leading == nullptr)
+    return out;
+  for (const auto& peer : leading->peers) {
+    if (peer.leaves_at != index_t{})
+      continue;
+    if (peer.is_unreachable || (peer.was_silent && !peer.is_active))
+      out.silent.push_back(peer.id);
+    else if (peer.match < std::max(due, leading->term_start))
+      out.behind.push_back(peer.id);
+  }
+  return out;
+}
+
 core_status core::describe() const {
   core_status out{.self = options_.self,
                   .term = term_,

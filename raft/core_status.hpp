@@ -44,6 +44,15 @@ struct peer_status {
   uint32_t lives = 0;           ///< How often it was found to have forgotten what it had.
 };
 
+/// The part of a replica's status that its group's health depends on. Cheap while all is well.
+struct core_standing {
+  index_t commit;
+  index_t last;
+  index_t configuration_id;
+  std::vector<node_id> silent{}; ///< Leader: the members that don't answer.
+  std::vector<node_id> behind{}; ///< Leader: the members that lack an entry which they should have.
+};
+
 /// A picture of a replica for status commands, logs and golden traces.
 struct core_status {
   node_id self;

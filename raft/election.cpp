@@ -38,6 +38,8 @@ void core::tick_election() {
              sounding != nullptr && elapsed_ == precedence_ticks
              && sounding->votes.of(options_.self) == vote::refused) {
     count_vote(options_.self, true);
+  } else if (is_elected()) {
+    become_leader(); // It has waited for more clocks long enough.
   } else if (role() != role::follower && elapsed_ % options_.heartbeat_ticks == 0) {
     // A request or its answer may be lost, and a voter that still trusted the old leader a tick ago
     // may not do so now: waiting for the next election would cost a whole timeout.
@@ -106,7 +108,9 @@ void core::become_candidate(bool is_transfer) {
   set_leader({});
   enter_term(term_ + 1);
   voted_for_ = options_.self;
-  role_ = candidate_role{.votes = {}, .is_transfer = is_transfer};
+  auto* sounding = as<pre_candidate_role>();
+  auto clocks = sounding != nullptr ? std::move(sounding->clocks) : voter_clocks{};
+  role_ = candidate_role{.votes = {}, .is_transfer = is_transfer, .clocks = std::move(clocks)};
   restart_election_timer();
 }
 
@@ -195,9 +199,9 @@ void core::on(node_id from, const request_vote& x) {
     voted_for_ = from;
     elapsed_ = 0; // It may need some time to win.
   }
-  reply_when_durable(from, vote_reply{.term = term_,
-                                      .granted = is_granted,
-                                      .removed_by = is_granted ? index_t{} : removal_of(from)});
+  const vote_reply reply{
+    .term = term_, .granted = is_granted, .removed_by = is_granted ? index_t{} : removal_of(from)};
+  reply_when_durable(from, with_clocks(reply, x));
 }
 
 // Changes nothing here: not the term, not the timer (S-13). A refusal tells our own
@@ -209,10 +213,10 @@ void core::on_pre_vote(node_id from, const request_vote& x) {
   if (is_possible && !is_leader_alive() && !is_promised() && is_up_to_date(x.last)
       && may_vote_for(from, x))
     output().messages.push_back(
-      {from, vote_reply{.term = x.term, .is_pre_vote = true, .granted = true}});
+      {from, with_clocks({.term = x.term, .is_pre_vote = true, .granted = true}, x)});
   else
     reply_when_durable(
-      from, vote_reply{.term = term_, .is_pre_vote = true, .removed_by = removal_of(from)});
+      from, with_clocks({.term = term_, .is_pre_vote = true, .removed_by = removal_of(from)}, x));
 }
 
 void core::on(node_id from, const vote_reply& x) {
@@ -221,6 +225,7 @@ void core::on(node_id from, const vote_reply& x) {
     ++noise_.not_member;
     return;
   }
+  note_clocks(from, x);
   if (x.is_pre_vote && x.granted) { // The term is our question's, not the granter's own (P-02).
     if (role() != role::pre_candidate || x.term != term_ + 1)
       ++noise_.stale_reply;
@@ -243,15 +248,22 @@ void core::count_vote(node_id from, bool is_granted) {
       become_candidate(false);
   } else if (auto* running = as<candidate_role>()) {
     running->votes.record(from, is_granted);
-    if (running->has_asked && running->votes.tally(members()) == vote_result::won)
+    if (is_elected())
       become_leader();
   }
+}
+
+bool core::is_elected() const {
+  const auto* running = as<candidate_role>();
+  return running != nullptr && running->has_asked
+         && running->votes.tally(members()) == vote_result::won && !awaits_clocks();
 }
 
 void core::become_leader() {
   CAUCUS_ASSERT(promise_after() == persist_seq{}); // Our vote for ourselves is durable.
   CAUCUS_ASSERT(leader_of_term_ == node_id{});
   newcomer_.reset(); // The group begins with us.
+  settle_time();
   const auto before = log_.last();
   role_ = leader_role{.peers = tracker{members(), options_.self, before + 1},
                       .term_start = before + 1,

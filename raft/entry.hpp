@@ -31,6 +31,12 @@ struct entry_id {
   friend auto operator<=>(const entry_id&, const entry_id&) = default;
 };
 
+/// An entry's `wall_ns`. It tells apart the entries of two leaders of one term (ADR 0052).
+struct entry_stamp {
+  entry_id id;
+  int64_t wall_ns = 0; ///< 0: unknown.
+};
+
 /// The client's part of an entry: what, and for which session.
 struct command {
   entry_kind kind = entry_kind::command;

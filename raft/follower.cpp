@@ -17,7 +17,8 @@ bool core::follow(node_id from, term_t term) {
 
 void core::become_follower_of(node_id from, term_t term) {
   // A second leader of our own term is a broken promise somewhere: stop (P-13).
-  CAUCUS_ASSERT(term > term_ || role() != role::leader);
+  if (term == term_ && role() == role::leader)
+    stop_at_second_leader();
   become_follower(term, from);
   std::get<follower_role>(role_).is_leader_unreachable = false;
   is_counted_on_ = false;
@@ -36,6 +37,7 @@ void core::accept_entries(node_id from, append_entries& x) {
   if (is_mute())
     return;
   const auto proven = x.prev.index + x.entries.size(); // Never more than the request says (S-19).
+  compare_compacted(x);
   if (!skip_compacted(x)) {
     // All of it was committed and compacted here, so it matches (P-08).
     reply_when_durable(
@@ -57,6 +59,10 @@ void core::accept_entries(node_id from, append_entries& x) {
   // acknowledged since (S-26).
   auto fresh = std::find_if_not(x.entries.begin(), x.entries.end(),
                                 [this](const auto& e) { return log_.terms().contains(e->id); });
+  const auto* shared = fresh == x.entries.begin() ? nullptr : std::prev(fresh)->get();
+  if (!compare_stamp(from, shared != nullptr ? entry_stamp{shared->id, shared->wall_ns}
+                                             : entry_stamp{x.prev, x.prev_wall_ns}))
+    return;
   if (fresh != x.entries.end() && !has_room_)
     return; // As if it had been lost: its leader asks again.
   if (fresh != x.entries.end())
@@ -71,13 +77,16 @@ void core::accept_entries(node_id from, append_entries& x) {
     adopt(std::move(*fresh));
   }
   set_commit(std::min(x.leader_commit, proven)); // Only what this message proved (S-22, P-10).
+  note_match(proven);
+  time_lag_ns_ = x.time_lag_ns;
   reply_when_durable(
     from, append_reply{.term = term_, .accepted = true, .match = proven, .priority = priority()},
     proven);
 }
 
 void core::cut_from(index_t from) {
-  CAUCUS_ASSERT(from > commit_); // State machine safety (thesis §3.6.3, P-07).
+  if (from <= commit_) // State machine safety (thesis §3.6.3, P-07).
+    stop_at_conflict(from);
   log_.truncate_from(from);
   time_ = {}; // What the lost entries told may be far from the others' time.
   if (newcomer_ && newcomer_->cleared_by >= from)
@@ -120,6 +129,7 @@ bool core::skip_compacted(append_entries& x) const {
   if (x.entries.size() < known)
     return false;
   x.prev = before;
+  x.prev_wall_ns = 0; // Compared already.
   x.entries.erase(x.entries.begin(), x.entries.begin() + static_cast<std::ptrdiff_t>(known));
   return true;
 }
@@ -130,6 +140,7 @@ void core::on(node_id from, const heartbeat& x) {
       set_commit(x.commit);
     else // More than we ever acknowledged: not provable here.
       ++noise_.invalid;
+    note_match(std::min(x.commit, commit_));
   }
   // An older leader learns our term by it; before that is durable we promise nothing (P-02).
   if (promise_after() == persist_seq{} && !(leader_ == from && is_mute())) {

@@ -101,6 +101,7 @@ struct retire {};
 /// the machine hasn't applied stays until it has.
 struct compact {
   index_t upto;
+  int64_t wall_ns = 0; ///< Of the entry there; 0: unknown.
 };
 
 /// What became of a snapshot for a peer (`ready::snapshots_wanted`). Reports may be lost.

@@ -26,6 +26,7 @@ void expect(const entry& x) {
 log::log(recovered_state& from_disk)
   : terms_{from_disk.compacted, std::move(from_disk.runs), from_disk.last},
     tail_first_{from_disk.last + 1},
+    before_ns_{from_disk.compacted_wall_ns},
     persisted_{from_disk.last},
     handed_{from_disk.last} {
   CAUCUS_ASSERT(from_disk.tail.size() <= last() - before().index);
@@ -35,6 +36,14 @@ log::log(recovered_state& from_disk)
     tail_bytes_ += x->cost();
     tail_.push_back(std::move(x));
   }
+}
+
+std::optional<int64_t> log::stamp_at(index_t index) const noexcept {
+  if (is_in_memory(index))
+    return in_memory(index)->wall_ns;
+  if (index + 1 == tail_first_ && before_tail_ns_ != 0)
+    return before_tail_ns_;
+  return index == before().index ? std::optional{before_ns_} : std::nullopt;
 }
 
 uint64_t log::copy(index_t first, index_t last, uint64_t bytes_max,
@@ -72,6 +81,7 @@ void log::evict(tail_limits limits, index_t spent) {
       expect(*tail_[2 * entries_ahead]);
       __builtin_prefetch(tail_[entries_ahead]->body.payload.data());
     }
+    before_tail_ns_ = tail_.front()->wall_ns;
     tail_bytes_ -= tail_.front()->cost();
     tail_.pop_front();
     ++tail_first_;
@@ -92,6 +102,8 @@ void log::truncate_from(index_t from) {
     tail_bytes_ -= tail_.back()->cost();
     tail_.pop_back();
   }
+  if (from < tail_first_)
+    before_tail_ns_ = 0;
   tail_first_ = std::min(tail_first_, from);
   if (from <= handed_)
     truncate_from_ = truncate_from_ ? std::min(*truncate_from_, from) : from;
@@ -103,6 +115,9 @@ void log::truncate_from(index_t from) {
 
 void log::compact(index_t upto) {
   CAUCUS_ASSERT(upto <= persisted_);
+  before_ns_ = stamp_at(upto).value_or(0);
+  if (upto >= tail_first_)
+    before_tail_ns_ = before_ns_;
   terms_.compact(upto);
   for (; !tail_.empty() && tail_first_ <= upto; ++tail_first_)
     tail_bytes_ -= tail_.pop_front()->cost();
@@ -111,6 +126,7 @@ void log::compact(index_t upto) {
 void log::restore(entry_id last) {
   terms_ = term_runs{last, {}, last.index};
   tail_.clear();
+  before_ns_ = before_tail_ns_ = 0;
   tail_bytes_ = 0;
   tail_first_ = last.index + 1;
   persisted_ = last.index;

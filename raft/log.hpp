@@ -27,6 +27,12 @@ public:
   [[nodiscard]] entry_id last_entry() const noexcept { return terms_.last_entry(); }
   [[nodiscard]] const term_runs& terms() const noexcept { return terms_; }
 
+  // -- stamps -----------------------------------------------------------------
+  /// Nothing: only the disk has it. 0: it is compacted, and unknown.
+  [[nodiscard]] std::optional<int64_t> stamp_at(index_t index) const noexcept;
+  /// Of `before()`, after a compaction or a restore.
+  void set_stamp_before(int64_t wall_ns) noexcept { before_ns_ = wall_ns; }
+
   // -- entries in memory ------------------------------------------------------
   [[nodiscard]] index_t tail_first() const noexcept { return tail_first_; }
   [[nodiscard]] uint64_t tail_bytes() const noexcept { return tail_bytes_; }
@@ -98,8 +104,10 @@ private:
   ring<entry_ptr, 4> tail_;
   index_t tail_first_; ///< last() + 1 if the tail is empty.
   uint64_t tail_bytes_ = 0;
-  index_t persisted_; ///< Durable here. persisted <= handed.
-  index_t handed_;    ///< Given to the disk. handed <= last.
+  int64_t before_ns_ = 0;      ///< The stamp of `before()`; 0: unknown.
+  int64_t before_tail_ns_ = 0; ///< The stamp at `tail_first_ - 1`; 0: unknown.
+  index_t persisted_;          ///< Durable here. persisted <= handed.
+  index_t handed_;             ///< Given to the disk. handed <= last.
   std::optional<index_t> truncate_from_;
   std::optional<entry_id> restored_;   ///< The disk wasn't told yet that the log begins anew,
   persist_seq restored_with_;          ///< or with this batch, which is on its way.

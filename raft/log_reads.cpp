@@ -41,6 +41,8 @@ void core::on(log_read_done& x) {
   }
   if (x.to == options_.self)
     finish_apply_read(x);
+  else if (auto* following = as<follower_role>(); following != nullptr && !x.entries.empty())
+    following->looked_up = {x.entries.front()->id, x.entries.front()->wall_ns};
   else if (auto* leading = as<leader_role>())
     if (auto* peer = leading->peers.find(x.to))
       finish_peer_read(*peer, x);
@@ -56,6 +58,8 @@ void core::finish_apply_read(log_read_done& x) {
 
 void core::finish_peer_read(progress& peer, log_read_done& x) {
   peer.is_read_failed = x.entries.empty();
+  if (peer.state == progress_state::probe && !x.entries.empty())
+    peer.last_stamp = {x.entries.front()->id, x.entries.front()->wall_ns};
   // The peer's position may have changed since; then what it needs now is read instead.
   if (x.entries.empty() || peer.state != progress_state::replicate || peer.next != x.first
       || !has_entries_to_send(peer))

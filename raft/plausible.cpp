@@ -2,6 +2,7 @@
 
 #include "membership/configuration_codec.hpp"
 #include "raft/core_options.hpp"
+#include "raft/voter_clocks.hpp"
 
 namespace caucus::raft {
 
@@ -18,13 +19,16 @@ bool is_number(entry_id x) noexcept {
 /// Nobody speaks for term 0: it is the time before the first election.
 bool is_term(term_t x) noexcept { return x != term_t{} && x.value() <= number_max; }
 
+bool is_time(int64_t ns) noexcept { return ns >= 0 && ns <= voter_clocks::wall_ns_max; }
+
 bool is_valid(const request_vote& x) noexcept {
   return is_term(x.term) && is_number(x.last) && x.last.term <= x.term;
 }
 
 bool is_valid(const vote_reply& x) noexcept {
   return x.term.value() <= number_max && is_number(x.removed_by)
-         && (!x.granted || x.removed_by == index_t{});
+         && (!x.granted || x.removed_by == index_t{}) && is_time(x.wall_ns)
+         && is_time(x.log_time_ns);
 }
 
 /// What is in force once it is appended must be readable.
@@ -35,6 +39,8 @@ bool is_readable(const entry& x) {
 
 bool is_valid(const append_entries& x) {
   if (!is_term(x.term) || !is_number(x.prev) || !is_number(x.leader_commit) || x.prev.term > x.term)
+    return false;
+  if (!is_time(x.time_lag_ns))
     return false;
   auto before = x.prev;
   for (const auto& entry : x.entries) {

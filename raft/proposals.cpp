@@ -33,6 +33,7 @@ entry_id core::append_own(command body) {
   leading.idle_ticks = 0;
   auto x = std::make_shared<const entry>(
     entry{.id = {log_.last() + 1, term_}, .wall_ns = time_.stamp(now_), .body = std::move(body)});
+  note_time_lag();
   leading.proposed.add(*x);
   const auto id = x->id;
   log_.append(std::move(x));
@@ -98,6 +99,8 @@ void core::on(node_id from, const forward_reply& x) {
     on_reply_to_notice(from, x);
     return;
   }
+  if (x.refused == errc::none && !shares_history_at(x.accepted.index))
+    return; // Our entry there may be another one. Its caller will be told that nobody knows.
   auto* following = as<follower_role>();
   const bool is_of_our_leader = from == leader_ && following != nullptr
                                 && (x.refused != errc::none || x.accepted.term == term_);

@@ -139,8 +139,10 @@ void core::tick_idle() {
   if (++leading.idle_ticks < options_.quiesce_ticks || !(leading.is_heartbeat_due || is_alone))
     return;
   leading.is_heartbeat_due = false;
+  const quiesce word{
+    .term = term_, .last = log_.last_entry(), .last_wall_ns = stamp_to_send(log_.last())};
   for (const auto& peer : leading.peers)
-    output().messages.push_back({peer.id, quiesce{.term = term_, .last = log_.last_entry()}});
+    output().messages.push_back({peer.id, word});
   is_asleep_ = true;
 }
 
@@ -159,7 +161,11 @@ bool core::may_sleep() const {
 
 // Who can't sleep answers as it would an empty append there, which wakes the leader.
 void core::on(node_id from, const quiesce& x) {
-  append_entries question{.term = x.term, .prev = x.last, .leader_commit = x.last.index};
+  append_entries question{.term = x.term,
+                          .prev = x.last,
+                          .leader_commit = x.last.index,
+                          .prev_wall_ns = x.last_wall_ns,
+                          .time_lag_ns = time_lag_ns_};
   if (x.term < term_) {
     on(from, question);
     return;
@@ -169,7 +175,10 @@ void core::on(node_id from, const quiesce& x) {
     accept_entries(from, question);
     return;
   }
+  if (!compare_stamp(from, {x.last, x.last_wall_ns}))
+    return;
   set_commit(x.last.index); // It is ours, and so is all before it (Log Matching).
+  note_match(x.last.index);
   is_asleep_ = true;
 }
 

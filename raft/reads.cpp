@@ -183,6 +183,10 @@ void core::ask_leader() {
 
 void core::on(node_id from, const read_index_reply& x) {
   auto* following = as<follower_role>();
+  if (following != nullptr && x.refused == errc::none && !shares_history_at(x.index)) {
+    following->awaits_match = true;
+    return;
+  }
   const bool is_ours =
     (x.context.value() ^ options_.boot << (64 - boot_bits)) >> (64 - boot_bits) == 0;
   auto next = following != nullptr && from == leader_ && is_ours

@@ -22,6 +22,7 @@ struct recovered_state {
   /// Its directory may have replaced a lost one. Means nothing once the log has entries.
   bool is_newcomer = false;
   bool lacks_state = false; ///< What came before the log can't be had here: a peer has to help.
+  int64_t compacted_wall_ns = 0; ///< The stamp of `compacted`; 0: unknown.
 };
 
 } // namespace caucus::raft

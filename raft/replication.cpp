@@ -1,4 +1,5 @@
 #include "base/assert.hpp"
+#include "base/feature_level.hpp"
 #include "membership/quorum.hpp"
 #include "raft/core.hpp"
 
@@ -168,7 +169,7 @@ bool core::has_entries_to_send(const progress& peer) const noexcept {
       || peer.next > log_.last())
     return false; // Nothing new, or compacted: then only a snapshot helps.
   if (peer.state == progress_state::probe)
-    return !peer.is_paused;
+    return !peer.is_paused && !lacks_stamp_for_probe(peer);
   return peer.window.messages() < options_.inflight_messages_max
          && peer.window.bytes() < options_.inflight_bytes_max;
 }
@@ -190,7 +191,7 @@ bool core::wants_empty_append(const progress& peer) const noexcept {
 
 bool core::wants_replication(const progress& peer) const noexcept {
   return (has_entries_to_send(peer) && log_.is_in_memory(peer.next)) || wants_peer_read(peer)
-         || wants_empty_append(peer) || wants_snapshot(peer);
+         || wants_empty_append(peer) || wants_snapshot(peer) || wants_stamp_read(peer);
 }
 
 void core::replicate(progress& peer, ready& out) {
@@ -203,6 +204,8 @@ void core::replicate(progress& peer, ready& out) {
   }
   if (wants_peer_read(peer))
     read_log(peer.id, peer.next, log_.tail_first() - 1, options_.append_bytes_max, out);
+  if (wants_stamp_read(peer))
+    read_log(peer.id, peer.next - 1, peer.next - 1, options_.append_bytes_max, out);
   if (wants_empty_append(peer))
     send_append(peer, {}, 0, out);
 }
@@ -216,16 +219,21 @@ void core::send_append(progress& peer, std::vector<entry_ptr> entries, uint64_t 
   peer.commit_told = commit_;
   peer.was_sent_append = true;
   peer.is_nudge_due = false;
+  const auto prev_wall_ns = stamp_to_send(prev, peer.last_stamp);
   if (peer.state == progress_state::probe) {
     peer.is_paused = true;
   } else if (!entries.empty()) {
+    peer.last_stamp = {entries.back()->id, entries.back()->wall_ns};
     peer.window.add(proves, bytes);
     peer.next = proves + 1;
   }
-  out.messages.push_back({peer.id, append_entries{.term = term_,
-                                                  .prev = {prev, log_.terms().term_at(prev)},
-                                                  .leader_commit = commit_,
-                                                  .entries = std::move(entries)}});
+  out.messages.push_back(
+    {peer.id, append_entries{.term = term_,
+                             .prev = {prev, log_.terms().term_at(prev)},
+                             .leader_commit = commit_,
+                             .entries = std::move(entries),
+                             .prev_wall_ns = prev_wall_ns,
+                             .time_lag_ns = level_ < feature_level::health ? 0 : time_lag_ns_}});
 }
 
 } // namespace caucus::raft

@@ -6,6 +6,7 @@
 #include "raft/tracker.hpp"
 #include "raft/uncommitted.hpp"
 #include "raft/vote_box.hpp"
+#include "raft/voter_clocks.hpp"
 
 #include <variant>
 
@@ -17,19 +18,23 @@ namespace caucus::raft {
 struct follower_role {
   bool is_leader_unreachable = false; ///< Until it is heard again nothing is forwarded.
   forward_queue forwarded;
-  read_queue reads;        ///< Wait for the leader's answer.
-  uint64_t asked_tick = 0; ///< When the leader was asked last.
-  bool is_ask_due = false; ///< The question, or its answer, may be lost: ask again.
+  read_queue reads;          ///< Wait for the leader's answer.
+  uint64_t asked_tick = 0;   ///< When the leader was asked last.
+  bool is_ask_due = false;   ///< The question, or its answer, may be lost: ask again.
+  bool awaits_match = false; ///< An answer came before our log was compared with the leader's.
+  entry_stamp looked_up;     ///< Read from the disk for that comparison.
 };
 
 struct pre_candidate_role {
   vote_box votes;
+  voter_clocks clocks;
 };
 
 struct candidate_role {
   vote_box votes;
   bool is_transfer = false; ///< The leader asked for this election.
   bool has_asked = false;   ///< Our own vote is durable, the others are asked.
+  voter_clocks clocks;
 };
 
 struct leader_role {

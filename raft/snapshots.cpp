@@ -14,6 +14,8 @@ snapshot_boundary core::boundary_at(index_t index) const {
 }
 
 void core::on(const compact& x) {
+  if (x.upto > compactable_)
+    compactable_ns_ = x.wall_ns;
   compactable_ = std::max(compactable_, x.upto);
   compact_log();
 }
@@ -24,6 +26,8 @@ void core::compact_log() {
     return;
   log_.compact(upto);
   configurations_.compact(upto);
+  if (upto == compactable_ && compactable_ns_ != 0)
+    log_.set_stamp_before(compactable_ns_);
 }
 
 // -- leader ---------------------------------------------------------------------
@@ -87,6 +91,7 @@ void core::ask_for_state() {
 void core::on(snapshot_installed& x) {
   const auto last = x.at.last;
   CAUCUS_ASSERT(last.index != index_t{} && last.term != term_t{});
+  compare_snapshot(x);
   if (last.term > term_) // Its sender's term is at least that. Never lowered (S-05).
     become_follower(last.term, {});
   // Our own log leads on from there, once it is durable that far.
@@ -132,6 +137,7 @@ void core::restore(snapshot_installed& x) {
   set_commit(last.index);
   output().restore = last;
   announce_configuration();
+  log_.set_stamp_before(x.wall_ns);
 }
 
 } // namespace caucus::raft

@@ -38,6 +38,7 @@ struct progress {
   index_t commit_due;             ///< A commit that reaches it is told at once: the peer has a
                                   ///< client waiting there, who forwarded this entry.
   index_t commit_told;            ///< The commit index of the last append.
+  entry_stamp last_stamp;         ///< Of the entry sent last, or read from the disk for a probe.
   uint8_t priority = 0;           ///< Its own, to lead; 0 also until it has told.
   bool has_declined = false;      ///< To lead, or it didn't when it was told to.
   uint64_t snapshot_due_tick = 0; ///< From then on another snapshot may be asked for.

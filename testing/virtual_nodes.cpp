@@ -125,7 +125,9 @@ std::shared_ptr<node_environment> virtual_nodes::make_environment(uint64_t id) {
                                  id](const node_options&) -> result<std::unique_ptr<event_log>> {
     return std::unique_ptr<event_log>{std::make_unique<recording_events>(*this, id)};
   };
-  environment->wall_clock_ns = [this] { return now_ns() + clocks_ahead_.count(); };
+  environment->wall_clock_ns = [this, &error = clock_errors_[id]] {
+    return now_ns() + clocks_ahead_.count() + error.count();
+  };
   environment->boot_clock_ns = [this] { return now_ns(); };
   if (how_.on_pause)
     environment->pause = [this](std::chrono::nanoseconds time) {

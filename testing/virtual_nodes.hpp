@@ -58,6 +58,8 @@ public:
   void advance(std::chrono::milliseconds time);
   /// Somebody sets all wall clocks: by so much they differ from the time that has passed.
   void set_clocks(std::chrono::nanoseconds ahead) noexcept { clocks_ahead_ = ahead; }
+  /// Somebody sets one machine's wall clock: by so much it differs from the others.
+  void set_clock(uint64_t id, std::chrono::nanoseconds ahead) { clock_errors_[id] = ahead; }
   /// The machine is suspended: none of the nodes' timers notices.
   void suspend(std::chrono::nanoseconds time) noexcept { suspended_ += time; }
   /// Lets time pass until `done`; false if it isn't within `limit` of virtual time.
@@ -119,6 +121,7 @@ private:
   test_scheduler& scheduler_;
   caf::actor_clock::time_point begin_ = scheduler_.clock().now();
   std::chrono::nanoseconds clocks_ahead_{0};
+  std::map<uint64_t, std::chrono::nanoseconds> clock_errors_;
   std::chrono::nanoseconds suspended_{0};
   std::map<uint64_t, std::shared_ptr<node_runtime>> nodes_;
   std::map<uint64_t, uint64_t> directories_; ///< How often each was changed.

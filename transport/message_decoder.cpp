@@ -126,6 +126,28 @@ uint32_t fields_of(message_tag tag) {
   return 0;
 }
 
+uint32_t time_fields_of(message_tag tag) {
+  switch (tag) {
+    case message_tag::vote_reply: return vote_reply_time_fields;
+    case message_tag::append_entries: return append_entries_time_fields;
+    case message_tag::quiesce: return quiesce_time_fields;
+    default: return 0;
+  }
+}
+
+/// False if all of them are 0: an encoder leaves those out.
+bool read_times(msgpack_reader& in, raft::message& into) {
+  const auto read = [&in](auto&... times) {
+    ((times = in.read_int()), ...);
+    return ((times != 0) || ...);
+  };
+  if (auto* vote = std::get_if<raft::vote_reply>(&into))
+    return read(vote->wall_ns, vote->log_time_ns);
+  if (auto* append = std::get_if<raft::append_entries>(&into))
+    return read(append->prev_wall_ns, append->time_lag_ns);
+  return read(std::get<raft::quiesce>(into).last_wall_ns);
+}
+
 } // namespace
 
 result<std::vector<routed_message>>
@@ -155,8 +177,11 @@ bool message_decoder::decode_item(msgpack_reader& in, std::vector<routed_message
   if (tag == static_cast<uint8_t>(message_tag::heartbeat_replies))
     return decode_heartbeat_replies(in, fields - 1, out);
   const group_id group{in.read_uint()};
-  auto body = decode_body(in, static_cast<uint8_t>(tag), fields);
-  if (!body || !in.ok())
+  const auto time_fields = time_fields_of(static_cast<message_tag>(tag));
+  const bool has_times =
+    time_fields != 0 && fields == fields_of(static_cast<message_tag>(tag)) + time_fields;
+  auto body = decode_body(in, static_cast<uint8_t>(tag), has_times ? fields - time_fields : fields);
+  if (!body || (has_times && !read_times(in, *body)) || !in.ok())
     return false;
   out.push_back({group, *std::move(body)});
   return true;

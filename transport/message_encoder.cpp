@@ -89,15 +89,20 @@ struct item_packer {
   }
 
   void operator()(const raft::vote_reply& x) const {
-    start(vote_reply_fields, message_tag::vote_reply);
+    const bool has_times = x.wall_ns != 0 || x.log_time_ns != 0;
+    start(vote_reply_fields + (has_times ? vote_reply_time_fields : 0), message_tag::vote_reply);
     out.pack_uint64(x.term.value());
     pack_bool(out, x.is_pre_vote);
     pack_bool(out, x.granted);
     out.pack_uint64(x.removed_by.value());
+    if (has_times)
+      out.pack_int64(x.wall_ns).pack_int64(x.log_time_ns);
   }
 
   void operator()(const raft::append_entries& x) const {
-    start(append_entries_fields, message_tag::append_entries);
+    const bool has_times = x.prev_wall_ns != 0 || x.time_lag_ns != 0;
+    start(append_entries_fields + (has_times ? append_entries_time_fields : 0),
+          message_tag::append_entries);
     out.pack_uint64(x.term.value());
     pack_id(out, x.prev);
     out.pack_uint64(x.leader_commit.value());
@@ -108,6 +113,8 @@ struct item_packer {
       out.pack_int64(e->wall_ns);
       pack_command(out, e->body);
     }
+    if (has_times)
+      out.pack_int64(x.prev_wall_ns).pack_int64(x.time_lag_ns);
   }
 
   void operator()(const raft::append_reply& x) const {
@@ -158,9 +165,12 @@ struct item_packer {
   }
 
   void operator()(const raft::quiesce& x) const {
-    start(quiesce_fields, message_tag::quiesce);
+    const bool has_time = x.last_wall_ns != 0;
+    start(quiesce_fields + (has_time ? quiesce_time_fields : 0), message_tag::quiesce);
     out.pack_uint64(x.term.value());
     pack_id(out, x.last);
+    if (has_time)
+      out.pack_int64(x.last_wall_ns);
   }
 
   void operator()(const raft::request_snapshot& x) const {

@@ -36,6 +36,11 @@ inline constexpr uint32_t read_index_fields = 3;
 inline constexpr uint32_t read_index_reply_fields = 5;
 inline constexpr uint32_t quiesce_fields = 5;
 inline constexpr uint32_t request_snapshot_fields = 3;
+/// From feature level 11 on, these items have more elements at their end, unless all of those are
+/// 0.
+inline constexpr uint32_t vote_reply_time_fields = 2;
+inline constexpr uint32_t append_entries_time_fields = 2;
+inline constexpr uint32_t quiesce_time_fields = 1;
 inline constexpr size_t detail_bytes_max = 255; ///< Of a refusal's text; longer ones are cut.
 inline constexpr uint32_t entry_fields = 8;
 inline constexpr size_t entry_bytes_min = 10; ///< Its array, seven numbers and an empty payload.

@@ -346,9 +346,9 @@ void tcp_transport::sweep() {
     if (link->role() == peer_role::bulk)
       close_if_idle(link, now);
     else if (link->silent_in(now) > limits_.idle_timeout)
-      link->close({errc::unreachable, "node " + std::to_string(link->peer().node.value())
-                                        + " was silent for "
-                                        + std::to_string(limits_.idle_timeout.count()) + " ms"});
+      link->close({errc::timeout, "node " + std::to_string(link->peer().node.value())
+                                    + " was silent for "
+                                    + std::to_string(limits_.idle_timeout.count()) + " ms"});
     else
       keep_alive(link, now);
   }

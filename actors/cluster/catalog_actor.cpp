@@ -74,14 +74,20 @@ auto inspect(F& f, kind_settings& x) {
                       field("settings", x.settings));
 }
 template <class F>
+auto inspect(F& f, stop_reservation& x) {
+  return versioned<1>(f, "stop_reservation", field("storage", x.storage), field("boot", x.boot),
+                      field("duration_ms", x.duration_ms), field("number", x.number));
+}
+template <class F>
 auto inspect(F& f, node_list& x) {
-  return lowest_version<3>(
+  return lowest_version<4>(
     f, "node_list", x.format, field("founding", x.founding), field("nodes", x.nodes),
     field("removed", x.removed), field("highest_id", x.highest_id), field("moving", x.moving),
     field("obstacle", x.obstacle), field("skipped", x.skipped), since<2>("format", x.format),
     since<2>("repairing", x.repairing), since<2>("deleting", x.deleting),
     since<2>("deleted_after_adoption", x.deleted_after_adoption),
-    since<3>("is_balance_paused", x.is_balance_paused), since<3>("kind_defaults", x.kind_defaults));
+    since<3>("is_balance_paused", x.is_balance_paused), since<3>("kind_defaults", x.kind_defaults),
+    since<4>("reservations", x.reservations), since<4>("last_reservation", x.last_reservation));
 }
 template <class F>
 auto inspect(F& f, catalog& x) {
@@ -95,10 +101,12 @@ auto inspect(F& f, found_cluster& x) {
 }
 template <class F>
 auto inspect(F& f, node_command& x) {
-  const uint32_t needed = x.traits ? 3 : x.storage != storage_record{} ? 2 : 1;
-  return lowest_version<3>(f, "node_command", needed, field("verb", x.verb), field("node", x.node),
+  const uint32_t older = x.traits ? 3 : x.storage != storage_record{} ? 2 : 1;
+  const uint32_t needed = x.verb >= node_verb::reserve_stop ? 4 : older;
+  return lowest_version<4>(f, "node_command", needed, field("verb", x.verb), field("node", x.node),
                            field("text", x.text), field("kinds", x.kinds),
-                           since<2>("storage", x.storage), since<3>("traits", x.traits));
+                           since<2>("storage", x.storage), since<3>("traits", x.traits),
+                           since<4>("reservation", x.reservation));
 }
 template <class F>
 auto inspect(F& f, replica_report& x) {
@@ -117,8 +125,10 @@ auto inspect(F& f, catalog_recovered& x) {
 }
 template <class F>
 auto inspect(F& f, group_command& x) {
-  return lowest_version<2>(
-    f, "group_command", x.verb == group_verb::configure ? 2 : 1, field("verb", x.verb),
+  // Version 3 has no new field. It keeps older nodes from skipping a verb that they don't know.
+  const uint32_t older = x.verb == group_verb::configure ? 2 : 1;
+  return lowest_version<3>(
+    f, "group_command", x.verb == group_verb::restore_as_lost ? 3 : older, field("verb", x.verb),
     field("name", x.name), field("mark", x.mark), field("revision", x.revision),
     field("replicas", x.replicas), field("configuration", x.configuration), field("nodes", x.nodes),
     field("silent", x.silent), field("settings", x.settings), since<2>("unset", x.unset),

@@ -185,6 +185,7 @@ void catalog_replica::on_tick() {
   send(context_.relay, cluster_tick{});
   send(context_.balance, cluster_tick{});
   send(context_.upgrade, cluster_tick{});
+  send(context_.stops, cluster_tick{});
 }
 
 } // namespace caucus::cluster

@@ -132,7 +132,9 @@ void catalog_replica::take_nodes(node_list all) {
     for (const auto& [id, record] : all.nodes)
       storages[node_id{id}] = {directory_id{record.storage.id}, record.storage.version};
     node.catalog_facts.set_storages(std::move(storages));
-    if (node.gate->assume(all.format >= 3 ? feature_level::balance : feature_level::founding))
+    if (node.gate->assume(all.format >= 4   ? feature_level::health
+                          : all.format == 3 ? feature_level::balance
+                                            : feature_level::founding))
       send(node.supervisor, node_level_heard{});
   }
   context_.copy->set(std::move(all));
@@ -145,6 +147,7 @@ void catalog_replica::publish(const catalog_changed& x) {
   send(context_.reporter, x);
   send(context_.founder, x);
   send(context_.controller, x);
+  send(context_.health, x);
 }
 
 } // namespace caucus::cluster

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/health/health_board.hpp"
 #include "actors/cluster/interfaces.hpp"
 #include "actors/cluster/replica_host.hpp"
 #include "actors/cluster/rules/replica_rules.hpp"
@@ -27,8 +28,10 @@ struct cluster_context {
   node_context& node;
   replica_host& host;
   persistence::directory& directory;
+  boot_count boot{};
   std::shared_ptr<upgrades::program_registry> programs{};
   std::shared_ptr<catalog_copy> copy = std::make_shared<catalog_copy>();
+  std::shared_ptr<health_board> verdicts = std::make_shared<health_board>();
 
   rpc_actor rpc{};
   router_actor router{};
@@ -44,6 +47,8 @@ struct cluster_context {
   relay_actor relay{};
   balancer_actor balance{};
   upgrade_actor upgrade{};
+  health_actor health{};
+  stop_actor stops{};
 
   [[nodiscard]] uint64_t self() const { return node.options.id.value(); }
   [[nodiscard]] int64_t timeouts_ns(int64_t count) const {

@@ -5,6 +5,8 @@
 
 #include "actors/cluster/catalog/commands.hpp"
 #include "actors/cluster/cluster_reports.hpp"
+#include "actors/cluster/health/availability.hpp"
+#include "actors/cluster/health/stop_advice.hpp"
 #include "actors/cluster/rpc_messages.hpp"
 #include "actors/cluster/rules/recovery_choice.hpp"
 #include "actors/cluster/rules/replica_choice.hpp"
@@ -168,6 +170,10 @@ struct replicas_recovered {
 struct replica_elected {
   std::string name;
 };
+/// A replica on this node has stopped for a fault.
+struct replica_failed {
+  std::string name;
+};
 /// The catalog has recorded a generation that begins with this file of the data directory.
 struct replica_import {
   std::string name;
@@ -178,7 +184,7 @@ struct replica_import {
 using reporter_actor = one_way_actor<cluster_tick, catalog_changed, kind_offered, kind_withdrawn>;
 using replica_manager_actor =
   one_way_actor<catalog_changed, cluster_tick, replica_elected, replica_stored, wake_up,
-                kind_offered, replicas_recovered, replica_import>;
+                kind_offered, replicas_recovered, replica_import, replica_failed>;
 
 // -- group_founder ------------------------------------------------------------------------------
 
@@ -269,6 +275,48 @@ struct import_request {
 using recovery_actor = interface<replies<recovery_plan>(recovery_request),
                                  replies<uint64_t>(backup_part), replies<uint64_t>(import_request)>;
 
+// -- health_monitor -----------------------------------------------------------------------------
+// Each request is answered after all connected nodes have been asked again.
+
+/// Answered with nothing if this node knows of no such group.
+struct facts_request {
+  std::string name;
+};
+/// The groups that aren't well: the worst first, and those alike by name.
+struct trouble_request {
+  health_state from = health_state::lost;
+  std::string after{}; ///< The last name of the previous page, among the groups of `from`.
+  size_t limit = 0;
+};
+struct trouble_list {
+  std::optional<availability> catalog{};
+  std::vector<std::pair<std::string, availability>> groups{};
+};
+struct stop_survey_request {
+  stop_plan plan;
+};
+
+using health_actor = with_one_way<
+  interface<replies<std::optional<group_facts>>(facts_request),
+            replies<trouble_list>(trouble_request), replies<stop_survey>(stop_survey_request)>,
+  catalog_changed, wake_up>;
+
+// -- stop_coordinator ---------------------------------------------------------------------------
+
+/// Whether this node, or a zone, may stop.
+struct stop_question {
+  stop_request request;
+  uint64_t reserve_ms = 0; ///< How long a yes is reserved; 0: not at all.
+  stop_risks of_links{};   ///< What the asker has found by connecting to the other nodes.
+};
+/// Ends a node's reservation, if it has one.
+struct stop_cancellation {
+  uint64_t node = 0;
+};
+
+using stop_actor = interface<replies<stop_advice>(stop_question),
+                             replies<uint64_t>(stop_cancellation), caf::result<void>(cluster_tick)>;
+
 } // namespace caucus::cluster
 
 CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_cluster, 700)
@@ -310,3 +358,16 @@ CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::reply<caucus::cluster::kin
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::upgrade_request)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::version_demanded)
 CAUCUS_END_LOCAL_MESSAGES(caucus_cluster)
+
+CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_health, 780)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::replica_failed)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::facts_request)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::reply<std::optional<caucus::group_facts>>)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::trouble_request)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::reply<caucus::cluster::trouble_list>)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::stop_survey_request)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::reply<caucus::stop_survey>)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::stop_question)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::reply<caucus::stop_advice>)
+CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::stop_cancellation)
+CAUCUS_END_LOCAL_MESSAGES(caucus_health)

@@ -46,6 +46,7 @@ bool is_short_of_space(const node_context& node, bool was_short) {
 
 node_reporter::behavior_type node_reporter::make_behavior() {
   return {[this](cluster_tick) {
+            file_room_.look(context_, now_ns());
             follow_nodes();
             report();
           },

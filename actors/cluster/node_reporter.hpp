@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/cluster_actor.hpp"
+#include "actors/cluster/own_health.hpp"
 
 namespace caucus::cluster {
 
@@ -25,6 +26,7 @@ private:
   void follow_nodes();
 
   std::set<std::string> kinds_;
+  file_room_watch file_room_;
   size_t reports_under_way_ = 0;
   bool are_groups_reported_ = false;
   bool is_announcing_ = false;

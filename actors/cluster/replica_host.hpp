@@ -35,6 +35,10 @@ public:
   /// Null if this generation isn't open here.
   [[nodiscard]] virtual handles find_replica(const std::string& name,
                                              uint64_t generation) const = 0;
+  /// The groups whose state machines are running, each with the number of the current call.
+  [[nodiscard]] virtual std::map<std::string, uint64_t> busy_machines() const = 0;
+  /// As `/readyz` says.
+  [[nodiscard]] virtual bool is_ready() const = 0;
 };
 
 } // namespace caucus::cluster

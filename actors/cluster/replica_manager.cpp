@@ -1,5 +1,6 @@
 #include "actors/cluster/replica_manager.hpp"
 
+#include "actors/cluster/own_health.hpp"
 #include "raft/newcomer.hpp"
 
 namespace caucus::cluster {
@@ -19,6 +20,7 @@ replica_manager::behavior_type replica_manager::make_behavior() {
             due_.insert(x.name);
             work();
           },
+          [this](const replica_failed& x) { watched_.insert(x.name); },
           [this](replica_stored& x) {
             on_stored(x);
             work();
@@ -56,14 +58,14 @@ void replica_manager::remember(persistence::recovered_group stored) {
            .since = described.uid.value(),
            .recovered_at = recovered_at}};
   if (here.since == 0)
-    return;
+    return context_.node.replicas.erase(described.name);
+  report_stored_replica(context_.node, stored);
   const bool is_voter = !stored.damaged && stored.hard.voted_for != raft::forgotten_vote
                         && stored.latest_members().is_voter(context_.node.options.id);
   here.is_complete = is_voter && stored.last;
   here.is_newcomer = !stored.last || stored.hard.voted_for == raft::forgotten_vote;
   here.began_as_founder = is_voter && !stored.last;
   here.stored = std::make_unique<persistence::recovered_group>(std::move(stored));
-  context_.node.unready.tell(described.name, unready_groups::lack::start);
 }
 
 void replica_manager::mark_all_due() {
@@ -98,9 +100,15 @@ void replica_manager::reconcile(const std::string& group_name, const node_facts&
   auto* here = find_here();
   if (here != nullptr && here->is_busy)
     return;
-  if (here != nullptr)
+  const bool is_retry = take_retry(group_name);
+  if (here != nullptr) {
     observe(*here, group_name, group.get(), facts);
-  act(next_action(here, group.get(), *context_.copy->all(), facts), group_name, group.get());
+    here->is_due_for_retry = is_retry;
+  }
+  const auto action = next_action(here, group.get(), *context_.copy->all(), facts);
+  const bool is_paused = retries_.contains(group_name) && retries_.at(group_name).due_ns != 0;
+  if (action != replica_action::open || !is_paused)
+    act(action, group_name, group.get());
   import(group_name, group.get());
   here = find_here();
   if (here != nullptr && here->is_busy)
@@ -139,6 +147,33 @@ void replica_manager::observe(replica& here, const std::string& group_name,
   here.is_diverged = is_diverged(gauge);
   here.is_newcomer = members ? gauge.is_newcomer.load() : here.is_newcomer;
   here.is_complete |= !gauge.is_newcomer && members && members->is_voter(context_.node.options.id);
+}
+
+bool replica_manager::take_retry(const std::string& group_name) {
+  constexpr int64_t timeouts_max = 16;
+  const auto reported = context_.node.replicas.find(group_name);
+  const auto code = reported ? reported->get_troubles().fault.code : errc::none;
+  if (code != errc::no_space && code != errc::io_failed) {
+    if (const auto known = retries_.find(group_name); known != retries_.end())
+      known->second.due_ns = 0;
+    return false;
+  }
+  watched_.insert(group_name);
+  auto& next = retries_[group_name];
+  const auto now = now_ns();
+  if (next.due_ns == 0) {
+    const auto pause_max_ns = context_.timeouts_ns(timeouts_max);
+    const bool has_worked = now - next.attempted_ns > 4 * pause_max_ns;
+    next.pause_ns =
+      std::clamp(has_worked ? 0 : 2 * next.pause_ns, context_.timeouts_ns(1), pause_max_ns);
+    next.due_ns = now + next.pause_ns;
+  }
+  if (now < next.due_ns || (code == errc::no_space && !context_.node.room.has_room_for_files()))
+    return false;
+  next.due_ns = 0;
+  next.attempted_ns = now;
+  context_.node.log().info("group=" + group_name + " event=replica_retried");
+  return true;
 }
 
 void replica_manager::report(const std::string& group_name, const replica* here,

@@ -23,6 +23,13 @@ private:
     bool is_busy = false;          ///< Until `replica_stored` has come.
   };
 
+  /// Spaces the attempts to open a replica that has stopped for a fault of this node's disk.
+  struct retry {
+    int64_t pause_ns = 0;
+    int64_t due_ns = 0; ///< 0: the fault hasn't come back since the last attempt.
+    int64_t attempted_ns = 0;
+  };
+
   // replica_manager.cpp: what is due.
   void remember(persistence::recovered_group stored);
   void mark_all_due();
@@ -30,6 +37,8 @@ private:
   void reconcile(const std::string& group_name, const node_facts& facts);
   void observe(replica& here, const std::string& group_name, const group_record* group,
                const node_facts& facts);
+  /// Whether to try again now. Watches the group if an attempt is to come.
+  [[nodiscard]] bool take_retry(const std::string& group_name);
   void report(const std::string& group_name, const replica* here, const group_record& group,
               const node_facts& facts);
   void send_reports();
@@ -44,7 +53,7 @@ private:
   void on_stored(replica_stored& x);
   [[nodiscard]] replica_host::opening opening_of(const std::string& group_name,
                                                  const group_record* group) const;
-  void complain(const std::string& group_name, const std::string& why);
+  void complain(const std::string& group_name, uint64_t generation, const error& why);
   [[nodiscard]] replica_storage storage();
 
   std::map<std::string, handler_table> offered_;
@@ -52,6 +61,7 @@ private:
   std::map<group_id, persistence::recovered_group> nameless_; ///< Damaged so badly.
   std::set<group_id> deleted_;                                ///< The log never takes them again.
   std::map<std::string, replica_import> imports_;
+  std::map<std::string, retry> retries_;
 
   std::set<std::string> due_;
   /// Groups that are due at each tick, because their replicas change without a message.

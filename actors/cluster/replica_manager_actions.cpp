@@ -33,7 +33,7 @@ void replica_manager::act(replica_action action, const std::string& group_name,
     case replica_action::recover: {
       auto& here = replicas_.at(group_name);
       if (here.stored->damaged)
-        return complain(group_name, to_string(*here.stored->damaged));
+        return complain(group_name, here.generation, *here.stored->damaged);
       context_.node.log().warning("group=" + group_name + " event=group_recovered last="
                                   + std::to_string(here.stored->last.value()));
       here.recovered_at = group->history.recovered_at;
@@ -88,7 +88,7 @@ void replica_manager::create(const std::string& group_name, const group_record& 
                              context_.node.board.find(group_name),
                              group.settings};
   else if (opened.reason().code != errc::stopping)
-    complain(group_name, to_string(opened.reason()));
+    complain(group_name, group.generation, opened.reason());
 }
 
 void replica_manager::import(const std::string& group_name, const group_record* group) {
@@ -102,7 +102,7 @@ void replica_manager::import(const std::string& group_name, const group_record* 
         storage().import(describe_replica(group_name, request.generation, since), request.file))
     (replicas_[group_name] = {{.generation = request.generation, .since = since}}).is_busy = true;
   else
-    complain(group_name, to_string(begun.reason()));
+    complain(group_name, request.generation, begun.reason());
 }
 
 void replica_manager::open(const std::string& group_name, const group_record* group) {
@@ -126,7 +126,7 @@ void replica_manager::open(const std::string& group_name, const group_record* gr
   }
   if (opened.reason().code != errc::wal_corrupt) {
     if (opened.reason().code != errc::stopping)
-      complain(group_name, to_string(opened.reason()));
+      complain(group_name, here.generation, opened.reason());
     return;
   }
   here.is_complete = false;
@@ -134,10 +134,12 @@ void replica_manager::open(const std::string& group_name, const group_record* gr
   if (context_.node.options.begin_anew.contains(permission))
     release(group_name, wal_release::fate::emptied);
   else
-    complain(group_name, to_string(opened.reason())
-                           + "; if a majority of the other members has the group, start this node "
-                             "once with --begin-anew "
-                           + permission);
+    complain(
+      group_name, here.generation,
+      {errc::wal_corrupt, opened.reason().what
+                            + "; if a majority of the other members has the group, start this node "
+                              "once with --begin-anew "
+                            + permission});
 }
 
 void replica_manager::apply_settings(replica& here, const std::string& group_name,
@@ -148,9 +150,17 @@ void replica_manager::apply_settings(replica& here, const std::string& group_nam
   context_.host.reconfigure_replica(group_name, opening_of(group_name, &group).options);
 }
 
-void replica_manager::complain(const std::string& group_name, const std::string& why) {
-  context_.node.unready.tell(group_name, unready_groups::lack::start);
-  context_.node.log().error("group=" + group_name + " event=not_opened reason=\"" + why + "\"");
+void replica_manager::complain(const std::string& group_name, uint64_t generation,
+                               const error& why) {
+  auto& node = context_.node;
+  node.unready.tell(group_name, unready_groups::lack::start);
+  node.log().error("group=" + group_name + " event=not_opened reason=\"" + to_string(why) + "\"");
+  if (!replicas_.contains(
+        group_name)) // Nothing of it is on the disk, so it is reported as missing.
+    return;
+  node.replicas.set_fault(group_name, replica_fault::of(why), generation);
+  if (why.code == errc::no_space || why.code == errc::io_failed)
+    watched_.insert(group_name);
 }
 
 void replica_manager::release(const std::string& group_name, wal_release::fate fate) {
@@ -172,10 +182,13 @@ void replica_manager::on_stored(replica_stored& x) {
         && !members->is_joint() && members->voters == to_node_ids(group->voters()))
       dropped_as_voter_.insert(described.name);
     deleted_.insert(described.group);
+    retries_.erase(described.name);
+    context_.node.replicas.erase(described.name);
   } else {
     remember(std::move(x.stored));
   }
-  context_.node.unready.tell(described.name, unready_groups::lack::nothing);
+  if (!retries_.contains(described.name) || x.fate != wal_release::fate::kept)
+    context_.node.unready.tell(described.name, unready_groups::lack::nothing);
   due_.insert(described.name);
 }
 

@@ -1,5 +1,7 @@
 #include "actors/cluster/rpc_endpoint.hpp"
 
+#include "actors/cluster/own_health.hpp"
+
 namespace caucus::cluster {
 
 namespace {
@@ -135,6 +137,13 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
     return ask<call_answer>(context_.balance, *load, on_done);
   if (const auto* programs = std::get_if<upgrades::program_query>(&x.what))
     return on_done(call_answer{context_.programs->answer(*programs)});
+  if (const auto* health = std::get_if<health_query>(&x.what)) {
+    // A node that has lost its disk would otherwise wait until it has met all others.
+    if (context_.node.gate->note_use(feature_level::health))
+      send(context_.node.supervisor, node_level_heard{});
+    return on_done(call_answer{health_answer{
+      encode_health_page(read_own_health(context_, {health->epoch, health->version}))}});
+  }
   const auto replica = context_.host.find_replica(x.group, x.generation);
   const auto not_open = [this] {
     return error{errc::no_such_group, "the group isn't open on " + node_name(context_.self())};
@@ -159,7 +168,8 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
           is_directory(x.generation) && context_.copy->all()->removed.contains(context_.self());
         on_done(gauge && !gauge->has_failed && !is_out ? result<call_answer>{summary_of(*gauge)}
                                                        : not_open());
-      } else if constexpr (!is_any_of<T, discovery_request, load_query, upgrades::program_query>) {
+      } else if constexpr (!is_any_of<T, discovery_request, load_query, upgrades::program_query,
+                                      health_query>) {
         ask_replica<outcome>(replica.group, caf::make_message(std::move(what)), on_done);
       }
     },

@@ -50,6 +50,14 @@ auto inspect(F& f, node_load& x) {
   return spelling::each(f, x.led, x.priority, x.balances, x.is_ready, x.led_groups);
 }
 template <class F>
+auto inspect(F& f, health_query& x) {
+  return spelling::each(f, x.epoch, x.version);
+}
+template <class F>
+auto inspect(F& f, health_answer& x) {
+  return spelling::each(f, x.page);
+}
+template <class F>
 auto inspect(F& f, entry_request& x) {
   return versioned<1>(f, "entry_request", field("cluster", x.cluster), field("address", x.address),
                       field("process", x.process), field("wants_id", x.wants_id),

@@ -49,13 +49,22 @@ struct load_query {
   bool wants_groups = false;
 };
 
+/// Answered with `health_answer`. Only sent from feature level 11 on.
+struct health_query {
+  uint64_t epoch = 0; ///< With `version`, how far the sender has read the node's replicas.
+  uint64_t version = 0;
+};
+struct health_answer {
+  std::string page{}; ///< An encoded `health_page`.
+};
+
 using call_request =
   std::variant<command_batch, query_batch, open_session, close_session, handlers_request,
                members_request, inspection, change_members, transfer_leadership, discovery_request,
-               log_inspection, load_query, upgrades::program_query>;
+               log_inspection, load_query, upgrades::program_query, health_query>;
 using call_answer =
   std::variant<std::vector<outcome>, outcome, handler_kinds, group_members, committed_members,
-               discovery_answer, log_summary, node_load, upgrades::program_page>;
+               discovery_answer, log_summary, node_load, upgrades::program_page, health_answer>;
 
 struct call {
   std::string group{};

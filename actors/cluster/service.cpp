@@ -7,9 +7,11 @@
 #include "actors/cluster/catalog_shards.hpp"
 #include "actors/cluster/group_founder.hpp"
 #include "actors/cluster/group_proxy.hpp"
+#include "actors/cluster/health_monitor.hpp"
 #include "actors/cluster/kind_founder.hpp"
 #include "actors/cluster/message_relay.hpp"
 #include "actors/cluster/node_reporter.hpp"
+#include "actors/cluster/own_health.hpp"
 #include "actors/cluster/placement_controller.hpp"
 #include "actors/cluster/recovery_coordinator.hpp"
 #include "actors/cluster/replica_manager.hpp"
@@ -17,6 +19,7 @@
 #include "actors/cluster/rpc_endpoint.hpp"
 #include "actors/cluster/rules/group_settings.hpp"
 #include "actors/cluster/rules/placement.hpp"
+#include "actors/cluster/stop_coordinator.hpp"
 #include "actors/cluster/upgrade_coordinator.hpp"
 #include "actors/replicated/replicated_machine.hpp"
 #include "actors/upgrades/version_file.hpp"
@@ -36,7 +39,7 @@ error has_stopped() { return {errc::stopping, "the node is stopped"}; }
 
 service::service(const setup& how)
   : system_{how.system},
-    context_{how.node, how.host, how.directory},
+    context_{how.node, how.host, how.directory, how.boot},
     plan_{how.plan},
     requests_{std::make_shared<budget>(waiting_requests_max)} {
   const auto coordinator = std::make_shared<caf::weak_actor_ptr>();
@@ -61,9 +64,17 @@ service::service(const setup& how)
   context_.relay = spawn(std::type_identity<message_relay>{}, how.group_worker);
   context_.balance = spawn(std::type_identity<balancer>{}, how.own_thread);
   context_.upgrade = spawn(std::type_identity<upgrade_coordinator>{}, how.own_thread);
+  context_.health = spawn(std::type_identity<health_monitor>{}, how.health_thread);
+  context_.stops = spawn(std::type_identity<stop_coordinator>{}, how.health_thread);
   *coordinator = caf::actor_cast<caf::weak_actor_ptr>(context_.upgrade);
 
   how.node.catalog = context_.copy;
+  how.node.health = context_.verdicts;
+  how.node.replicas.set_epoch(rng::mix(how.node.past->own().value()) ^ rng::mix(how.boot.value()));
+  how.node.on_replica_failed = [this](const std::string& name, uint64_t generation) {
+    if (is_placed(generation))
+      caf::anon_send(context_.replicas, replica_failed{name});
+  };
   how.node.on_call = [this](group_received x) { caf::anon_send(context_.rpc, std::move(x)); };
   how.node.on_elected = [this](const std::string& name, uint64_t generation) {
     if (is_placed(generation))
@@ -100,6 +111,15 @@ std::string service::version_key(const std::string& name) const {
   return !programs().find(name) && programs().find(own) ? own : name;
 }
 
+void service::withhold_readiness(const std::vector<persistence::recovered_group>& stored) {
+  auto& node = context_.node;
+  for (const auto& x : stored)
+    if (is_placed(x.descriptor.generation) && x.descriptor.uid && !x.descriptor.name.empty())
+      report_stored_replica(node, x);
+  if (!node.past->is_first() || (!node.options.join_at.empty() && node.catalog_facts.mark() == 0))
+    node.unready.set_repair_reason(std::string{catalog_unread_text});
+}
+
 void service::start(std::vector<persistence::recovered_group> stored, std::set<group_id> deleted) {
   catalog_start of_catalog;
   replicas_recovered placed{.deleted = std::move(deleted)};
@@ -113,6 +133,7 @@ void service::start(std::vector<persistence::recovered_group> stored, std::set<g
   }
   caf::anon_send(context_.replicas, std::move(placed)); // Before it hears that the copy is loaded.
   caf::anon_send(context_.catalog, std::move(of_catalog));
+  caf::anon_send(context_.health, wake_up{});
 }
 
 void service::stop() {
@@ -294,6 +315,22 @@ void service::submit(balance_request what, const callback<balance_report>& done)
 
 void service::submit(kinds_request what, const callback<kind_reports>& done) {
   post<kind_reports>(context_.upgrade, what, done);
+}
+
+void service::submit(facts_request what, const callback<std::optional<group_facts>>& done) {
+  post<std::optional<group_facts>>(context_.health, std::move(what), done);
+}
+
+void service::submit(trouble_request what, const callback<trouble_list>& done) {
+  post<trouble_list>(context_.health, std::move(what), done);
+}
+
+void service::submit(stop_question what, const callback<stop_advice>& done) {
+  post<stop_advice>(context_.stops, std::move(what), done);
+}
+
+void service::submit(stop_cancellation what, const callback<uint64_t>& done) {
+  post<uint64_t>(context_.stops, what, done);
 }
 
 void service::submit(upgrade_request what, const callback<uint64_t>& done) {

@@ -21,8 +21,9 @@ public:
     node_context& node;
     replica_host& host;
     persistence::directory& directory;
-    spelling::run_queue* own_thread;   ///< For the actors that may block.
-    spelling::run_queue* group_worker; ///< For those on the path of commands.
+    spelling::run_queue* own_thread;    ///< For the actors that may block.
+    spelling::run_queue* group_worker;  ///< For those on the path of commands.
+    spelling::run_queue* health_thread; ///< For those that have to answer while others block.
     std::function<void(const caf::actor&)> on_spawn;
     founding_plan plan{};
     boot_count boot{};
@@ -33,6 +34,9 @@ public:
 
   explicit service(const setup& how);
 
+  /// Before anybody can ask whether the node is ready: it isn't until these groups are open, or
+  /// until a new disk has got its replicas.
+  void withhold_readiness(const std::vector<persistence::recovered_group>& stored);
   /// `stored`: the catalog and the placed groups, as the log has them.
   void start(std::vector<persistence::recovered_group> stored, std::set<group_id> deleted);
   void stop();
@@ -53,6 +57,10 @@ public:
   void submit(import_request what, const callback<uint64_t>& done);
   void submit(balance_request what, const callback<balance_report>& done);
   void submit(kinds_request what, const callback<kind_reports>& done);
+  void submit(facts_request what, const callback<std::optional<group_facts>>& done);
+  void submit(trouble_request what, const callback<trouble_list>& done);
+  void submit(stop_question what, const callback<stop_advice>& done);
+  void submit(stop_cancellation what, const callback<uint64_t>& done);
   /// The request's key may also be the name of one of the program's own actors.
   void submit(upgrade_request what, const callback<uint64_t>& done);
 

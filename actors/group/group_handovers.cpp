@@ -81,7 +81,7 @@ bool group_replica::waits_for_leader(request_id request, outcome& refused) {
       refused.leader = soft_.leader.value();
       break;
     case errc::transfer_failed:
-      if (refused.detail == passed_answer::may_still_happen)
+      if (legacy_words::may_transfer_still_happen(refused.detail))
         refused = refusal(errc::timeout, refused.detail);
       break;
     default: break;

@@ -17,10 +17,16 @@ void group_replica::wake_others() {
     send(node_->sender, transport_send{how_.descriptor.group, std::move(messages)});
 }
 
-void group_replica::quarantine(error reason) {
+void group_replica::quarantine(error reason, bool is_of_command) {
   if (fault_)
     return;
+  if (reason.code != errc::node_stopped)
+    node_->replicas.set_fault(how_.descriptor.name, replica_fault::of(reason, is_of_command),
+                              how_.descriptor.generation);
+  if (is_of_command)
+    reason.what += " (to leave out a faulty command, use caucus-wal skip)";
   fault_ = std::move(reason);
+  gauge_->term = how_.core.describe().term.value(); // That of the leader whose log differs.
   gauge_->has_failed = true;
   board().count_led(*gauge_, false);
   pending_.answer_all(refusal(errc::node_stopped, fault_->what));
@@ -35,6 +41,8 @@ void group_replica::quarantine(error reason) {
     tell_events();
     if (node_->supervisor)
       send(node_->supervisor, node_group_failed{how_.descriptor.group, *fault_});
+    if (node_->on_replica_failed)
+      node_->on_replica_failed(how_.descriptor.name, how_.descriptor.generation);
   }
   if (machine_)
     send(machine_, machine_stop{});

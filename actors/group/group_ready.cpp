@@ -53,12 +53,17 @@ void group_replica::flush() {
   is_time_read_ = inputs_ > 0;
   if (!fault_ && was_newcomer_ && !how_.core.is_newcomer())
     note_vote();
+  if (has_doubts_)
+    report_facts();
   note_needs();
   note_stop();
 }
 
 void group_replica::execute(raft::ready& todo) {
   auto group = how_.descriptor.group;
+  // Before anybody hears that we lead: until then timers would go by this node's wall clock.
+  if (todo.persist && (soft_.role == raft::role::leader || !todo.soft_changes.empty()))
+    how_.time->tell(how_.core.time());
   for (auto& changed : todo.soft_changes)
     announce(
       changed); // Before anything is sent: the event log's line precedes the deeds of a leader.
@@ -77,8 +82,6 @@ void group_replica::execute(raft::ready& todo) {
     if (!todo.persist->entries.empty())
       gauge_->tell_last(todo.persist->entries.back()->id);
     heed_notices(todo.persist->entries);
-    if (soft_.role == raft::role::leader)
-      how_.time->tell(how_.core.time());
     how_.outbox->append(
       {group, *std::move(todo.persist), replica_actor{this}, std::move(installed)});
     make_snapshot_if_due();
@@ -120,6 +123,7 @@ void group_replica::heed_notices(const std::vector<raft::entry_ptr>& appended) {
 
 void group_replica::note_vote() {
   gauge_->is_newcomer = was_newcomer_ = false;
+  reported_.replay_end = std::max(reported_.replay_end, how_.core.describe().commit);
   note_lack();
   if (!was_demoted_)
     node_->past->note_founding();

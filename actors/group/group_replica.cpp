@@ -46,6 +46,7 @@ group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, 
   if (how_.loaded)
     handed_out_ = how_.loaded->at.last.index;
   gauge_->committed = handed_out_.value();
+  reported_.replay_end = std::max(handed_out_, how_.core.describe().commit);
 }
 
 replica_actor::behavior_type group_replica::make_behavior() {
@@ -119,7 +120,7 @@ void group_replica::on_reconfigured(const group_reconfigured& x) {
 void group_replica::on_left_out(group_left_out) { how_.awaits_catalog = false; }
 
 void group_replica::on_fault(const group_fault& x) {
-  quarantine(x.reason);
+  quarantine(x.reason, x.is_of_command);
   if (x.reason.code == errc::node_stopped)
     quit();
 }
@@ -131,6 +132,7 @@ void group_replica::on_exit() {
   end_snapshot(refusal(errc::stopping));
   how_.room->close();
   board().remove(how_.descriptor.name, gauge_);
+  node_->replicas.note_closed(how_.descriptor.name);
   if (node_->led.has_begun())
     node_->led.tell(how_.descriptor.group, led_groups::standing::free);
   if (!fault_ || fault_->code != errc::node_stopped)
@@ -343,6 +345,7 @@ void group_replica::on_tick(group_tick x) {
   make_snapshot_if_due();
   answer_if_full();
   note_lag();
+  report_facts();
   acknowledge_applied();
   tell_events(true);
   look_for_silent_peers();

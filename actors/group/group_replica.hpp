@@ -6,6 +6,7 @@
 #include "actors/group/passed_handover.hpp"
 #include "actors/group/pending_proposals.hpp"
 #include "actors/group/pending_queries.hpp"
+#include "actors/group/replica_report_state.hpp"
 #include "actors/group/replica_snapshots.hpp"
 #include "actors/group/session_room.hpp"
 #include "actors/messages/group_time.hpp"
@@ -13,6 +14,7 @@
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/thrown.hpp"
 #include "raft/core.hpp"
+#include "raft/history_conflict.hpp"
 #include "raft/session_command.hpp"
 
 #include <set>
@@ -199,6 +201,8 @@ private:
   void publish(term_t term, node_id leader);
   /// Tells the node whether the group can serve anybody here.
   void note_lack();
+  /// Tells the node what the health of the group is judged by, if that has changed.
+  void report_facts();
   /// Tells who listens what isn't known to them yet, if they have heard the last.
   void tell_events(bool with_commits = false);
 
@@ -236,7 +240,7 @@ private:
   [[nodiscard]] bool is_shown() const { return !is_directory(how_.descriptor.generation); }
 
   /// Stops this group on this node, visibly; the node and its other groups live on.
-  void quarantine(error reason);
+  void quarantine(error reason, bool is_of_command = false);
   void wake_others();
   template <class F>
   void guarded(F&& work);
@@ -267,8 +271,9 @@ private:
   bool is_time_read_ = false;         ///< `now_` is set for the current batch of inputs.
   bool holds_commands_ = false;
   bool was_newcomer_ = false;
-  bool knew_room_ = true; ///< On the disk, as the core knows it.
-  instant now_;           ///< Read once a batch of inputs.
+  bool knew_room_ = true;   ///< On the disk, as the core knows it.
+  bool has_doubts_ = false; ///< The facts that it has reported may change with the next ready.
+  instant now_;             ///< Read once a batch of inputs.
   /// The same moment for those who wait: after a suspension they have as much patience as before.
   int64_t waited_ns_ = 0;
   tick_roster::place_ptr ticks_;
@@ -284,6 +289,7 @@ private:
   group_events events_;
   leader_changed published_;
   leader_search search_;
+  replica_report_state reported_;
   membership::configuration_ptr members_; ///< In force.
   uint64_t log_bytes_when_full_ = 0;      ///< What the node had appended by then; 0: there is room.
   uint32_t held_ticks_ = 0;
@@ -299,6 +305,8 @@ void group_replica::guarded(F&& work) {
   try {
     work();
     take_turn();
+  } catch (const raft::history_conflict& conflict) {
+    quarantine({errc::history_differs, conflict.what()});
   } catch (...) {
     quarantine({errc::invariant_violated, describe_thrown()});
   }

@@ -142,9 +142,12 @@ void group_replica::on_snapshot_made(const group_snapshot_made& x) {
 
 void group_replica::mark(kept_snapshot durable, const raft::snapshot_boundary& begins_after) {
   tell_log(wal_mark{how_.descriptor.group, {durable, begins_after}, replica_actor{this}});
+  const auto* boundary = begins_after.last == durable.at.last
+                           ? &durable
+                           : persistence::find(snapshots_.kept, begins_after.last);
+  snapshots_.marking_cuts = {begins_after.last.index, boundary == nullptr ? 0 : boundary->wall_ns};
   durable.bytes = {};
   snapshots_.marking = std::move(durable);
-  snapshots_.marking_cuts = begins_after.last.index;
 }
 
 void group_replica::on_marked(const group_marked& x) {
@@ -163,7 +166,7 @@ void group_replica::on_marked(const group_marked& x) {
   end_snapshot(newest_snapshot());
   // What the disk has forgotten, whatever became of the snapshot before since: who needs of it, is
   // to get a snapshot.
-  step(raft::compact{snapshots_.marking_cuts});
+  step(snapshots_.marking_cuts);
 }
 
 void group_replica::keep(kept_snapshot newest) {
@@ -293,6 +296,8 @@ kept_snapshot group_replica::load_received(raft::entry_id last) {
   auto got = *std::exchange(snapshots_.received, std::nullopt);
   load_snapshot(got);
   gauge_->lacks_state = false;
+  reported_.replay_end = std::max(reported_.replay_end, last.index);
+  has_doubts_ = true;
   pending_.pass(last.index);
   handed_out_ = last.index;
   gauge_->committed = handed_out_.value();
@@ -311,10 +316,21 @@ void group_replica::forget_superseded() {
 }
 
 void group_replica::load_snapshot(const kept_snapshot& from) {
-  send(machine(), machine_restore{from.at.last.index, from.wall_ns,
-                                  [store = node_->store, group = how_.descriptor.group, from] {
-                                    return store->open(group, from);
-                                  }});
+  const auto open = [store = node_->store, group = how_.descriptor.group, from] {
+    return store->open(group, from);
+  };
+  // A replica that the cluster has opened stops, and is opened again. The program's own can't be.
+  const auto await_room = [node = node_, may_wait = !is_managed(how_.descriptor.generation)] {
+    constexpr std::chrono::milliseconds pause{100};
+    constexpr int pauses_per_attempt = 20;
+    node->room.note_no_room_for_file(0);
+    if (!may_wait || !node->environment->pause)
+      return false;
+    for (int i = 0; i < pauses_per_attempt && !node->is_stopping; ++i)
+      node->environment->pause(pause);
+    return !node->is_stopping;
+  };
+  send(machine(), machine_restore{from.at.last.index, from.wall_ns, open, await_room});
 }
 
 } // namespace caucus

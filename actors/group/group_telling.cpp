@@ -17,6 +17,7 @@ void group_replica::on_listener(const leader_listener& listener) {
 
 void group_replica::note_lack() {
   using enum unready_groups::lack;
+  report_facts();
   if (!is_shown())
     return;
   const auto has_majority = [this] {
@@ -40,6 +41,34 @@ void group_replica::note_lack() {
                                             : leads && !has_majority()         ? majority
                                             : catches_up                       ? state
                                                                                : nothing);
+}
+
+void group_replica::report_facts() {
+  if (fault_)
+    return;
+  auto core = how_.core.standing(reported_.due);
+  reported_.note_commit(core.commit, waited_ns_, how_.core.is_asleep());
+  // A machine is spawned, and loads its snapshot, only when it has something to do.
+  const auto executed = machine_ ? snapshots_.applied : handed_out_;
+  replica_facts now{.generation = how_.descriptor.generation,
+                    .term = soft_.term.value(),
+                    .leader = soft_.leader,
+                    .configuration = core.configuration_id.value(),
+                    .members = members_,
+                    .is_open = true,
+                    .has_entries = core.last != index_t{},
+                    .has_vote = !how_.core.is_newcomer(),
+                    .has_state = !how_.core.lacks_state(),
+                    .is_replaying = executed < reported_.replay_end,
+                    .is_configuration_committed = core.configuration_id <= core.commit};
+  has_doubts_ = now.is_replaying || !core.behind.empty();
+  if (!core.silent.empty() || !core.behind.empty())
+    now.troubles = std::make_shared<const replica_facts::trouble>(
+      replica_facts::trouble{.silent = std::move(core.silent), .behind = std::move(core.behind)});
+  if (now == reported_.facts)
+    return;
+  reported_.facts = now;
+  node_->replicas.set(how_.descriptor.name, std::move(now));
 }
 
 void group_replica::note_lag() {

@@ -19,7 +19,8 @@ struct broken_payload : std::runtime_error {
 /// While the application's code runs.
 class at_work {
 public:
-  explicit at_work(std::atomic<bool>& shown) : shown_{shown} {
+  explicit at_work(machine_roster::place& place) : shown_{place.is_at_work} {
+    place.count_call();
     shown_.store(true, std::memory_order_relaxed);
   }
   ~at_work() { shown_.store(false, std::memory_order_relaxed); }
@@ -59,23 +60,23 @@ machine_actor::behavior_type machine_host::shared_behavior() {
 }
 
 void machine_host::on_query(machine_query& asked) {
-  const at_work now{how_.place->is_at_work};
-  if (!fault_)
-    paced([&] { answer_all(*asked.all); });
-  else
-    for (auto& x : *asked.all)
-      x.who.answer(refusal_of_quarantined(*fault_));
+  const at_work now{*how_.place};
+  paced([&] { answer_all(*asked.all); });
 }
 
 void machine_host::on_take_view() {
-  const at_work now{how_.place->is_at_work};
+  const at_work now{*how_.place};
   if (!fault_)
     take_view();
 }
 
 void machine_host::on_restore(const machine_restore& from) {
   guarded([&] {
-    if (auto loaded = load(from); !loaded)
+    auto loaded = load(from);
+    while (!loaded && loaded.reason().code == errc::no_space && from.await_room
+           && from.await_room())
+      loaded = load(from);
+    if (!loaded)
       fail({loaded.reason().code, "loading the snapshot that ends at "
                                     + std::to_string(from.index.value()) + ": "
                                     + loaded.reason().what});
@@ -131,7 +132,7 @@ template <class F>
 bool machine_host::guarded(F&& work) {
   if (fault_)
     return false;
-  const at_work now{how_.place->is_at_work};
+  const at_work now{*how_.place};
   try {
     work();
     return true;
@@ -140,12 +141,13 @@ bool machine_host::guarded(F&& work) {
           "entry " + std::to_string(executing_->value()) + " can't be executed: " + why.what()});
   } catch (const outdated_program& why) {
     fail({errc::machine_failed, why.what()});
+  } catch (const disk_failure& why) {
+    fail({errc::io_failed, why.what()});
   } catch (...) {
     const auto where = executing_ ? "at entry " + std::to_string(executing_->value())
                                   : "after entry " + std::to_string(applied_.value());
-    fail({errc::machine_failed,
-          "the state machine threw " + where + ": " + describe_thrown()
-            + (executing_ ? " (to leave out a faulty command, use caucus-wal skip)" : "")});
+    fail({errc::machine_failed, "the state machine threw " + where + ": " + describe_thrown()},
+         executing_.has_value());
   }
   return false;
 }
@@ -159,13 +161,13 @@ void machine_host::paced(F&& work) {
 
 // The state may be half changed: no further command may see it. Who has asked meanwhile hears why,
 // until the replica has heard of it and ends this.
-void machine_host::fail(error reason) {
+void machine_host::fail(error reason, bool is_of_command) {
   fault_ = reason.what;
-  send(how_.replica, group_fault{std::move(reason)});
+  send(how_.replica, group_fault{std::move(reason), is_of_command});
 }
 
 void machine_host::on_exit() {
-  const at_work now{how_.place->is_at_work};
+  const at_work now{*how_.place};
   worker::step_aside(); // A large state takes its time to go.
   how_.machine.reset();
   listeners_.clear();
@@ -178,6 +180,7 @@ void machine_host::apply_all(machine_work& batch) {
   outcome_counts::counts ended{};
   auto waiting = batch.callers.begin();
   for (auto& next : batch.entries) {
+    how_.place->count_call();
     auto result = apply(*next);
     applied_ = next->id.index;
     wall_ns_ = next->wall_ns;
@@ -284,12 +287,18 @@ void machine_host::answer_all(std::vector<question>& due) {
   }
 }
 
-outcome machine_host::answer(const shared_bytes& asked) const {
+outcome machine_host::answer(const shared_bytes& asked) {
+  if (fault_)
+    return refusal_of_quarantined(*fault_);
+  how_.place->count_call();
   try {
     auto told = how_.machine->query(asked);
     if (told)
       return {.kind = outcome_kind::committed, .index = seen().value(), .reply = *std::move(told)};
     return refusal(errc::rejected_by_machine, told.reason().what);
+  } catch (const disk_failure& why) {
+    fail({errc::io_failed, why.what()});
+    return refusal_of_quarantined(*fault_);
   } catch (...) { // It changed nothing: only its asker is concerned.
     return refusal(errc::rejected_by_machine, "the query threw: " + describe_thrown());
   }

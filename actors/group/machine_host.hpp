@@ -63,7 +63,7 @@ private:
   /// Up to where the machine's state has everything.
   [[nodiscard]] index_t seen() const;
   void answer_all(std::vector<question>& due);
-  [[nodiscard]] outcome answer(const shared_bytes& asked) const;
+  [[nodiscard]] outcome answer(const shared_bytes& asked);
   void tell_status(machine_status& asked);
   /// What was executed, to those who have heard the last.
   void tell_listeners();
@@ -76,7 +76,7 @@ private:
   /// Commands and queries: what runs again and again.
   template <class F>
   void paced(F&& work);
-  void fail(error reason);
+  void fail(error reason, bool is_of_command = false);
 
   std::optional<machine_work> taken_; ///< Comes before the messages in the mailbox.
   std::atomic<uint64_t> executed_{0}; ///< `applied_` after the last whole batch.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -17,6 +18,11 @@ public:
     const std::string group;
     std::atomic<bool> is_at_work{false}; ///< The application's code runs.
     std::atomic<bool> has_left{false};
+    std::atomic<uint64_t> calls{0}; ///< Of that code. Only the machine's actor counts.
+
+    void count_call() noexcept {
+      calls.store(calls.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    }
   };
 
   std::shared_ptr<place> enter(std::string group) {
@@ -25,22 +31,26 @@ public:
   }
   [[nodiscard]] bool is_empty() const {
     const std::lock_guard guard{mutex_};
-    const auto has_left = [](const auto& x) { return x->has_left.load(std::memory_order_acquire); };
-    // Those who left are forgotten, so that who asks again and again looks at the rest only.
-    places_.erase(std::remove_if(places_.begin(), places_.end(), has_left), places_.end());
+    forget_those_who_left();
     return places_.empty();
   }
-  /// Their groups.
-  [[nodiscard]] std::vector<std::string> at_work() const {
+  /// Their groups, each with the number of the call that is running.
+  [[nodiscard]] std::map<std::string, uint64_t> at_work() const {
     const std::lock_guard guard{mutex_};
-    std::vector<std::string> found;
+    forget_those_who_left();
+    std::map<std::string, uint64_t> found;
     for (const auto& x : places_)
-      if (x->is_at_work.load(std::memory_order_relaxed) && !x->has_left)
-        found.push_back(x->group);
+      if (x->is_at_work.load(std::memory_order_relaxed))
+        found.emplace(x->group, x->calls.load(std::memory_order_relaxed));
     return found;
   }
 
 private:
+  void forget_those_who_left() const {
+    std::erase_if(places_,
+                  [](const auto& x) { return x->has_left.load(std::memory_order_acquire); });
+  }
+
   mutable std::mutex mutex_;
   mutable std::vector<std::shared_ptr<place>> places_;
 };

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/messages/interfaces.hpp"
+#include "actors/messages/legacy_words.hpp"
 #include "membership/change_request.hpp"
 #include "raft/entry.hpp"
 
@@ -48,15 +49,12 @@ struct passed_handover {
 /// The leader's answer to it. That another leads the asked node hears as all do.
 class passed_answer final : public batch_answer {
 public:
-  /// The wire has only codes that mean "not executed". This detail makes one of them "unknown".
-  static constexpr std::string_view may_still_happen = "the target may still take over";
-
   passed_answer(transport_actor sender, group_id group, node_id to, request_id request)
     : batch_answer{{}, 0}, sender_{std::move(sender)}, group_{group}, to_{to}, request_{request} {}
 
   void set(size_t /*position*/, outcome result, spelling::run_queue* /*waker*/) override {
     if (result.reason == errc::timeout)
-      result = refusal(errc::transfer_failed, std::string{may_still_happen});
+      result = refusal(errc::transfer_failed, std::string{legacy_words::transfer_may_still_happen});
     if (result.kind != outcome_kind::not_executed)
       return;
     raft::forward_reply reply{.request = request_,

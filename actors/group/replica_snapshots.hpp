@@ -4,6 +4,7 @@
 #include "actors/messages/caller.hpp"
 #include "base/boxed.hpp"
 #include "persistence/records/kept_snapshot.hpp"
+#include "raft/input.hpp"
 
 #include <optional>
 #include <vector>
@@ -25,7 +26,7 @@ struct replica_snapshots {
   snapshot_schedule schedule;
   bool is_making = false;
   boxed<persistence::kept_snapshot> marking; ///< Made; the log is being told,
-  index_t marking_cuts;                      ///< and forgets its entries up to here.
+  raft::compact marking_cuts;                ///< and forgets its entries up to here.
   std::vector<superseded> old;
   persist_seq persisted; ///< What the disk and the machine have told.
   index_t applied;

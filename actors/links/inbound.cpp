@@ -208,11 +208,9 @@ void inbound::adopt(const transport::node_identity& from) {
 
 void inbound::on_peer_down(node_id peer, const error& reason) {
   node_.peers->note_down(peer, now_ns());
-  const bool is_refused =
-    reason.code == errc::identity_mismatch || reason.code == errc::version_mismatch;
-  node_.cluster.note_down(peer, reason.what, node_.lasting_ns(), is_refused);
+  node_.cluster.note_down(peer, reason, node_.lasting_ns());
   node_.gate->lose(peer);
-  if (reason.code == errc::unreachable)
+  if (reason.code == errc::unreachable || reason.code == errc::timeout)
     node_.past->lose(peer);
   caf::anon_send(link_of(peer), link_down{peer, reason});
 }

@@ -55,7 +55,7 @@ public:
       else
         common = std::min(common, heard->second);
     }
-    return has_all ? common : std::min(common, std::max(level_, assumed_));
+    return has_all ? common : std::min(common, std::max({level_, assumed_, used_by_peer_}));
   }
   /// The catalog shows that all nodes have spoken this level, also those that are away now.
   /// @returns whether that is news.
@@ -63,8 +63,15 @@ public:
     const std::lock_guard guard{mutex_};
     return std::exchange(assumed_, level) != level;
   }
+  /// A peer has used a feature of this level, so all nodes have spoken it.
+  /// @returns whether that is news.
+  bool note_use(uint16_t level) {
+    const std::lock_guard guard{mutex_};
+    return std::exchange(used_by_peer_, level) != level;
+  }
   void set(uint16_t level) {
     const std::lock_guard guard{mutex_};
+    used_by_peer_ = level < used_by_peer_ ? uint16_t{0} : used_by_peer_;
     level_ = level;
   }
 
@@ -73,6 +80,7 @@ private:
   const uint16_t speaks_;
   uint16_t level_;
   uint16_t assumed_ = 0;
+  uint16_t used_by_peer_ = 0;
   std::map<node_id, uint16_t> heard_; ///< By those who are connected.
 };
 

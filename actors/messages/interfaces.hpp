@@ -113,6 +113,7 @@ struct group_flush {};
 /// With `node_stopped` it ends.
 struct group_fault {
   error reason;
+  bool is_of_command = false; ///< The state machine threw while it executed a command.
 };
 using replica_actor =
   with_one_way<group_actor, group_tick, group_received, group_persisted, group_applied,
@@ -200,6 +201,8 @@ struct machine_restore {
   index_t index;
   int64_t wall_ns = 0; ///< Of that entry.
   std::function<result<std::unique_ptr<snapshot_source>>()> open;
+  /// Called if the disk is too full for the state. May block, and returns whether to try again.
+  std::function<bool()> await_room{};
 };
 
 /// Wants to hear what is executed from now on.
@@ -313,14 +316,20 @@ struct node_ban {
   node_id peer;
   bool is_lifted = false;
 };
+/// A node at one of the addresses of `--join-at` says that the peer is here.
+struct node_place_heard {
+  node_id peer;
+  endpoint address;
+};
 /// INTERNAL: former peers have had the time to dial this node.
 struct node_listened {};
 /// The node is stopping on purpose: deaths from now on are expected.
 struct node_stopping {};
 
-using node_actor = one_way_actor<node_wal_failed, node_watch, node_watch_replica, node_group_failed,
-                                 node_members, node_level_heard, node_drop_peer, node_find_unneeded,
-                                 node_let_in, node_ban, node_listened, node_stopping>;
+using node_actor =
+  one_way_actor<node_wal_failed, node_watch, node_watch_replica, node_group_failed, node_members,
+                node_level_heard, node_drop_peer, node_find_unneeded, node_let_in, node_ban,
+                node_listened, node_stopping, node_place_heard>;
 
 } // namespace caucus
 
@@ -378,4 +387,5 @@ CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_persisted)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_ticks)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_flush)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::transport_send_all)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::node_place_heard)
 CAUCUS_END_LOCAL_MESSAGES(caucus_lists)

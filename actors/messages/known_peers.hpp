@@ -2,6 +2,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
+#include "base/result.hpp"
 
 #include <iterator>
 #include <map>
@@ -24,6 +25,7 @@ public:
     int64_t since_ns = 0;       ///< By `node_context::lasting_ns`.
     std::string reason{};       ///< Why it isn't connected; empty while nobody knows.
     bool is_refused = false;    ///< One of the two nodes runs and doesn't accept the other.
+    bool has_timed_out = false; ///< The connection ended because nothing came through it.
   };
   using table = std::map<node_id, peer>;
 
@@ -50,10 +52,10 @@ public:
     x.is_connected = x.was_connected = true;
     x.since_ns = now_ns;
     x.reason.clear();
-    x.is_refused = false;
+    x.is_refused = x.has_timed_out = false;
   }
   /// Each attempt to reach it that fails is told, too.
-  void note_down(node_id id, const std::string& why, int64_t now_ns, bool is_refused = false) {
+  void note_down(node_id id, const error& why, int64_t now_ns) {
     const std::lock_guard guard{mutex_};
     unnamed_.erase(id);
     const auto found = peers_.find(id);
@@ -62,8 +64,9 @@ public:
     auto& x = found->second;
     if (std::exchange(x.is_connected, false))
       x.since_ns = now_ns;
-    x.reason = why;
-    x.is_refused = is_refused;
+    x.reason = why.what;
+    x.is_refused = why.code == errc::identity_mismatch || why.code == errc::version_mismatch;
+    x.has_timed_out = why.code == errc::timeout;
   }
 
   [[nodiscard]] std::optional<peer> find(node_id id) const {

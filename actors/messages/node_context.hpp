@@ -16,6 +16,7 @@
 #include "actors/messages/own_past.hpp"
 #include "actors/messages/peer_counts.hpp"
 #include "actors/messages/peer_registry.hpp"
+#include "actors/messages/replica_table.hpp"
 #include "actors/messages/routing_table.hpp"
 #include "actors/messages/shared_configurations.hpp"
 #include "actors/messages/snapshot_transfers.hpp"
@@ -35,7 +36,8 @@ namespace caucus {
 class snapshot_store;
 namespace cluster {
 class catalog_copy;
-}
+class health_board;
+} // namespace cluster
 
 /// In place of a group's id, which is odd: the message is a part of a call between two nodes.
 inline constexpr group_id calls_group{2};
@@ -71,6 +73,7 @@ struct node_context {
   unready_groups unready;
   group_board board;
   group_board own_board; ///< The directory's replica, which isn't shown among the groups.
+  replica_table replicas;
   std::shared_ptr<actor_board> actors = std::make_shared<actor_board>(); ///< Shared with machines.
   member_news news;
   shared_configurations configurations;
@@ -78,8 +81,11 @@ struct node_context {
   std::function<void(group_received)> on_call;
   /// Hears that a replica here has become its group's leader, on the replica's thread. May be null.
   std::function<void(const std::string& group, uint64_t generation)> on_elected;
+  /// Hears that a replica here has stopped for a fault, in the same way.
+  std::function<void(const std::string& group, uint64_t generation)> on_replica_failed;
   caucus::catalog_facts catalog_facts;
   std::shared_ptr<const caucus::cluster::catalog_copy> catalog; ///< Null below feature level 3.
+  std::shared_ptr<const caucus::cluster::health_board> health;  ///< Likewise.
   /// Shared with machines, which may outlive the node.
   std::shared_ptr<node_metrics> metrics = std::make_shared<node_metrics>();
   leader_lines on_leaders;             ///< In the log.
@@ -114,6 +120,10 @@ struct node_context {
   /// The number of the worker, and of the dispatcher, that runs a group. A group's id is odd.
   [[nodiscard]] size_t worker_of(group_id group) const {
     return dispatchers.size() <= 1 ? 0 : group.value() / 2 % dispatchers.size();
+  }
+  /// Whether its connected peers tell this node about their replicas.
+  [[nodiscard]] bool hears_all_replicas() const {
+    return hung_up_ns == 0 && (gate->level() >= feature_level::health || cluster.all().empty());
   }
   /// Where the others reach this node.
   [[nodiscard]] endpoint own_address() const {

@@ -8,6 +8,7 @@
 
 #include <charconv>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -63,5 +64,12 @@ inline std::optional<shard_id> parse_shard_name(std::string_view group) {
 
 /// Refuses a name that is empty, too long or not UTF-8. The error doesn't quote it.
 result<void> check_actor_name(std::string_view name);
+
+/// If `group` is a shard, adds the names of all shards of its kind.
+inline void add_sibling_shards(const std::string& group, std::set<std::string>& into) {
+  if (const auto shard = parse_shard_name(group))
+    for (uint32_t number = 0; number < shard->count; ++number)
+      into.insert(shard_name(group.substr(0, group.find('/')), {number, shard->count}));
+}
 
 } // namespace caucus

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,6 +56,21 @@ public:
     return outdated_;
   }
 
+  /// What a node that began with an empty disk still lacks. Empty: nothing.
+  void set_repair_reason(std::string reason) {
+    const std::lock_guard guard{mutex_};
+    repair_reason_ = std::move(reason);
+  }
+  [[nodiscard]] std::string repair_reason() const {
+    const std::lock_guard guard{mutex_};
+    return repair_reason_;
+  }
+  /// No node can serve these groups, so they don't count against this node's readiness.
+  void set_excused(std::set<std::string> groups) {
+    const std::lock_guard guard{mutex_};
+    excused_ = std::move(groups);
+  }
+
   /// Those behind this name, by name.
   [[nodiscard]] std::vector<std::pair<std::string, lack>> look_after(const std::string& group,
                                                                      size_t max) const {
@@ -75,10 +91,20 @@ public:
   }
   /// Only those that lack this. Looks at all unready groups.
   [[nodiscard]] summary look(size_t max, lack only) const {
+    return look_at(max, [only](const auto& group) { return group.second == only; });
+  }
+  /// Only those that aren't excused. Looks at all unready groups.
+  [[nodiscard]] summary look_for_readiness(size_t max) const {
+    return look_at(max, [this](const auto& group) { return !excused_.contains(group.first); });
+  }
+
+private:
+  template <class Counts>
+  [[nodiscard]] summary look_at(size_t max, const Counts& counts) const {
     const std::lock_guard guard{mutex_};
     summary told;
     for (const auto& group : groups_) {
-      if (group.second != only)
+      if (!counts(group))
         continue;
       if (told.all++ < max)
         told.first.emplace_back(group);
@@ -86,8 +112,9 @@ public:
     return told;
   }
 
-private:
   mutable std::mutex mutex_;
+  std::set<std::string> excused_;
+  std::string repair_reason_;
   std::map<std::string, lack> groups_;
   std::array<size_t, lacks> by_lack_{};
   std::string program_reason_;

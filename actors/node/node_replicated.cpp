@@ -136,6 +136,8 @@ caf::strong_actor_ptr node_runtime::open_replicated(const std::string& name,
   if (!group) {
     context_->log().error("group=" + name + " event=not_opened reason=\""
                           + to_string(group.reason()) + "\"");
+    if (!context_->replicas.find(name)) // Otherwise the name is that of another group.
+      context_->replicas.set_fault(name, replica_fault::of(group.reason()), 1);
     std::lock_guard guard{mutex_};
     not_opened_.insert_or_assign(name, group.reason());
     return make_typed_handle({.table = table,

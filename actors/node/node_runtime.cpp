@@ -9,6 +9,7 @@
 #include "actors/links/transport_hub.hpp"
 #include "actors/node/access/access_gate.hpp"
 #include "actors/node/node_supervisor.hpp"
+#include "actors/node/peer_seeker.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/required_state.hpp"
 #include "actors/replicated/machine_services.hpp"
@@ -132,13 +133,15 @@ void node_runtime::spawn_cluster() {
     caf::anon_send(context_->supervisor,
                    node_watch{caf::actor_cast<caf::strong_actor_ptr>(who), "cluster"});
   };
-  spelling::run_queue* own = nullptr; // It reads snapshots, and runs the program's constructors.
-  if (!context_->environment->is_cooperative) {
-    own_threads_.emplace_back(std::make_unique<worker>(system_, "caucus.cluster"))->start();
-    own = own_threads_.back()->home();
-  }
+  const auto start_thread = [this](const char* name) -> spelling::run_queue* {
+    if (context_->environment->is_cooperative)
+      return nullptr;
+    own_threads_.emplace_back(std::make_unique<worker>(system_, name))->start();
+    return own_threads_.back()->home();
+  };
   cluster_ = std::make_shared<cluster::service>(cluster::service::setup{
-    system_, *context_, *this, *directory_, own, consensus_home(0), watch, plan_, recovery_.boot});
+    system_, *context_, *this, *directory_, start_thread("caucus.cluster"), consensus_home(0),
+    start_thread("caucus.health"), watch, plan_, recovery_.boot});
   services->on_messages = cluster_->line_to_relay();
 }
 
@@ -269,7 +272,11 @@ result<void> node_runtime::start_actors() {
   const auto places = places_to_dial(peers, options);
   context_->cluster.set_places(places, context_->lasting_ns());
   context_->links->set_places(places);
+  if (!options.join_at.empty() && !context_->environment->is_cooperative)
+    seeker_ = pulse_actor{spawn_blocking<peer_seeker>("caucus.seeker", context_)};
   await_former_peers();
+  if (cluster_)
+    cluster_->withhold_readiness(managed_);
   has_started_ = true;
   if (const auto why = context_->past->why_disowned(); !why.empty())
     return error{errc::identity_mismatch, why};
@@ -354,6 +361,7 @@ void node_runtime::fail_group(group_id group, const error& reason) {
     if (one.group != group)
       continue;
     context_->unready.tell(name, unready_groups::lack::service);
+    context_->replicas.set_fault(name, replica_fault::of(reason), one.generation);
     context_->log().error("group=" + name + " event=quarantined reason=\"" + to_string(reason)
                           + "\"");
     auto* handle = caf::actor_cast<caf::abstract_actor*>(one.handle);

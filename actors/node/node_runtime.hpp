@@ -70,6 +70,10 @@ public:
   void close_replica(const std::string& name, std::function<void()> done) override;
   void reconfigure_replica(const std::string& name, const node_options& options) override;
   [[nodiscard]] handles find_replica(const std::string& name, uint64_t generation) const override;
+  [[nodiscard]] std::map<std::string, uint64_t> busy_machines() const override {
+    return machines_->at_work();
+  }
+  [[nodiscard]] bool is_ready() const override { return pages_.is_ready(); }
 
   /// See `node::stop`.
   void stop();
@@ -267,6 +271,7 @@ private:
   node_pages pages_{*context_, [this] { return health(); },
                     [this](const std::string& name) { return find_group(name); }};
   control_handle control_;
+  pulse_actor seeker_; ///< Only with `join_at`.
   std::atomic<bool> has_started_{false};
   std::atomic<bool> has_ended_{false}; ///< Nothing is left to wait for.
   std::optional<http::lone_port> admin_port_;

@@ -19,11 +19,12 @@ namespace {
 /// So many groups are named; all of them might hang.
 constexpr size_t named_max = 8;
 
-std::string name_groups(const std::vector<std::string>& groups) {
+std::string name_groups(const std::map<std::string, uint64_t>& groups) {
   std::string told = groups.size() == 1 ? "a handler hasn't returned in group "
                                         : "handlers haven't returned in the groups ";
+  auto next = groups.begin();
   for (size_t i = 0; i < std::min(groups.size(), named_max); ++i)
-    told += (i == 0 ? "'" : ", '") + groups[i] + "'";
+    told += (i == 0 ? "'" : ", '") + (next++)->first + "'";
   if (groups.size() > named_max)
     told += " and " + std::to_string(groups.size() - named_max) + " more";
   return told;
@@ -126,6 +127,8 @@ void node_runtime::stop_services() {
   auto end = [](const auto& who) { caf::anon_send_exit(who, caf::exit_reason::user_shutdown); };
   end(context_->pulse);
   end(control_);
+  if (seeker_)
+    end(seeker_);
   end(context_->reader);
   end(context_->snapshots);
   end(context_->collector);
@@ -224,6 +227,7 @@ void node_runtime::release_all() {
   context_->sender = nullptr;
   context_->pulse = nullptr;
   control_ = nullptr;
+  seeker_ = nullptr;
   admin_port_.reset();
   pages_.set_control_handler(nullptr);
   context_->supervisor = nullptr;

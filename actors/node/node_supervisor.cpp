@@ -72,6 +72,10 @@ node_actor::behavior_type node_supervisor::make_behavior() {
       if (!is_stopping_)
         listen();
     },
+    [this](const node_place_heard& x) {
+      if (!is_stopping_ && peers_.contains(x.peer) && learn_place(x.peer, x.address))
+        dial();
+    },
     [this](node_stopping) { is_stopping_ = true; },
   };
 }

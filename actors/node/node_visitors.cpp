@@ -84,7 +84,9 @@ void node_runtime::serve_control_api() {
         const std::lock_guard guard{mutex_};
         return lines_.contains(name); // Made before the group, unlike its handle.
       },
-    .read_configure = read_configure_body});
+    .read_configure = read_configure_body,
+    .reserve_stop = [this](const http::exchange_ptr& x) { pages_.reserve_stop(x); }});
+  pages_.set_cluster(cluster_.get());
   actor_finder_ = make_actor_finder();
   pages_.set_control_handler([this, made](const http::exchange_ptr& x) {
     return gateway::serve(x, *actor_finder_, *context_) || made->serve(x);

@@ -114,6 +114,8 @@ std::string actor_machine::result_of_thrown(const handler_row& row) {
     throw;
   } catch (const std::bad_alloc&) {
     throw;
+  } catch (const disk_failure&) {
+    throw;
   } catch (...) {
     std::string result;
     handlers::write_error(
@@ -275,8 +277,6 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
   result<std::string> reply = std::string{};
   try {
     reply = run_in_version(call);
-  } catch (const tables::read_failure&) {
-    throw;
   } catch (...) {
     if (call.row->is_command)
       throw;

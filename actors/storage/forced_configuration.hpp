@@ -19,7 +19,7 @@ inline raft::persist_batch forced_configuration(const persistence::recovered_gro
   last->body.kind = raft::entry_kind::configuration;
   last->body.payload = shared_bytes::copy_of(membership::encode_payload(members));
   raft::persist_batch batch;
-  batch.hard = raft::hard_state{term, *members.voters.begin(), x.hard.commit};
+  batch.hard = raft::hard_state{term, *members.voters.begin(), x.hard.commit, x.hard.time_lag_ns};
   batch.entries.push_back(std::move(last));
   return batch;
 }

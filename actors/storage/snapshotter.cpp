@@ -76,15 +76,26 @@ void snapshotter::on_exit() {
 }
 
 void snapshotter::on_make(const snapshot_make& x) {
+  uint64_t written = 0;
   const auto make = [&]() -> result<made_snapshot> {
     try { // The application's code writes its state.
-      return store_->make(x.plan, persistence::snapshot_uid{uids_.next() | 1},
-                          [this](uint64_t bytes) { keep_pace(bytes); });
+      return store_->make(x.plan, persistence::snapshot_uid{uids_.next() | 1}, [&](uint64_t bytes) {
+        written += bytes;
+        keep_pace(bytes);
+      });
     } catch (...) {
       return error{errc::machine_failed, "writing the state: " + describe_thrown()};
     }
   };
-  send(x.replica, group_snapshot_made{make()});
+  auto made = make();
+  if (!made)
+    note_failure(made.reason(), written + written / 4);
+  send(x.replica, group_snapshot_made{std::move(made)});
+}
+
+void snapshotter::note_failure(const error& why, uint64_t file_bytes) {
+  if (why.code == errc::no_space)
+    node_->room.note_no_room_for_file(file_bytes);
 }
 
 /// What is made loads the disk at the rate of transfers, too: at full speed it would hold up the

@@ -48,6 +48,8 @@ private:
   enum class ending { sent, failed, refused };
 
   void on_make(const snapshot_make& x);
+  /// Tells the node if a snapshot of about this size has found no room.
+  void note_failure(const error& why, uint64_t file_bytes);
   void on_send(const snapshot_send& x);
   void on_read(const snapshot_read& x);
   void on_forget(const snapshot_forget& x);

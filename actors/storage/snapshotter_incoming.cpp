@@ -66,6 +66,7 @@ void snapshotter::on_body(node_id from, const transport::bulk_message& x,
     known = nullptr; // Removes what has come of it.
     auto made = incoming_snapshot::create(store_->directory(), *offer);
     if (!made) {
+      note_failure(made.reason(), offer->file_bytes);
       receiving_.erase(x.group);
       answer(transport::snapshot_answer{made.reason().code, made.reason().what, 0});
       return;
@@ -97,6 +98,7 @@ void snapshotter::on_body(node_id from, const transport::bulk_message& x,
   }
   auto& incoming = *found->second;
   if (auto taken = incoming.take(y); !taken) {
+    note_failure(taken.reason(), incoming.file_bytes());
     answer(transport::snapshot_done{taken.reason().code, taken.reason().what});
     // One before it was lost: what is here is sound.
     if (taken.reason().code == errc::invalid_argument)
@@ -113,6 +115,7 @@ void snapshotter::on_body(node_id from, const transport::bulk_message& x,
   receiving_.erase(found);
   auto got = whole->finish();
   if (!got) {
+    note_failure(got.reason(), whole->file_bytes());
     answer(transport::snapshot_done{got.reason().code, got.reason().what});
     return;
   }

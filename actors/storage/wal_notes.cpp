@@ -18,7 +18,9 @@ void wal_writer::pin(const wal_pin_peer& x) {
 
 void wal_writer::release(const wal_release& x) {
   using enum wal_release::fate;
-  if (!held_.empty() || !held_marks_.empty()) { // Some may be this group's.
+  if (x.becomes != kept && held_counts_.erase(x.group.group) != 0) // None of it was acknowledged.
+    std::erase_if(held_, [&](const held_append& y) { return y.append.group == x.group.group; });
+  if (held_counts_.contains(x.group.group) || !held_marks_.empty()) { // Some may be this group's.
     held_releases_.push_back(x);
     return;
   }

@@ -14,6 +14,14 @@ void prefetch_payload(const raft::entry& x) {
   prefetch(x.body.payload.data(), std::min(x.body.payload.size(), bytes_max));
 }
 
+/// At least what the entries take in the log.
+uint64_t entry_bytes_of(const wal_append& x) {
+  uint64_t bytes = x.installed ? x.installed->bytes.size() : 0;
+  for (const auto& entry : x.batch.entries)
+    bytes += entry->cost();
+  return bytes;
+}
+
 } // namespace
 
 void wal_writer::on_append_all(wal_append_all& turn) {
@@ -46,26 +54,52 @@ void wal_writer::arm_if_sync_is_due() {
 }
 
 void wal_writer::stage_or_hold(wal_append& x, const persisted_address& dispatcher) {
-  // More in the batch that can't be written would make it one that no start accepts.
-  if (!held_.empty() || (is_full_ && log_->staged_bytes() >= batch_bytes_target))
-    held_.push_back({std::move(x), dispatcher});
-  else
+  if (!held_counts_.contains(x.group) && make_room_for(x)) {
     stage(x, dispatcher);
+  } else if (!has_failed_) {
+    ++held_counts_[x.group];
+    held_.push_back({std::move(x), dispatcher});
+  }
+}
+
+bool wal_writer::make_room_for(const wal_append& x) {
+  // More in the batch that can't be written would make it one that no start accepts.
+  if (is_full_ && log_->staged_bytes() >= batch_bytes_target)
+    return false;
+  const auto bytes = entry_bytes_of(x);
+  if (bytes == 0)
+    return true;
+  const auto found = log_->make_room(bytes);
+  if (found)
+    return true;
+  if (log_->is_fenced()) {
+    fail(found.reason());
+    return false;
+  }
+  tell_room(found);
+  return x.group == hash_group(directory_name, node_->catalog_facts.mark());
+}
+
+result<void> wal_writer::reserve_for_held() {
+  auto found = log_->reserve();
+  return found && !held_.empty() ? log_->make_room(entry_bytes_of(held_.front().append)) : found;
 }
 
 void wal_writer::take_held() {
-  const auto take = [this](auto& held, const auto& stage_one) {
-    while (!held.empty() && !has_failed_ && log_->staged_bytes() < batch_bytes_target) {
-      auto next = std::move(held.front());
-      held.pop_front();
-      stage_one(next);
-    }
-  };
-  take(held_marks_, [this](const wal_mark& x) { stage(x); }); // First, since they make room.
-  take(held_, [this](held_append& x) {
-    stage(x.append, x.dispatcher);
+  // Marks first, since they make room.
+  while (!held_marks_.empty() && !has_failed_ && log_->staged_bytes() < batch_bytes_target) {
+    const auto next = std::move(held_marks_.front());
+    held_marks_.pop_front();
+    stage(next);
+  }
+  while (!held_.empty() && !has_failed_ && make_room_for(held_.front().append)) {
+    auto next = std::move(held_.front());
+    held_.pop_front();
+    if (--held_counts_[next.append.group] == 0)
+      held_counts_.erase(next.append.group);
+    stage(next.append, next.dispatcher);
     arm_if_sync_is_due();
-  });
+  }
   for (const auto& x : std::exchange(held_releases_, {}))
     release(x);
 }

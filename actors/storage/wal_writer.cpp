@@ -268,7 +268,7 @@ void wal_writer::acknowledge(waiters told) {
 
 void wal_writer::reserve() {
   is_full_ = false;
-  auto found = log_->reserve();
+  auto found = reserve_for_held();
   if (!found && log_->is_fenced()) {
     fail(found.reason());
     return;
@@ -316,6 +316,7 @@ void wal_writer::fail(error reason) {
   has_failed_ = true;
   waiting_ = {};
   held_.clear();
+  held_counts_.clear();
   held_marks_.clear();
   under_way_.clear();
   collecting_.reset();

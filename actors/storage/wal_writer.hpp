@@ -7,6 +7,7 @@
 
 #include <array>
 #include <deque>
+#include <map>
 
 namespace caucus {
 
@@ -67,6 +68,9 @@ private:
   void pin(const wal_pin_peer& x);
   void release(const wal_release& x);
   void stage_or_hold(wal_append& x, const persisted_address& dispatcher);
+  /// False if the append has to wait for room. Entries leave some to votes and to the catalog,
+  /// which tells the node what it may delete.
+  [[nodiscard]] bool make_room_for(const wal_append& x);
   /// Commits only what is large. The caller sees to a flush for the rest.
   void stage(wal_append& x, const persisted_address& dispatcher);
   void add_waiting(wal_append& x, const persisted_address& dispatcher);
@@ -101,6 +105,8 @@ private:
   void answer_collector();
   /// Sets room aside for what comes, or tells that there is none.
   void reserve();
+  /// At least a segment, and enough for the first append that waits.
+  result<void> reserve_for_held();
   void tell_room(const result<void>& found);
   /// Again and again: somebody may delete the log of a running node.
   void confirm();
@@ -114,8 +120,9 @@ private:
   std::unique_ptr<persistence::wal> log_;
   node_context_ptr node_;
   waiters waiting_; ///< For what is staged.
-  /// What came while a full disk kept a batch's worth waiting, in its order.
+  /// What waits for room on the disk, in its order.
   std::deque<held_append> held_;
+  std::map<group_id, size_t> held_counts_; ///< By group. Its later appends wait, too.
   std::deque<wal_mark> held_marks_;
   std::vector<wal_release> held_releases_; ///< Behind both.
   /// Commits whose syncs are under way, the oldest first, and who waits for each.

@@ -44,8 +44,7 @@ std::string_view sorted_run::read(size_t first, size_t end, std::string& buffer)
   for (auto i = first; i < end; ++i) {
     const auto one = bytes.substr(offset_of(i) - offset, offset_of(i + 1) - offset_of(i));
     if (*got != size || checksum_of(one) != blocks_[i].checksum)
-      throw read_failure{"a scratch file in the data directory is damaged: check the disk; a "
-                         "restart writes the file again"};
+      throw read_failure{"a scratch file in the data directory is damaged"};
   }
   return bytes;
 }

@@ -3,6 +3,7 @@
 #include "actors/tables/key_filter.hpp"
 #include "actors/tables/record.hpp"
 #include "actors/tables/scratch_space.hpp"
+#include "actors/workers/thrown.hpp"
 
 #include <stdexcept>
 #include <vector>
@@ -10,8 +11,8 @@
 namespace caucus::tables {
 
 /// A scratch file can't be read. That is this replica's trouble, never a command's.
-struct read_failure : std::runtime_error {
-  using std::runtime_error::runtime_error;
+struct read_failure : disk_failure {
+  using disk_failure::disk_failure;
 };
 
 /// Records in the order of their keys, in a scratch file with a sparse index, or in memory if they

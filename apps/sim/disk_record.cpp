@@ -31,10 +31,13 @@ raft::entry_ptr get_entry(index_t index, byte_reader& in) {
 }
 
 void put(const raft::persist_batch& x, byte_writer& out) {
+  const bool has_lag = x.hard && x.hard->time_lag_ns != 0;
   out.numbers(x.seq.value(), static_cast<uint8_t>((x.hard ? 1 : 0) | (x.truncate_from ? 2 : 0)
-                                                  | (x.snapshot ? 4 : 0)));
+                                                  | (x.snapshot ? 4 : 0) | (has_lag ? 8 : 0)));
   if (x.hard)
     out.numbers(x.hard->term.value(), x.hard->voted_for.value(), x.hard->commit.value());
+  if (has_lag)
+    out.i64(x.hard->time_lag_ns);
   if (x.snapshot)
     out.numbers(x.snapshot->index.value(), x.snapshot->term.value());
   if (x.truncate_from)
@@ -55,6 +58,7 @@ raft::persist_batch get_batch(byte_reader& in) {
     hard.term = term_t{in.u64()};
     hard.voted_for = node_id{in.u64()};
     hard.commit = index_t{in.u64()};
+    hard.time_lag_ns = (flags & 8) != 0 ? in.i64() : 0;
   }
   if ((flags & 4) != 0) {
     const index_t index{in.u64()};

@@ -67,7 +67,7 @@ void sim_disk::begin_after(raft::entry_id snapshot, contents& x) const {
     x.hard.voted_for == raft::forgotten_vote || (is_second_ && x.log.last() == index_t{});
   x.log.restore(snapshot, file.log_hash, file.at.members);
   if (x.hard.term < snapshot.term)
-    x.hard = {snapshot.term, {}, x.hard.commit};
+    x.hard = {snapshot.term, {}, x.hard.commit, x.hard.time_lag_ns};
   if (is_newcomer) // It goes on doing without its vote.
     x.hard.voted_for = raft::forgotten_vote;
 }

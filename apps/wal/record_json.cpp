@@ -77,6 +77,14 @@ void add_snapshot(json& into, const surveyed_record& x, bool shows_payloads) {
     into["payload"] = to_hex(found.mark.snapshot.bytes.span());
 }
 
+void add_hard_state(json& into, const raft::hard_state& x) {
+  into["term"] = x.term.value();
+  into["voted_for"] = x.voted_for.value();
+  into["commit"] = x.commit.value();
+  if (x.time_lag_ns != 0)
+    into["time_lag_ns"] = x.time_lag_ns;
+}
+
 void add_checkpoint(json& into, const surveyed_record& x) {
   if (!x.header.group) {
     into["needed_from"] = decode_numbers(x.body, 1)->front();
@@ -86,9 +94,7 @@ void add_checkpoint(json& into, const surveyed_record& x) {
   into["generation"] = found.descriptor.generation;
   into["name"] = found.descriptor.name;
   into["members"] = describe(found.descriptor.members);
-  into["term"] = found.hard.term.value();
-  into["voted_for"] = found.hard.voted_for.value();
-  into["commit"] = found.hard.commit.value();
+  add_hard_state(into, found.hard);
   into["last"] = found.last.value();
   into["begins_after"] = describe(found.begins_after);
   into["snapshots"] = json::array();
@@ -107,7 +113,7 @@ void add_body(json& into, const surveyed_record& x, bool shows_payloads) {
     case record_kind::checkpoint: return add_checkpoint(into, x);
     case record_kind::moved:
     case record_kind::entries: into["entries"] = describe_entries(x.body, shows_payloads); return;
-    case record_kind::hard_state: return numbers({"term", "voted_for", "commit"});
+    case record_kind::hard_state: return add_hard_state(into, *decode_hard_state(x.body));
     case record_kind::truncation: return numbers({"from"});
     case record_kind::group_created: {
       const auto group = *decode_group_descriptor(x.header.group, x.header.uid, x.body);

@@ -309,7 +309,7 @@ raft::persist_batch log_rescue::state_of(const group_state& group, const group_o
   // The record that began the last entry's term is lost. It had a leader, so that a second vote in
   // it can't make another.
   if (newest > hard.term)
-    hard = {newest, {}, hard.commit};
+    hard = {newest, {}, hard.commit, hard.time_lag_ns};
   // Less is a hint that lags; more would execute what may have been overwritten.
   hard.commit = std::min({hard.commit, group.commit_max, group.sure_upto.value_or(hard.commit)});
   if (hard != raft::hard_state{})

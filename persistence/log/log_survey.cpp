@@ -39,7 +39,7 @@ std::string find_flaw(const record_header& header, std::span<const std::byte> bo
       return undecodable(header.group
                            ? decode_group_checkpoint(header.group, header.uid, body).has_value()
                            : decode_numbers(body, 1).has_value());
-    case record_kind::hard_state: return undecodable(decode_numbers(body, 3).has_value());
+    case record_kind::hard_state: return undecodable(decode_hard_state(body).has_value());
     case record_kind::truncation:
     case record_kind::peer_forgotten: return undecodable(decode_numbers(body, 1).has_value());
     case record_kind::peer_identity: return undecodable(decode_numbers(body, 2).has_value());

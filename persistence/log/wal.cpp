@@ -8,6 +8,7 @@
 #include "persistence/records/entries_codec.hpp"
 #include "persistence/records/node_records.hpp"
 
+#include <array>
 #include <utility>
 
 namespace caucus::persistence {
@@ -19,7 +20,16 @@ namespace {
 constexpr size_t record_bytes_target = size_t{64} << 10;
 /// What a persist batch takes besides its entries, from above.
 constexpr size_t batch_overhead_bytes = 1024;
-constexpr size_t hard_state_bytes = record_header_bytes + 24;
+
+/// @returns the size of the record.
+size_t add_hard_state(batch_buffer& to, group_id group, replica_uid uid,
+                      const raft::hard_state& x) {
+  const std::array<uint64_t, 4> numbers{x.term.value(), x.voted_for.value(), x.commit.value(),
+                                        static_cast<uint64_t>(x.time_lag_ns)};
+  const auto body = std::as_bytes(std::span{numbers}.first(x.time_lag_ns == 0 ? 3 : 4));
+  to.add(record_kind::hard_state, group, uid, body);
+  return record_header_bytes + body.size();
+}
 
 } // namespace
 
@@ -133,9 +143,7 @@ void wal::add(group_id group, const raft::persist_batch& batch, const kept_snaps
     st.note_staged(*known, batch.entries.front()->id.index);
   st.stage_entries(*known, batch.entries);
   if (batch.hard) {
-    st.buffer.add(
-      record_kind::hard_state, group, uid,
-      {batch.hard->term.value(), batch.hard->voted_for.value(), batch.hard->commit.value()});
+    const auto hard_state_bytes = add_hard_state(st.buffer, group, uid, *batch.hard);
     known->hard = *batch.hard;
     st.usage.replace(known->places.hard, st.place_of(hard_state_bytes));
   }
@@ -352,6 +360,17 @@ result<void> wal::reserve() {
   if (st.fenced)
     return *st.fenced;
   return st.reserve(0);
+}
+
+result<void> wal::make_room(uint64_t bytes) {
+  auto& st = *state_;
+  if (st.fenced)
+    return *st.fenced;
+  const auto batch = st.buffer.bytes() + bytes;
+  const auto with_margin = batch + st.options.segment_bytes / 4;
+  if (st.writer.fits(st.writer.has_reserve() ? batch : with_margin))
+    return {};
+  return st.reserve(st.writer.fits(batch) ? 0 : with_margin);
 }
 
 result<void> wal::confirm() { return state_->writer.confirm(); }

@@ -90,6 +90,9 @@ public:
   result<void> reserve();
   /// Whether there is nothing set aside, since a segment has begun.
   [[nodiscard]] bool wants_reserve() const noexcept;
+  /// Sees to it that `bytes` more can be staged and committed, and that a quarter of a segment is
+  /// left behind them. Fails like `reserve`.
+  result<void> make_room(uint64_t bytes);
 
   /// What was committed can still be found by a start: nobody has deleted the log, or taken the
   /// directory. Else nothing more may be acknowledged.

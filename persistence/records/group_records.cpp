@@ -64,6 +64,8 @@ std::vector<std::byte> encode_body(const group_checkpoint& x) {
   out.u32(static_cast<uint32_t>(x.snapshots.size()));
   for (const auto& snapshot : x.snapshots)
     put(out, snapshot);
+  if (x.hard.time_lag_ns != 0)
+    out.i64(x.hard.time_lag_ns);
   return body;
 }
 
@@ -90,7 +92,7 @@ std::optional<group_checkpoint> decode_group_checkpoint(group_id group, replica_
       return std::nullopt;
     x.snapshots.push_back(*std::move(snapshot));
   }
-  if (!in.at_end())
+  if (!decode_time_lag(in, x.hard))
     return std::nullopt;
   return x;
 }

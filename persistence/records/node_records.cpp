@@ -20,10 +20,18 @@ std::string get_text(byte_reader& in) {
 } // namespace
 
 std::optional<raft::hard_state> decode_hard_state(std::span<const std::byte> body) {
-  const auto numbers = decode_numbers(body, 3);
-  if (!numbers)
+  byte_reader in{body};
+  raft::hard_state x{term_t{in.u64()}, node_id{in.u64()}, index_t{in.u64()}};
+  if (!decode_time_lag(in, x))
     return std::nullopt;
-  return raft::hard_state{term_t{(*numbers)[0]}, node_id{(*numbers)[1]}, index_t{(*numbers)[2]}};
+  return x;
+}
+
+bool decode_time_lag(byte_reader& in, raft::hard_state& into) {
+  if (in.at_end())
+    return true;
+  into.time_lag_ns = in.i64();
+  return into.time_lag_ns > 0 && in.at_end();
 }
 
 std::vector<std::byte> encode_body(const group_descriptor& x) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/byte_io.hpp"
 #include "base/result.hpp"
 #include "membership/founding.hpp"
 #include "persistence/records/group_descriptor.hpp"
@@ -17,6 +18,9 @@ namespace caucus::persistence {
 // exactly.
 
 std::optional<raft::hard_state> decode_hard_state(std::span<const std::byte> body);
+/// The rest of a hard state or a checkpoint: the lag of the log's time, which is left out if it is
+/// 0.
+[[nodiscard]] bool decode_time_lag(byte_reader& in, raft::hard_state& into);
 
 std::vector<std::byte> encode_body(const group_descriptor& x);
 std::optional<group_descriptor> decode_group_descriptor(group_id group, replica_uid uid,
@@ -33,9 +37,8 @@ std::optional<membership::founding> decode_founding(std::span<const std::byte> b
 std::vector<std::byte> encode_text(std::string_view text);
 std::optional<std::string> decode_text(std::span<const std::byte> body);
 
-/// Bodies that are 64-bit numbers only: a hard state has three (term, voted for, commit), a
-/// truncation one (the first index dropped), a peer's identity two (node, directory), a forgotten
-/// peer one (node).
+/// Bodies that are 64-bit numbers only: a truncation has one (the first index dropped), a peer's
+/// identity two (node, directory), a forgotten peer one (node).
 std::optional<std::vector<uint64_t>> decode_numbers(std::span<const std::byte> body, size_t count);
 
 } // namespace caucus::persistence

@@ -1,11 +1,11 @@
 find_package(CLI11 REQUIRED)
 
-# A copy of the rules of the cluster, of messages and of tables, with known bugs to switch on. It defines all that the
-# library's own units do, so the linker leaves those out.
+# A copy of the rules of Raft, of the cluster, of messages and of tables, with known bugs to switch on. It defines all
+# that the libraries' own units do, so the linker leaves those out.
 set(planted_dir ${CMAKE_CURRENT_BINARY_DIR}/planted)
 set(apply ${PROJECT_SOURCE_DIR}/apps/sim/plants/apply.py)
 file(GLOB rules CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/actors/cluster/*/*.cpp
-     ${PROJECT_SOURCE_DIR}/actors/messaging/*.cpp ${PROJECT_SOURCE_DIR}/actors/tables/*.cpp)
+     ${PROJECT_SOURCE_DIR}/actors/messaging/*.cpp ${PROJECT_SOURCE_DIR}/actors/tables/*.cpp ${PROJECT_SOURCE_DIR}/raft/*.cpp)
 file(GLOB plants CONFIGURE_DEPENDS plants/*.patch)
 list(TRANSFORM rules PREPEND ${planted_dir}/ OUTPUT_VARIABLE planted_rules)
 list(TRANSFORM rules PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE original_rules)
@@ -21,6 +21,7 @@ add_custom_target(cluster_sim_plants DEPENDS ${planted_dir}/stamp)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_executable(cluster_sim ${sources} ${planted_rules})
+caucus_unit(cluster_sim raft MATCHING "/planted/raft/")
 caucus_unit(cluster_sim rules MATCHING "/planted/")
 caucus_unit(cluster_sim scenario)
 add_dependencies(cluster_sim cluster_sim_plants)
@@ -37,6 +38,10 @@ foreach(first 1 101)
   add_test(NAME "cluster sim: seeds from ${first}" COMMAND cluster_sim --first ${first} --seeds ${seeds})
   set_tests_properties("cluster sim: seeds from ${first}" PROPERTIES LABELS actors TIMEOUT 1200)
 endforeach()
+add_test(NAME "cluster sim: a trusting operator" COMMAND cluster_sim --operator --seeds ${seeds})
+set_tests_properties("cluster sim: a trusting operator" PROPERTIES LABELS actors TIMEOUT 1200)
+add_test(NAME "cluster sim: a trusting operator for 5000 seeds" COMMAND cluster_sim --operator --seeds 5000)
+set_tests_properties("cluster sim: a trusting operator for 5000 seeds" PROPERTIES LABELS slow TIMEOUT 3600)
 math(EXPR transfer_seeds "${seeds} / 10")
 add_test(NAME "cluster sim: transfers" COMMAND cluster_sim --accounts 200 --seeds ${transfer_seeds})
 set_tests_properties("cluster sim: transfers" PROPERTIES LABELS actors TIMEOUT 1200)
@@ -53,6 +58,8 @@ foreach(plant IN LISTS plants)
   set(scenario)
   if(name MATCHES "^(cut|numbering|table)_")
     set(scenario --accounts 200)
+  elseif(name MATCHES "^(clock|readiness|stop)_")
+    set(scenario --operator)
   endif()
   add_test(NAME "cluster sim: finds ${name}" COMMAND cluster_sim --plant ${name} --seeds 500 ${scenario})
   set_tests_properties("cluster sim: finds ${name}" PROPERTIES LABELS actors TIMEOUT 1200)

@@ -1,5 +1,7 @@
 #include "tests/cluster_sim/machines.hpp"
 
+#include "actors/tables/scratch_space.hpp"
+
 namespace caucus::cluster_sim {
 
 using namespace std::chrono_literals;
@@ -110,6 +112,40 @@ void machines::set_disk_full(uint64_t key, bool is_full) {
       return error{errc::no_space, "the disk is full"};
     return std::nullopt;
   });
+}
+
+void machines::leave_no_room_for_files(uint64_t key) {
+  tell(key, "has no room for files");
+  disk(key).on_call([](const testing::disk_call& call) -> std::optional<error> {
+    const bool takes_room = call.kind == testing::disk_call::kind::write
+                            || call.kind == testing::disk_call::kind::allocate;
+    if (takes_room && !call.name.starts_with("wal-"))
+      return error{errc::no_space, "the disk is full"};
+    return std::nullopt;
+  });
+}
+
+void machines::fail_scratch_reads(uint64_t key) {
+  tell(key, "can't read its scratch files");
+  disk(key).on_call([](const testing::disk_call& call) -> std::optional<error> {
+    if (call.kind == testing::disk_call::kind::read && call.name.starts_with(scratch_prefix))
+      return error{errc::io_failed, "input/output error"};
+    return std::nullopt;
+  });
+}
+
+size_t machines::damage_snapshots(uint64_t key) {
+  tell(key, "has damaged snapshots");
+  size_t damaged = 0;
+  for (const auto& name : disk(key).names()) {
+    auto content = name.starts_with("snap-") ? disk(key).content(name) : std::vector<std::byte>{};
+    if (content.empty())
+      continue;
+    content[content.size() / 2] ^= std::byte{4};
+    disk(key).put(name, std::move(content));
+    ++damaged;
+  }
+  return damaged;
 }
 
 void machines::tell_catalogs() {

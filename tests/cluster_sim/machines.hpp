@@ -40,6 +40,11 @@ public:
   void wipe(uint64_t key);
   void put_back(uint64_t key, const testing::disk_image& old_copy);
   void set_disk_full(uint64_t key, bool is_full);
+  /// The log has its room, but no other file can be written. `set_disk_full` ends these two faults.
+  void leave_no_room_for_files(uint64_t key);
+  void fail_scratch_reads(uint64_t key);
+  /// Precondition: the machine is off. Returns how many files it has damaged.
+  size_t damage_snapshots(uint64_t key);
 
   /// Time passes, and nodes that were refused dial again.
   void pass(std::chrono::milliseconds time);

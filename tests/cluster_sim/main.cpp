@@ -1,6 +1,7 @@
 // Whole nodes with the real catalog, from a seed, in virtual time (docs/contributing/testing.md).
 
 #include "apps/sim/planted.hpp"
+#include "tests/cluster_sim/operator_scenario.hpp"
 #include "tests/cluster_sim/scenario.hpp"
 #include "tests/cluster_sim/transfer_scenario.hpp"
 
@@ -31,6 +32,7 @@ int main(int argc, char** argv) {
   uint64_t first = 1;
   uint64_t seeds = 1;
   bool shows_log = false;
+  bool has_operator = false;
   transfer_scenario::size transfers{.accounts = 0};
   std::map<std::string, caucus::sim::plant> plants;
   for (const auto& x : caucus::sim::plant_table)
@@ -41,6 +43,8 @@ int main(int argc, char** argv) {
   app.add_option("--accounts", transfers.accounts,
                  "instead of placed groups: so many named actors transfer money");
   app.add_option("--seconds", transfers.seconds, "with --accounts: of accidents, in virtual time");
+  app.add_flag("--operator", has_operator,
+               "instead: an operator trusts may-i-stop and readiness, while clocks and disks fail");
   app.add_flag("--log", shows_log, "print what the nodes log");
   app.add_option("--plant", caucus::sim::planted, "a known bug; exit status 1 if no seed finds it")
     ->transform(CLI::CheckedTransformer(plants));
@@ -49,11 +53,14 @@ int main(int argc, char** argv) {
   const bool has_plant = caucus::sim::planted != caucus::sim::plant::none;
   tally counts;
   uint64_t failures = 0;
+  const auto run = [&](uint64_t seed) {
+    if (has_operator)
+      return run_seed(operator_scenario{seed, counts}, shows_log);
+    return transfers.accounts != 0 ? run_seed(transfer_scenario{seed, transfers, counts}, shows_log)
+                                   : run_seed(scenario{seed, counts}, shows_log);
+  };
   for (auto seed = first; seed < first + seeds && !(has_plant && failures != 0); ++seed)
-    if (const auto found = transfers.accounts != 0
-                             ? run_seed(transfer_scenario{seed, transfers, counts}, shows_log)
-                             : run_seed(scenario{seed, counts}, shows_log);
-        !found.empty()) {
+    if (const auto found = run(seed); !found.empty()) {
       std::cout << "seed " << seed << ": " << found << std::endl;
       ++failures;
     }

@@ -58,9 +58,9 @@ void scenario::check_log() const {
   std::istringstream lines{cluster_.log()};
   for (std::string line; std::getline(lines, line);) {
     // So a node finds that the catalog was recovered from less than it has. It reads it again.
-    const bool is_diverged = was_catalog_recovered_ && line.find(directory_name) != line.npos
-                             && line.find("from > commit_") != line.npos;
-    if (line.find("invariant_violated") != line.npos && !is_diverged)
+    const bool may_differ = was_catalog_recovered_ && line.find(directory_name) != line.npos;
+    if (line.find("invariant_violated") != line.npos
+        || (line.find("history_differs") != line.npos && !may_differ))
       throw violation{"a node has logged a violated invariant: " + line};
     if (line.find("machine_failed") != line.npos && line.find("too old") == line.npos
         && line.find("event=quarantined") != line.npos)

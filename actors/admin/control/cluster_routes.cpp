@@ -32,16 +32,6 @@ constexpr auto placed_group_verbs =
 
 bool control_api::serve_cluster(const http::exchange_ptr& exchange) const {
   const auto& path = exchange->asked().path;
-  if (const auto why_route =
-        match_verb(path, "/v1/groups/", std::array{std::pair{std::string_view{"why"}, true}});
-      why_route && setup_.cluster && exchange->asked().method == "GET") {
-    const auto verdict =
-      cluster_report{*setup_.node, (*setup_.cluster)->copy()}.availability_from_catalog(
-        http::from_percent(why_route->first).value_or(""));
-    if (!verdict.empty())
-      exchange->answer(json_response(verdict));
-    return !verdict.empty();
-  }
   const auto node_route = match_verb(path, "/v1/nodes/", node_verbs);
   const auto group_route = match_verb(path, "/v1/groups/", placed_group_verbs);
   const bool is_read = path == "/v1/cluster" || path == "/v1/cluster/groups";

@@ -20,7 +20,8 @@ class service;
 ///     POST /v1/groups/NAME/hold-messages, renew-hold, release-messages
 ///     POST /v1/groups/NAME/begin, configure, close, delete, hold, release
 ///     POST /v1/groups/NAME/recover, upload, restore; GET /v1/groups/NAME/recover
-///     POST /v1/nodes/ID/drain, leave, remove, keep
+///     POST /v1/nodes/ID/drain, leave, remove, keep, cancel-stop
+///     POST /v1/may-stop/reserve
 ///     GET  /v1/cluster, /v1/cluster/groups
 ///     GET  /v1/balance; POST /v1/balance/pause, resume
 ///     GET  /v1/versions; POST /v1/versions/KIND/upgrade
@@ -44,6 +45,7 @@ public:
     /// Returns whether the group is open on this node and has a typed interface.
     std::function<bool(const std::string& name)> is_replicated_actor{};
     std::function<result<caucus::cluster::group_command>(std::string_view body)> read_configure{};
+    std::function<void(const http::exchange_ptr&)> reserve_stop{};
   };
 
   explicit control_api(setup settings) : setup_{std::move(settings)} {}
@@ -66,6 +68,7 @@ private:
   bool serve_cluster(const http::exchange_ptr& exchange) const;
   bool serve_recovery(const http::exchange_ptr& exchange) const;
   bool serve_messages(const http::exchange_ptr& exchange) const;
+  bool serve_stops(const http::exchange_ptr& exchange) const;
   void show_cluster(const http::exchange_ptr& exchange) const;
   void change_level(const http::exchange_ptr& exchange) const;
   void change_group(const http::exchange_ptr& exchange, std::string_view name,

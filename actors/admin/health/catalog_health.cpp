@@ -1,5 +1,6 @@
 #include "actors/admin/health/catalog_health.hpp"
 
+#include "actors/admin/health/health_report.hpp"
 #include "actors/cluster/cluster_context.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "actors/cluster/rules/zones.hpp"
@@ -50,6 +51,8 @@ catalog_voters catalog_voters::of(const node_context& node) {
   if (!members)
     return found;
   const bool has_leader = cluster::is_alive(node, gauge->leader);
+  const auto verdict = node.health ? node.health->summarize().catalog : std::nullopt;
+  found.are_hindered = verdict && verdict->finding == health_finding::no_majority;
   for (const auto id : members->voters) {
     found.all.insert(id.value());
     // A peer reports lost votes only in its handshake, so that information may be stale. It counts
@@ -60,6 +63,27 @@ catalog_voters catalog_voters::of(const node_context& node) {
       found.present.insert(id.value());
   }
   return found;
+}
+
+std::string catalog_problem(const node_context& node) {
+  const auto gauge = node.own_board.find(std::string{directory_name});
+  if (!gauge || !gauge->members())
+    return node.cluster.all().empty() ? ""
+           : node.past->is_first()    ? "the cluster has no catalog yet: it gets one when all its "
+                                        "nodes run this release and are connected"
+                                      : "this node hasn't found the cluster's catalog yet";
+  if (gauge->has_failed)
+    return "the catalog has stopped on this node: see its log, and restart it";
+  const auto voters = catalog_voters::of(node);
+  if (voters.all.empty())
+    return "this node hasn't read the cluster's catalog yet: that needs a majority of its voters. "
+           "If too many have lost their data, run 'caucus recover --catalog'";
+  if (voters.have_majority())
+    return {};
+  return "the catalog needs a majority of the nodes "
+         + membership::founded_by(gauge->members()->voters).members
+         + ": until then nodes and groups can't be added, moved or deleted. If too many have lost "
+           "their data, run 'caucus recover --catalog'";
 }
 
 bool lacks_majority(const cluster::node_list& nodes, const cluster::group_record& group,
@@ -73,25 +97,29 @@ unhealthy_groups unhealthy_groups::of(const node_context& node) {
     return found;
   const auto nodes = node.catalog->all();
   const auto connected = cluster::alive_nodes(node, *nodes);
+  const auto verdicts = node.health ? node.health->summarize() : cluster::health_board::summary{};
   if (connected.size() == nodes->nodes.size() && nodes->repairing == 0 && nodes->deleting == 0
-      && nodes->skipped.empty())
+      && nodes->skipped.empty() && verdicts.count(health_state::lost) == 0
+      && verdicts.count(health_state::unavailable) == 0)
     return found;
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
-    const auto add_to = [&](tally& counted) {
-      if (counted.count++ == 0)
-        counted.first = name;
-    };
     if (!is_placed(group.generation))
       return;
     if (group.state == cluster::group_state::deleting)
-      return add_to(found.deleting);
-    if (cluster::is_lost(*nodes, group))
-      return add_to(found.lost);
-    if (lacks_majority(*nodes, group, connected))
-      add_to(found.without_majority);
+      return found.deleting.add(name);
+    // The record may be newer than the verdict.
+    const auto verdict = find_verdict(node, name).value_or(health_verdict{});
+    if (verdict.health == health_state::lost || cluster::is_lost(*nodes, group))
+      return found.lost.add(name);
+    if (verdict.finding == health_finding::no_majority || lacks_majority(*nodes, group, connected))
+      found.without_majority.add(name);
     if (group.needs_repair())
-      add_to(found.repairing);
+      found.repairing.add(name);
   });
+  if (node.health)
+    for (const auto& [name, verdict] : node.health->list(health_state::lost, "", SIZE_MAX))
+      if (parse_shard_name(name) && !node.catalog->find(name))
+        found.lost.add(name);
   return found;
 }
 

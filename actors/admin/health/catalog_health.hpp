@@ -1,23 +1,28 @@
 #pragma once
 
-#include "actors/admin/health/stop_risk.hpp"
 #include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/health/stop_rule.hpp"
 #include "actors/messages/node_context.hpp"
 
 namespace caucus {
 
-// Health checks that use only the local copy of the catalog and query no replica. They therefore
-// also cover the catalog itself, closed groups and groups without a replica on this node.
+// Summaries of the local copy of the catalog and of the latest verdicts. They query no replica.
 // Thread-safe.
 
 /// The catalog's voters, as this node sees them.
 struct catalog_voters {
   cluster::node_set all{};     ///< Empty if this node knows of no catalog.
   cluster::node_set present{}; ///< Connected, and not known to have lost their votes.
+  bool are_hindered = false;   ///< By the latest verdict too few of them work, as with full disks.
 
   static catalog_voters of(const node_context& node);
-  [[nodiscard]] bool have_majority() const { return 2 * present.size() > all.size(); }
+  [[nodiscard]] bool have_majority() const {
+    return 2 * present.size() > all.size() && !are_hindered;
+  }
 };
+
+/// Why this node can't use the catalog; empty if it can, or needs none.
+std::string catalog_problem(const node_context& node);
 
 /// Whether too few of the group's voters are connected and have their data.
 bool lacks_majority(const cluster::node_list& nodes, const cluster::group_record& group,
@@ -28,6 +33,11 @@ struct unhealthy_groups {
   struct tally {
     uint64_t count = 0;
     std::string first{}; ///< The name of the first such group.
+
+    void add(const std::string& group) {
+      if (count++ == 0)
+        first = group;
+    }
   };
   tally lost{};
   tally without_majority{}; ///< Excludes lost groups, includes closed ones.
@@ -50,7 +60,7 @@ struct zone_risks {
 };
 
 /// Returns the risks to the catalog and to closed groups if the given nodes stop. With
-/// `includes_open`, also assesses open placed groups from their catalog records.
+/// `includes_open`, also assesses open placed groups from their catalog records. For `leader_poll`.
 stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& stopping,
                             bool includes_open);
 

@@ -1,5 +1,7 @@
 #include "actors/admin/health/group_reports.hpp"
 
+#include "actors/messages/legacy_words.hpp"
+
 #include <algorithm>
 #include <tuple>
 
@@ -15,14 +17,15 @@ const member_info* find_member(const group_page& page, node_id id) {
   return page.members.is_leader && found != all.end() ? &*found : nullptr;
 }
 
-voter_state stopped_for(std::string reason) {
-  return {.problem = voter_problem::stopped, .reason = std::move(reason)};
+voter_state stopped_for(replica_fault fault) {
+  return {.problem = voter_problem::stopped, .fault = std::move(fault)};
 }
 
 /// Derives a voter's state from its own page, ignoring its connectivity.
 voter_state state_from_page(const group_page& page) {
   if (page.is_stopped())
-    return stopped_for(page.members.fault.empty() ? page.status.fault : page.members.fault);
+    return stopped_for(legacy_words::read_fault(page.members.fault.empty() ? page.status.fault
+                                                                           : page.members.fault));
   return {.problem = !page.has_vote    ? voter_problem::lost_data
                      : !page.has_room  ? voter_problem::disk_full
                      : !page.has_state ? voter_problem::lost_state
@@ -37,11 +40,12 @@ voter_state state_from_error(const error& failure, bool is_placed) {
                 is_placed ? voter_problem::replica_missing : voter_problem::group_not_open};
     case errc::timeout: return {.problem = voter_problem::unresponsive};
     case errc::unreachable: return {.problem = voter_problem::disconnected};
+    case errc::history_differs:
     case errc::invariant_violated:
     case errc::io_failed:
     case errc::machine_failed:
     case errc::wal_corrupt:
-    case errc::wal_io_failed: return stopped_for(to_string(failure));
+    case errc::wal_io_failed: return stopped_for(replica_fault::of(failure));
     default: return {}; // For example an older release, which serves no pages.
   }
 }
@@ -110,6 +114,7 @@ group_facts group_reports::facts() const {
   group_facts found;
   found.local_node = local_node;
   found.now_ms = now_ms;
+  found.origin = is_placed ? group_origin::placed : group_origin::program;
   const auto* known = most_current();
   if (known == nullptr)
     return found;

@@ -1,14 +1,14 @@
 #pragma once
 
-#include "actors/admin/health/availability.hpp"
 #include "actors/admin/status/group_page.hpp"
+#include "actors/cluster/health/availability.hpp"
 
 #include <map>
 
 namespace caucus {
 
-/// The raw data for a group's availability: each node's report on its own replica, and the local
-/// node's connections.
+/// The raw data for a group's availability below feature level 11: each node's page about its own
+/// replica, and the local node's connections.
 struct group_reports {
   struct peer_link_state {
     bool is_connected = false;

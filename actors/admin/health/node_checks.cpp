@@ -1,7 +1,7 @@
 #include "actors/admin/health/node_checks.hpp"
 
-#include "actors/admin/health/sentences.hpp"
-#include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/health/readiness.hpp"
+#include "actors/cluster/health/sentences.hpp"
 
 #include <algorithm>
 #include <set>
@@ -30,19 +30,19 @@ std::string_view describe(unready_groups::lack missing) {
 }
 
 std::string node_checks::fault_of_groups() const {
-  const auto unready = node_.unready.look(groups_shown_max);
+  const auto unready = node_.unready.look_for_readiness(groups_shown_max);
   std::string text;
   for (const auto& [group, lack] : unready.first)
     text.append(text.empty() ? "" : "; ").append("group '" + group + "' ").append(describe(lack));
   if (unready.all > unready.first.size())
     text += "; " + std::to_string(unready.all - unready.first.size()) + " more groups aren't ready";
-  // A new or wiped node isn't ready until the catalog has told it which groups it hosts and where
-  // the others are.
+  auto repair = node_.unready.repair_reason();
+  // A node without replicas isn't ready until the catalog has told it where the groups are.
   if (const auto status = node_.catalog ? node_.catalog->status() : nullptr;
-      status && status->mark != 0 && !status->is_fresh() && node_.board.size() == 0)
-    text +=
-      std::string{text.empty() ? "" : "; "} + "this node hasn't read the cluster's catalog yet";
-  return text;
+      repair.empty() && status && status->mark != 0 && !status->is_fresh()
+      && node_.board.size() == 0)
+    repair = cluster::catalog_unread_text;
+  return text + (text.empty() || repair.empty() ? "" : "; ") + repair;
 }
 
 /// A certificate problem never fails a check: the certificates of all nodes often expire together,
@@ -83,6 +83,8 @@ node_checks::condition node_checks::describe_condition() const {
                                                    : "not_ready";
     summary.faults.push_back(std::move(checked.fault));
   }
+  if (node_.room.is_there() && !node_.room.has_room_for_files())
+    summary.faults.emplace_back("the disk has no room for snapshots or scratch files");
   if (auto warning = certificate_warning(); !warning.empty())
     summary.faults.push_back(std::move(warning));
   return summary;

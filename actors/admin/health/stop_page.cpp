@@ -1,300 +1,127 @@
 #include "actors/admin/health/stop_page.hpp"
 
-#include "actors/admin/health/catalog_health.hpp"
+#include "actors/admin/control/route_support.hpp"
 #include "actors/admin/http/page_errors.hpp"
+#include "actors/admin/peers/peer_poll.hpp"
 #include "actors/cluster/rules/next_step.hpp"
 #include "actors/cluster/rules/zones.hpp"
+#include "actors/cluster/service.hpp"
 
 #include <nlohmann/json.hpp>
-
-#include <charconv>
 
 namespace caucus {
 
 namespace {
 
-using std::chrono::milliseconds;
-
-/// The timeout for querying all local replicas, of which there may be thousands.
-constexpr milliseconds replicas_timeout{1000};
-/// The time between two samples, long enough to measure how fast a follower catches up.
-constexpr milliseconds sample_interval{300};
-/// A peer also takes up to two samples before it responds.
-constexpr milliseconds peer_scan_timeout =
-  2 * replicas_timeout + sample_interval + milliseconds{200};
-/// Limits concurrent scans, because each may query thousands of replicas.
-constexpr long scans_max = 4;
-
-int64_t steady_ms() {
-  return std::chrono::duration_cast<milliseconds>(
-           std::chrono::steady_clock::now().time_since_epoch())
-    .count();
-}
-
-node_id parse_node(const std::string& text) {
-  uint64_t id = 0;
-  const auto* end = text.data() + text.size();
-  const auto [parsed_end, failure] = std::from_chars(text.data(), end, id);
-  return failure == std::errc{} && parsed_end == end ? node_id{id} : node_id{};
-}
-
 http::response to_response(const stop_request& request, const stop_advice& advice) {
-  nlohmann::json body{
-    {"node", request.node.value()}, {"may_stop", advice.may_stop}, {"why", advice.explanation}};
+  nlohmann::json body{{"node", request.node.value()},
+                      {"may_stop", advice.may_stop},
+                      {"why", advice.explanation},
+                      {"is_final", advice.is_final},
+                      {"reserved_ms", advice.reserved_ms}};
   if (!request.zone.empty())
     body["zone"] = request.zone;
   return {.body = body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
 }
 
+stop_request describe_stop(const node_context& node, const std::string& zone) {
+  constexpr int64_t ns_per_ms = 1'000'000;
+  stop_request request{
+    .node = node.options.id, .now_ms = node.environment->wall_clock_ns() / ns_per_ms, .zone = zone};
+  if (const auto certificate = node.links->certificate_state()) {
+    request.certificate_warning = certificate->warning();
+    request.has_usable_certificate = certificate->allows_restart();
+  }
+  return request;
+}
+
+result<uint64_t> read_reservation_ms(const std::string& body) {
+  constexpr uint64_t default_ms = 60'000;
+  constexpr uint64_t least_ms = 1000;
+  constexpr uint64_t most_ms = 3'600'000;
+  const auto fields = nlohmann::json::parse(body, nullptr, false);
+  if (fields.is_object() && fields.empty())
+    return default_ms;
+  if (const auto given = fields.find("milliseconds"); given != fields.end() && fields.size() == 1
+                                                      && given->is_number_unsigned()
+                                                      && *given >= least_ms && *given <= most_ms)
+    return given->get<uint64_t>();
+  return error{errc::invalid_argument,
+               R"(expected {} or {"milliseconds":N}, from 1000 to 3600000)"};
+}
+
 } // namespace
 
-/// The state of one assessment of the groups that this node leads. It takes one or two samples.
-struct stop_page::group_scan {
-  std::set<node_id> nodes;
-  std::vector<std::string> names;
-  std::vector<group_actor> groups;
-  std::vector<leader_sample> before; ///< First samples of the groups with lagging followers.
-  stop_risks found;
-  std::function<void(stop_risks)> done;
-  std::shared_ptr<void> slot; ///< Counts this scan against the limit.
-};
-
-/// The state of one request, which merges the results of all nodes' scans.
-struct stop_page::pending_request {
-  admin_request http_request;
-  stop_request stop;
-  /// Risks to the catalog and closed groups, for which no leader is queried.
-  stop_risks catalog_risks;
-  /// By leader: the name of one of its groups, and the number of them.
-  std::map<node_id, std::pair<std::string, uint64_t>> leaders;
-  std::mutex mutex; ///< Guards what follows.
-  stop_risks found;
-  size_t outstanding = 0;
-
-  /// Returns the risks to assume for the groups of a peer that gave no report.
-  [[nodiscard]] stop_risks risks_without_report(node_id leader, const error& failure) const {
-    stop_risks risks;
-    if (failure.code == errc::identity_mismatch && !stop.peers.contains(leader)) {
-      risks.add({.cause = stop_risk::kind::tls, .nodes = {leader}, .reason = failure.what});
-      return risks;
-    }
-    const auto leads = leaders.find(leader);
-    if (leads == leaders.end()) {
-      // The peer may lead groups in the zone of which this node has no replica.
-      if (!stop.zone.empty())
-        risks.add(
-          {.cause = stop_risk::kind::unreported, .nodes = {leader}, .reason = failure.what});
-      return risks;
-    }
-    const auto& [group, groups] = leads->second;
-    if (stop.peers.contains(leader)) // The leader is disconnected, so its groups need an election.
-      risks.add({.cause = stop_risk::kind::leaderless, .group = group}, groups);
-    else
-      risks.add({.cause = stop_risk::kind::unreported,
-                 .group = group,
-                 .nodes = {leader},
-                 .reason = failure.what},
-                groups);
-    return risks;
-  }
-  void answer() const {
-    const bool is_catalog_decisive = found.at_risk == 0 && catalog_risks.at_risk != 0;
-    http_request.answer(
-      to_response(stop, advise_on_stop(stop, is_catalog_decisive ? catalog_risks : found)));
-  }
-  /// Merges one node's result, and responds once the last one has arrived.
-  void add_result(const stop_risks& risks) {
-    {
-      const std::lock_guard guard{mutex};
-      found.add(risks);
-      if (--outstanding > 0)
-        return;
-    }
-    answer();
-  }
-};
-
-void stop_page::show(const admin_request& request) {
-  if (scan_slots_.use_count() > scans_max)
-    return request.answer(caucus::to_response(
-      error{errc::proposal_dropped, "this node is answering the same question for others; ask "
-                                    "again in a few seconds"}));
+void stop_page::show(const admin_request& request, cluster::service* service) {
   const auto zone = request.parameter("zone");
-  const auto named = request.is_local ? parse_node(request.parameter("node")) : node_id{};
-  const auto ids = zone.empty()    ? cluster::node_set{(named ? named : node_.options.id).value()}
-                   : node_.catalog ? cluster::nodes_in_zone(*node_.catalog->all(), zone)
-                                   : cluster::node_set{};
-  if (ids.empty())
-    return request.answer(caucus::to_response(
+  if (!request.is_local)
+    return advise(request, service, zone, 0);
+  const node_id named{parse_number_or_zero(request.parameter("node"))};
+  const auto nodes = nodes_of(request, zone, named ? named : node_.options.id);
+  if (!nodes.empty() && !refuse_if_busy(request))
+    leaders_.scan_groups(nodes, [request](const stop_risks& found) {
+      request.answer({.body = write_stop_risks(found)});
+    });
+}
+
+void stop_page::reserve(const admin_request& request, cluster::service* service) {
+  if (const auto duration_ms = read_reservation_ms(request.http_request().body))
+    advise(request, service, "", *duration_ms);
+  else
+    request.answer(caucus::to_response(duration_ms.reason()));
+}
+
+void stop_page::advise(const admin_request& request, cluster::service* service,
+                       const std::string& zone, uint64_t reserve_ms) {
+  const auto nodes = nodes_of(request, zone, node_.options.id);
+  if (nodes.empty())
+    return;
+  const auto stop = describe_stop(node_, zone);
+  const auto respond = [request, stop](const result<stop_advice>& advice) {
+    request.answer(advice ? to_response(stop, *advice) : caucus::to_response(advice.reason()));
+  };
+  if (service != nullptr && node_.hears_all_replicas())
+    probe_links([service, stop, reserve_ms, respond](stop_risks found) {
+      service->submit(cluster::stop_question{stop, reserve_ms, std::move(found)}, respond);
+    });
+  else if (!refuse_if_busy(request))
+    leaders_.advise(stop, nodes, respond);
+}
+
+void stop_page::probe_links(std::function<void(stop_risks)> done) {
+  if (!node_.links->certificate_state())
+    return done({});
+  poll_peers(node_, peers_, "/livez", [done = std::move(done)](const peer_answers& answers) {
+    stop_risks found;
+    for (const auto& [peer, answer] : answers)
+      if (!answer && answer.reason().code == errc::identity_mismatch)
+        found.add({.cause = stop_risk::kind::tls, .nodes = {peer}, .reason = answer.reason().what});
+    done(std::move(found));
+  });
+}
+
+std::set<node_id> stop_page::nodes_of(const admin_request& request, const std::string& zone,
+                                      node_id single) const {
+  if (zone.empty())
+    return {single};
+  auto nodes = node_.catalog
+                 ? cluster::to_node_ids(cluster::nodes_in_zone(*node_.catalog->all(), zone))
+                 : std::set<node_id>{};
+  if (nodes.empty())
+    request.answer(caucus::to_response(
       error{errc::invalid_argument,
             "this node knows no zone '" + zone.substr(0, 64)
               + "' (caucus nodes lists the zones, once all nodes run a release that has them)"}));
-  if (request.is_local)
-    return scan_groups(cluster::to_node_ids(ids), [request](const stop_risks& found) {
-      request.answer({.body = found.to_json()});
-    });
-  const auto pending = std::make_shared<pending_request>();
-  pending->http_request = request;
-  pending->stop.zone = zone;
-  count_groups(*pending);
-  pending->catalog_risks = risks_in_catalog(node_, ids, !zone.empty());
-  query_nodes(pending, cluster::to_node_ids(ids));
+  return nodes;
 }
 
-void stop_page::count_groups(pending_request& pending) const {
-  constexpr int64_t ns_per_ms = 1'000'000;
-  const auto self = node_.options.id;
-  pending.stop.node = self;
-  pending.stop.now_ms = node_.environment->wall_clock_ns() / ns_per_ms;
-  if (const auto certificate = node_.links->certificate_state()) {
-    pending.stop.certificate_warning = certificate->warning();
-    pending.stop.has_usable_certificate = certificate->allows_restart();
-  }
-  // For this long after a peer reconnects, the leader of an idle group may still rely on what the
-  // peer reported before it went away.
-  const auto settling_ns =
-    static_cast<int64_t>(3 * node_.options.election_ticks * node_.options.tick_ms) * ns_per_ms;
-  for (const auto& [id, peer] : node_.cluster.all()) {
-    if (!peer.is_connected)
-      pending.stop.peers[id] = {.problem = peer.is_refused ? voter_problem::refused
-                                                           : voter_problem::disconnected,
-                                .since_ms = node_.since_ms(peer),
-                                .reason = peer.reason};
-    else if (node_.lasting_ns() - peer.since_ns < settling_ns)
-      pending.stop.reconnected = id;
-  }
-  node_.board.each_after({}, [&](const std::string& name, const group_gauge& gauge) {
-    const auto members = gauge.members();
-    const node_id leader{gauge.leader};
-    if (gauge.has_failed || leader == node_id{} || !members || !members->is_voter(self))
-      return true;
-    pending.stop.groups += pending.stop.zone.empty() ? 1 : 0;
-    if (leader == self)
-      ++pending.stop.led;
-    else if (auto& known = pending.leaders[leader]; ++known.second == 1)
-      known.first = name;
-    return true;
-  });
-}
-
-void stop_page::query_nodes(const std::shared_ptr<pending_request>& pending,
-                            const std::set<node_id>& stopping) {
-  const auto& zone = pending->stop.zone;
-  const auto path = zone.empty() ? "/v1/may-stop?node=" + std::to_string(node_.options.id.value())
-                                 : "/v1/may-stop?zone=" + zone;
-  std::vector<node_id> targets;
-  for (const auto& [id, peer] : node_.cluster.all())
-    if (peer.is_connected || pending->leaders.contains(id))
-      targets.push_back(id);
-  pending->outstanding = targets.size() + 1;
-  for (const auto id : targets)
-    peers_.get(id, path, peer_scan_timeout, [pending, id](const result<std::string>& response) {
-      const auto risks = response ? stop_risks::read(*response) : response.reason();
-      pending->add_result(risks ? *risks : pending->risks_without_report(id, risks.reason()));
-    });
-  scan_groups(stopping, [pending](const stop_risks& found) { pending->add_result(found); });
-}
-
-void stop_page::scan_groups(std::set<node_id> nodes, std::function<void(stop_risks)> done) {
-  const auto scan = std::make_shared<group_scan>();
-  scan->nodes = std::move(nodes);
-  scan->done = std::move(done);
-  scan->slot = scan_slots_;
-  for (auto& name : choose_groups(*scan))
-    if (auto group = find_(name)) {
-      scan->groups.push_back(*std::move(group));
-      scan->names.push_back(std::move(name));
-    }
-  replicas_.query(scan->groups, replica_inspector::scope::members, replicas_timeout,
-                  [this, scan](const auto& answers) { on_first_sample(scan, answers); });
-}
-
-std::vector<std::string> stop_page::choose_groups(group_scan& scan) const {
-  const auto self = node_.options.id;
-  std::vector<std::string> chosen;
-  const bool stops = scan.nodes.contains(self);
-  bool shares_group = false;
-  node_.board.each_after({}, [&](const std::string& name, const group_gauge& gauge) {
-    const auto members = gauge.members();
-    if (gauge.has_failed || !members
-        || std::ranges::none_of(scan.nodes, [&](node_id id) { return members->is_voter(id); }))
-      return true;
-    shares_group |= members->is_voter(self);
-    if (gauge.role == raft::role::leader || (stops && gauge.leader == 0))
-      chosen.push_back(name);
-    return true;
-  });
-  if (!stops && shares_group && (node_.led.has_begun() || node_.is_stopping))
-    scan.found.add({.cause = stop_risk::kind::stopping, .nodes = {self}});
-  // The leader of an idle group can't detect a full disk, because the follower has all committed
-  // entries and still responds.
-  if (!stops && shares_group && !node_.room.is_there())
-    scan.found.add({.cause = stop_risk::kind::full, .nodes = {self}});
-  if (const auto certificate = node_.links->certificate_state();
-      !stops && shares_group && certificate && certificate->has_expired)
-    scan.found.add({.cause = stop_risk::kind::tls, .nodes = {self}});
-  return chosen;
-}
-
-/// Most groups are decided by the first sample. Those with lagging followers need a second one to
-/// measure the progress.
-void stop_page::on_first_sample(const std::shared_ptr<group_scan>& scan,
-                                const std::vector<replica_answer>& answers) {
-  const auto names = std::exchange(scan->names, {});
-  const auto groups = std::exchange(scan->groups, {});
-  for (size_t i = 0; i < answers.size(); ++i) {
-    const auto& members = answers[i].members;
-    if (!members) {
-      scan->found.add(unreported(names[i]));
-    } else if (members->is_leader) {
-      auto group = describe(names[i], *members);
-      auto risk = assess_stop(group, scan->nodes);
-      if (risk.cause != stop_risk::kind::behind) {
-        scan->found.add(std::move(risk));
-        continue;
-      }
-      scan->names.push_back(names[i]);
-      scan->groups.push_back(groups[i]);
-      scan->before.push_back(std::move(group));
-    } else if (members->leader == 0 && members->is_member) {
-      scan->found.add({.cause = stop_risk::kind::leaderless, .group = names[i]});
-    }
-  }
-  if (scan->groups.empty())
-    return scan->done(scan->found);
-  replicas_.wait(scan->groups.front(), sample_interval, [this, scan] {
-    replicas_.query(scan->groups, replica_inspector::scope::members, replicas_timeout,
-                    [this, scan](const auto& again) { on_second_sample(scan, again); });
-  });
-}
-
-void stop_page::on_second_sample(const std::shared_ptr<group_scan>& scan,
-                                 const std::vector<replica_answer>& answers) {
-  for (size_t i = 0; i < answers.size(); ++i) {
-    const auto& members = answers[i].members;
-    const auto& name = scan->names[i];
-    scan->found.add(members && members->is_leader
-                      ? reassess_stop(scan->before[i], describe(name, *members), scan->nodes)
-                      : unreported(name));
-  }
-  scan->done(scan->found);
-}
-
-stop_risk stop_page::unreported(const std::string& group) const {
-  return {.cause = stop_risk::kind::unreported, .group = group, .nodes = {node_.options.id}};
-}
-
-leader_sample stop_page::describe(const std::string& name, const group_members& reported) const {
-  leader_sample view{.name = name, .members = {}, .time_ms = steady_ms()};
-  if (const auto gauge = node_.board.find(name)) {
-    if (const auto members = gauge->members())
-      view.members = *members;
-    view.committed = gauge->committed;
-    view.last = gauge->last;
-  }
-  for (const auto& member : reported.members)
-    view.progress[node_id{member.node}] = {.match = member.match, .is_active = member.is_active};
-  return view;
+bool stop_page::refuse_if_busy(const admin_request& request) const {
+  const bool is_busy = leaders_.is_busy();
+  if (is_busy)
+    request.answer(caucus::to_response(
+      error{errc::proposal_dropped, "this node is answering the same question for others; ask "
+                                    "again in a few seconds"}));
+  return is_busy;
 }
 
 } // namespace caucus

@@ -1,61 +1,44 @@
 #pragma once
 
-#include "actors/admin/health/stop_risk.hpp"
+#include "actors/admin/health/leader_poll.hpp"
 #include "actors/admin/http/admin_request.hpp"
-#include "actors/admin/peers/peer_page_client.hpp"
-#include "actors/admin/status/replica_inspector.hpp"
-#include "actors/messages/node_context.hpp"
-
-#include <functional>
-#include <memory>
-#include <string>
 
 namespace caucus {
 
-/// Serves `GET /v1/may-stop`: whether all groups keep their majority while this node, or a zone, is
-/// down. Only a leader knows its followers' progress, so each node is queried about the groups that
-/// it leads. Thread-safe.
+namespace cluster {
+class service;
+}
+
+/// Serves `GET /v1/may-stop` and `POST /v1/may-stop/reserve`: whether all groups keep working while
+/// this node, or a zone, is down. Thread-safe.
 class stop_page {
 public:
-  using group_finder = std::function<result<group_actor>(const std::string& name)>;
-
   /// `node` and `peers` must stay valid until `close` has returned.
-  stop_page(const node_context& node, group_finder find, peer_page_client& peers)
-    : node_{node}, find_{std::move(find)}, peers_{peers} {}
+  stop_page(const node_context& node, leader_poll::group_finder find, peer_page_client& peers)
+    : node_{node}, peers_{peers}, leaders_{node, std::move(find), peers} {}
 
   /// With `?zone=NAME`, assesses stopping all nodes of that zone. With `?local` and either
-  /// `node=ID` or a zone, returns only this node's findings, which is how nodes query each other.
-  void show(const admin_request& request);
+  /// `node=ID` or a zone, returns only what `leader_poll` finds here, which is how nodes below
+  /// feature level 11 query each other. `service` is null if the node has no catalog.
+  void show(const admin_request& request, cluster::service* service);
+  /// The request's method, origin and content type have been checked.
+  void reserve(const admin_request& request, cluster::service* service);
   /// Drops pending requests without a response. Call this before closing `peers`.
-  void close() { replicas_.close(); }
+  void close() { leaders_.close(); }
 
 private:
-  struct group_scan;
-  struct pending_request;
-
-  /// Assesses the groups that this node leads and in which one of `nodes` votes. If this node is
-  /// one of `nodes`, also assesses its leaderless groups.
-  void scan_groups(std::set<node_id> nodes, std::function<void(stop_risks)> done);
-  [[nodiscard]] std::vector<std::string> choose_groups(group_scan& scan) const;
-  void on_first_sample(const std::shared_ptr<group_scan>& scan,
-                       const std::vector<replica_answer>& answers);
-  void on_second_sample(const std::shared_ptr<group_scan>& scan,
-                        const std::vector<replica_answer>& answers);
-  [[nodiscard]] stop_risk unreported(const std::string& group) const;
-  [[nodiscard]] leader_sample describe(const std::string& name,
-                                       const group_members& reported) const;
-  /// Fills in what this node knows without any query: its certificate, its peers, and the groups in
-  /// which it votes.
-  void count_groups(pending_request& pending) const;
-  void query_nodes(const std::shared_ptr<pending_request>& pending,
-                   const std::set<node_id>& stopping);
+  void advise(const admin_request& request, cluster::service* service, const std::string& zone,
+              uint64_t reserve_ms);
+  /// With TLS, finds the peers that this node couldn't connect to after a restart.
+  void probe_links(std::function<void(stop_risks)> done);
+  /// Responds with an error, and returns nothing, if the zone is unknown.
+  [[nodiscard]] std::set<node_id> nodes_of(const admin_request& request, const std::string& zone,
+                                           node_id single) const;
+  [[nodiscard]] bool refuse_if_busy(const admin_request& request) const;
 
   const node_context& node_;
-  const group_finder find_;
   peer_page_client& peers_;
-  /// Each scan holds a copy, so `use_count` counts the scans.
-  std::shared_ptr<void> scan_slots_ = std::make_shared<int>();
-  replica_inspector replicas_;
+  leader_poll leaders_;
 };
 
 } // namespace caucus

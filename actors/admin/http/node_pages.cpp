@@ -1,11 +1,14 @@
 #include "actors/admin/http/node_pages.hpp"
 
 #include "actors/admin/console/home_page.hpp"
+#include "actors/admin/health/health_report.hpp"
 #include "actors/admin/http/page_errors.hpp"
 #include "actors/admin/status/actor_stats.hpp"
 #include "actors/admin/status/group_list.hpp"
 #include "actors/admin/status/replica_map.hpp"
 #include "actors/workers/thrown.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -36,6 +39,20 @@ http::response refuse(const http::request& request, unsigned status, const error
                     ? to_response(failure)
                     : http::response{.type = std::string{text_type}, .body = failure.what + "\n"};
   response.status = status;
+  return response;
+}
+
+/// The code `not_found` also means that a thing doesn't exist, so a field tells this case.
+http::response refuse_unknown_path(const http::request& request) {
+  const error failure{errc::not_found,
+                      "There is nothing at this path. The page / says what there is."};
+  auto response = refuse(request, 404, failure);
+  if (request.path.starts_with("/v1/"))
+    response.body = nlohmann::json{{"error", to_string(failure.code)},
+                                   {"message", failure.what},
+                                   {"is_unknown_path", true}}
+                      .dump()
+                    + "\n";
   return response;
 }
 
@@ -71,10 +88,11 @@ std::vector<node_pages::page> node_pages::all_pages() {
     {"/v1/replicas", [this](const auto& request) { replica_map::show(node_, peers_, request); }},
     {"/v1/groups", [this](const auto& request) { list_groups(request); }},
     {"/v1/groups/*", [this](const auto& request) { groups_.show(request); }},
-    {"/v1/groups/*/why", [this](const auto& request) { groups_.explain(request); }},
+    {"/v1/groups/*/why", [this](const auto& request) { groups_.explain(request, cluster_); }},
+    {"/v1/health", [this](const auto& request) { show_health(node_, cluster_, request); }},
     {"/v1/actor-stats",
      [this](const auto& request) { request.answer({.body = actor_stats_json(node_)}); }},
-    {"/v1/may-stop", [this](const auto& request) { stop_.show(request); }},
+    {"/v1/may-stop", [this](const auto& request) { stop_.show(request, cluster_); }},
   };
 }
 
@@ -94,11 +112,9 @@ void node_pages::serve_own(const http::exchange_ptr& exchange) const {
   };
   const auto found = std::find_if(pages_.begin(), pages_.end(), matches);
   if (found == pages_.end()) {
-    routed.answer(
-      request.refusal.empty()
-        ? refuse(request, 404,
-                 {errc::not_found, "There is nothing at this path. The page / says what there is."})
-        : refuse(request, 403, {errc::identity_mismatch, request.refusal}));
+    routed.answer(request.refusal.empty()
+                    ? refuse_unknown_path(request)
+                    : refuse(request, 403, {errc::identity_mismatch, request.refusal}));
     return;
   }
   if (!is_read_method(request)) {
@@ -151,7 +167,7 @@ void node_pages::show_status(const admin_request& request) {
 
 void node_pages::list_groups(const admin_request& request) const {
   group_list::filter selection{.after = request.parameter("after"),
-                               .only_unready = request.parameter("only") == "trouble"};
+                               .only_trouble = request.parameter("only") == "trouble"};
   const auto limit = request.parameter("limit");
   const auto end = limit.data() + limit.size();
   if (!limit.empty() && std::from_chars(limit.data(), end, selection.limit).ptr != end)

@@ -36,6 +36,11 @@ public:
   void serve_own(const http::exchange_ptr& exchange) const;
   /// Call this after the last request.
   void close();
+  [[nodiscard]] bool is_ready() const { return checks_.is_ready(); }
+  /// `POST /v1/may-stop/reserve`, once `control_api` has checked the request.
+  void reserve_stop(const http::exchange_ptr& exchange) { stop_.reserve({exchange}, cluster_); }
+  /// Call this before the first request. `service` outlives the requests.
+  void set_cluster(cluster::service* service) noexcept { cluster_ = service; }
   [[nodiscard]] http::response metrics() { return metrics_.answer(checks_.is_ready()); }
   [[nodiscard]] mounted_pages& mounted() noexcept { return mounted_; }
   [[nodiscard]] const mounted_pages& mounted() const noexcept { return mounted_; }
@@ -61,6 +66,7 @@ private:
 
   const node_context& node_;
   const group_finder find_group_;
+  cluster::service* cluster_ = nullptr; ///< Null below feature level 3.
   node_checks checks_;
   metrics_page metrics_{node_};
   mounted_pages mounted_;

@@ -20,6 +20,7 @@ unsigned status_of(errc code) {
     case errc::change_too_early:
     case errc::change_without_majority:
     case errc::configuration_mismatch: return 409;
+    case errc::history_differs:
     case errc::invariant_violated:
     case errc::io_failed:
     case errc::machine_failed:

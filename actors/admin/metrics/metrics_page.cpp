@@ -3,6 +3,7 @@
 #include "actors/admin/health/catalog_health.hpp"
 #include "actors/admin/metrics/process_metrics.hpp"
 #include "actors/admin/status/actor_stats.hpp"
+#include "actors/cluster/health/health_board.hpp"
 
 namespace caucus {
 
@@ -66,6 +67,31 @@ void write_catalog(metrics_writer& out, const node_context& node) {
     out.add({{"group", group}, {"critical_zone", zone}}, 1);
 }
 
+void write_health(metrics_writer& out, const cluster::health_board& board) {
+  using enum health_state;
+  const auto summary = board.summarize();
+  out.write("caucus_groups_degraded", gauge,
+            "Groups of the whole cluster that take commands, but survive fewer failures than they "
+            "should.",
+            summary.count(degraded));
+  out.write("caucus_groups_unavailable", gauge,
+            "Groups of the whole cluster that take no commands, and aren't lost.",
+            summary.count(unavailable));
+  out.write("caucus_groups_lost", gauge,
+            "Groups of the whole cluster that need an operator, because too much data is gone.",
+            summary.count(lost));
+  out.begin("caucus_group_trouble", gauge, "Some of these groups, by name.");
+  for (const auto health : {lost, unavailable, degraded})
+    for (const auto& [group, verdict] : board.list(health, "", groups_named_max))
+      out.add({{"group", group},
+               {"health", to_string(health)},
+               {"reason", verdict.reasons.empty() ? "" : verdict.reasons.front()}},
+              1);
+  out.write("caucus_health_is_complete", gauge,
+            "0: other nodes don't report their replicas, so these counts may be too low.",
+            summary.is_complete ? 1 : 0);
+}
+
 void write_unready(metrics_writer& out, const unready_groups::summary& unready) {
   out.begin("caucus_groups_unready", gauge,
             "Groups that can't serve anybody here, by what they lack.");
@@ -82,6 +108,8 @@ http::response metrics_page::answer(bool is_ready) {
   metrics_writer out;
   write_node(out, is_ready);
   write_groups(out);
+  if (node_.health)
+    write_health(out, *node_.health);
   write_catalog(out, node_);
   write_commands(out);
   write_actor_stats(out, node_);
@@ -195,6 +223,8 @@ void metrics_page::write_storage(metrics_writer& out) const {
             measured.log_file_bytes);
   out.write("caucus_disk_has_room", gauge, "0: the log can't grow, and the node takes no entries.",
             node_.room.is_there() ? 1 : 0);
+  out.write("caucus_disk_has_room_for_files", gauge, "0: snapshots or scratch files find no room.",
+            node_.room.has_room_for_files() ? 1 : 0);
   if (measured.disk_size_bytes == 0)
     return;
   out.write("caucus_disk_free_bytes", gauge, "Room on the data directory's file system.",

@@ -2,6 +2,8 @@
 
 #include "actors/admin/peers/peer_page_connection.hpp"
 
+#include <algorithm>
+
 namespace caucus {
 
 namespace {
@@ -23,15 +25,42 @@ void peer_page_client::get(node_id peer, const std::string& path, std::chrono::m
     gate_->call(done, error{errc::invalid_argument, "there is no page with so long a path"});
     return;
   }
+  const auto known = node_.cluster.find(peer);
+  get_with_retries(peer, path, timeout, std::move(done),
+                   known && !known->places.empty() ? known->places.size() - 1 : 0);
+}
+
+void peer_page_client::get_with_retries(node_id peer, const std::string& path,
+                                        std::chrono::milliseconds timeout, callback done,
+                                        size_t retries) {
   for (;;) { // Retries if the connection ends between the two calls.
     const auto link = connection_to(peer);
     if (!link) {
       gate_->call(done, link.reason());
       return;
     }
-    if ((*link)->get(path, timeout, done))
+    callback on_response = [=, this, used = std::weak_ptr{*link}](result<std::string> response) {
+      if (response || response.reason().code != errc::identity_mismatch || retries == 0)
+        return done(std::move(response));
+      skip_address(peer, used.lock(), response.reason());
+      get_with_retries(peer, path, timeout, done, retries - 1);
+    };
+    if ((*link)->get(path, timeout, on_response))
       return;
   }
+}
+
+void peer_page_client::skip_address(node_id peer,
+                                    const std::shared_ptr<peer_page_connection>& wrong,
+                                    const error& failure) {
+  std::unique_lock guard{mutex_};
+  const auto current = connections_.find(peer);
+  if (current == connections_.end() || current->second != wrong)
+    return;
+  connections_.erase(current);
+  ++skipped_[peer];
+  guard.unlock();
+  wrong->close(failure);
 }
 
 result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(node_id peer) {
@@ -56,6 +85,9 @@ result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(no
   if (!dialler_)
     dialler_ = transport::client_dialler::shared();
   const auto& options = node_.options;
+  auto& places = known->places;
+  std::ranges::rotate(places,
+                      places.begin() + static_cast<ptrdiff_t>(skipped_[peer] % places.size()));
   link = std::make_shared<peer_page_connection>(peer_page_connection::setup{
     .peer = peer,
     .known = *std::move(known),

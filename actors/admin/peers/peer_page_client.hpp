@@ -37,6 +37,12 @@ public:
   void close();
 
 private:
+  /// Tries again at up to `retries` other addresses if another node answers, as after a swap.
+  void get_with_retries(node_id peer, const std::string& path, std::chrono::milliseconds timeout,
+                        callback done, size_t retries);
+  /// Ends the connection, if it is still the peer's, so that the next one tries another address.
+  void skip_address(node_id peer, const std::shared_ptr<peer_page_connection>& wrong,
+                    const error& failure);
   /// Returns the open connection to the peer or creates one. Fails if the peer can't serve pages.
   result<std::shared_ptr<peer_page_connection>> connection_to(node_id peer);
 
@@ -45,6 +51,7 @@ private:
   std::mutex mutex_; ///< Guards what follows.
   std::shared_ptr<transport::client_dialler> dialler_;
   std::map<node_id, std::shared_ptr<peer_page_connection>> connections_;
+  std::map<node_id, size_t> skipped_; ///< How many addresses the next connection passes over.
   bool is_closed_ = false;
 };
 

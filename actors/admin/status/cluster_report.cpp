@@ -1,8 +1,7 @@
 #include "actors/admin/status/cluster_report.hpp"
 
-#include "actors/admin/health/availability.hpp"
 #include "actors/admin/health/catalog_health.hpp"
-#include "actors/admin/health/sentences.hpp"
+#include "actors/admin/health/health_report.hpp"
 #include "actors/cluster/cluster_context.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "actors/cluster/rules/zones.hpp"
@@ -35,27 +34,6 @@ std::string progress_of(uint64_t id, const cluster::node_record& record) {
                         : text + ": " + std::to_string(record.replicas) + " of "
                             + std::to_string(std::max(record.replicas, record.replicas_before))
                             + " replicas are left";
-}
-
-std::string catalog_problem(const node_context& node) {
-  const auto gauge = node.own_board.find(std::string{directory_name});
-  if (!gauge || !gauge->members())
-    return node.cluster.all().empty() ? ""
-           : node.past->is_first()    ? "the cluster has no catalog yet: it gets one when all its "
-                                        "nodes run this release and are connected"
-                                      : "this node hasn't found the cluster's catalog yet";
-  if (gauge->has_failed)
-    return "the catalog has stopped on this node: see its log, and restart it";
-  const auto voters = catalog_voters::of(node);
-  if (voters.all.empty())
-    return "this node hasn't read the cluster's catalog yet: that needs a majority of its voters. "
-           "If too many have lost their data, run 'caucus recover --catalog'";
-  if (voters.have_majority())
-    return {};
-  return "the catalog needs a majority of the nodes "
-         + membership::founded_by(gauge->members()->voters).members
-         + ": until then nodes and groups can't be added, moved or deleted. If too many have lost "
-           "their data, run 'caucus recover --catalog'";
 }
 
 /// Names the nodes that came back with a new disk. Until such a node has registered the disk, the
@@ -113,9 +91,9 @@ std::string_view state_of(const cluster::node_list& all, const cluster::group_re
                                                                   : "closed";
 }
 
-ordered_json describe_record(const cluster::node_list& all, const cluster::node_set& connected,
-                             const std::string& name, const cluster::group_record& record,
-                             bool has_zones) {
+ordered_json describe_record(const node_context& node, const cluster::node_list& all,
+                             const cluster::node_set& connected, const std::string& name,
+                             const cluster::group_record& record, bool has_zones) {
   cluster::node_set nodes;
   cluster::node_set missing;
   for (const auto& replica : record.places) {
@@ -124,65 +102,23 @@ ordered_json describe_record(const cluster::node_list& all, const cluster::node_
     if (replica.state == cluster::replica_state::missing)
       missing.insert(replica.node);
   }
-  return {{"group", name},
-          {"encoded", http::to_percent(name)},
-          {"generation", revision_of(record.generation)},
-          {"is_placed", is_placed(record.generation)},
-          {"state", state_of(all, record)},
-          {"replicas", record.replicas},
-          {"nodes", nodes},
-          {"moves_to", record.wanted},
-          {"lacks_majority", lacks_majority(all, record, connected)},
-          {"settings", record.settings},
-          {"missing", missing},
-          {"has_begun", record.history.phase == cluster::group_phase::running},
-          {"chosen", record.chosen},
-          {"critical_zone", has_zones ? cluster::critical_zone(all, record.voters()) : ""}};
-}
-
-/// Assesses a group from its catalog record alone. Returns nothing if the replicas have to be
-/// queried.
-std::optional<availability> assess_record(const node_context& node, const cluster::node_list& all,
-                                          const std::string& name,
-                                          const cluster::group_record& record) {
-  using cluster::list_nodes;
-  if (record.state == cluster::group_state::deleting)
-    return availability{.explanation = as_sentence(cluster::describe_deletion(all, name, record))};
-  if (record.history.phase == cluster::group_phase::importing)
-    return availability{.explanation = "The group is being restored from a backup.",
-                        .next_step = "If its node has restarted since, restore it again."};
-  if (record.places.empty() || cluster::is_lost(all, record))
-    return availability{.explanation = as_sentence(cluster::describe_loss(all, name, record)),
-                        .next_step =
-                          std::string{"'caucus recover --group GROUP' shows what is left of it. "}
-                          + "'caucus restore FILE' brings a backup in. Otherwise delete it."};
-  const auto connected = cluster::alive_nodes(node, all);
-  auto silent = record.voters();
-  std::erase_if(silent, [&](uint64_t id) { return connected.contains(id); });
-  const auto* const if_gone =
-    "Start them. If they are lost for good, remove them ('caucus remove'); then the group can be "
-    "recovered, restored or deleted.";
-  if (record.state != cluster::group_state::open)
-    return availability{
-      .explanation =
-        "The group is closed."
-        + (silent.empty() ? "" : " Of its nodes, these are silent: " + list_nodes(silent) + ".")
-        + (record.needs_repair() ? " It lacks a replica, which is being copied." : ""),
-      .next_step = "'caucus begin' opens it."};
-  if (silent == record.voters())
-    return availability{.explanation =
-                          "All nodes of the group are silent: " + list_nodes(silent) + ".",
-                        .next_step = if_gone};
-  if (lacks_majority(all, record, connected))
-    return availability{.explanation =
-                          "Too few nodes of the group are connected and have its data. Silent: "
-                          + list_nodes(silent) + ".",
-                        .next_step = if_gone};
-  if (record.history.phase == cluster::group_phase::founding && !catalog_problem(node).empty())
-    return availability{.explanation =
-                          "The group is new, and takes commands once the catalog has marked it.",
-                        .next_step = as_sentence(catalog_problem(node))};
-  return std::nullopt;
+  ordered_json row{
+    {"group", name},
+    {"encoded", http::to_percent(name)},
+    {"generation", revision_of(record.generation)},
+    {"is_placed", is_placed(record.generation)},
+    {"state", state_of(all, record)},
+    {"replicas", record.replicas},
+    {"nodes", nodes},
+    {"moves_to", record.wanted},
+    {"lacks_majority", lacks_majority(all, record, connected)},
+    {"settings", record.settings},
+    {"missing", missing},
+    {"has_begun", record.history.phase == cluster::group_phase::running},
+    {"chosen", record.chosen},
+    {"critical_zone", has_zones ? cluster::critical_zone(all, record.voters()) : ""}};
+  add_verdict(row, find_verdict(node, name));
+  return row;
 }
 
 } // namespace
@@ -203,7 +139,8 @@ std::string cluster_report::nodes() const {
                     {"progress", progress_of(id, record)},
                     {"is_full", record.storage.is_full},
                     {"is_short_of_space", record.traits.is_short_of_space},
-                    {"zone", record.traits.zone}});
+                    {"zone", record.traits.zone},
+                    {"has_reserved_stop", all->reservations.contains(id)}});
   const auto unhealthy = describe_unhealthy(unhealthy_groups::of(node));
   return as_body({{"node", node.options.id.value()},
                   {"leader", gauge ? gauge->leader.load() : 0},
@@ -226,25 +163,9 @@ std::string cluster_report::groups(const std::string& prefix, const std::string&
   auto list = ordered_json::array();
   for (size_t i = 0; i < std::min(limit, found.size()); ++i)
     list.push_back(
-      describe_record(*copy.all(), connected, found[i].first, *found[i].second, has_zones));
+      describe_record(node, *copy.all(), connected, found[i].first, *found[i].second, has_zones));
   return as_body({{"groups", std::move(list)},
                   {"next", found.size() > limit ? http::to_percent(found[limit - 1].first) : ""}});
-}
-
-std::string cluster_report::availability_from_catalog(const std::string& name) const {
-  std::optional<availability> verdict;
-  if (const auto found = copy.find(name); found && is_placed(found->generation)) {
-    verdict = assess_record(node, *copy.all(), name, *found);
-  } else if (name == directory_name) {
-    const auto problem = catalog_problem(node);
-    verdict = {problem.empty(),
-               as_sentence(problem.empty() ? "the catalog has a majority" : problem)};
-  }
-  return !verdict ? ""
-                  : as_body({{"group", name},
-                             {"is_available", verdict->is_available},
-                             {"why", verdict->explanation},
-                             {"next_step", verdict->next_step}});
 }
 
 std::string cluster_report::recovery(const cluster::recovery_plan& plan) const {
@@ -319,8 +240,8 @@ std::string cluster_report::versions(const cluster::kind_reports& all) {
 std::string cluster_report::group(const std::string& name, bool was_placed) const {
   const auto found = copy.find(name);
   return as_body(
-    found ? describe_record(*copy.all(), cluster::alive_nodes(node, *copy.all()), name, *found,
-                            zone_risks::apply_to(*copy.all()))
+    found ? describe_record(node, *copy.all(), cluster::alive_nodes(node, *copy.all()), name,
+                            *found, zone_risks::apply_to(*copy.all()))
           : ordered_json{{"group", name}, {"state", was_placed ? "deleted" : "forgotten"}});
 }
 

@@ -18,9 +18,6 @@ struct cluster_report {
                                    size_t limit) const;
   [[nodiscard]] std::string group(const std::string& name, bool was_placed) const;
   [[nodiscard]] std::string recovery(const cluster::recovery_plan& plan) const;
-  /// Returns the body of `/v1/groups/NAME/why` for the catalog, or for a placed group whose record
-  /// explains its state. Returns an empty string otherwise.
-  [[nodiscard]] std::string availability_from_catalog(const std::string& name) const;
   /// Returns the defaults for new groups of a kind.
   [[nodiscard]] std::string kind(const std::string& name) const;
   [[nodiscard]] std::string balance(const cluster::balance_report& plan) const;

@@ -1,5 +1,6 @@
 #include "actors/admin/status/group_list.hpp"
 
+#include "actors/admin/health/health_report.hpp"
 #include "actors/admin/health/node_checks.hpp"
 #include "caucus/http.hpp"
 #include "raft/core_status.hpp"
@@ -33,16 +34,25 @@ group_list group_list::of(const node_context& node, const filter& selection) {
   const auto limit = std::clamp<size_t>(selection.limit, 1, limit_max);
   // Fetches one more than the limit, to find out whether there is a next page.
   std::map<std::string, group> found;
-  if (!selection.only_unready)
+  if (!selection.only_trouble)
     node.board.each_after(selection.after, [&](const std::string& name, const group_gauge& gauge) {
       found.emplace(name, describe_gauge(name, gauge));
       return found.size() <= limit;
     });
-  for (const auto& [name, missing] : node.unready.look_after(selection.after, limit + 1)) {
+  const auto row_of = [&](const std::string& name) -> group& {
     auto& row = found[name];
     if (const auto gauge = row.name.empty() ? node.board.find(name) : nullptr)
       row = describe_gauge(name, *gauge);
     row.name = name;
+    return row;
+  };
+  if (selection.only_trouble && node.health)
+    for (const auto health :
+         {health_state::degraded, health_state::unavailable, health_state::lost})
+      for (const auto& [name, verdict] : node.health->list(health, selection.after, limit + 1))
+        row_of(name).problem = to_phrase(verdict);
+  for (const auto& [name, missing] : node.unready.look_after(selection.after, limit + 1)) {
+    auto& row = row_of(name);
     row.problem = describe(missing);
     if (missing == lack::membership)
       row.role = "outsider";
@@ -53,6 +63,7 @@ group_list group_list::of(const node_context& node, const filter& selection) {
       list.next = list.groups.back().name;
       break;
     }
+    row.verdict = find_verdict(node, name);
     list.groups.push_back(std::move(row));
   }
   return list;
@@ -61,7 +72,7 @@ group_list group_list::of(const node_context& node, const filter& selection) {
 std::string group_list::to_json() const {
   using nlohmann::ordered_json;
   auto rows = ordered_json::array();
-  for (const auto& row : groups)
+  for (const auto& row : groups) {
     rows.push_back({{"group", row.name},
                     {"role", row.role},
                     {"leader", row.leader},
@@ -72,6 +83,8 @@ std::string group_list::to_json() const {
                     {"last_term", row.last_term},
                     {"executed", row.executed},
                     {"problem", row.problem}});
+    add_verdict(rows.back(), row.verdict);
+  }
   // `next` is percent-encoded, because a name may contain bytes that JSON can't carry, and the next
   // page must start at exactly that name.
   const ordered_json body{

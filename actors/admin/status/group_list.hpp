@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/cluster/health/judgement.hpp"
 #include "actors/messages/node_context.hpp"
 
 #include <optional>
@@ -12,9 +13,9 @@ namespace caucus {
 /// these members. The cost depends on the page size, not on the number of groups.
 struct group_list {
   struct filter {
-    std::string after{}; ///< The last name of the previous page.
-    size_t limit = 100;  ///< At most `limit_max`.
-    bool only_unready = false;
+    std::string after{};       ///< The last name of the previous page.
+    size_t limit = 100;        ///< At most `limit_max`.
+    bool only_trouble = false; ///< Also of groups without a replica on this node.
   };
   struct group {
     std::string name{};
@@ -27,6 +28,7 @@ struct group_list {
     uint64_t last_term = 0;
     uint64_t executed = 0; ///< A count of entries since the node started, not an index.
     std::string problem{}; ///< A phrase to follow the name, such as "has no leader".
+    std::optional<health_verdict> verdict{};
   };
 
   static constexpr size_t limit_max = 1000;

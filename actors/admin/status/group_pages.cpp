@@ -1,8 +1,10 @@
 #include "actors/admin/status/group_pages.hpp"
 
-#include "actors/admin/health/sentences.hpp"
+#include "actors/admin/health/catalog_health.hpp"
+#include "actors/admin/health/health_report.hpp"
 #include "actors/admin/http/page_errors.hpp"
-#include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/health/sentences.hpp"
+#include "actors/cluster/service.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,11 +22,26 @@ constexpr milliseconds peer_timeout = local_timeout + milliseconds{500};
 std::string path_of(const std::string& group) { return "/v1/groups/" + http::to_percent(group); }
 
 http::response to_response(const std::string& group, const availability& verdict) {
-  const nlohmann::json body{{"group", group},
-                            {"is_available", verdict.is_available},
-                            {"why", verdict.explanation},
-                            {"next_step", verdict.next_step}};
+  nlohmann::ordered_json body{{"group", group},
+                              {"is_available", verdict.is_available},
+                              {"why", verdict.explanation},
+                              {"next_step", verdict.next_step}};
+  add_verdict(body, verdict.verdict);
   return {.body = body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
+}
+
+availability unavailable_for(const std::string& reason, std::string_view code) {
+  return {.explanation = as_sentence(to_short_line(reason)),
+          .verdict = {health_state::unavailable, health_finding::no_members, {code}}};
+}
+
+/// Whether the catalog's record and the connections say it all.
+bool is_settled_by_record(const group_facts& facts) {
+  const auto finding = judge_health(facts).finding;
+  return facts.origin == group_origin::catalog
+         || (facts.origin == group_origin::placed
+             && (facts.standing != group_standing::running || finding == health_finding::no_majority
+                 || finding == health_finding::majority_lost));
 }
 
 /// A placed group stores the address that each member had when it joined. This replaces them with
@@ -58,7 +75,7 @@ struct group_pages::pending_request {
       http_request.answer(caucus::to_response(local.reason()));
     else // The error's text includes the next step.
       http_request.answer(
-        to_response(group, {.explanation = as_sentence(to_short_line(local.reason().what))}));
+        to_response(group, unavailable_for(local.reason().what, "replica_stopped")));
   }
 };
 
@@ -78,16 +95,44 @@ void group_pages::show(const admin_request& request) {
   });
 }
 
-void group_pages::explain(const admin_request& request) {
+void group_pages::explain(const admin_request& request, cluster::service* service) {
   const auto pending = std::make_shared<pending_request>();
   pending->http_request = request;
   pending->reports = initial_reports();
   const auto record = node_.catalog ? node_.catalog->find(request.name) : nullptr;
   pending->reports.is_placed = record && is_placed(record->generation);
-  read_local(request.name, [this, pending](result<group_page> local) {
+  read_local(request.name, [this, pending, service](result<group_page> local) {
     pending->reports.pages.emplace(pending->reports.local_node, std::move(local));
-    query_peers(pending);
+    if (service == nullptr || pending->http_request.is_local)
+      return query_peers(pending);
+    service->submit(cluster::facts_request{pending->http_request.name},
+                    [this, pending](result<std::optional<group_facts>> facts) {
+                      if (facts)
+                        explain_by_facts(pending, *std::move(facts));
+                      else
+                        pending->http_request.answer(caucus::to_response(facts.reason()));
+                    });
   });
+}
+
+void group_pages::explain_by_facts(const std::shared_ptr<pending_request>& pending,
+                                   std::optional<group_facts> facts) {
+  const auto& request = pending->http_request;
+  const auto& local = pending->reports.pages.at(node_.options.id);
+  const bool has_members = facts && !facts->members.voters.empty();
+  if (request.name == directory_name && !has_members) {
+    const auto problem = catalog_problem(node_);
+    return request.answer(to_response(
+      request.name, problem.empty() ? availability{true, "A single node needs no catalog yet."}
+                                    : unavailable_for(problem, "no_members")));
+  }
+  if (!facts || (!has_members && facts->standing == group_standing::running))
+    return node_.hears_all_replicas() ? pending->answer() : query_peers(pending);
+  if (!node_.hears_all_replicas() && !is_settled_by_record(*facts))
+    return query_peers(pending);
+  if (local && local->status.leader == 0 && !local->is_stopped() && !local->is_busy)
+    facts->leaderless_reason = local->status.fault;
+  request.answer(to_response(request.name, assess_availability(*facts)));
 }
 
 void group_pages::query_peers(const std::shared_ptr<pending_request>& pending) {

@@ -12,6 +12,10 @@
 
 namespace caucus {
 
+namespace cluster {
+class service;
+}
+
 /// Serves the status of a group and the explanation of its availability. Thread-safe.
 class group_pages {
 public:
@@ -23,8 +27,8 @@ public:
 
   /// `GET /v1/groups/NAME`
   void show(const admin_request& request);
-  /// `GET /v1/groups/NAME/why`
-  void explain(const admin_request& request);
+  /// `GET /v1/groups/NAME/why`. `service` is null if the node has no catalog.
+  void explain(const admin_request& request, cluster::service* service);
   /// Drops pending requests without a response. Call this before closing `peers`.
   void close() { replicas_.close(); }
 
@@ -33,6 +37,9 @@ private:
   using callback = std::function<void(result<group_page>)>;
 
   void read_local(const std::string& name, callback done);
+  /// Responds by the node's own verdict, unless the members' pages tell more.
+  void explain_by_facts(const std::shared_ptr<pending_request>& pending,
+                        std::optional<group_facts> facts);
   [[nodiscard]] result<group_page> make_page(const std::string& name,
                                              const replica_answer& answer) const;
   /// Returns reports that contain only the state of this node's connections.

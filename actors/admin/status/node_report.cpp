@@ -1,6 +1,7 @@
 #include "actors/admin/status/node_report.hpp"
 
-#include "actors/admin/health/sentences.hpp"
+#include "actors/admin/health/health_report.hpp"
+#include "actors/cluster/health/sentences.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -23,7 +24,7 @@ node_report::condition describe_disconnected(node_id id, const known_peers::peer
             + format_duration((node.lasting_ns() - peer.since_ns) / ns_per_millisecond);
   else
     text += " hasn't answered since node " + std::to_string(node.options.id.value()) + " started";
-  if (!peer.reason.empty() && peer.reason.find("was silent for") == std::string::npos)
+  if (!peer.reason.empty() && !peer.has_timed_out)
     text += ": " + peer.reason;
   return {.state = "silent", .problems = {std::move(text)}};
 }
@@ -67,6 +68,8 @@ node_report node_report::of(const node_context& node, const node_checks& checks,
                      .log_syncs = node.log_syncs,
                      .log_bytes = node.log_bytes,
                      .executed = node.board.executed()};
+  if (node.health)
+    report.verdicts = node.health->summarize();
   report.nodes.emplace(report.node, peer{report.address, true, started_ms, report.health});
   for (auto [id, known] : node.cluster.all()) {
     const auto entry = reported.find(id);
@@ -112,6 +115,7 @@ std::string node_report::to_json() const {
       {"without_leader", groups.without_leader},
       {"out_of_service", groups.out_of_service},
       {"awake", groups.awake}}},
+    {"health", describe_health(verdicts)},
     {"disk", {{"free_bytes", disk_free_bytes}, {"size_bytes", disk_size_bytes}}},
     {"log", {{"batches", log_batches}, {"syncs", log_syncs}, {"bytes", log_bytes}}},
     {"executed", executed}};

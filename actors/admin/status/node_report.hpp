@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/admin/health/node_checks.hpp"
+#include "actors/cluster/health/health_board.hpp"
 
 #include <map>
 #include <string>
@@ -48,6 +49,8 @@ struct node_report {
   uint64_t log_syncs = 0;
   uint64_t log_bytes = 0;
   uint64_t executed = 0;
+  caucus::cluster::health_board::summary
+    verdicts{}; ///< On the whole cluster's groups; the field `health`.
 
   /// `reported` is what the peers report about themselves.
   static node_report of(const node_context& node, const node_checks& checks, int64_t started_ms,

@@ -1,5 +1,6 @@
 #include "actors/admin/status/replica_map.hpp"
 
+#include "actors/admin/health/health_report.hpp"
 #include "actors/admin/http/page_errors.hpp"
 #include "actors/admin/status/group_list.hpp"
 #include "actors/cluster/catalog_copy.hpp"
@@ -71,6 +72,8 @@ void replica_map::show(const node_context& node, peer_page_client& peers,
       map.add_answer(peer, answer);
     if (node.catalog)
       map.add_catalog(*node.catalog);
+    if (node.health)
+      map.add_health(*node.health);
     request.answer({.body = map.to_json()});
   });
 }
@@ -119,6 +122,15 @@ void replica_map::add_catalog(const cluster::catalog_copy& catalog) {
   }
 }
 
+void replica_map::add_health(const cluster::health_board& board) {
+  const auto after = std::max(wanted_.after, name_before_prefix(wanted_.prefix));
+  for (const auto& lost : board.list(health_state::lost, after, wanted_.limit + 1))
+    if (lost.first.starts_with(wanted_.prefix))
+      groups_.try_emplace(lost.first);
+  for (auto& [name, entry] : groups_)
+    entry.verdict = board.find(name);
+}
+
 bool replica_map::has_answered(node_id node) const {
   const auto found = problems_.find(node);
   return found != problems_.end() && found->second.empty();
@@ -161,6 +173,7 @@ std::string replica_map::to_json() const {
        {"leader", is_led ? ordered_json(leader.value()) : ordered_json{}},
        {"lag_entries", is_led ? ordered_json(all.at(leader).lag_entries) : ordered_json{}},
        {"replicas", std::move(replicas)}});
+    add_verdict(rows.back(), entry.verdict);
   }
   const ordered_json body{
     {"nodes", std::move(nodes)}, {"groups", std::move(rows)}, {"next", std::move(next)}};

@@ -2,6 +2,7 @@
 
 #include "actors/admin/http/admin_request.hpp"
 #include "actors/admin/peers/peer_poll.hpp"
+#include "actors/cluster/health/health_board.hpp"
 
 #include <map>
 #include <set>
@@ -35,6 +36,8 @@ public:
   void add_answer(node_id node, const result<std::string>& answer);
   /// Adds where replicas should be. This also shows groups that no answering node has open.
   void add_catalog(const cluster::catalog_copy& catalog);
+  /// Adds the verdicts on the groups so far, and the shards that are missing.
+  void add_health(const cluster::health_board& board);
   [[nodiscard]] std::string to_json() const;
 
 private:
@@ -48,6 +51,7 @@ private:
     std::map<node_id, replica> replicas{};
     std::set<node_id> expected{};
     bool is_closed = false;
+    std::optional<health_verdict> verdict{};
   };
 
   [[nodiscard]] bool has_answered(node_id node) const;

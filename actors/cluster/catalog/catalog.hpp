@@ -11,6 +11,8 @@ class catalog {
 public:
   /// So many changes of groups can be asked for by their revision.
   static constexpr size_t recent_max = 16384;
+  /// After a recovery: more than the lost part of the log can have used.
+  static constexpr uint64_t skipped_revisions = 1'000'000'000;
 
   verdict operator()(const found_cluster& x);
   verdict operator()(const catalog_recovered& x);
@@ -36,6 +38,7 @@ private:
   void skip_lost_revisions();
   verdict join(const node_command& x);
   void announce(const node_command& x);
+  verdict reserve_stop(const node_command& x);
   verdict empty(uint64_t id, node_state how, node_absence absence = node_absence::none);
   void enroll(uint64_t id, const std::string& address);
   void retire(uint64_t id);

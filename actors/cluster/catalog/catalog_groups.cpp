@@ -24,6 +24,10 @@ verdict catalog::operator()(const group_command& x) {
     return this->import(x, known);
   if (x.verb == record)
     return known != nullptr ? done(known->incarnation()) : this->record(x);
+  if (known == nullptr && x.verb == restore_as_lost)
+    return put(x.name, group_record{.generation = x.mark + revision_ + 1,
+                                    .replicas = x.replicas,
+                                    .settings = x.settings});
   if (known == nullptr)
     return x.verb == begin || x.verb == restore
              ? this->begin(x)

@@ -32,6 +32,7 @@ verdict catalog::operator()(const found_cluster& x) {
     node.storage = {};
     node.absence = node_absence::none;
   }
+  all_.reservations.clear();
   all_.founding = x.founding;
   ++revision_;
   return done();
@@ -57,9 +58,8 @@ verdict catalog::operator()(const catalog_recovered& x) {
 }
 
 void catalog::skip_lost_revisions() {
-  constexpr uint64_t surely_unused = 1'000'000'000;
-  all_.skipped.emplace(revision_, revision_ + surely_unused);
-  revision_ += surely_unused;
+  all_.skipped.emplace(revision_, revision_ + skipped_revisions);
+  revision_ += skipped_revisions;
 }
 
 verdict catalog::operator()(const node_command& x) {
@@ -83,6 +83,13 @@ verdict catalog::operator()(const node_command& x) {
   auto& node = all_.nodes.at(x.node);
   switch (x.verb) {
     case node_verb::announce: announce(x); break;
+    case node_verb::reserve_stop: return reserve_stop(x);
+    case node_verb::release_stop:
+      std::erase_if(all_.reservations, [&x](const auto& made) {
+        return made.first == x.node
+               && (x.reservation.number == 0 || x.reservation.number == made.second.number);
+      });
+      break;
     case node_verb::drain: return empty(x.node, node_state::draining);
     case node_verb::leave: return empty(x.node, node_state::leaving);
     case node_verb::remove: return empty(x.node, node_state::leaving, node_absence::gone);
@@ -128,6 +135,16 @@ void catalog::announce(const node_command& x) {
       other.state = node_state::leaving;
 }
 
+/// The sender has judged the groups with the reservations that it knew. Another one voids that.
+verdict catalog::reserve_stop(const node_command& x) {
+  if (x.reservation.number != all_.last_reservation)
+    return {errc::configuration_mismatch, "another node has reserved a stop meanwhile"};
+  all_.format = std::max(all_.format, 4U);
+  auto& made = all_.reservations[x.node] = x.reservation;
+  made.number = ++all_.last_reservation;
+  return done(x.node);
+}
+
 verdict catalog::join(const node_command& x) {
   // Attempts can arrive in any order: only the process knows which of them it has heard of.
   for (const auto& [id, node] : all_.nodes)
@@ -156,6 +173,8 @@ verdict catalog::empty(uint64_t id, node_state how, node_absence absence) {
     node.replicas_before = node.replicas;
   node.state = how;
   node.absence = absence;
+  if (absence == node_absence::gone)
+    all_.reservations.erase(id);
   if (absence == node_absence::gone && all_.deleting != 0) // Deletions may have waited for it.
     for (const auto before = groups_; const auto& [name, group] : before)
       if (group.state == group_state::deleting && group.on(id) != nullptr)
@@ -171,6 +190,7 @@ void catalog::enroll(uint64_t id, const std::string& address) {
 
 void catalog::retire(uint64_t id) {
   all_.nodes.erase(id);
+  all_.reservations.erase(id);
   all_.removed.insert(id);
 }
 

@@ -29,6 +29,9 @@ enum class node_verb : uint8_t {
   // Format 3, without a node:
   pause_balance,
   resume_balance,
+  // Format 4:
+  reserve_stop, ///< Switches the catalog to format 4.
+  release_stop, ///< Ends the reservation with this number; with 0, any of the node's.
 };
 
 struct node_command {
@@ -38,6 +41,7 @@ struct node_command {
   std::set<std::string> kinds{};
   storage_record storage{};
   std::optional<node_traits> traits{};
+  stop_reservation reservation{};
 };
 
 enum class group_verb : uint8_t {
@@ -58,6 +62,8 @@ enum class group_verb : uint8_t {
   begin_shards, ///< Creates all shards of a kind that has no group. The name is that of the first.
   // Format 3:
   configure, ///< Changes a group, or with the name of a kind all of its groups.
+  // From feature level 11 on:
+  restore_as_lost, ///< Records a group that the cluster's backup lacks, without replicas.
 };
 
 struct group_command {

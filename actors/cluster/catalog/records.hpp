@@ -11,8 +11,8 @@
 namespace caucus::cluster {
 
 // The catalog's records. All of them are on disk, so enumerations are append only. Members that are
-// marked "format 2" keep their default values until all nodes speak feature level 5, and those of
-// format 3 until level 9.
+// marked "format 2" keep their default values until all nodes speak feature level 5, those of
+// format 3 until level 9, and those of format 4 until level 11.
 
 using node_set = std::set<uint64_t>;
 using address_book = std::map<uint64_t, std::string>;
@@ -178,6 +178,16 @@ struct kind_settings {
   std::map<std::string, uint64_t> settings{};
 };
 
+/// A node has been told that it may stop, and counts as stopped. Format 4.
+struct stop_reservation {
+  uint64_t storage = 0; ///< With `boot`, the start of the node that has asked.
+  uint64_t boot = 0;
+  uint64_t duration_ms = 0;
+  /// Counts the cluster's reservations and renewals. In a request: the last one that its sender
+  /// saw.
+  uint64_t number = 0;
+};
+
 /// All of the catalog but the groups: small enough to be passed around as a whole.
 struct node_list {
   uint64_t founding = 0; ///< Of the cluster that these are the nodes of.
@@ -198,6 +208,10 @@ struct node_list {
   // Format 3:
   bool is_balance_paused = false;
   std::map<std::string, kind_settings> kind_defaults{};
+
+  // Format 4:
+  std::map<uint64_t, stop_reservation> reservations{}; ///< By node.
+  uint64_t last_reservation = 0;
 
   [[nodiscard]] const node_record* find(uint64_t node) const {
     const auto found = nodes.find(node);

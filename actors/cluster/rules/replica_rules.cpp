@@ -73,7 +73,7 @@ replica_action next_action(const local_replica* here, const group_record* group,
   if (is_recorded && group->history.phase == group_phase::recovering && node.first_read != 0
       && group->on(node.self) != nullptr && here->recovered_at != group->history.recovered_at)
     return here->is_open ? replica_action::close : replica_action::recover;
-  if (is_recorded && !group->runs())
+  if ((is_recorded && !group->runs()) || (here->is_open && here->is_due_for_retry))
     return here->is_open ? replica_action::close : replica_action::none;
   return here->is_open ? replica_action::none : replica_action::open;
 }

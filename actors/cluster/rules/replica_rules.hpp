@@ -27,8 +27,9 @@ struct local_replica {
   bool is_complete = false; ///< It is a voter, and hasn't forgotten its votes.
   bool is_newcomer = false; ///< It has no vote, because it may have forgotten one.
   bool is_leader = false;
-  bool is_diverged = false;  ///< Its log conflicts with that of a recovered group.
-  uint64_t recovered_at = 0; ///< The last recovery that this process has carried out.
+  bool is_diverged = false;      ///< Its log conflicts with that of a recovered group.
+  uint64_t recovered_at = 0;     ///< The last recovery that this process has carried out.
+  bool is_due_for_retry = false; ///< It has stopped for a fault of this node, which may be over.
 };
 
 enum class replica_action : uint8_t {

@@ -97,7 +97,7 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 10},
+   &o::feature_level, 0, 11},
   {"moves-per-second", "replicas that begin to move each second; balancing uses a fifth of it",
    &o::moves_per_second, 1, 10000},
   {"join-groups", "with --join-at: the node adds itself to the groups that its program opens",
@@ -118,7 +118,7 @@ constexpr auto table = std::to_array<option_description>({
    &o::defer_upgrades, 0, 1},
 });
 
-static_assert(feature_level::newest == 10, "so says the table");
+static_assert(feature_level::newest == 11, "so says the table");
 
 /// No numbers, and given as `data` is.
 constexpr auto file_options =

@@ -1,5 +1,6 @@
 #include "actors/node/startup/backup_index.hpp"
 
+#include "actors/messages/shard_names.hpp"
 #include "actors/node/options/json_part.hpp"
 #include "membership/configuration.hpp"
 #include "transport/http/percent.hpp"
@@ -23,8 +24,8 @@ bool read_field(const json_part& x, backed_up_group& into) {
     into.name = http::from_percent(x.text).value_or("");
     return !into.name.empty() && into.name.size() <= 255;
   }
-  if (x.name == "is_closed") {
-    into.is_closed = x.text == "true";
+  if (x.name == "is_closed" || x.name == "is_missing") {
+    (x.name == "is_closed" ? into.is_closed : into.is_missing) = x.text == "true";
     return x.text == "true" || x.text == "false";
   }
   if (x.name == "settings")
@@ -40,13 +41,16 @@ bool read_field(const json_part& x, backed_up_group& into) {
 } // namespace
 
 std::string write_backup_index(const std::vector<backed_up_group>& groups) {
-  std::string text = R"({"format":1,"groups":[)";
+  const bool is_partial = std::ranges::any_of(groups, &backed_up_group::is_missing);
+  std::string text = is_partial ? R"({"format":2,"groups":[)" : R"({"format":1,"groups":[)";
   for (const auto& x : groups) {
-    const nlohmann::json line{{"group", http::to_percent(x.name)},
-                              {"id", std::to_string(x.id)},
-                              {"replicas", x.replicas},
-                              {"is_closed", x.is_closed},
-                              {"settings", x.settings}};
+    nlohmann::json line{{"group", http::to_percent(x.name)},
+                        {"id", std::to_string(x.id)},
+                        {"replicas", x.replicas},
+                        {"is_closed", x.is_closed},
+                        {"settings", x.settings}};
+    if (x.is_missing)
+      line["is_missing"] = true;
     text += (&x == groups.data() ? "\n" : ",\n") + line.dump();
   }
   return text + "\n]}\n";
@@ -70,16 +74,20 @@ result<std::vector<backed_up_group>> read_backup_index(const std::string& folder
                         [&](const json_part& x) { return x.name == name; });
   };
   const auto list = find("groups");
-  if (find("format") == whole->parts.end() || find("format")->text != "1"
-      || list == whole->parts.end() || list->is != json_part::type::list)
-    return refuse(*whole, R"(this release reads {"format":1,"groups":[...]})");
+  const auto format = find("format") != whole->parts.end() ? find("format")->text : "";
+  if ((format != "1" && format != "2") || list == whole->parts.end()
+      || list->is != json_part::type::list)
+    return refuse(*whole, R"(this release reads {"format":1,"groups":[...]}, and format 2)");
   std::map<std::string, backed_up_group> by_name;
   for (const auto& part : list->parts) {
     backed_up_group group;
     for (const auto& field : part.parts)
       if (!read_field(field, group))
         return refuse(field, "'" + field.name + "' is unknown or has a wrong value");
-    if (part.parts.size() != 5 || !by_name.emplace(group.name, group).second)
+    if (group.is_missing && (format == "1" || group.replicas == 0))
+      return refuse(part, "only a placed group can be missing, and only in format 2");
+    if (part.parts.size() != (group.is_missing ? 6 : 5)
+        || !by_name.emplace(group.name, group).second)
       return refuse(part,
                     "each group stands once, with group, id, replicas, is_closed and settings");
   }
@@ -88,6 +96,17 @@ result<std::vector<backed_up_group>> read_backup_index(const std::string& folder
   for (auto& [name, group] : by_name)
     groups.push_back(std::move(group));
   return groups;
+}
+
+std::set<std::string> find_missing_groups(const std::vector<backed_up_group>& groups) {
+  std::set<std::string> missing;
+  for (const auto& x : groups)
+    if (missing.insert(x.name).second)
+      add_sibling_shards(x.name, missing);
+  for (const auto& x : groups)
+    if (!x.is_missing)
+      missing.erase(x.name);
+  return missing;
 }
 
 } // namespace caucus

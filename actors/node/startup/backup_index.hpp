@@ -3,6 +3,7 @@
 #include "base/result.hpp"
 
 #include <map>
+#include <set>
 #include <vector>
 
 namespace caucus {
@@ -14,14 +15,19 @@ struct backed_up_group {
   uint64_t replicas = 0; ///< 0: programs open the group themselves.
   bool is_closed = false;
   std::map<std::string, uint64_t> settings{};
+  bool is_missing = false; ///< A partial backup has no file of it. Only for placed groups.
 
   [[nodiscard]] std::string file() const { return std::to_string(id) + ".backup"; }
 };
 
 inline constexpr std::string_view backup_index_name = "cluster.json";
 
+/// Format 1, or 2 if a group is missing: older releases must not restore that as a whole cluster.
 std::string write_backup_index(const std::vector<backed_up_group>& groups);
 /// Sorted by name. The error names the file, the line and the cause.
 result<std::vector<backed_up_group>> read_backup_index(const std::string& folder);
+
+/// The names of the missing groups, and of all other shards that the kinds in the backup lack.
+std::set<std::string> find_missing_groups(const std::vector<backed_up_group>& groups);
 
 } // namespace caucus

@@ -46,6 +46,8 @@ public:
 
   result<void> restore(const backed_up_group& x) {
     constexpr size_t staged_bytes_max = size_t{16} << 20;
+    if (x.is_missing)
+      return record(x, cluster::group_verb::restore_as_lost);
     const auto self = x.replicas != 0
                         ? place(x)
                         : persistence::group_descriptor{hash_group(x.name, 1), 1, x.name,
@@ -81,17 +83,20 @@ private:
     into_.log->add(hash_group(directory_name, mark_), batch);
   }
 
-  result<persistence::group_descriptor> place(const backed_up_group& x) {
-    using cluster::group_verb;
+  result<void> record(const backed_up_group& x, cluster::group_verb verb) {
     if (const auto sound = cluster::check_group_name(x.name); !sound)
       return sound.reason();
     if (const auto sound = cluster::with_settings({}, x.settings); !sound)
       return sound.reason();
-    tell(cluster::group_command{.verb = group_verb::restore,
-                                .name = x.name,
-                                .mark = mark_,
-                                .replicas = x.replicas,
-                                .settings = x.settings});
+    tell(cluster::group_command{
+      .verb = verb, .name = x.name, .mark = mark_, .replicas = x.replicas, .settings = x.settings});
+    return {};
+  }
+
+  result<persistence::group_descriptor> place(const backed_up_group& x) {
+    using cluster::group_verb;
+    if (const auto recorded = record(x, group_verb::restore); !recorded)
+      return recorded.reason();
     if (x.is_closed)
       tell(cluster::group_command{group_verb::close, x.name});
     const auto& group = *books_.find(x.name);
@@ -129,8 +134,13 @@ result<bool> restore_cluster(persistence::directory& dir, const node_options& op
                        "--restore: group '" + x.name + "': " + done.reason().what};
       return {};
     });
-  if (begun && *begun)
-    log.info("event=cluster_restored groups=" + std::to_string(groups->size()));
+  if (!begun || !*begun)
+    return begun;
+  log.info("event=cluster_restored groups="
+           + std::to_string(std::ranges::count(*groups, false, &backed_up_group::is_missing)));
+  if (const auto missing = find_missing_groups(*groups); !missing.empty())
+    log.error("event=backup_was_partial missing=" + std::to_string(missing.size()) + " first="
+              + *missing.begin() + " action=\"these groups count as lost: see caucus status\"");
   return begun;
 }
 

@@ -63,6 +63,7 @@ result<group_beginning> choose_beginning(const persistence::recovered_group& kno
 }
 
 raft::recovered_state core_state(persistence::recovered_group& from_disk) {
+  const auto* compacted = persistence::find(from_disk.snapshots, from_disk.begins_after.last);
   return {.hard = from_disk.hard,
           .members = from_disk.members(),
           .members_id = from_disk.begins_after.members.id,
@@ -72,7 +73,8 @@ raft::recovered_state core_state(persistence::recovered_group& from_disk) {
           .last = from_disk.last,
           .tail = std::move(from_disk.tail),
           .wall_ns = from_disk.snapshots.empty() ? 0 : from_disk.snapshots.front().wall_ns,
-          .applied = {}};
+          .applied = {},
+          .compacted_wall_ns = compacted == nullptr ? 0 : compacted->wall_ns};
 }
 
 bool may_be_successor(const persistence::recovered_group& x, bool cluster_heals) {

@@ -1,12 +1,13 @@
 #include "actors/node/startup/lone_survivor.hpp"
 
+#include "actors/cluster/catalog/catalog.hpp"
+#include "actors/messages/legacy_words.hpp"
 #include "actors/storage/forced_configuration.hpp"
 #include "base/generation.hpp"
 #include "base/rng.hpp"
 #include "raft/newcomer.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace caucus {
 
@@ -14,8 +15,47 @@ namespace {
 
 using persistence::recovered_group;
 
-/// What the founding says that a cluster began with. On disk: later starts look for it.
-constexpr std::string_view own_state_words = "its own state (start ";
+raft::entry_ptr make_adoption_entry(raft::entry_id id, int64_t wall_ns) {
+  const auto command = shared_bytes::copy_of(adoption_command);
+  return std::make_shared<raft::entry>(
+    raft::entry{.id = id, .wall_ns = wall_ns, .body = {.payload = command}});
+}
+
+/// `batch` ends with the entry that makes this node the catalog's only voter.
+void add_adoption(raft::persist_batch& batch, const persistence::wal_recovery& found) {
+  uint64_t newest = 0;
+  for (const auto& x : found.groups)
+    if (is_placed(x.descriptor.generation))
+      newest = std::max({newest, revision_of(x.descriptor.generation), x.descriptor.uid.value()});
+  // Each entry covers as many revisions as an earlier recovery has skipped.
+  for (uint64_t covered = 0; covered <= newest; covered += cluster::catalog::skipped_revisions) {
+    const auto& last = *batch.entries.back();
+    batch.entries.push_back(make_adoption_entry({last.id.index + 1, last.id.term}, last.wall_ns));
+  }
+}
+
+/// Without a catalog of the same mark, no request would ever reach the placed groups.
+void replace_catalog(persistence::opened_wal& node, const membership::configuration& alone) {
+  const auto& found = node.recovery;
+  const auto placed = std::ranges::find_if(
+    found.groups, [](const auto& x) { return is_placed(x.descriptor.generation) && can_go_on(x); });
+  if (placed == found.groups.end()) { // The new cluster founds another one.
+    for (const auto& x : found.groups)
+      if (is_directory(x.descriptor.generation))
+        node.log->add_deleted(x.descriptor.group);
+    return;
+  }
+  const auto mark = directory_mark_of(placed->descriptor.generation);
+  recovered_group anew{.descriptor = {hash_group(directory_name, mark), mark,
+                                      std::string{directory_name}, replica_uid{1}, alone}};
+  for (const auto& x : found.groups)
+    if (x.descriptor.group == anew.descriptor.group)
+      anew.descriptor.uid = replica_uid{x.descriptor.uid.value() + 1};
+  auto batch = forced_configuration(anew, alone, term_t{1});
+  add_adoption(batch, found);
+  node.log->add(anew.descriptor);
+  node.log->add(anew.descriptor.group, batch);
+}
 
 } // namespace
 
@@ -31,12 +71,7 @@ bool has_group_to_go_on(const persistence::wal_recovery& found) {
 }
 
 uint64_t start_that_forced(const membership::founding& found, node_id self) {
-  const auto own = std::to_string(self.value()) + " from " + std::string{own_state_words};
-  uint64_t start = 0;
-  if (found.members.starts_with(own))
-    std::from_chars(found.members.data() + own.size(), found.members.data() + found.members.size(),
-                    start);
-  return start;
+  return legacy_words::read_start_of_survivor(found.members, self);
 }
 
 result<void> go_on_alone(persistence::opened_wal& node, const membership::configuration& alone,
@@ -44,35 +79,41 @@ result<void> go_on_alone(persistence::opened_wal& node, const membership::config
   auto& into = *node.log;
   const auto& found = node.recovery;
   const auto boot = found.boot.value();
-  const auto founding = membership::founded_by(
-    alone.voters, {rng::mix(found.directory.value()) ^ rng::mix(boot),
-                   std::string{own_state_words} + std::to_string(boot) + ")"});
+  const auto founding =
+    membership::founded_by(alone.voters, {rng::mix(found.directory.value()) ^ rng::mix(boot),
+                                          legacy_words::origin_of_survivor(boot)});
   into.add(founding);
   // Nodes with these ids, wiped, may join the new cluster.
   for (const auto& peer : found.peers)
     into.add_forgotten(peer.node);
+  bool has_catalog = false;
   for (const auto& group : found.groups) {
     if (is_placed(group.descriptor.generation) && !group.descriptor.uid)
       continue; // It has moved away.
-    if (is_directory(group.descriptor.generation)
-        && (!can_go_on(group) || group.hard.voted_for == raft::forgotten_vote)) {
-      into.add_deleted(group.descriptor.group); // The new cluster founds another one.
+    const bool is_catalog = is_directory(group.descriptor.generation);
+    // A repair forgets the votes, and may have cut the log.
+    const bool may_be_cut = is_catalog && group.hard.voted_for == raft::forgotten_vote;
+    if (is_catalog && (!can_go_on(group) || (may_be_cut && !group.last)))
       continue;
-    }
+    has_catalog = has_catalog || is_catalog;
     if (!can_go_on(group)) {
       log.warning("event=group_not_forced group=" + group.descriptor.name + " reason=\""
                   + (group.damaged ? to_string(*group.damaged) : "this node has no data of it")
                   + "\"");
       continue;
     }
-    const auto batch = forced_configuration(group, alone, group.hard.term + 1);
+    auto batch = forced_configuration(group, alone, group.hard.term + 1);
+    if (may_be_cut)
+      add_adoption(batch, found);
     into.add_new_beginning(group.descriptor.group, alone);
     into.add(group.descriptor.group, batch);
-    if (!is_directory(group.descriptor.generation))
+    if (!is_catalog)
       log.warning("event=cluster_forced group=" + group.descriptor.name + " founders=\""
                   + founding.members + "\" last=" + std::to_string(group.last.value())
                   + " known_committed=" + std::to_string(group.hard.commit.value()));
   }
+  if (!has_catalog)
+    replace_catalog(node, alone);
   return into.commit(true);
 }
 

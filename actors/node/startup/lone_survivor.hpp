@@ -11,6 +11,10 @@ namespace caucus {
 // member of all its groups. A start with --force-new-cluster does it, and `caucus recover` while
 // the node is stopped.
 
+/// Makes a catalog take in the placed groups that its node has, although it lacks their records:
+/// `catalog_recovered` with no nodes, as the log has it. The tool has no CAF to encode it with.
+inline constexpr std::string_view adoption_command{"\x2e\x83\xa3\xf7\1\0\0\0\0", 9};
+
 /// Its log here is whole and names voters.
 bool can_go_on(const persistence::recovered_group& x);
 

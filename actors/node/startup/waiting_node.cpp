@@ -205,6 +205,12 @@ void waiting_node::serve(const http::exchange_ptr& x) {
     return x->answer(error_response(403, {errc::identity_mismatch, request.refusal}));
   if (request.path == "/v1/init" && request.method == "POST")
     return take_init(x);
+  if (request.path == "/v1/may-stop/reserve"
+      || (request.path == "/v1/may-stop" && request.query.empty()))
+    return x->answer(json_response(
+      R"({"node":0,"may_stop":true,"why":"yes: this node has no cluster yet.","is_final":false,)"
+      R"("reserved_ms":0})"
+      "\n"));
   std::string why = waiting_words;
   if (const std::lock_guard guard{mutex_}; request.refusal.empty() && !obstacle_.empty())
     why += " (" + obstacle_ + ")";

@@ -136,7 +136,7 @@ message_caller::attempt message_caller::read_error(node_connection& connection, 
       + (body && !body->empty()
            ? ": " + printable(body->substr(0, std::min(body->find('\n'), size_t{300})))
            : "");
-  if (status == 404 && is_unknown_path_error(failed_attempt.text))
+  if (status == 404 && is_unknown_path_error(fields))
     failed_attempt.text = "this node runs an older release, which doesn't serve actors over HTTP";
   // Responses of proxies and older nodes have no field `outcome`.
   const auto outcome = string_field(fields, "outcome");

@@ -22,11 +22,6 @@ constexpr int listings_max = 20;
 
 bool is_closed(const json& group) { return string_field(group, "state") == "closed"; }
 
-bool needs_hold(const json& group) {
-  const auto state = string_field(group, "state");
-  return state != "lost" && state != "deleting" && state != "closed";
-}
-
 uint64_t random_hold_id() {
   std::random_device source;
   // Small enough to be exact as a double, as JSON needs.
@@ -35,8 +30,10 @@ uint64_t random_hold_id() {
 
 } // namespace
 
-message_holds::message_holds(const cluster_options& options, cluster_client& client)
+message_holds::message_holds(const cluster_options& options, cluster_client& client,
+                             std::set<std::string> left_out)
   : client_{client},
+    left_out_{std::move(left_out)},
     timeout_{std::min(std::chrono::milliseconds{options.timeout_ms}, hold_retry_timeout_max)},
     id_{random_hold_id()} {}
 
@@ -46,9 +43,10 @@ message_holds::~message_holds() {
     release_hold(held_.begin()->first);
 }
 
-json message_holds::list_groups() {
-  const auto cluster = value_or_throw(client_.get("/v1/cluster?fresh=true"));
-  return array_field(value_or_throw(list_catalog_groups(client_, cluster.from)).fields, "groups");
+bool message_holds::needs_hold(const json& group) const {
+  const auto state = string_field(group, "state");
+  return state != "lost" && state != "deleting" && state != "closed"
+         && !left_out_.contains(string_field(group, "group"));
 }
 
 bool message_holds::are_messages_used() {
@@ -61,7 +59,7 @@ bool message_holds::are_messages_used() {
 }
 
 json message_holds::hold_all() {
-  auto listed = list_groups();
+  auto listed = list_current_groups(client_);
   const auto is_shard = [](const json& group) {
     return caucus::parse_shard_name(string_field(group, "group")).has_value();
   };
@@ -83,7 +81,8 @@ json message_holds::hold_all() {
       break;
     if (listings == listings_max)
       throw failure{1, "no backup: groups are created faster than their messages can be held"};
-    listed = list_groups(); // A new group may have received messages before their sender was held.
+    listed = list_current_groups(
+      client_); // A new group may have received messages before their sender was held.
   }
   return listed;
 }
@@ -102,7 +101,7 @@ bool message_holds::request_hold(const std::string& encoded, const std::string& 
                          + "the hold on its messages has expired, or too many backups run; "
                            "try again"};
     if (response.reason().code == caucus::errc::no_such_group) {
-      const auto listed = list_groups();
+      const auto listed = list_current_groups(client_);
       if (std::ranges::none_of(listed, [&](const json& group) {
             return string_field(group, "encoded") == encoded && needs_hold(group);
           }))
@@ -145,7 +144,7 @@ void message_holds::check_closed(const json& listed) {
   for (const auto& group : listed)
     if (is_closed(group))
       closed.insert(string_field(group, "encoded"));
-  for (const auto& group : list_groups())
+  for (const auto& group : list_current_groups(client_))
     if (closed.contains(string_field(group, "encoded")) && needs_hold(group))
       throw failure{1, "the backup is incomplete: group '" + printable(string_field(group, "group"))
                          + "' was opened meanwhile; try again"};

@@ -3,6 +3,7 @@
 #include "apps/caucus/cluster/cluster_options.hpp"
 
 #include <map>
+#include <set>
 
 namespace caucus_tool {
 
@@ -13,7 +14,9 @@ namespace caucus_tool {
 /// functions throw `failure` if consistency can't be guaranteed.
 class message_holds {
 public:
-  message_holds(const cluster_options& options, cluster_client& client);
+  /// `left_out`: the names of groups that won't be copied, and so need no hold.
+  message_holds(const cluster_options& options, cluster_client& client,
+                std::set<std::string> left_out);
   /// Releases the groups that are still held.
   ~message_holds();
   message_holds(const message_holds&) = delete;
@@ -35,7 +38,7 @@ public:
 private:
   using clock = std::chrono::steady_clock;
 
-  [[nodiscard]] json list_groups();
+  [[nodiscard]] bool needs_hold(const json& group) const;
   [[nodiscard]] bool are_messages_used();
   /// Places or renews a hold, according to `verb`. Returns false if the group is no longer open.
   /// Throws if the hold has expired or can't be placed.
@@ -43,6 +46,7 @@ private:
   void release_hold(const std::string& encoded);
 
   cluster_client& client_;
+  std::set<std::string> left_out_;
   std::chrono::milliseconds timeout_;
   uint64_t id_;
   bool is_needed_ = false;

@@ -1,4 +1,5 @@
 #include "actors/node/startup/backup_index.hpp"
+#include "apps/caucus/cluster/backup_gaps.hpp"
 #include "apps/caucus/cluster/cluster_backup.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/nodes/member_address.hpp"
@@ -116,15 +117,14 @@ int run_restore(const cluster_options& options) {
     const auto summary = check_cluster_backup(folder);
     const auto commands =
       restore_commands(new_members(options, {.members = summary.members}), folder);
-    bool lacks_shards = false;
-    for (const auto& [kind, counts] : summary.shards)
-      if (const auto [present, total] = counts; present < total) {
-        lacks_shards = true;
-        std::cout << "The kind '" << printable(kind) << "' lacks " << total - present << " of its "
-                  << total << " shards, which were lost or deleted. Their actors\nare unavailable "
-                  << "until 'caucus restore' or 'caucus begin' brings each shard back.\n";
-      }
-    std::cout << (lacks_shards ? "The other files are" : "The backup is")
+    if (!summary.missing.empty() && !options.accepts_partial)
+      throw failure{1,
+                    "the backup is partial: it lacks " + describe_gaps(summary.missing)
+                      + ". Keep your older backups. To use this one all the same, add --partial"};
+    if (!summary.missing.empty())
+      std::cout << "The backup lacks " << describe_gaps(summary.missing)
+                << ".\nThe new cluster reports them as lost, and 'caucus why' says what to do.\n";
+    std::cout << (summary.missing.empty() ? "The backup is" : "The other files are")
               << " whole; groups: " << summary.groups
               << ".\nStart your program once for each node, with an empty directory and the same "
                  "folder:\n\n"

@@ -1,3 +1,4 @@
+#include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
@@ -33,6 +34,9 @@ terminal_table placement_table(const json& groups) {
                bool_field(group, "is_placed") ? "cluster" : "program"});
     if (bool_field(group, "lacks_majority"))
       table.add_note("too many of its nodes are silent or have lost its data");
+    else if (const auto trouble = describe_trouble(group);
+             !trouble.empty() && bool_field(group, "has_begun"))
+      table.add_note(trouble);
     if (const auto& missing = array_field(group, "missing"); !missing.empty())
       table.add_note("its data is missing on " + join_with_commas(missing));
     if (const auto& destination = array_field(group, "moves_to"); !destination.empty())
@@ -176,6 +180,8 @@ int run_nodes(const cluster_options& options) {
                 string_field(node, "zone")));
     if (const auto progress = string_field(node, "progress"); !progress.empty())
       table.add_note(progress);
+    if (bool_field(node, "has_reserved_stop"))
+      table.add_note("has reserved a stop (caucus may-i-stop --cancel " + std::to_string(id) + ")");
   }
   if (!table.is_empty())
     std::cout << table.text() << "\ngroups: " << int_field(cluster, "groups")

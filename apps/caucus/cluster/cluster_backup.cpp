@@ -1,11 +1,12 @@
 #include "apps/caucus/cluster/cluster_backup.hpp"
 
-#include "actors/messages/shard_names.hpp"
 #include "actors/node/startup/backup_index.hpp"
 #include "apps/caucus/actors/message_holds.hpp"
+#include "apps/caucus/cluster/backup_gaps.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/printable.hpp"
 #include "persistence/disk/file.hpp"
+#include "transport/http/percent.hpp"
 
 #include <filesystem>
 #include <iostream>
@@ -77,6 +78,24 @@ std::optional<backup_info> fetch_group(const cluster_options& options, cluster_c
   return *written;
 }
 
+backed_up_group describe_for_index(const json& group) {
+  backed_up_group entry{
+    .name = caucus::http::from_percent(string_field(group, "encoded")).value_or(""),
+    .replicas =
+      bool_field(group, "is_placed") ? static_cast<uint64_t>(int_field(group, "replicas")) : 0,
+    .is_closed = string_field(group, "state") == "closed"};
+  entry.settings = group.value("settings", entry.settings);
+  return entry;
+}
+
+void refuse_gaps_unless_accepted(const cluster_options& options,
+                                 const std::set<std::string>& gaps) {
+  if (!gaps.empty() && !options.accepts_partial)
+    throw failure{1, "no backup: the cluster has lost " + describe_gaps(gaps)
+                       + ". Keep your older backups. 'caucus status' says what to do, and "
+                         "--partial saves the other groups"};
+}
+
 /// The index is written last, so that a folder with an index is a complete backup.
 void write_index(caucus::persistence::directory& folder,
                  const std::vector<backed_up_group>& groups) {
@@ -118,11 +137,13 @@ int run_cluster_backup(const cluster_options& options) {
     throw failure{1, "no backup: " + path + " isn't empty; name a new folder"};
   auto client = options.make_client();
   const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
+  const auto left_out = find_groups_to_leave_out(options, client);
+  refuse_gaps_unless_accepted(options, left_out);
   const auto folder = value_or_throw(caucus::persistence::open_posix_directory(path));
   check_backup_step(folder->remove("lock")); // The lock on the folder itself remains.
   std::vector<backed_up_group> groups;
   uint64_t bytes = 0;
-  message_holds holds{options, client};
+  message_holds holds{options, client, left_out};
   auto listed = holds.hold_all();
   // Closed groups have no holds, so they are copied while all others still have theirs.
   const auto first_open =
@@ -134,21 +155,20 @@ int run_cluster_backup(const cluster_options& options) {
       holds.check_closed(listed);
     const auto& group = *next;
     const auto state = string_field(group, "state");
-    if (state == "lost")
-      std::cerr << "caucus: left out, because it is lost: "
-                << printable(string_field(group, "group")) << '\n';
-    if (state == "lost" || state == "deleting")
+    if (state == "deleting")
       continue;
+    auto entry = describe_for_index(group);
+    entry.is_missing = state == "lost" || left_out.contains(string_field(group, "group"));
+    if (entry.is_missing) {
+      groups.push_back(std::move(entry));
+      continue;
+    }
     const auto written =
       fetch_group(options, client, group, replica_addresses(group, cluster.fields), holds);
     if (!written)
       continue;
     holds.release(group);
-    backed_up_group entry{
-      written->group_name, written->id,
-      bool_field(group, "is_placed") ? static_cast<uint64_t>(int_field(group, "replicas")) : 0,
-      state == "closed"};
-    entry.settings = group.value("settings", entry.settings);
+    entry.id = written->id;
     check_backup_step(folder->rename(unfinished_name, entry.file()));
     groups.push_back(std::move(entry));
     bytes += written->file_bytes;
@@ -157,24 +177,26 @@ int run_cluster_backup(const cluster_options& options) {
   }
   holds.check_still_unneeded();
   std::ranges::sort(groups, {}, &backed_up_group::name);
+  const auto gaps = caucus::find_missing_groups(groups);
+  refuse_gaps_unless_accepted(options, gaps); // They may have been lost or deleted meanwhile.
   write_index(*folder, groups);
-  std::cout << "groups: " << groups.size() << ", bytes: " << bytes
-            << ", folder: " << printable(path) << '\n';
+  std::cout << "groups: " << std::ranges::count(groups, false, &backed_up_group::is_missing)
+            << ", bytes: " << bytes << ", folder: " << printable(path) << '\n';
+  if (!gaps.empty())
+    std::cout << "The backup is partial. It lacks " << describe_gaps(gaps) << ".\n";
   return 0;
 }
 
 cluster_backup_summary check_cluster_backup(const std::string& folder) {
-  cluster_backup_summary summary;
-  for (const auto& group : value_or_throw(caucus::read_backup_index(folder))) {
+  const auto groups = value_or_throw(caucus::read_backup_index(folder));
+  cluster_backup_summary summary{.missing = caucus::find_missing_groups(groups)};
+  for (const auto& group : groups) {
+    if (group.is_missing)
+      continue;
     auto file = value_or_throw(caucus::inspect_backup(folder + "/" + group.file()));
     if (file.id != group.id || file.group_name != group.name)
       throw failure{1, folder + "/" + group.file() + " is another backup than the index says"};
     ++summary.groups;
-    if (const auto shard = caucus::parse_shard_name(group.name)) {
-      auto& [present, total] = summary.shards[group.name.substr(0, group.name.find('/'))];
-      ++present;
-      total = shard->count;
-    }
     summary.members.merge(file.members);
   }
   return summary;

@@ -3,6 +3,8 @@
 #include "apps/caucus/nodes/node_connection.hpp"
 #include "caucus/backup.hpp"
 
+#include <set>
+
 namespace caucus_tool {
 
 using stream_opener = std::function<caucus::result<std::unique_ptr<node_connection>>()>;
@@ -20,8 +22,7 @@ caucus::result<caucus::backup_info> fetch_backup(const stream_opener& open, cons
 struct cluster_backup_summary {
   size_t groups = 0;
   std::map<caucus::node_id, caucus::endpoint> members{}; ///< The members of all groups together.
-  /// For each kind of named actors, how many shards the backup has and how many it should have.
-  std::map<std::string, std::pair<uint32_t, uint32_t>> shards{};
+  std::set<std::string> missing{}; ///< The groups and shards that the backup lacks.
 };
 /// Verifies every file of a cluster's backup against its index. Throws `failure`.
 cluster_backup_summary check_cluster_backup(const std::string& folder);

@@ -19,8 +19,6 @@ cluster_client cluster_options::make_client() const {
 }
 
 failure failure_of(const caucus::error& reason) {
-  if (is_unknown_path_error(reason.what))
-    return {1, "the node runs an older release of Caucus, which doesn't have this command"};
   return {cluster_client::may_be_executed(reason.code) ? 3 : 1, reason.what};
 }
 

@@ -29,6 +29,10 @@ struct cluster_options {
   bool recovers_catalog = false;
   bool no_wait = false;
   bool waits = false;
+  bool reserves = false;
+  uint64_t reserved_seconds = 60;
+  bool cancels = false;
+  bool accepts_partial = false;
   std::string members;
   std::string level;
   uint64_t replicas = 0;

@@ -96,6 +96,37 @@ private:
   CLI::App* current_ = nullptr;
 };
 
+void add_may_stop_command(command_builder& builder) {
+  auto* may_stop = builder.add(
+    "may-i-stop",
+    "say whether a node or a zone can be stopped without harm; the exit status is 1 for no",
+    run_may_stop);
+  builder.add_connection_options();
+  builder.add_json_flag();
+  auto& options = builder.options();
+  auto* waits = may_stop->add_flag("--wait", options.waits, "ask again until the answer is yes");
+  auto* node =
+    builder.add_node_argument("the node's id [default: the node at the one address in --nodes]");
+  auto* zone =
+    may_stop->add_option("--zone", options.zone, "all nodes of this zone at once, in place of NODE")
+      ->type_name("NAME")
+      ->excludes(node);
+  auto* reserves =
+    may_stop
+      ->add_flag("--reserve", options.reserves,
+                 "after a yes, other nodes count this one as stopped until it is back; the exit "
+                 "status is 4 if no wait helps, and 5 for a yes that can't be reserved")
+      ->excludes(zone);
+  may_stop
+    ->add_option("--for", options.reserved_seconds, "when the reservation expires [default 60]")
+    ->type_name("SECONDS")
+    ->transform(whole_number<uint64_t>(1))
+    ->check(CLI::Range(1, 3600))
+    ->needs(reserves);
+  may_stop->add_flag("--cancel", options.cancels, "end the reservation of NODE")
+    ->excludes(waits, zone, reserves);
+}
+
 void add_inspection_commands(command_builder& builder) {
   const auto add = [&](const char* name, const char* help, const command_function& run) {
     auto* subcommand = builder.add(name, help, run);
@@ -117,18 +148,7 @@ void add_inspection_commands(command_builder& builder) {
     ->excludes(unhealthy);
   add("why", "say why a group is unavailable, and what to do", run_why);
   builder.add_group_argument();
-  auto* may_stop =
-    add("may-i-stop",
-        "say whether a node or a zone can be stopped without harm; the exit status is 1 for no",
-        run_may_stop);
-  may_stop->add_flag("--wait", builder.options().waits, "ask again until the answer is yes");
-  auto* node =
-    builder.add_node_argument("the node's id [default: the node at the one address in --nodes]");
-  may_stop
-    ->add_option("--zone", builder.options().zone,
-                 "all nodes of this zone at once, in place of NODE")
-    ->type_name("NAME")
-    ->excludes(node);
+  add_may_stop_command(builder);
   add("members", "list the members of a group, as its leader knows them if it answers",
       run_members);
   builder.add_group_argument();
@@ -349,6 +369,8 @@ void add_backup_commands(command_builder& builder) {
   backup_cluster->add_option("FOLDER", builder.options().files, "must be empty or missing")
     ->required()
     ->expected(1);
+  backup_cluster->add_flag("--partial", builder.options().accepts_partial,
+                           "leave out placed groups that are lost or unavailable, and don't fail");
   builder.add_connection_options(copy_timeout_ms);
   auto* restore =
     builder.add("restore",
@@ -373,6 +395,10 @@ void add_backup_commands(command_builder& builder) {
       ->excludes(members);
   restore->add_flag("--dry-run", builder.options().is_dry_run, "say what --yes would do")
     ->excludes(members, confirmed);
+  restore
+    ->add_flag("--partial", builder.options().accepts_partial,
+               "accept the folder of a cluster although it lacks groups")
+    ->excludes(confirmed);
   restore
     ->add_option("--replicas", builder.options().replicas,
                  "how many the group gets [default: as many as it had, else 3]")

@@ -19,7 +19,8 @@ int run_step_down(const cluster_options& options);
 /// Explains why a group is unavailable, and what to do about it.
 int run_why(const cluster_options& options);
 /// Returns 0 if the node or zone can be stopped safely, and 1 if not. Fails with status 3 if the
-/// node doesn't respond.
+/// node doesn't respond. With `--reserve`, returns 4 for a no that no wait changes, and 5 for a yes
+/// that couldn't be reserved.
 int run_may_stop(const cluster_options& options);
 int run_log_level(const cluster_options& options);
 int run_snapshot(const cluster_options& options);

@@ -1,5 +1,6 @@
 #include "apps/caucus/cluster/group_listing.hpp"
 
+#include "apps/caucus/cluster/cluster_options.hpp"
 #include "transport/http/percent.hpp"
 
 #include <algorithm>
@@ -58,6 +59,11 @@ result<node_response> list_catalog_groups(cluster_client& client,
                                           const std::optional<caucus::endpoint>& from) {
   return fetch_all_pages(client, "/v1/cluster/groups?limit=" + std::to_string(groups_per_page),
                          SIZE_MAX, from);
+}
+
+json list_current_groups(cluster_client& client) {
+  const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
+  return array_field(value_or_throw(list_catalog_groups(client, cluster.from)).fields, "groups");
 }
 
 } // namespace caucus_tool

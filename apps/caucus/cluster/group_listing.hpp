@@ -16,4 +16,7 @@ caucus::result<node_response> list_node_groups(cluster_client& client, bool only
 caucus::result<node_response> list_catalog_groups(cluster_client& client,
                                                   const std::optional<caucus::endpoint>& from = {});
 
+/// The array of all groups, from a node whose catalog is up to date. Throws `failure`.
+json list_current_groups(cluster_client& client);
+
 } // namespace caucus_tool

@@ -1,3 +1,4 @@
+#include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/printable.hpp"
 
@@ -15,6 +16,17 @@ int64_t count_active_nodes(const json& cluster) {
   return std::count_if(listed_nodes.begin(), listed_nodes.end(), [](const json& node) {
     return string_field(node, "state") == "active" && bool_field(node, "is_connected");
   });
+}
+
+void report_missing_groups(cluster_client& client, const caucus::endpoint& node) {
+  const auto health = cluster_health::fetch(client, node);
+  if (!health || health->count("lost") == 0)
+    return;
+  std::cerr << "caucus: the backup lacks " << format_group_count(health->count("lost"))
+            << ", which the cluster reports as lost (see caucus status):\n";
+  for (const auto& group : array_field(health->fields, "groups"))
+    if (string_field(group, "health") == "lost")
+      std::cerr << "  " << printable(string_field(group, "group")) << '\n';
 }
 
 } // namespace
@@ -37,6 +49,8 @@ int run_init(const cluster_options& options) {
       std::cout << (options.as_json ? printable_json(cluster->text)
                                     : "The cluster is founded; nodes: " + std::to_string(founders))
                 << '\n';
+      if (!paths.empty())
+        report_missing_groups(client, cluster->from);
       return 0;
     }
     if (steady_clock::now() > deadline)

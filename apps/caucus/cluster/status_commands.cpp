@@ -1,3 +1,4 @@
+#include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/text/printable.hpp"
@@ -27,11 +28,16 @@ terminal_table groups_table(const json& groups) {
     // Older nodes have no field `applied`; they report only what they have passed to the state
     // machine.
     const auto applied = int_field(group, group.contains("applied") ? "applied" : "committed");
-    table.add({string_field(group, "group"), string_field(group, "role"),
-               std::to_string(int_field(group, "term")), format_leader(group),
-               std::to_string(int_field(group, "committed")), std::to_string(applied)});
+    if (const auto role = string_field(group, "role"); role.empty()) // It isn't open on this node.
+      table.add({string_field(group, "group"), "-", "-", "-", "-", "-"});
+    else
+      table.add({string_field(group, "group"), role, std::to_string(int_field(group, "term")),
+                 format_leader(group), std::to_string(int_field(group, "committed")),
+                 std::to_string(applied)});
     if (const auto problem = string_field(group, "problem"); !problem.empty())
       table.add_note(problem);
+    else if (const auto trouble = describe_trouble(group); !trouble.empty())
+      table.add_note(trouble);
   }
   return table;
 }
@@ -65,20 +71,8 @@ terminal_table nodes_table(const json& status) {
   return table;
 }
 
-std::string format_group_count(int64_t groups) {
-  return std::to_string(groups) + (groups == 1 ? " group" : " groups");
-}
-
-} // namespace
-
-int run_status(const cluster_options& options) {
-  auto client = options.make_client();
-  const auto response = value_or_throw(client.get("/v1/status"));
-  if (options.as_json) {
-    std::cout << printable_json(response.text) << '\n';
-    return 0;
-  }
-  std::cout << status_headline(response) << "\n\n" << nodes_table(response.fields).text() << '\n';
+/// For a node that doesn't hear of all replicas, because it or a peer runs an older release.
+void print_groups_of_node(cluster_client& client, const node_response& response) {
   const auto unhealthy = value_or_throw(list_node_groups(client, true, unhealthy_shown_max));
   const auto& groups = array_field(unhealthy.fields, "groups");
   auto open_groups = format_group_count(int_field(unhealthy.fields, "open"));
@@ -96,13 +90,30 @@ int run_status(const cluster_options& options) {
     if (std::any_of(listed_nodes.begin(), listed_nodes.end(),
                     [](const json& node) { return string_field(node, "state") == "silent"; }))
       std::cout << "'caucus why GROUP' says whether one more loss would be too much.\n";
-    return 0;
+    return;
   }
   const bool has_more = !string_field(unhealthy.fields, "next").empty();
   std::cout << (has_more ? "more than " : "") << groups.size() << " of " << open_groups
             << " in trouble:\n"
             << groups_table(groups).text() << "\nmore: caucus why "
             << shell_quote(printable(string_field(groups.front(), "group"))) << '\n';
+}
+
+} // namespace
+
+int run_status(const cluster_options& options) {
+  auto client = options.make_client();
+  const auto response = value_or_throw(client.get("/v1/status"));
+  if (options.as_json) {
+    std::cout << printable_json(response.text) << '\n';
+    return 0;
+  }
+  std::cout << status_headline(response) << "\n\n" << nodes_table(response.fields).text() << '\n';
+  if (const auto health = cluster_health::fetch(client, response.from);
+      health && health->is_complete())
+    std::cout << health->describe();
+  else
+    print_groups_of_node(client, response);
   return 0;
 }
 

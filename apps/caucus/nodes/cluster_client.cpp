@@ -105,9 +105,9 @@ result<node_response> cluster_client::post_to(const endpoint& node, const std::s
   return fetch_json({{path, body.dump()}, default_node_timeout, {node}, true});
 }
 
-result<node_response> cluster_client::post_without_probe(const std::string& path,
-                                                         const json& body) {
-  return fetch_json({{path, body.dump()}, timeout_});
+result<node_response> cluster_client::post_without_probe(const std::string& path, const json& body,
+                                                         std::vector<endpoint> targets) {
+  return fetch_json({{path, body.dump()}, timeout_, std::move(targets)});
 }
 
 result<std::unique_ptr<node_connection>>
@@ -259,6 +259,8 @@ cluster_client::attempt cluster_client::read_refusal(node_connection& connection
   auto message = printable(string_field(fields, "message"));
   if (message.empty())
     message = explain(code);
+  if (is_unknown_path_error(fields))
+    message = "the node runs an older release of Caucus, which doesn't have this command";
   // The body isn't a JSON error: it is plain text, or comes from another server.
   if (name.empty()) {
     message = text ? text->substr(0, std::min(text->find('\n'), size_t{300})) : "";

@@ -17,6 +17,8 @@ public:
 
   /// How long a node may take to respond before the next node is tried.
   static constexpr milliseconds default_node_timeout{1000};
+  /// For pages for which the node first queries other nodes, which may not respond.
+  static constexpr milliseconds diagnosis_timeout{3000};
 
   /// Loads the TLS files and the token, and fails if one of them is unusable. `timeout` applies to
   /// each request as a whole.
@@ -36,8 +38,9 @@ public:
   caucus::result<node_response> post_to(const caucus::endpoint& node, const std::string& path,
                                         const json& body);
   /// Like `post`, but doesn't first probe the node's status, which a node without a cluster doesn't
-  /// serve.
-  caucus::result<node_response> post_without_probe(const std::string& path, const json& body);
+  /// serve. Tries `targets`, or all nodes if that is empty.
+  caucus::result<node_response> post_without_probe(const std::string& path, const json& body,
+                                                   std::vector<caucus::endpoint> targets = {});
   /// Whether a request that failed with `code` may have been executed nevertheless.
   static bool may_be_executed(caucus::errc code) noexcept;
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/messages/legacy_words.hpp"
 #include "base/endpoint.hpp"
 #include "base/result.hpp"
 
@@ -17,13 +18,6 @@ struct node_response {
   std::string text; ///< The body as received, without trailing line breaks.
   json fields;      ///< The parsed body, which is always a JSON object.
 };
-
-/// Whether `message` is a node's error for a path that it doesn't serve, which means that it runs
-/// an older release than this tool. Only the wording identifies this error: its code, `not_found`,
-/// is also used for things that don't exist.
-inline bool is_unknown_path_error(std::string_view message) {
-  return message.starts_with("There is nothing at this path");
-}
 
 // A node of another release may omit a field or give it another type. These accessors then return
 // an empty string, 0, false or an empty array, so that the rest of the response can still be shown.
@@ -47,6 +41,13 @@ inline const json& array_field(const json& object, const char* field) {
   static const json empty_array = json::array();
   const auto found = object.is_object() ? object.find(field) : object.end();
   return found != object.end() && found->is_array() ? *found : empty_array;
+}
+
+/// Whether this error body is for a path that the node doesn't serve, which means that it runs an
+/// older release than this tool.
+inline bool is_unknown_path_error(const json& body) {
+  return bool_field(body, "is_unknown_path")
+         || caucus::legacy_words::is_unknown_path(string_field(body, "message"));
 }
 
 /// Formats a JSON array as `1,2,3`, or as `-` if it is empty.

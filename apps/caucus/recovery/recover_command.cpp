@@ -1,3 +1,4 @@
+#include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
@@ -20,6 +21,16 @@ struct remaining_nodes {
   std::vector<survivor> survivors;
   /// The error for each node that didn't respond, by id.
   std::map<uint64_t, std::string> unresponsive;
+  // The worst that any of the running nodes reports.
+  int64_t lost_groups = 0;
+  int64_t unavailable_groups = 0;
+  bool is_catalog_lost = false;
+
+  void add(const cluster_health& health) {
+    lost_groups = std::max(lost_groups, health.count("lost"));
+    unavailable_groups = std::max(unavailable_groups, health.count("unavailable"));
+    is_catalog_lost = is_catalog_lost || health.of_catalog() == "lost";
+  }
 };
 
 std::string node_label(uint64_t node) { return "node " + std::to_string(node); }
@@ -44,13 +55,26 @@ survivor read_groups(uint64_t node, const node_response& response,
   return state;
 }
 
+/// The way to go on without stopping a node.
+std::string describe_online_recovery(const remaining_nodes& remaining) {
+  return std::string{remaining.is_catalog_lost ? "run 'caucus recover --catalog', and then "
+                                               : "run "}
+         + "'caucus recover --group GROUP' for each lost group that 'caucus status' names";
+}
+
 /// Throws `failure` if any group has a leader, because such a group still has its majority.
 void require_no_leader(const std::map<uint64_t, std::string>& leaders,
-                       const std::map<uint64_t, std::string>& unresponsive) {
+                       const remaining_nodes& remaining) {
   for (const auto& [leader, group] : leaders) {
     const auto text = "group '" + group + "' has a leader, " + node_label(leader);
-    if (unresponsive.contains(leader))
+    if (remaining.unresponsive.contains(leader))
       throw failure{3, text + ", which doesn't answer: ask again in a few seconds"};
+    if (remaining.lost_groups != 0 || remaining.is_catalog_lost)
+      throw failure{1, text + ", so only a part of the cluster is lost: "
+                         + describe_online_recovery(remaining)};
+    if (remaining.unavailable_groups != 0)
+      throw failure{1, text + ", but " + format_group_count(remaining.unavailable_groups)
+                         + " can't take commands: 'caucus status' says what to do"};
     throw failure{1, text
                        + ": this cluster hasn't lost its majority. If a node has just died, ask "
                          "again in a few seconds. If it is lost for good, replace it with "
@@ -81,10 +105,14 @@ remaining_nodes query_running_nodes(const cluster_options& options) {
       remaining.survivors.push_back(read_groups(node.id, *response, leaders));
     else
       remaining.unresponsive.emplace(node.id, response.reason().what);
+    if (const auto health = response ? cluster_health::fetch(client, *node.address) : std::nullopt)
+      remaining.add(*health);
   }
-  require_no_leader(leaders, remaining.unresponsive);
-  if (remaining.unresponsive.empty() && !has_wiped_node(remaining.survivors))
-    throw failure{1, "all nodes answer, so nothing is lost; 'caucus status' tells what is wrong"};
+  require_no_leader(leaders, remaining);
+  if (remaining.unresponsive.empty() && !has_wiped_node(remaining.survivors)
+      && remaining.lost_groups == 0 && !remaining.is_catalog_lost)
+    throw failure{1,
+                  "all nodes answer, and none reports a loss; 'caucus status' tells what is wrong"};
   if (remaining.survivors.empty())
     throw failure{3, "no node answers for itself: " + remaining.unresponsive.begin()->second};
   return remaining;
@@ -166,8 +194,11 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
   return text + "What only the lost nodes had is lost as well. Nobody can tell how much that is.\n";
 }
 
-std::string next_steps(const cluster_options& options, const survivor& best) {
+std::string next_steps(const cluster_options& options, const remaining_nodes& remaining,
+                       const survivor& best) {
   std::string text = "\nNothing was changed. ";
+  if (remaining.is_catalog_lost)
+    text += "While the nodes run, " + describe_online_recovery(remaining) + ".\n";
   if (options.files.size() == 1)
     text += "If other nodes are left, compare them first: name all their directories.\n";
   return text + "To go on with " + node_label(best.node)
@@ -199,7 +230,7 @@ int run_recover(const cluster_options& options) {
       to_json(remaining, plan).dump(-1, ' ', false, json::error_handler_t::replace))
               << '\n';
   else if (!options.is_confirmed)
-    std::cout << to_text(remaining, plan) << printable_lines(next_steps(options, best));
+    std::cout << to_text(remaining, plan) << printable_lines(next_steps(options, remaining, best));
   if (!options.is_confirmed)
     return 0;
   if (const auto done = make_sole_member(best.location); !done)

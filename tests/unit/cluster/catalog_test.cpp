@@ -2,6 +2,7 @@
 #include "actors/cluster/catalog_actor.hpp"
 #include "actors/cluster/rpc_messages.hpp"
 #include "actors/cluster/rules/next_step.hpp"
+#include "actors/node/startup/lone_survivor.hpp"
 
 #include <doctest/doctest.h>
 
@@ -39,6 +40,10 @@ void check_counts(const catalog& x) {
 } // namespace
 
 TEST_SUITE("cluster/catalog") {
+
+  TEST_CASE("the command that a survivor appends without CAF is the catalog's own") {
+    CHECK(to_entry(catalog_recovered{}).view() == adoption_command);
+  }
 
   TEST_CASE("whatever is commanded, counts are right and no id or generation comes twice") {
     for (uint64_t seed = 1; seed <= 20; ++seed) {

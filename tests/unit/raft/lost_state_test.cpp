@@ -1,6 +1,7 @@
 // A replica whose snapshot is damaged has its promises and its log, but no state to begin with
 // (E-11): its leader sends one.
 
+#include "raft/history_conflict.hpp"
 #include "tests/support/lone_core.hpp"
 
 namespace caucus::test {
@@ -135,12 +136,17 @@ TEST_SUITE("raft/core: lost state") {
     lone_core x{without_state()};
     x.receive(2, append(2, at(8, 2), {}, 7));
     CHECK_FALSE(x.step(snapshot(4)).restore);
-    CHECK_FALSE(x.step(snapshot(5, 1)).restore); // No entry of ours.
     const auto out = x.step(snapshot(12));
     REQUIRE(out.restore);
     REQUIRE(out.persist);
     CHECK(out.persist->snapshot == at(12, 2));
     CHECK(x.status().first == index_t{13});
+  }
+
+  TEST_CASE("a snapshot that ends with another term than a committed entry is of another history") {
+    lone_core x{without_state()};
+    x.receive(2, append(2, at(8, 2), {}, 7));
+    CHECK_THROWS_AS(x.feed(snapshot(5, 1)), history_conflict);
   }
 
   TEST_CASE(

@@ -1,6 +1,7 @@
 // What people are told about a group: from facts, without a node.
 
-#include "actors/admin/health/availability.hpp"
+#include "actors/cluster/health/availability.hpp"
+#include "actors/messages/legacy_words.hpp"
 
 #include <doctest/doctest.h>
 
@@ -180,7 +181,8 @@ TEST_CASE("a replica that has stopped on the asked node is told with its reason"
     "machine_failed: the state machine threw at entry 17: no such item (to "
     "leave out a faulty command, use caucus-wal skip)";
   auto x = facts({1, 2, 3}, 2);
-  x.voters[node_id{1}] = {.problem = voter_problem::stopped, .reason = thrown};
+  x.voters[node_id{1}] = {.problem = voter_problem::stopped,
+                          .fault = legacy_words::read_fault(thrown)};
   expect(x, true,
          "Node 2 leads, but the group has stopped on node 1: the state machine threw at entry 17: "
          "no such item. One more loss would be too much.",
@@ -192,9 +194,20 @@ TEST_CASE("a replica that has stopped on the asked node is told with its reason"
     assess_availability(x).explanation
     == "2 of 3 members are needed; the group has stopped on nodes 1, 2 and 3: the state machine "
        "threw at entry 17: no such item.");
-  x.voters[node_id{1}].reason = "wal_corrupt: segment 3 is damaged";
-  CHECK(assess_availability(x).next_step.find("emove the cause and restart node 1")
-        != std::string::npos);
+}
+
+TEST_CASE("the advice for a stopped replica follows from its code, whatever its text says") {
+  const auto advice_for = [](errc code) {
+    auto x = facts({1, 2, 3}, 2);
+    x.voters[node_id{1}] = {.problem = voter_problem::stopped,
+                            .fault = {code, false, "the state machine threw at entry 17"}};
+    return assess_availability(x).next_step;
+  };
+  CHECK(advice_for(errc::no_space) == "Make room on the disk of node 1.");
+  CHECK(advice_for(errc::io_failed).starts_with("Check the disk of node 1"));
+  CHECK(advice_for(errc::wal_corrupt).starts_with("Repair the replica on node 1"));
+  CHECK(advice_for(errc::history_differs).starts_with("Keep a copy of the data directory"));
+  CHECK(advice_for(errc::machine_failed) == "Remove the cause and restart node 1.");
 }
 
 TEST_CASE("while members are replaced both halves need their majority") {
@@ -249,7 +262,8 @@ TEST_CASE("reasons from programs are cut between characters and have one line") 
   std::string reason = "machine_failed: the state machine threw:\n";
   for (int i = 0; i < 500; ++i)
     reason += "ä";
-  x.voters[node_id{1}] = {.problem = voter_problem::stopped, .reason = reason};
+  x.voters[node_id{1}] = {.problem = voter_problem::stopped,
+                          .fault = legacy_words::read_fault(reason)};
   const auto why = assess_availability(x).explanation;
   CHECK(why.size() < 400);
   CHECK(why.find('\n') == std::string::npos);

@@ -185,7 +185,7 @@ TEST_CASE("the figures of a node that is silent, old or confused are unknown, no
   CHECK(first->json()["nodes"][1]["problem"] == "node 2 runs an older release");
   CHECK(first->json()["nodes"][2]["problem"] == "node 3 gave no answer within 1500 ms");
   x.now += 1s;
-  x.node.cluster.note_down(node_id{3}, "gone", 1);
+  x.node.cluster.note_down(node_id{3}, {errc::unreachable, "gone"}, 1);
   const auto second = x.request();
   x.polls.at(2)->answer({.body = R"({"commands":"many"})"});
   for (auto body : {first->json(), second->json()}) {

@@ -115,7 +115,7 @@ TEST_CASE("what a node says of itself counts: disk, lost directory, a replica th
   full.members.fault = "machine_failed: no";
   tell(x, full);
   CHECK(problem_of(x, 3) == voter_problem::stopped);
-  CHECK(x.facts().voters.at(node_id{3}).reason == "machine_failed: no");
+  CHECK(x.facts().voters.at(node_id{3}).fault == replica_fault{errc::machine_failed, false, "no"});
 }
 
 TEST_CASE("why a connected node has no page says what is wrong there") {

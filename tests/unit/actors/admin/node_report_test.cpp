@@ -50,8 +50,10 @@ TEST_CASE("the status tells how the node is, and which others it has lost since 
                             20 * ns_per_second);
   x.node.cluster.note_up(node_id{3}, 30 * ns_per_second);
   x.node.cluster.note_up(node_id{1}, 30 * ns_per_second);
-  x.node.cluster.note_down(node_id{1}, "Connection refused", 40 * ns_per_second);
-  x.node.cluster.note_down(node_id{1}, "No route to host", 45 * ns_per_second); // Another attempt.
+  x.node.cluster.note_down(node_id{1}, {errc::unreachable, "Connection refused"},
+                           40 * ns_per_second);
+  x.node.cluster.note_down(node_id{1}, {errc::unreachable, "No route to host"},
+                           45 * ns_per_second); // Another attempt.
   x.now_ns = 50 * ns_per_second;
   const auto told = x.read("/v1/status?local");
   CHECK(told["node"] == 2);
@@ -79,7 +81,8 @@ TEST_CASE("the status tells how the node is, and which others it has lost since 
 TEST_CASE("nobody knows since when a node is silent that was never reached") {
   node_with_groups x{0};
   x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
-  x.node.cluster.note_down(node_id{3}, "Connection refused", 30 * ns_per_second);
+  x.node.cluster.note_down(node_id{3}, {errc::unreachable, "Connection refused"},
+                           30 * ns_per_second);
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["since_ms"] == 0);
   CHECK(told["problems"][0] == "node 3 hasn't answered since node 2 started: Connection refused");
@@ -90,7 +93,8 @@ TEST_CASE("a wall clock that is set doesn't change for how long a node is silent
   x.node.environment->boot_clock_ns = [] { return 50 * ns_per_second; };
   x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
   x.node.cluster.note_up(node_id{3}, 30 * ns_per_second);
-  x.node.cluster.note_down(node_id{3}, "Connection refused", 40 * ns_per_second);
+  x.node.cluster.note_down(node_id{3}, {errc::unreachable, "Connection refused"},
+                           40 * ns_per_second);
   x.now_ns = 1'000'000 * ns_per_second;
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["since_ms"] == 999'990'000);
@@ -100,7 +104,8 @@ TEST_CASE("a wall clock that is set doesn't change for how long a node is silent
 TEST_CASE("a node that is refused isn't silent, and the status says why") {
   node_with_groups x{0};
   x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
-  x.node.cluster.note_down(node_id{3}, "another data directory", 30 * ns_per_second, true);
+  x.node.cluster.note_down(node_id{3}, {errc::identity_mismatch, "another data directory"},
+                           30 * ns_per_second);
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["state"] == "refused");
   CHECK(told["is_connected"] == false);

@@ -105,7 +105,7 @@ TEST_CASE("a peer that can't answer is an error at once") {
   x.serve_as(node_id{4});
   x.ask("/v1/status");
   x.expect(errc::identity_mismatch, "this is node 4, not node 2");
-  x.node.cluster.note_down(node_id{2}, "Connection refused", 20);
+  x.node.cluster.note_down(node_id{2}, {errc::unreachable, "Connection refused"}, 20);
   x.ask("/v1/status");
   x.expect(errc::unreachable, "node 2 isn't connected: Connection refused");
   CHECK(x.requests.empty());

@@ -102,13 +102,13 @@ TEST_CASE("what a node said counts for a while if it doesn't answer") {
 
 TEST_CASE("nobody is asked who isn't connected, and nonsense is no condition") {
   curious_node x;
-  x.node.cluster.note_down(node_id{2}, "gone", 1);
+  x.node.cluster.note_down(node_id{2}, {errc::unreachable, "gone"}, 1);
   x.look();
   CHECK(x.requests.size() == 1);
   x.answer_all("splendid");
   CHECK(x.state_of(3) == "unknown");
   CHECK(x.state_of(2) == "none");
-  x.node.cluster.note_down(node_id{3}, "gone", 1);
+  x.node.cluster.note_down(node_id{3}, {errc::unreachable, "gone"}, 1);
   x.now += 1s;
   x.look();
   CHECK(x.answers == 2);

@@ -1,6 +1,7 @@
 // Whether a node may stop: from what the leaders of its groups see, without a node.
 
-#include "actors/admin/health/stop_risk.hpp"
+#include "actors/admin/health/leader_samples.hpp"
+#include "actors/cluster/health/stop_advice.hpp"
 
 #include <doctest/doctest.h>
 
@@ -168,7 +169,7 @@ TEST_CASE("what one node finds another one reads") {
          .wait_ms = 7,
          .voters = 3},
         9);
-  const auto read = stop_risks::read(x.to_json());
+  const auto read = read_stop_risks(write_stop_risks(x));
   REQUIRE(read.ok());
   CHECK(read->groups == 9);
   CHECK(read->at_risk == 9);
@@ -176,11 +177,11 @@ TEST_CASE("what one node finds another one reads") {
   CHECK(read->worst.group == "ord\xef\xbf\xbd"); // Names may have any bytes, JSON may not.
   CHECK(read->worst.nodes == x.worst.nodes);
   CHECK(read->worst.wait_ms == 7);
-  CHECK_FALSE(stop_risks::read("[]").ok());
-  CHECK_FALSE(stop_risks::read(R"({"groups":"many"})").ok());
-  auto newer = x.to_json();
+  CHECK_FALSE(read_stop_risks("[]").ok());
+  CHECK_FALSE(read_stop_risks(R"({"groups":"many"})").ok());
+  auto newer = write_stop_risks(x);
   newer.replace(newer.find("behind"), 6, "beyond");
-  CHECK(stop_risks::read(newer)->worst.cause == risk_kind::unreported);
+  CHECK(read_stop_risks(newer)->worst.cause == risk_kind::unreported);
 }
 
 } // namespace caucus::testing

@@ -59,7 +59,7 @@ TEST_CASE("a transfer to a node that is away fails on each node in its time") {
   const auto told = cluster.wait_for(
     client, client.request(cluster.group(asked), transfer_leadership{.target = away}));
   CHECK(told.kind == outcome_kind::unknown); // It may only be slow.
-  CHECK(told.detail == passed_answer::may_still_happen);
+  CHECK(told.detail == legacy_words::transfer_may_still_happen);
 }
 
 TEST_CASE("a leader that knows of no passed wish refuses it, and changes no member") {

@@ -1,7 +1,6 @@
-#include "actors/admin/health/availability.hpp"
+#include "actors/cluster/health/availability.hpp"
 
-#include "actors/admin/health/sentences.hpp"
-#include "membership/quorum.hpp"
+#include "actors/cluster/health/sentences.hpp"
 
 #include <algorithm>
 
@@ -9,39 +8,16 @@ namespace caucus {
 
 namespace {
 
-using membership::vote;
-using membership::vote_result;
-
 bool is_participating(const group_facts& facts, node_id id) {
-  const auto found = facts.voters.find(id);
-  return found == facts.voters.end() || found->second.problem == voter_problem::none;
-}
-
-/// `members` is a set of voters or a configuration. A joint configuration needs a majority in both
-/// halves.
-template <class Members, class Counts>
-bool has_majority(const Members& members, Counts&& counts) {
-  return membership::tally_votes(
-           members, [&](node_id id) { return counts(id) ? vote::granted : vote::refused; })
-         == vote_result::won;
-}
-
-/// A voter without a state still stores entries. That is enough for a leader that has its state.
-bool has_working_majority(const group_facts& facts) {
-  const bool can_leader_execute =
-    facts.leader != node_id{} && is_participating(facts, facts.leader);
-  return has_majority(facts.members, [&](node_id id) {
-    return is_participating(facts, id)
-           || (can_leader_execute && facts.voters.at(id).problem == voter_problem::lost_state);
-  });
+  return facts.state_of(id).acknowledges();
 }
 
 /// Returns whether the group would keep its majority after losing any one more voter.
 bool tolerates_another_failure(const group_facts& facts) {
   const auto voters = facts.members.members();
   return std::all_of(voters.begin(), voters.end(), [&](node_id lost) {
-    return has_majority(facts.members,
-                        [&](node_id id) { return id != lost && is_participating(facts, id); });
+    return has_majority_of(facts.members,
+                           [&](node_id id) { return id != lost && is_participating(facts, id); });
   });
 }
 
@@ -69,7 +45,7 @@ shortage find_shortage(const group_facts& facts) {
   const std::string noun = facts.members.learners.empty() ? "member" : "voter";
   const auto check_half = [&](const std::set<node_id>& half, const std::string& qualifier) {
     const auto is_healthy = [&](node_id id) { return is_participating(facts, id); };
-    if (half.empty() || has_majority(half, is_healthy))
+    if (half.empty() || has_majority_of(half, is_healthy))
       return;
     found.needed +=
       (found.needed.empty() ? "" : " needed, and ") + majority_of(half.size(), qualifier, noun);
@@ -88,16 +64,26 @@ shortage find_shortage(const group_facts& facts) {
 std::string suggest_remedies(const group_facts& facts, const std::vector<node_id>& missing) {
   std::vector<node_id> enough;
   std::copy_if(missing.begin(), missing.end(), std::back_inserter(enough), [&](node_id back) {
-    return has_majority(facts.members,
-                        [&](node_id id) { return id == back || is_participating(facts, id); });
+    return has_majority_of(facts.members,
+                           [&](node_id id) { return id == back || is_participating(facts, id); });
   });
   return enough.empty() ? remedies_for(facts.voters, missing, "and")
                         : remedies_for(facts.voters, enough, "or");
 }
 
 bool is_disconnected(const group_facts& facts, node_id id) {
-  const auto found = facts.voters.find(id);
-  return found != facts.voters.end() && found->second.problem == voter_problem::disconnected;
+  return facts.state_of(id).problem == voter_problem::disconnected;
+}
+
+/// What brings a group back whose majority is gone.
+std::string way_to_recover(const group_facts& facts) {
+  switch (facts.origin) {
+    case group_origin::placed:
+      return "remove them ('caucus remove'); then the group can be recovered, restored or deleted";
+    case group_origin::catalog: return "run 'caucus recover --catalog'";
+    case group_origin::program: break;
+  }
+  return "run 'caucus recover'";
 }
 
 std::string if_lost_for_good(size_t nodes) {
@@ -111,14 +97,14 @@ bool is_perhaps_cut_off(const group_facts& facts) {
   const auto is_lost = [&](node_id id) {
     return id == facts.local_node || !facts.members.is_voter(id) || is_disconnected(facts, id);
   };
-  return has_majority(facts.members, [&](node_id id) { return is_disconnected(facts, id); })
+  return has_majority_of(facts.members, [&](node_id id) { return is_disconnected(facts, id); })
          || (facts.members.is_voter(facts.local_node)
              && std::all_of(all.begin(), all.end(), is_lost));
 }
 
 /// Returns whether the connected voters are too few for a majority, even if all were healthy.
 bool has_lost_majority(const group_facts& facts) {
-  return !has_majority(facts.members, [&](node_id id) { return !is_disconnected(facts, id); });
+  return !has_majority_of(facts.members, [&](node_id id) { return !is_disconnected(facts, id); });
 }
 
 availability without_majority(const group_facts& facts) {
@@ -132,8 +118,27 @@ availability without_majority(const group_facts& facts) {
     verdict.next_step += " If " + std::string{is_one ? "it runs" : "they run"}
                          + ", check the network of " + format_nodes({facts.local_node}) + ".";
   if (has_lost_majority(facts))
-    verdict.next_step += " " + if_lost_for_good(found.missing.size()) + ", run 'caucus recover'.";
+    verdict.next_step +=
+      " " + if_lost_for_good(found.missing.size()) + ", " + way_to_recover(facts) + ".";
   return verdict;
+}
+
+availability after_loss_of_majority(const group_facts& facts) {
+  auto verdict = without_majority(facts);
+  verdict.next_step =
+    "If the old disks are still there, start the nodes with them. Otherwise "
+    + (facts.origin == group_origin::placed
+         ? "run 'caucus recover --catalog' if the catalog is lost too, and then 'caucus recover "
+           "--group GROUP'"
+         : way_to_recover(facts))
+    + ".";
+  return verdict;
+}
+
+availability without_state() {
+  return {.explanation = "No replica has a readable snapshot, so none can execute a command.",
+          .next_step = "Put back a snapshot file of the group, or restore it from a backup: see "
+                       "docs/how-to/repair-a-group.md."};
 }
 
 availability without_leader(const group_facts& facts) {
@@ -147,12 +152,13 @@ availability without_leader(const group_facts& facts) {
                        "the nodes' logs."};
 }
 
-availability with_leader(const group_facts& facts) {
+availability with_majority(const group_facts& facts) {
   std::vector<node_id> unhealthy;
   for (const auto& [id, state] : facts.voters)
     if (facts.members.is_voter(id) && state.problem != voter_problem::none)
       unhealthy.push_back(id);
-  const auto leads = format_nodes({facts.leader}) + " leads";
+  const auto leads =
+    facts.should_run() ? format_nodes({facts.leader}) + " leads" : "the group is closed";
   const auto voters = facts.members.voters.size();
   availability verdict{.is_available = true};
   if (!unhealthy.empty()) {
@@ -167,11 +173,17 @@ availability with_leader(const group_facts& facts) {
                     [&](node_id id) { return is_disconnected(facts, id); }))
       verdict.next_step += " " + if_lost_for_good(unhealthy.size()) + ", replace "
                            + (unhealthy.size() == 1 ? "it." : "them.");
-  } else if (!tolerates_another_failure(facts) && !facts.members.staging.empty()) {
+  } else if (!facts.members.staging.empty()
+             && (!tolerates_another_failure(facts) || voters < facts.voters_meant)) {
     const std::vector<node_id> added{facts.members.staging.begin(), facts.members.staging.end()};
     verdict.explanation = as_sentence(leads + ", and all voters are well");
     verdict.next_step =
       "Wait until " + format_nodes(added) + " can vote. If that takes long, see 'caucus status'.";
+  } else if (voters < facts.voters_meant && facts.voters_meant >= 3) {
+    verdict.explanation =
+      as_sentence(leads + ", but it has only " + std::to_string(voters) + " of its "
+                  + std::to_string(facts.voters_meant) + " voters");
+    verdict.next_step = "Wait for the cluster to add one. If that takes long, see 'caucus nodes'.";
   } else if (voters == 1) {
     verdict.explanation = as_sentence(leads + " and is the only voter: the group needs it");
     verdict.next_step = "Add two voters if the group has to survive the loss of a node.";
@@ -194,24 +206,74 @@ availability with_busy_leader(const group_facts& facts) {
           .next_step = "Find out what the handler waits for. Until then, let another node lead."};
 }
 
+availability with_loading_leader(const group_facts& facts) {
+  return {.explanation =
+            as_sentence("the leader can't execute commands yet: "
+                        + describe_problems(facts.voters, {facts.leader}, facts.now_ms)),
+          .next_step = as_sentence(remedies_for(facts.voters, {facts.leader}, "and"))};
+}
+
 availability without_members(const group_facts& facts) {
   return {.explanation = as_sentence(format_nodes({facts.local_node})
                                      + " doesn't know yet who the group's members are"),
           .next_step = "Add it to the group, or start the members that know it."};
 }
 
+availability by_standing(const group_facts& facts) {
+  switch (facts.standing) {
+    case group_standing::unmarked:
+      return {.explanation = "The group is new, and takes commands once the catalog has marked it.",
+              .next_step = "The catalog needs a majority of its voters: see 'caucus status'."};
+    case group_standing::importing:
+      return {.explanation = "The group is being restored from a backup.",
+              .next_step = "If its node has restarted since, restore it again."};
+    case group_standing::not_offered:
+      return {.explanation = "No node's program offers the group's kind.",
+              .next_step = "Start a program that offers it, or delete the group."};
+    case group_standing::lost:
+      return {.explanation = as_sentence(facts.standing_reason),
+              .next_step =
+                "'caucus recover --group GROUP' shows what is left of it. 'caucus restore "
+                "FILE' brings a backup in. Otherwise delete it."};
+    case group_standing::missing:
+      return {.explanation = "The shard is missing: it was deleted, or a backup lacked it.",
+              .next_step = "'caucus restore FILE' brings a backup in. 'caucus begin GROUP' begins "
+                           "it empty."};
+    default: return {.explanation = as_sentence(facts.standing_reason)};
+  }
+}
+
+availability put_into_words(const group_facts& facts, health_finding finding) {
+  switch (finding) {
+    case health_finding::standing: return by_standing(facts);
+    case health_finding::no_members: return without_members(facts);
+    case health_finding::majority_lost: return after_loss_of_majority(facts);
+    case health_finding::no_state: return without_state();
+    case health_finding::no_majority: return without_majority(facts);
+    case health_finding::no_leader: return without_leader(facts);
+    case health_finding::leader_stuck: return with_busy_leader(facts);
+    case health_finding::leader_loading: return with_loading_leader(facts);
+    default: return with_majority(facts);
+  }
+}
+
 } // namespace
 
 availability assess_availability(const group_facts& facts) {
-  if (facts.members.voters.empty())
-    return without_members(facts);
-  auto verdict = !has_working_majority(facts) ? without_majority(facts)
-                 : facts.leader == node_id{}  ? without_leader(facts)
-                 : facts.is_leader_busy       ? with_busy_leader(facts)
-                                              : with_leader(facts);
-  if (!facts.members.is_member(facts.local_node))
-    verdict.explanation += " " + as_sentence(format_nodes({facts.local_node}) + " isn't a member");
-  return verdict;
+  auto verdict = judge_health(facts);
+  auto told = put_into_words(facts, verdict.finding);
+  if (facts.standing == group_standing::closed) {
+    told.is_available = false;
+    if (verdict.health == health_state::well)
+      told = {.explanation = "The group is closed.", .next_step = "'caucus begin' opens it."};
+    else if (verdict.health != health_state::degraded)
+      told.explanation = "The group is closed. " + told.explanation;
+  }
+  if (facts.origin == group_origin::program && !facts.members.voters.empty()
+      && !facts.members.is_member(facts.local_node))
+    told.explanation += " " + as_sentence(format_nodes({facts.local_node}) + " isn't a member");
+  told.verdict = std::move(verdict);
+  return told;
 }
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-#include "actors/admin/health/stop_risk.hpp"
+#include "actors/admin/health/leader_samples.hpp"
 
 #include "membership/quorum.hpp"
 
@@ -8,7 +8,6 @@
 #include <array>
 #include <limits>
 #include <set>
-#include <tuple>
 
 namespace caucus {
 
@@ -102,13 +101,6 @@ stop_risk find_stop_risk(const leader_sample& before, const leader_sample& now,
 
 } // namespace
 
-bool is_worse(const stop_risk& a, const stop_risk& b) {
-  const auto rank = [](const stop_risk& risk) { // An unknown wait ranks as the longest.
-    return std::make_tuple(risk.cause, risk.wait_ms == 0, risk.wait_ms);
-  };
-  return rank(a) > rank(b);
-}
-
 stop_risk assess_stop(const leader_sample& now, const std::set<node_id>& nodes) {
   return find_stop_risk(now, now, nodes, now.committed);
 }
@@ -118,26 +110,13 @@ stop_risk reassess_stop(const leader_sample& before, const leader_sample& now,
   return find_stop_risk(before, now, nodes, before.last);
 }
 
-void stop_risks::add(stop_risk risk, uint64_t groups_alike) {
-  groups += groups_alike;
-  at_risk += risk.cause == risk_kind::none ? 0 : groups_alike;
-  if (is_worse(risk, worst))
-    worst = std::move(risk);
-}
-
-void stop_risks::add(const stop_risks& other) {
-  groups += other.groups;
-  at_risk += other.at_risk;
-  if (is_worse(other.worst, worst))
-    worst = other.worst;
-}
-
-std::string stop_risks::to_json() const {
+std::string write_stop_risks(const stop_risks& risks) {
+  const auto& worst = risks.worst;
   auto nodes = nlohmann::json::array();
   for (const auto id : worst.nodes)
     nodes.push_back(id.value());
-  const nlohmann::json body{{"groups", groups},
-                            {"at_risk", at_risk},
+  const nlohmann::json body{{"groups", risks.groups},
+                            {"at_risk", risks.at_risk},
                             {"worst",
                              {{"kind", kind_names.at(static_cast<size_t>(worst.cause))},
                               {"group", worst.group},
@@ -147,7 +126,7 @@ std::string stop_risks::to_json() const {
   return body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
-result<stop_risks> stop_risks::read(std::string_view text) {
+result<stop_risks> read_stop_risks(std::string_view text) {
   try {
     const auto parsed = nlohmann::json::parse(text);
     const auto& worst = parsed.at("worst");

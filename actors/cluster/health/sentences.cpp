@@ -1,4 +1,4 @@
-#include "actors/admin/health/sentences.hpp"
+#include "actors/cluster/health/sentences.hpp"
 
 #include <algorithm>
 

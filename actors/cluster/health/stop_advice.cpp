@@ -1,7 +1,8 @@
 // Turns the risks of stopping a node or a zone into the verdict of `GET /v1/may-stop`.
 
-#include "actors/admin/health/sentences.hpp"
-#include "actors/admin/health/stop_risk.hpp"
+#include "actors/cluster/health/stop_advice.hpp"
+
+#include "actors/cluster/health/sentences.hpp"
 #include "base/generation.hpp"
 
 #include <algorithm>
@@ -15,12 +16,16 @@ std::string name_stopping(const stop_request& request) {
 }
 
 std::string describe_wait_for(const stop_risk& risk) {
+  if (risk.nodes.empty())
+    return " would lose its majority until it has all its replicas";
   return " would lose its majority until " + format_nodes(risk.nodes)
          + (risk.nodes.size() == 1 ? " has" : " have") + " caught up"
          + (risk.wait_ms > 0 ? ", about " + format_duration(risk.wait_ms) : "");
 }
 
 std::string describe_disconnected(const stop_risk& risk, const stop_request& request) {
+  if (!risk.reason.empty())
+    return " would lose its majority: " + risk.reason;
   voter_states known;
   for (const auto id : risk.nodes) {
     const auto found = request.peers.find(id);
@@ -61,6 +66,16 @@ std::string describe_risk(const stop_request& request, const stop_risk& risk) {
       return risk.voters == 1
                ? node + " is the only voter of " + group
                : group + " needs all of its " + std::to_string(risk.voters) + " voters";
+    case reserved:
+      return others + (risk.nodes.size() > 1 ? " have" : " has")
+             + " reserved a stop; wait until it is back";
+    case only_state: return "only " + node + " has the state of " + group;
+    case rest_of_lost:
+      return group + " is lost, and " + node
+             + " has a part of what is left; recover, restore or delete the group first";
+    case other_history:
+      return node + " has another history of " + group
+             + ", which no other node has; keep a copy of its data directory (see caucus why)";
     case none: break;
   }
   return group + " is safe";
@@ -100,13 +115,13 @@ stop_advice advise_on_stop(const stop_request& request, const stop_risks& found)
                                 ? ""
                                 : " Warning: " + request.certificate_warning + ".")};
   auto text = "no: " + describe_risk(request, found.worst);
-  const bool is_about_node = found.worst.cause == stop_risk::kind::full
-                             || found.worst.cause == stop_risk::kind::stopping
-                             || found.worst.cause == stop_risk::kind::tls;
+  const bool is_about_node =
+    found.worst.cause == stop_risk::kind::full || found.worst.cause == stop_risk::kind::stopping
+    || found.worst.cause == stop_risk::kind::reserved || found.worst.cause == stop_risk::kind::tls;
   if (const auto more = found.at_risk - 1; more > 0 && !is_about_node)
     text += more == 1 ? "; 1 more group isn't safe either"
                       : "; " + std::to_string(more) + " more groups aren't safe either";
-  return {.explanation = text + "."};
+  return {.explanation = text + ".", .is_final = found.worst.cause == stop_risk::kind::few_voters};
 }
 
 } // namespace caucus

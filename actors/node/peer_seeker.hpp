@@ -1,0 +1,30 @@
+#pragma once
+
+#include "actors/messages/node_context.hpp"
+#include "actors/workers/on_worker.hpp"
+
+namespace caucus {
+
+/// While a peer isn't connected, asks the nodes at the addresses of `--join-at` where it is. Nodes
+/// that have all moved at once find each other in no other way. Has its own thread, since it
+/// blocks.
+class peer_seeker final : public on_worker<pulse_actor::base> {
+public:
+  peer_seeker(caf::actor_config& config, spelling::run_queue* home, node_context_ptr node)
+    : on_worker{config, home}, node_{std::move(node)} {}
+
+  behavior_type make_behavior() override;
+  const char* name() const override { return "peer_seeker"; }
+
+private:
+  static constexpr std::chrono::seconds pause_min{1};
+  static constexpr std::chrono::seconds pause_max{8};
+
+  void seek();
+  void ask_at(const endpoint& where);
+
+  node_context_ptr node_;
+  std::chrono::seconds pause_ = pause_min;
+};
+
+} // namespace caucus

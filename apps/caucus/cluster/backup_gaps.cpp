@@ -1,0 +1,63 @@
+#include "apps/caucus/cluster/backup_gaps.hpp"
+
+#include "actors/messages/shard_names.hpp"
+#include "apps/caucus/cluster/cluster_health.hpp"
+#include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/text/printable.hpp"
+
+#include <thread>
+
+namespace caucus_tool {
+
+namespace {
+
+bool is_lost_for_backup(const json& group) {
+  return string_field(group, "state") == "lost" || string_field(group, "health") == "lost";
+}
+
+bool is_unavailable_for_backup(const json& group) {
+  return bool_field(group, "is_placed") && string_field(group, "state") != "deleting"
+         && !is_lost_for_backup(group)
+         && (bool_field(group, "lacks_majority") || string_field(group, "health") == "unavailable");
+}
+
+} // namespace
+
+std::set<std::string> find_groups_to_leave_out(const cluster_options& options,
+                                               cluster_client& client) {
+  using namespace std::chrono;
+  const auto deadline =
+    steady_clock::now() + std::min<milliseconds>(milliseconds{options.timeout_ms}, 5s);
+  auto listed = list_current_groups(client);
+  while (options.accepts_partial && std::ranges::any_of(listed, is_unavailable_for_backup)
+         && steady_clock::now() < deadline) { // They may only be electing a leader.
+    std::this_thread::sleep_for(250ms);
+    listed = list_current_groups(client);
+  }
+  std::set<std::string> names;
+  for (const auto& group : listed)
+    if (const auto name = string_field(group, "group");
+        string_field(group, "state") != "deleting" && names.insert(name).second)
+      caucus::add_sibling_shards(name, names);
+  for (const auto& group : listed) {
+    const bool is_left_out = (bool_field(group, "is_placed") && is_lost_for_backup(group))
+                             || (options.accepts_partial && is_unavailable_for_backup(group));
+    if (string_field(group, "state") != "deleting" && !is_left_out)
+      names.erase(string_field(group, "group"));
+  }
+  return names;
+}
+
+std::string describe_gaps(const std::set<std::string>& groups) {
+  constexpr size_t named_max = 10;
+  auto text = format_group_count(std::ssize(groups));
+  size_t named = 0;
+  for (const auto& name : groups) {
+    if (named == named_max)
+      return text + " and others";
+    text += (named++ == 0 ? ": '" : ", '") + printable(name) + "'";
+  }
+  return text;
+}
+
+} // namespace caucus_tool

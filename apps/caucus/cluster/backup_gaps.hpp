@@ -1,0 +1,19 @@
+#pragma once
+
+#include "apps/caucus/cluster/cluster_options.hpp"
+
+#include <set>
+
+namespace caucus_tool {
+
+// The groups that the backup of a cluster lacks.
+
+/// The placed groups that a backup can't have: those that are lost, and missing shards. With
+/// `--partial` also those that stay unavailable for a few seconds.
+std::set<std::string> find_groups_to_leave_out(const cluster_options& options,
+                                               cluster_client& client);
+
+/// Such as "2 groups: 'a/x', 'a/y'". Names only the first few.
+std::string describe_gaps(const std::set<std::string>& groups);
+
+} // namespace caucus_tool

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "apps/caucus/nodes/cluster_client.hpp"
+
+namespace caucus_tool {
+
+/// One node's verdicts on all groups of the cluster: the first page of `/v1/health`.
+struct cluster_health {
+  json fields;
+
+  /// Nothing if the node doesn't answer, or runs a release without that page.
+  static std::optional<cluster_health> fetch(cluster_client& client, const caucus::endpoint& node);
+
+  /// False while some node runs an older release. Then the counts of trouble may be too low.
+  [[nodiscard]] bool is_complete() const { return bool_field(fields, "is_complete"); }
+  /// `health` is `well`, `degraded`, `unavailable` or `lost`.
+  [[nodiscard]] int64_t count(const char* health) const { return int_field(fields, health); }
+  [[nodiscard]] int64_t count_in_trouble() const;
+  /// One of the same four words; empty if the node knows of no catalog.
+  [[nodiscard]] std::string of_catalog() const;
+  /// Some lines: the counts, the worst groups, and what to do next.
+  [[nodiscard]] std::string describe() const;
+};
+
+/// From the fields `health` and `reasons` of a listed group, such as "is degraded: disk_full".
+/// Empty if it is well, or the node doesn't say.
+std::string describe_trouble(const json& group);
+
+/// Such as "1 group".
+std::string format_group_count(int64_t groups);
+
+} // namespace caucus_tool

@@ -1,0 +1,159 @@
+// How the reports of replicas travel, and what a node makes of them.
+
+#include "actors/cluster/catalog/catalog.hpp"
+#include "actors/cluster/health/health_view.hpp"
+
+#include <doctest/doctest.h>
+
+namespace caucus::testing {
+
+namespace {
+
+using namespace cluster;
+
+constexpr uint64_t reported_generation = make_directory_mark(7) + 5;
+const std::string reported_shard = shard_name("account", {0, 2});
+
+/// Of a voter among nodes 1 to 3, which node 1 leads.
+replica_facts working_replica() {
+  static const auto members = std::make_shared<const membership::configuration>(
+    membership::configuration{.voters = {node_id{1}, node_id{2}, node_id{3}}});
+  return {.generation = reported_generation,
+          .term = 2,
+          .leader = node_id{1},
+          .members = members,
+          .is_open = true,
+          .has_entries = true,
+          .has_vote = true};
+}
+
+/// Node 1's knowledge of three nodes with one of a kind's two shards.
+struct reporting_nodes {
+  catalog_copy copy;
+  health_evidence evidence;
+  std::map<uint64_t, replica_table> tables;
+
+  reporting_nodes() {
+    node_list all;
+    group_record record{.generation = reported_generation, .replicas = 3};
+    for (uint64_t id = 1; id <= 3; ++id) {
+      all.nodes[id] = {.state = node_state::active, .kinds = {"account"}, .storage = {.id = id}};
+      record.places.push_back({.node = id});
+      report(id, working_replica());
+    }
+    copy.set(all);
+    copy.set(catalog_status{.is_loaded = true});
+    copy.set(reported_shard, std::make_shared<const group_record>(record));
+  }
+
+  void report(uint64_t id, const replica_facts& facts, uint64_t storage = 0) {
+    tables[id].set(reported_shard, facts);
+    const health_page sent{.host = {.storage = storage == 0 ? id : storage},
+                           .replicas =
+                             tables[id].read(evidence.host_of(node_id{id}).position, SIZE_MAX)};
+    auto received = decode_health_page(encode_health_page(sent));
+    REQUIRE(received.ok());
+    evidence.add_page(node_id{id}, *std::move(received));
+  }
+
+  [[nodiscard]] health_verdict judge(const std::string& group = reported_shard) const {
+    const auto facts = health_view{node_id{1}, 0, evidence, copy}.facts_of(group);
+    return facts ? judge_health(*facts) : health_verdict{.reasons = {"no facts"}};
+  }
+};
+
+} // namespace
+
+TEST_CASE("health: a shard without a record is lost while its kind has others") {
+  const reporting_nodes x;
+  CHECK(x.judge() == health_verdict{});
+  CHECK(x.judge(shard_name("account", {1, 2})).health == health_state::lost);
+  CHECK(health_view{node_id{1}, 0, x.evidence, x.copy}.all_names().contains(
+    shard_name("account", {1, 2})));
+}
+
+TEST_CASE("health: what a node has said doesn't count once it is silent") {
+  reporting_nodes x;
+  x.evidence.set_link(node_id{3}, {.problem = voter_problem::unresponsive});
+  CHECK(x.judge().health == health_state::degraded);
+  x.evidence.set_link(node_id{2}, {.problem = voter_problem::disconnected});
+  CHECK(x.judge().health == health_state::unavailable);
+}
+
+TEST_CASE("health: new disks show before the catalog has recorded them") {
+  reporting_nodes x;
+  auto alone = working_replica();
+  alone.leader = {};
+  x.report(1, alone);
+  for (const uint64_t id : {2U, 3U})
+    x.report(id, {.generation = reported_generation, .is_open = true}, 100 + id);
+  CHECK(x.judge().finding == health_finding::majority_lost);
+}
+
+TEST_CASE("health: a fault and a leader's findings reach the other nodes") {
+  reporting_nodes x;
+  auto leader = working_replica();
+  leader.troubles =
+    std::make_shared<const replica_facts::trouble>(replica_facts::trouble{.behind = {node_id{2}}});
+  x.report(1, leader);
+  auto failed = working_replica();
+  failed.troubles = std::make_shared<const replica_facts::trouble>(
+    replica_facts::trouble{{errc::machine_failed, true, "no such item"}});
+  x.report(3, failed);
+  CHECK(x.judge().reasons
+        == std::vector<std::string_view>{"no_majority", "catching_up", "handler_failed"});
+}
+
+TEST_CASE("health: a reader gets only the rows that have changed, in bounded pages") {
+  replica_table table;
+  for (int i = 0; i < 100; ++i)
+    table.set(std::to_string(i), working_replica());
+  replica_table::changes page{.has_more = true};
+  size_t rows = 0;
+  while (page.has_more) {
+    page = table.read(page.reached, 1000);
+    CHECK(page.rows.size() < 20);
+    rows += page.rows.size();
+  }
+  CHECK(rows == 100);
+  table.set("7", working_replica());
+  CHECK(table.read(page.reached, 1000).rows.empty());
+  table.erase("7");
+  CHECK(table.read(page.reached, 1000).rows == decltype(page.rows){{"7", std::nullopt}});
+}
+
+TEST_CASE("health: no part of a page decodes") {
+  replica_table table;
+  table.set("orders", working_replica());
+  const auto bytes =
+    encode_health_page({.stuck = {{"orders", 5}}, .replicas = table.read({}, 1000)});
+  for (size_t size = 0; size < bytes.size(); ++size)
+    CHECK_FALSE(decode_health_page(bytes.substr(0, size)).ok());
+}
+
+TEST_CASE("the catalog takes only one of two reservations that were judged at the same time") {
+  catalog books;
+  books(found_cluster{1, {{1, "a:1"}, {2, "b:1"}, {3, "c:1"}}});
+  const auto reserve = [&](uint64_t node, uint64_t last_seen) {
+    return books(node_command{.verb = node_verb::reserve_stop,
+                              .node = node,
+                              .reservation = {.number = last_seen}})
+      .code;
+  };
+  const auto release = [&](uint64_t node, uint64_t number) {
+    books(node_command{
+      .verb = node_verb::release_stop, .node = node, .reservation = {.number = number}});
+  };
+  CHECK(reserve(1, 0) == errc::none);
+  CHECK(reserve(2, 0) == errc::configuration_mismatch);
+  CHECK(reserve(1, 1) == errc::none);
+  release(1, 1); // The expiry of the first one comes after its renewal.
+  CHECK(books.all().reservations.contains(1));
+  release(1, 2);
+  CHECK(books.all().reservations.empty());
+  CHECK(reserve(2, 2) == errc::none);
+  books(node_command{node_verb::remove, 2});
+  CHECK(books.all().reservations.empty());
+}
+
+} // namespace caucus::testing
