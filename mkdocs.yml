@@ -88,6 +88,7 @@ nav:
           - reference/options.md
           - reference/cluster-file.md
           - reference/admin-api.md
+          - reference/health.md
           - reference/console.md
           - reference/certificates.md
           - reference/metrics.md
@@ -116,6 +117,7 @@ nav:
       - explanation/outcomes-and-consistency.md
       - explanation/the-catalog.md
       - explanation/founding-and-data-loss.md
+      - explanation/ways-to-lose-data.md
       - explanation/balancing.md
       - explanation/security.md
       - explanation/comparison.md

@@ -24,7 +24,7 @@ groups:
           description: >-
             `caucus why GROUP` says whether other nodes still serve a group. The log of {{ $labels.instance }} has the
             reason, in lines with event=quarantined. If the program threw, the group has stopped on all nodes: start a
-            corrected program on all of them. Otherwise remove the cause, and restart this node.
+            corrected program on all of them. Otherwise follow the advice of `caucus why GROUP`.
 
       - alert: CaucusNodeDown
         expr: max by (job, peer) (caucus_peer_connected) == 0
@@ -176,25 +176,37 @@ groups:
             them; if too many have lost their data, run `caucus recover --catalog`.
 
       - alert: CaucusGroupsLost
-        expr: max by (job) (caucus_placed_groups_troubled{trouble="lost"}) > 0
+        expr: max by (job) (caucus_groups_lost or caucus_placed_groups_troubled{trouble="lost"}) > 0
+        for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "Groups of {{ $labels.job }} that have lost their majority for good: {{ $value }}"
+          summary: "Groups of {{ $labels.job }} that don't come back without an operator: {{ $value }}"
           description: >-
-            `caucus groups --all` lists them. Go on from a survivor with `caucus recover --group`, bring a backup in with
-            `caucus restore`, or delete them.
+            `caucus status` names them, and `caucus why GROUP` says what is left and what to do: go on from a survivor,
+            bring a backup in, or delete them.
+
+      - alert: CaucusGroupsUnavailable
+        expr: >-
+          (min by (job) (caucus_groups_unavailable and caucus_health_is_complete == 1)
+          or max by (job) (caucus_groups_unavailable)) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Groups of {{ $labels.job }} that take no commands: {{ $value }}"
+          description: "`caucus status` names them, and `caucus why GROUP` says what one of them waits for."
 
       - alert: CaucusGroupsDegraded
-        expr: max by (job, trouble) (caucus_placed_groups_troubled{trouble!="lost"}) > 0
+        expr: max by (job) (caucus_groups_degraded or caucus_placed_groups_troubled{trouble!="lost"}) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: "Groups of {{ $labels.job }} that wait for a {{ $labels.trouble }}: {{ $value }}"
+          summary: "Groups of {{ $labels.job }} that survive fewer failures than they should: {{ $value }}"
           description: >-
-            Closed groups count, too. `caucus nodes` names an example and what is in the way. Start the nodes that are
-            silent, or remove those that are lost.
+            Closed groups count, too. `caucus status` names them, and `caucus why GROUP` says what is in the way. Start
+            the nodes that are silent, or remove those that are lost.
 
       - alert: CaucusGroupDependsOnZone
         expr: max by (job, group, critical_zone) (caucus_group_at_zone_risk) > 0
@@ -216,6 +228,17 @@ groups:
           description: >-
             The node leads no group and takes no entries. Delete other files on this file system, or enlarge it; nothing
             in the node's directory. The node goes on by itself.
+
+      - alert: CaucusNoRoomForFiles
+        expr: caucus_disk_has_room_for_files == 0 and caucus_disk_has_room == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has no room for snapshots or scratch files"
+          description: >-
+            The node can't shorten its log, and replicas that are behind can't catch up. Delete other files on this file
+            system, or enlarge it. The node goes on by itself.
 
       - alert: CaucusDiskAlmostFull
         expr: caucus_disk_free_bytes / caucus_disk_size_bytes < 0.1

@@ -90,6 +90,35 @@ tests:
                 down. `caucus groups --trouble` lists these groups, and `caucus why GROUP` says what one of them waits
                 for. If too many nodes are lost for good, `caucus recover` shows what is left.
 
+  - name: groups that have leaders and aren't well
+    interval: 30s
+    input_series:
+      - {series: 'caucus_node_info{job="shop",instance="a",node="1"}', values: "1x40"}
+      - {series: 'caucus_groups_lost{job="shop",instance="a"}', values: "1x40"}
+      - {series: 'caucus_groups_unavailable{job="shop",instance="a"}', values: "2x40"}
+      - {series: 'caucus_groups_degraded{job="shop",instance="a"}', values: "3x40"}
+      - {series: 'caucus_disk_has_room{job="shop",instance="a"}', values: "1x40"}
+      - {series: 'caucus_disk_has_room_for_files{job="shop",instance="a"}', values: "0x40"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CaucusGroupsDegraded"}', value: 1}
+          - {labels: '{alertname="CaucusGroupsLost"}', value: 1}
+          - {labels: '{alertname="CaucusGroupsUnavailable"}', value: 1}
+          - {labels: '{alertname="CaucusNoRoomForFiles"}', value: 1}
+
+  - name: a node that is cut off doesn't speak for the groups of the others
+    interval: 30s
+    input_series:
+      - {series: 'caucus_groups_unavailable{job="shop",instance="a"}', values: "32x20"}
+      - {series: 'caucus_groups_unavailable{job="shop",instance="b"}', values: "0x20"}
+      - {series: 'caucus_health_is_complete{job="shop",instance="a"}', values: "1x20"}
+      - {series: 'caucus_health_is_complete{job="shop",instance="b"}', values: "1x20"}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CaucusGroupsUnavailable
+
   - name: a link that one node alone has lost
     interval: 30s
     input_series:
@@ -196,7 +225,7 @@ tests:
               description: >-
                 `caucus why GROUP` says whether other nodes still serve a group. The log of a has the reason, in lines
                 with event=quarantined. If the program threw, the group has stopped on all nodes: start a corrected
-                program on all of them. Otherwise remove the cause, and restart this node.
+                program on all of them. Otherwise follow the advice of `caucus why GROUP`.
       - eval_time: 40m # 864,000 s are left.
         alertname: CaucusCertificateExpires
         exp_alerts:

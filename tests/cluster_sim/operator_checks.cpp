@@ -50,10 +50,14 @@ void operator_scenario::check_verdicts(uint64_t key) {
     failed = clients_.stamp(key, group_set{failed}, watch);
     if (!failed.empty())
       cluster_.pass_until(watch, 2s);
-    const auto mildest_true =
-      attempt == stamp_attempts ? health_state::unavailable : health_state::degraded;
+    const auto mildest_true = [&](const std::string& group) {
+      const bool needs_this_disk = stamp_clients::uses_local_replica(group) && spoiled_.contains(key);
+      return attempt == stamp_attempts && !needs_this_disk ? health_state::unavailable
+                                                           : health_state::degraded;
+    };
     for (const auto& group : failed)
-      if (worst.at(group) < mildest_true && cluster_.node_of(key).context().catalog->find(group))
+      if (worst.at(group) < mildest_true(group)
+          && cluster_.node_of(key).context().catalog->find(group))
         throw violation{"group " + group + " takes no command, but machine " + std::to_string(key)
                         + " calls it " + describe_verdict(verdict_on(key, group))};
     worst.clear();

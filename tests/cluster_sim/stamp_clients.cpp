@@ -39,6 +39,8 @@ program stamp_clients::make_program() {
           }};
 }
 
+bool stamp_clients::uses_local_replica(const std::string& group) { return group == own_book; }
+
 int64_t stamp_clients::now_ns() {
   return std::chrono::nanoseconds{cluster_.system().clock().now().time_since_epoch()}.count();
 }

@@ -15,6 +15,9 @@ public:
   /// Its snapshots travel slowly, and its shards need scratch files.
   static program make_program();
 
+  /// A node answers for such a group from its own replica, even if the others serve without it.
+  static bool uses_local_replica(const std::string& group);
+
   explicit stamp_clients(machines& cluster) : cluster_{cluster} {}
 
   /// Creates the groups, and makes their states large.

@@ -51,6 +51,7 @@ class ImaginedCluster:
         self.started_ms = now_ms() - 3_600_000
         self.groups = sorted(groups, key=str.encode)
         self.problems: dict[str, str] = {}  # Of groups.
+        self.verdicts: dict[str, str] = {}  # The health of groups that aren't well, without a problem on node 1.
         self.silent: dict[int, int] = {}    # Nodes, and since when; 0: since before node 1 started.
         self.unknown: dict[int, list[str]] = {}  # Connected nodes that don't say how they are, and why.
         self.refused: dict[int, str] = {}   # Nodes that this one doesn't accept, and why.
@@ -77,12 +78,26 @@ class ImaginedCluster:
             told.update(state="unknown", problems=self.unknown[node])
         return told
 
+    def verdict(self, name: str) -> dict[str, Any]:
+        health = "unavailable" if name in self.problems else self.verdicts.get(name, "well")
+        return {"health": health, "reasons": [] if health == "well" else ["no_state"]}
+
+    def health(self) -> dict[str, Any]:
+        verdicts = [self.verdict(x)["health"] for x in self.groups]
+        return {"is_complete": not self.unknown, "catalog": self.verdict(""),
+                **{x: verdicts.count(x) for x in ("well", "degraded", "unavailable", "lost")}}
+
+    def troubles(self) -> list[dict[str, Any]]:
+        return [{**self.why(x), **self.verdict(x), "why": "No replica has a state.", "next_step": "Restore it."}
+                for x in sorted({*self.problems, *self.verdicts})]
+
     def status(self) -> dict[str, Any]:
         seconds = (now_ms() - self.started_ms) / 1000
         return {**self.node(1), "cluster": self.cluster, "version": "0.2.0", "time_ms": now_ms(),
                 "started_ms": self.started_ms, "nodes": [self.node(x) for x in self.nodes],
                 "groups": {"open": len(self.groups), "led": 1, "without_leader": len(self.problems),
                            "out_of_service": 0, "awake": 2},
+                "health": self.health(),
                 "disk": {"free_bytes": 81_234_567_890, "size_bytes": 250_000_000_000},
                 "log": {"batches": int(seconds * 90), "syncs": int(seconds * 81), "bytes": int(seconds * 1_234_567)},
                 "executed": int(seconds * 4321)}
@@ -91,10 +106,12 @@ class ImaginedCluster:
         executed = int((now_ms() - self.started_ms) / 1000 * (len(name) % 7))
         problem = self.problems.get(name, "")
         return {"group": name, "role": "follower" if problem else "leader", "leader": 0 if problem else 1, "term": 4,
-                "committed": executed + 20, "last": executed + 21, "executed": executed, "problem": problem}
+                "committed": executed + 20, "last": executed + 21, "executed": executed, "problem": problem,
+                **self.verdict(name)}
 
     def page(self, after: str, limit: int, only_trouble: bool) -> dict[str, Any]:
-        names = [x for x in self.groups if x.encode() > after.encode() and (x in self.problems or not only_trouble)]
+        troubled = {*self.problems, *self.verdicts}
+        names = [x for x in self.groups if x.encode() > after.encode() and (x in troubled or not only_trouble)]
         return {"open": len(self.groups), "groups": [self.row(x) for x in names[:limit]],
                 "next": urllib.parse.quote(names[limit - 1], safe="") if len(names) > limit else None}
 
@@ -137,7 +154,7 @@ class ImaginedCluster:
             roles = {x: "unknown" if self.problem_of(x) else "leader" if x == 1 and not problem else "follower"
                      for x in self.nodes[:3]}
             return {"group": name, "encoded": urllib.parse.quote(name, safe=""), "is_closed": False,
-                    "leader": None if problem else 1, "lag_entries": None if problem else 0,
+                    "leader": None if problem else 1, "lag_entries": None if problem else 0, **self.verdict(name),
                     "replicas": [{"node": x, "role": role, "problem": problem} for x, role in roles.items()]}
         names = [x for x in self.groups if x.startswith(prefix) and x.encode() > after.encode()]
         return {"nodes": [{"node": x, "problem": self.problem_of(x)} for x in self.nodes],
@@ -173,6 +190,8 @@ class ImaginedCluster:
             return self.kinds(parts[2:], query)
         if path == "/v1/status":
             return self.status()
+        if path == "/v1/health":
+            return {**self.health(), "groups": self.troubles()[:int(query["limit"][0])]}
         if path == "/v1/may-stop":
             return {"node": self.may_stop_from, "may_stop": False,
                     "why": "no: group 'orders' would lose its majority until node 2 has caught up, about 20 s."}

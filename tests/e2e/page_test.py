@@ -97,6 +97,19 @@ class Page(PageCase):
         cluster.problems.clear()
         self.wait_for("All is well", "#verdict")
 
+    def test_a_group_that_has_a_leader_and_no_state_is_not_well(self) -> None:
+        cluster = ImaginedCluster(["orders", "stock"])
+        cluster.verdicts["orders"] = "lost"
+        self.browser.open(self.serve(cluster).url)
+        self.wait_for("1 group is lost.", "#verdict")
+        self.wait_for("No replica has a state. Restore it.", "#verdict")
+        self.wait_for("is lost: no_state", "#trouble")
+        self.wait_for("lost", "#map")
+        cluster.verdicts["orders"] = "degraded"
+        self.wait_for("1 group is degraded.", "#verdict")
+        cluster.verdicts.clear()
+        self.wait_for("All is well", "#verdict")
+
     def test_the_page_says_when_its_own_node_is_silent_and_goes_on_when_it_is_back(self) -> None:
         cluster = ImaginedCluster(["orders"])
         cluster.silent[2] = now_ms()
@@ -119,7 +132,7 @@ class Page(PageCase):
         cluster = ImaginedCluster(["orders"])
         cluster.unknown[2] = []  # As release 0.1.0.
         self.browser.open(self.serve(cluster).url)
-        self.wait_for("All is well", "#verdict")
+        self.wait_for("No trouble is known: 3 nodes, 1 group. Not all nodes report their replicas.", "#verdict")
         cluster.unknown[2] = ["node 2 gave no answer within 500 ms"]
         self.wait_for("Node 2 doesn't say how it is: node 2 gave no answer", "#verdict")
 

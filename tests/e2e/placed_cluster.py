@@ -13,6 +13,8 @@ class Refused(Exception):
 class PlacedNode:
     def __init__(self, data, options):
         self.data, self.options = data, options
+        self.log = data.with_name(data.name + ".log")
+        self.prefix = []
         self.program = BUILD / "bin/placed_node"
         self.process = self.id = self.address = None
 
@@ -20,8 +22,8 @@ class PlacedNode:
         return self.launch(*more).await_start()
 
     def launch(self, *more):
-        with open(f"{self.data}.log", "a") as log:
-            self.process = subprocess.Popen([self.program, f"--data={self.data}", *self.options, *more],
+        with open(self.log, "a") as log:
+            self.process = subprocess.Popen([*self.prefix, self.program, f"--data={self.data}", *self.options, *more],
                                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
         return self
 

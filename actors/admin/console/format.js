@@ -98,6 +98,27 @@ function faults_of_groups(groups, unready) {
   return counted > 0 || unready.length === 0 ? faults : [`More than ${named_max} groups are in trouble.`];
 }
 
+/** Counts the groups of the whole cluster that have one of these verdicts, as sentences. */
+function faults_of_health(health, ...verdicts) {
+  return verdicts.flatMap(x => [
+    ...health[x] > 0 ? [`${count(health[x], "group is", "groups are")} ${x}.`] : [],
+    ...health.catalog?.health === x && x !== "degraded" ? [`The catalog is ${x}.`] : [],
+  ]);
+}
+
+/** `group` is a row with `health` and `reasons`. Returns "" if it is well, or not judged. */
+function problem_of_verdict(group) {
+  return ["well", "unknown"].includes(group.health) ? "" : `is ${group.health}: ${group.reasons.join(", ")}`;
+}
+
+function has_outage(health) {
+  return faults_of_health(health, "lost", "unavailable").length > 0;
+}
+
+function has_trouble(health) {
+  return has_outage(health) || health.degraded > 0;
+}
+
 /** Counts the cluster's groups if there is an overview, and otherwise the groups of this node. */
 function group_total_of(status, overview) {
   return overview === null ? `${count(status.groups.open, "group")} on this node`
@@ -106,7 +127,8 @@ function group_total_of(status, overview) {
 
 /** Summarizes the cluster's health as this node sees it. */
 function verdict_of(status, unready, overview) {
-  const groups = faults_of_groups(status.groups, unready).map(x => ({brief: x, text: x}));
+  const as_fault = x => ({brief: x, text: x});
+  const groups = faults_of_groups(status.groups, unready).map(as_fault);
   const unhealthy = status.nodes.filter(is_unhealthy);
   const silent = unhealthy.filter(x => condition_of(x) === "silent");
   // If groups have problems, they explain better why a node isn't ready.
@@ -114,16 +136,19 @@ function verdict_of(status, unready, overview) {
   const nodes = [...silent, ...others].map(x => fault_of_node(x, status.time_ms));
   if (nodes.length > named_max) {
     const more = `${count(nodes.length - named_max, "more node is", "more nodes are")} in trouble.`;
-    nodes.splice(named_max, nodes.length, {brief: more, text: more});
+    nodes.splice(named_max, nodes.length, as_fault(more));
   }
-  const faults = [...groups, ...nodes];
-  if (faults.length === 0) {
-    const all = `All is well: ${count(status.nodes.length, "node")}, ${group_total_of(status, overview)}.`
-      + (status.nodes.length === 1 ? " No other node can go on if this one is lost." : "");
-    faults.push({brief: all, text: all});
+  const counts = (...verdicts) => faults_of_health(status.health, ...verdicts).map(as_fault);
+  const faults = [...counts("lost", "unavailable"), ...groups, ...nodes, ...counts("degraded")];
+  const is_good = faults.length === 0;
+  if (is_good) {
+    const size = `${count(status.nodes.length, "node")}, ${group_total_of(status, overview)}.`;
+    const all = status.health.is_complete ? `All is well: ${size}`
+      : `No trouble is known: ${size} Not all nodes report their replicas.`;
+    faults.push(as_fault(all + (status.nodes.length === 1 ? " No other node can go on if this one is lost." : "")));
   }
   const join = read => faults.map(read).join(" ");
-  return {is_good: unhealthy.length === 0 && groups.length === 0, brief: join(x => x.brief), text: join(x => x.text)};
+  return {is_good, brief: join(x => x.brief), text: join(x => x.text)};
 }
 
 /** Returns advice on disconnected nodes. */
@@ -132,7 +157,8 @@ function advice_of(status) {
   if (silent.length === 0)
     return "";
   const {without_leader, out_of_service} = status.groups;
-  return (without_leader || out_of_service ? "" : "All groups here still work. ") + (silent.length === 1
+  const do_all_work = !without_leader && !out_of_service && !has_outage(status.health);
+  return (do_all_work ? "All groups here still work. " : "") + (silent.length === 1
     ? remedy_for(silent[0].node) : "Start them again, or see whether their machines and network work.");
 }
 

@@ -86,12 +86,13 @@ class group_list {
     row.reading = {executed: group.executed, at: now};
     const per_second = previous && now > previous.at
       ? (group.executed - previous.executed) / (now - previous.at) * 1000 : 0;
+    const problem = group.problem || problem_of_verdict(group);
     fill(row, {
-      condition: group.problem || "works",
+      condition: problem || "works",
       leader: group.leader ? `node ${group.leader}` : "none",
       committed: numbers.format(group.committed),
       rate: numbers.format(Math.max(0, Math.round(per_second))),
     });
-    part(row, "condition").classList.toggle("bad", Boolean(group.problem));
+    part(row, "condition").classList.toggle("bad", Boolean(problem));
   }
 }

@@ -16,6 +16,20 @@ async function fetch_unready_groups(status) {
   }
 }
 
+/** Fetches the explanation for the headline. Returns null if a silent node is all that needs one. */
+async function fetch_worst_group(status, unready) {
+  if (unready.length > 0 && status.health.lost === 0) {
+    const availability = await fetch_json(`${group_path(unready[0].group)}/why`, 15000);
+    if (!availability.is_available)
+      return availability;
+  }
+  if (!has_trouble(status.health) || (!has_outage(status.health) && advice_of(status)))
+    return null;
+  const {groups, catalog} = await fetch_json("/v1/health?limit=1", 15000);
+  const is_catalog_worse = ["lost", "unavailable"].includes(catalog?.health) && groups[0]?.health !== "lost";
+  return is_catalog_worse ? catalog : groups[0] ?? null;
+}
+
 class console_app {
   #nodes = new node_list();
   #overview = new overview_section(x => this.#nodes.show_figures(x));
@@ -23,7 +37,7 @@ class console_app {
   #title = document.title;
   #status = null;        // The latest response of /v1/status.
   #unready = [];         // The first groups that have a problem.
-  #explanation = "";     // The explanation and next step for the first of those groups.
+  #explanation = "";     // The explanation and next step for the group that is worst off.
   #error_message = "";   // The node's error message, if it refused the status request.
   #pending_since = null; // When the oldest unanswered request was sent.
 
@@ -33,7 +47,7 @@ class console_app {
     poll(1000, () => this.#refresh_status());
     poll(2000, () => this.#refresh_explanation());
     poll(250, () => this.#show());
-    new group_list(by_id("trouble"), "&only=trouble", () => this.#unready.length > 0);
+    new group_list(by_id("trouble"), "&only=trouble", () => this.#has_trouble());
     new cluster_section();
     new replica_map(() => this.#overview.newest?.totals.groups ?? null);
     new actor_browser();
@@ -58,15 +72,13 @@ class console_app {
     this.#show();
   }
 
+  #has_trouble() {
+    return this.#unready.length > 0 || (this.#status !== null && has_trouble(this.#status.health));
+  }
+
   async #refresh_explanation() {
-    const [group] = this.#unready;
-    if (!group) {
-      this.#explanation = "";
-      return;
-    }
-    const availability = await fetch_json(`${group_path(group.group)}/why`, 15000);
-    this.#explanation = availability.is_available ? ""
-      : `${capitalized(availability.why)} ${add_node_address(availability.next_step ?? "")}`;
+    const group = this.#has_trouble() ? await fetch_worst_group(this.#status, this.#unready) : null;
+    this.#explanation = group ? `${capitalized(group.why)} ${add_node_address(group.next_step ?? "")}` : "";
   }
 
   #show() {
@@ -86,7 +98,7 @@ class console_app {
   }
 
   #advice() {
-    return this.#unready.length > 0 && this.#explanation ? this.#explanation : advice_of(this.#status);
+    return this.#has_trouble() && this.#explanation ? this.#explanation : advice_of(this.#status);
   }
 
   #show_verdict(verdict, advice) {

@@ -20,6 +20,8 @@ function mark_of(replica, group) {
 
 /** Returns the text of the last column: the slowest replica's lag, or why there is none. */
 function lag_of(group) {
+  if (group.health === "lost" || (group.health === "unavailable" && group.leader !== null))
+    return group.health;
   const has_unknown = group.replicas.some(x => x.role === "unknown");
   // A leader doesn't know the lag of a member that hasn't answered since the election.
   if (group.leader !== null)
@@ -105,6 +107,8 @@ class replica_map {
       element.title = `Node ${id}: ${mark.text}`;
     });
     set_text(row.lastElementChild, lag_of(group));
-    row.lastElementChild.classList.toggle("bad", group.leader === null && !group.is_closed);
+    row.lastElementChild.title = problem_of_verdict(group);
+    const is_leaderless = group.leader === null && !group.is_closed;
+    row.lastElementChild.classList.toggle("bad", is_leaderless || problem_of_verdict(group) !== "");
   }
 }
