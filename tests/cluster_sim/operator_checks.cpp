@@ -51,7 +51,8 @@ void operator_scenario::check_verdicts(uint64_t key) {
     if (!failed.empty())
       cluster_.pass_until(watch, 2s);
     const auto mildest_true = [&](const std::string& group) {
-      const bool needs_this_disk = stamp_clients::uses_local_replica(group) && spoiled_.contains(key);
+      const bool needs_this_disk =
+        stamp_clients::uses_local_replica(group) && spoiled_.contains(key);
       return attempt == stamp_attempts && !needs_this_disk ? health_state::unavailable
                                                            : health_state::degraded;
     };

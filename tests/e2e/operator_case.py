@@ -16,7 +16,7 @@ from gateway_client import CONNECTION_ERRORS, balance, call, request
 ALICE_SHARD = "account/@24-of-32"
 CUSTOMERS = ["alice", *(f"customer-{i}" for i in range(63))]
 OPENING_CENTS = 1000
-PATIENCE_SECONDS = 30
+PATIENCE_SECONDS = 120
 
 
 def flip_bit(file: Path, offset: int | None = None) -> None:

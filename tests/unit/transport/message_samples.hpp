@@ -27,11 +27,12 @@ struct message_dump {
         x.is_transfer);
   }
   void operator()(const raft::vote_reply& x) {
-    put("vote_reply", x.term.value(), x.is_pre_vote, x.granted, x.removed_by.value());
+    put("vote_reply", x.term.value(), x.is_pre_vote, x.granted, x.removed_by.value(), x.wall_ns,
+        x.log_time_ns);
   }
   void operator()(const raft::append_entries& x) {
     put("append_entries", x.term.value(), x.prev.index.value(), x.prev.term.value(),
-        x.leader_commit.value(), x.entries.size());
+        x.leader_commit.value(), x.entries.size(), x.prev_wall_ns, x.time_lag_ns);
     for (const auto& e : x.entries) {
       put("entry", e->id.index.value(), e->id.term.value(), e->wall_ns);
       put_command(e->body);
@@ -58,7 +59,7 @@ struct message_dump {
   }
   void operator()(const raft::read_index& x) { put("read_index", x.context.value()); }
   void operator()(const raft::quiesce& x) {
-    put("quiesce", x.term.value(), x.last.index.value(), x.last.term.value());
+    put("quiesce", x.term.value(), x.last.index.value(), x.last.term.value(), x.last_wall_ns);
   }
   void operator()(const raft::request_snapshot& x) { put("request_snapshot", x.at_least.value()); }
   void operator()(const raft::read_index_reply& x) {
@@ -103,6 +104,7 @@ inline std::vector<routed_message> one_of_each() {
   add(raft::request_vote{term_t{11}, {index_t{1 << 20}, term_t{10}}, false, true});
   add(raft::vote_reply{term_t{200}, true, false, index_t{34}});
   add(raft::vote_reply{term_t{200}, false, true});
+  add(raft::vote_reply{term_t{200}, false, true, {}, 38'000'000'000, 39});
   auto append = make_append(70'000, 2, 5);
   append.entries.push_back(make_entry(70'003, 9, "", raft::entry_kind::no_op));
   append.entries.push_back(make_entry(70'004, 9, "c", raft::entry_kind::configuration));
@@ -110,6 +112,7 @@ inline std::vector<routed_message> one_of_each() {
   append.entries.push_back(make_entry(70'006, 9, "i", raft::entry_kind::internal));
   add(append);
   add(raft::append_entries{term_t{9}, {index_t{3}, term_t{2}}, index_t{1}, {}});
+  add(raft::append_entries{term_t{9}, {index_t{3}, term_t{2}}, index_t{1}, {}, 40, 41});
   add(
     raft::append_reply{term_t{12}, true, index_t{13}, index_t{14}, {index_t{15}, term_t{16}}, 17});
   add(raft::append_reply{term_t{12}, false, index_t{huge}, index_t{14}, {index_t{15}, term_t{1}}});
@@ -128,6 +131,7 @@ inline std::vector<routed_message> one_of_each() {
   add(raft::read_index_reply{read_context{34}, errc::none, index_t{35}});
   add(raft::read_index_reply{read_context{36}, errc::read_unconfirmed, {}});
   add(raft::quiesce{term_t{37}, {index_t{huge}, term_t{37}}});
+  add(raft::quiesce{term_t{37}, {index_t{huge}, term_t{37}}, 42});
   add(raft::request_snapshot{index_t{huge}});
   return all;
 }

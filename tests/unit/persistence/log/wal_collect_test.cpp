@@ -42,7 +42,9 @@ TEST_SUITE("persistence/wal_collect") {
     auto node = start(disk, tiny_segments());
     node.log->add(peer_identity{node_id{2}, directory_id{22}});
     node.log->add(descriptor(group_a));
-    node.log->add(group_a, hard(3, 2, 1));
+    auto voted = hard(3, 2, 1);
+    voted.hard->time_lag_ns = 5'000;
+    node.log->add(group_a, voted);
     raft::persist_batch cold;
     cold.entries = {make_entry(1, 1), configuration_entry(2, 1, {1, 9}), make_entry(3, 3),
                     make_entry(4, 3)};
@@ -68,7 +70,7 @@ TEST_SUITE("persistence/wal_collect") {
       const auto& group = node.group(group_a);
       REQUIRE_FALSE(group.damaged);
       CHECK(group.descriptor == descriptor(group_a));
-      CHECK(group.hard == raft::hard_state{term_t{3}, node_id{2}, index_t{1}});
+      CHECK(group.hard == raft::hard_state{term_t{3}, node_id{2}, index_t{1}, 5'000});
       CHECK(ids(group.tail) == "2@1 3@3 4@3");
       CHECK(is_same(*group.tail[1], *make_entry(3, 3)));
       CHECK(group.members().voters == std::set{node_id{7}});
