@@ -84,8 +84,8 @@ class Accounts(ProcessTest):
         wait_until("their age", lambda: self.metric("caucus_oldest_undelivered_message_seconds") > 0, 60)
         self.assertIn(BOBS_SHARD + "' was deleted", Client("example-accounts_client", self.nodes).ask("balance bob"))
         self.assertEqual(self.nodes.actors()["kinds"][0]["missing_shards"], 1)
-        self.nodes.tool("backup-cluster", self.directory / "partial")
-        self.assertIn("lacks 1 of its 32 shards", self.nodes.tool("restore", self.directory / "partial"))
+        self.nodes.tool("backup-cluster", self.directory / "partial", "--partial")
+        self.assertIn(BOBS_SHARD, self.nodes.tool("restore", self.directory / "partial", status=1))
         self.nodes.tool("restore", self.directory / "bob.backup", "--yes")
         self.nodes.wait_for_delivery()
         letters = json.loads(self.nodes.tool("dead-letters", "--json"))["dead_letters"]

@@ -181,15 +181,16 @@ class Founding(ProcessTest):
         self.assertIn("catalog would lose its majority", wait_until(
             "a no", lambda: not (told := x.tool("may-i-stop", 2, status=None)).startswith("yes") and told, 60))
 
-    def test_why_names_the_catalog_if_a_wiped_node_cannot_make_its_replica(self):
+    def test_why_names_the_silent_node_without_which_a_wiped_one_gets_no_replica(self):
         x = self.cluster().found(3)
         x.tool("begin", "tally/a")
         add(x.nodes[2], "tally/a")
         x.nodes[0].kill()
         x.nodes[1].wipe()
         x.nodes[1].launch()
-        wait_until("the advice", lambda: "node 2 can reach a majority of the catalog's voters"
-                   in page(x.nodes[2], "/v1/groups/tally%2Fa/why")[1], 60)
+        why = wait_until("the loss to be noticed", lambda: "node 2 has lost its data" in (
+            told := page(x.nodes[2], "/v1/groups/tally%2Fa/why")[1]) and told, 60)
+        self.assertIn("Start node 1 again", why)
 
     def test_leave_says_removed_only_when_the_catalog_has_recorded_it(self):
         x = self.cluster().found(4)  # Without node 3 the catalog must still survive the loss of a disk.

@@ -199,8 +199,27 @@ class Pods(ManifestTest):
             hook = self.run_pre_stop(updated)
             self.assertRegex(hook.stdout.readline(), "^no: ")
             down.start(self.container.args)
-            self.assertRegex(hook.stdout.readlines()[-1], "^yes: ")
+            self.assertRegex(hook.stdout.read(), "(?m)^yes: .*\nThe stop is reserved")
+            cancellation = updated.execute(["caucus", "may-i-stop", "--cancel", "--nodes", "localhost:7101"])
+            self.assertEqual(cancellation.wait(), 0)
             self.assertEqual(self.await_voters(), {1, 2, 3})
+
+    def test_of_two_pods_that_are_deleted_at_once_one_waits(self):
+        self.api.replicas = 3
+        hooks = {pod: self.run_pre_stop(pod) for pod in self.pods[:2]}
+        first = wait_until("a hook to end", lambda: next((x for x in hooks if hooks[x].poll() is not None), None), 60)
+        self.assertIn("The stop is reserved", hooks.pop(first).stdout.read())
+        waiting, = hooks.values()
+        self.assertRegex(waiting.stdout.readline(), "^no: ")
+        first.kill()
+        first.start(self.container.args)
+        self.assertIn("The stop is reserved", waiting.stdout.read())
+
+    def test_the_hook_does_not_hang_with_two_pods_or_one(self):
+        for replicas in (2, 1):
+            self.scale(replicas)
+            self.await_voters()
+            self.assertIn("No wait helps", self.run_pre_stop(self.pods[0]).communicate(timeout=120)[0])
 
     def test_a_leader_hands_over_at_its_stop(self):
         def leads(pod):

@@ -73,7 +73,8 @@ class OperatorCase(ProcessTest):
 
     def deposit_each(self, node: AccountsNode, names: list[str], cents: int, key_bytes: int = 0) -> None:
         def deposit(name: str) -> int:
-            return int(call(node, name, "deposit", {"cents": cents}, f"{next(self.keys)}-".ljust(key_bytes, "k")).status)
+            key = f"{next(self.keys)}-".ljust(key_bytes, "k")
+            return int(call(node, name, "deposit", {"cents": cents}, key).status)
         with ThreadPoolExecutor(8) as pool:
             self.assertEqual(set(pool.map(deposit, names)), {200})
 

@@ -64,12 +64,12 @@ class Recovery(ProcessTest):
         alone = cluster.shell(last.client)
         self.assertEqual(self.ask_until(alone, "add 1", lambda x: x.startswith("ok ")), "ok 9")
 
-    def test_nothing_is_lost_while_all_nodes_answer(self) -> None:
+    def test_nothing_is_recovered_while_all_nodes_answer(self) -> None:
         node = FakeNode()
         self.addCleanup(node.end)
         node.answers["/v1/status"] = (200, {"node": 1, "nodes": [{"node": 1, "address": node.address}]})
         node.answers["/v1/groups?limit=1000"] = (200, {"node": 1, "groups": [{"group": "orders", "leader": 0}]})
-        self.assertIn("all nodes answer, so nothing is lost", self.recover("--nodes", node.address, status=1))
+        self.assertIn("all nodes answer, and none reports a loss", self.recover("--nodes", node.address, status=1))
 
     def test_nodes_that_answer_may_have_lost_their_data(self) -> None:
         nodes = [FakeNode(), FakeNode()]

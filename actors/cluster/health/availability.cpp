@@ -79,7 +79,7 @@ bool is_disconnected(const group_facts& facts, node_id id) {
 std::string way_to_recover(const group_facts& facts) {
   switch (facts.origin) {
     case group_origin::placed:
-      return "remove them ('caucus remove'); then the group can be recovered, restored or deleted";
+      return "run 'caucus remove'; then the group can be recovered, restored or deleted";
     case group_origin::catalog: return "run 'caucus recover --catalog'";
     case group_origin::program: break;
   }
