@@ -64,8 +64,8 @@ stamp_book_actor stamp_clients::handle_on(uint64_t key, const std::string& group
 }
 
 template <class... Args>
-void stamp_clients::send(uint64_t key, const std::string& group, std::function<void(bool)> done,
-                         Args... args) {
+void stamp_clients::send(uint64_t key, const std::string& group,
+                         const std::function<void(bool)>& done, Args... args) {
   cluster_.system().spawn(
     [=, this, before = books_.at(group), sent_ns = now_ns()](caf::event_based_actor* self,
                                                              const stamp_book_actor& to) {

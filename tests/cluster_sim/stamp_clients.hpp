@@ -43,7 +43,8 @@ private:
   [[nodiscard]] int64_t now_ns();
   [[nodiscard]] stamp_book_actor handle_on(uint64_t key, const std::string& group);
   template <class... Args>
-  void send(uint64_t key, const std::string& group, std::function<void(bool)> done, Args... args);
+  void send(uint64_t key, const std::string& group, const std::function<void(bool)>& done,
+            Args... args);
   void on_stamp(const std::string& group, const book& before, const book& answer);
 
   machines& cluster_;

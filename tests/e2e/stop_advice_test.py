@@ -45,6 +45,14 @@ class StopAdvice(OperatorCase):
         nodes[0].start()
         self.bank.tool("may-i-stop", 2, "--reserve", "--wait")
 
+    def test_a_reservation_holds_when_the_feature_level_falls(self) -> None:
+        nodes = self.found()
+        self.bank.tool("may-i-stop", 1, "--reserve", "--wait", "--for", 600)
+        nodes[2].stop()
+        nodes[2].start("--caucus.feature-level=10")
+        wait_until("a no", lambda: "node 1 has reserved a stop" in self.may_stop(nodes[1])["why"], PATIENCE_SECONDS)
+        self.assertIn("Not all nodes report their replicas", self.bank.tool("status"))
+
     def test_nobody_waits_for_a_yes_that_cannot_come(self) -> None:
         for count in (1, 2):
             self.found(count)

@@ -107,11 +107,15 @@ unhealthy_groups unhealthy_groups::of(const node_context& node) {
       return;
     if (group.state == cluster::group_state::deleting)
       return found.deleting.add(name);
-    // The record may be newer than the verdict.
+    // The record may be newer than the verdict. And a group can be recovered only once the catalog
+    // has recorded the lost disks.
     const auto verdict = find_verdict(node, name).value_or(health_verdict{});
-    if (verdict.health == health_state::lost || cluster::is_lost(*nodes, group))
+    const bool is_loss_unrecorded = verdict.finding == health_finding::majority_lost;
+    if ((verdict.health == health_state::lost && !is_loss_unrecorded)
+        || cluster::is_lost(*nodes, group))
       return found.lost.add(name);
-    if (verdict.finding == health_finding::no_majority || lacks_majority(*nodes, group, connected))
+    if (is_loss_unrecorded || verdict.finding == health_finding::no_majority
+        || lacks_majority(*nodes, group, connected))
       found.without_majority.add(name);
     if (group.needs_repair())
       found.repairing.add(name);
@@ -153,6 +157,9 @@ stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& s
   const auto voters = catalog_voters::of(node);
   add_stop_risk(node, stopping, std::string{directory_name}, voters.all, voters.present, found);
   const auto nodes = node.catalog->all();
+  for (const auto& reservation : nodes->reservations) // Made before the feature level fell.
+    if (!stopping.contains(reservation.first))
+      found.add({.cause = stop_risk::kind::reserved, .nodes = {node_id{reservation.first}}});
   const auto connected = cluster::alive_nodes(node, *nodes);
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
     if (group.state == cluster::group_state::closed

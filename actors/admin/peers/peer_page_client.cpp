@@ -20,18 +20,18 @@ peer_page_client::peer_page_client(const node_context& node,
 peer_page_client::~peer_page_client() { close(); }
 
 void peer_page_client::get(node_id peer, const std::string& path, std::chrono::milliseconds timeout,
-                           callback done) {
+                           const callback& done) {
   if (path.size() > path_bytes_max) {
     gate_->call(done, error{errc::invalid_argument, "there is no page with so long a path"});
     return;
   }
   const auto known = node_.cluster.find(peer);
-  get_with_retries(peer, path, timeout, std::move(done),
+  get_with_retries(peer, path, timeout, done,
                    known && !known->places.empty() ? known->places.size() - 1 : 0);
 }
 
 void peer_page_client::get_with_retries(node_id peer, const std::string& path,
-                                        std::chrono::milliseconds timeout, callback done,
+                                        std::chrono::milliseconds timeout, const callback& done,
                                         size_t retries) {
   for (;;) { // Retries if the connection ends between the two calls.
     const auto link = connection_to(peer);
@@ -86,8 +86,8 @@ result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(no
     dialler_ = transport::client_dialler::shared();
   const auto& options = node_.options;
   auto& places = known->places;
-  std::ranges::rotate(places,
-                      places.begin() + static_cast<ptrdiff_t>(skipped_[peer] % places.size()));
+  const auto first = places.begin() + static_cast<ptrdiff_t>(skipped_[peer] % places.size());
+  std::rotate(places.begin(), first, places.end());
   link = std::make_shared<peer_page_connection>(peer_page_connection::setup{
     .peer = peer,
     .known = *std::move(known),

@@ -32,14 +32,15 @@ public:
   /// peer responds from local knowledge, as with `?local`. `done` is called once, with the body or
   /// with an error such as the peer's `no_such_group`. It may run on any thread and before this
   /// returns, so it must neither block nor throw.
-  void get(node_id peer, const std::string& path, std::chrono::milliseconds timeout, callback done);
+  void get(node_id peer, const std::string& path, std::chrono::milliseconds timeout,
+           const callback& done);
   /// Fails all pending requests, and waits until their callbacks have returned.
   void close();
 
 private:
   /// Tries again at up to `retries` other addresses if another node answers, as after a swap.
   void get_with_retries(node_id peer, const std::string& path, std::chrono::milliseconds timeout,
-                        callback done, size_t retries);
+                        const callback& done, size_t retries);
   /// Ends the connection, if it is still the peer's, so that the next one tries another address.
   void skip_address(node_id peer, const std::shared_ptr<peer_page_connection>& wrong,
                     const error& failure);

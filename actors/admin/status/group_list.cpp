@@ -64,6 +64,8 @@ group_list group_list::of(const node_context& node, const filter& selection) {
       break;
     }
     row.verdict = find_verdict(node, name);
+    if (row.verdict && row.verdict->health == health_state::lost) // That says more than any lack.
+      row.problem = to_phrase(*row.verdict);
     list.groups.push_back(std::move(row));
   }
   return list;

@@ -12,12 +12,13 @@ bool is_participating(const group_facts& facts, node_id id) {
   return facts.state_of(id).acknowledges();
 }
 
-/// Returns whether the group would keep its majority after losing any one more voter.
+/// Returns whether a majority of voters would still work after the loss of any one. That is what
+/// `assess_stop` asks for, too.
 bool tolerates_another_failure(const group_facts& facts) {
-  const auto voters = facts.members.members();
-  return std::all_of(voters.begin(), voters.end(), [&](node_id lost) {
-    return has_majority_of(facts.members,
-                           [&](node_id id) { return id != lost && is_participating(facts, id); });
+  return std::ranges::all_of(facts.members.members(), [&](node_id lost) {
+    return has_majority_of(facts.members, [&](node_id id) {
+      return id != lost && facts.state_of(id).problem == voter_problem::none;
+    });
   });
 }
 
@@ -219,6 +220,12 @@ availability without_members(const group_facts& facts) {
           .next_step = "Add it to the group, or start the members that know it."};
 }
 
+std::string ways_out_of_loss(const group_facts& facts) {
+  const std::string survivors =
+    facts.members.voters.empty() ? "" : "'caucus recover --group GROUP' shows what is left of it. ";
+  return survivors + "'caucus restore FILE' brings a backup in. Otherwise delete it.";
+}
+
 availability by_standing(const group_facts& facts) {
   switch (facts.standing) {
     case group_standing::unmarked:
@@ -232,9 +239,7 @@ availability by_standing(const group_facts& facts) {
               .next_step = "Start a program that offers it, or delete the group."};
     case group_standing::lost:
       return {.explanation = as_sentence(facts.standing_reason),
-              .next_step =
-                "'caucus recover --group GROUP' shows what is left of it. 'caucus restore "
-                "FILE' brings a backup in. Otherwise delete it."};
+              .next_step = ways_out_of_loss(facts)};
     case group_standing::missing:
       return {.explanation = "The shard is missing: it was deleted, or a backup lacked it.",
               .next_step = "'caucus restore FILE' brings a backup in. 'caucus begin GROUP' begins "

@@ -109,11 +109,16 @@ int run_status(const cluster_options& options) {
     return 0;
   }
   std::cout << status_headline(response) << "\n\n" << nodes_table(response.fields).text() << '\n';
-  if (const auto health = cluster_health::fetch(client, response.from);
-      health && health->is_complete())
+  const auto health = cluster_health::fetch(client, response.from);
+  if (health && health->is_complete()) {
     std::cout << health->describe();
-  else
-    print_groups_of_node(client, response);
+    return 0;
+  }
+  print_groups_of_node(client, response);
+  if (health)
+    std::cout
+      << "Not all nodes report their replicas, so this may miss trouble. 'caucus why GROUP' "
+         "asks them.\n";
   return 0;
 }
 
