@@ -28,8 +28,7 @@ health_monitor::behavior_type health_monitor::make_behavior() {
           [this](const catalog_changed& x) {
             changed_records_.is_everything |= x.is_everything;
             for (const auto& group : x.groups)
-              if (changed_records_.groups.insert(group).second)
-                add_sibling_shards(group, changed_records_.groups);
+              add_with_sibling_shards(group, changed_records_.groups);
           },
           [this](const wake_up&) { on_timer(); }};
 }
@@ -47,10 +46,6 @@ void health_monitor::on_timer() {
   if (!is_repaired_)
     update_readiness();
   delayed_send(this, is_repaired_ ? period : tick, wake_up{});
-}
-
-bool health_monitor::may_ask() const {
-  return context_.node.gate->level() >= feature_level::health;
 }
 
 void health_monitor::begin_round() {
@@ -72,14 +67,11 @@ void health_monitor::begin_round() {
 void health_monitor::update_link(node_id peer, const known_peers::peer& link) {
   const auto& node = context_.node;
   if (!link.is_connected || node.hung_up_ns != 0) {
-    evidence_.set_link(
-      peer, {.problem = link.is_refused ? voter_problem::refused : voter_problem::disconnected,
-             .since_ms = node.since_ms(link),
-             .reason = link.is_refused ? link.reason : ""});
+    evidence_.set_link(peer, state_of_unconnected(node, link));
     polls_.erase(peer);
     return;
   }
-  if (!may_ask()) {
+  if (!node.gate->asks_for_health()) {
     evidence_.set_link(peer, {}, false);
     polls_.erase(peer);
     return;
@@ -110,15 +102,22 @@ void health_monitor::poll(node_id peer) {
     }));
 }
 
+voter_problem health_monitor::problem_of_failed_poll(node_id peer, errc failure) const {
+  if (!is_alive(context_.node, peer.value()))
+    return voter_problem::disconnected;
+  // An older release can't decode the query.
+  const bool is_older = context_.node.gate->spoken_by(peer) < feature_level::health;
+  return is_older && failure == errc::invalid_proposal ? voter_problem::outdated
+                                                       : voter_problem::unresponsive;
+}
+
 void health_monitor::on_page(node_id peer, uint64_t round, const result<health_answer>& answer) {
   auto& state = polls_.at(peer);
   state.is_under_way = false;
   auto page = answer ? decode_health_page(answer->page) : answer.reason();
   if (!page) {
     state.round = round_;
-    const bool is_connected = is_alive(context_.node, peer.value());
-    evidence_.set_link(
-      peer, {.problem = is_connected ? voter_problem::unresponsive : voter_problem::disconnected});
+    evidence_.set_link(peer, {.problem = problem_of_failed_poll(peer, page.reason().code)});
     return;
   }
   for (auto& [group, facts] : page->replicas.rows)
@@ -127,7 +126,7 @@ void health_monitor::on_page(node_id peer, uint64_t round, const result<health_a
   if (!page->replicas.has_more)
     state.round = round;
   evidence_.add_page(peer, *std::move(page));
-  if (state.round < round_ && may_ask())
+  if (state.round < round_ && context_.node.gate->asks_for_health())
     poll(peer);
 }
 

@@ -46,7 +46,7 @@ private:
   void on_page(node_id peer, uint64_t round, const result<health_answer>& answer);
   void read_own_replicas();
   void answer_waiters();
-  [[nodiscard]] bool may_ask() const;
+  [[nodiscard]] voter_problem problem_of_failed_poll(node_id peer, errc failure) const;
 
   // health_monitor_verdicts.cpp
   [[nodiscard]] health_view view() const;
@@ -67,7 +67,7 @@ private:
 
   health_evidence::changes changed_records_;
   premises premises_;
-  std::set<std::string> excused_;
+  std::set<std::string> exempt_from_readiness_;
   bool is_repaired_ = false; ///< It has all that the catalog gives it, or has never lacked it.
 };
 

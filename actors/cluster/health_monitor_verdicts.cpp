@@ -18,10 +18,8 @@ bool are_alike_for_health(const node_list& a, const node_list& b) {
 } // namespace
 
 health_view health_monitor::view() const {
-  constexpr int64_t ns_per_ms = 1'000'000;
   const auto& node = context_.node;
-  return {node.options.id, node.environment->wall_clock_ns() / ns_per_ms, evidence_,
-          *context_.copy};
+  return {node.options.id, node.wall_clock_ms(), evidence_, *context_.copy};
 }
 
 void health_monitor::judge_changes(const health_view& now) {
@@ -33,16 +31,16 @@ void health_monitor::judge_changes(const health_view& now) {
                              || changes.is_everything || before.status != premises_.status
                              || before.has_catalog_majority != premises_.has_catalog_majority
                              || !are_alike_for_health(*before.nodes, *premises_.nodes);
-  const auto was_excused = excused_;
+  const auto was_exempt = exempt_from_readiness_;
   if (is_everything) {
     changes.groups = now.all_names();
     context_.verdicts->keep_only(changes.groups);
-    excused_.clear();
+    exempt_from_readiness_.clear();
   }
   for (const auto& group : changes.groups)
     judge(now, group);
-  if (excused_ != was_excused)
-    context_.node.unready.set_excused(excused_);
+  if (exempt_from_readiness_ != was_exempt)
+    context_.node.unready.set_exempt(exempt_from_readiness_);
   context_.verdicts->set_complete(context_.node.hears_all_replicas());
 }
 
@@ -50,9 +48,9 @@ void health_monitor::judge(const health_view& now, const std::string& group) {
   const auto facts = now.facts_of(group);
   context_.verdicts->set(group, facts ? std::optional{judge_health(*facts)} : std::nullopt);
   if (facts && is_left_out_of_readiness(facts->standing))
-    excused_.insert(group);
+    exempt_from_readiness_.insert(group);
   else
-    excused_.erase(group);
+    exempt_from_readiness_.erase(group);
 }
 
 /// Founders begin before they have all met, and old releases never get a catalog.
@@ -104,7 +102,7 @@ stop_survey health_monitor::survey_stop(const health_view& now, stop_plan plan) 
     if (host.facts.has_reserved_stop) // This node's copy of the catalog may not have it yet.
       plan.reserved.insert(id);
     if (host.facts.has_expired_certificate)
-      survey.curable.add({.cause = stop_risk::kind::tls, .nodes = {id}});
+      survey.temporary.add({.cause = stop_risk::kind::tls, .nodes = {id}});
   }
   for (const auto& group : now.all_names())
     if (const auto facts = now.facts_of(group))

@@ -34,6 +34,12 @@ health_page read_own_health(const cluster_context& context, replica_table::posit
           .replicas = node.replicas.read(after, page_bytes_max)};
 }
 
+voter_state state_of_unconnected(const node_context& node, const known_peers::peer& peer) {
+  return {.problem = peer.is_refused ? voter_problem::refused : voter_problem::disconnected,
+          .since_ms = node.since_ms(peer),
+          .reason = peer.is_refused ? peer.reason : ""};
+}
+
 void report_stored_replica(node_context& node, const persistence::recovered_group& stored) {
   const auto& name = stored.descriptor.name;
   replica_facts facts{.generation = stored.descriptor.generation,

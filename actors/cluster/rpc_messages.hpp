@@ -90,6 +90,9 @@ struct join_answer {
 /// Nodes of feature level 5 send this first, in the same way. Also those that wait for
 /// `caucus init` answer it.
 inline constexpr std::string_view entry_service_name = "caucus/enter";
+/// The same, but only waiting nodes of feature level 11 answer: they can begin with a partial
+/// backup.
+inline constexpr std::string_view partial_entry_service_name = "caucus/enter-partial";
 struct entry_request {
   std::string cluster{};
   std::string address{};

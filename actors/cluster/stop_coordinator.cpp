@@ -43,7 +43,7 @@ void stop_coordinator::assess(pending_question x) {
                      if (!survey)
                        return x.on_done(survey.reason());
                      const bool reserves = x.question.reserve_ms != 0;
-                     survey->curable.add(x.question.of_links);
+                     survey->temporary.add(x.question.of_links);
                      auto request = x.question.request;
                      request.led = survey->led;
                      auto advice = advise_on_stop(request, survey->decisive_risks(reserves));

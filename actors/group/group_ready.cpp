@@ -53,7 +53,7 @@ void group_replica::flush() {
   is_time_read_ = inputs_ > 0;
   if (!fault_ && was_newcomer_ && !how_.core.is_newcomer())
     note_vote();
-  if (has_doubts_)
+  if (needs_report_)
     report_facts();
   note_needs();
   note_stop();

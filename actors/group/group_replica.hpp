@@ -271,9 +271,9 @@ private:
   bool is_time_read_ = false;         ///< `now_` is set for the current batch of inputs.
   bool holds_commands_ = false;
   bool was_newcomer_ = false;
-  bool knew_room_ = true;   ///< On the disk, as the core knows it.
-  bool has_doubts_ = false; ///< The facts that it has reported may change with the next ready.
-  instant now_;             ///< Read once a batch of inputs.
+  bool knew_room_ = true;     ///< On the disk, as the core knows it.
+  bool needs_report_ = false; ///< The facts that it has reported may change with the next ready.
+  instant now_;               ///< Read once a batch of inputs.
   /// The same moment for those who wait: after a suspension they have as much patience as before.
   int64_t waited_ns_ = 0;
   tick_roster::place_ptr ticks_;

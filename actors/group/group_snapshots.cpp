@@ -297,7 +297,7 @@ kept_snapshot group_replica::load_received(raft::entry_id last) {
   load_snapshot(got);
   gauge_->lacks_state = false;
   reported_.replay_end = std::max(reported_.replay_end, last.index);
-  has_doubts_ = true;
+  needs_report_ = true;
   pending_.pass(last.index);
   handed_out_ = last.index;
   gauge_->committed = handed_out_.value();

@@ -61,7 +61,7 @@ void group_replica::report_facts() {
                     .has_state = !how_.core.lacks_state(),
                     .is_replaying = executed < reported_.replay_end,
                     .is_configuration_committed = core.configuration_id <= core.commit};
-  has_doubts_ = now.is_replaying || !core.behind.empty();
+  needs_report_ = now.is_replaying || !core.behind.empty();
   if (!core.silent.empty() || !core.behind.empty())
     now.troubles = std::make_shared<const replica_facts::trouble>(
       replica_facts::trouble{.silent = std::move(core.silent), .behind = std::move(core.behind)});

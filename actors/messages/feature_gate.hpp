@@ -24,6 +24,12 @@ public:
     return level_;
   }
   [[nodiscard]] bool heals() const { return level() >= feature_level::healing; }
+  /// Whether nodes ask each other about their replicas. That goes on below the level once the
+  /// catalog has a format that older releases can't read, because such a node must not count.
+  [[nodiscard]] bool asks_for_health() const {
+    const std::lock_guard guard{mutex_};
+    return std::max(level_, assumed_) >= feature_level::health;
+  }
 
   /// A peer is connected, and speaks this level at most.
   void hear(node_id peer, uint16_t speaks) {

@@ -123,7 +123,7 @@ struct node_context {
   }
   /// Whether its connected peers tell this node about their replicas.
   [[nodiscard]] bool hears_all_replicas() const {
-    return hung_up_ns == 0 && (gate->level() >= feature_level::health || cluster.all().empty());
+    return hung_up_ns == 0 && (gate->asks_for_health() || cluster.all().empty());
   }
   /// Where the others reach this node.
   [[nodiscard]] endpoint own_address() const {
@@ -148,6 +148,8 @@ struct node_context {
   [[nodiscard]] int64_t lasting_ns() const {
     return environment->boot_clock_ns ? environment->boot_clock_ns() : environment->wall_clock_ns();
   }
+  /// Since 1970.
+  [[nodiscard]] int64_t wall_clock_ms() const { return environment->wall_clock_ns() / 1'000'000; }
   /// Since when a peer is connected, or isn't: since 1970. 0: since before this node started.
   [[nodiscard]] int64_t since_ms(const known_peers::peer& x) const {
     constexpr int64_t ns_per_ms = 1'000'000;

@@ -65,11 +65,11 @@ inline std::optional<shard_id> parse_shard_name(std::string_view group) {
 /// Refuses a name that is empty, too long or not UTF-8. The error doesn't quote it.
 result<void> check_actor_name(std::string_view name);
 
-/// If `group` is a shard, adds the names of all shards of its kind.
-inline void add_sibling_shards(const std::string& group, std::set<std::string>& into) {
-  if (const auto shard = parse_shard_name(group))
-    for (uint32_t number = 0; number < shard->count; ++number)
-      into.insert(shard_name(group.substr(0, group.find('/')), {number, shard->count}));
+/// Adds `group` and, if it is a shard that `into` doesn't have yet, all other shards of its kind.
+inline void add_with_sibling_shards(const std::string& group, std::set<std::string>& into) {
+  const auto shard = into.insert(group).second ? parse_shard_name(group) : std::nullopt;
+  for (uint32_t number = 0; shard && number < shard->count; ++number)
+    into.insert(shard_name(group.substr(0, group.find('/')), {number, shard->count}));
 }
 
 } // namespace caucus

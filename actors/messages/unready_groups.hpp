@@ -66,9 +66,9 @@ public:
     return repair_reason_;
   }
   /// No node can serve these groups, so they don't count against this node's readiness.
-  void set_excused(std::set<std::string> groups) {
+  void set_exempt(std::set<std::string> groups) {
     const std::lock_guard guard{mutex_};
-    excused_ = std::move(groups);
+    exempt_from_readiness_ = std::move(groups);
   }
 
   /// Those behind this name, by name.
@@ -93,9 +93,10 @@ public:
   [[nodiscard]] summary look(size_t max, lack only) const {
     return look_at(max, [only](const auto& group) { return group.second == only; });
   }
-  /// Only those that aren't excused. Looks at all unready groups.
+  /// Only those that aren't exempt. Looks at all unready groups.
   [[nodiscard]] summary look_for_readiness(size_t max) const {
-    return look_at(max, [this](const auto& group) { return !excused_.contains(group.first); });
+    return look_at(
+      max, [this](const auto& group) { return !exempt_from_readiness_.contains(group.first); });
   }
 
 private:
@@ -113,7 +114,7 @@ private:
   }
 
   mutable std::mutex mutex_;
-  std::set<std::string> excused_;
+  std::set<std::string> exempt_from_readiness_;
   std::string repair_reason_;
   std::map<std::string, lack> groups_;
   std::array<size_t, lacks> by_lack_{};

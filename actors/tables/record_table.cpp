@@ -86,7 +86,7 @@ result<void> table_content::write(snapshot_sink& into) const {
         written = write_chunk(into, records);
       return written.ok();
     });
-  } catch (const read_failure& why) {
+  } catch (const disk_failure& why) {
     return error{errc::io_failed, why.what()};
   }
   if (written && !records.empty())

@@ -30,7 +30,7 @@ struct table_content {
 
 /// A sorted map of byte strings that may be larger than memory: a small log-structured merge tree.
 /// It is a part of a machine's state, so the group's log and snapshots make it durable (ADR 0038).
-/// Reading throws `read_failure`.
+/// Reading throws `disk_failure`.
 class record_table {
 public:
   using value = std::optional<std::string>;

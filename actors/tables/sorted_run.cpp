@@ -39,12 +39,12 @@ std::string_view sorted_run::read(size_t first, size_t end, std::string& buffer)
   buffer.resize(size);
   const auto got = file_->read_at(offset, std::as_writable_bytes(std::span{buffer}));
   if (!got)
-    throw read_failure{got.reason().what};
+    throw disk_failure{got.reason().what};
   const std::string_view bytes{buffer};
   for (auto i = first; i < end; ++i) {
     const auto one = bytes.substr(offset_of(i) - offset, offset_of(i + 1) - offset_of(i));
     if (*got != size || checksum_of(one) != blocks_[i].checksum)
-      throw read_failure{"a scratch file in the data directory is damaged"};
+      throw disk_failure{"a scratch file in the data directory is damaged"};
   }
   return bytes;
 }

@@ -5,18 +5,12 @@
 #include "actors/tables/scratch_space.hpp"
 #include "actors/workers/thrown.hpp"
 
-#include <stdexcept>
 #include <vector>
 
 namespace caucus::tables {
 
-/// A scratch file can't be read. That is this replica's trouble, never a command's.
-struct read_failure : disk_failure {
-  using disk_failure::disk_failure;
-};
-
 /// Records in the order of their keys, in a scratch file with a sparse index, or in memory if they
-/// are few. Immutable, and so thread-safe. Reading throws `read_failure`.
+/// are few. Immutable, and so thread-safe. Reading throws `disk_failure`.
 class sorted_run {
 public:
   class builder;

@@ -1,23 +1,9 @@
 #include "persistence/records/node_records.hpp"
 
-#include "base/byte_io.hpp"
+#include "base/text_io.hpp"
 #include "membership/configuration_codec.hpp"
 
 namespace caucus::persistence {
-
-namespace {
-
-void put(byte_writer& out, std::string_view text) {
-  out.u32(static_cast<uint32_t>(text.size()));
-  out.bytes(std::as_bytes(std::span{text.data(), text.size()}));
-}
-
-std::string get_text(byte_reader& in) {
-  const auto bytes = in.bytes(in.u32());
-  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-}
-
-} // namespace
 
 std::optional<raft::hard_state> decode_hard_state(std::span<const std::byte> body) {
   byte_reader in{body};
@@ -38,7 +24,7 @@ std::vector<std::byte> encode_body(const group_descriptor& x) {
   std::vector<std::byte> body;
   byte_writer out{body};
   out.u64(x.generation);
-  put(out, x.name);
+  put_text(out, x.name);
   encode(x.members, out);
   return body;
 }
@@ -61,7 +47,7 @@ std::vector<std::byte> encode_body(const group_tombstone& x) {
   std::vector<std::byte> body;
   byte_writer out{body};
   out.u64(x.generation);
-  put(out, x.name);
+  put_text(out, x.name);
   return body;
 }
 
@@ -80,7 +66,7 @@ std::optional<group_tombstone> decode_group_tombstone(group_id group,
 std::vector<std::byte> encode_text(std::string_view text) {
   std::vector<std::byte> body;
   byte_writer out{body};
-  put(out, text);
+  put_text(out, text);
   return body;
 }
 
@@ -96,7 +82,7 @@ std::vector<std::byte> encode_body(const membership::founding& x) {
   std::vector<std::byte> body;
   byte_writer out{body};
   out.u64(x.id.value());
-  put(out, x.members);
+  put_text(out, x.members);
   return body;
 }
 

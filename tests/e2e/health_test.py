@@ -5,8 +5,8 @@ import os
 from pathlib import Path
 
 from e2e import skips, wait_until
-from gateway_client import balance, path_of, request
-from operator_case import (ALICE_SHARD, CUSTOMERS, PATIENCE_SECONDS, OperatorCase, flip_bit, group_page, metric,
+from gateway_client import TIMEOUT_SECONDS, balance, path_of, request
+from operator_case import (ALICE_SHARD, CUSTOMERS, OperatorCase, flip_bit, group_page, metric,
                            status_of)
 
 
@@ -47,7 +47,7 @@ class Health(OperatorCase):
             for name in CUSTOMERS[:8]:
                 request(nodes[0], path_of(name.ljust(500, "x"), "deposit"), {"cents": 1})
             return all(metric(x, "caucus_disk_has_room") == 0 for x in nodes[1:])
-        wait_until("two full logs", are_full, PATIENCE_SECONDS, poll=0)
+        wait_until("two full logs", are_full, TIMEOUT_SECONDS, poll=0)
         self.await_health(nodes[0], "unavailable", "disk_full")
         self.assertIn("32 of 32 groups in trouble", self.bank.tool("status"))
         for node in nodes[1:]:
@@ -76,11 +76,11 @@ class Health(OperatorCase):
         nodes = self.found(3, "--caucus.actor-memory-bytes=100000")
         self.make_leader(nodes[0])
         self.deposit_each(nodes[0], ["alice"] * 200, 1, key_bytes=250)
-        for file in wait_until("a scratch file", lambda: scratch_files_of(nodes[1].process.pid), PATIENCE_SECONDS):
+        for file in wait_until("a scratch file", lambda: scratch_files_of(nodes[1].process.pid), TIMEOUT_SECONDS):
             with open(file, "r+b") as opened:
                 opened.write(bytes(x ^ 1 for x in file.read_bytes()))
         self.deposit_each(nodes[0], ["alice"] * 30, 1, key_bytes=250)
-        wait_until("a new attempt", lambda: "event=replica_retried" in nodes[1].log.read_text(), PATIENCE_SECONDS)
+        wait_until("a new attempt", lambda: "event=replica_retried" in nodes[1].log.read_text(), TIMEOUT_SECONDS)
         self.await_all_well()
         self.assertEqual(balance(nodes[1], "alice"), 1230)
 
@@ -95,7 +95,7 @@ class Health(OperatorCase):
         def has_answered_often() -> bool:
             answers.append(status_of(nodes[2], "/readyz"))
             return answers.count(503) > 200 and "event=peer_up" in nodes[2].log.read_text()
-        wait_until("many answers", has_answered_often, PATIENCE_SECONDS, poll=0.002)
+        wait_until("many answers", has_answered_often, TIMEOUT_SECONDS, poll=0.002)
         self.assertNotIn(200, answers)
 
     def test_recover_sees_that_two_disks_are_new(self) -> None:
@@ -105,7 +105,7 @@ class Health(OperatorCase):
         for node in nodes[1:]:
             node.launch()
         self.await_health(nodes[0], "lost", "majority_lost")
-        wait_until("all shards to be lost", lambda: metric(nodes[0], "caucus_groups_lost") == 32, PATIENCE_SECONDS)
+        wait_until("all shards to be lost", lambda: metric(nodes[0], "caucus_groups_lost") == 32, TIMEOUT_SECONDS)
         self.assertEqual(self.bank.tool("groups", "--trouble").count("is lost"), 32)
         told = self.bank.tool("recover", status=None)
         self.assertNotIn("nothing is lost", told)

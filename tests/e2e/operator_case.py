@@ -11,12 +11,11 @@ from urllib.parse import quote
 from accounts_cluster import AccountsCluster, AccountsNode
 from e2e import BUILD, QUICK_CAF, ProcessTest, wait_until
 from full_disk_test import mount
-from gateway_client import CONNECTION_ERRORS, balance, call, request
+from gateway_client import CONNECTION_ERRORS, TIMEOUT_SECONDS, balance, call, request
 
 ALICE_SHARD = "account/@24-of-32"
 CUSTOMERS = ["alice", *(f"customer-{i}" for i in range(63))]
 OPENING_CENTS = 1000
-PATIENCE_SECONDS = 120
 
 
 def flip_bit(file: Path, offset: int | None = None) -> None:
@@ -28,7 +27,7 @@ def flip_bit(file: Path, offset: int | None = None) -> None:
 
 def run_offline(*words: object) -> str:
     return subprocess.run([BUILD / "bin/caucus", *map(str, words)], check=True, capture_output=True, text=True,
-                          timeout=PATIENCE_SECONDS).stdout
+                          timeout=TIMEOUT_SECONDS).stdout
 
 
 def status_of(node: AccountsNode, path: str) -> int:
@@ -91,11 +90,11 @@ class OperatorCase(ProcessTest):
         def leads() -> bool:
             self.bank.tool("transfer", group, node.id, status=None)
             return bool(group_page(node, group).get("leader") == node.id)
-        wait_until(f"node {node.id} to lead {group}", leads, PATIENCE_SECONDS, poll=0.2)
+        wait_until(f"node {node.id} to lead {group}", leads, TIMEOUT_SECONDS, poll=0.2)
 
     def await_status(self, node: AccountsNode, path: str, status: int = 200) -> None:
         wait_until(f"status {status} for {path} at {node.address}", lambda: status_of(node, path) == status,
-                   PATIENCE_SECONDS)
+                   TIMEOUT_SECONDS)
 
     def await_health(self, node: AccountsNode, health: str, reason: str, group: str = ALICE_SHARD) -> Any:
         """Returns the group's row of /v1/health."""
@@ -106,7 +105,7 @@ class OperatorCase(ProcessTest):
                 rows[:] = [x for x in request(node, "/v1/health").json().get("groups", []) if x["group"] == group]
             return next((x for x in rows if x["health"] == health and reason in x["reasons"]), None)
         try:
-            return wait_until(f"{group} to be {health} for {reason}", find, PATIENCE_SECONDS, poll=0.1)
+            return wait_until(f"{group} to be {health} for {reason}", find, TIMEOUT_SECONDS, poll=0.1)
         except TimeoutError as error:
             raise AssertionError(f"{error}, but it is: {rows or 'well'}") from error
 
@@ -117,7 +116,7 @@ class OperatorCase(ProcessTest):
             def is_well(x: AccountsNode = node) -> bool:
                 told = request(x, "/v1/health").json()
                 return bool(told["is_complete"] and told["well"] == 32 and told["catalog"]["health"] == "well")
-            wait_until(f"{node.address} to call all groups well", is_well, PATIENCE_SECONDS, poll=0.1)
+            wait_until(f"{node.address} to call all groups well", is_well, TIMEOUT_SECONDS, poll=0.1)
 
     def may_stop(self, node: AccountsNode) -> Any:
         return json.loads(self.bank.tool("may-i-stop", node.id, "--json", status=None))

@@ -5,8 +5,8 @@ import signal
 
 from e2e import free_ports, skips, wait_until
 from faked_clock import FakedClock
-from gateway_client import balance, call, path_of, request
-from operator_case import (ALICE_SHARD, CUSTOMERS, OPENING_CENTS, PATIENCE_SECONDS, OperatorCase, flip_bit, metric,
+from gateway_client import TIMEOUT_SECONDS, balance, call, path_of, request
+from operator_case import (ALICE_SHARD, CUSTOMERS, OPENING_CENTS, OperatorCase, flip_bit, metric,
                            run_offline)
 
 
@@ -46,7 +46,7 @@ class SelfRecovery(OperatorCase):
             answer = request(first, path_of("alice", "balance"))
             self.assertTrue(answer.status != 200 or int(answer.json()) == OPENING_CENTS + 16, answer)
             return answer.status == 200 or f"group={ALICE_SHARD} event=quarantined" in first.log.read_text()
-        wait_until("the first node to stop or to agree", has_settled, PATIENCE_SECONDS)
+        wait_until("the first node to stop or to agree", has_settled, TIMEOUT_SECONDS)
         self.assertEqual(balance(second, "alice"), OPENING_CENTS + 16)
 
     def test_a_node_that_started_on_a_full_disk_goes_on_when_there_is_room(self) -> None:
@@ -72,10 +72,10 @@ class SelfRecovery(OperatorCase):
         self.fill_disk(nodes[2])
         self.deposit_each(nodes[0], [f"{i}-".ljust(500, "x") for i in range(4200)], 1, key_bytes=250)
         nodes[2].process.send_signal(signal.SIGCONT)
-        wait_until("a full log", lambda: metric(nodes[2], "caucus_disk_has_room") == 0, PATIENCE_SECONDS)
+        wait_until("a full log", lambda: metric(nodes[2], "caucus_disk_has_room") == 0, TIMEOUT_SECONDS)
         self.bank.tool("drain", nodes[2].id)
         wait_until("the node to drop its replicas", lambda: b"account/" not in request(nodes[2], "/v1/groups").body,
-                   PATIENCE_SECONDS)
+                   TIMEOUT_SECONDS)
 
     def test_nodes_that_have_all_moved_find_each_other(self) -> None:
         nodes = self.found()
@@ -106,7 +106,7 @@ class SelfRecovery(OperatorCase):
                 self.await_status(survivor.launch(), "/livez")
                 self.assertEqual({balance(survivor, f"customer-{i}") for i in range(10)}, {OPENING_CENTS})
                 wait_until("a verdict on each shard", lambda: sum(
-                    request(survivor, "/v1/health").json()[x] for x in ("well", "degraded")) >= 31, PATIENCE_SECONDS)
+                    request(survivor, "/v1/health").json()[x] for x in ("well", "degraded")) >= 31, TIMEOUT_SECONDS)
 
 
 if __name__ == "__main__":

@@ -51,7 +51,8 @@ class Status(ProcessTest):
         self.assertFalse(lost["is_connected"])
         self.assertTrue(killed - ROUNDING_MS <= lost["since_ms"] <= time.time() * 1000 + ROUNDING_MS, (killed, lost))
         self.assertRegex(lost["problems"][0], r"^node 3 has been silent for \d+ s: .")
-        self.assertEqual(self.read(1, "/v1/groups?only=trouble")["groups"], [])
+        wait_until("a degraded group", lambda: [x["problem"] for x in self.read(1, "/v1/groups?only=trouble")["groups"]]
+                   == ["is degraded: node_disconnected"], 20)
         self.nodes.node(3).start()
         self.wait_for_states("ready", "ready", "ready")
         self.assertGreater(self.read(1, "/v1/status")["nodes"][2]["since_ms"], lost["since_ms"])

@@ -3,8 +3,8 @@
 from concurrent.futures import ThreadPoolExecutor
 
 from e2e import skips, wait_until
-from gateway_client import balance, request
-from operator_case import ALICE_SHARD, CUSTOMERS, OPENING_CENTS, PATIENCE_SECONDS, OperatorCase, flip_bit
+from gateway_client import TIMEOUT_SECONDS, balance, request
+from operator_case import ALICE_SHARD, CUSTOMERS, OPENING_CENTS, OperatorCase, flip_bit
 
 
 class StopAdvice(OperatorCase):
@@ -27,7 +27,7 @@ class StopAdvice(OperatorCase):
             node.launch("--caucus.snapshot-bytes-per-second=1000")
         self.await_health(nodes[0], "degraded", "state_missing")
         self.assertEqual(balance(nodes[0], "alice"), cents)
-        wait_until("a no for this shard alone", lambda: ALICE_SHARD in self.may_stop(nodes[0])["why"], PATIENCE_SECONDS)
+        wait_until("a no for this shard alone", lambda: ALICE_SHARD in self.may_stop(nodes[0])["why"], TIMEOUT_SECONDS)
         self.assertFalse(self.may_stop(nodes[0])["may_stop"])
 
     def test_only_one_of_the_nodes_that_ask_at_once_gets_a_reservation(self) -> None:
@@ -50,7 +50,15 @@ class StopAdvice(OperatorCase):
         self.bank.tool("may-i-stop", 1, "--reserve", "--wait", "--for", 600)
         nodes[2].stop()
         nodes[2].start("--caucus.feature-level=10")
-        wait_until("a no", lambda: "node 1 has reserved a stop" in self.may_stop(nodes[1])["why"], PATIENCE_SECONDS)
+        wait_until("level 10", lambda: request(nodes[1], "/v1/actor-stats").json()["feature_level"] == 10,
+                   TIMEOUT_SECONDS)
+        self.await_all_well()
+        self.assertIn("node 1 has reserved a stop", self.may_stop(nodes[1])["why"])
+        self.assertIn("node 1 has reserved a stop", self.bank.tool("status"))
+
+    def test_the_status_says_that_it_is_incomplete_below_level_11(self) -> None:
+        self.prepare(3, "--caucus.feature-level=10")
+        self.bank.init()
         self.assertIn("Not all nodes report their replicas", self.bank.tool("status"))
 
     def test_nobody_waits_for_a_yes_that_cannot_come(self) -> None:
@@ -69,7 +77,7 @@ class StopAdvice(OperatorCase):
         self.await_all_well()
         self.bank.tool("may-i-stop", third.id, "--wait")
         wait_until("all nodes' states", lambda: {x["state"] for x in request(third, "/v1/status").json()["nodes"]}
-                   == {"ready"}, PATIENCE_SECONDS)
+                   == {"ready"}, TIMEOUT_SECONDS)
 
 
 if __name__ == "__main__":

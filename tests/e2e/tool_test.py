@@ -83,6 +83,12 @@ class Questions(FakeNodes):
         self.assertIn("caucus why orders", told)
         self.assertLessEqual(max(map(len, told.splitlines())), 100)
 
+    def test_the_status_is_never_all_clear_without_verdicts(self) -> None:
+        node = self.node()
+        self.assertIn("this may miss trouble", self.done("status", "--nodes", node.address))  # An older release.
+        node.answers["/v1/health?limit=10"] = (503, {"error": "timeout", "message": "no answer"})
+        self.assertIn("this may miss trouble: no answer", self.done("status", "--nodes", node.address))
+
     def test_names_reach_nodes_whole_and_terminals_harmless(self) -> None:
         node = self.node()
         node.answers["/v1/groups/a%20%2F%C3%A4%3F%23%1B%5B2J/why"] = (

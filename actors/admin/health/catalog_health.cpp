@@ -157,9 +157,6 @@ stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& s
   const auto voters = catalog_voters::of(node);
   add_stop_risk(node, stopping, std::string{directory_name}, voters.all, voters.present, found);
   const auto nodes = node.catalog->all();
-  for (const auto& reservation : nodes->reservations) // Made before the feature level fell.
-    if (!stopping.contains(reservation.first))
-      found.add({.cause = stop_risk::kind::reserved, .nodes = {node_id{reservation.first}}});
   const auto connected = cluster::alive_nodes(node, *nodes);
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
     if (group.state == cluster::group_state::closed

@@ -86,10 +86,12 @@ struct voter_reader {
                                                        : voter_problem::refused,
                .since_ms = link->second.since_ms,
                .reason = link->second.refusal};
+    const bool lacks_group = state.problem == voter_problem::group_not_open
+                             || state.problem == voter_problem::replica_missing;
+    if (lacks_group && leader == node_id{} && reports.wiped.contains(id))
+      return {.problem = voter_problem::lost_data, .is_empty = true};
     const auto* leader_view = heard_by_leader(id);
-    const bool is_certain = state.problem == voter_problem::group_not_open
-                            || state.problem == voter_problem::replica_missing
-                            || state.problem == voter_problem::stopped;
+    const bool is_certain = lacks_group || state.problem == voter_problem::stopped;
     // If the leader hears from the voter, only the local node's connection to it is at fault.
     return leader_view != nullptr && leader_view->is_active && !is_certain ? voter_state{} : state;
   }

@@ -21,6 +21,7 @@ struct group_reports {
   bool is_placed = false;                        ///< According to the local copy of the catalog.
   std::map<node_id, result<group_page>> pages{}; ///< Includes the local node's page.
   std::map<node_id, peer_link_state> links{};    ///< From the local node to each peer.
+  std::set<node_id> wiped{}; ///< Nodes that had lost their disks when they connected.
 
   /// Returns the page of the leader with the highest term, or else the page with the newest
   /// configuration. Null if no page lists any voters.

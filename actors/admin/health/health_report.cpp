@@ -51,6 +51,9 @@ std::string health_body(const node_context& node, const cluster::trouble_list& f
   auto body = describe_health(node.health->summarize());
   body["node"] = node.options.id.value();
   body["problem"] = catalog_problem(node);
+  auto& reserved = body["reserved_stops"] = ordered_json::array();
+  for (const auto nodes = node.catalog->all(); const auto& reservation : nodes->reservations)
+    reserved.push_back(reservation.first);
   if (found.catalog)
     body["catalog"] = describe_trouble(std::string{directory_name}, *found.catalog);
   auto& rows = body["groups"] = ordered_json::array();

@@ -1,6 +1,7 @@
 #include "actors/admin/health/leader_poll.hpp"
 
 #include "actors/admin/health/catalog_health.hpp"
+#include "actors/cluster/own_health.hpp"
 
 namespace caucus {
 
@@ -119,18 +120,13 @@ void leader_poll::advise(stop_request request, const std::set<node_id>& nodes,
 }
 
 void leader_poll::count_groups(pending_request& pending) const {
-  constexpr int64_t ns_per_ms = 1'000'000;
   const auto self = node_.options.id;
   // For this long after a peer reconnects, the leader of an idle group may still rely on what the
   // peer reported before it went away.
-  const auto settling_ns =
-    static_cast<int64_t>(3 * node_.options.election_ticks * node_.options.tick_ms) * ns_per_ms;
+  const auto settling_ns = 3 * node_.election_timeout_ns();
   for (const auto& [id, peer] : node_.cluster.all()) {
     if (!peer.is_connected)
-      pending.stop.peers[id] = {.problem = peer.is_refused ? voter_problem::refused
-                                                           : voter_problem::disconnected,
-                                .since_ms = node_.since_ms(peer),
-                                .reason = peer.reason};
+      pending.stop.peers[id] = cluster::state_of_unconnected(node_, peer);
     else if (node_.lasting_ns() - peer.since_ns < settling_ns)
       pending.stop.reconnected = id;
   }

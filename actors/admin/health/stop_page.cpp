@@ -25,9 +25,7 @@ http::response to_response(const stop_request& request, const stop_advice& advic
 }
 
 stop_request describe_stop(const node_context& node, const std::string& zone) {
-  constexpr int64_t ns_per_ms = 1'000'000;
-  stop_request request{
-    .node = node.options.id, .now_ms = node.environment->wall_clock_ns() / ns_per_ms, .zone = zone};
+  stop_request request{.node = node.options.id, .now_ms = node.wall_clock_ms(), .zone = zone};
   if (const auto certificate = node.links->certificate_state()) {
     request.certificate_warning = certificate->warning();
     request.has_usable_certificate = certificate->allows_restart();

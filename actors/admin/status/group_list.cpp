@@ -64,7 +64,8 @@ group_list group_list::of(const node_context& node, const filter& selection) {
       break;
     }
     row.verdict = find_verdict(node, name);
-    if (row.verdict && row.verdict->health == health_state::lost) // That says more than any lack.
+    // For a lost group, the verdict is more useful than the local problem.
+    if (row.verdict && row.verdict->health == health_state::lost)
       row.problem = to_phrase(*row.verdict);
     list.groups.push_back(std::move(row));
   }

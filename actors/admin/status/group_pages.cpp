@@ -100,7 +100,8 @@ void group_pages::explain(const admin_request& request, cluster::service* servic
   pending->http_request = request;
   pending->reports = initial_reports();
   const auto record = node_.catalog ? node_.catalog->find(request.name) : nullptr;
-  pending->reports.is_placed = record && is_placed(record->generation);
+  pending->reports.is_placed =
+    record ? is_placed(record->generation) : parse_shard_name(request.name).has_value();
   read_local(request.name, [this, pending, service](result<group_page> local) {
     pending->reports.pages.emplace(pending->reports.local_node, std::move(local));
     if (service == nullptr || pending->http_request.is_local)
@@ -171,14 +172,17 @@ std::vector<node_id> group_pages::peers_to_query(const pending_request& pending)
 }
 
 group_reports group_pages::initial_reports() const {
-  constexpr int64_t ns_per_ms = 1'000'000;
-  group_reports reports{.local_node = node_.options.id,
-                        .now_ms = node_.environment->wall_clock_ns() / ns_per_ms};
-  for (const auto& [id, peer] : node_.cluster.all())
+  group_reports reports{.local_node = node_.options.id, .now_ms = node_.wall_clock_ms()};
+  if (node_.past->is_blank())
+    reports.wiped.insert(reports.local_node);
+  for (const auto& [id, peer] : node_.cluster.all()) {
     reports.links.emplace(
       id, group_reports::peer_link_state{.is_connected = peer.is_connected,
                                          .since_ms = node_.since_ms(peer),
                                          .refusal = peer.is_refused ? peer.reason : std::string{}});
+    if (node_.peers->is_blank(id))
+      reports.wiped.insert(id);
+  }
   return reports;
 }
 

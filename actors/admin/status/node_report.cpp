@@ -52,13 +52,12 @@ node_report::group_counts count_groups(const node_context& node) {
 
 node_report node_report::of(const node_context& node, const node_checks& checks, int64_t started_ms,
                             const std::map<node_id, condition>& reported) {
-  const auto now_ns = node.environment->wall_clock_ns();
   auto own = checks.describe_condition();
   node_report report{.cluster = node.options.cluster,
                      .node = node.options.id,
                      .version = CAUCUS_VERSION,
                      .address = to_string(node.own_address()),
-                     .time_ms = now_ns / ns_per_millisecond,
+                     .time_ms = node.wall_clock_ms(),
                      .started_ms = started_ms,
                      .health = {std::string{own.state}, std::move(own.faults)},
                      .groups = count_groups(node),

@@ -11,7 +11,8 @@ namespace caucus::cluster {
 class health_evidence {
 public:
   struct host {
-    /// Why its reports aren't current: it is `disconnected`, `refused` or `unresponsive`.
+    /// Why its reports aren't current: it is `disconnected`, `refused`, `unresponsive` or
+    /// `outdated`.
     voter_state link{.problem = voter_problem::disconnected};
     bool is_asked = true; ///< False below feature level 11. Then its replicas count as healthy.
     host_facts facts{};

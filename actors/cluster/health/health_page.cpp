@@ -1,6 +1,6 @@
 #include "actors/cluster/health/health_page.hpp"
 
-#include "base/byte_io.hpp"
+#include "base/text_io.hpp"
 #include "membership/configuration_codec.hpp"
 
 #include <algorithm>
@@ -23,16 +23,6 @@ template <class... Bools>
 void unpack_flags(unsigned packed, Bools&... flags) {
   unsigned bit = 0;
   ((flags = (packed >> bit++ & 1U) != 0), ...);
-}
-
-void put_text(byte_writer& out, std::string_view text) {
-  out.u32(static_cast<uint32_t>(text.size()));
-  out.bytes(std::as_bytes(std::span{text}));
-}
-
-std::string take_text(byte_reader& in) {
-  const auto bytes = in.bytes(in.u32());
-  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
 template <class Nodes>
@@ -91,7 +81,7 @@ replica_facts take_replica(byte_reader& in, configuration_list& read) {
     return x;
   replica_facts::trouble troubles{{.code = static_cast<errc>(in.u8())}};
   unpack_flags(in.u8(), troubles.fault.is_of_command);
-  troubles.fault.text = take_text(in);
+  troubles.fault.text = get_text(in);
   take_nodes(in, troubles.silent);
   take_nodes(in, troubles.behind);
   x.troubles = std::make_shared<const replica_facts::trouble>(std::move(troubles));
@@ -135,7 +125,7 @@ result<health_page> decode_health_page(std::string_view bytes) {
                host.is_stopping, host.has_reserved_stop, host.has_expired_certificate);
   take_nodes(in, host.connected);
   for (auto left = in.u32(); left > 0 && in.ok(); --left) {
-    auto group = take_text(in);
+    auto group = get_text(in);
     page.stuck.emplace(std::move(group), std::max<int64_t>(in.i64(), 0));
   }
   auto& replicas = page.replicas;
@@ -143,7 +133,7 @@ result<health_page> decode_health_page(std::string_view bytes) {
   unpack_flags(in.u8(), replicas.has_more);
   configuration_list read{nullptr};
   for (auto left = in.u32(); left > 0 && in.ok(); --left) {
-    auto& row = replicas.rows.emplace_back(take_text(in), std::nullopt);
+    auto& row = replicas.rows.emplace_back(get_text(in), std::nullopt);
     if (in.u8() != 0)
       row.second = take_replica(in, read);
   }

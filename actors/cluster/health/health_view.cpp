@@ -22,10 +22,8 @@ health_view::health_view(node_id self, int64_t now_ms, const health_evidence& ev
 
 std::set<std::string> health_view::all_names() const {
   std::set<std::string> names{std::string{directory_name}};
-  catalog_.for_each([&](const std::string& name, const group_record&) {
-    if (names.insert(name).second)
-      add_sibling_shards(name, names);
-  });
+  catalog_.for_each(
+    [&](const std::string& name, const group_record&) { add_with_sibling_shards(name, names); });
   for (const auto& group : evidence_.groups())
     names.insert(group.first);
   return names;

@@ -78,7 +78,8 @@ voter_state member_reader::state_without_link(node_id node, node_id leader) cons
         && !is_listed(leading->get_troubles().silent, node)
         && !is_listed(leading->get_troubles().behind, node));
   const auto& link = evidence.host_of(node).link;
-  if (is_heard && link.problem != voter_problem::unresponsive)
+  if (is_heard && link.problem != voter_problem::unresponsive
+      && link.problem != voter_problem::outdated)
     return {.problem = voter_problem::unseen};
   return link;
 }

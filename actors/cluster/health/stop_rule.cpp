@@ -20,7 +20,7 @@ struct stop_assessment {
   }
   /// To stop a node that is down already changes nothing.
   template <class Predicate>
-  [[nodiscard]] bool is_any_leaver(const Predicate& is_so) const {
+  [[nodiscard]] bool is_any_stopping_node(const Predicate& is_so) const {
     return std::ranges::any_of(members, [&](node_id id) {
       const auto& state = facts.state_of(id);
       return plan.nodes.contains(id) && state.problem != voter_problem::disconnected
@@ -28,7 +28,7 @@ struct stop_assessment {
     });
   }
   template <class Predicate>
-  [[nodiscard]] bool is_majority_of_stayers(const Predicate& is_so) const {
+  [[nodiscard]] bool is_majority_of_remaining(const Predicate& is_so) const {
     return has_majority_of(facts.members,
                            [&](node_id id) { return stays(id) && is_so(facts.state_of(id)); });
   }
@@ -56,8 +56,8 @@ struct stop_assessment {
     const auto works = [](node_id, const voter_state& x) {
       return x.problem == voter_problem::none;
     };
-    return !is_any_leaver(works)
-           && is_majority_of_stayers([](const voter_state& x) { return x.has_log(); })
+    return !is_any_stopping_node(works)
+           && is_majority_of_remaining([](const voter_state& x) { return x.has_log(); })
            && (!could_serve([](node_id) { return true; })
                || could_serve([this](node_id id) { return stays(id); }));
   }
@@ -120,21 +120,23 @@ struct stop_assessment {
 stop_risk assess_stop(const group_facts& facts, const stop_plan& plan) {
   const stop_assessment group{facts, plan};
   const auto has_data = [](node_id, const voter_state& x) { return !x.is_empty; };
-  if (facts.standing == group_standing::deleting || !group.is_any_leaver(has_data))
+  if (facts.standing == group_standing::deleting || !group.is_any_stopping_node(has_data))
     return {};
-  if (group.is_any_leaver([](node_id, auto& x) { return x.fault.code == errc::history_differs; }))
+  if (group.is_any_stopping_node(
+        [](node_id, auto& x) { return x.fault.code == errc::history_differs; }))
     return {.cause = stop_cause::other_history};
   if (judge_health(facts).health == health_state::lost)
     return {.cause = stop_cause::rest_of_lost};
   const auto works = [](const voter_state& x) { return x.problem == voter_problem::none; };
   const bool is_voter =
-    group.is_any_leaver([&](node_id id, auto&) { return facts.members.is_voter(id); });
+    group.is_any_stopping_node([&](node_id id, auto&) { return facts.members.is_voter(id); });
   const bool is_leaderless = facts.should_run() && facts.leader == node_id{};
-  const bool keeps_majority = group.is_majority_of_stayers(works);
+  const bool keeps_majority = group.is_majority_of_remaining(works);
   if (keeps_majority && !is_leaderless)
     return {};
   const bool is_only_state =
-    !group.does_state_stay() && group.is_any_leaver([](node_id, auto& x) { return x.has_state(); })
+    !group.does_state_stay()
+    && group.is_any_stopping_node([](node_id, auto& x) { return x.has_state(); })
     && std::ranges::any_of(facts.voters,
                            [](auto& x) { return x.second.problem == voter_problem::lost_state; });
   if (is_only_state)
@@ -168,9 +170,9 @@ void stop_risks::add(const stop_risks& other) {
 void stop_survey::add(const std::string& group, const group_facts& facts, const stop_plan& plan) {
   auto risk = assess_stop(facts, plan);
   risk.group = group;
-  const bool is_curable = risk.cause != stop_cause::few_voters;
+  const bool is_temporary = risk.cause != stop_cause::few_voters;
   if (facts.origin == group_origin::catalog) {
-    can_reserve = is_curable && judge_health(facts).health < health_state::unavailable;
+    can_reserve = is_temporary && judge_health(facts).health < health_state::unavailable;
     of_catalog = std::move(risk);
     return;
   }
@@ -179,15 +181,15 @@ void stop_survey::add(const std::string& group, const group_facts& facts, const 
       && (!facts.should_run() || std::ranges::none_of(plan.nodes, votes)))
     return;
   led += plan.nodes.contains(facts.leader) ? 1 : 0;
-  (is_curable ? curable : lasting).add(std::move(risk));
+  (is_temporary ? temporary : permanent).add(std::move(risk));
 }
 
-stop_risks stop_survey::decisive_risks(bool prefers_curable) const {
-  const bool is_catalog_curable =
+stop_risks stop_survey::decisive_risks(bool prefers_temporary) const {
+  const bool is_catalog_temporary =
     of_catalog.cause != stop_cause::none && of_catalog.cause != stop_cause::few_voters;
-  auto found = curable;
-  if (!prefers_curable || (curable.at_risk == 0 && !is_catalog_curable))
-    found.add(lasting);
+  auto found = temporary;
+  if (!prefers_temporary || (temporary.at_risk == 0 && !is_catalog_temporary))
+    found.add(permanent);
   if (found.at_risk == 0 && of_catalog.cause != stop_cause::none)
     found.add(of_catalog);
   return found;

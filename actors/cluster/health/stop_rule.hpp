@@ -61,16 +61,16 @@ stop_risk assess_stop(const group_facts& facts, const stop_plan& plan);
 
 /// The risks of one plan to all groups.
 struct stop_survey {
-  stop_risks curable{}; ///< Of the groups in which the nodes vote, but for `lasting`.
-  stop_risks lasting{}; ///< Of the groups that aren't meant to survive the stop.
+  stop_risks temporary{}; ///< Of the groups in which the nodes vote, but for `permanent`.
+  stop_risks permanent{}; ///< Of the groups that aren't meant to survive the stop.
   stop_risk of_catalog{};
   uint64_t led = 0;         ///< How many of the groups the nodes lead.
   bool can_reserve = false; ///< The catalog takes commands, and is meant to survive the stop.
 
   void add(const std::string& group, const group_facts& facts, const stop_plan& plan);
-  /// What the answer is about: the groups, or else the catalog. With `prefers_curable`, risks that
-  /// no wait ends are left out while there are others.
-  [[nodiscard]] stop_risks decisive_risks(bool prefers_curable) const;
+  /// What the answer is about: the groups, or else the catalog. With `prefers_temporary`, risks
+  /// that no wait ends are left out while there are others.
+  [[nodiscard]] stop_risks decisive_risks(bool prefers_temporary) const;
 };
 
 } // namespace caucus

@@ -40,9 +40,13 @@ bool read_field(const json_part& x, backed_up_group& into) {
 
 } // namespace
 
+bool lists_missing_groups(const std::vector<backed_up_group>& groups) {
+  return std::ranges::any_of(groups, &backed_up_group::is_missing);
+}
+
 std::string write_backup_index(const std::vector<backed_up_group>& groups) {
-  const bool is_partial = std::ranges::any_of(groups, &backed_up_group::is_missing);
-  std::string text = is_partial ? R"({"format":2,"groups":[)" : R"({"format":1,"groups":[)";
+  std::string text =
+    lists_missing_groups(groups) ? R"({"format":2,"groups":[)" : R"({"format":1,"groups":[)";
   for (const auto& x : groups) {
     nlohmann::json line{{"group", http::to_percent(x.name)},
                         {"id", std::to_string(x.id)},
@@ -101,8 +105,7 @@ result<std::vector<backed_up_group>> read_backup_index(const std::string& folder
 std::set<std::string> find_missing_groups(const std::vector<backed_up_group>& groups) {
   std::set<std::string> missing;
   for (const auto& x : groups)
-    if (missing.insert(x.name).second)
-      add_sibling_shards(x.name, missing);
+    add_with_sibling_shards(x.name, missing);
   for (const auto& x : groups)
     if (!x.is_missing)
       missing.erase(x.name);

@@ -123,6 +123,9 @@ result<bool> restore_cluster(persistence::directory& dir, const node_options& op
   const auto groups = read_backup_index(options.restore_file);
   if (!groups)
     return groups.reason();
+  if (lists_missing_groups(*groups) && spoken_level(options) < feature_level::health)
+    return error{errc::invalid_argument,
+                 "--restore: the backup is partial, which needs a feature-level of 11 or more"};
   const auto origin = origin_of({hash_group(write_backup_index(*groups), 0).value()}, seed);
   auto begun = begin_restored(
     dir, origin, options, how, log,

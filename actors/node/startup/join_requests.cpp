@@ -31,8 +31,9 @@ result<shared_bytes> call_service(const node_context& node, const endpoint& wher
 } // namespace
 
 result<cluster::entry_answer> ask_to_enter(const node_context& node, const endpoint& where,
-                                           const cluster::entry_request& request) {
-  const auto answer = call_service(node, where, cluster::entry_service_name, to_bytes(request));
+                                           const cluster::entry_request& request,
+                                           std::string_view service) {
+  const auto answer = call_service(node, where, service, to_bytes(request));
   return answer ? cluster::read_entry_answer(answer->view()) : answer.reason();
 }
 

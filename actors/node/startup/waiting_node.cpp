@@ -6,6 +6,7 @@
 #include "actors/cluster/group_proxy.hpp"
 #include "actors/gateway/gateway.hpp"
 #include "actors/node/change_body.hpp"
+#include "actors/node/startup/backup_index.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/join_requests.hpp"
 #include "actors/node/startup/new_cluster.hpp"
@@ -89,7 +90,9 @@ result<void> waiting_node::open_port() {
   const client_connection::setup how{
     .system = &system_,
     .find = [this](const std::string& name) -> result<caf::strong_actor_ptr> {
-      if (name != cluster::entry_service_name)
+      const bool has_level = spoken_level(node_.options) >= feature_level::health;
+      if (name != cluster::entry_service_name
+          && (name != cluster::partial_entry_service_name || !has_level))
         return error{errc::stopping, waiting_words};
       return cluster::group_proxy::make_handler(
         system_, [this](std::string_view request, const auto& done) { done(answer(request)); });
@@ -155,12 +158,14 @@ result<cluster::founding_plan> waiting_node::plan_founding(const std::string& re
     if (!found || found->missing.code != errc::none)
       return found ? found->missing : found.reason();
   }
+  const auto index = restore.empty() ? std::vector<backed_up_group>{} : read_backup_index(restore);
+  const bool is_partial = index && lists_missing_groups(*index);
+  const cluster::entry_request request{options.cluster, self_.address, process(), false, restore};
   for (const auto& where : options.join_at) {
     const auto refuse = [&](const std::string& why) {
       return error{errc::invalid_change, "nothing was founded: " + to_string(where) + " " + why};
     };
-    const auto answer =
-      ask_to_enter(node_, where, {options.cluster, self_.address, process(), false, restore});
+    const auto answer = ask_to_enter(node_, where, request);
     if (!answer)
       return refuse("doesn't agree, and all nodes of --join-at must: " + answer.reason().what);
     if (answer->state == entry_state::member)
@@ -169,6 +174,8 @@ result<cluster::founding_plan> waiting_node::plan_founding(const std::string& re
       return refuse("is taking another 'caucus init'");
     if (answer->join_at != self_.join_at)
       return refuse("has another --join-at; give all nodes the same list");
+    if (is_partial && !ask_to_enter(node_, where, request, cluster::partial_entry_service_name))
+      return refuse("can't begin with a partial backup, which needs feature level 11 on all nodes");
     const auto is_taken = [&](const auto& x) { return x.second == answer->address; };
     if (std::any_of(plan.nodes.begin(), plan.nodes.end(), is_taken))
       return refuse("has the same address as another node of --join-at, " + answer->address);

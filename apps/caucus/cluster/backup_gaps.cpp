@@ -1,6 +1,5 @@
 #include "apps/caucus/cluster/backup_gaps.hpp"
 
-#include "actors/messages/shard_names.hpp"
 #include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/text/printable.hpp"
@@ -34,17 +33,12 @@ std::set<std::string> find_groups_to_leave_out(const cluster_options& options,
     std::this_thread::sleep_for(250ms);
     listed = list_current_groups(client);
   }
-  std::set<std::string> names;
+  auto names = find_missing_shards(listed);
   for (const auto& group : listed)
-    if (const auto name = string_field(group, "group");
-        string_field(group, "state") != "deleting" && names.insert(name).second)
-      caucus::add_sibling_shards(name, names);
-  for (const auto& group : listed) {
-    const bool is_left_out = (bool_field(group, "is_placed") && is_lost_for_backup(group))
-                             || (options.accepts_partial && is_unavailable_for_backup(group));
-    if (string_field(group, "state") != "deleting" && !is_left_out)
-      names.erase(string_field(group, "group"));
-  }
+    if (string_field(group, "state") != "deleting"
+        && ((bool_field(group, "is_placed") && is_lost_for_backup(group))
+            || (options.accepts_partial && is_unavailable_for_backup(group))))
+      names.insert(string_field(group, "group"));
   return names;
 }
 

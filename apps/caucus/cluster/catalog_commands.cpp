@@ -46,6 +46,9 @@ terminal_table placement_table(const json& groups) {
     if (const auto zone = string_field(group, "critical_zone"); !zone.empty())
       table.add_note("loses its majority with the zone " + zone);
   }
+  for (const auto& shard : find_missing_shards(groups))
+    if (std::ranges::none_of(groups, [&](auto& x) { return string_field(x, "group") == shard; }))
+      table.add({shard, "missing", "-", "cluster"});
   return table;
 }
 

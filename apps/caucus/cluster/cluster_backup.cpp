@@ -74,7 +74,10 @@ std::optional<backup_info> fetch_group(const cluster_options& options, cluster_c
   if (!written)
     throw failure{1, "the backup is incomplete: group '" + printable(string_field(group, "group"))
                        + "': " + written.reason().what + "; it must run on a majority of the nodes "
-                       + array_field(group, "nodes").dump() + ", or be deleted"};
+                       + array_field(group, "nodes").dump() + ", or be deleted"
+                       + (bool_field(group, "is_placed") && !options.accepts_partial
+                            ? ". --partial saves the other groups"
+                            : "")};
   return *written;
 }
 

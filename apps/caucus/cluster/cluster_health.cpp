@@ -31,10 +31,16 @@ terminal_table trouble_table(const json& groups) {
 
 } // namespace
 
-std::optional<cluster_health> cluster_health::fetch(cluster_client& client,
-                                                    const caucus::endpoint& node) {
+caucus::result<cluster_health> cluster_health::fetch(cluster_client& client,
+                                                     const caucus::endpoint& node) {
   auto response = client.get_from(node, "/v1/health?limit=10", cluster_client::diagnosis_timeout);
-  return response ? std::optional{cluster_health{std::move(response->fields)}} : std::nullopt;
+  if (!response)
+    return std::move(response).reason();
+  return cluster_health{std::move(response->fields)};
+}
+
+bool cluster_health::is_unsupported(const caucus::error& failure) {
+  return failure.code == caucus::errc::not_found || failure.code == caucus::errc::version_mismatch;
 }
 
 int64_t cluster_health::count_in_trouble() const {
@@ -62,6 +68,8 @@ std::string cluster_health::describe() const {
     text = printable("the catalog is degraded: " + explain_trouble(fields.at("catalog"))) + '\n';
   if (all == 0 && !problem.empty())
     return (text.empty() ? printable(problem) + '\n' : text) + "this node knows of no group\n";
+  for (const auto& node : array_field(fields, "reserved_stops"))
+    text += "node " + printable(node.dump()) + " has reserved a stop\n";
   if (in_trouble == 0)
     return text + format_group_count(all) + ", none in trouble\n";
   text += std::to_string(in_trouble) + " of " + format_group_count(all) + " in trouble";
@@ -81,9 +89,14 @@ std::string cluster_health::describe() const {
 
 std::string describe_trouble(const json& group) {
   const auto health = string_field(group, "health");
-  return std::ranges::find(troubled_healths, health) == troubled_healths.end()
-           ? ""
-           : "is " + health + ": " + join_with_commas(array_field(group, "reasons"));
+  if (std::ranges::find(troubled_healths, health) == troubled_healths.end())
+    return "";
+  auto text = "is " + health;
+  const auto* separator = ": ";
+  for (const auto& reason : array_field(group, "reasons"))
+    if (reason.is_string())
+      text.append(std::exchange(separator, ", ")).append(reason.get<std::string>());
+  return text;
 }
 
 std::string format_group_count(int64_t groups) {

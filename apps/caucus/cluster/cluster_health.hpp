@@ -8,8 +8,9 @@ namespace caucus_tool {
 struct cluster_health {
   json fields;
 
-  /// Nothing if the node doesn't answer, or runs a release without that page.
-  static std::optional<cluster_health> fetch(cluster_client& client, const caucus::endpoint& node);
+  static caucus::result<cluster_health> fetch(cluster_client& client, const caucus::endpoint& node);
+  /// Whether `fetch` has failed because the node's release or feature level has no such page.
+  static bool is_unsupported(const caucus::error& failure);
 
   /// False while some node runs an older release. Then the counts of trouble may be too low.
   [[nodiscard]] bool is_complete() const { return bool_field(fields, "is_complete"); }

@@ -1,5 +1,6 @@
 #include "apps/caucus/cluster/command_line.hpp"
 
+#include "apps/caucus/cluster/command_builder.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/serving/number_option.hpp"
 
@@ -13,88 +14,6 @@ constexpr uint64_t copy_timeout_ms = 600'000; ///< Copying a large state takes m
 
 /// Leaves time for the node's own error, which comes within 10 seconds.
 constexpr uint64_t catalog_timeout_ms = 15'000;
-
-using command_function = std::function<int(const cluster_options&)>;
-
-/// Returns an error message if the value of `--nodes` has no address, as when a script passes an
-/// unset variable. Falling back to the default could send the command to another cluster.
-/// Malformed addresses are reported by `cluster_options::make_client`.
-std::string check_nodes_not_empty(const std::string& list) {
-  const auto addresses = cluster_access::parse_nodes(list);
-  return addresses && addresses->empty() ? "the list is empty; expected HOST:PORT,…" : "";
-}
-
-/// Adds subcommands to the parser. `add` starts a subcommand, and the other functions apply to the
-/// subcommand that was added last. Each subcommand has its own options, which are shared with its
-/// action because that runs after the parser's callback has returned.
-class command_builder {
-public:
-  command_builder(CLI::App& app, command& selected) : app_{app}, selected_{selected} {}
-
-  CLI::App* add(const char* name, const char* help, const command_function& run) {
-    options_ = std::make_shared<cluster_options>();
-    current_ = app_.add_subcommand(name, help);
-    current_->callback([&selected = selected_, options = options_, run] {
-      selected = [options, run] { return run(*options); };
-    });
-    return current_;
-  }
-  [[nodiscard]] cluster_options& options() const { return *options_; }
-
-  /// Adds the options for addresses, credentials and the timeout.
-  void add_connection_options(uint64_t timeout_ms = 10'000) const {
-    options_->timeout_ms = timeout_ms;
-    current_
-      ->add_option(
-        "--nodes", options_->nodes,
-        "addresses of nodes, as in --join-at or --members: HOST:PORT,…; one is enough [default: "
-        "CAUCUS_NODES, else the file's, else 127.0.0.1:7101]")
-      ->type_name("LIST")
-      ->check(check_nodes_not_empty);
-    current_
-      ->add_option("--config", options_->config,
-                   "file with nodes=LIST, tls-cert=FILE, … [default ~/.config/caucus/nodes]")
-      ->type_name("FILE");
-    current_->add_option("--tls-cert", options_->tls.certificate, "PEM file with your certificate")
-      ->type_name("FILE");
-    current_
-      ->add_option("--tls-key", options_->tls.key, "PEM file with the key of that certificate")
-      ->type_name("FILE");
-    current_
-      ->add_option("--tls-ca", options_->tls.authorities,
-                   "PEM file with the authorities that certify the cluster")
-      ->type_name("FILE");
-    current_->add_flag_callback(
-      "--tls-without-roles", [options = options_] { options->tls.requires_role = false; },
-      "the nodes' certificates name no role, like those that were made for etcd");
-    current_
-      ->add_option("--token-file", options_->token_file,
-                   "file with your token, in place of a certificate; with TLS it needs --tls-ca")
-      ->type_name("FILE");
-    current_
-      ->add_option("--timeout", options_->timeout_ms,
-                   "milliseconds until the command gives up [default " + std::to_string(timeout_ms)
-                     + "]")
-      ->type_name("MS")
-      ->transform(whole_number<uint64_t>(1))
-      ->check(CLI::Range(1, 3'600'000));
-  }
-  void add_json_flag() const {
-    current_->add_flag("--json", options_->as_json, "print what the node says, for scripts");
-  }
-  void add_group_argument() const {
-    current_->add_option("GROUP", options_->group, "the group's name")->required();
-  }
-  CLI::Option* add_node_argument(const char* help) const {
-    return current_->add_option("NODE", options_->node, help)->transform(whole_number<uint64_t>(1));
-  }
-
-private:
-  CLI::App& app_;
-  command& selected_;
-  std::shared_ptr<cluster_options> options_;
-  CLI::App* current_ = nullptr;
-};
 
 void add_may_stop_command(command_builder& builder) {
   auto* may_stop = builder.add(

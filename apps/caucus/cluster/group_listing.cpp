@@ -1,5 +1,6 @@
 #include "apps/caucus/cluster/group_listing.hpp"
 
+#include "actors/messages/shard_names.hpp"
 #include "apps/caucus/cluster/cluster_options.hpp"
 #include "transport/http/percent.hpp"
 
@@ -64,6 +65,18 @@ result<node_response> list_catalog_groups(cluster_client& client,
 json list_current_groups(cluster_client& client) {
   const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
   return array_field(value_or_throw(list_catalog_groups(client, cluster.from)).fields, "groups");
+}
+
+std::set<std::string> find_missing_shards(const json& groups) {
+  std::set<std::string> present;
+  for (const auto& group : groups)
+    if (string_field(group, "state") != "deleting")
+      present.insert(string_field(group, "group"));
+  std::set<std::string> missing;
+  for (const auto& name : present)
+    caucus::add_with_sibling_shards(name, missing);
+  std::erase_if(missing, [&](const std::string& name) { return present.contains(name); });
+  return missing;
 }
 
 } // namespace caucus_tool

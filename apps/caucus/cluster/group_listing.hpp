@@ -2,6 +2,8 @@
 
 #include "apps/caucus/nodes/cluster_client.hpp"
 
+#include <set>
+
 namespace caucus_tool {
 
 /// Lists the groups that a node has open, sorted by name. Fetches pages until the list ends or has
@@ -18,5 +20,9 @@ caucus::result<node_response> list_catalog_groups(cluster_client& client,
 
 /// The array of all groups, from a node whose catalog is up to date. Throws `failure`.
 json list_current_groups(cluster_client& client);
+
+/// The shards that a list of the catalog's groups lacks, or is deleting, although it has others of
+/// their kind.
+std::set<std::string> find_missing_shards(const json& groups);
 
 } // namespace caucus_tool

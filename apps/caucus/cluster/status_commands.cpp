@@ -34,10 +34,11 @@ terminal_table groups_table(const json& groups) {
       table.add({string_field(group, "group"), role, std::to_string(int_field(group, "term")),
                  format_leader(group), std::to_string(int_field(group, "committed")),
                  std::to_string(applied)});
-    if (const auto problem = string_field(group, "problem"); !problem.empty())
-      table.add_note(problem);
-    else if (const auto trouble = describe_trouble(group); !trouble.empty())
+    const auto trouble = describe_trouble(group);
+    if (!trouble.empty())
       table.add_note(trouble);
+    if (const auto problem = string_field(group, "problem"); !problem.empty() && problem != trouble)
+      table.add_note(problem);
   }
   return table;
 }
@@ -115,10 +116,13 @@ int run_status(const cluster_options& options) {
     return 0;
   }
   print_groups_of_node(client, response);
-  if (health)
+  if (health || cluster_health::is_unsupported(health.reason()))
     std::cout
       << "Not all nodes report their replicas, so this may miss trouble. 'caucus why GROUP' "
          "asks them.\n";
+  else
+    std::cout << "The node gave no verdicts, so this may miss trouble: "
+              << printable(health.reason().what) << '\n';
   return 0;
 }
 

@@ -33,20 +33,26 @@ struct remaining_nodes {
   }
 };
 
+/// For each leader, the name of one of its groups.
+struct known_leaders {
+  std::map<uint64_t, std::string> of_available_groups;
+  std::map<uint64_t, std::string> of_other_groups; ///< These may be about to step down.
+};
+
 std::string node_label(uint64_t node) { return "node " + std::to_string(node); }
 
-/// Builds a survivor from a node's list of groups. For each leader that the node knows, adds the
-/// name of one of its groups to `leaders`.
-survivor read_groups(uint64_t node, const node_response& response,
-                     std::map<uint64_t, std::string>& leaders) {
+/// Builds a survivor from a node's list of groups, and adds the leaders that the node knows.
+survivor read_groups(uint64_t node, const node_response& response, known_leaders& leaders) {
   const auto number = [](const json& object, const char* name) {
     return static_cast<uint64_t>(int_field(object, name));
   };
   survivor state{.node = node, .location = to_string(response.from)};
   for (const auto& group : array_field(response.fields, "groups")) {
     const auto name = string_field(group, "group");
+    const auto health = string_field(group, "health");
+    const bool is_available = health != "unavailable" && health != "lost";
     if (const auto leader = number(group, "leader"); leader != 0)
-      leaders.emplace(leader, name);
+      (is_available ? leaders.of_available_groups : leaders.of_other_groups).emplace(leader, name);
     state.groups[name] = {.last = number(group, "last"),
                           .last_term = number(group, "last_term"),
                           .committed = number(group, "committed"),
@@ -63,9 +69,8 @@ std::string describe_online_recovery(const remaining_nodes& remaining) {
 }
 
 /// Throws `failure` if any group has a leader, because such a group still has its majority.
-void require_no_leader(const std::map<uint64_t, std::string>& leaders,
-                       const remaining_nodes& remaining) {
-  for (const auto& [leader, group] : leaders) {
+void require_no_leader(const known_leaders& leaders, const remaining_nodes& remaining) {
+  for (const auto& [leader, group] : leaders.of_available_groups) {
     const auto text = "group '" + group + "' has a leader, " + node_label(leader);
     if (remaining.unresponsive.contains(leader))
       throw failure{3, text + ", which doesn't answer: ask again in a few seconds"};
@@ -80,6 +85,10 @@ void require_no_leader(const std::map<uint64_t, std::string>& leaders,
                          "again in a few seconds. If it is lost for good, replace it with "
                          "remove-member and add-member."};
   }
+  for (const auto& [leader, group] : leaders.of_other_groups)
+    throw failure{3, "group '" + group + "' takes no commands, but still has a leader, "
+                       + node_label(leader)
+                       + ": ask again in a few seconds, or see 'caucus status'"};
 }
 
 /// Whether a node has an empty log for a group that has entries on another node.
@@ -95,18 +104,25 @@ bool has_wiped_node(const std::vector<survivor>& survivors) {
 remaining_nodes query_running_nodes(const cluster_options& options) {
   auto client = options.make_client();
   remaining_nodes remaining;
-  std::map<uint64_t, std::string> leaders;
+  known_leaders leaders;
   for (const auto& node : target_nodes(options, client)) {
+    // This also brings the verdicts in the list of groups up to date.
+    const auto health = node.address ? cluster_health::fetch(client, *node.address)
+                                     : caucus::result<cluster_health>{node.address.reason()};
     const auto response =
       node.address
         ? require_from_node(node.id, list_node_groups(client, false, SIZE_MAX, *node.address))
         : caucus::result<node_response>{node.address.reason()};
-    if (response)
-      remaining.survivors.push_back(read_groups(node.id, *response, leaders));
-    else
+    if (!response) {
       remaining.unresponsive.emplace(node.id, response.reason().what);
-    if (const auto health = response ? cluster_health::fetch(client, *node.address) : std::nullopt)
+      continue;
+    }
+    remaining.survivors.push_back(read_groups(node.id, *response, leaders));
+    if (health)
       remaining.add(*health);
+    else if (!cluster_health::is_unsupported(health.reason()))
+      throw failure{3, node_label(node.id) + " gave no verdicts: " + health.reason().what
+                         + ". Ask again, or stop the nodes and name their directories"};
   }
   require_no_leader(leaders, remaining);
   if (remaining.unresponsive.empty() && !has_wiped_node(remaining.survivors)

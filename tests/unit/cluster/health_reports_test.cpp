@@ -80,6 +80,16 @@ TEST_CASE("health: what a node has said doesn't count once it is silent") {
   CHECK(x.judge().health == health_state::unavailable);
 }
 
+TEST_CASE("health: a node that has gone back to an older release doesn't count") {
+  reporting_nodes x;
+  x.tables[1].set(reported_shard, working_replica());
+  x.evidence.add_page(node_id{1}, {.host = {.storage = 1, .connected = {node_id{2}, node_id{3}}},
+                                   .replicas = x.tables[1].read({}, SIZE_MAX)});
+  x.evidence.set_link(node_id{3}, {.problem = voter_problem::outdated});
+  CHECK(x.judge().health == health_state::degraded);
+  CHECK(x.judge().reasons == std::vector<std::string_view>{"node_outdated"});
+}
+
 TEST_CASE("health: new disks show before the catalog has recorded them") {
   reporting_nodes x;
   auto alone = working_replica();

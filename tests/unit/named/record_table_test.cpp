@@ -119,7 +119,7 @@ TEST_CASE("a scratch file that can't be read is a failure, never an absent key")
   table_on_disk x;
   x.fill(500);
   x.fail_at(testing::disk_call::kind::read, errc::io_failed);
-  CHECK_THROWS_AS(static_cast<void>(x.table.find("key0")), read_failure);
+  CHECK_THROWS_AS(static_cast<void>(x.table.find("key0")), disk_failure);
   testing::memory_sink sink;
   CHECK_FALSE(x.table.content().write(sink).ok());
 }

@@ -135,6 +135,16 @@ TEST_CASE("why a connected node has no page says what is wrong there") {
   CHECK(with(errc::unreachable) == voter_problem::refused);
 }
 
+TEST_CASE("wiped nodes that don't have the group have lost its data") {
+  auto x = reports();
+  tell(x, page(1, 0));
+  for (const uint64_t id : {2U, 3U}) {
+    x.pages.insert_or_assign(node_id{id}, error{errc::no_such_group, "isn't open"});
+    x.wiped.emplace(id);
+  }
+  CHECK(judge_health(x.facts()).finding == health_finding::majority_lost);
+}
+
 TEST_CASE("a leader whose machine doesn't answer is busy, and a waiting replica says for whom") {
   auto x = reports();
   auto leader = page(2, 2);
