@@ -41,7 +41,8 @@ void health_monitor::judge_changes(const health_view& now) {
     judge(now, group);
   if (exempt_from_readiness_ != was_exempt)
     context_.node.unready.set_exempt(exempt_from_readiness_);
-  context_.verdicts->set_complete(context_.node.hears_all_replicas());
+  context_.verdicts->set_complete(context_.node.hears_all_replicas()
+                                  && premises_.status->is_loaded);
 }
 
 void health_monitor::judge(const health_view& now, const std::string& group) {
@@ -96,6 +97,10 @@ trouble_list health_monitor::list_trouble(const health_view& now, const trouble_
 
 stop_survey health_monitor::survey_stop(const health_view& now, stop_plan plan) const {
   stop_survey survey;
+  if (!context_.copy->status()->is_loaded)
+    survey.temporary.add({.cause = stop_risk::kind::unreported,
+                          .nodes = {context_.node.options.id},
+                          .reason = "it is still starting"});
   for (const auto& [id, host] : evidence_.hosts()) {
     if (!host.is_reporting() || plan.nodes.contains(id))
       continue;

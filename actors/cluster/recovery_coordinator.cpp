@@ -13,6 +13,18 @@ error needs_upgrade() {
   return {errc::invalid_change, "this needs feature level 5: upgrade all nodes first"};
 }
 
+/// Voters that run but aren't let in may have a majority of their own, and would go on serving.
+result<void> check_none_refused(const node_context& node, const node_set& voters) {
+  for (const auto id : voters)
+    if (const auto peer = node.cluster.find(node_id{id}); peer && peer->is_refused)
+      return error{errc::invalid_change,
+                   node_name(id)
+                     + " runs, and may have data that this node lacks. Stop it first, and "
+                       "keep its directory. It isn't connected because "
+                     + peer->reason};
+  return {};
+}
+
 /// Passes the plan on once its command is done.
 callback<uint64_t> then_tell(recovery_plan plan, callback<recovery_plan> on_done) {
   plan.is_done = true;
@@ -60,8 +72,12 @@ void recovery_coordinator::recover_group(const recovery_request& x,
   if (auto fenced = check_fenced(*all, *group, alive_nodes(context_.node, *all)); !fenced)
     return on_done(fenced.reason());
   if (is_whole(*all, *group))
-    return on_done(
-      error{errc::invalid_change, "group '" + x.name + "' isn't lost (see caucus why)"});
+    return on_done(error{errc::invalid_change,
+                         context_.can_reach_catalog()
+                           ? "group '" + x.name + "' isn't lost (see caucus why)"
+                           : "the catalog has no majority, so it can't record a loss of group '"
+                               + x.name
+                               + "': start its voters, or run 'caucus recover --catalog'"});
   node_set nodes;
   for (const auto& at : group->places)
     if (!all->is_gone(at.node))
@@ -95,6 +111,8 @@ void recovery_coordinator::recover_catalog(bool is_confirmed,
                nodes, [this, is_confirmed, on_done](result<recovery_plan> plan) {
                  if (!plan)
                    return on_done(plan);
+                 if (auto stopped = check_none_refused(context_.node, plan->lost); !stopped)
+                   return on_done(stopped.reason());
                  for (const auto id : plan->lost)
                    if (!is_alive(context_.node, id))
                      plan->silent.insert(id);

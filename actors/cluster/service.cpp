@@ -111,11 +111,14 @@ std::string service::version_key(const std::string& name) const {
   return !programs().find(name) && programs().find(own) ? own : name;
 }
 
-void service::withhold_readiness(const std::vector<persistence::recovered_group>& stored) {
-  auto& node = context_.node;
+void service::report_stored(const std::vector<persistence::recovered_group>& stored) {
   for (const auto& x : stored)
     if (is_placed(x.descriptor.generation) && x.descriptor.uid && !x.descriptor.name.empty())
-      report_stored_replica(node, x);
+      report_stored_replica(context_.node, x);
+}
+
+void service::withhold_readiness() {
+  auto& node = context_.node;
   if (!node.past->is_first() || (!node.options.join_at.empty() && node.catalog_facts.mark() == 0))
     node.unready.set_repair_reason(std::string{catalog_unread_text});
 }

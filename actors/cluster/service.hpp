@@ -34,9 +34,11 @@ public:
 
   explicit service(const setup& how);
 
-  /// Before anybody can ask whether the node is ready: it isn't until these groups are open, or
-  /// until a new disk has got its replicas.
-  void withhold_readiness(const std::vector<persistence::recovered_group>& stored);
+  /// Call this before the port opens, or peers would take the node for an empty one. The node isn't
+  /// ready until these groups are open.
+  void report_stored(const std::vector<persistence::recovered_group>& stored);
+  /// Call this before anybody can ask whether the node is ready: a new disk must get its replicas.
+  void withhold_readiness();
   /// `stored`: the catalog and the placed groups, as the log has them.
   void start(std::vector<persistence::recovered_group> stored, std::set<group_id> deleted);
   void stop();

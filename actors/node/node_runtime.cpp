@@ -264,6 +264,8 @@ result<void> node_runtime::start_actors() {
   transport::node_identity self{hash_cluster_name(options.cluster), options.id, recovery_.directory,
                                 recovery_.boot, recovery_.founding};
   context_->links->expect_certificate_for(options.id, context_->own_address().host);
+  if (cluster_)
+    cluster_->report_stored(managed_);
   context_->links->serve(visitors());
   if (auto started = context_->links->start(self, inbound_); !started)
     return started.reason();
@@ -276,7 +278,7 @@ result<void> node_runtime::start_actors() {
     seeker_ = pulse_actor{spawn_blocking<peer_seeker>("caucus.seeker", context_)};
   await_former_peers();
   if (cluster_)
-    cluster_->withhold_readiness(managed_);
+    cluster_->withhold_readiness();
   has_started_ = true;
   if (const auto why = context_->past->why_disowned(); !why.empty())
     return error{errc::identity_mismatch, why};

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """The tool, the pages and the metrics give one answer about a group, and the answer is true."""
-import json
 import os
+import shutil
+from contextlib import suppress
 from pathlib import Path
 
 from e2e import skips, wait_until
-from gateway_client import TIMEOUT_SECONDS, balance, path_of, request
+from gateway_client import CONNECTION_ERRORS, TIMEOUT_SECONDS, balance, path_of, request
 from operator_case import (ALICE_SHARD, CUSTOMERS, OperatorCase, flip_bit, group_page, metric,
                            status_of)
 
@@ -18,7 +19,7 @@ def scratch_files_of(pid: int) -> list[Path]:
 class Health(OperatorCase):
     def test_a_shard_without_a_readable_snapshot_is_lost_for_every_reader(self) -> None:
         nodes = self.found()
-        self.assertIn("32 groups, none in trouble", self.bank.tool("status"))
+        self.await_words("32 groups, none in trouble", "status")
         self.grow_shard(nodes)
         for node in nodes:
             node.kill()
@@ -28,12 +29,30 @@ class Health(OperatorCase):
             node.launch()
         for node in nodes:
             told = self.await_health(node, "lost", "no_state")
-            self.assertEqual(metric(node, "caucus_groups_lost"), 1)
-            self.assertEqual(request(node, "/v1/status").json()["health"]["lost"], 1)
-        self.assertIn(ALICE_SHARD, self.bank.tool("status"))
-        self.assertIn(ALICE_SHARD, self.bank.tool("groups", "--trouble", status=None))
-        why = json.loads(self.bank.tool("why", ALICE_SHARD, "--json", status=None))
-        self.assertEqual((why["is_available"], why["health"], why["next_step"]), (False, "lost", told["next_step"]))
+            wait_until("the counts", lambda x=node: metric(x, "caucus_groups_lost") == 1
+                       == request(x, "/v1/status").json()["health"]["lost"], TIMEOUT_SECONDS)
+        self.await_words(ALICE_SHARD, "status")
+        self.await_words("is lost: no_state", "groups", "--trouble")
+        self.await_words(told["next_step"], "why", ALICE_SHARD)
+        self.await_words('"is_available":false', "why", ALICE_SHARD, "--json")
+
+    def test_a_starting_node_is_never_taken_for_an_empty_one(self) -> None:
+        nodes = self.found()
+
+        def are_back() -> bool:
+            well = 0
+            for node in nodes:
+                with suppress(*CONNECTION_ERRORS):
+                    told = request(node, "/v1/health").json()
+                    self.assertNotIn("replica_missing", {x for row in told.get("groups", []) for x in row["reasons"]})
+                    well += told.get("well", 0)
+            return well == 3 * 32
+        for _ in range(3):
+            for node in nodes:
+                node.kill()
+            for node in nodes:
+                node.launch()
+            wait_until("the nodes to be back", are_back, TIMEOUT_SECONDS, poll=0)
 
     def test_groups_with_two_full_disks_are_unavailable_until_there_is_room(self) -> None:
         nodes = self.prepare(3, "--caucus.segment-bytes=262144", "--caucus.proposal-timeout-ms=500")
@@ -49,7 +68,7 @@ class Health(OperatorCase):
             return all(metric(x, "caucus_disk_has_room") == 0 for x in nodes[1:])
         wait_until("two full logs", are_full, TIMEOUT_SECONDS, poll=0)
         self.await_health(nodes[0], "unavailable", "disk_full")
-        self.assertIn("32 of 32 groups in trouble", self.bank.tool("status"))
+        self.await_words("32 of 32 groups in trouble", "status")
         for node in nodes[1:]:
             self.free_disk(node)
         self.await_all_well()
@@ -76,13 +95,19 @@ class Health(OperatorCase):
         nodes = self.found(3, "--caucus.actor-memory-bytes=100000")
         self.make_leader(nodes[0])
         self.deposit_each(nodes[0], ["alice"] * 200, 1, key_bytes=250)
-        for file in wait_until("a scratch file", lambda: scratch_files_of(nodes[1].process.pid), TIMEOUT_SECONDS):
-            with open(file, "r+b") as opened:
-                opened.write(bytes(x ^ 1 for x in file.read_bytes()))
-        self.deposit_each(nodes[0], ["alice"] * 30, 1, key_bytes=250)
-        wait_until("a new attempt", lambda: "event=replica_retried" in nodes[1].log.read_text(), TIMEOUT_SECONDS)
+        expected = 1200
+
+        def is_retried() -> bool:
+            nonlocal expected
+            for file in scratch_files_of(nodes[1].process.pid):
+                with suppress(FileNotFoundError), open(file, "r+b") as opened:  # The node may have merged it.
+                    opened.write(bytes(len(file.read_bytes())))
+            self.deposit_each(nodes[0], ["alice"] * 30, 1, key_bytes=250)
+            expected += 30
+            return "event=replica_retried" in nodes[1].log.read_text()
+        wait_until("a new attempt", is_retried, TIMEOUT_SECONDS, poll=1)
         self.await_all_well()
-        self.assertEqual(balance(nodes[1], "alice"), 1230)
+        self.assertEqual(balance(nodes[1], "alice"), expected)
 
     def test_an_empty_node_is_not_ready_in_any_moment(self) -> None:
         nodes = self.found()
@@ -106,10 +131,32 @@ class Health(OperatorCase):
             node.launch()
         self.await_health(nodes[0], "lost", "majority_lost")
         wait_until("all shards to be lost", lambda: metric(nodes[0], "caucus_groups_lost") == 32, TIMEOUT_SECONDS)
-        self.assertEqual(self.bank.tool("groups", "--trouble").count("is lost"), 32)
-        told = self.bank.tool("recover", status=None)
-        self.assertNotIn("nothing is lost", told)
-        self.assertIn("recover --catalog", told)
+        wait_until("all in the list", lambda: self.bank.tool("groups", "--trouble").count("is lost") == 32,
+                   TIMEOUT_SECONDS)
+        self.assertNotIn("nothing is lost", self.bank.tool("recover", status=None))
+        self.await_words("recover --catalog", "recover")
+        self.await_words("recover --catalog", "recover", "--group", ALICE_SHARD)
+        wait_until("a wiped node to know", lambda: group_page(nodes[1], ALICE_SHARD, "/why").get("health") == "lost",
+                   TIMEOUT_SECONDS)
+
+    def test_the_catalog_is_not_recovered_beside_voters_that_are_back_with_their_old_disks(self) -> None:
+        survivor, *others = self.found()
+        for node in others:
+            node.kill()
+            node.data.rename(node.data.with_suffix(".old"))
+        for node in others:
+            node.launch()
+        self.assertIn("keep them", self.await_health(survivor, "lost", "majority_lost")["next_step"])
+        for node in others:
+            node.kill()
+            shutil.rmtree(node.data)
+            node.data.with_suffix(".old").rename(node.data)
+        for node in others:
+            node.launch()
+        self.await_health(survivor, "unavailable", "node_refused")
+        path = "/v1/groups/caucus%2Fdirectory/recover"
+        wait_until("a refusal", lambda: "runs, and may have data that this node lacks"
+                   in request(survivor, path, {}).json()["message"], TIMEOUT_SECONDS, poll=0.1)
 
 
 if __name__ == "__main__":

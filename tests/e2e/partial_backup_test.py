@@ -37,6 +37,7 @@ class PartialBackup(OperatorCase):
         self.bank.tool("delete", ALICE_SHARD, "--yes")
         self.await_health(nodes[0], "lost", "shard_missing")
         self.assertRegex(self.bank.tool("groups", "--all"), f"(?m)^{ALICE_SHARD} +missing ")
+        self.assertNotIn("missing", self.bank.tool("begin", "account/@0-of-32"))
         folder = self.directory / "backup"
         self.assertIn(ALICE_SHARD, self.bank.tool("backup-cluster", folder, status=1))
         self.bank.tool("backup-cluster", folder, "--partial")
@@ -50,7 +51,7 @@ class PartialBackup(OperatorCase):
         for _ in range(2):
             for node in nodes:
                 wait_until("a lost shard", lambda x=node: metric(x, "caucus_groups_lost") == 1, TIMEOUT_SECONDS)
-            self.assertIn(ALICE_SHARD, self.bank.tool("status"))
+            self.await_words(ALICE_SHARD, "status")
             self.assertNotEqual(request(nodes[0], path_of("alice", "balance")).status, 200)
             self.bank.end()
             for node in nodes:

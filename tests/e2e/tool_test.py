@@ -42,6 +42,7 @@ class FakeNodes(unittest.TestCase):
         for i, node in enumerate(self.nodes, 1):
             node.answers["/v1/status"] = node.answers["/v1/status?local"] = (200, self.status(i))
             node.answers["/v1/groups?limit=20&only=trouble"] = (200, {"open": 3, "groups": [], "next": None})
+            node.answers["/v1/health?limit=10"] = (404, {"error": "not_found", "is_unknown_path": True})
         return one
 
     def status(self, asked: int, **other: Any) -> dict[str, Any]:
@@ -87,7 +88,7 @@ class Questions(FakeNodes):
         node = self.node()
         self.assertIn("this may miss trouble", self.done("status", "--nodes", node.address))  # An older release.
         node.answers["/v1/health?limit=10"] = (503, {"error": "timeout", "message": "no answer"})
-        self.assertIn("this may miss trouble: no answer", self.done("status", "--nodes", node.address))
+        self.assertIn("this may miss trouble:\nno answer", self.done("status", "--nodes", node.address))
 
     def test_names_reach_nodes_whole_and_terminals_harmless(self) -> None:
         node = self.node()

@@ -80,7 +80,8 @@ bool is_disconnected(const group_facts& facts, node_id id) {
 std::string way_to_recover(const group_facts& facts) {
   switch (facts.origin) {
     case group_origin::placed:
-      return "run 'caucus remove'; then the group can be recovered, restored or deleted";
+      return "run 'caucus remove', or 'caucus recover --catalog' if the catalog has no majority "
+             "either; then the group can be recovered, restored or deleted";
     case group_origin::catalog: return "run 'caucus recover --catalog'";
     case group_origin::program: break;
   }
@@ -127,7 +128,7 @@ availability without_majority(const group_facts& facts) {
 availability after_loss_of_majority(const group_facts& facts) {
   auto verdict = without_majority(facts);
   verdict.next_step =
-    "If the old disks are still there, start the nodes with them. Otherwise "
+    "If the old disks are still there, keep them, and see docs/how-to/replace-a-disk.md. Otherwise "
     + (facts.origin == group_origin::placed
          ? "run 'caucus recover --catalog' if the catalog is lost too, and then 'caucus recover "
            "--group GROUP'"

@@ -16,8 +16,8 @@ public:
   struct summary {
     std::array<uint64_t, health_states> counts{}; ///< By `health_state`, without the catalog.
     std::optional<health_verdict> catalog{};      ///< Nothing if this node knows of none.
-    /// False below feature level 11, where only records, connections and this node's replicas
-    /// count.
+    /// False while the node starts, and below feature level 11, where only records, connections
+    /// and this node's replicas count.
     bool is_complete = false;
 
     [[nodiscard]] uint64_t count(health_state x) const { return counts.at(static_cast<size_t>(x)); }

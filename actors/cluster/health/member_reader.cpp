@@ -123,10 +123,13 @@ voter_state member_reader::state_of(node_id node, const group_facts& facts) cons
   if (!host.is_asked)
     return {.problem = has_lost_disk(node) ? without_data : none};
   const auto* replica = report_of(node);
-  if (replica == nullptr && facts.origin == group_origin::program && !has_lost_disk(node))
+  // A node that has lost its own disk has no catalog to compare with.
+  const bool is_wiped =
+    has_lost_disk(node) || (nodes.nodes.empty() && host.facts.has_replaced_disk);
+  if (replica == nullptr && facts.origin == group_origin::program && !is_wiped)
     return {.problem = group_not_open};
   if (replica == nullptr)
-    return {.problem = has_lost_disk(node) ? without_data : replica_missing, .is_empty = true};
+    return {.problem = is_wiped ? without_data : replica_missing, .is_empty = true};
   if (replica->has_failed())
     return {.problem = stopped, .fault = replica->get_troubles().fault};
   // Without a leader, the empty replicas of a new group have no vote either.

@@ -51,7 +51,8 @@ std::string describe_loss(const node_list& all, const std::string& name,
                           const group_record& group) {
   const auto left = intact_voters(all, group);
   if (left.empty())
-    return "group '" + name + "' has lost all its replicas";
+    return "group '" + name + "' has lost all its replicas"
+           + (group.places.empty() ? ", or the cluster's backup lacked it" : "");
   return "group '" + name + "' is lost: of its " + std::to_string(group.voters().size())
          + " replicas, only " + list_nodes(left) + " still " + (left.size() == 1 ? "has" : "have")
          + " the data";

@@ -32,7 +32,7 @@ terminal_table placement_table(const json& groups) {
     table.add({string_field(group, "group"), string_field(group, "state"),
                join_with_commas(array_field(group, "nodes")),
                bool_field(group, "is_placed") ? "cluster" : "program"});
-    if (bool_field(group, "lacks_majority"))
+    if (bool_field(group, "lacks_majority") && !array_field(group, "nodes").empty())
       table.add_note("too many of its nodes are silent or have lost its data");
     else if (const auto trouble = describe_trouble(group);
              !trouble.empty() && bool_field(group, "has_begun"))
@@ -46,9 +46,16 @@ terminal_table placement_table(const json& groups) {
     if (const auto zone = string_field(group, "critical_zone"); !zone.empty())
       table.add_note("loses its majority with the zone " + zone);
   }
-  for (const auto& shard : find_missing_shards(groups))
-    if (std::ranges::none_of(groups, [&](auto& x) { return string_field(x, "group") == shard; }))
-      table.add({shard, "missing", "-", "cluster"});
+  return table;
+}
+
+terminal_table all_groups_table(const json& groups) {
+  auto table = placement_table(groups);
+  auto missing = find_missing_shards(groups);
+  for (const auto& group : groups) // A shard that is being deleted has its row.
+    missing.erase(string_field(group, "group"));
+  for (const auto& shard : missing)
+    table.add({shard, "missing", "-", "cluster"});
   return table;
 }
 
@@ -204,7 +211,7 @@ int run_all_groups(const cluster_options& options) {
     throw failure{1, string_field(cluster.fields, "problem")};
   const auto response = value_or_throw(list_catalog_groups(client, cluster.from));
   std::cout << (options.as_json ? printable_json(response.fields.dump()) + '\n'
-                                : placement_table(array_field(response.fields, "groups")).text());
+                                : all_groups_table(array_field(response.fields, "groups")).text());
   return 0;
 }
 

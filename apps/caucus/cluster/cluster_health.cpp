@@ -40,7 +40,7 @@ caucus::result<cluster_health> cluster_health::fetch(cluster_client& client,
 }
 
 bool cluster_health::is_unsupported(const caucus::error& failure) {
-  return failure.code == caucus::errc::not_found || failure.code == caucus::errc::version_mismatch;
+  return failure.code == caucus::errc::not_found;
 }
 
 int64_t cluster_health::count_in_trouble() const {

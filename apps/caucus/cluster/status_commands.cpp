@@ -121,7 +121,7 @@ int run_status(const cluster_options& options) {
       << "Not all nodes report their replicas, so this may miss trouble. 'caucus why GROUP' "
          "asks them.\n";
   else
-    std::cout << "The node gave no verdicts, so this may miss trouble: "
+    std::cout << "The node gave no verdicts, so this may miss trouble:\n"
               << printable(health.reason().what) << '\n';
   return 0;
 }

@@ -25,11 +25,15 @@ struct remaining_nodes {
   int64_t lost_groups = 0;
   int64_t unavailable_groups = 0;
   bool is_catalog_lost = false;
+  bool is_catalog_unavailable = false;
+  bool may_miss_losses = false; ///< Some node has given no verdicts, or incomplete ones.
 
   void add(const cluster_health& health) {
     lost_groups = std::max(lost_groups, health.count("lost"));
     unavailable_groups = std::max(unavailable_groups, health.count("unavailable"));
     is_catalog_lost = is_catalog_lost || health.of_catalog() == "lost";
+    is_catalog_unavailable = is_catalog_unavailable || health.of_catalog() == "unavailable";
+    may_miss_losses = may_miss_losses || !health.is_complete();
   }
 };
 
@@ -63,8 +67,8 @@ survivor read_groups(uint64_t node, const node_response& response, known_leaders
 
 /// The way to go on without stopping a node.
 std::string describe_online_recovery(const remaining_nodes& remaining) {
-  return std::string{remaining.is_catalog_lost ? "run 'caucus recover --catalog', and then "
-                                               : "run "}
+  const bool needs_catalog = remaining.is_catalog_lost || remaining.is_catalog_unavailable;
+  return std::string{needs_catalog ? "run 'caucus recover --catalog', and then " : "run "}
          + "'caucus recover --group GROUP' for each lost group that 'caucus status' names";
 }
 
@@ -82,8 +86,8 @@ void require_no_leader(const known_leaders& leaders, const remaining_nodes& rema
                          + " can't take commands: 'caucus status' says what to do"};
     throw failure{1, text
                        + ": this cluster hasn't lost its majority. If a node has just died, ask "
-                         "again in a few seconds. If it is lost for good, replace it with "
-                         "remove-member and add-member."};
+                         "again in a few seconds. If it is lost for good, see "
+                         "docs/how-to/replace-a-machine.md."};
   }
   for (const auto& [leader, group] : leaders.of_other_groups)
     throw failure{3, "group '" + group + "' takes no commands, but still has a leader, "
@@ -120,15 +124,20 @@ remaining_nodes query_running_nodes(const cluster_options& options) {
     remaining.survivors.push_back(read_groups(node.id, *response, leaders));
     if (health)
       remaining.add(*health);
-    else if (!cluster_health::is_unsupported(health.reason()))
-      throw failure{3, node_label(node.id) + " gave no verdicts: " + health.reason().what
-                         + ". Ask again, or stop the nodes and name their directories"};
+    else
+      remaining.may_miss_losses = true;
   }
   require_no_leader(leaders, remaining);
-  if (remaining.unresponsive.empty() && !has_wiped_node(remaining.survivors)
+  // A node with a new disk has no placed group until it has read the catalog.
+  const bool may_have_new_disk =
+    remaining.may_miss_losses
+    && std::ranges::any_of(remaining.survivors, [](auto& x) { return x.groups.empty(); });
+  if (remaining.unresponsive.empty() && !has_wiped_node(remaining.survivors) && !may_have_new_disk
       && remaining.lost_groups == 0 && !remaining.is_catalog_lost)
-    throw failure{1,
-                  "all nodes answer, and none reports a loss; 'caucus status' tells what is wrong"};
+    throw failure{
+      1, std::string{"all nodes answer, and none reports a loss"}
+           + (remaining.may_miss_losses ? ", but not all of them report their replicas" : "")
+           + "; 'caucus status' tells what is wrong"};
   if (remaining.survivors.empty())
     throw failure{3, "no node answers for itself: " + remaining.unresponsive.begin()->second};
   return remaining;
@@ -212,9 +221,11 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
 
 std::string next_steps(const cluster_options& options, const remaining_nodes& remaining,
                        const survivor& best) {
-  std::string text = "\nNothing was changed. ";
-  if (remaining.is_catalog_lost)
-    text += "While the nodes run, " + describe_online_recovery(remaining) + ".\n";
+  std::string text = "\n";
+  if (remaining.is_catalog_lost || remaining.is_catalog_unavailable || remaining.lost_groups != 0)
+    text += "Placed groups and named actors can be recovered while the nodes run:\n"
+            + describe_online_recovery(remaining) + ".\n";
+  text += "Nothing was changed. ";
   if (options.files.size() == 1)
     text += "If other nodes are left, compare them first: name all their directories.\n";
   return text + "To go on with " + node_label(best.node)
