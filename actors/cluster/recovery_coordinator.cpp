@@ -19,8 +19,9 @@ result<void> check_none_refused(const node_context& node, const node_set& voters
     if (const auto peer = node.cluster.find(node_id{id}); peer && peer->is_refused)
       return error{errc::invalid_change,
                    node_name(id)
-                     + " runs, and may have data that this node lacks. Stop it first, and "
-                       "keep its directory. It isn't connected because "
+                     + " runs but is refused, and may have commands that this node lacks. Stop all "
+                       "nodes, and compare "
+                       "them with 'caucus recover DIRECTORY...'. The refusal: "
                      + peer->reason};
   return {};
 }
@@ -69,6 +70,8 @@ void recovery_coordinator::recover_group(const recovery_request& x,
     return on_done(
       error{errc::invalid_change, "the nodes' programs open the group '" + x.name
                                     + "' themselves: use 'caucus recover' without --group"});
+  if (auto stopped = check_none_refused(context_.node, intact_voters(*all, *group)); !stopped)
+    return on_done(stopped.reason());
   if (auto fenced = check_fenced(*all, *group, alive_nodes(context_.node, *all)); !fenced)
     return on_done(fenced.reason());
   if (is_whole(*all, *group))

@@ -140,7 +140,7 @@ class Health(OperatorCase):
                    TIMEOUT_SECONDS)
 
     def test_the_catalog_is_not_recovered_beside_voters_that_are_back_with_their_old_disks(self) -> None:
-        survivor, *others = self.found()
+        *others, survivor = self.found()
         for node in others:
             node.kill()
             node.data.rename(node.data.with_suffix(".old"))
@@ -155,8 +155,11 @@ class Health(OperatorCase):
             node.launch()
         self.await_health(survivor, "unavailable", "node_refused")
         path = "/v1/groups/caucus%2Fdirectory/recover"
-        wait_until("a refusal", lambda: "runs, and may have data that this node lacks"
+        wait_until("a refusal", lambda: "runs but is refused"
                    in request(survivor, path, {}).json()["message"], TIMEOUT_SECONDS, poll=0.1)
+        for node in others:
+            node.kill()
+        self.await_words("To go on from that node, add --yes", "recover", "--catalog")
 
 
 if __name__ == "__main__":

@@ -82,8 +82,9 @@ void require_no_leader(const known_leaders& leaders, const remaining_nodes& rema
       throw failure{1, text + ", so only a part of the cluster is lost: "
                          + describe_online_recovery(remaining)};
     if (remaining.unavailable_groups != 0)
-      throw failure{1, text + ", but " + format_group_count(remaining.unavailable_groups)
-                         + " can't take commands: 'caucus status' says what to do"};
+      throw failure{1, text + ", but some node calls "
+                         + format_group_count(remaining.unavailable_groups)
+                         + " unavailable: 'caucus status' says what to do"};
     throw failure{1, text
                        + ": this cluster hasn't lost its majority. If a node has just died, ask "
                          "again in a few seconds. If it is lost for good, see "
@@ -224,7 +225,8 @@ std::string next_steps(const cluster_options& options, const remaining_nodes& re
   std::string text = "\n";
   if (remaining.is_catalog_lost || remaining.is_catalog_unavailable || remaining.lost_groups != 0)
     text += "Placed groups and named actors can be recovered while the nodes run:\n"
-            + describe_online_recovery(remaining) + ".\n";
+            + describe_online_recovery(remaining)
+            + ".\nThe alternative below founds a new cluster.\n\n";
   text += "Nothing was changed. ";
   if (options.files.size() == 1)
     text += "If other nodes are left, compare them first: name all their directories.\n";
