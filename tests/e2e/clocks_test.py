@@ -23,10 +23,10 @@ class Clocks(ProcessTest):
         session = self.ask_until(shell, "open", lambda x: x.startswith("ok ")).split()[1]
         clock.set(ahead_ms=YEAR_MS)
         self.assertEqual(shell.ask("add 1"), "ok 1")
-        self.assertEqual(shell.ask(f"raw {session} 1 add 1"), "ok 2")
+        self.assertEqual(self.ask_raw(shell, f"{session} 1 add 1"), "ok 2")
         clock.set(skipped_ms=2 * HOUR_MS)
         self.assertEqual(shell.ask("add 1"), "ok 3")  # The log's time shows in its entries.
-        self.assertEqual(shell.ask(f"raw {session} 2 add 1"), "rejected session_expired")
+        self.assertEqual(self.ask_raw(shell, f"{session} 2 add 1"), "rejected session_expired")
 
     def test_one_clock_that_is_ahead_does_no_harm_when_its_node_leads(self):
         cluster = self.cluster(options=[*QUICK, "--session-timeout-ms", "60000"])
@@ -36,7 +36,7 @@ class Clocks(ProcessTest):
             node.start()
         shell = cluster.shell()
         session = self.ask_until(shell, "open", lambda x: x.startswith("ok ")).split()[1]
-        self.assertEqual(shell.ask(f"raw {session} 1 add 1"), "ok 1")
+        self.assertEqual(self.ask_raw(shell, f"{session} 1 add 1"), "ok 1")
         # Nothing happens once it is there, so it has to ask what time it is.
         cluster.node(1).start()
         wait_until("it to see its clock's error", lambda: "event=clock_differs" in cluster.node(1).log.read_text(), 30)

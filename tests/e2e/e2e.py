@@ -51,6 +51,10 @@ class ProcessTest(unittest.TestCase):
         return wait_until(f"an answer to '{line}' that will do",
                           lambda: next((x for x in [shell.ask(line)] if accept(x)), None), seconds)
 
+    def ask_raw(self, shell, words):
+        """The shell sends `raw` only once, and a new group refuses commands until it has recorded its version."""
+        return self.ask_until(shell, f"raw {words}", lambda x: not x.startswith("rejected proposal_dropped"))
+
     def check_speed(self, measured, limit):
         """Compares a duration with its limit, only in slow tests that run alone (`caucus_judge_speed`)."""
         if JUDGES_SPEED:

@@ -66,7 +66,7 @@ class Sessions(ProcessTest):
         cluster.start()
         shell = cluster.shell()
         session = self.open_session(shell)
-        self.assertEqual(shell.ask(f"raw {session} 1 add 5"), "ok 5")
+        self.assertEqual(self.ask_raw(shell, f"{session} 1 add 5"), "ok 5")
         # Others add in between, so that only a remembered reply can be the first one.
         self.assertEqual(shell.ask("add 100"), "ok 105")
         cluster.kill_all()
@@ -104,11 +104,11 @@ class Sessions(ProcessTest):
         cluster.start()
         shell = cluster.shell()
         session = self.open_session(shell)
-        self.assertEqual(shell.ask(f"raw {session} 1 add 5"), "ok 5")
+        self.assertEqual(self.ask_raw(shell, f"{session} 1 add 5"), "ok 5")
         clock.set(skipped_ms=2 * SESSION_TIMEOUT_MS)
         self.assertEqual(shell.ask("add 1"), "ok 6")  # The log's clock runs with its entries.
-        self.assertEqual(shell.ask(f"raw {session} 1 add 5"), "rejected session_expired")
-        self.assertEqual(shell.ask(f"raw {session} 2 add 5"), "rejected session_expired")
+        self.assertEqual(self.ask_raw(shell, f"{session} 1 add 5"), "rejected session_expired")
+        self.assertEqual(self.ask_raw(shell, f"{session} 2 add 5"), "rejected session_expired")
         self.assertEqual(shell.ask("get"), "ok 6")
 
     def test_a_client_that_ends_leaves_no_session_behind(self):
@@ -148,8 +148,8 @@ class Sessions(ProcessTest):
         cluster.start()
         shell = cluster.shell()
         session = self.open_session(shell)
-        self.assertEqual(shell.ask(f"raw {session} 3 add 5"), "rejected session_gap expected=1")
-        self.assertEqual(shell.ask(f"raw {session} 1 add 5"), "ok 5")
+        self.assertEqual(self.ask_raw(shell, f"{session} 3 add 5"), "rejected session_gap expected=1")
+        self.assertEqual(self.ask_raw(shell, f"{session} 1 add 5"), "ok 5")
         self.assertEqual(shell.ask("get"), "ok 5")
 
     def test_operations_under_way_are_executed_in_the_order_of_their_lines(self):
