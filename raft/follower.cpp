@@ -36,6 +36,7 @@ void core::on(node_id from, append_entries& x) {
 void core::accept_entries(node_id from, append_entries& x) {
   if (is_mute())
     return;
+  time_lag_ns_ = x.time_lag_ns; // Also if the entries don't fit: a snapshot may bring them.
   const auto proven = x.prev.index + x.entries.size(); // Never more than the request says (S-19).
   compare_compacted(x);
   if (!skip_compacted(x)) {
@@ -78,7 +79,6 @@ void core::accept_entries(node_id from, append_entries& x) {
   }
   set_commit(std::min(x.leader_commit, proven)); // Only what this message proved (S-22, P-10).
   note_match(proven);
-  time_lag_ns_ = x.time_lag_ns;
   reply_when_durable(
     from, append_reply{.term = term_, .accepted = true, .match = proven, .priority = priority()},
     proven);

@@ -5,16 +5,18 @@ namespace caucus::raft {
 void log_time::begin_leading(int64_t lag_ns, const std::optional<wall_range>& clocks,
                              instant now) noexcept {
   auto time_ns = counted(now);
+  lag_ns_ = lag_ns;
   if (!is_running()) {
     // Timers count from stamps that were behind by the lag. To catch up would end them early.
     const auto by_wall_ns = difference(clocks ? clocks->earliest_ns : now.wall_ns, lag_ns);
     time_ns = is_known() ? std::min(time_ns, by_wall_ns) : by_wall_ns;
     time_ns = std::max(time_ns, newest_ns_);
     count_from(time_ns, now);
+    if (clocks && !clocks->is_narrow()) // The latest of them may be the right one.
+      lag_ns_ = difference(clocks->latest_ns, time_ns);
   }
-  lag_ns_ = lag_ns;
   if (clocks)
-    lag_ns_ = std::clamp(lag_ns, difference(clocks->earliest_ns, time_ns),
+    lag_ns_ = std::clamp(lag_ns_, difference(clocks->earliest_ns, time_ns),
                          difference(clocks->latest_ns, time_ns));
 }
 

@@ -93,8 +93,12 @@ class OperatorCase(ProcessTest):
         wait_until(f"node {node.id} to lead {group}", leads, TIMEOUT_SECONDS, poll=0.2)
 
     def await_status(self, node: AccountsNode, path: str, status: int = 200) -> None:
-        wait_until(f"status {status} for {path} at {node.address}", lambda: status_of(node, path) == status,
-                   TIMEOUT_SECONDS)
+        try:
+            wait_until(f"status {status} for {path} at {node.address}", lambda: status_of(node, path) == status,
+                       TIMEOUT_SECONDS)
+        except TimeoutError as error:
+            answer = request(node, path).body if status_of(node, path) else "nothing"
+            raise AssertionError(f"{error}. It answers {answer!r}, and logs:\n{node.log.read_text()[-3000:]}") from error
 
     def await_health(self, node: AccountsNode, health: str, reason: str, group: str = ALICE_SHARD) -> Any:
         """Returns the group's row of /v1/health."""

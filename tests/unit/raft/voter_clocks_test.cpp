@@ -59,6 +59,21 @@ TEST_CASE("two clocks that disagree wait briefly for the third, and then the ear
   CHECK(std::abs(log_time_of(x) - true_time_ns) <= raft::clock_tolerance_ns);
 }
 
+TEST_CASE("a leader that can't tell which clock is right records the greatest possible lag") {
+  auto x = elected_with_clock(true_time_ns - one_hour_ns, {{2, true_time_ns}});
+  x.tick(2);
+  CHECK(log_time_of(x) + x.core().time().lag_ns() >= true_time_ns);
+}
+
+TEST_CASE("a follower that needs a snapshot learns the lag from an append that it rejects") {
+  lone_core x{{.term = 1}};
+  const raft::append_entries append{
+    .term = term_t{1}, .prev = at(50, 1), .time_lag_ns = one_hour_ns};
+  const auto batch = x.receive(2, append).persist;
+  REQUIRE((batch && batch->hard));
+  CHECK(batch->hard->time_lag_ns == one_hour_ns);
+}
+
 TEST_CASE("clocks that agree don't delay an election") {
   auto x = elected_with_clock(true_time_ns, {{2, true_time_ns + 1000}});
   CHECK(std::abs(log_time_of(x) - true_time_ns) <= raft::clock_tolerance_ns);
