@@ -98,7 +98,8 @@ class OperatorCase(ProcessTest):
                        TIMEOUT_SECONDS)
         except TimeoutError as error:
             answer = request(node, path).body if status_of(node, path) else "nothing"
-            raise AssertionError(f"{error}. It answers {answer!r}, and logs:\n{node.log.read_text()[-3000:]}") from error
+            log = node.log.read_text()[-3000:]
+            raise AssertionError(f"{error}. It answers {answer!r}, and logs:\n{log}") from error
 
     def await_health(self, node: AccountsNode, health: str, reason: str, group: str = ALICE_SHARD) -> Any:
         """Returns the group's row of /v1/health."""
