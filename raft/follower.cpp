@@ -36,7 +36,8 @@ void core::on(node_id from, append_entries& x) {
 void core::accept_entries(node_id from, append_entries& x) {
   if (is_mute())
     return;
-  time_lag_ns_ = x.time_lag_ns; // Also if the entries don't fit: a snapshot may bring them.
+  // Take the lag even from a rejected append, because a snapshot doesn't carry it.
+  time_lag_ns_ = x.time_lag_ns;
   const auto proven = x.prev.index + x.entries.size(); // Never more than the request says (S-19).
   compare_compacted(x);
   if (!skip_compacted(x)) {

@@ -12,7 +12,7 @@ void log_time::begin_leading(int64_t lag_ns, const std::optional<wall_range>& cl
     time_ns = is_known() ? std::min(time_ns, by_wall_ns) : by_wall_ns;
     time_ns = std::max(time_ns, newest_ns_);
     count_from(time_ns, now);
-    if (clocks && !clocks->is_narrow()) // The latest of them may be the right one.
+    if (clocks && !clocks->is_narrow()) // The clock that is furthest ahead may be right.
       lag_ns_ = difference(clocks->latest_ns, time_ns);
   }
   if (clocks)

@@ -42,7 +42,7 @@ bool core::wants_snapshot(const progress& peer) const noexcept {
 void core::ask_for_snapshot(progress& peer, ready& out) {
   if (peer.state != progress_state::snapshot)
     peer.become_snapshot();
-  if (time_lag_ns_ != 0) // Only an append tells the lag of the snapshot's time.
+  if (time_lag_ns_ != 0) // Snapshots don't carry the lag, so send an empty append, too.
     peer.is_nudge_due = true;
   peer.snapshot_due_tick = ticks_ + 4 * uint64_t{options_.election_ticks};
   out.snapshots_wanted.push_back({peer.id, log_.before().index});

@@ -13,7 +13,7 @@ error needs_upgrade() {
   return {errc::invalid_change, "this needs feature level 5: upgrade all nodes first"};
 }
 
-/// Voters that run but aren't let in may have a majority of their own, and would go on serving.
+/// Refused voters still run. They may form a majority, and would keep serving after a recovery.
 result<void> check_none_refused(const node_context& node, const node_set& voters) {
   for (const auto id : voters)
     if (const auto peer = node.cluster.find(node_id{id}); peer && peer->is_refused)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The tool, the pages and the metrics give one answer about a group, and the answer is true."""
+import json
 import os
 import shutil
 from contextlib import suppress
@@ -19,7 +20,7 @@ def scratch_files_of(pid: int) -> list[Path]:
 class Health(OperatorCase):
     def test_a_shard_without_a_readable_snapshot_is_lost_for_every_reader(self) -> None:
         nodes = self.found()
-        self.await_words("32 groups, none in trouble", "status")
+        self.await_output("32 groups, none in trouble", "status")
         self.grow_shard(nodes)
         for node in nodes:
             node.kill()
@@ -31,10 +32,14 @@ class Health(OperatorCase):
             told = self.await_health(node, "lost", "no_state")
             wait_until("the counts", lambda x=node: metric(x, "caucus_groups_lost") == 1
                        == request(x, "/v1/status").json()["health"]["lost"], TIMEOUT_SECONDS)
-        self.await_words(ALICE_SHARD, "status")
-        self.await_words("is lost: no_state", "groups", "--trouble")
-        self.await_words(told["next_step"], "why", ALICE_SHARD)
-        self.await_words('"is_available":false', "why", ALICE_SHARD, "--json")
+        self.await_output(ALICE_SHARD, "status")
+        self.await_output(ALICE_SHARD, "groups", "--trouble")
+        self.await_output("is lost: no_state", "groups", "--trouble")
+
+        def why_agrees() -> bool:
+            why = json.loads(self.bank.tool("why", ALICE_SHARD, "--json", status=None))
+            return (why["is_available"], why["health"], why["next_step"]) == (False, "lost", told["next_step"])
+        wait_until("why to give the same verdict", why_agrees, TIMEOUT_SECONDS, poll=0.1)
 
     def test_a_starting_node_is_never_taken_for_an_empty_one(self) -> None:
         nodes = self.found()
@@ -68,7 +73,7 @@ class Health(OperatorCase):
             return all(metric(x, "caucus_disk_has_room") == 0 for x in nodes[1:])
         wait_until("two full logs", are_full, TIMEOUT_SECONDS, poll=0)
         self.await_health(nodes[0], "unavailable", "disk_full")
-        self.await_words("32 of 32 groups in trouble", "status")
+        self.await_output("32 of 32 groups in trouble", "status")
         for node in nodes[1:]:
             self.free_disk(node)
         self.await_all_well()
@@ -134,8 +139,8 @@ class Health(OperatorCase):
         wait_until("all in the list", lambda: self.bank.tool("groups", "--trouble").count("is lost") == 32,
                    TIMEOUT_SECONDS)
         self.assertNotIn("nothing is lost", self.bank.tool("recover", status=None))
-        self.await_words("recover --catalog", "recover")
-        self.await_words("recover --catalog", "recover", "--group", ALICE_SHARD)
+        self.await_output("recover --catalog", "recover")
+        self.await_output("recover --catalog", "recover", "--group", ALICE_SHARD)
         wait_until("a wiped node to know", lambda: group_page(nodes[1], ALICE_SHARD, "/why").get("health") == "lost",
                    TIMEOUT_SECONDS)
 
@@ -159,7 +164,7 @@ class Health(OperatorCase):
                    in request(survivor, path, {}).json()["message"], TIMEOUT_SECONDS, poll=0.1)
         for node in others:
             node.kill()
-        self.await_words("To go on from that node, add --yes", "recover", "--catalog")
+        self.await_output("To go on from that node, add --yes", "recover", "--catalog")
 
 
 if __name__ == "__main__":

@@ -123,7 +123,7 @@ class OperatorCase(ProcessTest):
                 return bool(told["is_complete"] and told["well"] == 32 and told["catalog"]["health"] == "well")
             wait_until(f"{node.address} to call all groups well", is_well, TIMEOUT_SECONDS, poll=0.1)
 
-    def await_words(self, expected: str, *command: object) -> None:
+    def await_output(self, expected: str, *command: object) -> None:
         """On a busy machine, a node that answers late changes the verdicts for a moment."""
         wait_until(f"{command} to say '{expected}'", lambda: expected in self.bank.tool(*command, status=None),
                    TIMEOUT_SECONDS, poll=0.1)

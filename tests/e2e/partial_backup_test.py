@@ -51,7 +51,7 @@ class PartialBackup(OperatorCase):
         for _ in range(2):
             for node in nodes:
                 wait_until("a lost shard", lambda x=node: metric(x, "caucus_groups_lost") == 1, TIMEOUT_SECONDS)
-            self.await_words(ALICE_SHARD, "status")
+            self.await_output(ALICE_SHARD, "status")
             self.assertNotEqual(request(nodes[0], path_of("alice", "balance")).status, 200)
             self.bank.end()
             for node in nodes:

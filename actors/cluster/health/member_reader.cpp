@@ -123,7 +123,7 @@ voter_state member_reader::state_of(node_id node, const group_facts& facts) cons
   if (!host.is_asked)
     return {.problem = has_lost_disk(node) ? without_data : none};
   const auto* replica = report_of(node);
-  // A node that has lost its own disk has no catalog to compare with.
+  // Without a copy of the catalog, the member's own report is the only sign of a new disk.
   const bool is_wiped =
     has_lost_disk(node) || (nodes.nodes.empty() && host.facts.has_replaced_disk);
   if (replica == nullptr && facts.origin == group_origin::program && !is_wiped)
