@@ -282,13 +282,10 @@ void group_replica::on_peer_up(group_peer_up x) {
 }
 
 void group_replica::look_for_room() {
-  bool has_room = node_->room.is_there();
-  if (!is_shown()) {
-    // The catalog may use a part of what is left of the segment: it tells the node what to delete.
-    if (has_room || !log_bytes_when_full_)
-      log_bytes_when_full_ = has_room ? 0 : node_->log_bytes.load();
-    has_room |= node_->log_bytes - log_bytes_when_full_ < node_->options.segment_bytes / 2;
-  }
+  // The catalog tells the node what to delete, so it may use up the log, but for a rest for votes.
+  const bool has_room =
+    node_->room.is_there()
+    || (!is_shown() && node_->room.log_bytes_left() > node_->options.segment_bytes / 8);
   if (has_room != knew_room_) {
     knew_room_ = has_room;
     step(raft::storage{has_room});

@@ -291,7 +291,6 @@ private:
   leader_search search_;
   replica_report_state reported_;
   membership::configuration_ptr members_; ///< In force.
-  uint64_t log_bytes_when_full_ = 0;      ///< What the node had appended by then; 0: there is room.
   uint32_t held_ticks_ = 0;
   uint16_t eager_ticks_ = 0; ///< At which it has campaigned to be the first leader.
   std::optional<led_groups::standing> told_standing_;

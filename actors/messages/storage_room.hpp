@@ -26,6 +26,10 @@ public:
     is_there_.store(why_not_.empty(), std::memory_order_relaxed);
   }
 
+  /// While there is no room: what the log can still take, in the blocks that it already has.
+  [[nodiscard]] uint64_t log_bytes_left() const noexcept { return log_bytes_left_; }
+  void set_log_bytes_left(uint64_t bytes) noexcept { log_bytes_left_ = bytes; }
+
   /// How much room a snapshot or a scratch file has lacked; 0: there is enough for all that is
   /// known.
   [[nodiscard]] uint64_t file_bytes_needed() const noexcept { return file_bytes_needed_; }
@@ -42,6 +46,7 @@ public:
 
 private:
   std::atomic<bool> is_there_{true};
+  std::atomic<uint64_t> log_bytes_left_{0};
   std::atomic<uint64_t> file_bytes_needed_{0};
   mutable std::mutex mutex_;
   std::string why_not_;

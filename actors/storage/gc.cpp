@@ -95,9 +95,12 @@ bool gc::is_worth_it(const persistence::log_usage& x) const {
   if (node_->room.is_there())
     return x.wants_collection(node_->options.segment_bytes);
   // On a full disk each segment counts: it may be all that is missing. What is left of the current
-  // one is for votes, unless a little of it sets one free.
+  // one is for votes, unless a little of it sets one free. A move that doesn't fit would free
+  // nothing, and keep all further records out.
   const auto& oldest = x.segments.front();
-  return x.can_collect() && oldest.live_bytes <= std::min(little_bytes, oldest.file_bytes / 4);
+  return x.can_collect()
+         && oldest.live_bytes
+              <= std::min({little_bytes, oldest.file_bytes / 4, node_->room.log_bytes_left() / 2});
 }
 
 void gc::step(uint64_t oldest) {

@@ -223,7 +223,9 @@ void wal_writer::commit_alone() {
 }
 
 void wal_writer::look_ahead() {
-  if (log_->wants_reserve() && !is_full_)
+  if (is_full_)
+    node_->room.set_log_bytes_left(log_->bytes_left());
+  else if (log_->wants_reserve())
     reserve();
   if (auto prepared = log_->prepare(); !prepared)
     node_->log().warning("event=segment_not_prepared reason=\"" + to_string(prepared.reason())
@@ -301,6 +303,7 @@ void wal_writer::save_postponed() {
 /// makes room again (E-05).
 void wal_writer::tell_room(const result<void>& found) {
   const bool had_room = node_->room.is_there();
+  node_->room.set_log_bytes_left(log_->bytes_left());
   node_->room.tell(found ? std::string{} : found.reason().what);
   if (!found && !std::exchange(is_full_, true))
     delayed_send(this, full_pause, wal_reserve{});

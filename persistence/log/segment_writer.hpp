@@ -57,6 +57,8 @@ public:
   [[nodiscard]] uint64_t file_bytes() const noexcept { return file_bytes_; }
 
   [[nodiscard]] bool fits(uint64_t bytes) const noexcept;
+  /// In the current segment.
+  [[nodiscard]] uint64_t bytes_left() const noexcept { return file_ ? file_bytes_ - offset_ : 0; }
   /// Where the next batch goes.
   [[nodiscard]] batch_place place() const noexcept;
 

@@ -373,6 +373,16 @@ result<void> wal::make_room(uint64_t bytes) {
   return st.reserve(st.writer.fits(batch) ? 0 : with_margin);
 }
 
+uint64_t wal::bytes_left() const noexcept {
+  const auto& writer = state_->writer;
+  const auto staged = state_->buffer.bytes();
+  const auto in_reserve =
+    std::max<uint64_t>(writer.reserved_bytes(), segment_header_bytes) - segment_header_bytes;
+  // A batch is never split: one that doesn't fit leaves the rest of its segment unused.
+  const auto usable = (writer.fits(staged) ? writer.bytes_left() : 0) + in_reserve;
+  return usable - std::min(usable, staged);
+}
+
 result<void> wal::confirm() { return state_->writer.confirm(); }
 
 result<void> wal::prepare() {

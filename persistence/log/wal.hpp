@@ -93,6 +93,8 @@ public:
   /// Sees to it that `bytes` more can be staged and committed, and that a quarter of a segment is
   /// left behind them. Fails like `reserve`.
   result<void> make_room(uint64_t bytes);
+  /// How much can follow what is staged, if the disk gives the log no further blocks.
+  [[nodiscard]] uint64_t bytes_left() const noexcept;
 
   /// What was committed can still be found by a start: nobody has deleted the log, or taken the
   /// directory. Else nothing more may be acknowledged.

@@ -75,7 +75,6 @@ class SelfRecovery(OperatorCase):
         wait_until("a full log", lambda: metric(nodes[2], "caucus_disk_has_room") == 0, TIMEOUT_SECONDS)
         self.bank.tool("drain", nodes[2].id)
         self.assertEqual([name for name, x in self.bank.groups().items() if nodes[2].id in x["nodes"]], [])
-        self.free_disk(nodes[2])  # Its replica of the catalog may have had no room for the last moves.
         wait_until("the node to drop its replicas", lambda: b"account/" not in request(nodes[2], "/v1/groups").body,
                    TIMEOUT_SECONDS)
 

@@ -100,6 +100,24 @@ TEST_SUITE("persistence/wal: a full disk") {
     CHECK(again.group_last(group_a) == 2);
   }
 
+  TEST_CASE("E-05 what is said to be left can be written, and no more") {
+    small_disk disk;
+    auto node = start_with_group(disk);
+    const auto in_segment = node.log->bytes_left();
+    REQUIRE(node.log->reserve().ok());
+    CHECK(node.log->bytes_left() > in_segment + large.size());
+    disk.is_full = true;
+    node.put(group_a, entries(1, 1, 1, large));
+    node.put(group_a, entries(2, 2, 1, large));
+    const auto left = node.log->bytes_left();
+    REQUIRE(left > 1024);
+    node.put(group_a, entries(3, 3, 1, std::string(left - 512, 'x')));
+    CHECK(node.log->bytes_left() < 512);
+    node.log->add(group_a, entries(4, 4, 1, std::string(512, 'x')));
+    CHECK(node.log->bytes_left() == 0);
+    CHECK(node.log->commit(true).reason().code == errc::no_space);
+  }
+
   TEST_CASE("E-05 a file that can't be made for now is waited for") {
     memory_disk disk;
     auto node = start_with_group(disk);
