@@ -72,4 +72,13 @@ inline void add_with_sibling_shards(const std::string& group, std::set<std::stri
     into.insert(shard_name(group.substr(0, group.find('/')), {number, shard->count}));
 }
 
+/// The shards that aren't `present`, although others of their kind are.
+inline std::set<std::string> find_missing_shards(const std::set<std::string>& present) {
+  std::set<std::string> missing;
+  for (const auto& name : present)
+    add_with_sibling_shards(name, missing);
+  std::erase_if(missing, [&](const std::string& name) { return present.contains(name); });
+  return missing;
+}
+
 } // namespace caucus

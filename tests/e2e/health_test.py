@@ -74,6 +74,7 @@ class Health(OperatorCase):
         wait_until("two full logs", are_full, TIMEOUT_SECONDS, poll=0)
         self.await_health(nodes[0], "unavailable", "disk_full")
         self.await_output("32 of 32 groups in trouble", "status")
+        self.await_output("takes no commands, but still has a leader", "recover", status=3)
         for node in nodes[1:]:
             self.free_disk(node)
         self.await_all_well()
@@ -140,7 +141,7 @@ class Health(OperatorCase):
                    TIMEOUT_SECONDS)
         self.assertNotIn("nothing is lost", self.bank.tool("recover", status=None))
         self.await_output("recover --catalog", "recover")
-        self.await_output("recover --catalog", "recover", "--group", ALICE_SHARD)
+        self.await_output("recover --catalog", "recover", "--group", ALICE_SHARD, status=1)
         wait_until("a wiped node to know", lambda: group_page(nodes[1], ALICE_SHARD, "/why").get("health") == "lost",
                    TIMEOUT_SECONDS)
 
@@ -162,6 +163,7 @@ class Health(OperatorCase):
         path = "/v1/groups/caucus%2Fdirectory/recover"
         wait_until("a refusal", lambda: "runs but is refused"
                    in request(survivor, path, {}).json()["message"], TIMEOUT_SECONDS, poll=0.1)
+        self.await_output("runs but is refused", "recover", "--group", ALICE_SHARD, "--yes", status=1)
         for node in others:
             node.kill()
         self.await_output("To go on from that node, add --yes", "recover", "--catalog")

@@ -123,10 +123,12 @@ class OperatorCase(ProcessTest):
                 return bool(told["is_complete"] and told["well"] == 32 and told["catalog"]["health"] == "well")
             wait_until(f"{node.address} to call all groups well", is_well, TIMEOUT_SECONDS, poll=0.1)
 
-    def await_output(self, expected: str, *command: object) -> None:
+    def await_output(self, expected: str, *command: object, status: int = 0) -> None:
         """On a busy machine, a node that answers late changes the verdicts for a moment."""
-        wait_until(f"{command} to say '{expected}'", lambda: expected in self.bank.tool(*command, status=None),
-                   TIMEOUT_SECONDS, poll=0.1)
+        def has_come() -> bool:
+            done = self.bank.run_tool(*command)
+            return done.returncode == status and expected in done.stdout + done.stderr
+        wait_until(f"{command} to say '{expected}' with status {status}", has_come, TIMEOUT_SECONDS, poll=0.1)
 
     def may_stop(self, node: AccountsNode) -> Any:
         return json.loads(self.bank.tool("may-i-stop", node.id, "--json", status=None))

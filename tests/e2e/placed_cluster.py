@@ -104,11 +104,14 @@ class PlacedCluster:
     def running(self):
         return [x for x in self.nodes if x.process]
 
-    def tool(self, *words, status=0, seconds=120):
+    def run_tool(self, *words, seconds=120):
         is_offline = words[0] == "restore" and len(words) == 2
         nodes = [] if is_offline else ["--nodes", ",".join(x.address for x in self.running())]
-        done = subprocess.run([BUILD / "bin/caucus", *map(str, words), *nodes, *self.tool_options],
+        return subprocess.run([BUILD / "bin/caucus", *map(str, words), *nodes, *self.tool_options],
                               capture_output=True, text=True, timeout=seconds)
+
+    def tool(self, *words, status=0, seconds=120):
+        done = self.run_tool(*words, seconds=seconds)
         assert status in (None, done.returncode), (words, done.returncode, done.stdout, done.stderr)
         return done.stdout + done.stderr
 

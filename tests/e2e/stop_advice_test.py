@@ -53,7 +53,7 @@ class StopAdvice(OperatorCase):
         wait_until("level 10", lambda: request(nodes[1], "/v1/actor-stats").json()["feature_level"] == 10,
                    TIMEOUT_SECONDS)
         self.await_all_well()
-        self.await_output("no: node 1 has reserved a stop", "may-i-stop", 2)
+        self.await_output("no: node 1 has reserved a stop", "may-i-stop", 2, status=1)
         self.await_output("node 1 has reserved a stop", "status")
 
     def test_the_status_says_that_it_is_incomplete_below_level_11(self) -> None:

@@ -92,6 +92,8 @@ std::optional<health_verdict> find_verdict(const node_context& node, const std::
 void add_verdict(ordered_json& to, const std::optional<health_verdict>& verdict) {
   to["health"] = verdict ? to_string(verdict->health) : "unknown";
   to["reasons"] = verdict ? ordered_json(verdict->reasons) : ordered_json::array();
+  if (verdict && verdict->health != health_state::well)
+    to["trouble"] = to_phrase(*verdict);
 }
 
 ordered_json describe_health(const cluster::health_board::summary& summary) {

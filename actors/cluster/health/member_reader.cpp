@@ -65,6 +65,9 @@ bool member_reader::has_lost_disk(node_id node) const {
   const auto* at = record != nullptr ? record->on(node.value()) : nullptr;
   const auto* known = nodes.find(node.value());
   const auto& host = evidence.host_of(node);
+  // Without a copy of the catalog, the member's own report is the only sign of a new disk.
+  if (nodes.nodes.empty() && host.facts.has_replaced_disk)
+    return true;
   return (at != nullptr && at->state == replica_state::missing)
          || (known != nullptr && known->storage.id != 0 && host.is_reporting()
              && host.facts.storage != known->storage.id);
@@ -123,13 +126,10 @@ voter_state member_reader::state_of(node_id node, const group_facts& facts) cons
   if (!host.is_asked)
     return {.problem = has_lost_disk(node) ? without_data : none};
   const auto* replica = report_of(node);
-  // Without a copy of the catalog, the member's own report is the only sign of a new disk.
-  const bool is_wiped =
-    has_lost_disk(node) || (nodes.nodes.empty() && host.facts.has_replaced_disk);
-  if (replica == nullptr && facts.origin == group_origin::program && !is_wiped)
+  if (replica == nullptr && facts.origin == group_origin::program && !has_lost_disk(node))
     return {.problem = group_not_open};
   if (replica == nullptr)
-    return {.problem = is_wiped ? without_data : replica_missing, .is_empty = true};
+    return {.problem = has_lost_disk(node) ? without_data : replica_missing, .is_empty = true};
   if (replica->has_failed())
     return {.problem = stopped, .fault = replica->get_troubles().fault};
   // Without a leader, the empty replicas of a new group have no vote either.

@@ -103,12 +103,13 @@ result<std::vector<backed_up_group>> read_backup_index(const std::string& folder
 }
 
 std::set<std::string> find_missing_groups(const std::vector<backed_up_group>& groups) {
-  std::set<std::string> missing;
+  std::set<std::string> listed;
   for (const auto& x : groups)
-    add_with_sibling_shards(x.name, missing);
+    listed.insert(x.name);
+  auto missing = find_missing_shards(listed);
   for (const auto& x : groups)
-    if (!x.is_missing)
-      missing.erase(x.name);
+    if (x.is_missing)
+      missing.insert(x.name);
   return missing;
 }
 

@@ -6,7 +6,6 @@
 #include "actors/cluster/group_proxy.hpp"
 #include "actors/gateway/gateway.hpp"
 #include "actors/node/change_body.hpp"
-#include "actors/node/startup/backup_index.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/join_requests.hpp"
 #include "actors/node/startup/new_cluster.hpp"
@@ -151,15 +150,15 @@ std::optional<waiting_node::init_request> waiting_node::await_init() {
 result<cluster::founding_plan> waiting_node::plan_founding(const std::string& restore) {
   const auto& options = node_.options;
   cluster::founding_plan plan{.seed = rng::mix(process()) | 1, .restore = restore};
+  bool is_partial = false;
   if (!restore.empty()) {
     auto with_backup = options;
     with_backup.restore_file = restore;
     const auto found = open_backups(with_backup);
     if (!found || found->missing.code != errc::none)
       return found ? found->missing : found.reason();
+    is_partial = found->is_partial;
   }
-  const auto index = restore.empty() ? std::vector<backed_up_group>{} : read_backup_index(restore);
-  const bool is_partial = index && lists_missing_groups(*index);
   const cluster::entry_request request{options.cluster, self_.address, process(), false, restore};
   for (const auto& where : options.join_at) {
     const auto refuse = [&](const std::string& why) {

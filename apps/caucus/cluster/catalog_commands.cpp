@@ -34,7 +34,7 @@ terminal_table placement_table(const json& groups) {
                bool_field(group, "is_placed") ? "cluster" : "program"});
     if (bool_field(group, "lacks_majority") && !array_field(group, "nodes").empty())
       table.add_note("too many of its nodes are silent or have lost its data");
-    else if (const auto trouble = describe_trouble(group);
+    else if (const auto trouble = string_field(group, "trouble");
              !trouble.empty() && bool_field(group, "has_begun"))
       table.add_note(trouble);
     if (const auto& missing = array_field(group, "missing"); !missing.empty())

@@ -87,18 +87,6 @@ std::string cluster_health::describe() const {
   return text;
 }
 
-std::string describe_trouble(const json& group) {
-  const auto health = string_field(group, "health");
-  if (std::ranges::find(troubled_healths, health) == troubled_healths.end())
-    return "";
-  auto text = "is " + health;
-  const auto* separator = ": ";
-  for (const auto& reason : array_field(group, "reasons"))
-    if (reason.is_string())
-      text.append(std::exchange(separator, ", ")).append(reason.get<std::string>());
-  return text;
-}
-
 std::string format_group_count(int64_t groups) {
   return std::to_string(groups) + (groups == 1 ? " group" : " groups");
 }

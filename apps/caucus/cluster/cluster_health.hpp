@@ -23,10 +23,6 @@ struct cluster_health {
   [[nodiscard]] std::string describe() const;
 };
 
-/// From the fields `health` and `reasons` of a listed group, such as "is degraded: disk_full".
-/// Empty if it is well, or the node doesn't say.
-std::string describe_trouble(const json& group);
-
 /// Such as "1 group".
 std::string format_group_count(int64_t groups);
 

@@ -72,11 +72,7 @@ std::set<std::string> find_missing_shards(const json& groups) {
   for (const auto& group : groups)
     if (string_field(group, "state") != "deleting")
       present.insert(string_field(group, "group"));
-  std::set<std::string> missing;
-  for (const auto& name : present)
-    caucus::add_with_sibling_shards(name, missing);
-  std::erase_if(missing, [&](const std::string& name) { return present.contains(name); });
-  return missing;
+  return caucus::find_missing_shards(present);
 }
 
 } // namespace caucus_tool

@@ -34,7 +34,7 @@ terminal_table groups_table(const json& groups) {
       table.add({string_field(group, "group"), role, std::to_string(int_field(group, "term")),
                  format_leader(group), std::to_string(int_field(group, "committed")),
                  std::to_string(applied)});
-    const auto trouble = describe_trouble(group);
+    const auto trouble = string_field(group, "trouble");
     if (!trouble.empty())
       table.add_note(trouble);
     if (const auto problem = string_field(group, "problem"); !problem.empty() && problem != trouble)

@@ -72,28 +72,35 @@ std::string describe_online_recovery(const remaining_nodes& remaining) {
          + "'caucus recover --group GROUP' for each lost group that 'caucus status' names";
 }
 
-/// Throws `failure` if any group has a leader, because such a group still has its majority.
+/// The refusal because a group with this leader takes commands, and so still has its majority.
+failure refuse_for_leader(uint64_t leader, const std::string& group,
+                          const remaining_nodes& remaining) {
+  const auto text = "group '" + group + "' has a leader, " + node_label(leader);
+  if (remaining.unresponsive.contains(leader))
+    return {3, text + ", which doesn't answer: ask again in a few seconds"};
+  if (remaining.lost_groups != 0 || remaining.is_catalog_lost)
+    return {
+      1, text + ", so only a part of the cluster is lost: " + describe_online_recovery(remaining)};
+  if (remaining.unavailable_groups != 0)
+    return {1, text + ", but some node calls " + format_group_count(remaining.unavailable_groups)
+                 + " unavailable: 'caucus status' says what to do"};
+  return {1, text
+               + ": this cluster hasn't lost its majority. If a node has just died, ask again in a "
+                 "few seconds. If it is lost for good, see docs/how-to/replace-a-machine.md."};
+}
+
+/// Throws `failure` if any group has a leader.
 void require_no_leader(const known_leaders& leaders, const remaining_nodes& remaining) {
-  for (const auto& [leader, group] : leaders.of_available_groups) {
-    const auto text = "group '" + group + "' has a leader, " + node_label(leader);
-    if (remaining.unresponsive.contains(leader))
-      throw failure{3, text + ", which doesn't answer: ask again in a few seconds"};
-    if (remaining.lost_groups != 0 || remaining.is_catalog_lost)
-      throw failure{1, text + ", so only a part of the cluster is lost: "
-                         + describe_online_recovery(remaining)};
-    if (remaining.unavailable_groups != 0)
-      throw failure{1, text + ", but some node calls "
-                         + format_group_count(remaining.unavailable_groups)
-                         + " unavailable: 'caucus status' says what to do"};
-    throw failure{1, text
-                       + ": this cluster hasn't lost its majority. If a node has just died, ask "
-                         "again in a few seconds. If it is lost for good, see "
-                         "docs/how-to/replace-a-machine.md."};
+  if (!leaders.of_available_groups.empty()) {
+    const auto& [leader, group] = *leaders.of_available_groups.begin();
+    throw refuse_for_leader(leader, group, remaining);
   }
-  for (const auto& [leader, group] : leaders.of_other_groups)
+  if (!leaders.of_other_groups.empty()) {
+    const auto& [leader, group] = *leaders.of_other_groups.begin();
     throw failure{3, "group '" + group + "' takes no commands, but still has a leader, "
                        + node_label(leader)
                        + ": ask again in a few seconds, or see 'caucus status'"};
+  }
 }
 
 /// Whether a node has an empty log for a group that has entries on another node.
