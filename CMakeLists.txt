@@ -1,5 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
-project(caucus VERSION 0.2.0 LANGUAGES CXX)
+project(caucus VERSION 0.3.0 LANGUAGES CXX)
+set(version_suffix -dev) # Empty only in the commit of a release.
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -17,10 +18,11 @@ option(CAUCUS_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitiz
 option(CAUCUS_UNITY_BUILD "Compile many source files as one; OFF takes several times as long from scratch" ON)
 # Inside another project, as by FetchContent, only the library is built.
 option(CAUCUS_PROGRAMS "Build the programs; the tests need them" ${PROJECT_IS_TOP_LEVEL})
+option(CAUCUS_TOOL "Build the tool caucus, also without the other programs" OFF)
 option(CAUCUS_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 set(CAUCUS_GRPC AUTO CACHE STRING "caucus-bench-links, which compares the transport with gRPC: ON, OFF, or AUTO: if gRPC is installed")
 if(NOT CAUCUS_VERSION) # For --version, status and metrics. A package gives its own.
-  set(CAUCUS_VERSION ${PROJECT_VERSION})
+  set(CAUCUS_VERSION ${PROJECT_VERSION}${version_suffix})
 endif()
 
 find_program(CAUCUS_CCACHE ccache)
@@ -54,6 +56,9 @@ add_subdirectory(actors)
 add_subdirectory(testing)
 if(CAUCUS_PROGRAMS)
   add_subdirectory(apps)
+elseif(CAUCUS_TOOL)
+  add_subdirectory(apps/caucus)
+  add_subdirectory(apps/wal)
 endif()
 include(install)
 

@@ -18,11 +18,11 @@ target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSIO
 
 # Of an inline function that several units have, the linker keeps the copy that it meets first. The optimized units come
 # first in the archive for that reason.
-caucus_unit(caucus_actors groups MATCHING "^actors/(workers|messages|links|group|storage)/")
-caucus_unit(caucus_actors streams MATCHING "^actors/(tables|messaging)/")
-caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/message_relay)")
+caucus_unit(caucus_actors groups MATCHING "^actors/(workers|interfaces|peers|reports|shards|links|group|storage)/")
+caucus_unit(caucus_actors streams MATCHING "^actors/(tables|message_state)/")
+caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/relay/)")
 caucus_unit(caucus_actors calls
-            MATCHING "^actors/(replicated/|clients/|cluster/(group_proxy|request_router|rpc_))")
+            MATCHING "^actors/(replicated/|clients/|cluster/(calls/|common/rpc_))")
 caucus_unit(caucus_actors upgrades MATCHING "^actors/upgrades/" COLD)
 caucus_unit(caucus_actors gateway MATCHING "^actors/(json|gateway)/")
 caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|health|rules)/")

@@ -3,7 +3,7 @@
 #include <cstdint>
 
 /// What the members of a cluster have agreed to use. A release speaks all levels up to its newest;
-/// a level is in force once every member speaks it (actors/messages/feature_gate.hpp).
+/// a level is in force once every member speaks it (actors/peers/feature_gate.hpp).
 namespace caucus::feature_level {
 
 inline constexpr uint16_t first = 1;

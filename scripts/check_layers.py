@@ -7,7 +7,8 @@ The picture (an arrow means "is used by"; nothing points back):
                                       +-> persistence  -+-> include/caucus -> actors -+-> testing
                                       +-> transport    -+                             +-> apps
 apps may use testing, whose disk the simulator has. tests may use anything; nothing uses tests.
-The rooms of persistence and actors have one direction, too: ROOMS says which.
+The rooms of persistence and actors have one direction, too: ROOMS says which. Outside tests, no
+subfolders of one folder use each other in a circle. The store uses only headers that are installed.
 
 usage: check_layers.py [ROOT]     prints one line per violation, exit status 1 if there is one
 """
@@ -40,7 +41,9 @@ ALLOWED = {
                      "tests"},
 }
 
-BELOW_REPLICATED = {"upgrades", "json", "messaging", "tables", "messages", "workers"}
+# What the actors of a node share, and the messages between them.
+SHARED = {"context", "peers", "routing", "reports", "interfaces", "shards", "workers"}
+BELOW_REPLICATED = {"upgrades", "json", "message_state", "tables", *SHARED}
 
 # The rooms of a folder: which others of it each may use, directly or not.
 ROOMS = {
@@ -52,20 +55,25 @@ ROOMS = {
     },
     "actors": {
         "workers": set(),
-        "messages": {"workers"},
-        "links": {"messages", "workers"},
-        "storage": {"messages", "workers"},
-        "tables": {"workers"},
+        "shards": set(),
+        "reports": set(),
         "json": set(),
-        "messaging": {"tables", "messages", "workers"},
-        "upgrades": {"messaging", "tables", "messages", "workers"},
+        "tables": {"workers"},
+        "interfaces": {"workers"},
+        "context": {"interfaces"},
+        "routing": {"interfaces"},
+        "peers": {"context", "interfaces"},
+        "storage": SHARED - {"reports"},
+        "links": {"storage", *SHARED},
+        "group": {"storage", *SHARED},
+        "message_state": {"tables", "shards", "workers"},
+        "upgrades": {"message_state", "tables", "shards", "workers"},
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},
         "clients": {"named", "replicated", *BELOW_REPLICATED},
-        "group": {"storage", "messages", "workers"},
         "cluster": {"storage", "named", "replicated", *BELOW_REPLICATED},
-        "admin": {"cluster", "clients", "named", "replicated", *BELOW_REPLICATED},
-        "gateway": {"admin", "cluster", "named", "replicated", *BELOW_REPLICATED},
+        "admin": {"cluster", "clients", "storage", "named", "replicated", *BELOW_REPLICATED},
+        "gateway": {"admin", "cluster", "storage", "named", "replicated", *BELOW_REPLICATED},
         "node": {"gateway", "admin", "cluster", "group", "links", "storage", "clients", "named", "replicated",
                  *BELOW_REPLICATED},
     },
@@ -163,15 +171,36 @@ class Tree:
                     yield ours, target, seen[ours]
 
 
+def sibling_folders(one, other):
+    """The two subfolders of one folder in which these files lie, or None."""
+    first, second = one.split("/")[:-1], other.split("/")[:-1]
+    for depth, (mine, theirs) in enumerate(zip(first, second)):
+        if mine != theirs:
+            return ("/".join(first[:depth + 1]), "/".join(second[:depth + 1])) if depth > 0 else None
+    return None
+
+
+def circles(uses):
+    """Each use of a subfolder that leads back to its user. `uses` maps pairs of subfolders to a chain of files."""
+    for (user, used), chain in sorted(uses.items()):
+        reached = [used]
+        for at in reached:
+            reached += [to for source, to in uses if source == at and to not in reached]
+        if user in reached:
+            yield f"{user} and {used} use each other: " + " -> ".join(chain)
+
+
 def violations(root):
     for folder in sorted(x.name for x in root.iterdir() if x.is_dir()):
-        if folder.startswith(".") or folder in ["build", *ROOT_FOLDERS]:
+        if folder.startswith(".") or folder in ["build", "scripts", *ROOT_FOLDERS]:
             continue
         if any(x.suffix in (".cpp", ".hpp") for x in (root / folder).rglob("*")):
             yield f"{folder}/: a top-level folder that this script doesn't know (needs an ADR)"
     tree = Tree(root)
     found = {}  # (layer, what it must not reach) -> the shortest way there
     shortest = {}  # (layer, room, header) -> the length of the shortest way that was judged
+
+    uses = {}  # (subfolder, its sibling) -> the shortest way there
 
     def note(layer, what, chain):
         known = found.get((layer, what))
@@ -185,6 +214,11 @@ def violations(root):
             note(layer, f"{room[0]} has no room for {name}: it lies in one of its folders", [name])
             continue
         for ours, target, chain in tree.reach(name):
+            pair = ours and layer != "tests" and sibling_folders(name, ours)
+            if pair and (pair not in uses or len(chain) < len(uses[pair])):
+                uses[pair] = chain
+            if ours and name.startswith("apps/kv/") and layer_of(ours) in ("actors", "testing"):
+                note("apps/kv", f"apps/kv must not use {layer_of(ours)}, whose headers aren't installed", chain)
             # Neighbours reach the same headers, and only a shorter way to one could be news.
             if shortest.get((layer, room, ours or target), len(chain) + 1) <= len(chain):
                 continue
@@ -216,6 +250,7 @@ def violations(root):
                 note(layer, f"{layer} is pure, {word} is not", [name])
     for (_, what), chain in found.items():
         yield f"{what}: " + " -> ".join(chain)
+    yield from circles(uses)
 
 
 def main():

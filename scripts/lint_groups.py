@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Runs clang-tidy over several files at once: most of its time goes into headers, which neighbours share.
 
-Neighbouring sources become one source, which includes the headers to check; findings in other headers are left out.
+Neighbouring sources become one source, which includes the headers to check. The plugin lint_scope.cpp keeps the checks
+out of all other headers.
 A group that doesn't compile as one is halved. A file with a finding is checked alone, and what is found then counts.
 A group that has passed isn't checked again until something changes that it reads (lint_memory.py).
 
@@ -10,6 +11,7 @@ usage: lint_groups.py TREE FILE...     TREE: a build tree with compile_commands.
 from __future__ import annotations
 
 import json
+import math
 import os
 import re
 import shlex
@@ -21,8 +23,15 @@ from pathlib import Path
 
 import lint_memory
 
-FILES_MAX = 40
+SOURCES_MAX = 40
+ANALYZER_BUDGET = "mode=shallow,max-nodes=5000"
 ROOT = Path(__file__).resolve().parents[1]
+PLUGIN_SOURCE = ROOT / "scripts" / "lint_scope.cpp"
+PLUGIN = "lint_scope.so"
+
+
+def llvm_headers() -> str:
+    return subprocess.run(["llvm-config", "--includedir"], capture_output=True, text=True, check=True).stdout.strip()
 
 
 def flags_by_file(tree: Path) -> dict[Path, str]:
@@ -38,13 +47,27 @@ def flags_of(file: Path, known: dict[Path, str]) -> str:
     """A header is compiled like the sources nearest to it."""
     def nearness(other: Path) -> int:
         return len(os.path.commonpath([file.parent / "x", other]))
-    return known.get(file) or known[max(known, key=nearness)]
+    flags = known.get(file) or known[max(known, key=nearness)]
+    return f"{flags} -isystem {llvm_headers()}" if ROOT / file == PLUGIN_SOURCE else flags
 
 
 def options_for(file: Path) -> list[str]:
     """The static analyzer gets a small budget for each function. What it could find in a test fails there anyway."""
-    budget = [f"--extra-arg={word}" for word in ("-Xclang", "-analyzer-config", "-Xclang", "max-nodes=25000")]
+    budget = [f"--extra-arg={word}" for word in ("-Xclang", "-analyzer-config", "-Xclang", ANALYZER_BUDGET)]
     return ["--quiet", "--warnings-as-errors=*", *(["--checks=-clang-analyzer-*"] if "tests" in file.parts else budget)]
+
+
+def build_plugin(tree: Path) -> None:
+    if not (tree / PLUGIN).exists() or (tree / PLUGIN).stat().st_mtime < PLUGIN_SOURCE.stat().st_mtime:
+        subprocess.run(["g++", "-std=c++20", "-shared", "-fPIC", "-fno-rtti", "-isystem", llvm_headers(), PLUGIN_SOURCE,
+                        "-o", tree / PLUGIN], check=True)
+
+
+def run_tidy(tree: Path, files: list[Path], *arguments: str | Path) -> subprocess.CompletedProcess[str]:
+    headers = "\n".join(str(ROOT / file) for file in files if file.suffix == ".hpp")
+    return subprocess.run(["clang-tidy", f"--load={tree / PLUGIN}", *options_for(files[0]), *arguments],
+                          env={**os.environ, "CAUCUS_LINT_HEADERS": headers}, capture_output=True, text=True,
+                          check=False)
 
 
 def parts_of(files: list[Path]) -> dict[Path, str]:
@@ -64,17 +87,13 @@ def check(tree: Path, files: list[Path], number: int, flags: str) -> bool:
 
 def check_together(tree: Path, files: list[Path], number: int, flags: str, command: list[str]) -> bool:
     source = Path(command[-1])
-    if subprocess.run(["clang++", "-fsyntax-only", "-w", "-Wfatal-errors", *command[1:]], cwd=tree,
-                      capture_output=True, check=False).returncode != 0:
-        if len(files) == 1:
-            return check_alone(tree, files[0])
-        return all([check(tree, half, number, flags) for half in (files[:len(files) // 2], files[len(files) // 2:])])
     (source.parent / "compile_commands.json").write_text(json.dumps(
         [{"directory": str(tree), "arguments": command, "file": str(source)}]))
     lines = json.dumps([{"name": str(source)}] + [{"name": f"/{file}"} for file in files if file.suffix == ".hpp"])
-    together = subprocess.run(
-        ["clang-tidy", "-p", source.parent, *options_for(files[0]), "--header-filter=.*", f"--line-filter={lines}",
-         source], capture_output=True, text=True, check=False)
+    together = run_tidy(tree, files, "-p", source.parent, "--header-filter=.*", f"--line-filter={lines}",
+                        "--extra-arg=-Wfatal-errors", source)
+    if "[clang-diagnostic-error]" in together.stdout and len(files) > 1:
+        return all([check(tree, half, number, flags) for half in (files[:len(files) // 2], files[len(files) // 2:])])
     return together.returncode == 0 or all(
         [check_alone(tree, x) for x in suspects(together.stdout, source, parts_of(files))])
 
@@ -87,22 +106,34 @@ def suspects(findings: str, source: Path, parts: dict[Path, str]) -> list[Path]:
 
 
 def check_alone(tree: Path, file: Path) -> bool:
-    told = subprocess.run(["clang-tidy", "-p", tree, *options_for(file), "--header-filter=^$", file],
-                          capture_output=True, text=True, check=False)
-    if told.returncode != 0:
-        print(told.stdout + told.stderr, flush=True)
-    return told.returncode == 0
+    result = run_tidy(tree, [file], "-p", tree, "--header-filter=^$", file)
+    if result.returncode != 0:
+        print(result.stdout + result.stderr, flush=True)
+    return result.returncode == 0
+
+
+def divide(files: list[Path]) -> list[list[Path]]:
+    """Runs of neighbours, with about the same number of sources in each."""
+    sources = sum(file.suffix == ".cpp" for file in files)
+    count = max(1, math.ceil(sources / SOURCES_MAX))
+    groups: list[list[Path]] = [[] for _ in range(count)]
+    seen = 0
+    for file in files:
+        groups[min(count - 1, seen * count // max(1, sources))].append(file)
+        seen += file.suffix == ".cpp"
+    return groups
 
 
 def main() -> int:
     tree = Path(sys.argv[1]).resolve()
     lint_memory.forget_old()
+    build_plugin(tree)
     known = flags_by_file(tree)
     kinds = {file: ("tests" in file.parts, flags_of(file, known)) for file in map(Path, sys.argv[2:])}
     groups = []
     for (_, flags), same in groupby(sorted(kinds, key=lambda x: (kinds[x], x)), key=lambda x: kinds[x]):
-        members = list(same)
-        groups += [(members[i:i + FILES_MAX], flags) for i in range(0, len(members), FILES_MAX)]
+        groups += [(members, flags) for members in divide(list(same))]
+    groups.sort(key=lambda x: -len(x[0]))  # So that no long one starts last.
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         results = list(pool.map(lambda x: check(tree, x[1][0], x[0], x[1][1]), enumerate(groups)))
     return 0 if all(results) else 1

@@ -24,7 +24,7 @@ def folder() -> Path:
 def tools() -> bytes:
     """The linter's version, and the scripts that run it."""
     version = subprocess.run(["clang-tidy", "--version"], capture_output=True, check=True).stdout
-    return version + b"".join(x.read_bytes() for x in sorted(Path(__file__).parent.glob("lint_*.py")))
+    return version + b"".join(x.read_bytes() for x in sorted(Path(__file__).parent.glob("lint_*")))
 
 
 def key_of(source: Path, flags: list[str], options: list[str], root: Path) -> str | None:

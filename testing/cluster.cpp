@@ -91,7 +91,8 @@ public:
 
   void open(uint64_t id, const std::string& name) {
     auto& actor = actors.at(name);
-    actor.handles->insert_or_assign(id, nodes.node_of(id).open_replicated(name, actor.table));
+    actor.handles->insert_or_assign(id,
+                                    nodes.node_of(id).groups().open_replicated(name, actor.table));
   }
 
   /// Throws unless there is such a node, and it is running or not.
@@ -217,9 +218,9 @@ uint64_t cluster::leader(const std::string& name) {
     for (uint64_t id = 1; id <= nodes.size(); ++id) {
       if (!nodes.is_running(id))
         continue;
-      if (auto group = nodes.node_of(id).find_group(name))
+      if (auto group = nodes.node_of(id).groups().find_group(name))
         replicas.emplace(id, *std::move(group));
-      const auto gauge = nodes.node_of(id).context().board.find(name);
+      const auto gauge = nodes.node_of(id).parts().reports->board.find(name);
       if (const auto members = gauge ? gauge->members() : nullptr)
         voters = std::max<uint64_t>(voters, members->voters.size());
     }

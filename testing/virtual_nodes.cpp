@@ -1,7 +1,6 @@
 #include "testing/virtual_nodes.hpp"
 
 #include "actors/cluster/service.hpp"
-#include "actors/messages/message_instances.hpp"
 #include "base/assert.hpp"
 #include "caucus/node_connector.hpp"
 #include "raft/core_status.hpp"
@@ -79,7 +78,7 @@ void virtual_nodes::add_machine(uint64_t id) {
 
 virtual_nodes::~virtual_nodes() {
   for (auto& [id, running] : nodes_) // Whatever they still told each other, nobody wants to know.
-    network_->crash(running->context().options.id);
+    network_->crash(running->parts().node->options.id);
   while (!nodes_.empty())
     stop(nodes_.begin()->first);
   published_.clear();
@@ -215,7 +214,7 @@ result<void> virtual_nodes::start_with(uint64_t id, node_options with) {
 
 void virtual_nodes::crash(uint64_t id) {
   // Once disk and network are gone nothing that the node still does can be seen.
-  network_->crash(nodes_.at(id)->context().options.id);
+  network_->crash(nodes_.at(id)->parts().node->options.id);
   disks_.at(id)->crash(random_.next());
   nodes_.at(id)->give_nothing_away();
   stop(id);

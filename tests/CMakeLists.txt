@@ -148,6 +148,7 @@ caucus_meta_test(install TIMEOUT 900)
 set_tests_properties("meta: install" PROPERTIES FIXTURES_REQUIRED installed) # Two installations can't run at once.
 caucus_meta_test(compile_errors TIMEOUT 600)
 caucus_meta_test(scripts TIMEOUT 60)
+caucus_meta_test(changed_tests TIMEOUT 60)
 caucus_meta_test(sanitizers TIMEOUT 120)
 caucus_meta_test(tidy TIMEOUT 60)
 caucus_meta_test(raft_map TIMEOUT 60)
@@ -158,7 +159,7 @@ add_library(caucus_virtual_cluster STATIC support/virtual_cluster.cpp support/li
 caucus_unit(caucus_virtual_cluster all)
 target_link_libraries(caucus_virtual_cluster PUBLIC caucus::testing PRIVATE caucus_warnings)
 caucus_unit_tests(actors LINK caucus_virtual_cluster LABELS actors SOURCES ${CMAKE_SOURCE_DIR}/apps/sim/history/checker.cpp
-                   UNITS "/(replicated|clients)/" "/(admin|messages|links|storage|workers)/")
+                   UNITS "/(replicated|clients)/" "/(admin|interfaces|peers|reports|routing|links|storage|workers)/")
 add_test(NAME "actors: speed of pages, and beside handlers that hang"
          COMMAND test_actors --source-file=*metrics_test.cpp,*node_report_test.cpp,*node_stop_test.cpp)
 caucus_judge_speed("actors: speed of pages, and beside handlers that hang")

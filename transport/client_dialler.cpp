@@ -12,7 +12,7 @@ namespace caucus::transport {
 
 namespace {
 
-/// The longest that a node may answer with, whatever its own `frame-bytes-max` is.
+/// The longest frame that a node may answer with, whatever its own `frame-bytes-max` is.
 constexpr uint32_t answer_bytes_max = uint32_t{64} << 20;
 
 class dialler final : public client_dialler {
@@ -38,7 +38,7 @@ public:
     });
   }
 
-  /// Whoever lets go of it last may do so on its own thread, which can't wait for itself.
+  /// The last reference may be dropped on the dialler's own thread, which can't join itself.
   static void end(dialler* x) {
     if (x->thread_.is_current())
       std::thread{[x] { delete x; }}.detach();
@@ -53,7 +53,7 @@ private:
     callback done;
   };
 
-  /// `own` null: without TLS.
+  /// If `own` is null, the connection has no TLS.
   void reach(const wish& x, const tls::credentials_ptr& own) {
     const auto attempt = std::make_shared<dial>(*thread_.io(), std::vector{x.to.where});
     const auto limit = std::make_shared<asio::steady_timer>(*thread_.io(), 5 * x.to.timeout);
@@ -65,7 +65,7 @@ private:
         error{errc::unreachable, to_string(x.to.where) + ": its name doesn't resolve in time"});
     });
     attempt->start(x.to.timeout, [this, x, own, limit](result<dial::reached> outcome) {
-      if (limit->cancel() == 0) // It is over, and has been told.
+      if (limit->cancel() == 0) // The timeout has already reported the failure.
         return;
       if (outcome)
         greet(x, own, std::move(*outcome->socket));
@@ -90,7 +90,7 @@ private:
     lines_.greet(std::move(to), x.to.timeout, x.listener, done);
   }
 
-  /// TLS has failed there, and isn't needed.
+  /// TLS has failed at that address, and is optional.
   void reach_plainly(const wish& x, const error& why) {
     if (why.code == errc::stopping)
       x.done(why);

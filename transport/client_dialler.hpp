@@ -11,16 +11,16 @@ namespace caucus::transport {
 
 struct destination {
   endpoint where;
-  /// For each of the host's addresses, and for the answer to the hello. The name may take five
-  /// times as long: name servers are asked in turn.
+  /// Applies to each of the host's addresses, and to the answer to the hello. Resolving the name
+  /// may take five times as long, because name servers are asked in turn.
   std::chrono::milliseconds timeout{};
   tls::credentials_ptr own{}; ///< The connection is encrypted with these; null: it is plain.
-  node_id who{};              ///< Whose certificate it has to be; 0: any node's.
+  node_id who{};              ///< The node that the certificate must name; 0: any node.
   peer_transport by = peer_transport::tcp;
 };
 
-/// Connects programs without a node to nodes. All of a process share one, with one I/O thread: it
-/// ends with the last who holds it. Thread-safe.
+/// Connects programs without a node to nodes. A process has one dialler with one I/O thread, which
+/// ends with the last reference to it. Thread-safe.
 class client_dialler {
 public:
   using callback = std::function<void(result<client_link_ptr>)>;
@@ -28,10 +28,10 @@ public:
   static std::shared_ptr<client_dialler> shared();
   virtual ~client_dialler() = default;
 
-  /// Resolves, connects and says hello. `done` is called once, on the I/O thread. If it got a link,
-  /// `listener` hears what the node says from then on, and otherwise nothing.
+  /// Resolves, connects and sends the hello. `done` is called once, on the I/O thread. If it gets a
+  /// link, `listener` receives the node's messages from then on.
   virtual void connect(const destination& to, client_listener_ptr listener, callback done) = 0;
-  /// On the I/O thread; not at all if this ends before.
+  /// Runs on the I/O thread, unless the dialler ends first.
   virtual void run_after(std::chrono::milliseconds pause, std::function<void()> run) = 0;
 };
 

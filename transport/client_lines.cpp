@@ -12,22 +12,23 @@ namespace caucus::transport {
 
 namespace {
 
-/// More programs than that are served by other nodes.
+/// Further programs have to connect to other nodes.
 constexpr size_t lines_max = 10'000;
-/// A line that was silent for so long is dead. Both sides see to it that it isn't silent.
+/// A connection that is silent for this long is dead. Both sides send keep-alives.
 constexpr std::chrono::milliseconds silence_max{10'000};
-/// Who was refused has so long to read why; who has been accepted, to send the rest of its hello.
+/// The time for a refused client to read the reason, and for an accepted one to finish its hello.
 constexpr std::chrono::milliseconds last_word_max{3000};
 constexpr std::chrono::milliseconds sweep_pause{100};
-/// If more waits to be read, only short messages are taken: a refusal has to get through.
+/// While more bytes wait to be sent, only short messages are accepted, so that refusals get
+/// through.
 constexpr uint64_t waiting_bytes_max = uint64_t{16} << 20;
 constexpr uint64_t short_bytes_max = 4096;
-/// With the last long answer, which may have many frames and is in memory already.
+/// Includes the last long answer, which may have many frames and is in memory already.
 constexpr uint64_t queue_bytes_max = uint64_t{256} << 20;
 
 /// Nodes of release 0.1.0 speak version 1, and refuse all but members.
 constexpr uint16_t first_version_with_clients = 2;
-/// Whoever is let in without TLS is told of so often.
+/// Shortest interval between warnings about clients without TLS.
 constexpr std::chrono::minutes plain_pause{1};
 
 std::string name(const node_identity& x) {
@@ -36,7 +37,7 @@ std::string name(const node_identity& x) {
 
 } // namespace
 
-/// What a listener holds of its line.
+/// The handle that a listener has for its connection.
 class client_lines::line_end final : public client_link {
 public:
   line_end(client_lines& of, connection_ptr link) : io_{of.io_}, of_{&of}, link_{std::move(link)} {}
@@ -170,7 +171,7 @@ void client_lines::on_hello(const connection_ptr& from, std::span<const std::byt
   from->confirm();
 }
 
-/// Before `tls-optional` is taken away, somebody has to know who would be locked out.
+/// Operators need to know which clients would be locked out without `tls-optional`.
 void client_lines::tell_of_plain(const endpoint& who) {
   const auto now = steady_clock::now();
   if (told_of_plain_ && now - *told_of_plain_ < plain_pause)
@@ -198,7 +199,7 @@ void client_lines::on_reply(const connection_ptr& from, std::span<const std::byt
   }
   from->establish(x->from, purpose());
   from->confirm();
-  from->send(just(make_keep_alive())); // It says that we agree.
+  from->send(just(make_keep_alive())); // A keep-alive tells the client that it is accepted.
   std::exchange(of.done, {})(client_link_ptr{std::make_shared<line_end>(*this, from)});
 }
 
@@ -233,7 +234,7 @@ void client_lines::sweep_later() {
   sweep_timer_.async_wait([this](const error_code& status) {
     if (status || is_stopped_ || lines_.empty())
       return;
-    sweep_later(); // First: a sweep that fails must not be the last.
+    sweep_later(); // Scheduled first, so that sweeps go on if this one throws.
     std::vector<connection_ptr> open;
     for (const auto& [link, x] : lines_)
       open.push_back(link);

@@ -9,23 +9,24 @@
 
 namespace caucus::transport {
 
-/// The connections between nodes and programs without one, as either side has them. Lives on one
-/// I/O thread; the links that it gives out may be used on any, also after its end.
+/// The connections between nodes and programs without a node, on either side. Lives on one I/O
+/// thread. Its links may be used on any thread, also after it has ended.
 class client_lines final : private connection_owner {
 public:
   using callback = std::function<void(result<client_link_ptr>)>;
 
-  /// `own` null: a node that takes whoever comes.
+  /// If `own` is null, a node accepts clients without certificates.
   client_lines(std::shared_ptr<asio::io_context> io, uint32_t frame_bytes_max,
                tls::credentials_ptr own = {});
 
-  /// A node's side: who it is, who listens to those that come, and who hears of those refused.
+  /// For a node: sets its identity, the handler for new clients, and the one for refusals.
   void serve(const node_identity& self,
              std::function<client_listener_ptr(client_link_ptr)> on_client,
              std::function<void(const error&)> on_refused = {});
-  /// Somebody whose first frame is a client's hello.
+  /// Takes over a connection whose first frame is a client's hello.
   void accept(stream x);
-  /// A program's side: says hello, and waits so long for the answer. `done` is called once.
+  /// For a program: sends the hello, and waits for the answer until the timeout. `done` is called
+  /// once.
   void greet(stream x, std::chrono::milliseconds timeout, client_listener_ptr listener,
              callback done);
   void stop(const error& why);
@@ -33,9 +34,9 @@ public:
 private:
   class line_end;
   struct line {
-    client_listener_ptr listener; ///< Null: it was told of the end, or there is none yet.
+    client_listener_ptr listener; ///< Null before there is one, and after it was told of the end.
     callback done;                ///< Until the node has answered our hello.
-    /// Then it is closed, unless it is established.
+    /// The connection is closed at this time, unless it is established.
     steady_clock::time_point deadline;
     uint64_t written = 0; ///< Until `moved_at`.
     steady_clock::time_point moved_at = steady_clock::now();
@@ -51,7 +52,7 @@ private:
   void on_hello(const connection_ptr& from, std::span<const std::byte> body);
   void tell_of_plain(const endpoint& who);
   void on_reply(const connection_ptr& from, std::span<const std::byte> body);
-  /// Says why, and waits for the other side to hang up.
+  /// Sends the reason, and waits for the other side to close the connection.
   void refuse(const connection_ptr& whom, const error& why);
   connection_ptr add(stream over, connection::direction who, line x);
   static void tell_end(line& x, const error& why);

@@ -14,18 +14,19 @@ namespace caucus::transport {
 
 namespace {
 
-/// The kernel may wake us before enough bytes are there: if it is short of memory, or if no more
-/// will come.
+/// The kernel may report the socket readable before enough bytes are there: when it is short of
+/// memory, or when no more will come.
 constexpr unsigned vain_looks_max = 64;
 
-/// OpenSSL takes 42 KiB for each that isn't done. Of more, the oldest gives way: it must have had
-/// the time for some round trips.
+/// OpenSSL takes 42 KiB for each unfinished handshake. Beyond this number the oldest is closed, if
+/// it has had the time for some round trips.
 constexpr ptrdiff_t handshakes_max = 1024;
-/// So many may wait although descriptors are short, or nobody from afar would get in.
+/// This many connections may wait although descriptors are short. Otherwise distant peers would
+/// never get in.
 constexpr size_t waiting_min = 64;
 constexpr size_t first_bytes_max = frame_header_bytes + hello_bytes_max;
 
-/// The kernel tells of so many bytes and not of fewer (socket(7), SO_RCVLOWAT).
+/// The socket becomes readable only with this many bytes (socket(7), SO_RCVLOWAT).
 void wake_at(tcp::socket& socket, size_t bytes) {
   const int wanted = static_cast<int>(bytes);
   ::setsockopt(socket.native_handle(), SOL_SOCKET, SO_RCVLOWAT, &wanted, sizeof wanted);
@@ -71,7 +72,7 @@ void door::let_in(stream x) {
   const bool is_crowded =
     waiting_.size() >= waiting_max_
     || (waiting_.size() >= waiting_min && is_near_limit(x.socket.native_handle(), 4));
-  if (is_crowded) // A hello takes milliseconds: who waits longest says nothing.
+  if (is_crowded) // A hello takes milliseconds, so the oldest connection is a silent one.
     send_away(waiting_.begin(), {});
   waiting_.push_back(std::make_shared<visitor>(std::move(x)));
   const auto whom = std::prev(waiting_.end());
@@ -148,7 +149,7 @@ void door::look_inside(place whom) {
     wait(tcp::socket::wait_read, whom);
   else if (at.is == status::wants_write)
     wait(tcp::socket::wait_write, whom);
-  else // Who has only hung up is no news.
+  else // Don't report a plain disconnect.
     send_away(whom, inside.failure().code == errc::malformed ? inside.failure() : error{});
 }
 
@@ -193,7 +194,7 @@ void door::sweep_later() {
   sweep_timer_.async_wait([this](const error_code& status) {
     if (status || is_closed_)
       return;
-    sweep_later(); // First: a sweep that fails must not be the last.
+    sweep_later(); // Scheduled first, so that sweeps go on if this one throws.
     if (own_)
       own_->look();
     while (!waiting_.empty() && steady_clock::now() - waiting_.front()->since > patience_)

@@ -12,13 +12,13 @@
 
 namespace caucus::transport {
 
-/// Accepts whoever comes to a node's port and finds out who speaks there, on a thread of its own:
-/// strangers cost those who are known nothing. Bytes are looked at and left in the socket, so that
-/// whoever takes the connection over reads it from its beginning. The inside of TLS and of a
-/// WebSocket is looked at like that; the door shakes hands for TLS.
+/// Accepts the connections to a node's port and finds out their protocols. It has its own thread,
+/// so unknown connections don't slow established ones. It only peeks at the first bytes, and the
+/// next owner reads the connection from its beginning. It looks inside TLS and WebSockets in the
+/// same way, and makes the TLS handshake.
 class door {
 public:
-  /// What becomes of those who have spoken. Called on the door's thread.
+  /// Takes over connections whose protocol is known. Called on the door's thread.
   struct ways {
     std::function<void(stream)> on_member;
     std::function<void(stream)> on_client;
@@ -27,8 +27,8 @@ public:
     std::function<void(const error&)> on_stranger;
   };
 
-  /// Whoever hasn't said who it is by then is hung up on. Of more than `waiting_max`, the oldest.
-  /// `own` null: nobody is encrypted.
+  /// A connection whose protocol is still unknown at the timeout is closed, and so is the oldest of
+  /// more than `waiting_max`. If `own` is null, the port has no TLS.
   door(std::chrono::milliseconds patience, size_t waiting_max, tls::credentials_ptr own = {})
     : patience_{patience}, waiting_max_{waiting_max}, own_{std::move(own)} {}
   ~door() { stop(); }
@@ -38,11 +38,12 @@ public:
   /// Binds and listens, see `acceptor::open`.
   result<void> open(const endpoint& where) { return acceptor_.open(where); }
   void start(ways where_to);
-  /// Of an HTTP connection that has become a WebSocket: who speaks inside? Any thread.
+  /// Finds out the protocol inside an HTTP connection that has become a WebSocket. Any thread.
   void take_back(stream x);
-  /// All others are hung up on from now on. Then runs `done` on the door's thread; doesn't wait.
+  /// Closes all connections but HTTP from now on. Then runs `done` on the door's thread; doesn't
+  /// wait.
   void admit_only_http(std::function<void()> done);
-  /// Runs `last` on the door's thread when nobody is let in any more, and ends it.
+  /// Stops accepting, runs `last` on the door's thread, and ends that thread.
   void stop(std::function<void()> last = {});
   [[nodiscard]] endpoint local() const { return acceptor_.local(); }
   [[nodiscard]] const std::shared_ptr<asio::io_context>& io() const noexcept {
@@ -55,9 +56,9 @@ private:
 
     stream is_at;
     steady_clock::time_point since = steady_clock::now();
-    size_t wanted = 0;       ///< So many bytes will tell more.
-    unsigned vain_looks = 0; ///< That showed fewer.
-    bool is_gone = false;    ///< Somebody else's, or closed.
+    size_t wanted = 0;       ///< The number of bytes that is needed to decide.
+    unsigned vain_looks = 0; ///< How often the socket was readable with fewer bytes.
+    bool is_gone = false;    ///< Handed over, or closed.
   };
   using place = std::list<std::shared_ptr<visitor>>::iterator;
 

@@ -7,8 +7,8 @@
 
 namespace caucus::transport {
 
-/// What a layer has taken from below before anybody reads it. Belongs to that layer, under its
-/// lock. `take(into)` is the layer's own read, and returns its `progress`.
+/// The bytes that a layer has read ahead for `peek`. The layer's lock guards them. `take(into)` is
+/// the layer's own read, and returns its `progress`.
 class early_bytes {
 public:
   [[nodiscard]] bool empty() const noexcept { return kept_.empty(); }

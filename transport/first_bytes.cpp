@@ -41,7 +41,7 @@ first_look look_at(std::span<const std::byte> bytes) {
   }
   const auto size = frame_header_bytes + header->length;
   if (header->kind != frame_kind::hello)
-    return {speaker::member}; // Who will be told that it is out of turn.
+    return {speaker::member}; // The transport refuses it as an unexpected frame.
   if (bytes.size() < size)
     return {speaker::unknown, size};
   const auto said = decode_hello(bytes.subspan(frame_header_bytes, header->length));

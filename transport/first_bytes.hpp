@@ -7,20 +7,20 @@
 
 namespace caucus::transport {
 
-/// Who speaks on a new connection to a node's port.
+/// The sort of peer on a new connection to a node's port.
 enum class speaker {
-  unknown, ///< Not enough has come.
+  unknown, ///< Too few bytes have arrived.
   member,
   client, ///< A program without a node.
   http,
-  tls,      ///< What it says comes after the handshake.
-  stranger, ///< Nobody of these.
+  tls,      ///< The protocol inside shows after the handshake.
+  stranger, ///< None of these.
 };
 
 struct first_look {
   speaker who = speaker::unknown;
-  size_t wanted = 0; ///< Unknown: so many bytes will tell more.
-  error why{};       ///< Why it is nobody who speaks in frames.
+  size_t wanted = 0; ///< For `unknown`: the number of bytes that is needed to decide.
+  error why{};       ///< Why the bytes aren't a frame.
 };
 
 /// Judges by the bytes that have come, from the first one on.

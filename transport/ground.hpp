@@ -19,7 +19,7 @@ public:
 
   /// Null: the socket itself.
   [[nodiscard]] layer* below() const noexcept { return below_.get(); }
-  /// Of a call that has left this `errno`.
+  /// The error for a call that has failed with this `errno`.
   [[nodiscard]] error failure(int failed_errno) const;
 
 private:

@@ -13,7 +13,7 @@ void io_thread::start(const char* name) {
   thread_ = std::thread{[io = io_] {
     const auto work = asio::make_work_guard(*io);
     for (;;) {
-      // Handlers don't throw but for lack of memory; then the one that failed is lost and no other.
+      // Handlers throw only for lack of memory. The other handlers go on then.
       try {
         io->run();
         return;
@@ -32,7 +32,7 @@ void io_thread::stop(std::function<void()> last) {
   asio::post(*io_, [this, last = std::move(last)] {
     if (last)
       last();
-    // Behind what was cancelled, so that the sockets are closed when `stop` returns.
+    // Posted behind the cancelled operations, so that the sockets are closed when `stop` returns.
     asio::post(*io_, [this] { io_->stop(); });
   });
   thread_.join();

@@ -8,15 +8,15 @@
 
 namespace caucus::transport {
 
-/// A thread that runs the handlers of one `io_context`. What they use outlives `stop`.
+/// A thread that runs the handlers of one `io_context`. What the handlers use must outlive `stop`.
 class io_thread {
 public:
   ~io_thread() { stop(); }
 
-  /// `name`: for those who look at a process's threads; 15 letters.
+  /// `name` appears in lists of the process's threads, and has at most 15 bytes.
   void start(const char* name);
-  /// Runs `last` on the thread and ends it; what is still to be done then is dropped. Does nothing
-  /// if it doesn't run.
+  /// Runs `last` on the thread, drops all other handlers, and ends the thread. Does nothing if the
+  /// thread isn't running.
   void stop(std::function<void()> last = {});
   [[nodiscard]] bool is_current() const { return thread_.get_id() == std::this_thread::get_id(); }
   /// Sockets may outlive the thread.

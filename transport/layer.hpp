@@ -20,7 +20,7 @@ public:
     done,
     wants_read,  ///< Again, when the socket is readable.
     wants_write, ///< Again, when it is writable.
-    ended,       ///< The other side has said all.
+    ended,       ///< The other side has closed its end.
     failed,      ///< `failure` says how.
   };
   struct progress {
@@ -30,15 +30,15 @@ public:
 
   virtual ~layer() = default;
 
-  /// The first thing to do, until it is done. It includes the layers below.
+  /// Call this first, until it is done. It includes the handshakes of the layers below.
   virtual status shake_hands() = 0;
   [[nodiscard]] virtual bool is_ready() const noexcept = 0;
 
   virtual progress read(std::span<std::byte> into) = 0;
-  /// Bytes of the socket are here already: don't wait for it, but `read`.
+  /// Whether the layer has buffered input. If so, call `read` without waiting for the socket.
   [[nodiscard]] virtual bool has_more() const = 0;
-  /// All that has come, as far as there is room, and the bytes stay. Fewer than that are there:
-  /// `is` says what to wait for.
+  /// Like `read`, but leaves the bytes for the next call. If they don't fill `into`, `is` says what
+  /// to wait for.
   virtual progress peek(std::span<std::byte> into) = 0;
   /// As `sendmsg` on a non-blocking socket, but may write less. After an EAGAIN the next call has
   /// to begin with the same bytes, in the same parts. EAGAIN also until the handshake is done,

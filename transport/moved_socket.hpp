@@ -10,10 +10,11 @@
 
 namespace caucus::transport {
 
-/// A socket between two threads: Asio's belong to the one whose `io_context` they were made with.
+/// Carries a socket from one thread to another, because Asio's sockets belong to their
+/// `io_context`.
 class moved_socket {
 public:
-  /// On the thread that it leaves. Nothing may be under way on it.
+  /// Call this on the socket's old thread, with no operation pending.
   explicit moved_socket(tcp::socket from) {
     error_code failed;
     protocol_ = from.local_endpoint(failed).protocol();

@@ -85,7 +85,7 @@ result<std::string> own_host_towards(const endpoint& other) {
 bool has_public_address() {
   ifaddrs* first = nullptr;
   if (::getifaddrs(&first) != 0)
-    return true; // Who can't tell is careful.
+    return true; // If in doubt, assume that the machine is exposed.
   bool is_public = false;
   for (const auto* x = first; x != nullptr; x = x->ifa_next) {
     if (x->ifa_addr == nullptr || (x->ifa_flags & IFF_UP) == 0)

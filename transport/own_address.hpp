@@ -4,16 +4,16 @@
 
 namespace caucus::transport {
 
-/// What an address is to the machine that it is asked on.
+/// How an address relates to this machine.
 enum class locality {
-  here,      ///< Its own, in some network: it can be listened on.
-  loopback,  ///< Its own, and no other machine reaches it.
+  here,      ///< One of its addresses in some network, on which it can listen.
+  loopback,  ///< One of its addresses, which no other machine reaches.
   elsewhere, ///< Another machine's, or one that this machine doesn't have yet.
   unknown,   ///< The name doesn't resolve, or not yet.
 };
 
-/// Of a name that stands for several addresses, the first of these that holds for one of them. May
-/// wait for a name server.
+/// For a name with several addresses, returns the first value that applies to any of them. May wait
+/// for a name server.
 locality locate(const endpoint& where);
 
 /// This machine's address on the way to another one. Sends nothing; may wait for a name server.

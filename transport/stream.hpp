@@ -19,8 +19,8 @@ struct stream {
 
   /// Of a socket that has reached `place`. Nothing is sent before the handshake.
   static stream dialled(tcp::socket x, const endpoint& place, peer_transport how);
-  /// From now on all goes through a WebSocket, whose request was accepted. What was encrypted until
-  /// now ends at a proxy, and proves nothing about who speaks inside.
+  /// Sends all further data through a WebSocket whose request was accepted. The outer TLS ends at a
+  /// proxy, so it proves nothing about the peer inside.
   void begin_tunnel();
 
   /// What reads and writes go through; null: the socket itself.
@@ -35,7 +35,7 @@ struct stream {
   /// comes again.
   size_t read_some(asio::mutable_buffer into, error_code& failed);
   size_t write_some(asio::const_buffer from, error_code& failed);
-  /// `done(error_code)` when there is something to read, an end perhaps.
+  /// Calls `done(error_code)` when data or the end of the stream can be read.
   template <class Done>
   void async_wait_read(Done done) {
     if (top() && top()->has_more())

@@ -1,4 +1,4 @@
-// Who comes to the port: members go to the I/O thread, clients and HTTP stay off it.
+// The connections that arrive at the port: peers move to the I/O thread, clients and HTTP don't.
 #include "transport/moved_socket.hpp"
 #include "transport/tcp_transport.hpp"
 #include "transport/tls/admission.hpp"

@@ -19,19 +19,19 @@ class client_link {
 public:
   virtual ~client_link() = default;
 
-  /// A request or an answer, in several frames if one is too small for it. False: nothing was
-  /// taken, because the connection has ended, or because too much waits already for the other side
-  /// to read it. Short ones are taken even then.
+  /// Sends a request or an answer, in several frames if necessary. Returns false, and sends
+  /// nothing, if the connection has ended or too much is waiting to be sent. Short messages are
+  /// accepted even then.
   virtual bool send(std::vector<frame> x) = 0;
   bool send(frame x) { return send(just(std::move(x))); }
-  /// Tells the other side why, if it can still be told.
+  /// Sends the reason to the other side, if that is still possible.
   virtual void close(const error& why) = 0;
   [[nodiscard]] virtual const endpoint& remote() const = 0;
 };
 
 using client_link_ptr = std::shared_ptr<client_link>;
 
-/// What comes over it. Called from an I/O thread: must return quickly and never throw.
+/// Receives the messages of a link. Called from an I/O thread: must return quickly and never throw.
 class client_listener {
 public:
   virtual ~client_listener() = default;
@@ -40,15 +40,15 @@ public:
   /// can't be read, and the connection ends.
   virtual bool on_body(std::span<const std::byte> body,
                        const std::shared_ptr<const void>& memory) = 0;
-  /// Once, and the last call.
+  /// Called once, after all other calls.
   virtual void on_end(const error& why) = 0;
 };
 
 using client_listener_ptr = std::shared_ptr<client_listener>;
 
-/// Who comes to a node's port without being a member.
+/// The handlers for connections to a node's port that aren't from peers.
 struct visitors {
-  /// A program without a node has said hello: what it says from then on is for the listener.
+  /// Called when a program without a node has said hello. The returned listener gets its messages.
   std::function<client_listener_ptr(client_link_ptr)> on_client;
   http::request_handler on_http;
 };

@@ -2,7 +2,7 @@
 
 #include "actors/clients/client_page_exchange.hpp"
 #include "actors/clients/client_responder.hpp"
-#include "actors/messages/error_words.hpp"
+#include "actors/interfaces/error_words.hpp"
 
 #include <caf/attachable.hpp>
 #include <caf/make_actor.hpp>

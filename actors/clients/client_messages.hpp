@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/replicated/handler_kinds.hpp"
+#include "actors/replicated/machine/handler_kinds.hpp"
 #include "caucus/messages.hpp"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "actors/clients/client_responder.hpp"
 
-#include "actors/messages/error_words.hpp"
+#include "actors/interfaces/error_words.hpp"
 #include "caucus/outcome_error.hpp"
 
 namespace caucus {

@@ -3,9 +3,9 @@
 #include "actors/clients/client_credentials.hpp"
 #include "actors/clients/port_connector.hpp"
 #include "actors/clients/remote_shards.hpp"
-#include "actors/messages/shard_names.hpp"
-#include "actors/replicated/connected_handle.hpp"
-#include "actors/replicated/handler_kinds.hpp"
+#include "actors/replicated/machine/handler_kinds.hpp"
+#include "actors/replicated/remote/connected_handle.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "actors/workers/boot_clock.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
 #include "caucus/node_connector.hpp"
@@ -116,9 +116,9 @@ caf::strong_actor_ptr open_connection(caf::actor_system& system, const std::stri
 std::shared_ptr<kind_client> open_kind(caf::actor_system& system, const std::string& kind,
                                        connection to) {
   const auto messages = to.messages;
-  if (kind.empty() || kind.size() > 64 || kind.find('/') != std::string::npos)
+  if (!is_valid_kind(kind))
     return kind_client::refusing(system, messages,
-                                 {errc::invalid_argument, "a kind has 1 to 64 bytes without '/'"});
+                                 {errc::invalid_argument, std::string{kind_rule}});
   return std::make_shared<kind_client>(system, messages,
                                        make_remote_shards(system, kind, std::move(to)));
 }

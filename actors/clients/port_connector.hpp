@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/reply_address.hpp"
+#include "actors/interfaces/reply_address.hpp"
 #include "actors/workers/mailboxless_actor.hpp"
 #include "base/endpoint.hpp"
 #include "transport/client_dialler.hpp"

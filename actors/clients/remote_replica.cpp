@@ -1,6 +1,6 @@
 #include "actors/clients/remote_replica.hpp"
 
-#include "actors/messages/caller.hpp"
+#include "actors/interfaces/caller.hpp"
 #include "caucus/options.hpp"
 #include "caucus/outcome_error.hpp"
 #include "transport/wire_format.hpp"

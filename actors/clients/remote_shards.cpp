@@ -1,8 +1,8 @@
 #include "actors/clients/remote_shards.hpp"
 
-#include "actors/messages/error_words.hpp"
-#include "actors/messages/shard_names.hpp"
+#include "actors/interfaces/error_words.hpp"
 #include "actors/named/shard_count_query.hpp"
+#include "actors/shards/shard_names.hpp"
 
 #include <caf/event_based_actor.hpp>
 

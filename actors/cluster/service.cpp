@@ -1,27 +1,27 @@
 #include "actors/cluster/service.hpp"
 
-#include "actors/cluster/balancer.hpp"
-#include "actors/cluster/catalog_client.hpp"
-#include "actors/cluster/catalog_discovery.hpp"
-#include "actors/cluster/catalog_replica.hpp"
-#include "actors/cluster/catalog_shards.hpp"
-#include "actors/cluster/group_founder.hpp"
-#include "actors/cluster/group_proxy.hpp"
-#include "actors/cluster/health_monitor.hpp"
-#include "actors/cluster/kind_founder.hpp"
-#include "actors/cluster/message_relay.hpp"
-#include "actors/cluster/node_reporter.hpp"
-#include "actors/cluster/own_health.hpp"
-#include "actors/cluster/placement_controller.hpp"
-#include "actors/cluster/recovery_coordinator.hpp"
-#include "actors/cluster/replica_manager.hpp"
-#include "actors/cluster/request_router.hpp"
-#include "actors/cluster/rpc_endpoint.hpp"
+#include "actors/cluster/calls/group_proxy.hpp"
+#include "actors/cluster/calls/request_router.hpp"
+#include "actors/cluster/calls/rpc_endpoint.hpp"
+#include "actors/cluster/catalog_actors/catalog_client.hpp"
+#include "actors/cluster/catalog_actors/catalog_discovery.hpp"
+#include "actors/cluster/catalog_actors/catalog_replica.hpp"
+#include "actors/cluster/catalog_actors/catalog_shards.hpp"
+#include "actors/cluster/catalog_actors/node_reporter.hpp"
+#include "actors/cluster/monitoring/health_monitor.hpp"
+#include "actors/cluster/monitoring/own_health.hpp"
+#include "actors/cluster/monitoring/stop_coordinator.hpp"
+#include "actors/cluster/placement/balancer.hpp"
+#include "actors/cluster/placement/placement_controller.hpp"
+#include "actors/cluster/relay/message_relay.hpp"
+#include "actors/cluster/replicas/group_founder.hpp"
+#include "actors/cluster/replicas/kind_founder.hpp"
+#include "actors/cluster/replicas/recovery_coordinator.hpp"
+#include "actors/cluster/replicas/replica_manager.hpp"
 #include "actors/cluster/rules/group_settings.hpp"
 #include "actors/cluster/rules/placement.hpp"
-#include "actors/cluster/stop_coordinator.hpp"
-#include "actors/cluster/upgrade_coordinator.hpp"
-#include "actors/replicated/replicated_machine.hpp"
+#include "actors/cluster/versions/upgrade_coordinator.hpp"
+#include "actors/replicated/machine/replicated_machine.hpp"
 #include "actors/upgrades/version_file.hpp"
 
 #include <caf/send.hpp>
@@ -39,11 +39,11 @@ error has_stopped() { return {errc::stopping, "the node is stopped"}; }
 
 service::service(const setup& how)
   : system_{how.system},
-    context_{how.node, how.host, how.directory, how.boot},
+    context_{how.context},
     plan_{how.plan},
     requests_{std::make_shared<budget>(waiting_requests_max)} {
   const auto coordinator = std::make_shared<caf::weak_actor_ptr>();
-  open_programs(coordinator, how.boot);
+  open_programs(coordinator, context_.boot);
   const auto spawn = [&]<class Actor>(std::type_identity<Actor>, spelling::run_queue* home) {
     caf::actor_config config{home};
     auto who = system_.spawn_class<Actor, caf::no_spawn_options>(config, home, &context_);
@@ -68,39 +68,43 @@ service::service(const setup& how)
   context_.stops = spawn(std::type_identity<stop_coordinator>{}, how.health_thread);
   *coordinator = caf::actor_cast<caf::weak_actor_ptr>(context_.upgrade);
 
-  how.node.catalog = context_.copy;
-  how.node.health = context_.verdicts;
-  how.node.replicas.set_epoch(rng::mix(how.node.past->own().value()) ^ rng::mix(how.boot.value()));
-  how.node.on_replica_failed = [this](const std::string& name, uint64_t generation) {
-    if (is_placed(generation))
-      caf::anon_send(context_.replicas, replica_failed{name});
-  };
-  how.node.on_call = [this](group_received x) { caf::anon_send(context_.rpc, std::move(x)); };
-  how.node.on_elected = [this](const std::string& name, uint64_t generation) {
-    if (is_placed(generation))
-      caf::anon_send(context_.replicas, replica_elected{name});
-    else
-      caf::anon_send(context_.founder, replica_elected{name});
-    caf::anon_send(context_.upgrade, version_demanded{name});
-  };
+  context_.reports.replicas.set_epoch(rng::mix(context_.peers.past->own().value())
+                                      ^ rng::mix(context_.boot.value()));
+}
+
+void service::on_elected(const std::string& group, uint64_t generation) {
+  if (is_placed(generation))
+    caf::anon_send(context_.replicas, replica_elected{group});
+  else
+    caf::anon_send(context_.founder, replica_elected{group});
+  caf::anon_send(context_.upgrade, version_demanded{group});
+}
+
+void service::on_failed(const std::string& group, uint64_t generation) {
+  if (is_placed(generation))
+    caf::anon_send(context_.replicas, replica_failed{group});
+}
+
+void service::on_call(group_received parts) const {
+  caf::anon_send(context_.rpc, std::move(parts));
 }
 
 void service::open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordinator,
                             boot_count boot) {
   auto& node = context_.node;
   upgrades::program_registry::setup how{
-    .process = rng::mix(node.environment->seed ^ node.past->own().value()
+    .process = rng::mix(node.environment->seed ^ context_.peers.past->own().value()
                         ^ static_cast<uint64_t>(node.environment->wall_clock_ns()))
                + boot.value(),
     .defers = node.options.defer_upgrades};
-  if (node.gate->speaks() >= feature_level::balance)
+  if (context_.peers.gate->speaks() >= feature_level::balance)
     how.on_demand = [coordinator](const std::string& group) {
       if (const auto to = caf::actor_cast<upgrade_actor>(*coordinator))
         caf::anon_send(to, version_demanded{group, !group.empty()});
     };
   context_.programs = std::make_shared<upgrades::program_registry>(std::move(how));
   if (const auto loaded = upgrades::load_versions(
-        context_.directory, node.peers->founding().id.value(), *context_.programs);
+        context_.directory, context_.peers.registry->founding().id.value(), *context_.programs);
       !loaded)
     node.log().warning("event=versions_ignored reason=\"" + loaded.reason().what
                        + R"(" action="none: the groups and the other nodes have the same")");
@@ -114,13 +118,14 @@ std::string service::version_key(const std::string& name) const {
 void service::report_stored(const std::vector<persistence::recovered_group>& stored) {
   for (const auto& x : stored)
     if (is_placed(x.descriptor.generation) && x.descriptor.uid && !x.descriptor.name.empty())
-      report_stored_replica(context_.node, x);
+      report_stored_replica(context_.reports, x);
 }
 
 void service::withhold_readiness() {
   auto& node = context_.node;
-  if (!node.past->is_first() || (!node.options.join_at.empty() && node.catalog_facts.mark() == 0))
-    node.unready.set_repair_reason(std::string{catalog_unread_text});
+  if (!context_.peers.past->is_first()
+      || (!node.options.join_at.empty() && node.catalog_facts.mark() == 0))
+    context_.reports.unready.set_repair_reason(std::string{catalog_unread_text});
 }
 
 void service::start(std::vector<persistence::recovered_group> stored, std::set<group_id> deleted) {
@@ -175,7 +180,7 @@ result<void> service::offer(const std::string& kind, const handler_table& table)
   if (auto entered = programs().enter(kind, table); !entered) {
     context_.node.log().error("event=kind_refused reason=\"" + entered.reason().what + "\"");
     if (entered.reason().code == errc::version_mismatch)
-      context_.node.unready.set_outdated(entered.reason().what);
+      context_.reports.unready.set_outdated(entered.reason().what);
     return entered;
   }
   offered_.emplace(kind, std::make_shared<const handler_table>(table));
@@ -235,7 +240,7 @@ result<void> service::check(const group_command& x) const {
     return error{errc::invalid_argument, "a group's name has 1 to 255 bytes"};
   const auto known = copy().find(x.name);
   if (x.verb == group_verb::erase && known && !is_placed(known->generation)
-      && context_.node.board.find(x.name))
+      && context_.reports.board.find(x.name))
     return error{errc::invalid_change, "this node's program opens the group '" + x.name
                                          + "' itself: take it out of the program first"};
   if (x.verb == group_verb::configure)
@@ -282,10 +287,10 @@ void service::submit(std::variant<lookup, node_command, group_command> what,
 
 void service::submit(node_request what, uint64_t node, const callback<uint64_t>& done) {
   const bool is_known = copy().all()->find(node) != nullptr;
-  if (is_known && what == node_request::remove && is_alive(context_.node, node))
+  if (is_known && what == node_request::remove && is_alive(context_.peers, node))
     return done(
       error{errc::invalid_change, node_name(node) + " is running: use leave, or stop it first"});
-  if (is_known && what == node_request::leave && !is_alive(context_.node, node))
+  if (is_known && what == node_request::leave && !is_alive(context_.peers, node))
     return done(
       error{errc::invalid_change,
             node_name(node) + " doesn't answer: start it, or use remove if it is gone for good"});

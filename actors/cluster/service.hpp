@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/cluster/cluster_context.hpp"
-#include "actors/cluster/handle_factory.hpp"
+#include "actors/cluster/calls/handle_factory.hpp"
+#include "actors/cluster/common/cluster_context.hpp"
 #include "caucus/named_actors.hpp"
 
 #include <caf/actor_system.hpp>
@@ -14,19 +14,16 @@ enum class node_request : uint8_t { drain, leave, remove, keep };
 /// The cluster as the rest of a node sees it: it starts the cluster's actors and passes requests to
 /// them. The runtime ends the actors before it destroys this. Thread-safe; callbacks run on any
 /// thread, and mustn't wait.
-class service {
+class service final : public replica_observer {
 public:
   struct setup {
     caf::actor_system& system;
-    node_context& node;
-    replica_host& host;
-    persistence::directory& directory;
+    cluster_context context;            ///< Without the handles of the actors.
     spelling::run_queue* own_thread;    ///< For the actors that may block.
     spelling::run_queue* group_worker;  ///< For those on the path of commands.
     spelling::run_queue* health_thread; ///< For those that have to answer while others block.
     std::function<void(const caf::actor&)> on_spawn;
     founding_plan plan{};
-    boot_count boot{};
   };
 
   using table_ptr = std::shared_ptr<const handler_table>;
@@ -42,6 +39,11 @@ public:
   /// `stored`: the catalog and the placed groups, as the log has them.
   void start(std::vector<persistence::recovered_group> stored, std::set<group_id> deleted);
   void stop();
+
+  void on_elected(const std::string& group, uint64_t generation) override;
+  void on_failed(const std::string& group, uint64_t generation) override;
+  /// Takes messages for `calls_group`.
+  void on_call(group_received parts) const;
 
   result<void> offer(const std::string& kind, const handler_table& table);
   result<void> offer_actors(const std::string& kind, handler_table table, const kind_options& how);
@@ -83,6 +85,7 @@ public:
   caf::strong_actor_ptr proxy_for_visitor(const std::string& name);
 
   [[nodiscard]] const catalog_copy& copy() const noexcept { return *context_.copy; }
+  [[nodiscard]] const health_board& verdicts() const noexcept { return *context_.verdicts; }
   [[nodiscard]] upgrades::program_registry& programs() const noexcept { return *context_.programs; }
   /// The key of a kind, or else that of an own actor with this name.
   [[nodiscard]] std::string version_key(const std::string& name) const;

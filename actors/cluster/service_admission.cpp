@@ -43,7 +43,7 @@ result<void> service::check_cluster_name(const std::string& name) const {
 }
 
 void service::answer_join(const join_request& x, const callback<shared_bytes>& done) {
-  if (x.founding != 0 && x.founding != context_.node.peers->founding().id.value())
+  if (x.founding != 0 && x.founding != context_.peers.registry->founding().id.value())
     return done(
       error{errc::not_member,
             "the node there isn't of the cluster that this node's data directory belongs to"});
@@ -68,14 +68,14 @@ void service::answer_entry(const entry_request& x, const callback<shared_bytes>&
     return done(encoded(entry_answer{.plan = plan_}));
   const auto all = copy().all();
   const auto addresses = known_addresses();
-  if (addresses.size() < 2 && context_.node.past->replaces())
+  if (addresses.size() < 2 && context_.peers.past->replaces())
     return done(error{errc::no_leader, "that node hasn't read the cluster's catalog yet"});
   for (const auto& [id, address] : addresses) {
     const auto* known = all->find(id);
     if (address != x.address
         || (known != nullptr && (known->state == node_state::leaving || known->is_expected())))
       continue;
-    if (is_alive(context_.node, id))
+    if (is_alive(context_.peers, id))
       return done(error{errc::change_too_early,
                         node_name(id) + " has the address " + address + ", and is connected"});
     return done(encoded(entry_answer{.admission = admission_of(id), .is_replacement = true}));
@@ -90,7 +90,8 @@ void service::give_new_id(const std::string& address, const callback<uint64_t>& 
   if (!where || is_unspecified(*where) || where->port == 0
       || where->host.size() > membership::host_bytes_max)
     return done(refusal_to_join("the others couldn't reach the new node at its address"));
-  post({node_command{node_verb::join, context_.node.peers->highest_id().value(), to_string(*where)},
+  post({node_command{node_verb::join, context_.peers.registry->highest_id().value(),
+                     to_string(*where)},
         join_timeout_ns},
        done);
 }
@@ -103,12 +104,12 @@ address_book service::known_addresses() const {
   if (found.empty()) // This node has lost its own disk, and knows what it was told when it joined.
     for (const auto& [id, address] : context_.node.options.members)
       found.emplace(id.value(), to_string(address));
-  found[context_.self()] = to_string(context_.node.own_address());
+  found[context_.self()] = to_string(context_.peers.own_address());
   return found;
 }
 
 join_answer service::admission_of(uint64_t id) const {
-  const auto founding = context_.node.peers->founding();
+  const auto founding = context_.peers.registry->founding();
   return {id, founding.id.value(), founding.members, known_addresses()};
 }
 

@@ -4,11 +4,10 @@
 #include "actors/gateway/responses.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/named/name_list.hpp"
-#include "actors/replicated/own_commands.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/shards/shard_names.hpp"
 
 #include <nlohmann/json.hpp>
-
-#include <charconv>
 
 namespace caucus::gateway {
 
@@ -44,7 +43,7 @@ void list_kinds(const http::exchange_ptr& exchange, const actor_finder& finder) 
       groups[offered.first] = 0;
     cluster->copy().for_each([&](const std::string& name, const auto& group) {
       if (is_placed(group.generation))
-        ++groups[cluster::kind_of(name)];
+        ++groups[kind_of(name)];
     });
     for (const auto& [kind, count] : groups)
       if (const auto type = finder.type_of(kind); type && *type != kind_type::own)
@@ -67,12 +66,10 @@ void list_actors(const admin_request& visit, const actor_finder& finder, const s
   const auto& exchange = visit.exchange;
   const auto prefix = visit.parameter("prefix");
   const auto after = visit.parameter("after");
-  const auto digits = visit.parameter("limit");
-  const auto* end = digits.data() + digits.size();
-  uint32_t limit = digits.empty() ? page_names_default : 0;
-  if (std::from_chars(digits.data(), end, limit).ptr != end || limit == 0)
+  const auto limit = static_cast<uint32_t>(
+    std::min<uint64_t>(visit.limit(page_names_default).value_or(0), page_names_max));
+  if (limit == 0)
     return answer_error(exchange, {errc::invalid_argument, "limit is a positive number of names"});
-  limit = std::min(limit, page_names_max);
   const auto type = finder.type_of(kind);
   if (!type)
     return answer_error(exchange, type.reason());

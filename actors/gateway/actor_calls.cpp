@@ -2,8 +2,8 @@
 
 #include "actors/gateway/arguments.hpp"
 #include "actors/gateway/event_stream.hpp"
-#include "actors/messaging/idempotency_keys.hpp"
-#include "actors/replicated/own_commands.hpp"
+#include "actors/message_state/idempotency_keys.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
 #include "transport/http/media_type.hpp"
 
 namespace caucus::gateway {
@@ -80,10 +80,11 @@ check read_call_arguments(actor_call& call) {
   return std::nullopt;
 }
 
-std::string why_level_is_lower(const node_context& node) {
-  auto behind = node.gate->speaks() < feature_level::idempotency_keys ? node.options.id : node_id{};
-  for (const auto id : node.peers->connected())
-    if (const auto level = node.gate->spoken_by(id);
+std::string why_level_is_lower(const peer_context& peers) {
+  auto behind =
+    peers.gate->speaks() < feature_level::idempotency_keys ? peers.node->options.id : node_id{};
+  for (const auto id : peers.registry->connected())
+    if (const auto level = peers.gate->spoken_by(id);
         level != 0 && level < feature_level::idempotency_keys)
       behind = id;
   return behind ? cluster::node_name(behind.value())
@@ -92,7 +93,7 @@ std::string why_level_is_lower(const node_context& node) {
                   "same time; start or remove those that are away";
 }
 
-check read_idempotency_key(actor_call& call, const node_context& node) {
+check read_idempotency_key(actor_call& call, const peer_context& peers) {
   constexpr std::string_view header = "Idempotency-Key";
   const auto count = call.exchange->count_headers(header);
   if (count == 0 || !call.row->is_command)
@@ -105,10 +106,10 @@ check read_idempotency_key(actor_call& call, const node_context& node) {
   if (call.actor.table->state.applied_index != nullptr)
     return failure{409, "idempotency_unsupported",
                    "this actor keeps its own state (applied_index), so it can't remember keys"};
-  if (node.gate->level() < feature_level::idempotency_keys)
+  if (peers.gate->level() < feature_level::idempotency_keys)
     return failure{503, "version_mismatch",
-                   "an Idempotency-Key needs feature level 8, but " + why_level_is_lower(node)};
-  call.key_prefix = keyed_prefix(key, node.options.idempotency_key_timeout_ms);
+                   "an Idempotency-Key needs feature level 8, but " + why_level_is_lower(peers)};
+  call.key_prefix = keyed_prefix(key, peers.node->options.idempotency_key_timeout_ms);
   return std::nullopt;
 }
 
@@ -131,11 +132,6 @@ void subscribe_to_call(const std::shared_ptr<actor_call>& call,
   target->subscribe(stream, call->row->id, call->arguments);
 }
 
-bool is_subscription(const http::exchange& x) {
-  return x.asked().method == "GET"
-         && http::accepts_by_name(x.header("Accept"), "text/event-stream");
-}
-
 } // namespace
 
 void refuse_call(http::exchange& exchange, const failure& why) {
@@ -146,7 +142,7 @@ void refuse_call(http::exchange& exchange, const failure& why) {
 }
 
 void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
-                const node_context& node) {
+                const peer_context& peers) {
   const auto& method = exchange->asked().method;
   const auto call = std::make_shared<actor_call>(actor_call{exchange});
   auto failed = find_message(*call, finder);
@@ -160,7 +156,7 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
   if (!failed)
     failed = read_call_arguments(*call);
   if (!failed)
-    failed = read_idempotency_key(*call, node);
+    failed = read_idempotency_key(*call, peers);
   if (failed)
     refuse_call(*exchange, *failed);
   else

@@ -1,7 +1,7 @@
 #include "actors/gateway/actor_finder.hpp"
 
 #include "actors/named/named_handle.hpp"
-#include "actors/replicated/own_commands.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
 
 namespace caucus::gateway {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/cluster/service.hpp"
-#include "actors/replicated/actor_target.hpp"
+#include "actors/replicated/handles/actor_target.hpp"
 
 #include <unordered_map>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/gateway/responses.hpp"
-#include "actors/replicated/subscriber.hpp"
+#include "actors/replicated/subscriptions/subscriber.hpp"
 
 namespace caucus::gateway {
 

@@ -9,24 +9,22 @@ namespace caucus::gateway {
 
 namespace {
 
-constexpr std::string_view openapi_path = "/v1/openapi.json";
-
 bool is_about_kinds(const std::string& path) {
   return path == kinds_path || path.starts_with(std::string{kinds_path} + "/");
 }
 
 } // namespace
 
-bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const node_context& node) {
+bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const peer_context& peers) {
   const auto& request = exchange->asked();
   if (request.path.starts_with(actors_root))
-    call_actor(exchange, finder, node);
+    call_actor(exchange, finder, peers);
   else if (is_about_kinds(request.path))
     browse_actors(exchange, finder);
   else if (request.path != openapi_path)
     return false;
   else if (request.method == "GET" || request.method == "HEAD")
-    exchange->answer(to_response(openapi_document(finder, node.options.cluster)));
+    exchange->answer(to_response(openapi_document(finder, peers.node->options.cluster)));
   else
     exchange->answer(method_not_allowed("GET, HEAD", "this page takes GET only"));
   return true;

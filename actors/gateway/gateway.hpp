@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/gateway/actor_finder.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/peers/peer_context.hpp"
 #include "caucus/http.hpp"
 
 namespace caucus::gateway {
@@ -9,7 +9,7 @@ namespace caucus::gateway {
 /// Serves actors over HTTP (docs/reference/http-actors.md): calls, the OpenAPI document, and their
 /// states for operators. False: the path is none of these. It doesn't wait, and any thread may call
 /// it.
-bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const node_context& node);
+bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const peer_context& peers);
 
 /// Answers the same paths for a node that can't serve anything yet. False: the path is none of
 /// them.

@@ -1,8 +1,8 @@
 #include "actors/gateway/responses.hpp"
 
 #include "actors/json/text_sink.hpp"
-#include "actors/messaging/idempotency_keys.hpp"
-#include "actors/replicated/written_error.hpp"
+#include "actors/message_state/idempotency_keys.hpp"
+#include "actors/replicated/machine/written_error.hpp"
 #include "actors/workers/thrown.hpp"
 
 namespace caucus::gateway {

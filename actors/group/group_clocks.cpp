@@ -21,7 +21,7 @@ void group_replica::compare_clocks() {
   const auto& time = how_.core.time();
   const auto behind_s =
     time.is_known() ? time.at(now_) / second_ns - now_.wall_ns / second_ns : int64_t{};
-  if (node_->clock.is_news(behind_s, now_.mono_ns))
+  if (reports_->clock.is_news(behind_s, now_.mono_ns))
     node_->log().warning("group=" + how_.descriptor.name + " event=clock_differs "
                          + (behind_s > 0 ? "behind_s=" : "ahead_s=")
                          + std::to_string(std::abs(behind_s))

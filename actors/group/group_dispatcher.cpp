@@ -1,8 +1,8 @@
 #include "actors/group/group_dispatcher.hpp"
 
 #include "actors/group/group_replica.hpp"
-#include "actors/messages/delivery_cost.hpp"
-#include "actors/messages/message_runs.hpp"
+#include "actors/routing/delivery_cost.hpp"
+#include "actors/routing/message_runs.hpp"
 
 namespace caucus {
 
@@ -47,8 +47,13 @@ void for_each_claimed(size_t count, HandleAt handle_at, Deliver deliver) {
 } // namespace
 
 group_dispatcher::group_dispatcher(caf::actor_config& cfg, spelling::run_queue* home, size_t worker,
-                                   std::shared_ptr<group_outbox> outbox, node_context_ptr node)
-  : on_worker{cfg, home}, worker_{worker}, outbox_{std::move(outbox)}, node_{std::move(node)} {}
+                                   std::shared_ptr<group_outbox> outbox, node_context_ptr node,
+                                   routing_context_ptr routing)
+  : on_worker{cfg, home},
+    worker_{worker},
+    outbox_{std::move(outbox)},
+    node_{std::move(node)},
+    routing_{std::move(routing)} {}
 
 dispatcher_actor::behavior_type group_dispatcher::make_behavior() {
   return {
@@ -101,7 +106,7 @@ void group_dispatcher::take_turn(F&& deliver_list) {
 
 void group_dispatcher::deliver(dispatch_received& frame) {
   const auto now = node_->read_clocks(clock().now());
-  node_->routes.find_all(frame.messages, receivers_);
+  routing_->routes.find_all(frame.messages, receivers_);
   std::span rest{frame.messages};
   for_each_claimed(
     receivers_.size(), [this](size_t i) -> const auto& { return receivers_[i]; },
@@ -114,7 +119,7 @@ void group_dispatcher::deliver(dispatch_received& frame) {
       else if (replica)
         enqueue_run(replica, frame, run);
       else
-        node_->inbound_dropped.fetch_add(run.size(), std::memory_order_relaxed);
+        node_->metrics->inbound_dropped.fetch_add(run.size(), std::memory_order_relaxed);
     });
 }
 
@@ -123,8 +128,8 @@ void group_dispatcher::enqueue_run(const replica_actor& replica, const dispatch_
   auto credit = frame.credit;
   if (run.size() < frame.messages.size()) { // A replica that is stuck must not keep the frame's.
     const auto bytes = delivery_cost(run);
-    node_->inbound->overdraw(bytes);
-    credit = credit_of(node_->inbound, bytes);
+    routing_->inbound->overdraw(bytes);
+    credit = credit_of(routing_->inbound, bytes);
   }
   send(replica, group_received{frame.from, take_bodies(run), std::move(credit)});
 }
@@ -145,8 +150,8 @@ void group_dispatcher::deliver(std::vector<for_replica<Message>>& all) {
 
 template <class Message>
 void group_dispatcher::tell_all(const Message& what) {
-  node_->routes.for_each_group([&](group_id group, const replica_actor& replica) {
-    if (node_->worker_of(group) == worker_)
+  routing_->routes.for_each_group([&](group_id group, const replica_actor& replica) {
+    if (routing_->worker_of(group) == worker_)
       send(replica, what);
   });
 }

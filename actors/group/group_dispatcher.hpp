@@ -1,7 +1,8 @@
 #pragma once
 
+#include "actors/context/node_context.hpp"
 #include "actors/group/group_outbox.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/routing/routing_context.hpp"
 #include "actors/workers/on_worker.hpp"
 
 namespace caucus {
@@ -13,9 +14,10 @@ class group_dispatcher final : public on_worker<dispatcher_actor::base>,
                                public direct_receiver<dispatch_received>,
                                public direct_receiver<dispatch_persisted> {
 public:
-  /// `worker`: the dispatcher's place in `node_context::dispatchers`.
+  /// `worker`: the dispatcher's place in `routing_context::dispatchers`.
   group_dispatcher(caf::actor_config& cfg, spelling::run_queue* home, size_t worker,
-                   std::shared_ptr<group_outbox> outbox, node_context_ptr node);
+                   std::shared_ptr<group_outbox> outbox, node_context_ptr node,
+                   routing_context_ptr routing);
 
   dispatcher_actor::behavior_type make_behavior() override;
   [[nodiscard]] const char* name() const override { return "dispatcher"; }
@@ -42,6 +44,7 @@ private:
   size_t worker_;
   std::shared_ptr<group_outbox> outbox_;
   node_context_ptr node_;
+  routing_context_ptr routing_;
   std::vector<replica_actor> receivers_; ///< Of the frame that is being delivered.
 };
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/messages/admission.hpp"
-#include "actors/messages/interfaces.hpp"
-#include "actors/messages/node_metrics.hpp"
+#include "actors/context/node_metrics.hpp"
+#include "actors/interfaces/admission.hpp"
+#include "actors/interfaces/interfaces.hpp"
 #include "actors/workers/mailboxless_actor.hpp"
 
 #include <optional>

@@ -50,7 +50,7 @@ bool group_replica::take_passed_on(node_id from, const raft::forward_proposal& x
   if (!wish || fault_ || how_.core.describe().role != raft::role::leader)
     return false; // The core refuses it.
   const auto answer =
-    std::make_shared<passed_answer>(node_->sender, how_.descriptor.group, from, x.request);
+    std::make_shared<passed_answer>(peers_->sender, how_.descriptor.group, from, x.request);
   if (!how_.room->take(1, admission::overhead_bytes)) {
     answer->set(0, refusal(errc::proposal_dropped), nullptr);
     return true;

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/storage_interfaces.hpp"
+#include "actors/interfaces/storage_interfaces.hpp"
 
 #include <mutex>
 

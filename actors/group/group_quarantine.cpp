@@ -14,15 +14,15 @@ void group_replica::wake_others() {
       if (id != node_->options.id)
         messages.push_back({id, raft::request_vote{.term = soft_.term + 1, .is_pre_vote = true}});
   if (!messages.empty())
-    send(node_->sender, transport_send{how_.descriptor.group, std::move(messages)});
+    send(peers_->sender, transport_send{how_.descriptor.group, std::move(messages)});
 }
 
 void group_replica::quarantine(error reason, bool is_of_command) {
   if (fault_)
     return;
   if (reason.code != errc::node_stopped)
-    node_->replicas.set_fault(how_.descriptor.name, replica_fault::of(reason, is_of_command),
-                              how_.descriptor.generation);
+    reports_->replicas.set_fault(how_.descriptor.name, replica_fault::of(reason, is_of_command),
+                                 how_.descriptor.generation);
   if (is_of_command)
     reason.what += " (to leave out a faulty command, use caucus-wal skip)";
   fault_ = std::move(reason);
@@ -41,8 +41,8 @@ void group_replica::quarantine(error reason, bool is_of_command) {
     tell_events();
     if (node_->supervisor)
       send(node_->supervisor, node_group_failed{how_.descriptor.group, *fault_});
-    if (node_->on_replica_failed)
-      node_->on_replica_failed(how_.descriptor.name, how_.descriptor.generation);
+    if (how_.observer != nullptr)
+      how_.observer->on_failed(how_.descriptor.name, how_.descriptor.generation);
   }
   if (machine_)
     send(machine_, machine_stop{});

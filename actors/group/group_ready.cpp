@@ -88,7 +88,7 @@ void group_replica::execute(raft::ready& todo) {
   }
   how_.outbox->send(group, todo);
   for (auto& read : todo.reads)
-    send(node_->reader, log_read_request{group, read, replica_actor{this}});
+    send(storage_->reader, log_read_request{group, read, replica_actor{this}});
   for (auto& wanted : todo.snapshots_wanted)
     send_snapshot(wanted);
   settle(todo);
@@ -106,17 +106,17 @@ void group_replica::heed_notices(const std::vector<raft::entry_ptr>& appended) {
   for (const auto& x : appended) {
     const auto notice = raft::find_notice(x->body);
     if (!notice || notice->node == node_->options.id
-        || node_->peers->directory_of(notice->node) == notice->directory)
+        || peers_->registry->directory_of(notice->node) == notice->directory)
       continue;
     // An old one is of a directory that may be lost as well by now: whoever is connected is right.
     const bool is_old = x->id.index <= how_.core.describe().commit;
-    if (is_old && node_->peers->is_connected(notice->node))
+    if (is_old && peers_->registry->is_connected(notice->node))
       continue;
-    tell_log(wal_pin_peer{{notice->node, notice->directory}, {}, [node = node_, notice] {
-                            if (node->peers->replace(notice->node, notice->directory))
-                              node->links->disconnect(notice->node,
-                                                      {errc::identity_mismatch,
-                                                       "the peer has another data directory now"});
+    tell_log(wal_pin_peer{{notice->node, notice->directory}, {}, [peers = peers_, notice] {
+                            if (peers->registry->replace(notice->node, notice->directory))
+                              peers->links->disconnect(notice->node,
+                                                       {errc::identity_mismatch,
+                                                        "the peer has another data directory now"});
                           }});
   }
 }
@@ -126,14 +126,14 @@ void group_replica::note_vote() {
   reported_.replay_end = std::max(reported_.replay_end, how_.core.describe().commit);
   note_lack();
   if (!was_demoted_)
-    node_->past->note_founding();
-  node_->past->note_vote();
-  if (!node_->past->is_first() && !node_->past->is_listening() && is_shown())
+    peers_->past->note_founding();
+  peers_->past->note_vote();
+  if (!peers_->past->is_first() && !peers_->past->is_listening() && is_shown())
     node_->log().info("group=" + how_.descriptor.name + " event=votes_again");
 }
 
 void group_replica::announce_members() {
-  how_.core.share_configurations(node_->configurations);
+  how_.core.share_configurations(reports_->configurations);
   auto core = how_.core.describe();
   members_ = core.members;
   was_demoted_ = was_demoted_ || !members_->is_voter(node_->options.id);
@@ -151,8 +151,8 @@ void group_replica::report_members() {
   const auto core = how_.core.describe();
   if (is_shown() && core.configuration_id <= core.commit && !core.members->is_joint()
       && !core.members->voters.empty())
-    node_->news.tell(how_.descriptor.name,
-                     {how_.descriptor.generation, {core.configuration_id, core.members}});
+    reports_->news.tell(how_.descriptor.name,
+                        {how_.descriptor.generation, {core.configuration_id, core.members}});
 }
 
 void group_replica::announce(const raft::soft_state& changed) {
@@ -171,8 +171,8 @@ void group_replica::announce(const raft::soft_state& changed) {
     ++how_.metrics->leader_changes;
   }
   gauge_->leader = changed.leader.value();
-  if (changed.role == raft::role::leader && is_shown() && node_->on_elected)
-    node_->on_elected(how_.descriptor.name, how_.descriptor.generation);
+  if (changed.role == raft::role::leader && is_shown() && how_.observer != nullptr)
+    how_.observer->on_elected(how_.descriptor.name, how_.descriptor.generation);
   search_.follow(changed, waited_ns_);
   publish(changed.term, changed.leader);
 }
@@ -265,7 +265,7 @@ void group_replica::note_needs() {
                                .leader = soft_.leader == node_id{} || is_leader_lost_,
                                .is_expected = has_waiting && !fault_};
   if (now != told_needs_)
-    node_->ticks.tell(ticks_, now);
+    routing_->ticks.tell(ticks_, now);
   if (now.core != told_needs_.core) // Whoever learns that it was removed has nothing to wait for.
     note_lack();
   const bool falls_asleep = told_needs_.core && !now.core && !fault_;
@@ -280,7 +280,7 @@ void group_replica::note_needs() {
 /// Who begins to lead, leads other members or falls asleep may not have heard who is gone, or not
 /// have minded.
 void group_replica::mind_lost_peers() {
-  for (auto peer : node_->lost.all())
+  for (auto peer : peers_->lost.all())
     if (members_->is_member(peer))
       on_peer_down({peer});
 }

@@ -1,6 +1,6 @@
 #include "actors/group/group_replica.hpp"
 
-#include "actors/messages/shard_names.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "actors/workers/thrown.hpp"
 #include "persistence/records/compressed_command.hpp"
 
@@ -29,9 +29,15 @@ snapshot_schedule::limits limits_of(const node_options& from, const std::string&
 } // namespace
 
 group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how,
-                             beginning first, node_context_ptr node)
+                             beginning first, node_context_ptr node, peer_context_ptr peers,
+                             routing_context_ptr routing, report_context_ptr reports,
+                             storage_context_ptr storage)
   : on_worker{cfg, home},
     node_{std::move(node)},
+    peers_{std::move(peers)},
+    routing_{std::move(routing)},
+    reports_{std::move(reports)},
+    storage_{std::move(storage)},
     pending_{how.boot, how.metrics->outcomes},
     compress_bytes_min_{first.options->compress_bytes_min},
     snapshots_{.schedule =
@@ -70,7 +76,7 @@ replica_actor::behavior_type group_replica::make_behavior() {
   if (how_.first_members) // FIFO puts it into the log before this replica's first vote.
     tell_log(wal_describe{how_.descriptor.with(*std::exchange(how_.first_members, {}))});
   announce_members();
-  ticks_ = node_->ticks.enter(how_.descriptor.group, node_->options.id, replica_actor{this});
+  ticks_ = routing_->ticks.enter(how_.descriptor.group, node_->options.id, replica_actor{this});
   gauge_->is_newcomer = was_newcomer_ = how_.core.is_newcomer();
   gauge_->lacks_state = how_.core.lacks_state();
   guarded([this] {
@@ -132,15 +138,15 @@ void group_replica::on_exit() {
   end_snapshot(refusal(errc::stopping));
   how_.room->close();
   board().remove(how_.descriptor.name, gauge_);
-  node_->replicas.note_closed(how_.descriptor.name);
-  if (node_->led.has_begun())
-    node_->led.tell(how_.descriptor.group, led_groups::standing::free);
+  reports_->replicas.note_closed(how_.descriptor.name);
+  if (reports_->led.has_begun())
+    reports_->led.tell(how_.descriptor.group, led_groups::standing::free);
   if (!fault_ || fault_->code != errc::node_stopped)
     leave_word();
   if (!fault_ && !node_->is_stopping) // It was killed.
     wake_others();
   if (ticks_)
-    node_->ticks.leave(ticks_);
+    routing_->ticks.leave(ticks_);
   if (machine_)
     send(machine_, machine_stop{});
   how_.handle = nullptr;
@@ -269,7 +275,7 @@ void group_replica::on_peer_down(group_peer_down x) {
     return; // A peer of other groups only.
   is_leader_lost_ = is_leader_lost_ || peer == soft_.leader;
   step(raft::peer_unreachable{peer});
-  if (!node_->lost.contains(peer)) // Only its queue was full.
+  if (!peers_->lost.contains(peer)) // Only its queue was full.
     step(raft::peer_reachable{peer});
   note_lack();
 }
@@ -277,15 +283,15 @@ void group_replica::on_peer_down(group_peer_down x) {
 void group_replica::on_peer_up(group_peer_up x) {
   const auto peer = x.peer;
   note_lack();
-  if (soft_.role == raft::role::leader && !node_->lost.contains(peer))
+  if (soft_.role == raft::role::leader && !peers_->lost.contains(peer))
     step(raft::peer_reachable{peer});
 }
 
 void group_replica::look_for_room() {
   // The catalog tells the node what to delete, so it may use up the log, but for a rest for votes.
   const bool has_room =
-    node_->room.is_there()
-    || (!is_shown() && node_->room.log_bytes_left() > node_->options.segment_bytes / 8);
+    storage_->room.is_there()
+    || (!is_shown() && storage_->room.log_bytes_left() > node_->options.segment_bytes / 8);
   if (has_room != knew_room_) {
     knew_room_ = has_room;
     step(raft::storage{has_room});
@@ -309,23 +315,23 @@ void group_replica::on_found(const group_found& x) {
 }
 
 void group_replica::look_at_node() {
-  if (const auto level = node_->gate->level(); level != knew_level_) {
+  if (const auto level = peers_->gate->level(); level != knew_level_) {
     knew_level_ = level;
     step(raft::known_level{level});
   }
-  if (how_.core.is_newcomer() && node_->past->is_first() && !how_.is_successor)
+  if (how_.core.is_newcomer() && peers_->past->is_first() && !how_.is_successor)
     step(raft::original{});
-  if (how_.core.is_newcomer() && !node_->past->may_found())
-    step(raft::reached{node_->past->reached(), false});
+  if (how_.core.is_newcomer() && !peers_->past->may_found())
+    step(raft::reached{peers_->past->reached(), false});
   note_stop();
 }
 
 void group_replica::on_tick(group_tick x) {
   const bool counts = ticks_->take_tick() || x.counts;
-  how_.core.keep_tail(node_->tail_bytes_kept.load(std::memory_order_relaxed));
+  how_.core.keep_tail(routing_->tail_bytes_kept.load(std::memory_order_relaxed));
   look_for_room();
   if (how_.core.is_newcomer())
-    step(raft::reached{node_->past->reached(), node_->past->may_found()});
+    step(raft::reached{peers_->past->reached(), peers_->past->may_found()});
   for (auto& asked : std::exchange(asked_asleep_, {})) // The others have answered by now.
     step(std::move(asked));
   if (counts)

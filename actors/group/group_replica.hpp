@@ -9,8 +9,11 @@
 #include "actors/group/replica_report_state.hpp"
 #include "actors/group/replica_snapshots.hpp"
 #include "actors/group/session_room.hpp"
-#include "actors/messages/group_time.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/peers/peer_context.hpp"
+#include "actors/reports/group_time.hpp"
+#include "actors/reports/report_context.hpp"
+#include "actors/routing/routing_context.hpp"
+#include "actors/storage/storage_context.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/thrown.hpp"
 #include "raft/core.hpp"
@@ -45,6 +48,7 @@ public:
     index_t damaged_end; ///< Of the newest snapshot that the log knows, if it is damaged; else 0.
     std::function<machine_actor(const replica_actor&, index_t replay_until)> spawn_machine;
     std::shared_ptr<node_metrics> metrics;
+    replica_observer* observer = nullptr; ///< May be null. Outlives the replica.
   };
 
   /// What only the constructor reads.
@@ -55,7 +59,8 @@ public:
   };
 
   group_replica(caf::actor_config& cfg, spelling::run_queue* home, setup how, beginning first,
-                node_context_ptr node);
+                node_context_ptr node, peer_context_ptr peers, routing_context_ptr routing,
+                report_context_ptr reports, storage_context_ptr storage);
 
   replica_actor::behavior_type make_behavior() override;
   const char* name() const override { return "group"; }
@@ -229,13 +234,15 @@ private:
   template <class Message>
   void tell_log(Message what) {
     how_.outbox->flush_log();
-    send(node_->wal, std::move(what));
+    send(storage_->wal, std::move(what));
   }
   /// A peer's directory may have been replaced while this node was away.
   void heed_notices(const std::vector<raft::entry_ptr>& appended);
   void note_vote();
   machine_actor& machine();
-  [[nodiscard]] group_board& board() const { return node_->board_for(how_.descriptor.generation); }
+  [[nodiscard]] group_board& board() const {
+    return reports_->board_for(how_.descriptor.generation);
+  }
   /// The directory is in no list, count or log line about the program's groups.
   [[nodiscard]] bool is_shown() const { return !is_directory(how_.descriptor.generation); }
 
@@ -251,6 +258,10 @@ private:
 
   // What most messages need comes first, up to `how_.core`: `prefetch_object` loads it.
   node_context_ptr node_;
+  peer_context_ptr peers_;
+  routing_context_ptr routing_;
+  report_context_ptr reports_;
+  storage_context_ptr storage_;
   pending_proposals pending_;
   machine_actor machine_;
   machine_host* host_ = nullptr; ///< The actor behind `machine_`.

@@ -198,7 +198,7 @@ group_status group_replica::tell_status() const {
                     .last = core.last.value(),
                     .snapshot = snapshots_.newest().index.value(),
                     .fault = describe_wait(),
-                    .transfers = node_->transfers.of(how_.descriptor.group)};
+                    .transfers = storage_->transfers.of(how_.descriptor.group)};
   if (fault_) {
     told.role = "quarantined";
     told.leader = 0;

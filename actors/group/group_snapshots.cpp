@@ -34,7 +34,7 @@ void group_replica::on_read_snapshot(const read_snapshot& asked) {
     if (one.at.last.index.value() == asked.index)
       what.known = one;
   *what.who = std::move(who);
-  send(node_->snapshots, std::move(what));
+  send(storage_->snapshots, std::move(what));
 }
 
 snapshot_group group_replica::named_group() const {
@@ -50,10 +50,10 @@ void group_replica::make_snapshot_if_due() {
 
 /// While the disk is full nobody knows when the log will be told.
 void group_replica::answer_if_full() {
-  if (snapshots_.marking && !node_->room.is_there())
+  if (snapshots_.marking && !storage_->room.is_there())
     for (auto* all : {&snapshots_.callers, &snapshots_.late_callers})
       for (auto& who : std::exchange(*all, {}))
-        who.answer(refusal(errc::timeout, node_->room.why_not()));
+        who.answer(refusal(errc::timeout, storage_->room.why_not()));
 }
 
 void group_replica::make_snapshot() {
@@ -111,7 +111,7 @@ void group_replica::on_view(const group_view& x) {
     end_snapshot(refusal(errc::snapshot_failed, "this node doesn't know the group's members yet"));
     return;
   }
-  send(node_->snapshots,
+  send(storage_->snapshots,
        snapshot_make{{named_group(), std::move(at), x.wall_ns, *x.image}, replica_actor{this}});
 }
 
@@ -127,7 +127,7 @@ void group_replica::on_snapshot_made(const group_snapshot_made& x) {
   // A newer one was installed meanwhile: it stays (N-09, S-52).
   if (fault_ || made.at.last.index <= snapshots_.newest().index) {
     if (made.at.last != snapshots_.newest())
-      send(node_->snapshots, snapshot_forget{group, made.at.last});
+      send(storage_->snapshots, snapshot_forget{group, made.at.last});
     end_snapshot(refusal(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
     return;
   }
@@ -172,14 +172,14 @@ void group_replica::on_marked(const group_marked& x) {
 void group_replica::keep(kept_snapshot newest) {
   for (const auto& last : std::exchange(snapshots_.unwanted, {}))
     if (last != newest.at.last) // Else the new one has its name.
-      send(node_->snapshots, snapshot_forget{how_.descriptor.group, last});
+      send(storage_->snapshots, snapshot_forget{how_.descriptor.group, last});
   auto& kept = snapshots_.kept;
   kept.insert(kept.begin(), std::move(newest));
   const auto wanted = static_cast<size_t>(node_->options.snapshots_kept);
   while (kept.size() > std::min(wanted, persistence::snapshots_kept)) {
     if (!kept.back().is_small)
-      send(node_->snapshots, snapshot_forget{how_.descriptor.group, kept.back().at.last,
-                                             persistence::spare_snapshot_files(wanted)});
+      send(storage_->snapshots, snapshot_forget{how_.descriptor.group, kept.back().at.last,
+                                                persistence::spare_snapshot_files(wanted)});
     kept.pop_back();
   }
   tell_events();
@@ -215,7 +215,7 @@ void group_replica::send_snapshot(const raft::snapshot_wanted& wanted) {
     make_snapshot();
     return;
   }
-  send(node_->snapshots,
+  send(storage_->snapshots,
        snapshot_send{named_group(), wanted.to, snapshots_.kept.front(), replica_actor{this}});
 }
 
@@ -241,7 +241,7 @@ void group_replica::on_snapshot_sent(const group_snapshot_sent& x) {
 
 void group_replica::on_snapshot_wanted(const group_make_snapshot& x) {
   // Else the next one will let them go; but a full disk has no next one.
-  if (x.last > snapshots_.newest().index || !node_->room.is_there())
+  if (x.last > snapshots_.newest().index || !storage_->room.is_there())
     make_snapshot();
 }
 
@@ -259,7 +259,7 @@ void group_replica::on_snapshot_received(const group_snapshot_received& x) {
   if (snapshots_.is_making)
     snapshots_.unwanted.push_back(rest->at.last);
   else
-    send(node_->snapshots, snapshot_forget{how_.descriptor.group, rest->at.last});
+    send(storage_->snapshots, snapshot_forget{how_.descriptor.group, rest->at.last});
 }
 
 // Returned for the log, which begins anew.
@@ -310,20 +310,21 @@ void group_replica::forget_superseded() {
     if (snapshots_.persisted < x.log_restart || snapshots_.applied < x.loaded)
       return false;
     for (const auto& file : x.files)
-      send(node_->snapshots, snapshot_forget{how_.descriptor.group, file});
+      send(storage_->snapshots, snapshot_forget{how_.descriptor.group, file});
     return true;
   });
 }
 
 void group_replica::load_snapshot(const kept_snapshot& from) {
-  const auto open = [store = node_->store, group = how_.descriptor.group, from] {
+  const auto open = [store = storage_->store, group = how_.descriptor.group, from] {
     return store->open(group, from);
   };
   // A replica that the cluster has opened stops, and is opened again. The program's own can't be.
-  const auto await_room = [node = node_, may_wait = !is_managed(how_.descriptor.generation)] {
+  const auto await_room = [node = node_, storage = storage_,
+                           may_wait = !is_managed(how_.descriptor.generation)] {
     constexpr std::chrono::milliseconds pause{100};
     constexpr int pauses_per_attempt = 20;
-    node->room.note_no_room_for_file(0);
+    storage->room.note_no_room_for_file(0);
     if (!may_wait || !node->environment->pause)
       return false;
     for (int i = 0; i < pauses_per_attempt && !node->is_stopping; ++i)

@@ -5,17 +5,17 @@
 namespace caucus {
 
 void group_replica::note_stop() {
-  if (!node_->led.has_begun())
+  if (!reports_->led.has_begun())
     return;
   const auto group = how_.descriptor.group;
   const bool leads = soft_.role == raft::role::leader && !fault_;
-  if (!is_retiring_ && (!leads || node_->led.has_turn(group))) {
+  if (!is_retiring_ && (!leads || reports_->led.has_turn(group))) {
     is_retiring_ = true;
     step(raft::retire{});
   }
   if (const auto now = standing(); now != told_standing_) {
     told_standing_ = now;
-    node_->led.tell(group, now);
+    reports_->led.tell(group, now);
   }
 }
 

@@ -23,8 +23,8 @@ void group_replica::note_lack() {
   const auto has_majority = [this] {
     return membership::tally_votes(*members_,
                                    [this](node_id id) {
-                                     return node_->lost.contains(id) ? membership::vote::refused
-                                                                     : membership::vote::granted;
+                                     return peers_->lost.contains(id) ? membership::vote::refused
+                                                                      : membership::vote::granted;
                                    })
            == membership::vote_result::won;
   };
@@ -35,12 +35,12 @@ void group_replica::note_lack() {
   const bool catches_up =
     !is_placed(how_.descriptor.generation)
     && (how_.core.is_newcomer() || members_->staging.contains(node_->options.id));
-  node_->unready.tell(how_.descriptor.name, fault_                             ? service
-                                            : how_.core.describe().is_outsider ? outside
-                                            : soft_.leader == node_id{}        ? leader
-                                            : leads && !has_majority()         ? majority
-                                            : catches_up                       ? state
-                                                                               : nothing);
+  reports_->unready.tell(how_.descriptor.name, fault_                             ? service
+                                               : how_.core.describe().is_outsider ? outside
+                                               : soft_.leader == node_id{}        ? leader
+                                               : leads && !has_majority()         ? majority
+                                               : catches_up                       ? state
+                                                                                  : nothing);
 }
 
 void group_replica::report_facts() {
@@ -68,7 +68,7 @@ void group_replica::report_facts() {
   if (now == reported_.facts)
     return;
   reported_.facts = now;
-  node_->replicas.set(how_.descriptor.name, std::move(now));
+  reports_->replicas.set(how_.descriptor.name, std::move(now));
 }
 
 void group_replica::note_lag() {
@@ -85,11 +85,11 @@ void group_replica::publish(term_t term, node_id leader) {
   published_.term = term.value();
   published_.leader = leader.value();
   if (is_shown())
-    node_->on_leaders.tell("group=" + published_.group
-                             + " node=" + std::to_string(node_->options.id.value())
-                             + " event=leader_changed term=" + std::to_string(published_.term)
-                             + " leader=" + std::to_string(published_.leader),
-                           waited_ns_, node_->log());
+    reports_->on_leaders.tell("group=" + published_.group
+                                + " node=" + std::to_string(node_->options.id.value())
+                                + " event=leader_changed term=" + std::to_string(published_.term)
+                                + " leader=" + std::to_string(published_.leader),
+                              waited_ns_, node_->log());
   for (auto& listener : listeners_)
     spelling::post(listener, how_.handle, published_);
 }

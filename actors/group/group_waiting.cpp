@@ -43,16 +43,16 @@ std::string group_replica::describe_wait() const {
   std::vector<node_id> refusing;
   std::vector<node_id> blank;
   std::vector<node_id> silent;
-  const auto reached = node_->past->reached();
+  const auto reached = peers_->past->reached();
   for (const auto id : members_->members()) {
     const bool is_self = id == node_->options.id;
     if (!members_->is_voter(id))
       continue;
-    if (is_self ? how_.core.is_newcomer() : node_->peers->is_blank(id))
+    if (is_self ? how_.core.is_newcomer() : peers_->registry->is_blank(id))
       blank.push_back(id);
-    else if (!is_self && search_.is_silent(id, waited_ns_) && node_->peers->is_connected(id))
+    else if (!is_self && search_.is_silent(id, waited_ns_) && peers_->registry->is_connected(id))
       silent.push_back(id);
-    else if (is_self || node_->peers->is_connected(id))
+    else if (is_self || peers_->registry->is_connected(id))
       here.insert(id);
     else
       (reached.contains(id) ? refusing : away).push_back(id);
@@ -84,7 +84,7 @@ void group_replica::look_for_silent_peers() {
     return;
   std::set<node_id> asked;
   for (const auto id : members_->members())
-    if (id != node_->options.id && members_->is_voter(id) && node_->peers->is_connected(id))
+    if (id != node_->options.id && members_->is_voter(id) && peers_->registry->is_connected(id))
       asked.insert(id);
   if (!search_.look(asked, waited_ns_))
     return;

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "actors/context/node_context.hpp"
 #include "actors/group/command_listeners.hpp"
 #include "actors/group/machine_roster.hpp"
-#include "actors/messages/node_context.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/own_pace.hpp"
 #include "base/prefetch.hpp"

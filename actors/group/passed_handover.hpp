@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/messages/interfaces.hpp"
-#include "actors/messages/legacy_words.hpp"
+#include "actors/interfaces/interfaces.hpp"
+#include "actors/reports/legacy_words.hpp"
 #include "membership/change_request.hpp"
 #include "raft/entry.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/messages/caller.hpp"
-#include "actors/messages/node_metrics.hpp"
+#include "actors/context/node_metrics.hpp"
+#include "actors/interfaces/caller.hpp"
 #include "base/ring.hpp"
 #include "raft/ready.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/interfaces.hpp"
+#include "actors/interfaces/interfaces.hpp"
 #include "raft/input.hpp"
 
 #include <map>

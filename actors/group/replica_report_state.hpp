@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/replica_facts.hpp"
+#include "actors/reports/replica_facts.hpp"
 
 namespace caucus {
 

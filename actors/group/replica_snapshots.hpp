@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/group/snapshot_schedule.hpp"
-#include "actors/messages/caller.hpp"
+#include "actors/interfaces/caller.hpp"
 #include "base/boxed.hpp"
 #include "persistence/records/kept_snapshot.hpp"
 #include "raft/input.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/caller.hpp"
+#include "actors/interfaces/caller.hpp"
 #include "raft/entry.hpp"
 
 #include <atomic>

@@ -1,6 +1,7 @@
 #include "actors/json/text_sink.hpp"
 
 #include "base/base64.hpp"
+#include "base/hex.hpp"
 #include "base/utf8.hpp"
 
 #include <charconv>
@@ -16,7 +17,6 @@ constexpr size_t shown_depth_max = 200;
 } // namespace
 
 void append_quoted(std::string& to, std::string_view text) {
-  constexpr std::string_view hex = "0123456789abcdef";
   to += '"';
   while (!text.empty()) {
     const auto first = static_cast<unsigned char>(text.front());
@@ -28,7 +28,7 @@ void append_quoted(std::string& to, std::string_view text) {
     else if (first == '\n')
       to += "\\n";
     else if (first < ' ')
-      to.append("\\u00").append({hex[first >> 4], hex[first & 15]});
+      append_hex(to.append("\\u00"), first);
     else
       to += text.substr(0, length);
     text.remove_prefix(std::max<size_t>(length, 1));

@@ -1,9 +1,8 @@
 #include "actors/links/inbound.hpp"
 
 #include "actors/links/said_again.hpp"
-#include "actors/messages/delivery_cost.hpp"
-#include "actors/messages/disowning.hpp"
-#include "actors/messages/message_runs.hpp"
+#include "actors/routing/delivery_cost.hpp"
+#include "actors/routing/message_runs.hpp"
 
 #include <caf/send.hpp>
 
@@ -21,8 +20,8 @@ constexpr directory_id forgotten_directory{~uint64_t{0}};
 
 /// Whether the peer has lost its directory and begun with the cluster's backup once more. It takes
 /// itself for a founder then, and never says that it is a replacement.
-bool has_restored_again(const transport::node_identity& x, const node_context& here) {
-  const auto& peers = *here.peers;
+bool has_restored_again(const transport::node_identity& x, const peer_context& here) {
+  const auto& peers = *here.registry;
   const auto known = peers.directory_of(x.node);
   const bool has_met_nobody = x.said.knows == directory_id{} && x.said.replaces == directory_id{};
   return here.gate->heals() && x.said.speaks < feature_level::founding && has_met_nobody
@@ -35,20 +34,20 @@ bool has_restored_again(const transport::node_identity& x, const node_context& h
 
 transport::introduction inbound::introduce(node_id to) {
   const auto recorded = node_.catalog_facts.storage_of(to);
-  return {.speaks = node_.gate->speaks(),
-          .replaces = node_.past->replaces(),
-          .is_blank = node_.past->is_blank(),
-          .knows = node_.peers->directory_told(to, now_ns()),
+  return {.speaks = peers_.gate->speaks(),
+          .replaces = peers_.past->replaces(),
+          .is_blank = peers_.past->is_blank(),
+          .knows = peers_.registry->directory_told(to, now_ns()),
           .catalog = node_.catalog_facts.mark(),
           .recorded = recorded.id,
           .recorded_version = recorded.version};
 }
 
 int64_t inbound::now_ns() const {
-  return node_.now(node_.wal->home_system().clock().now()).mono_ns;
+  return node_.now(storage_.wal->home_system().clock().now()).mono_ns;
 }
 
-void inbound::on_reached(node_id peer) { node_.past->reach(peer); }
+void inbound::on_reached(node_id peer) { peers_.past->reach(peer); }
 
 void inbound::on_introduction(const transport::node_identity& peer) { hear_of_past(peer); }
 
@@ -58,9 +57,9 @@ bool inbound::has_other_catalog(const transport::node_identity& peer) const {
 }
 
 bool inbound::shows_older_cluster(const transport::node_identity& peer) const {
-  const auto& past = *node_.past;
-  const auto founding = node_.peers->founding();
-  if (node_.gate->speaks() < feature_level::founding || !founding.id || !peer.said.knows
+  const auto& past = *peers_.past;
+  const auto founding = peers_.registry->founding();
+  if (peers_.gate->speaks() < feature_level::founding || !founding.id || !peer.said.knows
       || peer.said.knows == past.own())
     return false;
   // The list of members doesn't say that their cluster began with a backup or a survivor. So a
@@ -73,94 +72,95 @@ bool inbound::shows_older_cluster(const transport::node_identity& peer) const {
     return lacks_origin || (past.has_founded() && !has_other_catalog(peer));
   // A node that has founded its cluster alone has a catalog of its own, too.
   return past.is_first() && !node_.options.join && node_.options.members.size() == 1
-         && !node_.peers->has_met_anybody();
+         && !peers_.registry->has_met_anybody();
 }
 
 void inbound::hear_of_past(const transport::node_identity& from) {
-  node_.past->reach(from.node);
-  if (node_.peers->is_member(from.node)) // Of strangers there may be any number.
-    node_.past->note_cluster(from.node,
-                             node_.peers->is_of_our_cluster(from) && !has_other_catalog(from));
+  peers_.past->reach(from.node);
+  if (peers_.registry->is_member(from.node)) // Of strangers there may be any number.
+    peers_.past->note_cluster(from.node,
+                              peers_.registry->is_of_our_cluster(from) && !has_other_catalog(from));
   if (shows_older_cluster(from))
-    disown_second_cluster(node_, from.node);
-  if (from.founding.id == node_.peers->founding().id && !has_other_catalog(from)) {
-    static_cast<void>(disown_if_old_copy(node_, from.said.recorded, from.said.recorded_version));
+    own().disown_second_cluster(from.node);
+  if (from.founding.id == peers_.registry->founding().id && !has_other_catalog(from)) {
+    static_cast<void>(own().disown_if_old_copy(from.said.recorded, from.said.recorded_version));
     has_heard_peer_ = has_heard_peer_ || from.said.recorded;
   }
   const auto before = from.said.knows;
-  if (!node_.past->is_news(before) || !node_.past->why_disowned().empty()
-      || (node_.past->has_founded() && node_.gate->speaks() >= feature_level::founding))
+  if (!peers_.past->is_news(before) || !peers_.past->why_disowned().empty()
+      || (peers_.past->has_founded() && peers_.gate->speaks() >= feature_level::founding))
     return;
   replace_directory(before);
 }
 
 void inbound::replace_directory(directory_id before) {
   // Durable before any peer lets us in as the replacement: by then it knows this directory only.
-  caf::anon_send(node_.wal, wal_pin_peer{{node_.options.id, before}, {}, [this, before] {
-                                           if (!node_.past->is_news(before))
-                                             return;
-                                           node_.past->replace(before);
-                                           node_.log().warning(
-                                             "event=directory_replaced node="
-                                             + std::to_string(node_.options.id.value())
-                                             + " action=\"none: this node began with an empty "
-                                               "directory and votes in each group again once the "
-                                               "group's leader has taken it in\"");
-                                         }});
+  caf::anon_send(storage_.wal,
+                 wal_pin_peer{{node_.options.id, before}, {}, [this, before] {
+                                if (!peers_.past->is_news(before))
+                                  return;
+                                peers_.past->replace(before);
+                                node_.log().warning(
+                                  "event=directory_replaced node="
+                                  + std::to_string(node_.options.id.value())
+                                  + " action=\"none: this node began with an empty "
+                                    "directory and votes in each group again once the "
+                                    "group's leader has taken it in\"");
+                              }});
 }
 
 void inbound::agree(const transport::node_identity& with) {
   const auto known = with.said.knows;
-  const bool knows_no_other = known == directory_id{} || !node_.past->is_news(known);
+  const bool knows_no_other = known == directory_id{} || !peers_.past->is_news(known);
   // This peer may have only just begun to listen. `node_supervisor::listen` ends it on both.
-  if (node_.gate->speaks() >= feature_level::founding && !node_.options.join
-      && !node_.past->has_founded())
-    node_.past->begin_listening();
-  if (!knows_no_other || !node_.past->agree(with.node))
+  if (peers_.gate->speaks() >= feature_level::founding && !node_.options.join
+      && !peers_.past->has_founded())
+    peers_.past->begin_listening();
+  if (!knows_no_other || !peers_.past->agree(with.node))
     return;
   // With --join-at, an empty node asks its peers only if it has got an id that was in use. That
   // none of them remembers it proves nothing: those that did may have lost their disks, too.
-  if (!node_.options.join_at.empty() && !node_.past->has_founded())
+  if (!node_.options.join_at.empty() && !peers_.past->has_founded())
     replace_directory(forgotten_directory);
   else
     become_first();
 }
 
 void inbound::end_listening() {
-  if (node_.past->why_disowned().empty() && node_.past->end_listening())
+  if (peers_.past->why_disowned().empty() && peers_.past->end_listening())
     become_first();
 }
 
 void inbound::become_first() {
   auto founding = membership::founded_by({node_.options.id});
-  if (node_.options.join || node_.options.members.size() != 1 || !node_.peers->found(founding))
+  if (node_.options.join || node_.options.members.size() != 1 || !peers_.registry->found(founding))
     founding = {}; // All others have recorded their founding at their start.
-  caf::anon_send(node_.wal, wal_pin_peer{{node_.options.id, {}}, founding, [this, founding] {
-                                           if (founding.id)
-                                             node_.links->adopt(founding);
-                                           node_.past->become_first();
-                                           tell_groups();
-                                         }});
+  caf::anon_send(storage_.wal, wal_pin_peer{{node_.options.id, {}}, founding, [this, founding] {
+                                              if (founding.id)
+                                                peers_.links->adopt(founding);
+                                              peers_.past->become_first();
+                                              tell_groups();
+                                            }});
 }
 
 void inbound::tell_groups() {
-  node_.routes.for_each(
+  routing_.routes.for_each(
     [](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
 }
 
 result<void> inbound::on_hello(const transport::node_identity& peer) {
   hear_of_past(peer);
-  auto verdict = node_.peers->judge(peer, node_.gate->heals(), now_ns());
-  if ((verdict || node_.peers->is_of_our_cluster(peer)) && has_other_catalog(peer))
+  auto verdict = peers_.registry->judge(peer, peers_.gate->heals(), now_ns());
+  if ((verdict || peers_.registry->is_of_our_cluster(peer)) && has_other_catalog(peer))
     verdict = error{errc::identity_mismatch,
                     "node " + std::to_string(peer.node.value()) + " and node "
                       + std::to_string(node_.options.id.value())
                       + " belong to clusters that were founded separately: check the address, or "
                         "wipe the directory of the node that should join the other cluster"};
-  if (const auto why = node_.past->why_disowned(); !why.empty())
+  if (const auto why = peers_.past->why_disowned(); !why.empty())
     verdict = error{errc::identity_mismatch,
                     "node " + std::to_string(node_.options.id.value()) + " says: " + why};
-  if (!verdict && has_restored_again(peer, node_))
+  if (!verdict && has_restored_again(peer, peers_))
     verdict = error{errc::identity_mismatch,
                     "node " + std::to_string(peer.node.value())
                       + " began with the cluster's backup a second time: stop it, wipe its "
@@ -178,62 +178,62 @@ peer_link_actor inbound::link_of(node_id peer) const {
 
 void inbound::on_peer_up(const transport::node_identity& peer) {
   caf::anon_send(link_of(peer.node), link_up{peer});
-  node_.peers->note_up(peer);
-  node_.cluster.note_up(peer.node, node_.lasting_ns());
-  node_.gate->hear(peer.node, peer.said.speaks);
+  peers_.registry->note_up(peer);
+  peers_.known.note_up(peer.node, node_.lasting_ns());
+  peers_.gate->hear(peer.node, peer.said.speaks);
   caf::anon_send(node_.supervisor, node_level_heard{});
   agree(peer);
-  if (node_.peers->knows(peer)) {
-    node_.links->confirm_peer(peer.node, peer.directory);
+  if (peers_.registry->knows(peer)) {
+    peers_.links->confirm_peer(peer.node, peer.directory);
     return;
   }
-  auto unknown = node_.peers->claim(peer, node_.gate->heals());
+  auto unknown = peers_.registry->claim(peer, peers_.gate->heals());
   if (!unknown)
     return; // Another came first since this one's hello: nothing of it is delivered.
   // Not one vote of it counts before its directory is durably known: a wiped one could vote twice.
   // And a node that joins must know whose log it is about to take, or it could take two clusters'.
-  caf::anon_send(node_.wal,
+  caf::anon_send(storage_.wal,
                  wal_pin_peer{{peer.node, peer.directory}, *std::move(unknown), [this, peer] {
-                                if (node_.peers->pin(peer))
+                                if (peers_.registry->pin(peer))
                                   adopt(peer);
-                                node_.links->confirm_peer(peer.node, peer.directory);
+                                peers_.links->confirm_peer(peer.node, peer.directory);
                               }});
 }
 
 void inbound::adopt(const transport::node_identity& from) {
   node_.log().info("event=cluster_joined founders=" + from.founding.members
                    + " told_by=" + std::to_string(from.node.value()));
-  node_.links->adopt(from.founding); // Before the peer's first message is delivered.
+  peers_.links->adopt(from.founding); // Before the peer's first message is delivered.
 }
 
 void inbound::on_peer_down(node_id peer, const error& reason) {
-  node_.peers->note_down(peer, now_ns());
-  node_.cluster.note_down(peer, reason, node_.lasting_ns());
-  node_.gate->lose(peer);
+  peers_.registry->note_down(peer, now_ns());
+  peers_.known.note_down(peer, reason, node_.lasting_ns());
+  peers_.gate->lose(peer);
   if (reason.code == errc::unreachable || reason.code == errc::timeout)
-    node_.past->lose(peer);
+    peers_.past->lose(peer);
   caf::anon_send(link_of(peer), link_down{peer, reason});
 }
 
 void inbound::on_frame_error(node_id peer) {
-  node_.frame_errors.count(node_.peers->is_member(peer) ? peer : node_id{});
+  node_.metrics->frame_errors.count(peers_.registry->is_member(peer) ? peer : node_id{});
 }
 
 void inbound::on_messages(node_id from, message_list messages) {
   const auto is_call = [](const auto& x) { return x.group == calls_group; };
   const bool is_late = is_crowded();
-  if (node_.dispatchers.size() == 1 && !is_late && std::ranges::none_of(messages, is_call)) {
+  if (routing_.dispatchers.size() == 1 && !is_late && std::ranges::none_of(messages, is_call)) {
     dispatch(0, from, std::move(messages));
     return;
   }
-  std::vector<message_list> by_worker(node_.dispatchers.size());
+  std::vector<message_list> by_worker(routing_.dispatchers.size());
   for (std::span rest{messages}; !rest.empty();) {
     const auto run = first_run(rest);
     rest = rest.subspan(run.size());
     if (is_late || is_call(run.front()))
       deliver_counted(from, {std::move_iterator{run.begin()}, std::move_iterator{run.end()}});
     else
-      std::ranges::move(run, std::back_inserter(by_worker[node_.worker_of(run.front().group)]));
+      std::ranges::move(run, std::back_inserter(by_worker[routing_.worker_of(run.front().group)]));
   }
   for (size_t worker = 0; worker < by_worker.size(); ++worker)
     dispatch(worker, from, std::move(by_worker[worker]));
@@ -241,12 +241,12 @@ void inbound::on_messages(node_id from, message_list messages) {
 
 void inbound::dispatch(size_t worker, node_id from, message_list messages) {
   if (auto credit = admit(messages, nullptr))
-    node_.dispatchers[worker].deliver({from, std::move(messages), *std::move(credit)});
+    routing_.dispatchers[worker].deliver({from, std::move(messages), *std::move(credit)});
 }
 
 void inbound::deliver_counted(node_id from, message_list messages) {
   const auto group = messages.front().group;
-  if (group == calls_group ? !node_.on_call : !node_.routes.find(group)) {
+  if (group == calls_group ? !on_call_ : !routing_.routes.find(group)) {
     drop(messages.size());
     return;
   }
@@ -259,9 +259,9 @@ void inbound::deliver_counted(node_id from, message_list messages) {
   if (!credit)
     return;
   if (group == calls_group)
-    node_.on_call({from, take_bodies(messages), *std::move(credit)});
+    on_call_({from, take_bodies(messages), *std::move(credit)});
   else
-    caf::anon_send(node_.dispatchers[node_.worker_of(group)].actor(),
+    caf::anon_send(routing_.dispatchers[routing_.worker_of(group)].actor(),
                    dispatch_received{from, std::move(messages), *std::move(credit)});
 }
 
@@ -270,16 +270,16 @@ std::optional<std::shared_ptr<void>> inbound::admit(const message_list& messages
   if (messages.empty())
     return std::nullopt;
   const auto bytes = delivery_cost(messages);
-  if (!node_.inbound->take(bytes)) {
+  if (!routing_.inbound->take(bytes)) {
     // Raft repairs what is lost; memory that is gone takes the process with it.
     drop(messages.size());
     return std::nullopt;
   }
   if (!waiting)
-    return credit_of(node_.inbound, bytes);
+    return credit_of(routing_.inbound, bytes);
   waiting->fetch_add(1, std::memory_order_relaxed);
   return std::shared_ptr<void>{
-    nullptr, [budget = node_.inbound, bytes, waiting = std::move(waiting)](void*) {
+    nullptr, [budget = routing_.inbound, bytes, waiting = std::move(waiting)](void*) {
       budget->give_back(bytes);
       waiting->fetch_sub(1, std::memory_order_relaxed);
     }};
@@ -291,18 +291,18 @@ const inbound::waiting_ptr& inbound::waiting_of(group_id group) {
     return found->second;
   if (waiting_.size() >= waiting_max_) {
     std::erase_if(waiting_,
-                  [this](const auto& x) { return !node_.routes.find(group_id{x.first}); });
+                  [this](const auto& x) { return !routing_.routes.find(group_id{x.first}); });
     waiting_max_ = std::max(waiting_max_min, 2 * waiting_.size());
   }
   return waiting_.emplace(group.value(), std::make_shared<std::atomic<uint32_t>>(0)).first->second;
 }
 
 bool inbound::is_crowded() const noexcept {
-  return node_.inbound->used() > node_.inbound->max() / crowded_part;
+  return routing_.inbound->used() > routing_.inbound->max() / crowded_part;
 }
 
 void inbound::drop(size_t messages) noexcept {
-  node_.inbound_dropped.fetch_add(messages, std::memory_order_relaxed);
+  node_.metrics->inbound_dropped.fetch_add(messages, std::memory_order_relaxed);
 }
 
 void inbound::on_bulk(node_id from, transport::bulk_message message) {
@@ -311,21 +311,21 @@ void inbound::on_bulk(node_id from, transport::bulk_message message) {
     bytes += chunk->bytes.size();
   else if (const auto* offer = std::get_if<transport::snapshot_offer>(&message.body))
     bytes += offer->boundary.size();
-  if (!node_.inbound->take(bytes)) {
+  if (!routing_.inbound->take(bytes)) {
     // The next chunk doesn't fit to the one before, and the transfer is offered again from there.
     drop(1);
     return;
   }
-  caf::anon_send(node_.snapshots,
-                 snapshot_bulk{from, std::move(message), credit_of(node_.inbound, bytes)});
+  caf::anon_send(storage_.snapshots,
+                 snapshot_bulk{from, std::move(message), credit_of(routing_.inbound, bytes)});
 }
 
 void inbound::on_bulk_ready(node_id peer) {
-  caf::anon_send(node_.snapshots, snapshot_peer_ready{peer});
+  caf::anon_send(storage_.snapshots, snapshot_peer_ready{peer});
 }
 
 void inbound::on_bulk_down(node_id peer, const error& reason) {
-  caf::anon_send(node_.snapshots, snapshot_peer_down{peer, reason});
+  caf::anon_send(storage_.snapshots, snapshot_peer_down{peer, reason});
 }
 
 } // namespace caucus

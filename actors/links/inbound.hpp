@@ -1,6 +1,9 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/peers/disowning.hpp"
+#include "actors/peers/peer_context.hpp"
+#include "actors/routing/routing_context.hpp"
+#include "actors/storage/storage_context.hpp"
 
 #include <map>
 #include <mutex>
@@ -12,7 +15,15 @@ namespace caucus {
 /// messages to the dispatchers of their groups, within a byte budget.
 class inbound final : public transport::transport_listener {
 public:
-  explicit inbound(node_context& node) : node_{node} {}
+  inbound(const node_context& node, peer_context& peers, const routing_context& routing,
+          const storage_context& storage)
+    : node_{node}, peers_{peers}, routing_{routing}, storage_{storage} {}
+
+  /// Sets who takes the messages for `calls_group`, before the transport starts. Without a handler
+  /// they are dropped.
+  void set_call_handler(std::function<void(group_received)> handler) {
+    on_call_ = std::move(handler);
+  }
 
   /// Before the transport knows the peer. Node 0's is for all who have none. Thread-safe.
   void add_link(node_id peer, peer_link_actor link) {
@@ -56,6 +67,7 @@ private:
   static constexpr size_t waiting_max_min = 64;
 
   [[nodiscard]] int64_t now_ns() const;
+  [[nodiscard]] own_directory own() const { return {*peers_.past, storage_.wal, node_.supervisor}; }
   [[nodiscard]] peer_link_actor link_of(node_id peer) const;
   /// The peer may know another directory of this node than we do.
   void hear_of_past(const transport::node_identity& from);
@@ -79,7 +91,11 @@ private:
   [[nodiscard]] bool is_crowded() const noexcept;
   void drop(size_t messages) noexcept;
 
-  node_context& node_;
+  const node_context& node_;
+  peer_context& peers_;
+  const routing_context& routing_;
+  const storage_context& storage_;
+  std::function<void(group_received)> on_call_;
   std::atomic<bool> has_heard_peer_{false};
   mutable std::mutex mutex_; ///< Peers come while the transport runs.
   std::map<node_id, peer_link_actor> links_;

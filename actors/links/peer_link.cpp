@@ -3,8 +3,12 @@
 namespace caucus {
 
 peer_link::peer_link(caf::actor_config& cfg, spelling::run_queue* home, node_id peer,
-                     node_context_ptr node)
-  : on_worker{cfg, home}, peer_{peer}, node_{std::move(node)} {}
+                     node_context_ptr node, peer_context_ptr peers, routing_context_ptr routing)
+  : on_worker{cfg, home},
+    peer_{peer},
+    node_{std::move(node)},
+    peers_{std::move(peers)},
+    routing_{std::move(routing)} {}
 
 peer_link_actor::behavior_type peer_link::make_behavior() {
   return {
@@ -12,11 +16,11 @@ peer_link_actor::behavior_type peer_link::make_behavior() {
       notices_.clear();
       node_->log().info("event=peer_up peer=" + std::to_string(x.peer.node.value())
                         + " boot=" + std::to_string(x.peer.boot.value()));
-      if (node_->lost.remove(peer_))
+      if (peers_->lost.remove(peer_))
         tell_all(group_peer_up{peer_});
     },
     [this](const link_down& x) {
-      const bool is_news = peer_ != node_id{} && node_->lost.add(peer_);
+      const bool is_news = peer_ != node_id{} && peers_->lost.add(peer_);
       if (is_news)
         notices_.clear();
       say(x.claimed, x.reason, "peer_down");
@@ -30,7 +34,7 @@ peer_link_actor::behavior_type peer_link::make_behavior() {
 template <class Message>
 void peer_link::tell_all(const Message& what) {
   // Through the dispatchers, so that it arrives behind the peer's last messages.
-  for (const auto& dispatcher : node_->dispatchers)
+  for (const auto& dispatcher : routing_->dispatchers)
     send(dispatcher.actor(), what);
 }
 

@@ -1,7 +1,8 @@
 #pragma once
 
 #include "actors/links/peer_notices.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/peers/peer_context.hpp"
+#include "actors/routing/routing_context.hpp"
 #include "actors/workers/on_worker.hpp"
 
 namespace caucus {
@@ -11,7 +12,8 @@ namespace caucus {
 /// stands for all who are no peers.
 class peer_link final : public on_worker<peer_link_actor::base> {
 public:
-  peer_link(caf::actor_config& cfg, spelling::run_queue* home, node_id peer, node_context_ptr node);
+  peer_link(caf::actor_config& cfg, spelling::run_queue* home, node_id peer, node_context_ptr node,
+            peer_context_ptr peers, routing_context_ptr routing);
 
   peer_link_actor::behavior_type make_behavior() override;
   const char* name() const override { return "peer_link"; }
@@ -24,6 +26,8 @@ private:
 
   node_id peer_;
   node_context_ptr node_;
+  peer_context_ptr peers_;
+  routing_context_ptr routing_;
   peer_notices notices_;
 };
 

@@ -2,9 +2,13 @@
 
 namespace caucus {
 
-pulse::pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node)
+pulse::pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node,
+             routing_context_ptr routing, report_context_ptr reports, storage_context_ptr storage)
   : on_worker{cfg, home},
     node_{std::move(node)},
+    routing_{std::move(routing)},
+    reports_{std::move(reports)},
+    storage_{std::move(storage)},
     pace_{static_cast<uint32_t>(node_->options.election_ticks)} {}
 
 pulse::behavior_type pulse::make_behavior() {
@@ -28,21 +32,23 @@ void pulse::arm_timer() {
 
 void pulse::tick() {
   const std::chrono::nanoseconds now = armed_at_.time_since_epoch();
-  node_->on_leaders.sum_up(now.count(), node_->board.size(), node_->unready, node_->log());
+  reports_->on_leaders.sum_up(now.count(), reports_->board.size(), reports_->unready, node_->log());
   // Its timeout is drawn from [n, 2n), and there should be time for one election more.
   const auto tries = static_cast<uint32_t>(3 * node_->options.election_ticks);
-  node_->tail_bytes_kept.store(tail_bytes_kept_of(node_->ticks.awake()), std::memory_order_relaxed);
-  std::vector<dispatch_ticks> due(node_->dispatchers.size());
-  node_->ticks.for_each_due({pace_.groups(), tries},
-                            [&](group_id group, const replica_actor& who, bool counts) {
-                              due[node_->worker_of(group)].all.push_back({who, {counts}});
-                            });
+  routing_->tail_bytes_kept.store(tail_bytes_kept_of(routing_->ticks.awake()),
+                                  std::memory_order_relaxed);
+  std::vector<dispatch_ticks> due(routing_->dispatchers.size());
+  routing_->ticks.for_each_due({pace_.groups(), tries},
+                               [&](group_id group, const replica_actor& who, bool counts) {
+                                 due[routing_->worker_of(group)].all.push_back({who, {counts}});
+                               });
   for (size_t worker = 0; worker < due.size(); ++worker)
     if (!due[worker].all.empty())
-      send(node_->dispatchers[worker].actor(), std::move(due[worker]));
+      send(routing_->dispatchers[worker].actor(), std::move(due[worker]));
   // Of a disk that is full, or has room again, all must hear at once, sleepers, too.
-  if (const bool has_room = node_->room.is_there(); std::exchange(knew_room_, has_room) != has_room)
-    node_->ticks.for_each([this](const replica_actor& who) { send(who, group_tick{false}); });
+  if (const bool has_room = storage_->room.is_there();
+      std::exchange(knew_room_, has_room) != has_room)
+    routing_->ticks.for_each([this](const replica_actor& who) { send(who, group_tick{false}); });
 }
 
 } // namespace caucus

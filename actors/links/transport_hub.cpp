@@ -5,8 +5,12 @@
 namespace caucus {
 
 transport_hub::transport_hub(caf::actor_config& cfg, spelling::run_queue* home,
-                             node_context_ptr node)
-  : on_worker{cfg, home}, node_{std::move(node)} {}
+                             node_context_ptr node, peer_context_ptr peers,
+                             routing_context_ptr routing)
+  : on_worker{cfg, home},
+    node_{std::move(node)},
+    peers_{std::move(peers)},
+    routing_{std::move(routing)} {}
 
 transport_actor::behavior_type transport_hub::make_behavior() {
   return {
@@ -66,11 +70,11 @@ void transport_hub::flush() {
       if (groups.empty() || groups.back() != message.group)
         groups.push_back(message.group);
     }
-    if (node_->links->send(peer, std::exchange(messages, {})))
+    if (peers_->links->send(peer, std::exchange(messages, {})))
       continue;
     node_->metrics->outbound_dropped.fetch_add(unrepeated, std::memory_order_relaxed);
     for (auto group : groups)
-      if (auto replica = node_->routes.find(group))
+      if (auto replica = routing_->routes.find(group))
         send(replica, group_peer_down{peer});
   }
 }

@@ -1,6 +1,7 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/peers/peer_context.hpp"
+#include "actors/routing/routing_context.hpp"
 #include "actors/workers/on_worker.hpp"
 
 #include <map>
@@ -13,7 +14,8 @@ namespace caucus {
 class transport_hub final : public on_worker<transport_actor::base>,
                             public direct_receiver<transport_send_all> {
 public:
-  transport_hub(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node);
+  transport_hub(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node,
+                peer_context_ptr peers, routing_context_ptr routing);
 
   transport_actor::behavior_type make_behavior() override;
   const char* name() const override { return "transport"; }
@@ -32,6 +34,8 @@ private:
   void flush();
 
   node_context_ptr node_;
+  peer_context_ptr peers_;
+  routing_context_ptr routing_;
   std::map<node_id, std::vector<transport::routed_message>> waiting_;
   std::vector<group_id> senders_; ///< Kept by `flush` for its capacity.
   bool is_armed_ = false;

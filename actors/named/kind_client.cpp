@@ -1,6 +1,6 @@
 #include "actors/named/kind_client.hpp"
 
-#include "actors/messages/shard_names.hpp"
+#include "actors/shards/shard_names.hpp"
 
 namespace caucus {
 

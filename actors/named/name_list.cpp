@@ -1,8 +1,8 @@
 #include "actors/named/name_list.hpp"
 
-#include "actors/messages/error_words.hpp"
+#include "actors/interfaces/error_words.hpp"
 #include "actors/named/named_handle.hpp"
-#include "actors/replicated/own_commands.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
 #include "caucus/detail/sent_rows.hpp"
 #include "caucus/named_actors.hpp"
 #include "caucus/outcome_error.hpp"
@@ -59,11 +59,7 @@ void gather_names(caf::event_based_actor* self, const std::shared_ptr<name_listi
             x->finish(std::move(x->found));
         },
         // A page without one shard's names would say that they don't exist.
-        [x](const caf::error& why) {
-          const bool has_code = is_not_executed(why) || is_unknown(why);
-          x->finish(
-            error{has_code ? static_cast<errc>(why.code()) : errc::stopping, words_of(why)});
-        });
+        [x](const caf::error& why) { x->finish(to_error(why, errc::stopping)); });
   }
 }
 

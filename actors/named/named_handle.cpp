@@ -1,7 +1,7 @@
 #include "actors/named/named_handle.hpp"
 
-#include "actors/messages/shard_names.hpp"
-#include "actors/replicated/own_commands.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "caucus/named_actors.hpp"
 #include "caucus/outcome_error.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/named/kind_client.hpp"
-#include "actors/replicated/actor_target.hpp"
-#include "actors/replicated/reading_handle.hpp"
+#include "actors/replicated/handles/actor_target.hpp"
+#include "actors/replicated/handles/reading_handle.hpp"
 
 namespace caucus {
 

@@ -1,6 +1,7 @@
 #include "actors/named/shard_machine.hpp"
 
-#include "actors/replicated/state_bytes.hpp"
+#include "actors/replicated/machine/state_bytes.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "caucus/named_actors.hpp"
 
 namespace caucus {
@@ -44,7 +45,7 @@ shard_id require_shard(const std::string& group) {
 shard_machine::shard_machine(const handler_table& table, machine_listener tells,
                              const std::string& group)
   : actor_machine{table, std::move(tells), group},
-    kind_{group.substr(0, group.find('/'))},
+    kind_{kind_of(group)},
     shard_{require_shard(group)},
     format_{state_format()} {
   messages();

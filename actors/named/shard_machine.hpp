@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/messages/shard_names.hpp"
-#include "actors/replicated/actor_machine.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
+#include "actors/shards/shard_names.hpp"
 
 #include <set>
 

@@ -1,6 +1,6 @@
 #include "actors/node/change_body.hpp"
 
-#include "actors/node/options/json_part.hpp"
+#include "caucus/json_part.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/admin/control/control_actor.hpp"
-#include "actors/cluster/catalog/commands.hpp"
+#include "actors/cluster/records/commands.hpp"
 
 #include <string_view>
 

@@ -18,23 +18,23 @@ constexpr std::chrono::milliseconds time_max{15'000};
 
 } // namespace
 
-void hand_over(node_context& node, std::chrono::milliseconds limit) {
+void hand_over(const node_context& node, const routing_table& routes, led_groups& led,
+               std::chrono::milliseconds limit) {
   size_t replicas = 0;
-  node.routes.for_each([&](const replica_actor&) { ++replicas; });
-  if (!node.led.begin(replicas))
+  routes.for_each([&](const replica_actor&) { ++replicas; });
+  if (!led.begin(replicas))
     return;
-  node.routes.for_each(
-    [](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
-  const auto is_done = [&node] {
-    for (const auto group : node.led.give_turns(groups_at_a_time))
-      if (const auto replica = node.routes.find(group))
+  routes.for_each([](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
+  const auto is_done = [&] {
+    for (const auto group : led.give_turns(groups_at_a_time))
+      if (const auto replica = routes.find(group))
         caf::anon_send(replica, group_node_news{});
-    return node.led.is_done();
+    return led.is_done();
   };
   const auto enough = std::chrono::duration_cast<std::chrono::milliseconds>(
     time_for_few + static_cast<int64_t>(replicas) * time_per_group);
   node.environment->wait_until(is_done, std::min({limit, enough, time_max}));
-  if (const auto left = node.led.size(); left > 0)
+  if (const auto left = led.size(); left > 0)
     node.log().info("event=still_leads groups=" + std::to_string(left)
                     + " reason=\"no other node could take over\"");
 }

@@ -1,6 +1,8 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/context/node_context.hpp"
+#include "actors/reports/led_groups.hpp"
+#include "actors/routing/routing_table.hpp"
 
 #include <chrono>
 
@@ -11,7 +13,7 @@ namespace caucus {
 /// another node can have it. Returns when nothing is left that another node could lead, after
 /// `limit`, or after a time of its own: seconds for few groups, a quarter of a minute for
 /// thousands.
-void hand_over(node_context& node,
+void hand_over(const node_context& node, const routing_table& routes, led_groups& led,
                std::chrono::milliseconds limit = std::chrono::milliseconds::max());
 
 } // namespace caucus

@@ -2,7 +2,7 @@
 
 #include "actors/node/node_runtime.hpp"
 #include "actors/node/startup/group_founding.hpp"
-#include "actors/replicated/handler_kinds.hpp"
+#include "actors/replicated/machine/handler_kinds.hpp"
 #include "caucus/config.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
 #include "caucus/detail/spelling/error_category.hpp"
@@ -44,23 +44,23 @@ result<node> node::start(caf::actor_system& system, const node_options& options,
 
 result<group_actor> node::create_group(const std::string& name, const machine_factory& machine,
                                        bool has_own_thread) {
-  return runtime_->create_group(name, machine, has_own_thread);
+  return runtime_->groups().create_group(name, machine, has_own_thread);
 }
 
 result<group_actor> node::group(const std::string& name) const {
-  return runtime_->find_group(name);
+  return runtime_->groups().find_group(name);
 }
 
 caf::strong_actor_ptr node::open_replicated(const std::string& name, const handler_table& table) {
-  return runtime_->open_replicated(name, table);
+  return runtime_->groups().open_replicated(name, table);
 }
 
 shared_bytes node::snapshot(const std::string& name, uint32_t version) {
-  return runtime_->read_state(name, version);
+  return runtime_->groups().read_state(name, version);
 }
 
 result<void> node::serve_http(const std::string& path, http::request_handler handler) {
-  auto& mounted = runtime_->mounted();
+  auto& mounted = runtime_->pages().mounted();
   return handler ? mounted.add(path, std::move(handler)) : mounted.remove(path);
 }
 
@@ -71,32 +71,45 @@ result<void> node::stop(std::chrono::milliseconds limit) { return runtime_->stop
 node_health node::health() const { return runtime_->health(); }
 
 void node::set_not_ready(std::string reason) {
-  runtime_->unready().set_program_reason(std::move(reason));
+  runtime_->parts().reports->unready.set_program_reason(std::move(reason));
 }
 
-uint16_t node::feature_level() const { return runtime_->context().gate->level(); }
+uint16_t node::feature_level() const { return runtime_->parts().peers->gate->level(); }
 
 cluster_origin node::origin() const {
-  const auto founding = runtime_->context().peers->founding();
+  const auto founding = runtime_->parts().peers->registry->founding();
   const auto name = membership::origin_name(founding);
   return {founding.id.value(), !name.empty() && name != init_origin_name};
 }
 
-std::string node::metrics() const { return runtime_->metrics().body; }
+std::string node::metrics() const { return runtime_->pages().metrics().body; }
 
 node_counters node::counters() const {
-  auto& context = runtime_->context();
-  return {.log_batches = context.log_batches.load(std::memory_order_relaxed),
-          .log_syncs = context.log_syncs.load(std::memory_order_relaxed),
-          .inbound_dropped = context.inbound_dropped.load(std::memory_order_relaxed),
-          .awake_groups = context.ticks.awake(),
-          .frame_errors = context.frame_errors.all()};
+  const auto& counted = *runtime_->parts().node->metrics;
+  return {.log_batches = counted.log_batches.load(std::memory_order_relaxed),
+          .log_syncs = counted.synced_batches.load(std::memory_order_relaxed),
+          .inbound_dropped = counted.inbound_dropped.load(std::memory_order_relaxed),
+          .awake_groups = runtime_->parts().routing->ticks.awake(),
+          .frame_errors = counted.frame_errors.all()};
 }
 
-node_id node::id() const { return runtime_->context().options.id; }
+node_measurements node::measurements() const {
+  using enum outcome_counts::ending;
+  const auto& counted = *runtime_->parts().node->metrics;
+  auto& links = *runtime_->parts().peers->links;
+  node_measurements now{counted.log_syncs.read(),
+                        counted.outcomes.read(not_executed) + counted.outcomes.read(unknown),
+                        {},
+                        links.round_trips()};
+  for (const auto& [peer, traffic] : links.traffic())
+    now.peer_traffic[peer] = {traffic.sent_bytes, traffic.received_bytes};
+  return now;
+}
 
-endpoint node::address() const { return runtime_->context().own_address(); }
+node_id node::id() const { return runtime_->parts().node->options.id; }
 
-endpoint node::peer_endpoint() const { return runtime_->context().links->local_endpoint(); }
+endpoint node::address() const { return runtime_->parts().peers->own_address(); }
+
+endpoint node::peer_endpoint() const { return runtime_->parts().peers->links->local_endpoint(); }
 
 } // namespace caucus

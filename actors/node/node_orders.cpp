@@ -20,12 +20,12 @@ result<uint64_t> await_order(node_runtime& node, Order... what) {
   auto answer = promised->get_future();
   (*service)->submit(std::move(what)...,
                      [promised](const result<uint64_t>& told) { promised->set_value(told); });
-  const auto& environment = *node.context().environment;
+  const auto& environment = *node.parts().node->environment;
   const auto is_there = [&] {
     return answer.wait_for(std::chrono::seconds{0}) == std::future_status::ready;
   };
   // In virtual time no other thread can bring an answer that is overdue.
-  const auto minutes_max = 2 + node.context().options.proposal_timeout_ms / 60'000;
+  const auto minutes_max = 2 + node.parts().node->options.proposal_timeout_ms / 60'000;
   for (uint64_t minutes = 0; environment.is_cooperative && !is_there(); ++minutes) {
     if (minutes == minutes_max)
       return error{errc::timeout, "the node hasn't answered within " + std::to_string(minutes)

@@ -18,20 +18,25 @@ constexpr std::chrono::milliseconds listening_step{50};
 } // namespace
 
 node_supervisor::node_supervisor(caf::actor_config& cfg, spelling::run_queue* home,
-                                 node_context_ptr node, callbacks runtime, peer_places peers)
+                                 node_context_ptr node, peer_context_ptr peers,
+                                 routing_context_ptr routing, storage_context_ptr storage,
+                                 callbacks runtime, peer_places places)
   : on_worker{cfg, home},
     node_{std::move(node)},
+    peers_{std::move(peers)},
+    routing_{std::move(routing)},
+    storage_{std::move(storage)},
     runtime_{std::move(runtime)},
-    peers_{std::move(peers)} {
-  for (const auto& [id, places] : peers_)
-    for (const auto& x : places)
+    places_{std::move(places)} {
+  for (const auto& [id, addresses] : places_)
+    for (const auto& x : addresses)
       warn_of_address(id, x);
-  chosen_level_ = node_->gate->level();
+  chosen_level_ = peers_->gate->level();
 }
 
 node_actor::behavior_type node_supervisor::make_behavior() {
   set_down_handler([this](caf::down_msg& down) { on_death(down); });
-  if (node_->past && node_->past->is_listening())
+  if (peers_->past && peers_->past->is_listening())
     delayed_send(this, listening_step, node_listened{});
   return {
     [this](const node_wal_failed& x) {
@@ -61,11 +66,11 @@ node_actor::behavior_type node_supervisor::make_behavior() {
       forget_old_places();
       begin_to_leave();
     },
-    [this](const node_let_in& x) { node_->peers->let_in(x.peer); },
+    [this](const node_let_in& x) { peers_->registry->let_in(x.peer); },
     [this](const node_ban& x) {
       if (x.is_lifted)
         return lift_ban(x.peer);
-      node_->peers->ban(x.peer);
+      peers_->registry->ban(x.peer);
       begin_to_leave();
     },
     [this](node_listened) {
@@ -73,7 +78,7 @@ node_actor::behavior_type node_supervisor::make_behavior() {
         listen();
     },
     [this](const node_place_heard& x) {
-      if (!is_stopping_ && peers_.contains(x.peer) && learn_place(x.peer, x.address))
+      if (!is_stopping_ && places_.contains(x.peer) && learn_place(x.peer, x.address))
         dial();
     },
     [this](node_stopping) { is_stopping_ = true; },
@@ -83,12 +88,12 @@ node_actor::behavior_type node_supervisor::make_behavior() {
 /// The time begins anew with each peer that comes, so that all founders end it together. Otherwise
 /// the early ones would elect a leader, and the last one would be a newcomer.
 void node_supervisor::listen() {
-  if (node_->past->is_first() || node_->past->replaces())
+  if (peers_->past->is_first() || peers_->past->replaces())
     return;
   const auto met_before = met_.size();
-  met_.merge(node_->peers->connected());
+  met_.merge(peers_->registry->connected());
   listened_ = met_.size() == met_before ? listened_ + listening_step : std::chrono::milliseconds{};
-  if (listened_ >= listens_for && node_->past->is_listening())
+  if (listened_ >= listens_for && peers_->past->is_listening())
     runtime_.on_listened();
   delayed_send(this, listening_step, node_listened{});
 }
@@ -115,7 +120,7 @@ void node_supervisor::learn(const node_members& x) {
   bool is_news = false;
   for (auto* members : {&x.committed, &x.in_force})
     for (auto& [id, address] : (*members)->addresses)
-      if (id != node_->options.id && !node_->peers->is_banned(id))
+      if (id != node_->options.id && !peers_->registry->is_banned(id))
         is_news |=
           learn_place(id, x.is_directory ? listed_or(address, id, node_->options) : address);
   if (is_news)
@@ -126,13 +131,13 @@ void node_supervisor::learn(const node_members& x) {
 }
 
 void node_supervisor::lift_ban(node_id peer) {
-  node_->peers->lift_ban(peer);
+  peers_->registry->lift_ban(peer);
   for (const auto known = groups_; const auto& [id, group] : known) // For the peer's addresses.
     learn(group);
 }
 
 bool node_supervisor::learn_place(node_id peer, const endpoint& address) {
-  auto [known, is_new] = peers_.try_emplace(peer);
+  auto [known, is_new] = places_.try_emplace(peer);
   if (is_new)
     runtime_.on_new_peer(peer);
   auto& places = known->second;
@@ -144,32 +149,32 @@ bool node_supervisor::learn_place(node_id peer, const endpoint& address) {
 }
 
 void node_supervisor::dial() {
-  const auto places = places_to_dial(peers_, node_->options);
-  node_->cluster.set_places(places, node_->lasting_ns());
-  node_->links->set_places(places);
+  const auto places = places_to_dial(places_, node_->options);
+  peers_->known.set_places(places, node_->lasting_ns());
+  peers_->links->set_places(places);
 }
 
 void node_supervisor::choose_level() {
-  const auto level = node_->gate->decide(peers_);
+  const auto level = peers_->gate->decide(places_);
   if (is_stopping_ || level == chosen_level_)
     return;
   chosen_level_ = level;
   // Durable first, so that a start knows what was in force while some peers were away.
-  send(node_->wal,
-       wal_pin_peer{{{}, directory_id{level}}, {}, [node = node_, level] {
-                      node->gate->set(level);
-                      node->log().info("event=feature_level level=" + std::to_string(level));
-                      node->routes.for_each([](const replica_actor& replica) {
-                        caf::anon_send(replica, group_node_news{});
-                      });
-                    }});
+  send(storage_->wal,
+       wal_pin_peer{
+         {{}, directory_id{level}}, {}, [node = node_, peers = peers_, routing = routing_, level] {
+           peers->gate->set(level);
+           node->log().info("event=feature_level level=" + std::to_string(level));
+           routing->routes.for_each(
+             [](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
+         }});
 }
 
 /// Those that no group names any more, unless none names the peer: who was removed is still told
 /// so.
 void node_supervisor::forget_old_places() {
   // As a rule all groups agree, and thousands that open needn't be asked.
-  if (std::none_of(peers_.begin(), peers_.end(), [](auto& x) { return x.second.size() > 1; }))
+  if (std::none_of(places_.begin(), places_.end(), [](auto& x) { return x.second.size() > 1; }))
     return;
   std::map<node_id, std::set<std::string>> named;
   for (auto& [group, x] : groups_)
@@ -177,7 +182,7 @@ void node_supervisor::forget_old_places() {
       for (auto& [id, address] : (*members)->addresses)
         named[id].insert(to_string(address));
   size_t forgotten = 0;
-  for (auto& [id, places] : peers_)
+  for (auto& [id, places] : places_)
     if (auto still = named.find(id); still != named.end())
       forgotten += std::erase_if(
         places, [&](const endpoint& x) { return !still->second.contains(to_string(x)); });
@@ -195,7 +200,7 @@ void node_supervisor::warn_of_address(node_id peer, const endpoint& now) {
 }
 
 bool node_supervisor::is_needed(node_id peer) const {
-  if (node_->peers->is_banned(peer))
+  if (peers_->registry->is_banned(peer))
     return false;
   auto self = node_->options.id;
   bool is_waiting = groups_.empty(); // For somebody to tell us of a group's members.
@@ -216,7 +221,7 @@ bool node_supervisor::is_needed(node_id peer) const {
 void node_supervisor::begin_to_leave() {
   auto& options = node_->options;
   const std::chrono::milliseconds grace{4 * options.election_ticks * options.tick_ms};
-  for (auto& [id, address] : peers_) {
+  for (auto& [id, address] : places_) {
     if (is_needed(id)) {
       leaving_.erase(id);
     } else if (auto [leaving, is_new] = leaving_.try_emplace(id, last_ticket_ + 1); is_new) {
@@ -233,7 +238,7 @@ void node_supervisor::drop(const node_drop_peer& x) {
   leaving_.erase(leaving);
   if (is_needed(x.peer))
     return;
-  peers_.erase(x.peer);
+  places_.erase(x.peer);
   if (auto link = runtime_.on_gone_peer(x.peer)) {
     watched_.erase(link.address());
     demonitor(link.address());

@@ -1,7 +1,9 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
 #include "actors/node/startup/peer_places.hpp"
+#include "actors/peers/peer_context.hpp"
+#include "actors/routing/routing_context.hpp"
+#include "actors/storage/storage_context.hpp"
 #include "actors/workers/on_worker.hpp"
 
 #include <functional>
@@ -28,9 +30,10 @@ public:
     std::function<void()> on_listened{};
   };
 
-  /// `peers`: those that the node knows at its start.
+  /// `places`: of the peers that the node knows at its start.
   node_supervisor(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node,
-                  callbacks runtime, peer_places peers);
+                  peer_context_ptr peers, routing_context_ptr routing, storage_context_ptr storage,
+                  callbacks runtime, peer_places places);
 
   node_actor::behavior_type make_behavior() override;
   const char* name() const override { return "node"; }
@@ -54,9 +57,12 @@ private:
   void drop(const node_drop_peer& x);
 
   node_context_ptr node_;
+  peer_context_ptr peers_;
+  routing_context_ptr routing_;
+  storage_context_ptr storage_;
   callbacks runtime_;
   /// Those that are needed, or were until lately: where groups say that they are, the newest first.
-  peer_places peers_;
+  peer_places places_;
   uint16_t chosen_level_ = 0;           ///< On its way to the disk, or in force.
   bool is_looking_ = false;             ///< A message to look for peers nobody needs is under way.
   std::map<node_id, uint64_t> leaving_; ///< Needed by nobody: the ticket that drops it.

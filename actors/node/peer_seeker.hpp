@@ -1,6 +1,7 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/peers/peer_context.hpp"
+#include "actors/reports/report_context.hpp"
 #include "actors/workers/on_worker.hpp"
 
 namespace caucus {
@@ -10,8 +11,12 @@ namespace caucus {
 /// blocks.
 class peer_seeker final : public on_worker<pulse_actor::base> {
 public:
-  peer_seeker(caf::actor_config& config, spelling::run_queue* home, node_context_ptr node)
-    : on_worker{config, home}, node_{std::move(node)} {}
+  peer_seeker(caf::actor_config& config, spelling::run_queue* home, node_context_ptr node,
+              peer_context_ptr peers, report_context_ptr reports)
+    : on_worker{config, home},
+      node_{std::move(node)},
+      peers_{std::move(peers)},
+      reports_{std::move(reports)} {}
 
   behavior_type make_behavior() override;
   const char* name() const override { return "peer_seeker"; }
@@ -24,6 +29,8 @@ private:
   void ask_at(const endpoint& where);
 
   node_context_ptr node_;
+  peer_context_ptr peers_;
+  report_context_ptr reports_;
   std::chrono::seconds pause_ = pause_min;
 };
 

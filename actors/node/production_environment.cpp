@@ -1,4 +1,4 @@
-#include "actors/messages/leveled_log.hpp"
+#include "actors/context/leveled_log.hpp"
 #include "actors/node/logging/event_file.hpp"
 #include "actors/node/logging/spdlog_logger.hpp"
 #include "actors/node/startup/new_cluster.hpp"

@@ -26,10 +26,13 @@ constexpr uint64_t full_looks_per_ask = 10;
 } // namespace
 
 gc::gc(caf::actor_config& cfg, spelling::run_queue* home,
-       std::shared_ptr<persistence::log_reader> reader, node_context_ptr node)
+       std::shared_ptr<persistence::log_reader> reader, node_context_ptr node,
+       storage_context_ptr storage, routing_context_ptr routing)
   : on_worker{cfg, home},
     collector_{std::move(reader)},
     node_{std::move(node)},
+    storage_{std::move(storage)},
+    routing_{std::move(routing)},
     pace_{node_->options.gc_bytes_per_second} {}
 
 gc_actor::behavior_type gc::make_behavior() {
@@ -44,19 +47,19 @@ gc_actor::behavior_type gc::make_behavior() {
 void gc::go_on(std::chrono::nanoseconds pause) { delayed_send(this, pause, gc_look{}); }
 
 void gc::look() {
-  const auto pause = pace_.pause(node_->log_bytes.load(std::memory_order_relaxed));
-  if (pause.count() > 0 && node_->room.is_there())
+  const auto pause = pace_.pause(node_->metrics->log_bytes.load(std::memory_order_relaxed));
+  if (pause.count() > 0 && storage_->room.is_there())
     go_on(pause);
   else if (removed_)
     give_back();
   else
-    send(node_->wal, wal_usage{gc_actor{this}});
+    send(storage_->wal, wal_usage{gc_actor{this}});
 }
 
 void gc::give_back() {
   // On a full disk all at once: it may be the room that is missing.
   const auto bytes =
-    node_->room.is_there() ? std::min(piece_bytes, removed_bytes_) : removed_bytes_;
+    storage_->room.is_there() ? std::min(piece_bytes, removed_bytes_) : removed_bytes_;
   removed_bytes_ -= bytes;
   if (removed_bytes_ > 0)
     removed_->shrink(removed_bytes_);
@@ -76,9 +79,9 @@ void gc::on_usage(const gc_usage& x) {
     step(x.usage.segments.front().sequence);
     return;
   }
-  pace_.rest(node_->log_bytes.load(std::memory_order_relaxed));
+  pace_.rest(node_->metrics->log_bytes.load(std::memory_order_relaxed));
   // On a full disk there is no room to write again what lives: snapshots let it go.
-  if (node_->room.is_there())
+  if (storage_->room.is_there())
     full_looks_ = 0;
   else if (full_looks_++ % full_looks_per_ask == 0)
     ask_for_snapshots(x.holders);
@@ -87,20 +90,20 @@ void gc::on_usage(const gc_usage& x) {
 
 void gc::ask_for_snapshots(const std::vector<persistence::log_usage::holder>& holders) {
   for (size_t i = 0; i < std::min(holders.size(), told_max); ++i)
-    if (auto replica = node_->routes.find(holders[i].group))
+    if (auto replica = routing_->routes.find(holders[i].group))
       send(replica, group_make_snapshot{holders[i].last});
 }
 
 bool gc::is_worth_it(const persistence::log_usage& x) const {
-  if (node_->room.is_there())
+  if (storage_->room.is_there())
     return x.wants_collection(node_->options.segment_bytes);
   // On a full disk each segment counts: it may be all that is missing. What is left of the current
   // one is for votes, unless a little of it sets one free. A move that doesn't fit would free
   // nothing, and keep all further records out.
   const auto& oldest = x.segments.front();
   return x.can_collect()
-         && oldest.live_bytes
-              <= std::min({little_bytes, oldest.file_bytes / 4, node_->room.log_bytes_left() / 2});
+         && oldest.live_bytes <= std::min(
+              {little_bytes, oldest.file_bytes / 4, storage_->room.log_bytes_left() / 2});
 }
 
 void gc::step(uint64_t oldest) {
@@ -114,7 +117,7 @@ void gc::step(uint64_t oldest) {
     go_on(unreadable_pause);
     return;
   }
-  send(node_->wal, wal_collect{*std::move(next), step_bytes, gc_actor{this}});
+  send(storage_->wal, wal_collect{*std::move(next), step_bytes, gc_actor{this}});
 }
 
 void gc::on_carried(const gc_carried& x) {

@@ -1,7 +1,9 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/context/node_context.hpp"
+#include "actors/routing/routing_context.hpp"
 #include "actors/storage/collection_pace.hpp"
+#include "actors/storage/storage_context.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "persistence/log/segment_collector.hpp"
 
@@ -14,7 +16,8 @@ namespace caucus {
 class gc final : public on_worker<gc_actor::base> {
 public:
   gc(caf::actor_config& cfg, spelling::run_queue* home,
-     std::shared_ptr<persistence::log_reader> reader, node_context_ptr node);
+     std::shared_ptr<persistence::log_reader> reader, node_context_ptr node,
+     storage_context_ptr storage, routing_context_ptr routing);
 
   gc_actor::behavior_type make_behavior() override;
   const char* name() const override { return "gc"; }
@@ -34,6 +37,8 @@ private:
 
   persistence::segment_collector collector_;
   node_context_ptr node_;
+  storage_context_ptr storage_;
+  routing_context_ptr routing_;
   collection_pace pace_;
   std::shared_ptr<persistence::file> removed_; ///< It still has blocks.
   uint64_t removed_bytes_ = 0;                 ///< Of them.

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/snapshot_transfers.hpp"
+#include "actors/storage/snapshot_transfers.hpp"
 #include "persistence/disk/scratch_directory.hpp"
 #include "persistence/records/kept_snapshot.hpp"
 #include "persistence/snapshots/snapshot_receiver.hpp"

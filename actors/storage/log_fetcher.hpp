@@ -1,6 +1,7 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/context/node_context.hpp"
+#include "actors/interfaces/storage_interfaces.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "persistence/log/log_reader.hpp"
 

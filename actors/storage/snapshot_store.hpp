@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/snapshot_plan.hpp"
+#include "actors/interfaces/snapshot_plan.hpp"
 #include "actors/storage/spilling_sink.hpp"
 #include "persistence/disk/file.hpp"
 #include "persistence/log/log_reader.hpp"

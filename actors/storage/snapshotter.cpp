@@ -33,10 +33,14 @@ bool is_damage(errc reason) {
 
 snapshotter::snapshotter(caf::actor_config& cfg, spelling::run_queue* home,
                          std::shared_ptr<const snapshot_store> store, uint64_t boot,
-                         node_context_ptr node)
+                         node_context_ptr node, storage_context_ptr storage, peer_context_ptr peers,
+                         routing_context_ptr routing)
   : on_worker{cfg, home},
     store_{std::move(store)},
     node_{std::move(node)},
+    storage_{std::move(storage)},
+    peers_{std::move(peers)},
+    routing_{std::move(routing)},
     last_transfer_{boot << 32},
     rate_{node_->options.snapshot_bytes_per_second},
     uids_{rng::mix(node_->options.id.value()) ^ rng::mix(boot)} {}
@@ -90,12 +94,15 @@ void snapshotter::on_make(const snapshot_make& x) {
   auto made = make();
   if (!made)
     note_failure(made.reason(), written + written / 4);
+  else if (made->snapshot.is_small
+           && !storage_->room.reserve_for_snapshot(made->snapshot.bytes.size()))
+    made = error{errc::no_space, "the disk is full, and the log has no room for a snapshot"};
   send(x.replica, group_snapshot_made{std::move(made)});
 }
 
 void snapshotter::note_failure(const error& why, uint64_t file_bytes) {
   if (why.code == errc::no_space)
-    node_->room.note_no_room_for_file(file_bytes);
+    storage_->room.note_no_room_for_file(file_bytes);
 }
 
 /// What is made loads the disk at the rate of transfers, too: at full speed it would hold up the
@@ -204,9 +211,9 @@ void snapshotter::begin(const destination& where, const snapshot_send& x) {
   }
   const transfer_id transfer{++last_transfer_};
   outgoing_snapshot content{x.group.id, transfer, *std::move(opened)};
-  auto shown = node_->transfers.begin(x.group.id, {.peer = x.to.value(),
-                                                   .index = content.name().last.index.value(),
-                                                   .file_bytes = content.file_bytes()});
+  auto shown = storage_->transfers.begin(x.group.id, {.peer = x.to.value(),
+                                                      .index = content.name().last.index.value(),
+                                                      .file_bytes = content.file_bytes()});
   const auto added =
     sending_.emplace(where, sending{std::move(content), x.replica, now_ns(), std::move(shown)});
   advance(added.first);
@@ -241,7 +248,7 @@ void snapshotter::advance(sendings::iterator which) {
   const auto allowed = rate_.allowance(now_ns());
   auto sent = content.advance(
     [&](const transport::bulk_message& x) {
-      is_taken = node_->links->send_bulk(to, x);
+      is_taken = peers_->links->send_bulk(to, x);
       return is_taken;
     },
     allowed);
@@ -343,7 +350,7 @@ void snapshotter::on_body(node_id from, const transport::bulk_message& x,
 
 void snapshotter::tell(node_id to, transport::bulk_message what) {
   auto& waiting = untold_[to];
-  if (!waiting.empty() || !node_->links->send_bulk(to, what)) {
+  if (!waiting.empty() || !peers_->links->send_bulk(to, what)) {
     if (waiting.size() < untold_max) // Else its peer reads nothing and asks all the same.
       waiting.push_back(std::move(what));
   } else {

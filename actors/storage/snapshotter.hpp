@@ -1,11 +1,13 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/peers/peer_context.hpp"
+#include "actors/routing/routing_context.hpp"
 #include "actors/storage/byte_rate.hpp"
 #include "actors/storage/incoming_snapshot.hpp"
 #include "actors/storage/outgoing_snapshot.hpp"
 #include "actors/storage/snapshot_readings.hpp"
 #include "actors/storage/snapshot_store.hpp"
+#include "actors/storage/storage_context.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "base/rng.hpp"
 
@@ -20,7 +22,8 @@ namespace caucus {
 class snapshotter final : public on_worker<snapshotter_actor::base> {
 public:
   snapshotter(caf::actor_config& cfg, spelling::run_queue* home,
-              std::shared_ptr<const snapshot_store> store, uint64_t boot, node_context_ptr node);
+              std::shared_ptr<const snapshot_store> store, uint64_t boot, node_context_ptr node,
+              storage_context_ptr storage, peer_context_ptr peers, routing_context_ptr routing);
 
   /// Its work can wait where CPU is short, and commands can't.
   static constexpr int niceness = 10;
@@ -98,6 +101,9 @@ private:
 
   std::shared_ptr<const snapshot_store> store_;
   node_context_ptr node_;
+  storage_context_ptr storage_;
+  peer_context_ptr peers_;
+  routing_context_ptr routing_;
   sendings sending_;
   std::map<destination, snapshot_send> waiting_to_send_; ///< To peers that get enough already.
   std::map<group_id, std::unique_ptr<incoming_snapshot>> receiving_;

@@ -26,10 +26,10 @@ result<persistence::snapshot_offer> snapshotter::judge(node_id from,
     return error{errc::malformed, "the offer doesn't say which snapshot it is"};
   if (identity->cluster != store_->cluster())
     return error{errc::identity_mismatch, "the snapshot belongs to another cluster"};
-  if (!node_->routes.find(x.group))
+  if (!routing_->routes.find(x.group))
     return error{errc::no_such_group, "the group isn't open here"};
-  if (!node_->room.is_there())
-    return error{errc::storage_full, node_->room.why_not()};
+  if (!storage_->room.is_there())
+    return error{errc::storage_full, storage_->room.why_not()};
   const persistence::snapshot_offer offer{*identity, offered.total_bytes};
   const auto found = receiving_.find(x.group);
   // One that nobody sends any more may never come: its leader is dead, and the next one has none as
@@ -74,11 +74,11 @@ void snapshotter::on_body(node_id from, const transport::bulk_message& x,
     known = *std::move(made);
   }
   known->go_on({from, x.transfer},
-               node_->transfers.begin(x.group, {.peer = from.value(),
-                                                .is_incoming = true,
-                                                .index = known->index().value(),
-                                                .bytes = known->received(),
-                                                .file_bytes = known->file_bytes()}));
+               storage_->transfers.begin(x.group, {.peer = from.value(),
+                                                   .is_incoming = true,
+                                                   .index = known->index().value(),
+                                                   .bytes = known->received(),
+                                                   .file_bytes = known->file_bytes()}));
   node_->log().info(
     "event=snapshot_offered group=" + std::to_string(x.group.value()) + " from="
     + std::to_string(from.value()) + " index=" + std::to_string(known->index().value()) + " bytes="
@@ -123,7 +123,7 @@ void snapshotter::on_body(node_id from, const transport::bulk_message& x,
                     + " from=" + std::to_string(from.value())
                     + " index=" + std::to_string(got->at.last.index.value())
                     + " bytes=" + std::to_string(whole->file_bytes()));
-  if (auto replica = node_->routes.find(x.group))
+  if (auto replica = routing_->routes.find(x.group))
     send(replica, group_snapshot_received{*std::move(got)});
   answer(transport::snapshot_done{});
 }
@@ -135,7 +135,7 @@ void snapshotter::suspend(incoming_snapshot& x) {
 
 /// Each holds a file: also of one that is on its way from a peer that never comes back.
 bool snapshotter::drop_unused() {
-  const bool is_full = !node_->room.is_there();
+  const bool is_full = !storage_->room.is_there();
   bool is_some_left = readings_.close_unread();
   std::erase_if(receiving_, [&](const auto& one) {
     const bool goes =

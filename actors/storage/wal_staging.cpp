@@ -113,7 +113,7 @@ void wal_writer::stage(wal_append& x, const persisted_address& dispatcher) {
     return;
   }
   const auto added = log_->staged_bytes() - before;
-  node_->log_bytes.fetch_add(added, std::memory_order_relaxed);
+  node_->metrics->log_bytes.fetch_add(added, std::memory_order_relaxed);
   // A commit index alone is a hint for the next start that nobody waits for: it goes with
   // whatever is written next. Else every command would cost the disk a second write.
   if (!x.batch.must_sync && log_->staged_bytes() < batch_bytes_target)

@@ -12,8 +12,12 @@ constexpr std::chrono::milliseconds full_pause{500};
 } // namespace
 
 wal_writer::wal_writer(caf::actor_config& cfg, spelling::run_queue* home,
-                       std::unique_ptr<persistence::wal> log, node_context_ptr node)
-  : on_worker{cfg, home}, log_{std::move(log)}, node_{std::move(node)} {
+                       std::unique_ptr<persistence::wal> log, node_context_ptr node,
+                       storage_context_ptr storage)
+  : on_worker{cfg, home},
+    log_{std::move(log)},
+    node_{std::move(node)},
+    storage_{std::move(storage)} {
   if (this->home() == nullptr)
     return;
   const auto self = caf::actor_cast<caf::weak_actor_ptr>(ctrl());
@@ -52,7 +56,7 @@ wal_writer_actor::behavior_type wal_writer::make_behavior() {
     [this](const wal_release& x) { guarded([&] { release(x); }); },
     [this](const wal_usage& x) {
       gc_usage told{log_->usage(), {}};
-      if (!node_->room.is_there() && told.usage.can_collect())
+      if (!storage_->room.is_there() && told.usage.can_collect())
         told.holders = log_->holders_of_oldest();
       send(x.asker, std::move(told));
     },
@@ -178,7 +182,7 @@ bool wal_writer::begin_commit() {
   }
   if (!*begun)
     return false;
-  node_->log_batches.fetch_add(1, std::memory_order_relaxed);
+  node_->metrics->log_batches.fetch_add(1, std::memory_order_relaxed);
   must_sync_ = false;
   under_way_.emplace_back(**begun, std::exchange(waiting_, {}));
   syncers_[(*begun)->batch() % syncers_.size()]->begin(**begun);
@@ -194,7 +198,7 @@ void wal_writer::end_commit() {
     fail(ended.reason());
     return;
   }
-  node_->log_syncs.fetch_add(1, std::memory_order_relaxed);
+  node_->metrics->synced_batches.fetch_add(1, std::memory_order_relaxed);
   acknowledge(std::move(told));
 }
 
@@ -224,7 +228,7 @@ void wal_writer::commit_alone() {
 
 void wal_writer::look_ahead() {
   if (is_full_)
-    node_->room.set_log_bytes_left(log_->bytes_left());
+    storage_->room.set_log_bytes_left(log_->bytes_left());
   else if (log_->wants_reserve())
     reserve();
   if (auto prepared = log_->prepare(); !prepared)
@@ -242,9 +246,9 @@ bool wal_writer::commit() {
       tell_room(committed);
     return false;
   }
-  node_->log_batches.fetch_add(1, std::memory_order_relaxed);
+  node_->metrics->log_batches.fetch_add(1, std::memory_order_relaxed);
   if (std::exchange(must_sync_, false)) {
-    node_->log_syncs.fetch_add(1, std::memory_order_relaxed);
+    node_->metrics->synced_batches.fetch_add(1, std::memory_order_relaxed);
     node_->metrics->log_syncs.observe(std::chrono::steady_clock::now() - began);
   }
   return true;
@@ -302,9 +306,14 @@ void wal_writer::save_postponed() {
 /// Without room entries are refused, which leaves the rest of the segment to votes and to what
 /// makes room again (E-05).
 void wal_writer::tell_room(const result<void>& found) {
-  const bool had_room = node_->room.is_there();
-  node_->room.set_log_bytes_left(log_->bytes_left());
-  node_->room.tell(found ? std::string{} : found.reason().what);
+  const bool had_room = storage_->room.is_there();
+  storage_->room.set_log_bytes_left(log_->bytes_left());
+  if (had_room && !found) {
+    // The rest is for the catalog, without which the node can't be drained.
+    const auto kept_free = node_->options.segment_bytes / 4;
+    storage_->room.set_snapshot_budget(std::max(log_->bytes_left(), kept_free) - kept_free);
+  }
+  storage_->room.tell(found ? std::string{} : found.reason().what);
   if (!found && !std::exchange(is_full_, true))
     delayed_send(this, full_pause, wal_reserve{});
   if (had_room && !found)

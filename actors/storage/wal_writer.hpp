@@ -1,6 +1,7 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/context/node_context.hpp"
+#include "actors/storage/storage_context.hpp"
 #include "actors/storage/sync_thread.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "persistence/log/wal.hpp"
@@ -19,7 +20,8 @@ namespace caucus {
 class wal_writer final : public on_worker<wal_writer_actor::base> {
 public:
   wal_writer(caf::actor_config& cfg, spelling::run_queue* home,
-             std::unique_ptr<persistence::wal> log, node_context_ptr node);
+             std::unique_ptr<persistence::wal> log, node_context_ptr node,
+             storage_context_ptr storage);
 
   wal_writer_actor::behavior_type make_behavior() override;
   const char* name() const override { return "wal_writer"; }
@@ -119,6 +121,7 @@ private:
 
   std::unique_ptr<persistence::wal> log_;
   node_context_ptr node_;
+  storage_context_ptr storage_;
   waiters waiting_; ///< For what is staged.
   /// What waits for room on the disk, in its order.
   std::deque<held_append> held_;

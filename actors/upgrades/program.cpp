@@ -1,6 +1,6 @@
 #include "actors/upgrades/program.hpp"
 
-#include "actors/messaging/formats.hpp"
+#include "actors/message_state/formats.hpp"
 #include "actors/tables/record.hpp"
 
 #include <mutex>

@@ -1,6 +1,6 @@
 #include "actors/upgrades/version_file.hpp"
 
-#include "actors/messaging/formats.hpp"
+#include "actors/message_state/formats.hpp"
 #include "base/crc32c.hpp"
 
 namespace caucus::upgrades {

@@ -6,7 +6,6 @@ find_package(nlohmann_json REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS */*.cpp)
 # The sources from actors/ are shared with the nodes and contain no actors.
 add_library(caucus_tool STATIC ${sources} command_line.cpp
-                               ${PROJECT_SOURCE_DIR}/actors/node/options/saved_text.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/access/token_file.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/startup/lone_survivor.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/options/json_part.cpp

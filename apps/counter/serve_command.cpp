@@ -1,6 +1,5 @@
 #include "serve_command.hpp"
 
-#include "actors/messages/message_instances.hpp"
 #include "apps/counter/fail.hpp"
 #include "apps/serving/daemon.hpp"
 #include "counter_actor.hpp"

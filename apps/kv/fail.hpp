@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/node/logging/journal.hpp"
+#include "persistence/disk/journal.hpp"
 
 #include <iostream>
 #include <string>

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "apps/kv/access/access_rules.hpp"
-#include "apps/kv/cluster_records.hpp"
 #include "apps/kv/store/store.hpp"
 
 #include <optional>
@@ -13,7 +12,6 @@ namespace kv {
 struct state_copy {
   store content;
   access_rules access;
-  std::map<uint64_t, member_record> members;
 };
 
 /// Receives a `state_copy` from this process's replica. The answer to a query is serialized, which

@@ -45,7 +45,7 @@ store_about store_state::operator()(about_atom) const {
 }
 
 change_answer store_state::operator()(copy_atom, uint64_t ticket) const {
-  state_copy_ticket::deliver(ticket, {content_, access_.rules, members_});
+  state_copy_ticket::deliver(ticket, {content_, access_.rules});
   return outcome_of(store_error::none);
 }
 

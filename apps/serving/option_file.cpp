@@ -1,6 +1,6 @@
 #include "apps/serving/option_file.hpp"
 
-#include "actors/node/options/saved_text.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
 #include <stdexcept>

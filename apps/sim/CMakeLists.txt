@@ -7,7 +7,7 @@ file(GLOB plant_inputs CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
      ${PROJECT_SOURCE_DIR}/membership/*.[ch]pp ${PROJECT_SOURCE_DIR}/raft/*.[ch]pp
      ${PROJECT_SOURCE_DIR}/persistence/*/*.[ch]pp)
 # What of the shell's storage has no actor in it.
-foreach(name messages/machine_image node/startup/group_beginning storage/incoming_snapshot
+foreach(name interfaces/machine_image node/startup/group_beginning storage/incoming_snapshot
              storage/snapshot_store storage/spilling_sink)
   list(APPEND shell_storage actors/${name}.hpp actors/${name}.cpp)
 endforeach()

@@ -2,6 +2,7 @@
 #include "apps/wal/opened_log.hpp"
 #include "apps/wal/own_name.hpp"
 #include "apps/wal/record_json.hpp"
+#include "base/hex.hpp"
 #include "persistence/log/log_reader.hpp"
 #include "persistence/records/compressed_command.hpp"
 
@@ -50,7 +51,7 @@ bool show_entries(log_reader& reader, const recovered_group& group, index_t firs
       const auto entry = as_proposed(*stored);
       auto x = describe(entry, entry.id.index <= group.hard.commit);
       if (shows_payloads)
-        x["payload"] = to_hex(entry.body.payload.span());
+        x["payload"] = caucus::to_hex(entry.body.payload.span());
       std::cout << to_line(x);
     }
     next = read->back()->id.index + 1;

@@ -1,6 +1,7 @@
 #include "apps/wal/record_json.hpp"
 
 #include "apps/wal/opened_log.hpp"
+#include "base/hex.hpp"
 #include "persistence/records/entries_codec.hpp"
 #include "persistence/records/group_records.hpp"
 #include "persistence/records/node_records.hpp"
@@ -42,7 +43,7 @@ json describe_entries(std::span<const std::byte> body, bool shows_payloads) {
            {"lowest_unanswered", entry->body.lowest_unanswered.value()},
            {"bytes", cursor.payload().size()}};
     if (shows_payloads)
-      x["payload"] = to_hex(cursor.payload());
+      x["payload"] = caucus::to_hex(cursor.payload());
     list.push_back(std::move(x));
   }
   return list;
@@ -74,7 +75,7 @@ void add_snapshot(json& into, const surveyed_record& x, bool shows_payloads) {
     return;
   into["snapshot_bytes"] = found.mark.snapshot.bytes.size();
   if (shows_payloads)
-    into["payload"] = to_hex(found.mark.snapshot.bytes.span());
+    into["payload"] = caucus::to_hex(found.mark.snapshot.bytes.span());
 }
 
 void add_hard_state(json& into, const raft::hard_state& x) {
@@ -198,17 +199,6 @@ json to_json(const log_problem& x) {
 
 std::string to_line(const json& x) {
   return x.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
-}
-
-std::string to_hex(std::span<const std::byte> bytes) {
-  constexpr std::string_view digits{"0123456789abcdef"};
-  std::string text;
-  text.reserve(2 * bytes.size());
-  for (const auto byte : bytes) {
-    text += digits[std::to_integer<size_t>(byte >> 4)];
-    text += digits[std::to_integer<size_t>(byte & std::byte{15})];
-  }
-  return text;
 }
 
 std::string_view name_of(uint8_t entry_kind) {

@@ -19,7 +19,6 @@ json to_json(const persistence::log_problem& x);
 /// A line of its own; bytes that are no UTF-8 are replaced.
 std::string to_line(const json& x);
 
-std::string to_hex(std::span<const std::byte> bytes);
 std::string_view name_of(uint8_t entry_kind);
 
 } // namespace caucus::wal_tool

@@ -5,8 +5,8 @@
 //     caucus::connect<account_actor>(system, "alice", {"host1:7101", "host2:7101", "host3:7101"});
 
 #include "caucus/detail/handler_thunks.hpp"
+#include "caucus/detail/message_instances.hpp"
 #include "caucus/detail/sent_rows.hpp"
-#include "caucus/detail/spelling/common_messages.hpp"
 #include "caucus/named_actors.hpp"
 #include "caucus/outcome_error.hpp"
 #include "caucus/reading.hpp"

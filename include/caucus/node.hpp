@@ -1,7 +1,7 @@
 #pragma once
 
+#include "caucus/detail/message_instances.hpp"
 #include "caucus/detail/sent_rows.hpp"
-#include "caucus/detail/spelling/common_messages.hpp"
 #include "caucus/group_options.hpp"
 #include "caucus/http.hpp"
 #include "caucus/messages.hpp"
@@ -13,6 +13,7 @@
 #include "caucus/state_machine.hpp"
 #include "caucus/subscribe.hpp"
 #include "caucus/versioned.hpp"
+#include "transport/metrics/duration_histogram.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
@@ -56,6 +57,19 @@ struct node_counters {
   /// Connections that ended because of bytes that are no frame, by peer; node 0: whoever hadn't
   /// said its name, or isn't a peer.
   std::map<node_id, uint64_t> frame_errors;
+};
+
+/// Some figures of the page `/metrics`, for a program that publishes them under other names.
+struct node_measurements {
+  struct traffic {
+    uint64_t sent_bytes = 0;
+    uint64_t received_bytes = 0;
+  };
+
+  duration_histogram::reading log_syncs;
+  uint64_t failed_commands = 0;            ///< Not executed, or with an unknown outcome.
+  std::map<node_id, traffic> peer_traffic; ///< On the current connections, without snapshots.
+  std::map<node_id, std::chrono::microseconds> round_trips;
 };
 
 /// One Caucus node inside an actor system: owns the data directory, the log, the links to its peers
@@ -208,6 +222,8 @@ public:
   /// The text of the node's page `/metrics`, for a program that serves it with metrics of its own.
   /// Call it only before `stop`.
   [[nodiscard]] std::string metrics() const;
+  /// Call it only before `stop`.
+  [[nodiscard]] node_measurements measurements() const;
   [[nodiscard]] node_id id() const;
   /// Where peers reach it: the port that was bound, if the options said 0.
   [[nodiscard]] endpoint peer_endpoint() const;

@@ -16,6 +16,9 @@
 
 namespace caucus {
 
+/// What `node_options::proposal_bytes_max` can be at most.
+inline constexpr uint64_t proposal_bytes_limit = uint64_t{4} << 20;
+
 /// Everything a node can be told. The numbers and switches are in `option_table()`, with names,
 /// ranges and help; `validate` checks all of them before anything is opened.
 struct node_options {

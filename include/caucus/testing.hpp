@@ -9,7 +9,7 @@
 //     nodes.cut({1});
 //     CHECK(nodes.ask(account[2], balance_atom_v) == 100);
 
-#include "caucus/detail/spelling/common_messages.hpp"
+#include "caucus/detail/message_instances.hpp"
 #include "caucus/detail/testing_answer.hpp"
 #include "caucus/node.hpp"
 #include "caucus/options.hpp"

@@ -7,6 +7,7 @@
 #include "persistence/records/peer_identity.hpp"
 #include "raft/persist_batch.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 
@@ -67,6 +68,17 @@ struct wal_recovery {
   std::vector<std::string> warnings;       ///< A torn tail: where, how much, what remains.
   uint64_t bytes_read = 0;
 };
+
+/// Whether a node has ever kept anything in this directory. Empty batches alone are nothing: a
+/// start may have stopped right after it had made the log.
+inline bool has_state(const wal_recovery& found) {
+  // What an empty start has written of itself is nothing yet.
+  const auto is_peer = [&](const peer_identity& x) {
+    return x.node != node_id{} && x.directory != found.directory;
+  };
+  return !found.groups.empty() || !found.tombstones.empty() || found.founding.id
+         || std::ranges::any_of(found.peers, is_peer);
+}
 
 /// Told now and then while recovery reads, so that a long start isn't silent.
 using recovery_progress = std::function<void(uint64_t bytes_done, uint64_t bytes_total)>;

@@ -1,6 +1,6 @@
 #include "tests/cluster_sim/clients.hpp"
 
-#include "actors/messages/error_words.hpp"
+#include "actors/interfaces/error_words.hpp"
 
 #include <caf/event_based_actor.hpp>
 

@@ -24,11 +24,11 @@ std::string describe_verdict(const std::optional<health_verdict>& verdict) {
 
 std::optional<health_verdict> operator_scenario::verdict_on(uint64_t key,
                                                             const std::string& group) {
-  return cluster_.node_of(key).context().health->find(group);
+  return cluster_.node_of(key).view().health->find(group);
 }
 
 uint64_t operator_scenario::read_metric(uint64_t key, const std::string& name) {
-  const auto page = cluster_.node_of(key).metrics().body;
+  const auto page = cluster_.node_of(key).pages().metrics().body;
   const auto line = page.find("\n" + name + " ");
   if (line == std::string::npos)
     throw violation{"there is no metric " + name};
@@ -58,7 +58,7 @@ void operator_scenario::check_verdicts(uint64_t key) {
     };
     for (const auto& group : failed)
       if (worst.at(group) < mildest_true(group)
-          && cluster_.node_of(key).context().catalog->find(group))
+          && cluster_.node_of(key).view().catalog->find(group))
         throw violation{"group " + group + " takes no command, but machine " + std::to_string(key)
                         + " calls it " + describe_verdict(verdict_on(key, group))};
     worst.clear();
@@ -93,9 +93,9 @@ std::string operator_scenario::find_alarm() {
   for (const auto key : cluster_.running()) {
     const auto machine = "machine " + std::to_string(key);
     auto& node = cluster_.node_of(key);
-    const auto summary = node.context().health->summarize();
-    if (!node.is_ready())
-      return machine + " isn't ready: " + node.context().unready.repair_reason();
+    const auto summary = node.view().health->summarize();
+    if (!node.pages().is_ready())
+      return machine + " isn't ready: " + node.parts().reports->unready.repair_reason();
     if (!summary.is_complete || !summary.catalog || summary.catalog->health != health_state::well)
       return machine + " calls the catalog " + describe_verdict(summary.catalog);
     for (const auto& group : clients_.groups())

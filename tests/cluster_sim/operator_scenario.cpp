@@ -95,7 +95,7 @@ void operator_scenario::set_wrong_clock(uint64_t key) {
   }
   await_all_well();
   for (const auto& group : clients_.groups())
-    if (const auto replica = cluster_.node_of(key).find_group(group))
+    if (const auto replica = cluster_.node_of(key).groups().find_group(group))
       caf::anon_send(*replica, transfer_leadership{cluster_.id_of(key)});
   cluster_.pass(500ms);
   clients_.stamp(key, clients_.groups());
@@ -210,7 +210,7 @@ void operator_scenario::replace_disks_when_ready() {
       throw violation{"machine " + std::to_string(key) + " doesn't start on its new disk"};
     if (random_.chance(50))
       clients_.stamp_all_in_background(choose(1).front());
-    if (!cluster_.pass_until([&] { return cluster_.node_of(key).is_ready(); }, 120s))
+    if (!cluster_.pass_until([&] { return cluster_.node_of(key).pages().is_ready(); }, 120s))
       throw violation{"machine " + std::to_string(key) + " doesn't get ready on its new disk"};
   }
 }

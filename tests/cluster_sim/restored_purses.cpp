@@ -1,6 +1,6 @@
 #include "tests/cluster_sim/restored_purses.hpp"
 
-#include "actors/messages/machine_image.hpp"
+#include "actors/interfaces/machine_image.hpp"
 #include "actors/named/shard_machine.hpp"
 #include "caucus/payload.hpp"
 #include "persistence/snapshots/snapshot_reader.hpp"

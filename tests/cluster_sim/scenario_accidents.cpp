@@ -274,7 +274,7 @@ void scenario::note_holders() {
     for (auto& [name, notes] : groups_) {
       if (const auto record = cluster_.catalog(key).find(name))
         note_record(notes, *record);
-      const auto gauge = cluster_.node_of(key).context().board.find(name);
+      const auto gauge = cluster_.node_of(key).parts().reports->board.find(name);
       if (gauge && gauge->is_newcomer)
         notes.voteless.insert(cluster_.id_of(key));
       else if (gauge)
@@ -282,7 +282,8 @@ void scenario::note_holders() {
     }
     if (const auto record = cluster_.catalog(key).find(own_group))
       note_record(own_, *record);
-    const auto gauge = cluster_.node_of(key).context().own_board.find(std::string{directory_name});
+    const auto gauge =
+      cluster_.node_of(key).parts().reports->own_board.find(std::string{directory_name});
     if (const auto members = gauge ? gauge->members() : nullptr;
         members && !members->voters.empty())
       for (const auto id : members->voters)

@@ -286,9 +286,9 @@ void scenario::await_all_replicas() {
         return false;
     }
     for (const auto key : cluster_.running()) {
-      const auto& context = cluster_.node_of(key).context();
+      const auto& parts = cluster_.node_of(key).parts();
       lacking = "of machine " + std::to_string(key);
-      if (cluster_.catalog(key).all()->format < 2 || context.catalog_facts.mark() == 0)
+      if (cluster_.catalog(key).all()->format < 2 || parts.node->catalog_facts.mark() == 0)
         return false;
     }
     return true;

@@ -1,6 +1,6 @@
 // The other half of transfer_scenario: backups, by the steps of `caucus backup-cluster`.
 
-#include "actors/replicated/own_commands.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
 #include "tests/cluster_sim/restored_purses.hpp"
 #include "tests/cluster_sim/transfer_scenario.hpp"
 
@@ -14,8 +14,8 @@ group_actor transfer_scenario::leader_of(uint32_t number) {
   group_actor found;
   uint64_t term = 0;
   for (const auto key : cluster_.running()) {
-    const auto gauge = cluster_.node_of(key).context().board.find(shard(number));
-    const auto replica = cluster_.node_of(key).find_group(shard(number));
+    const auto gauge = cluster_.node_of(key).parts().reports->board.find(shard(number));
+    const auto replica = cluster_.node_of(key).groups().find_group(shard(number));
     if (gauge && replica && gauge->role == raft::role::leader && gauge->term > term) {
       term = gauge->term;
       found = *replica;

@@ -133,15 +133,15 @@ bool transfer_scenario::is_whole() {
   if (!off_.empty() || is_partitioned_)
     return false;
   for (const auto key : cluster_.running()) {
-    const auto& context = cluster_.node_of(key).context();
+    const auto& parts = cluster_.node_of(key).parts();
     const auto& catalog = cluster_.catalog(key);
-    const auto own = context.own_board.find(std::string{directory_name});
+    const auto own = parts.reports->own_board.find(std::string{directory_name});
     if (!catalog.status()->is_fresh() || catalog.shard_count(purse_kind) == 0 || !own
         || own->is_newcomer)
       return false;
     for (uint32_t number = 0; number < shards_; ++number) {
       const auto group = catalog.find(shard(number));
-      const auto replica = context.board.find(shard(number));
+      const auto replica = parts.reports->board.find(shard(number));
       if (!group || group->is_moving() || group->needs_repair()
           || group->history.phase != cluster::group_phase::running
           || (group->on(cluster_.id_of(key)) != nullptr
@@ -211,7 +211,7 @@ void transfer_scenario::check_end() {
   }
   const auto any_gauge = [&](const auto& is_so) {
     return std::ranges::any_of(cluster_.running(), [&](uint64_t key) {
-      return std::ranges::any_of(cluster_.node_of(key).context().actors->all(), is_so);
+      return std::ranges::any_of(cluster_.node_of(key).parts().reports->actors->all(), is_so);
     });
   };
   const auto is_quiet = [&] {
@@ -246,7 +246,7 @@ void transfer_scenario::check_digests() {
   std::map<std::pair<uint32_t, uint64_t>, uint64_t> digests; // By shard and index.
   for (const auto key : cluster_.running())
     for (uint32_t number = 0; number < shards_; ++number) {
-      const auto replica = cluster_.node_of(key).find_group(shard(number));
+      const auto replica = cluster_.node_of(key).groups().find_group(shard(number));
       if (!replica)
         continue;
       const auto status = cluster_.status(*replica);

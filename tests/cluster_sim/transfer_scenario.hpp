@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messaging/formats.hpp"
+#include "actors/message_state/formats.hpp"
 #include "tests/cluster_sim/purse.hpp"
 #include "tests/cluster_sim/scenario.hpp"
 

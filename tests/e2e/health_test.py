@@ -9,7 +9,7 @@ from pathlib import Path
 from e2e import skips, wait_until
 from gateway_client import CONNECTION_ERRORS, TIMEOUT_SECONDS, balance, path_of, request
 from operator_case import (ALICE_SHARD, CUSTOMERS, OperatorCase, flip_bit, group_page, metric,
-                           status_of)
+                           run_offline, status_of)
 
 
 def scratch_files_of(pid: int) -> list[Path]:
@@ -144,6 +144,13 @@ class Health(OperatorCase):
         self.await_output("recover --catalog", "recover", "--group", ALICE_SHARD, status=1)
         wait_until("a wiped node to know", lambda: group_page(nodes[1], ALICE_SHARD, "/why").get("health") == "lost",
                    TIMEOUT_SECONDS)
+
+    def test_recover_names_the_shards_that_the_survivor_lacks(self) -> None:
+        nodes = self.found(5)
+        for node in nodes:
+            node.kill()
+        self.assertRegex(run_offline("recover", nodes[0].data), r"Missing altogether are \d+ groups: 'account/@")
+        self.assertRegex(run_offline("recover", nodes[0].data, "--yes"), "(?s)Missing altogether.*aside, and keep them")
 
     def test_the_catalog_is_not_recovered_beside_voters_that_are_back_with_their_old_disks(self) -> None:
         *others, survivor = self.found()

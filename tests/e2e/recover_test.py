@@ -55,6 +55,7 @@ class Recovery(ProcessTest):
         behind.stop()
         majority = [x.directory for x in cluster.nodes[:3]]
         self.assertIn("start them, and nothing is lost", self.recover(*majority, status=1))
+        self.assertIn("COMMITTED ENTRIES LOST", run(*majority).stdout)
         text = self.recover(behind.directory, last.directory)
         self.assertIn(f"caucus recover {last.directory} --yes", text)
         self.assertIn("--yes needs one DIRECTORY", self.recover("--yes", status=2))

@@ -60,6 +60,7 @@ class StopAdvice(OperatorCase):
         self.prepare(3, "--caucus.feature-level=10")
         self.bank.init()
         self.assertIn("Not all nodes report their replicas", self.bank.tool("status"))
+        self.assertIn("Not all nodes report their replicas", self.bank.tool("groups", "--trouble"))
 
     def test_nobody_waits_for_a_yes_that_cannot_come(self) -> None:
         for count in (1, 2):

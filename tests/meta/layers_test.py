@@ -61,15 +61,28 @@ class LayersTest(unittest.TestCase):
 
     def test_rooms_have_one_direction(self):
         for room, header, target in [
-                ("actors/messages", "actors/group/group_replica.hpp", "actors/group"),
-                ("actors/workers", "actors/messages/interfaces.hpp", "actors/messages"),
-                ("actors/links", "actors/storage/byte_rate.hpp", "actors/storage"),
+                ("actors/context", "actors/group/group_replica.hpp", "actors/group"),
+                ("actors/workers", "actors/interfaces/interfaces.hpp", "actors/interfaces"),
+                ("actors/storage", "actors/links/said_again.hpp", "actors/links"),
                 ("persistence/disk", "persistence/records/record.hpp", "persistence/records"),
                 ("persistence/snapshots", "persistence/log/wal.hpp", "persistence/log")]:
             with self.subTest(room=room):
                 self.plant(f"{room}/planted.hpp", f'#include "{header}"\n')
                 self.assert_refused(f"{room} must not use {target}", f"{room}/planted.hpp -> {header}")
                 (self.root / room / "planted.hpp").unlink()
+
+    def test_subfolders_that_use_each_other_are_refused(self):
+        for folder, header in [("actors/admin/http", "actors/admin/status/group_list.hpp"),
+                               ("actors/cluster/records", "actors/cluster/rules/zones.hpp"),
+                               ("apps/kv/store", "apps/kv/store_actor.hpp")]:
+            with self.subTest(folder):
+                self.plant(f"{folder}/planted.hpp", f'#include "{header}"\n')
+                self.assert_refused("use each other", f"{folder}/planted.hpp -> {header}")
+                (self.root / folder / "planted.hpp").unlink()
+
+    def test_the_store_uses_only_installed_headers(self):
+        self.plant("apps/kv/planted.hpp", '#include "actors/shards/shard_names.hpp"\n')
+        self.assert_refused("whose headers aren't installed", "apps/kv/planted.hpp")
 
     def test_a_file_beside_the_rooms_is_refused(self):
         self.plant("actors/planted.hpp", "\n")

@@ -39,7 +39,7 @@ struct bank {
   }
   void open(uint64_t id) {
     alice[id] = caf::actor_cast<account_example::account_actor>(
-      nodes.node_of(id).open_replicated("alice", account_example::make_account().table()));
+      nodes.node_of(id).groups().open_replicated("alice", account_example::make_account().table()));
   }
   template <class... Ts>
   void ask(uint64_t id, Ts... xs) {
@@ -53,7 +53,7 @@ struct bank {
     uint64_t found = 0;
     nodes.run_until([&] {
       for (const auto& [id, handle] : alice) { // The group is there: no machine is made.
-        auto group = nodes.node_of(id).create_group("alice", [] { return nullptr; });
+        auto group = nodes.node_of(id).groups().create_group("alice", [] { return nullptr; });
         if (group && nodes.status(*group).role == "leader")
           found = id;
       }

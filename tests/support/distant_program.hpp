@@ -4,7 +4,7 @@
 
 #include "actors/clients/client_connection.hpp"
 #include "actors/clients/port_connector.hpp"
-#include "actors/replicated/connected_handle.hpp"
+#include "actors/replicated/remote/connected_handle.hpp"
 #include "caucus/connect.hpp"
 #include "caucus/node_connector.hpp"
 #include "tests/support/bank.hpp"

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "actors/messages/message_instances.hpp"
 #include "caucus/node.hpp"
 #include "caucus/node_environment.hpp"
 #include "testing/disk/memory_directory.hpp"

@@ -1,6 +1,7 @@
 #pragma once
 
-#include "actors/admin/http/node_pages.hpp"
+#include "actors/admin/node_pages.hpp"
+#include "actors/node/node_parts.hpp"
 #include "tests/support/http_client.hpp"
 #include "tests/support/no_links.hpp"
 #include "transport/http/server.hpp"
@@ -33,11 +34,11 @@ inline http_answer ask(const endpoint& where, const std::string& path,
 class served_pages {
 public:
   served_pages() {
-    node.options.id = node_id{2};
-    node.options.members.emplace(node_id{2}, endpoint{"host2", 7101});
-    node.links = std::make_unique<no_links>();
-    node.environment = std::make_shared<node_environment>();
-    node.environment->wall_clock_ns = [this] { return now_ns.load(); };
+    parts.node->options.id = node_id{2};
+    parts.node->options.members.emplace(node_id{2}, endpoint{"host2", 7101});
+    parts.peers->links = std::make_unique<no_links>();
+    parts.node->environment = std::make_shared<node_environment>();
+    parts.node->environment->wall_clock_ns = [this] { return now_ns.load(); };
   }
 
   [[nodiscard]] http_answer get(const std::string& path, const std::string& method = "GET") const {
@@ -45,9 +46,10 @@ public:
   }
 
   std::atomic<int64_t> now_ns{0};
-  node_context node;
+  const node_parts parts;
   node_health health;
-  node_pages pages{node, [this] { return health; }};
+  node_view view = parts.view();
+  node_pages pages{view, [this] { return health; }};
 
 private:
   http::server server_{{}, [this](const http::exchange_ptr& x) { pages.serve(x); }};

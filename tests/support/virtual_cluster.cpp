@@ -121,7 +121,7 @@ virtual_cluster::virtual_cluster(options how)
 result<void> virtual_cluster::start(uint64_t id) {
   if (auto started = virtual_nodes::start(id); !started)
     return started;
-  auto group = node_of(id).create_group("tally", machine_);
+  auto group = node_of(id).groups().create_group("tally", machine_);
   if (!group) {
     virtual_nodes::stop(id);
     return group.reason();

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "actors/messages/message_instances.hpp"
 #include "testing/virtual_nodes.hpp"
 
 #include <caf/event_based_actor.hpp>

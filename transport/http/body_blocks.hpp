@@ -11,9 +11,9 @@
 
 namespace caucus::http {
 
-/// The body of a request while it arrives; a Body for Beast's parser. It takes memory for what has
-/// come, not for what was announced. Its blocks have one size, so that the next client's fit where
-/// these were: strings that grow take three times their bytes from the allocator.
+/// The body of a request while it arrives; a Body for Beast's parser. It allocates for the bytes
+/// that have arrived, not for the announced length. All blocks have one size, so the allocator can
+/// reuse them for the next client. Growing strings would take three times their size.
 class body_blocks {
 public:
   using value_type = body_blocks;
@@ -56,7 +56,7 @@ public:
   }
 
 private:
-  static constexpr size_t block_bytes = 4095; ///< With a string's last zero, a page.
+  static constexpr size_t block_bytes = 4095; ///< One page, with the string's terminating zero.
 
   void append(std::string_view text) {
     while (!text.empty()) {

@@ -15,7 +15,7 @@ public:
   virtual ~exchange() = default;
 
   [[nodiscard]] virtual const request& asked() const noexcept = 0;
-  /// What the client has sent under this name, in any case; empty if nothing.
+  /// The value of this header, whose name is case-insensitive; empty if it is absent.
   [[nodiscard]] virtual std::string_view header(std::string_view name) const = 0;
   /// How often the client has sent this header, perhaps without a value.
   [[nodiscard]] virtual size_t count_headers(std::string_view name) const {
@@ -35,8 +35,8 @@ public:
   virtual void abort() {}
   /// Ends the stream; the connection takes another request.
   virtual void end() = 0;
-  /// `run` is called on the server's thread when all of a stream is sent, and when the client has
-  /// gone: then `is_over` says so.
+  /// `run` is called on the server's thread whenever all written bytes are sent, and when the
+  /// client disconnects. `is_over` tells the two apart.
   virtual void on_progress(std::function<void()> run) = 0;
   [[nodiscard]] virtual bool is_over() const noexcept = 0;
 };

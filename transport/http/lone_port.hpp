@@ -10,8 +10,8 @@ namespace caucus::http {
 
 class server;
 
-/// A port for HTTP alone, plain and open to all who reach it. Its end waits for a handler that
-/// runs.
+/// A port for HTTP alone, without TLS or access control. Its destructor waits for a running
+/// handler.
 class lone_port {
 public:
   /// `in_use` or `invalid_argument` names the address.
@@ -20,7 +20,7 @@ public:
   lone_port& operator=(lone_port&& other) noexcept;
   ~lone_port();
 
-  /// With the port that was bound, if it was to be any.
+  /// Has the port that was bound, also if port 0 was asked for.
   [[nodiscard]] const endpoint& address() const noexcept { return address_; }
   /// As `server::close`, which doesn't wait.
   void close();

@@ -24,7 +24,7 @@ public:
   ~impl() {
     close();
     thread_.stop();
-    // What an exchange has said since is dropped with its connection.
+    // Later output of an exchange is dropped with its connection.
     do
       io_.restart();
     while (io_.poll() > 0);
@@ -41,7 +41,7 @@ public:
       for (const auto& one : open_)
         if (const auto x = one.lock())
           x->close();
-      // Behind what was cancelled, so that the sockets are closed then.
+      // Posted behind the cancelled operations, so that the sockets are closed by then.
       asio::post(io_, [this] {
         has_ended_ = true;
         io_.stop();
@@ -104,7 +104,7 @@ private:
     made->start();
   }
 
-  /// Ends those that are silent, or slow, and forgets those that have ended.
+  /// Closes silent and slow connections, and forgets closed ones.
   void look_at_all() {
     look_.expires_after(std::chrono::milliseconds{500});
     look_.async_wait([this](transport::error_code stopped) {
@@ -129,7 +129,7 @@ private:
   asio::steady_timer look_{io_};
   std::vector<std::weak_ptr<connection>> open_;
   bool is_ending_ = false;
-  std::atomic<bool> has_ended_{false}; ///< The last that its thread does.
+  std::atomic<bool> has_ended_{false}; ///< Set by the thread as its last action.
   mutable std::mutex mutex_;           ///< Guards what follows.
   bool is_running_ = false;
   bool is_closed_ = false;

@@ -15,17 +15,18 @@ struct server_limits {
   size_t header_bytes_max = size_t{16} << 10;
   size_t body_bytes_max = size_t{2} << 20;
   size_t partial_bytes_max = size_t{16} << 20; ///< Of all requests that come in parts, together.
-  /// Of those without a whole header. One mostly comes in one piece, so that few clients need it.
+  /// For all requests with an incomplete header. A header mostly arrives in one piece, so few
+  /// clients count here.
   size_t partial_headers_max = size_t{4} << 20;
   std::chrono::seconds idle_max{120};   ///< Between requests.
-  std::chrono::seconds request_max{30}; ///< To receive one, or to take an answer.
+  std::chrono::seconds request_max{30}; ///< To receive a request, or to send an answer.
 };
 
 /// Gets a connection that has become a WebSocket at `websocket::frames_path`, on the server's
 /// thread.
 using tunnel_handler = std::function<void(transport::stream)>;
 
-/// An HTTP/1.1 server with a thread of its own. It knows nothing of what is asked.
+/// An HTTP/1.1 server with a thread of its own. It has no routes: one handler gets all requests.
 class server {
 public:
   /// Without `on_tunnel` there are no WebSockets.
@@ -35,12 +36,12 @@ public:
   server(const server&) = delete;
   server& operator=(const server&) = delete;
 
-  /// @returns the address with its port, of which 0 is any.
+  /// @returns the bound address. Port 0 binds any free port.
   result<endpoint> listen(const endpoint& where);
-  /// Serves a connection that somebody else has accepted. Its requests have this refusal.
+  /// Serves a connection that was accepted elsewhere. Its requests carry this refusal.
   void adopt(transport::stream from, std::string refusal = {});
-  /// Closes all connections, or leaves that to its thread if a handler runs there: `has_ended` says
-  /// when it is done. Nobody is served any more.
+  /// Stops serving and closes all connections. If a handler is running, the server's thread does
+  /// that later, and `has_ended` says when it is done.
   void close();
   [[nodiscard]] bool has_ended() const;
 

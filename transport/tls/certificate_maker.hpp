@@ -26,7 +26,7 @@ public:
 
   struct request {
     holder whom;
-    std::string name; ///< For people, at most 64 characters. Nobody trusts it.
+    std::string name; ///< For display only, at most 64 characters. No check relies on it.
     std::vector<std::string>
       hosts;      ///< Where others reach it, see `certified_host`. Nodes need one.
     period valid; ///< Ends with the authority's own at the latest.
@@ -47,17 +47,18 @@ public:
   /// Asked once if the authority's key needs a passphrase.
   using passphrase = std::function<std::string()>;
 
-  /// From now on for so many days. It begins an hour ago, because clocks differ.
+  /// The given number of days from now. It begins an hour ago, because clocks differ.
   static period days_from_now(int days);
 
   /// A new authority, which signs itself.
   static result<made> make_authority(const std::string& name, const period& valid);
 
-  /// An authority, ours or somebody else's. Its file may hold the authorities above it, too.
+  /// Loads an authority, which may have been made elsewhere. Its file may hold the authorities
+  /// above it, too.
   static result<certificate_maker> open(const file& certificate, const file& key,
                                         const passphrase& ask = {});
 
-  /// When the authority's certificate is good, and those above it.
+  /// The period in which the authority's certificate and those above it are valid.
   [[nodiscard]] period valid() const;
 
   /// Refuses what a node or client would refuse later, such as an authority that may not sign.

@@ -9,9 +9,9 @@ namespace caucus::tls {
 /// What a certificate says, for people.
 struct certificate_summary {
   std::string name;   ///< The subject's common name, or all of the subject if it has none.
-  std::string issuer; ///< The same of who signed it.
+  std::string issuer; ///< The same for the issuer.
   bool is_authority = false;
-  std::optional<holder> whom; ///< Nothing: it doesn't say.
+  std::optional<holder> whom; ///< Absent if the certificate names no role.
   std::vector<std::string> hosts;
   certificate_maker::period valid;
 

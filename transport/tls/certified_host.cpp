@@ -45,7 +45,7 @@ certified_host read_address(const std::string& text) {
   return {};
 }
 
-/// What keeps it from being a DNS name; empty if nothing does.
+/// Why the text isn't a DNS name; empty if it is one.
 std::string fault_of_name(std::string_view name) {
   if (name.empty())
     return "it has no name";

@@ -24,7 +24,7 @@ std::string date_of(system_clock::time_point x) {
   return text;
 }
 
-/// Also after the clock was set back.
+/// Whether the pause has passed, or the clock was set back.
 bool is_over(const std::optional<system_clock::time_point>& last, system_clock::duration pause,
              system_clock::time_point now) {
   return !last || now < *last || now - *last >= pause;

@@ -24,8 +24,8 @@ struct certificate_state {
   }
 };
 
-/// This process's identity, as its files have it: who renews a certificate needn't restart anybody.
-/// Files that can't be used are reported once and tried again, and the identity stays as it is.
+/// This process's identity, which follows its files, so that a renewed certificate needs no
+/// restart. Unusable files are reported once and tried again, and the old identity stays in use.
 /// Thread-safe.
 class credentials {
 public:
@@ -36,7 +36,7 @@ public:
   using reporter = std::function<void(const notice&)>;
   using time_point = std::chrono::system_clock::time_point;
 
-  /// `is_optional`: who has no TLS is welcome as well. `report` is called by `look`, and here.
+  /// `is_optional`: peers without TLS are accepted, too. `report` is called here and by `look`.
   static result<std::shared_ptr<credentials>> open(const identity_files& files, bool is_optional,
                                                    reporter report);
 
@@ -44,18 +44,19 @@ public:
   [[nodiscard]] bool is_optional() const noexcept { return is_optional_; }
 
   [[nodiscard]] certificate_state state(time_point now = std::chrono::system_clock::now()) const;
-  /// This process is that node. Renewed files that others would refuse for it aren't used.
+  /// Says which node this process is. Renewed files that others would refuse for that node aren't
+  /// used.
   void expect(expected_node self);
 
-  /// Something that whoever runs this program should know.
+  /// Reports a warning to the operator.
   void warn(const std::string& what) const { report_({true, what}); }
 
-  /// Reads files that have changed, and tells of what ends soon. To be called every now and then;
-  /// mostly it does nothing.
+  /// Call this periodically. Reads files that have changed, and warns of certificates that expire
+  /// soon.
   void look(time_point now = std::chrono::system_clock::now());
 
 private:
-  /// Changes with whatever is done to a file; all 0: it isn't there.
+  /// Changes whenever the file is written or replaced. All 0 if the file is missing.
   using trace = std::array<int64_t, 6>;
   using traces = std::array<trace, 3>;
 
@@ -77,8 +78,8 @@ private:
 
   std::mutex look_mutex_; ///< For all below.
   std::optional<time_point> looked_;
-  traces seen_{}; ///< Last time; they are read when nobody writes them any more.
-  traces read_{}; ///< When they were read, well or not.
+  traces seen_{}; ///< At the last look. The files are read once they have stopped changing.
+  traces read_{}; ///< At the last attempt to read them.
   std::optional<time_point> warned_;
   std::optional<expected_node> self_;
   bool was_refused_ = false;

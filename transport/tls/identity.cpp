@@ -18,7 +18,7 @@ using context_ptr = std::shared_ptr<ssl_ctx_st>;
 
 error unfit(const std::string& what) { return {errc::invalid_option, what}; }
 
-/// Faults are judged after the handshake, so that the other side can be told in words.
+/// Errors are judged after the handshake, so that the other side can be sent an explanation.
 int go_on(int /*is_sound*/, X509_STORE_CTX* /*at*/) { return 1; }
 
 context_ptr make_context() {
@@ -26,22 +26,22 @@ context_ptr make_context() {
   if (!x)
     throw std::bad_alloc{};
   SSL_CTX_set_min_proto_version(x.get(), TLS1_3_VERSION);
-  // Frames and HTTP say themselves where they end.
+  // Frames and HTTP mark their own ends.
   SSL_CTX_set_options(x.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
-  // A resumed session would bring an old verdict on a certificate. And a server that sends tickets
-  // to somebody who has said all and hung up gets a reset, which takes back what it hasn't read.
+  // A resumed session would keep an old verdict on a certificate. Also, a server that sends tickets
+  // to a client that has already closed gets a reset, which discards the data that it hasn't read.
   SSL_CTX_set_session_cache_mode(x.get(), SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(x.get(), 0);
   SSL_CTX_set_mode(x.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER
                               | SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_read_ahead(x.get(), 1);
-  // Others cost a server several times as much, and who dials would choose.
+  // Other groups cost a server several times as much, and the client would choose.
   SSL_CTX_set1_groups_list(x.get(), "X25519:P-256");
   SSL_CTX_set_verify(x.get(), SSL_VERIFY_PEER, go_on);
   return x;
 }
 
-/// The one that the key belongs to; whoever saves a chain may save it in any order.
+/// Finds the certificate that matches the key, because a chain may be saved in any order.
 X509* find_own(const std::vector<x509_ptr>& all, const key_ptr& key) {
   const auto found = std::find_if(all.begin(), all.end(), [&](const x509_ptr& x) {
     return X509_check_private_key(x.get(), key.get()) == 1;
@@ -134,7 +134,7 @@ result<identity_ptr> identity::read(const identity_files& from, const identity* 
   shown.certificates.push_back(share(own));
   for (const auto& one : *all)
     shown.certificates.push_back(share(one.get()));
-  auto [code, used] = x->authorities_->verify(shown, system_clock::now()); // As others will.
+  auto [code, used] = x->authorities_->verify(shown, system_clock::now()); // As the peers will.
   const bool is_revoked = code == X509_V_ERR_CERT_REVOKED && in_use != nullptr
                           && X509_cmp(own, in_use->own_chain().leaf()) == 0;
   if (code != X509_V_OK && !is_revoked)

@@ -13,17 +13,17 @@ struct ssl_ctx_st;
 
 namespace caucus::tls {
 
-/// The PEM files that a process shows itself with, and knows others by.
+/// The PEM files with which a process identifies itself and verifies others.
 struct identity_files {
   std::string certificate;   ///< Option `tls-cert`; may hold the chain that leads to an authority.
   std::string key;           ///< `tls-key`
-  std::string authorities;   ///< `tls-ca`: whoever was certified by one of them belongs here.
+  std::string authorities;   ///< `tls-ca`: the trusted authorities.
   bool requires_role = true; ///< If false, a certificate that names no role counts as a node's.
 
   friend bool operator==(const identity_files&, const identity_files&) = default;
 };
 
-/// Whom somebody expects who dials.
+/// The node that a dialling process expects.
 struct expected_node {
   std::string host; ///< Name or address, as it was dialled.
   node_id id;       ///< 0: any node.
@@ -34,8 +34,8 @@ class trust;
 class identity;
 using identity_ptr = std::shared_ptr<const identity>;
 
-/// What the three files said when they were read: they fit together and were valid then. New
-/// sessions are made from it. Thread-safe.
+/// The content of the three files, which matched and were valid when they were read. New sessions
+/// are made from it. Thread-safe.
 class identity {
 public:
   /// The error names the option, the file and its fault. Authorities alone suffice for dialling.
@@ -53,12 +53,12 @@ public:
   [[nodiscard]] const trust& authorities() const noexcept { return *authorities_; }
   [[nodiscard]] const chain& own_chain() const noexcept { return *own_chain_; }
 
-  /// Fails if others would refuse this certificate for something that `old` was good for. `node`:
-  /// whose it has to be; nothing: a client's.
+  /// Fails if others would refuse this certificate where they accepted `old`. `node` is the node
+  /// that it must name, and absent for a client.
   [[nodiscard]] result<void> check_replaces(const identity& old,
                                             const std::optional<expected_node>& node) const;
 
-  /// Once, when renewed files are in use. Sessions then check their peers again.
+  /// Called once, when renewed files come into use. Sessions then check their peers again.
   void set_successor(identity_ptr next) const {
     successor_ = std::move(next);
     has_successor_ = true;

@@ -29,13 +29,13 @@ using crl_ptr = openssl_ptr<X509_CRL, X509_CRL_free>;
 using bio_ptr = openssl_ptr<BIO, BIO_free>;
 using names_ptr = openssl_ptr<GENERAL_NAMES, GENERAL_NAMES_free>;
 
-/// What this thread's last call failed with, for people. Forgets it.
+/// Describes and clears this thread's OpenSSL error.
 std::string take_openssl_error();
 
-/// What was written into memory.
+/// The content of a memory BIO.
 std::string text_in(BIO* x);
 
-/// Another owner of the certificate.
+/// A new reference to the certificate.
 x509_ptr share(X509* x);
 /// Whether it is a root: its subject has issued it.
 bool is_self_issued(X509* x);

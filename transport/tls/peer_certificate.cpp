@@ -96,7 +96,7 @@ result<void> peer_certificate::allows_node(node_id who) const {
 result<void> peer_certificate::allows_client() const {
   if (fault_.code != errc::none)
     return fault_;
-  // What a node may do on this port is more than what a client may.
+  // A node's rights on this port include those of a client.
   if (std::any_of(holders_.begin(), holders_.end(), [](const holder& x) {
         return x.is == holder::role::client || x.is == holder::role::node;
       }))

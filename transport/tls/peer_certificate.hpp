@@ -15,29 +15,29 @@ namespace caucus::tls {
 struct chain;
 struct identity_files;
 
-/// The certificate that the other side of a connection has shown, and what it is good for. The
-/// errors are sentences that both sides understand.
+/// The certificate that the other side of a connection has shown, and what it allows. The errors
+/// are worded so that they can be logged on both sides.
 class peer_certificate {
 public:
   /// After the handshake. `files` are those that it was checked with.
   peer_certificate(const ssl_st* of, const identity_files& files);
-  /// Of a certificate that is sound. `name` is what messages call it.
+  /// For a certificate that is known to be valid. `name` is what messages call it.
   peer_certificate(x509_st* shown, std::string name, bool requires_role = true);
 
-  /// The chain that the handshake has verified; null if the certificate is good for nothing.
+  /// The chain that the handshake has verified; null if the certificate is rejected.
   [[nodiscard]] const chain* verified() const noexcept { return verified_.get(); }
-  /// From now on it is good for nothing. `code` is OpenSSL's.
+  /// Rejects the certificate for all purposes. `code` is OpenSSL's.
   void reject(int code, const std::string& authorities);
-  /// Why a certificate with that fault is good for nothing.
+  /// The error for a certificate with this fault.
   [[nodiscard]] error refusal(int code, const std::string& authorities) const;
 
   /// Whether that node may say hello with it.
   [[nodiscard]] result<void> allows_node(node_id who) const;
-  /// Whether a program without a node may.
+  /// Whether a program without a node may say hello with it.
   [[nodiscard]] result<void> allows_client() const;
   /// Whether it is valid, and gives the role `caller`: exposed messages over HTTP.
   [[nodiscard]] bool names_caller() const;
-  /// Whether it is of who was dialled: a name or an address.
+  /// Whether it names the host that was dialled, by name or address.
   [[nodiscard]] result<void> allows_host(std::string host) const;
 
 private:
@@ -47,7 +47,7 @@ private:
 
   std::shared_ptr<x509_st> shown_;
   std::shared_ptr<const chain> verified_;
-  error fault_; ///< Why it is good for nothing.
+  error fault_; ///< Why the certificate is rejected.
   std::string name_;
   std::vector<holder> holders_;
 };

@@ -18,7 +18,7 @@ constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
 constexpr std::string_view begin_mark = "-----BEGIN ";
 constexpr std::string_view list_mark = "X509 CRL-----"; ///< In a list's first and last line.
 
-/// Without it OpenSSL would ask on the terminal.
+/// Without this callback, OpenSSL would ask for a passphrase on the terminal.
 int note_passphrase(char* /*into*/, int /*size*/, int /*is_new*/, void* was_asked) {
   *static_cast<bool*>(was_asked) = true;
   return -1;
@@ -28,7 +28,7 @@ bool is_end_of_blocks(unsigned long code) {
   return ERR_GET_LIB(code) == ERR_LIB_PEM && ERR_GET_REASON(code) == PEM_R_NO_START_LINE;
 }
 
-/// What else it may be that has no PEM block.
+/// Guesses what a file without a PEM block is, for the error message.
 std::string guess(const std::string& text) {
   if (text.empty())
     return "is empty";
@@ -93,7 +93,7 @@ result<std::vector<crl_ptr>> pem_file::revocation_lists() const {
     all.push_back(std::move(x));
   const bool is_whole = is_end_of_blocks(ERR_peek_last_error());
   const auto why = take_openssl_error();
-  // OpenSSL passes over what it doesn't take for a block, and so would revoke nobody.
+  // OpenSSL skips what it doesn't recognize as a block, so a damaged list would revoke nothing.
   size_t marks = 0;
   for (auto at = text_.find(list_mark); at != text_.npos; at = text_.find(list_mark, at + 1))
     ++marks;

@@ -15,9 +15,9 @@ class pem_file {
 public:
   static result<pem_file> read(std::string_view option, const std::string& path);
 
-  /// All that it has; at least one.
+  /// All certificates of the file. Fails if there is none.
   [[nodiscard]] result<std::vector<x509_ptr>> certificates() const;
-  /// Perhaps none.
+  /// May be empty.
   [[nodiscard]] result<std::vector<crl_ptr>> revocation_lists() const;
   [[nodiscard]] result<key_ptr> key() const;
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "transport/early_bytes.hpp"
 #include "transport/ground.hpp"
 #include "transport/tls/identity.hpp"
 #include "transport/tls/peer_certificate.hpp"
@@ -12,11 +11,12 @@
 #include <span>
 #include <sys/types.h>
 
-struct bio_st;
-
 namespace caucus::tls {
 
-/// One encrypted connection. OpenSSL isn't thread-safe for one connection, so there is a lock.
+class channel;
+
+/// An encrypted connection of a node or its client: a `channel` with a lock, whose peer is checked
+/// at the handshake and after each renewal of the TLS files.
 class session final : public transport::layer {
 public:
   /// A key should not encrypt more than 2^24.5 records (RFC 8446, 5.5).
@@ -26,9 +26,9 @@ public:
   /// it, the peers' files follow within minutes. Their connections stay for so long.
   static constexpr std::chrono::minutes rotation_grace{3};
 
-  /// Whoever comes: `peer` says who that is.
+  /// Accepts any peer, which `peer` then identifies.
   session(identity_ptr own, transport::ground over);
-  /// Dials: the handshake fails if somebody else is there, and nothing was told to them.
+  /// Dials. The handshake fails, before any data is sent, if the certificate isn't that of `whom`.
   session(identity_ptr own, transport::ground over, expected_node whom);
   ~session() override;
   session(const session&) = delete;
@@ -55,37 +55,21 @@ public:
   [[nodiscard]] error failure() const override;
 
 private:
-  struct wire {
-    transport::ground over;
-    bool has_ended = false;
-    int failed_errno = 0;
-    bool holds_back = false;
-    std::string held{}; ///< A key update, which precedes the next record.
-  };
-
   session(identity_ptr own, transport::ground over, std::optional<expected_node> whom);
-  static int write_wire(bio_st* of, const char* data, int size);
-  static int read_wire(bio_st* of, char* into, int size);
-  static long control_wire(bio_st* of, int command, long number, void* pointer);
-  static bio_st* open_wire(wire& of);
 
-  progress take(std::span<std::byte> into);
-  void change_key();
+  /// Sets `failure_` if the channel has failed.
+  status note(status is);
   status judge();
   void follow_renewals();
   bool keeps_trust();
-  status explain(int returned);
 
-  identity_ptr own_; ///< The newest that the peer was checked with.
+  identity_ptr own_; ///< The newest identity that the peer was checked with.
   const std::optional<expected_node> whom_;
-  wire wire_;
   mutable std::mutex mutex_;
-  std::unique_ptr<ssl_st, void (*)(ssl_st*)> ssl_;
+  const std::unique_ptr<channel> channel_;
   std::optional<peer_certificate> peer_;
   std::atomic<bool> is_ready_{false};
-  transport::early_bytes early_;
-  bool is_drained_ = false; ///< What is here is a record's beginning.
-  uint64_t records_ = 0;    ///< Written with this key.
+  uint64_t records_ = 0; ///< Written with this key.
   error failure_;
   /// When the connection ends because the peer is no longer trusted, and why.
   std::optional<std::pair<std::chrono::steady_clock::time_point, error>> distrust_;

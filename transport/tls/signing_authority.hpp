@@ -13,14 +13,15 @@ public:
                                         const certificate_maker::passphrase& ask);
 
   [[nodiscard]] X509* certificate() const noexcept { return chain_.leaf(); }
-  /// Its own and those above it, except the root: what a certificate's holder has to show.
+  /// This certificate and those above it, except the root. A holder has to show them.
   [[nodiscard]] std::vector<X509*> intermediates() const;
-  /// When all of its chain is good.
+  /// The period in which the whole chain is valid.
   [[nodiscard]] certificate_maker::period valid() const;
 
   [[nodiscard]] result<void> sign(X509* x) const;
 
-  /// Whether who trusts the authority's file would let this certificate in, whatever the time.
+  /// Whether a process that trusts the authority's file would accept this certificate, apart from
+  /// its dates.
   [[nodiscard]] result<void> check(X509* signed_one, holder::role role) const;
 
 private:
@@ -32,7 +33,7 @@ private:
 /// All certificates of a file, at least one.
 result<std::vector<x509_ptr>> read_certificates(const certificate_maker::file& from);
 
-/// When a certificate is good.
+/// The period in which a certificate is valid.
 certificate_maker::period period_of(const X509* x);
 
 } // namespace caucus::tls

@@ -29,8 +29,8 @@ public:
   [[nodiscard]] X509_STORE* store() const noexcept { return store_.get(); }
   [[nodiscard]] size_t revocation_lists() const noexcept { return revocation_lists_.size(); }
 
-  /// The issuer of a list that none of the trusted authorities of that name has signed; empty: all
-  /// lists are sound, or of intermediate authorities that aren't in the file.
+  /// The issuer of a revocation list that no trusted authority of that name has signed. Empty if
+  /// all lists are signed, or belong to intermediate authorities that aren't in the file.
   [[nodiscard]] const std::string& issuer_of_unsound_list() const noexcept {
     return unsound_issuer_;
   }

@@ -13,8 +13,8 @@ constexpr uint8_t reserved_bits = 0x70;
 constexpr uint8_t opcode_bits = 0x0f;
 constexpr uint8_t mask_bit = 0x80;
 constexpr uint8_t length_bits = 0x7f;
-/// Of a length in the second byte, and of a control frame. The next two values announce a length of
-/// two and of eight bytes.
+/// The largest length that fits into the second byte, which is also the limit for control frames.
+/// The next two values announce a length of two and of eight bytes.
 constexpr uint8_t short_length_max = 125;
 
 size_t long_length_bytes(uint8_t second_byte) {

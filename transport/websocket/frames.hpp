@@ -15,18 +15,18 @@ namespace caucus::websocket {
 
 enum class opcode : uint8_t { continuation = 0, binary = 2, close = 8, ping = 9, pong = 10 };
 
-/// The side that dialled hides its payloads behind one, so that they can't mislead a proxy.
+/// The client masks its payloads, so that they can't mislead a proxy.
 using mask = std::array<std::byte, 4>;
 
-/// Of a frame that is a whole message.
+/// The header of a frame that is a whole message.
 void append_header(std::vector<std::byte>& to, opcode kind, uint64_t payload_bytes,
                    const std::optional<mask>& hidden_by);
 
-/// Hides or reveals bytes that begin at `offset` of a payload.
+/// Masks or unmasks bytes that begin at `offset` of a payload.
 void apply_mask(std::span<std::byte> bytes, const mask& key, uint64_t offset = 0) noexcept;
 
-/// Turns frames into the stream of their payloads. Where a message ends means nothing, so frames of
-/// any size take no memory.
+/// Turns frames into the stream of their payloads. It ignores the boundaries of messages, so it
+/// needs no buffer for frames of any size.
 class frame_reader {
 public:
   explicit frame_reader(bool expects_masks) : expects_masks_{expects_masks} {}
@@ -48,7 +48,7 @@ private:
 
   const bool expects_masks_;
   std::array<uint8_t, 14> header_{};
-  size_t has_ = 0; ///< Of the header.
+  size_t has_ = 0; ///< The bytes of the header that have arrived.
   opcode kind_ = opcode::binary;
   mask mask_{};
   uint64_t offset_ = 0;

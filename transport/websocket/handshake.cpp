@@ -64,7 +64,7 @@ std::string write_request(const endpoint& to, std::string_view key) {
 }
 
 result<std::string> write_acceptance(std::string_view method, const header_lookup& header) {
-  // A page of any site may open a WebSocket to any address, and its browser always names it.
+  // A page of any site may open a WebSocket to any address, but its browser always sends `Origin`.
   if (!header("Origin").empty())
     return error{errc::identity_mismatch, "this WebSocket is for nodes, not for browsers"};
   const auto key = header("Sec-WebSocket-Key");

@@ -21,11 +21,10 @@ std::string write_request(const endpoint& to, std::string_view key);
 /// A request's header by its name; empty if there is none.
 using header_lookup = std::function<std::string_view(std::string_view)>;
 
-/// The answer that accepts a request. Its error is a sentence for whoever asked.
+/// The response that accepts a request. The error is worded for the client.
 result<std::string> write_acceptance(std::string_view method, const header_lookup& header);
 
-/// How many of these bytes are the answer that accepts the request with this key; 0: more have to
-/// come.
+/// The length of the response that accepts the request with this key; 0 if more bytes are needed.
 result<size_t> read_acceptance(std::string_view bytes, const std::string& key);
 
 } // namespace caucus::websocket

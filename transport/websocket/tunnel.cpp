@@ -15,7 +15,7 @@ namespace caucus::websocket {
 namespace {
 
 constexpr size_t answer_bytes_max = size_t{8} << 10;
-/// Frames without payload must not keep a thread for ever.
+/// Limits the work of one call, so that empty frames can't keep a thread busy for ever.
 constexpr size_t vain_bytes_max = size_t{64} << 10;
 
 } // namespace
@@ -146,7 +146,7 @@ void tunnel::send_control(opcode kind, std::span<std::byte> payload) {
   flush();
 }
 
-/// Not in the middle of another frame: whoever ends that one answers.
+/// Waits while another frame is partly sent. The call that finishes that frame sends the answer.
 void tunnel::answer_ping() {
   if (!out_.empty())
     return;
@@ -166,7 +166,7 @@ bool tunnel::flush() {
   return true;
 }
 
-/// Several at once, because each call of OpenSSL costs more than a small frame.
+/// Makes several masks at once, because a call of OpenSSL costs more than a small frame.
 mask tunnel::next_mask() {
   if (masks_.empty()) {
     masks_.resize(64);

@@ -15,10 +15,10 @@ namespace caucus::websocket {
 /// its connection. Any thread may send while another one reads.
 class tunnel final : public transport::layer {
 public:
-  /// Of the frames that are sent. One of them is the only copy that a tunnel keeps.
+  /// The largest frame that is sent. A tunnel buffers only one such frame.
   static constexpr size_t payload_bytes_max = UINT16_MAX;
 
-  /// Of a connection whose request the HTTP server has accepted.
+  /// For a connection whose request the HTTP server has accepted.
   explicit tunnel(transport::ground over);
   /// Dials: the handshake asks for the WebSocket.
   tunnel(transport::ground over, const endpoint& to);
@@ -50,12 +50,12 @@ private:
   std::atomic<bool> is_ready_;
   mutable std::mutex mutex_; ///< Guards what follows.
   frame_reader reader_;
-  std::string answer_;           ///< To the request, until it is whole.
+  std::string answer_;           ///< The response to the request, until it is complete.
   transport::early_bytes early_; ///< Of payload.
   std::vector<std::byte> out_;   ///< The request or one frame, on its way.
-  size_t sent_ = 0;              ///< Of that.
-  size_t owed_ = 0;              ///< The sender's bytes in it, which `send` hasn't reported yet.
-  std::vector<mask> masks_;      ///< Unused ones.
+  size_t sent_ = 0;              ///< The bytes of `out_` that are sent.
+  size_t owed_ = 0;         ///< The caller's bytes in `out_`, which `send` hasn't reported yet.
+  std::vector<mask> masks_; ///< Unused ones.
   error failure_;
 };
 

@@ -1,7 +1,7 @@
 // The routes of `control_api` that show the balancer's plan, and pause or resume the balancer.
 
 #include "actors/admin/control/control_api.hpp"
-#include "actors/admin/control/route_support.hpp"
+#include "actors/admin/http/route_support.hpp"
 #include "actors/admin/status/cluster_report.hpp"
 #include "actors/cluster/service.hpp"
 
@@ -16,7 +16,7 @@ bool control_api::serve_balance(const http::exchange_ptr& exchange) const {
   auto* service = cluster_or_reject(exchange, is_read ? "GET" : "POST");
   if (service == nullptr)
     return true;
-  const cluster_report report{*setup_.node, service->copy()};
+  const cluster_report report{setup_.node, service->copy()};
   if (is_read)
     service->submit(cluster::balance_request{},
                     [exchange, report](const result<cluster::balance_report>& plan) {

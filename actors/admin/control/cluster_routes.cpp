@@ -1,9 +1,9 @@
 // The routes of `control_api` that list and change the nodes and groups in the catalog.
 
 #include "actors/admin/control/control_api.hpp"
-#include "actors/admin/control/json_responses.hpp"
-#include "actors/admin/control/route_support.hpp"
 #include "actors/admin/http/admin_request.hpp"
+#include "actors/admin/http/json_responses.hpp"
+#include "actors/admin/http/route_support.hpp"
 #include "actors/admin/status/cluster_report.hpp"
 #include "actors/cluster/service.hpp"
 #include "transport/http/percent.hpp"
@@ -41,7 +41,7 @@ bool control_api::serve_cluster(const http::exchange_ptr& exchange) const {
   if (found_service == nullptr)
     return true;
   auto& service = *found_service;
-  const cluster_report report{*setup_.node, service.copy()};
+  const cluster_report report{setup_.node, service.copy()};
   if (is_read) {
     show_cluster(exchange);
   } else if (node_route) {
@@ -73,14 +73,12 @@ void control_api::show_cluster(const http::exchange_ptr& exchange) const {
   constexpr uint64_t listed_max = 1000;
   auto& service = **setup_.cluster;
   const admin_request request{exchange};
-  const auto limit = request.parameter("limit").empty()
-                       ? listed_max
-                       : std::min(parse_number_or_zero(request.parameter("limit")), listed_max);
+  const auto limit = std::min(request.limit(listed_max).value_or(0), listed_max);
   if (limit == 0)
     return exchange->answer(error_response(
       400, {errc::invalid_argument, "limit is a number of groups, as in limit=100"}));
   const auto respond = respond_when_done(
-    exchange, [report = cluster_report{*setup_.node, service.copy()}, request, limit] {
+    exchange, [report = cluster_report{setup_.node, service.copy()}, request, limit] {
       return request.http_request().path == "/v1/cluster"
                ? report.nodes()
                : report.groups(request.parameter("prefix"), request.parameter("after"), limit);

@@ -1,6 +1,6 @@
 #include "actors/admin/control/control_actor.hpp"
 
-#include "actors/admin/control/json_responses.hpp"
+#include "actors/admin/http/json_responses.hpp"
 
 #include <caf/send.hpp>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/context/node_context.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "caucus/http.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/admin/control/control_api.hpp"
 
-#include "actors/admin/control/json_responses.hpp"
 #include "actors/admin/http/admin_request.hpp"
 #include "actors/admin/http/cross_site.hpp"
+#include "actors/admin/http/json_responses.hpp"
 #include "actors/cluster/service.hpp"
 #include "transport/http/media_type.hpp"
 
@@ -35,7 +35,7 @@ bool control_api::reject_if_invalid(const http::exchange_ptr& exchange,
   if (exchange->asked().method != method)
     return refuse(
       405, {errc::invalid_argument, "this path takes " + std::string{method} + " requests only"});
-  if (const auto refusal_text = cross_site_refusal(*exchange, setup_.node->options);
+  if (const auto refusal_text = cross_site_refusal(*exchange, setup_.node.options);
       !refusal_text.empty())
     return refuse(403, {errc::identity_mismatch, refusal_text});
   if (method == "POST"
@@ -83,8 +83,8 @@ void control_api::change_level(const http::exchange_ptr& exchange) const {
   const auto level = setup_.read_level(exchange->asked().body);
   if (!level)
     return exchange->answer(error_response(400, level.reason()));
-  const auto before = setup_.node->lines->set_least(*level);
-  exchange->answer(json_response(R"({"node":)" + std::to_string(setup_.node->options.id.value())
+  const auto before = setup_.node.context.lines->set_least(*level);
+  exchange->answer(json_response(R"({"node":)" + std::to_string(setup_.node.options.id.value())
                                  + R"(,"level":")" + std::string{to_string(*level)} + R"(","was":")"
                                  + std::string{to_string(before)} + "\"}\n"));
 }
@@ -110,7 +110,7 @@ void control_api::change_group(const http::exchange_ptr& exchange, std::string_v
   if (verb == backup_verb) {
     // An older `caucus` tool copies one group after the other without holding their messages.
     // Restoring such a backup would duplicate or lose messages.
-    if (const auto gauge = setup_.node->actors->find(*decoded);
+    if (const auto gauge = setup_.node.reports.actors->find(*decoded);
         gauge && gauge->has_level && admin_request{exchange}.parameter("with-messages") != "true")
       return exchange->answer(error_response(
         409, {errc::invalid_argument,

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/admin/control/control_actor.hpp"
-#include "actors/cluster/catalog/commands.hpp"
+#include "actors/cluster/records/commands.hpp"
 
 #include <functional>
 #include <string>
@@ -38,7 +38,7 @@ public:
     /// `transfer`.
     std::function<result<group_change>(std::string_view verb, std::string_view body)> read_change;
     std::function<result<log_level>(std::string_view body)> read_level;
-    node_context_ptr node;
+    const node_view& node;
     control_handle actor;
     result<caucus::cluster::service*> cluster;
     std::function<result<caucus::cluster::group_command>(std::string_view body)> read_begin;

@@ -1,10 +1,11 @@
 // The routes of `control_api` for dead letters, and for holding messages during a backup.
 
 #include "actors/admin/control/control_api.hpp"
-#include "actors/admin/control/route_support.hpp"
 #include "actors/admin/http/admin_request.hpp"
-#include "actors/messaging/formats.hpp"
-#include "actors/replicated/own_commands.hpp"
+#include "actors/admin/http/route_support.hpp"
+#include "actors/message_state/formats.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
+#include "base/hex.hpp"
 #include "transport/http/percent.hpp"
 
 #include <caf/send.hpp>
@@ -27,14 +28,6 @@ constexpr auto message_verbs = std::to_array<std::pair<std::string_view, message
 constexpr size_t message_body_bytes_max = 1024;
 constexpr size_t shown_argument_bytes = 256;
 
-std::string as_hex(std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string hex;
-  for (const auto byte : bytes)
-    hex.append({digits[static_cast<uint8_t>(byte) >> 4], digits[static_cast<uint8_t>(byte) & 15]});
-  return hex;
-}
-
 std::string actor_path(const std::string& kind, const std::string& name) {
   return kind.empty() ? name : kind + "/" + name;
 }
@@ -48,7 +41,7 @@ std::string describe_dead_letters(std::string_view reply) {
                        {"from", actor_path(letter.content.sender_kind, letter.content.sender_name)},
                        {"to", actor_path(message.kind, message.name)},
                        {"message", message.content.name},
-                       {"arguments_hex", as_hex(arguments.substr(0, shown_argument_bytes))},
+                       {"arguments_hex", to_hex(arguments.substr(0, shown_argument_bytes))},
                        {"argument_bytes", arguments.size()},
                        {"reason", letter.reason},
                        {"is_in_doubt", letter.is_in_doubt},
@@ -111,9 +104,9 @@ result<control_call> make_call(const http::exchange_ptr& exchange, message_verb 
 
 /// A node that has lost its disk may not know the feature level, but its replicas may have recorded
 /// it.
-bool may_use_messages(const node_context& node) {
-  const auto gauges = node.actors->all();
-  return node.gate->level() >= feature_level::named_actors
+bool may_use_messages(const node_view& node) {
+  const auto gauges = node.reports.actors->all();
+  return node.peers.gate->level() >= feature_level::named_actors
          || std::ranges::any_of(gauges, [](const auto& x) { return x->has_level.load(); });
 }
 
@@ -140,7 +133,7 @@ bool control_api::serve_messages(const http::exchange_ptr& exchange) const {
     // A custom state machine must not see these commands, and has no messages to hold.
     exchange->answer(json_response(R"({"is_held":true,"count":0,"dead_letters":[]})"
                                    "\n"));
-  } else if (verb != message_verb::list && !may_use_messages(*setup_.node)) {
+  } else if (verb != message_verb::list && !may_use_messages(setup_.node)) {
     exchange->answer(error_response(
       409, {errc::version_mismatch, "messages between actors need feature level 7, which is in "
                                     "force once all nodes run this release and are connected"}));

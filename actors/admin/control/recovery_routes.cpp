@@ -1,8 +1,8 @@
 // The routes of `control_api` that recover or restore a group after it has lost its majority.
 
 #include "actors/admin/control/control_api.hpp"
-#include "actors/admin/control/route_support.hpp"
 #include "actors/admin/http/admin_request.hpp"
+#include "actors/admin/http/route_support.hpp"
 #include "actors/admin/status/cluster_report.hpp"
 #include "actors/cluster/service.hpp"
 #include "transport/http/percent.hpp"
@@ -49,7 +49,7 @@ bool control_api::serve_recovery(const http::exchange_ptr& exchange) const {
     return true;
   }
   auto& service = **setup_.cluster;
-  const cluster_report report{*setup_.node, service.copy()};
+  const cluster_report report{setup_.node, service.copy()};
   const auto name = http::from_percent(matched->first).value_or("");
   const admin_request parameters{exchange};
   const auto upload = parse_number_or_zero(parameters.parameter("upload"));

@@ -1,7 +1,7 @@
 // The routes of `control_api` that reserve the stop of a node, and cancel that.
 
 #include "actors/admin/control/control_api.hpp"
-#include "actors/admin/control/route_support.hpp"
+#include "actors/admin/http/route_support.hpp"
 #include "actors/cluster/service.hpp"
 
 namespace caucus {

@@ -1,7 +1,7 @@
 // The routes of `control_api` that list the nodes' program versions and switch to a new version.
 
 #include "actors/admin/control/control_api.hpp"
-#include "actors/admin/control/route_support.hpp"
+#include "actors/admin/http/route_support.hpp"
 #include "actors/admin/status/cluster_report.hpp"
 #include "actors/cluster/service.hpp"
 #include "transport/http/percent.hpp"

@@ -1,7 +1,7 @@
 #include "actors/admin/health/catalog_health.hpp"
 
 #include "actors/admin/health/health_report.hpp"
-#include "actors/cluster/cluster_context.hpp"
+#include "actors/cluster/common/cluster_context.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "actors/cluster/rules/zones.hpp"
 
@@ -19,7 +19,7 @@ cluster::node_set present_voters(const cluster::node_list& nodes,
 
 /// Adds a risk to `found` if stopping the nodes takes away a present voter and leaves the group
 /// without a majority.
-void add_stop_risk(const node_context& node, const cluster::node_set& stopping,
+void add_stop_risk(const node_view& node, const cluster::node_set& stopping,
                    const std::string& group, const cluster::node_set& voters,
                    const cluster::node_set& present, stop_risks& found) {
   const auto count_staying = [&](const cluster::node_set& ids) {
@@ -32,7 +32,7 @@ void add_stop_risk(const node_context& node, const cluster::node_set& stopping,
   std::vector<node_id> silent;
   for (const auto id : voters)
     if (!present.contains(id) && !stopping.contains(id))
-      (cluster::is_alive(node, id) ? risk.nodes : silent).emplace_back(id);
+      (cluster::is_alive(node.peers, id) ? risk.nodes : silent).emplace_back(id);
   if (2 * count_staying(voters) <= voters.size()) {
     risk.cause = stop_risk::kind::few_voters;
   } else if (!silent.empty()) {
@@ -44,34 +44,36 @@ void add_stop_risk(const node_context& node, const cluster::node_set& stopping,
 
 } // namespace
 
-catalog_voters catalog_voters::of(const node_context& node) {
+catalog_voters catalog_voters::of(const node_view& node) {
   catalog_voters found;
-  const auto gauge = node.own_board.find(std::string{directory_name});
+  const auto gauge = node.reports.own_board.find(std::string{directory_name});
   const auto members = gauge ? gauge->members() : nullptr;
   if (!members)
     return found;
-  const bool has_leader = cluster::is_alive(node, gauge->leader);
+  const bool has_leader = cluster::is_alive(node.peers, gauge->leader);
   const auto verdict = node.health ? node.health->summarize().catalog : std::nullopt;
   found.are_hindered = verdict && verdict->finding == health_finding::no_majority;
   for (const auto id : members->voters) {
     found.all.insert(id.value());
     // A peer reports lost votes only in its handshake, so that information may be stale. It counts
     // only while there is no leader.
-    const bool has_vote = id == node.options.id ? !gauge->is_newcomer || node.past->may_found()
-                                                : has_leader || !node.peers->is_blank(id);
-    if (cluster::is_alive(node, id.value()) && has_vote)
+    const bool has_vote = id == node.options.id
+                            ? !gauge->is_newcomer || node.peers.past->may_found()
+                            : has_leader || !node.peers.registry->is_blank(id);
+    if (cluster::is_alive(node.peers, id.value()) && has_vote)
       found.present.insert(id.value());
   }
   return found;
 }
 
-std::string catalog_problem(const node_context& node) {
-  const auto gauge = node.own_board.find(std::string{directory_name});
+std::string catalog_problem(const node_view& node) {
+  const auto gauge = node.reports.own_board.find(std::string{directory_name});
   if (!gauge || !gauge->members())
-    return node.cluster.all().empty() ? ""
-           : node.past->is_first()    ? "the cluster has no catalog yet: it gets one when all its "
-                                        "nodes run this release and are connected"
-                                      : "this node hasn't found the cluster's catalog yet";
+    return node.peers.known.all().empty() ? ""
+           : node.peers.past->is_first()
+             ? "the cluster has no catalog yet: it gets one when all its "
+               "nodes run this release and are connected"
+             : "this node hasn't found the cluster's catalog yet";
   if (gauge->has_failed)
     return "the catalog has stopped on this node: see its log, and restart it";
   const auto voters = catalog_voters::of(node);
@@ -91,12 +93,12 @@ bool lacks_majority(const cluster::node_list& nodes, const cluster::group_record
   return 2 * present_voters(nodes, group, connected).size() <= group.voters().size();
 }
 
-unhealthy_groups unhealthy_groups::of(const node_context& node) {
+unhealthy_groups unhealthy_groups::of(const node_view& node) {
   unhealthy_groups found;
   if (!node.catalog)
     return found;
   const auto nodes = node.catalog->all();
-  const auto connected = cluster::alive_nodes(node, *nodes);
+  const auto connected = cluster::alive_nodes(node.peers, *nodes);
   const auto verdicts = node.health ? node.health->summarize() : cluster::health_board::summary{};
   if (connected.size() == nodes->nodes.size() && nodes->repairing == 0 && nodes->deleting == 0
       && nodes->skipped.empty() && verdicts.count(health_state::lost) == 0
@@ -131,7 +133,7 @@ bool zone_risks::apply_to(const cluster::node_list& nodes) {
   return cluster::zone_names(nodes).size() >= 2;
 }
 
-zone_risks zone_risks::of(const node_context& node, size_t named_max) {
+zone_risks zone_risks::of(const node_view& node, size_t named_max) {
   zone_risks found;
   const auto nodes = node.catalog ? node.catalog->all() : nullptr;
   if (!nodes || !apply_to(*nodes))
@@ -149,7 +151,7 @@ zone_risks zone_risks::of(const node_context& node, size_t named_max) {
   return found;
 }
 
-stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& stopping,
+stop_risks risks_in_catalog(const node_view& node, const cluster::node_set& stopping,
                             bool includes_open) {
   stop_risks found;
   if (!node.catalog)
@@ -157,7 +159,7 @@ stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& s
   const auto voters = catalog_voters::of(node);
   add_stop_risk(node, stopping, std::string{directory_name}, voters.all, voters.present, found);
   const auto nodes = node.catalog->all();
-  const auto connected = cluster::alive_nodes(node, *nodes);
+  const auto connected = cluster::alive_nodes(node.peers, *nodes);
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
     if (group.state == cluster::group_state::closed
         || (includes_open && is_placed(group.generation)

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/cluster/catalog_copy.hpp"
+#include "actors/admin/node_view.hpp"
 #include "actors/cluster/health/stop_rule.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/cluster/records/catalog_copy.hpp"
 
 namespace caucus {
 
@@ -15,14 +15,14 @@ struct catalog_voters {
   cluster::node_set present{}; ///< Connected, and not known to have lost their votes.
   bool are_hindered = false;   ///< By the latest verdict too few of them work, as with full disks.
 
-  static catalog_voters of(const node_context& node);
+  static catalog_voters of(const node_view& node);
   [[nodiscard]] bool have_majority() const {
     return 2 * present.size() > all.size() && !are_hindered;
   }
 };
 
 /// Why this node can't use the catalog; empty if it can, or needs none.
-std::string catalog_problem(const node_context& node);
+std::string catalog_problem(const node_view& node);
 
 /// Whether too few of the group's voters are connected and have their data.
 bool lacks_majority(const cluster::node_list& nodes, const cluster::group_record& group,
@@ -44,7 +44,7 @@ struct unhealthy_groups {
   tally repairing{};        ///< Excludes lost groups.
   tally deleting{};
 
-  static unhealthy_groups of(const node_context& node);
+  static unhealthy_groups of(const node_view& node);
 };
 
 /// The groups, including the catalog, that would lose their majority if one zone failed.
@@ -56,12 +56,12 @@ struct zone_risks {
   /// Returns false for a cluster with fewer than two zones, which isn't meant to survive the loss
   /// of one.
   static bool apply_to(const cluster::node_list& nodes);
-  static zone_risks of(const node_context& node, size_t named_max);
+  static zone_risks of(const node_view& node, size_t named_max);
 };
 
 /// Returns the risks to the catalog and to closed groups if the given nodes stop. With
 /// `includes_open`, also assesses open placed groups from their catalog records. For `leader_poll`.
-stop_risks risks_in_catalog(const node_context& node, const cluster::node_set& stopping,
+stop_risks risks_in_catalog(const node_view& node, const cluster::node_set& stopping,
                             bool includes_open);
 
 } // namespace caucus

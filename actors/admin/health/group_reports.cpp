@@ -1,6 +1,6 @@
 #include "actors/admin/health/group_reports.hpp"
 
-#include "actors/messages/legacy_words.hpp"
+#include "actors/reports/legacy_words.hpp"
 
 #include <algorithm>
 #include <tuple>

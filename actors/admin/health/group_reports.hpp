@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/admin/status/group_page.hpp"
+#include "actors/admin/replicas/group_page.hpp"
 #include "actors/cluster/health/availability.hpp"
 
 #include <map>

@@ -1,8 +1,8 @@
 #include "actors/admin/health/health_report.hpp"
 
-#include "actors/admin/control/route_support.hpp"
 #include "actors/admin/health/catalog_health.hpp"
 #include "actors/admin/http/page_errors.hpp"
+#include "actors/admin/http/route_support.hpp"
 #include "actors/cluster/service.hpp"
 
 #include <nlohmann/json.hpp>
@@ -21,9 +21,8 @@ char cursor_digit(health_state x) {
 result<cluster::trouble_request> read_trouble_request(const admin_request& request) {
   constexpr uint64_t default_limit = 100;
   constexpr uint64_t limit_max = 1000;
-  const auto limit = request.parameter("limit");
-  cluster::trouble_request wanted{
-    .limit = limit.empty() ? default_limit : std::min(parse_number_or_zero(limit), limit_max)};
+  cluster::trouble_request wanted{.limit =
+                                    std::min(request.limit(default_limit).value_or(0), limit_max)};
   if (wanted.limit == 0)
     return error{errc::invalid_argument, "limit is a number of groups, as in limit=100"};
   const auto cursor = request.parameter("after");
@@ -46,8 +45,7 @@ ordered_json describe_trouble(const std::string& group, const availability& told
   return row;
 }
 
-std::string health_body(const node_context& node, const cluster::trouble_list& found,
-                        size_t limit) {
+std::string health_body(const node_view& node, const cluster::trouble_list& found, size_t limit) {
   auto body = describe_health(node.health->summarize());
   body["node"] = node.options.id.value();
   body["problem"] = catalog_problem(node);
@@ -69,8 +67,7 @@ std::string health_body(const node_context& node, const cluster::trouble_list& f
 
 } // namespace
 
-void show_health(const node_context& node, cluster::service* service,
-                 const admin_request& request) {
+void show_health(const node_view& node, cluster::service* service, const admin_request& request) {
   auto wanted = read_trouble_request(request);
   if (!wanted)
     return request.answer(to_response(wanted.reason()));
@@ -85,7 +82,7 @@ void show_health(const node_context& node, cluster::service* service,
                   });
 }
 
-std::optional<health_verdict> find_verdict(const node_context& node, const std::string& group) {
+std::optional<health_verdict> find_verdict(const node_view& node, const std::string& group) {
   return node.health ? node.health->find(group) : std::nullopt;
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/admin/http/admin_request.hpp"
+#include "actors/admin/node_view.hpp"
 #include "actors/cluster/health/health_board.hpp"
-#include "actors/messages/node_context.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -15,10 +15,10 @@ class service;
 // The verdicts on groups, as the admin API shows them.
 
 /// Serves `GET /v1/health`. `service` is null if the node has no catalog.
-void show_health(const node_context& node, cluster::service* service, const admin_request& request);
+void show_health(const node_view& node, cluster::service* service, const admin_request& request);
 
 /// The latest verdict on a group; nothing if this node has none.
-std::optional<health_verdict> find_verdict(const node_context& node, const std::string& group);
+std::optional<health_verdict> find_verdict(const node_view& node, const std::string& group);
 
 /// Adds the fields `health` and `reasons`. Without a verdict the health is `unknown`.
 void add_verdict(nlohmann::ordered_json& to, const std::optional<health_verdict>& verdict);

@@ -1,7 +1,7 @@
 #include "actors/admin/health/leader_poll.hpp"
 
 #include "actors/admin/health/catalog_health.hpp"
-#include "actors/cluster/own_health.hpp"
+#include "actors/cluster/monitoring/own_health.hpp"
 
 namespace caucus {
 
@@ -26,12 +26,12 @@ int64_t steady_ms() {
 }
 
 /// A replica that is being repaired is no voter either, and that is a reason to wait.
-bool is_meant_to_be_small(const node_context& node, const std::string& group) {
+bool is_meant_to_be_small(const node_view& node, const std::string& group) {
   const auto record = node.catalog ? node.catalog->find(group) : nullptr;
-  const auto gauge = node.board.find(group);
+  const auto gauge = node.reports.board.find(group);
   const auto members = gauge ? gauge->members() : nullptr;
   return (!members || members->staging.empty())
-         && (node.cluster.all().size() < 2 || (record && record->replicas < 3));
+         && (node.peers.known.all().size() < 2 || (record && record->replicas < 3));
 }
 
 } // namespace
@@ -49,7 +49,7 @@ struct leader_poll::group_scan {
 
 /// The state of one request, which merges the results of all nodes' scans.
 struct leader_poll::pending_request {
-  const node_context& node;
+  const node_view& node;
   stop_request stop;
   std::function<void(stop_advice)> done;
   /// Risks to the catalog and closed groups, for which no leader is queried.
@@ -123,14 +123,14 @@ void leader_poll::count_groups(pending_request& pending) const {
   const auto self = node_.options.id;
   // For this long after a peer reconnects, the leader of an idle group may still rely on what the
   // peer reported before it went away.
-  const auto settling_ns = 3 * node_.election_timeout_ns();
-  for (const auto& [id, peer] : node_.cluster.all()) {
+  const auto settling_ns = 3 * node_.context.election_timeout_ns();
+  for (const auto& [id, peer] : node_.peers.known.all()) {
     if (!peer.is_connected)
-      pending.stop.peers[id] = cluster::state_of_unconnected(node_, peer);
-    else if (node_.lasting_ns() - peer.since_ns < settling_ns)
+      pending.stop.peers[id] = cluster::state_of_unconnected(node_.peers, peer);
+    else if (node_.context.lasting_ns() - peer.since_ns < settling_ns)
       pending.stop.reconnected = id;
   }
-  node_.board.each_after({}, [&](const std::string& name, const group_gauge& gauge) {
+  node_.reports.board.each_after({}, [&](const std::string& name, const group_gauge& gauge) {
     const auto members = gauge.members();
     const node_id leader{gauge.leader};
     if (gauge.has_failed || leader == node_id{} || !members || !members->is_voter(self))
@@ -150,7 +150,7 @@ void leader_poll::query_nodes(const std::shared_ptr<pending_request>& pending,
   const auto path = zone.empty() ? "/v1/may-stop?node=" + std::to_string(node_.options.id.value())
                                  : "/v1/may-stop?zone=" + zone;
   std::vector<node_id> targets;
-  for (const auto& [id, peer] : node_.cluster.all())
+  for (const auto& [id, peer] : node_.peers.known.all())
     if (peer.is_connected || pending->leaders.contains(id))
       targets.push_back(id);
   pending->outstanding = targets.size() + 1;
@@ -181,7 +181,7 @@ std::vector<std::string> leader_poll::choose_groups(group_scan& scan) const {
   std::vector<std::string> chosen;
   const bool stops = scan.nodes.contains(self);
   bool shares_group = false;
-  node_.board.each_after({}, [&](const std::string& name, const group_gauge& gauge) {
+  node_.reports.board.each_after({}, [&](const std::string& name, const group_gauge& gauge) {
     const auto members = gauge.members();
     if (gauge.has_failed || !members
         || std::ranges::none_of(scan.nodes, [&](node_id id) { return members->is_voter(id); }))
@@ -191,13 +191,13 @@ std::vector<std::string> leader_poll::choose_groups(group_scan& scan) const {
       chosen.push_back(name);
     return true;
   });
-  if (!stops && shares_group && (node_.led.has_begun() || node_.is_stopping))
+  if (!stops && shares_group && (node_.reports.led.has_begun() || node_.context.is_stopping))
     scan.found.add({.cause = stop_risk::kind::stopping, .nodes = {self}});
   // The leader of an idle group can't detect a full disk, because the follower has all committed
   // entries and still responds.
   if (!stops && shares_group && !node_.room.is_there())
     scan.found.add({.cause = stop_risk::kind::full, .nodes = {self}});
-  if (const auto certificate = node_.links->certificate_state();
+  if (const auto certificate = node_.peers.links->certificate_state();
       !stops && shares_group && certificate && certificate->has_expired)
     scan.found.add({.cause = stop_risk::kind::tls, .nodes = {self}});
   return chosen;
@@ -253,7 +253,7 @@ stop_risk leader_poll::unreported(const std::string& group) const {
 
 leader_sample leader_poll::describe(const std::string& name, const group_members& reported) const {
   leader_sample view{.name = name, .members = {}, .time_ms = steady_ms()};
-  if (const auto gauge = node_.board.find(name)) {
+  if (const auto gauge = node_.reports.board.find(name)) {
     if (const auto members = gauge->members())
       view.members = *members;
     view.committed = gauge->committed;

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "actors/admin/health/leader_samples.hpp"
+#include "actors/admin/node_view.hpp"
 #include "actors/admin/peers/peer_page_client.hpp"
-#include "actors/admin/status/replica_inspector.hpp"
+#include "actors/admin/replicas/replica_inspector.hpp"
 #include "actors/cluster/health/stop_advice.hpp"
-#include "actors/messages/node_context.hpp"
 
 #include <functional>
 #include <memory>
@@ -19,7 +19,7 @@ public:
   using group_finder = std::function<result<group_actor>(const std::string& name)>;
 
   /// `node` and `peers` must stay valid until `close` has returned.
-  leader_poll(const node_context& node, group_finder find, peer_page_client& peers)
+  leader_poll(const node_view& node, group_finder find, peer_page_client& peers)
     : node_{node}, find_{std::move(find)}, peers_{peers} {}
 
   /// Whether as many scans are running as may.
@@ -50,7 +50,7 @@ private:
   void query_nodes(const std::shared_ptr<pending_request>& pending,
                    const std::set<node_id>& stopping);
 
-  const node_context& node_;
+  const node_view& node_;
   const group_finder find_;
   peer_page_client& peers_;
   /// Each scan holds a copy, so `use_count` counts the scans.

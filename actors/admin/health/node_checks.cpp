@@ -30,17 +30,17 @@ std::string_view describe(unready_groups::lack missing) {
 }
 
 std::string node_checks::fault_of_groups() const {
-  const auto unready = node_.unready.look_for_readiness(groups_shown_max);
+  const auto unready = node_.reports.unready.look_for_readiness(groups_shown_max);
   std::string text;
   for (const auto& [group, lack] : unready.first)
     text.append(text.empty() ? "" : "; ").append("group '" + group + "' ").append(describe(lack));
   if (unready.all > unready.first.size())
     text += "; " + std::to_string(unready.all - unready.first.size()) + " more groups aren't ready";
-  auto repair = node_.unready.repair_reason();
+  auto repair = node_.reports.unready.repair_reason();
   // A node without replicas isn't ready until the catalog has told it where the groups are.
   if (const auto status = node_.catalog ? node_.catalog->status() : nullptr;
       repair.empty() && status && status->mark != 0 && !status->is_fresh()
-      && node_.board.size() == 0)
+      && node_.reports.board.size() == 0)
     repair = cluster::catalog_unread_text;
   return text + (text.empty() || repair.empty() ? "" : "; ") + repair;
 }
@@ -48,7 +48,8 @@ std::string node_checks::fault_of_groups() const {
 /// A certificate problem never fails a check: the certificates of all nodes often expire together,
 /// and existing connections keep working.
 std::string node_checks::certificate_warning() const {
-  const auto certificate = node_.links ? node_.links->certificate_state() : std::nullopt;
+  const auto certificate =
+    node_.peers.links ? node_.peers.links->certificate_state() : std::nullopt;
   return certificate ? to_single_line(certificate->warning()) : "";
 }
 
@@ -57,15 +58,15 @@ std::vector<node_checks::check> node_checks::run_checks(probe kind) const {
   std::vector<check> checks{
     {"node", health.healthy ? "" : "the node has failed: " + health.reason}};
   if (kind == probe::readiness) {
-    const bool stops = node_.led.has_begun() || node_.is_stopping;
+    const bool stops = node_.reports.led.has_begun() || node_.context.is_stopping;
     checks.push_back({"shutdown", stops ? "the node is stopping" : ""});
     checks.push_back({"resources", health.trouble});
-    const auto outdated = node_.unready.outdated();
+    const auto outdated = node_.reports.unready.outdated();
     checks.push_back({"groups", outdated.empty() ? fault_of_groups() : outdated});
     // Reported under "groups", because a program mostly waits for its groups. A caller that
     // excludes this check doesn't want to wait for the program either.
     if (checks.back().fault.empty())
-      checks.back().fault = node_.unready.program_reason();
+      checks.back().fault = node_.reports.unready.program_reason();
   }
   for (auto& checked : checks)
     checked.fault = to_single_line(std::move(checked.fault));

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/admin/node_view.hpp"
 #include "caucus/http.hpp"
 #include "caucus/node.hpp"
 
@@ -19,7 +19,7 @@ std::string_view describe(unready_groups::lack missing);
 /// a busy node. Thread-safe.
 class node_checks {
 public:
-  node_checks(const node_context& node, std::function<node_health()> health)
+  node_checks(const node_view& node, std::function<node_health()> health)
     : node_{node}, health_{std::move(health)} {}
 
   enum class probe : uint8_t {
@@ -47,7 +47,7 @@ private:
   [[nodiscard]] std::string fault_of_groups() const;
   [[nodiscard]] std::string certificate_warning() const;
 
-  const node_context& node_;
+  const node_view& node_;
   std::function<node_health()> health_;
 };
 

@@ -1,7 +1,7 @@
 #include "actors/admin/health/stop_page.hpp"
 
-#include "actors/admin/control/route_support.hpp"
 #include "actors/admin/http/page_errors.hpp"
+#include "actors/admin/http/route_support.hpp"
 #include "actors/admin/peers/peer_poll.hpp"
 #include "actors/cluster/rules/next_step.hpp"
 #include "actors/cluster/rules/zones.hpp"
@@ -24,9 +24,10 @@ http::response to_response(const stop_request& request, const stop_advice& advic
   return {.body = body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
 }
 
-stop_request describe_stop(const node_context& node, const std::string& zone) {
-  stop_request request{.node = node.options.id, .now_ms = node.wall_clock_ms(), .zone = zone};
-  if (const auto certificate = node.links->certificate_state()) {
+stop_request describe_stop(const node_view& node, const std::string& zone) {
+  stop_request request{
+    .node = node.options.id, .now_ms = node.context.wall_clock_ms(), .zone = zone};
+  if (const auto certificate = node.peers.links->certificate_state()) {
     request.certificate_warning = certificate->warning();
     request.has_usable_certificate = certificate->allows_restart();
   }
@@ -78,7 +79,7 @@ void stop_page::advise(const admin_request& request, cluster::service* service,
   const auto respond = [request, stop](const result<stop_advice>& advice) {
     request.answer(advice ? to_response(stop, *advice) : caucus::to_response(advice.reason()));
   };
-  if (service != nullptr && node_.hears_all_replicas())
+  if (service != nullptr && node_.peers.hears_all_replicas())
     probe_links([service, stop, reserve_ms, respond](stop_risks found) {
       service->submit(cluster::stop_question{stop, reserve_ms, std::move(found)}, respond);
     });
@@ -87,9 +88,9 @@ void stop_page::advise(const admin_request& request, cluster::service* service,
 }
 
 void stop_page::probe_links(std::function<void(stop_risks)> done) {
-  if (!node_.links->certificate_state())
+  if (!node_.peers.links->certificate_state())
     return done({});
-  poll_peers(node_, peers_, "/livez", [done = std::move(done)](const peer_answers& answers) {
+  poll_peers(node_.peers, peers_, "/livez", [done = std::move(done)](const peer_answers& answers) {
     stop_risks found;
     for (const auto& [peer, answer] : answers)
       if (!answer && answer.reason().code == errc::identity_mismatch)

@@ -14,7 +14,7 @@ class service;
 class stop_page {
 public:
   /// `node` and `peers` must stay valid until `close` has returned.
-  stop_page(const node_context& node, leader_poll::group_finder find, peer_page_client& peers)
+  stop_page(const node_view& node, leader_poll::group_finder find, peer_page_client& peers)
     : node_{node}, peers_{peers}, leaders_{node, std::move(find), peers} {}
 
   /// With `?zone=NAME`, assesses stopping all nodes of that zone. With `?local` and either
@@ -36,7 +36,7 @@ private:
                                            node_id single) const;
   [[nodiscard]] bool refuse_if_busy(const admin_request& request) const;
 
-  const node_context& node_;
+  const node_view& node_;
   peer_page_client& peers_;
   leader_poll leaders_;
 };

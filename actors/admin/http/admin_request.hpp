@@ -2,7 +2,9 @@
 
 #include "caucus/http.hpp"
 
+#include <charconv>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -22,6 +24,15 @@ struct admin_request {
       if (key == wanted)
         return value;
     return {};
+  }
+  /// The parameter `limit`, or `by_default` if it is missing. Nothing if it isn't a number.
+  [[nodiscard]] std::optional<uint64_t> limit(uint64_t by_default) const {
+    const auto digits = parameter("limit");
+    const auto* const end = digits.data() + digits.size();
+    uint64_t number = by_default;
+    const auto [read, status] = std::from_chars(digits.data(), end, number);
+    return digits.empty() || (read == end && status == std::errc{}) ? std::optional{number}
+                                                                    : std::nullopt;
   }
   /// Responds, with headers that forbid caching.
   void answer(http::response response) const {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/group_board.hpp"
+#include "actors/reports/group_board.hpp"
 #include "base/ids.hpp"
 
 #include <chrono>

@@ -1,8 +1,8 @@
 #include "actors/admin/metrics/metrics_page.hpp"
 
 #include "actors/admin/health/catalog_health.hpp"
+#include "actors/admin/metrics/actor_stats.hpp"
 #include "actors/admin/metrics/process_metrics.hpp"
-#include "actors/admin/status/actor_stats.hpp"
 #include "actors/cluster/health/health_board.hpp"
 
 namespace caucus {
@@ -44,7 +44,7 @@ void write_process(metrics_writer& out) {
   out.write("process_max_fds", gauge, "How many may be open.", now.open_files_max);
 }
 
-void write_catalog(metrics_writer& out, const node_context& node) {
+void write_catalog(metrics_writer& out, const node_view& node) {
   const auto voters = catalog_voters::of(node);
   if (voters.all.empty())
     return;
@@ -129,7 +129,7 @@ void metrics_page::write_node(metrics_writer& out, bool is_ready) const {
   out.add_seconds({}, unix_seconds(started_));
   out.write("caucus_node_ready", gauge, "1: the node can serve clients, as /readyz says.",
             is_ready ? 1 : 0);
-  if (const auto certificate = node_.links->certificate_state()) {
+  if (const auto certificate = node_.peers.links->certificate_state()) {
     out.begin("caucus_certificate_expiry_timestamp_seconds", gauge,
               "When the node's certificate ends, since 1970.");
     out.add_seconds({}, unix_seconds(certificate->valid_until));
@@ -140,13 +140,15 @@ void metrics_page::write_node(metrics_writer& out, bool is_ready) const {
 }
 
 void metrics_page::write_groups(metrics_writer& out) {
-  const auto scanned = scanner_.scan(node_.board, std::chrono::steady_clock::now());
-  out.write("caucus_groups_open", gauge, "Groups with a replica here.", node_.board.size());
-  out.write("caucus_groups_led", gauge, "Those that this node leads.", node_.board.led());
-  out.write("caucus_groups_awake", gauge, "Those that have something to do.", node_.ticks.awake());
-  write_unready(out, node_.unready.look(groups_named_max));
+  const auto scanned = scanner_.scan(node_.reports.board, std::chrono::steady_clock::now());
+  out.write("caucus_groups_open", gauge, "Groups with a replica here.", node_.reports.board.size());
+  out.write("caucus_groups_led", gauge, "Those that this node leads.", node_.reports.board.led());
+  out.write("caucus_groups_awake", gauge, "Those that have something to do.",
+            node_.routing.ticks.awake());
+  write_unready(out, node_.reports.unready.look(groups_named_max));
   out.write("caucus_leader_changes_total", counter,
-            "Changes of the leaders of groups, as seen here.", node_.metrics->leader_changes);
+            "Changes of the leaders of groups, as seen here.",
+            node_.context.metrics->leader_changes);
   out.begin("caucus_group_executed_total", counter,
             "Log entries executed here, of the groups that were the busiest lately.");
   for (const auto& group : scanned.busiest)
@@ -155,10 +157,10 @@ void metrics_page::write_groups(metrics_writer& out) {
 }
 
 void metrics_page::write_peers(metrics_writer& out, const std::map<node_id, uint64_t>& lags) const {
-  auto peers = node_.cluster.all();
+  auto peers = node_.peers.known.all();
   peers.erase(node_.options.id); // The list may include this node.
   // After this node has failed and disconnected, its list of connected peers is stale.
-  if (node_.hung_up_ns != 0)
+  if (node_.peers.hung_up_ns != 0)
     peers.clear();
   const auto name = [](node_id x) { return std::to_string(x.value()); };
   out.begin("caucus_peer_connected", gauge, "1: there is a connection to this node.");
@@ -166,9 +168,9 @@ void metrics_page::write_peers(metrics_writer& out, const std::map<node_id, uint
     out.add({{"peer", name(peer)}}, known.is_connected ? 1 : 0);
   out.begin("caucus_peer_round_trip_seconds", gauge,
             "To the peer's machine and back, as the operating system measures it.");
-  for (const auto& [peer, time] : node_.links->round_trips())
+  for (const auto& [peer, time] : node_.peers.links->round_trips())
     out.add_seconds({{"peer", name(peer)}}, std::chrono::duration<double>{time}.count());
-  const auto traffic = node_.links->traffic();
+  const auto traffic = node_.peers.links->traffic();
   out.begin("caucus_peer_sent_bytes_total", counter, "Bytes sent to the peer, without snapshots.");
   for (const auto& [peer, counted] : traffic)
     out.add({{"peer", name(peer)}}, counted.sent_bytes);
@@ -186,17 +188,17 @@ void metrics_page::write_peers(metrics_writer& out, const std::map<node_id, uint
   out.begin(
     "caucus_messages_dropped_total", counter,
     "Messages between nodes that were dropped; those in: for lack of time, memory or group.");
-  out.add({{"direction", "in"}}, node_.inbound_dropped);
-  out.add({{"direction", "out"}}, node_.metrics->outbound_dropped);
+  out.add({{"direction", "in"}}, node_.context.metrics->inbound_dropped);
+  out.add({{"direction", "out"}}, node_.context.metrics->outbound_dropped);
   uint64_t errors = 0;
-  for (const auto& [peer, count] : node_.frame_errors.all())
+  for (const auto& [peer, count] : node_.context.metrics->frame_errors.all())
     errors += count;
   out.write("caucus_frame_errors_total", counter, "Connections ended by bytes that are no frame.",
             errors);
 }
 
 void metrics_page::write_commands(metrics_writer& out) const {
-  const auto& measured = *node_.metrics;
+  const auto& measured = *node_.context.metrics;
   out.begin("caucus_commands_total", counter, "Commands given to groups on this node, by outcome.");
   using enum outcome_counts::ending;
   for (const auto& [name, ending_kind] :
@@ -209,16 +211,17 @@ void metrics_page::write_commands(metrics_writer& out) const {
   out.write("caucus_apply_duration_seconds", "Executing a batch of committed commands.",
             measured.applies);
   out.write("caucus_waiting_bytes", gauge, "Size of the commands that wait for an answer.",
-            node_.uncommitted->used());
+            node_.routing.uncommitted->used());
 }
 
 void metrics_page::write_storage(metrics_writer& out) const {
-  const auto& measured = *node_.metrics;
+  const auto& measured = *node_.context.metrics;
   out.write("caucus_log_sync_duration_seconds", "Writing a batch of the log durably.",
             measured.log_syncs);
-  out.write("caucus_log_batches_total", counter, "Batches written to the log.", node_.log_batches);
+  out.write("caucus_log_batches_total", counter, "Batches written to the log.",
+            node_.context.metrics->log_batches);
   out.write("caucus_log_written_bytes_total", counter, "What groups appended to the log.",
-            node_.log_bytes);
+            node_.context.metrics->log_bytes);
   out.write("caucus_log_file_bytes", gauge, "What the log takes on the disk.",
             measured.log_file_bytes);
   out.write("caucus_disk_has_room", gauge, "0: the log can't grow, and the node takes no entries.",

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/admin/metrics/group_scanner.hpp"
-#include "actors/admin/metrics/metrics_writer.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/admin/node_view.hpp"
 #include "caucus/http.hpp"
+#include "transport/metrics/metrics_writer.hpp"
 
 #include <chrono>
 
@@ -13,7 +13,7 @@ namespace caucus {
 /// depend on the number of groups. Thread-safe.
 class metrics_page {
 public:
-  explicit metrics_page(const node_context& node) : node_{node} {}
+  explicit metrics_page(const node_view& node) : node_{node} {}
 
   [[nodiscard]] http::response answer(bool is_ready);
 
@@ -24,7 +24,7 @@ private:
   void write_peers(metrics_writer& out, const std::map<node_id, uint64_t>& lags) const;
   void write_storage(metrics_writer& out) const;
 
-  const node_context& node_;
+  const node_view& node_;
   const std::chrono::system_clock::time_point started_ = std::chrono::system_clock::now();
   group_scanner scanner_;
 };

@@ -13,9 +13,9 @@ constexpr size_t path_bytes_max = 2048;
 
 } // namespace
 
-peer_page_client::peer_page_client(const node_context& node,
+peer_page_client::peer_page_client(const peer_context& peers,
                                    std::shared_ptr<transport::client_dialler> dialler)
-  : node_{node}, gate_{std::make_shared<callback_gate>()}, dialler_{std::move(dialler)} {}
+  : peers_{peers}, gate_{std::make_shared<callback_gate>()}, dialler_{std::move(dialler)} {}
 
 peer_page_client::~peer_page_client() { close(); }
 
@@ -25,7 +25,7 @@ void peer_page_client::get(node_id peer, const std::string& path, std::chrono::m
     gate_->call(done, error{errc::invalid_argument, "there is no page with so long a path"});
     return;
   }
-  const auto known = node_.cluster.find(peer);
+  const auto known = peers_.known.find(peer);
   get_with_retries(peer, path, timeout, done,
                    known && !known->places.empty() ? known->places.size() - 1 : 0);
 }
@@ -65,12 +65,12 @@ void peer_page_client::skip_address(node_id peer,
 
 result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(node_id peer) {
   const auto name = "node " + std::to_string(peer.value());
-  auto known = node_.cluster.find(peer);
+  auto known = peers_.known.find(peer);
   if (!known)
-    return error{errc::not_found,
-                 peer == node_.options.id
-                   ? name + " needn't ask itself"
-                   : name + " isn't known to node " + std::to_string(node_.options.id.value())};
+    return error{errc::not_found, peer == peers_.node->options.id
+                                    ? name + " needn't ask itself"
+                                    : name + " isn't known to node "
+                                        + std::to_string(peers_.node->options.id.value())};
   if (!known->is_connected || known->places.empty())
     return error{errc::unreachable,
                  name + " isn't connected" + (known->reason.empty() ? "" : ": " + known->reason)};
@@ -84,7 +84,7 @@ result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(no
     return *unsupported;
   if (!dialler_)
     dialler_ = transport::client_dialler::shared();
-  const auto& options = node_.options;
+  const auto& options = peers_.node->options;
   auto& places = known->places;
   const auto first = places.begin() + static_cast<ptrdiff_t>(skipped_[peer] % places.size());
   std::rotate(places.begin(), first, places.end());

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/admin/http/callback_gate.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/peers/peer_context.hpp"
 #include "transport/client_dialler.hpp"
 
 #include <chrono>
@@ -21,8 +21,8 @@ class peer_page_client {
 public:
   using callback = callback_gate::callback;
 
-  /// `node` must outlive this object. If `dialler` is null, the process's shared dialler is used.
-  explicit peer_page_client(const node_context& node,
+  /// `peers` must outlive this object. If `dialler` is null, the process's shared dialler is used.
+  explicit peer_page_client(const peer_context& peers,
                             std::shared_ptr<transport::client_dialler> dialler = nullptr);
   ~peer_page_client();
   peer_page_client(const peer_page_client&) = delete;
@@ -47,7 +47,7 @@ private:
   /// Returns the open connection to the peer or creates one. Fails if the peer can't serve pages.
   result<std::shared_ptr<peer_page_connection>> connection_to(node_id peer);
 
-  const node_context& node_;
+  const peer_context& peers_;
   const std::shared_ptr<callback_gate> gate_;
   std::mutex mutex_; ///< Guards what follows.
   std::shared_ptr<transport::client_dialler> dialler_;

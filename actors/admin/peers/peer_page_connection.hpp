@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/admin/http/callback_gate.hpp"
-#include "actors/messages/known_peers.hpp"
+#include "actors/peers/known_peers.hpp"
 #include "transport/client_dialler.hpp"
 
 #include <map>

@@ -28,18 +28,18 @@ struct running_poll {
 
 } // namespace
 
-void poll_peers(const node_context& node, peer_page_client& pages, const std::string& path,
+void poll_peers(const peer_context& peers, peer_page_client& pages, const std::string& path,
                 std::function<void(const peer_answers&)> done) {
-  auto peers = node.cluster.all();
-  peers.erase(node.options.id);
-  if (peers.empty()) {
+  auto asked = peers.known.all();
+  asked.erase(peers.node->options.id);
+  if (asked.empty()) {
     done({});
     return;
   }
   const auto poll = std::make_shared<running_poll>();
-  poll->peer_count = peers.size();
+  poll->peer_count = asked.size();
   poll->done = std::move(done);
-  for (const auto& peer : peers)
+  for (const auto& peer : asked)
     pages.get(peer.first, path, peer_poll_timeout,
               [poll, id = peer.first](auto answer) { poll->add(id, std::move(answer)); });
 }

@@ -16,7 +16,7 @@ inline constexpr std::chrono::milliseconds peer_poll_timeout{1500};
 
 /// Requests one page from all known peers at once. Calls `done` once, when each has answered,
 /// failed or timed out. That may be on any thread and before this returns, so `done` must not wait.
-void poll_peers(const node_context& node, peer_page_client& pages, const std::string& path,
+void poll_peers(const peer_context& peers, peer_page_client& pages, const std::string& path,
                 std::function<void(const peer_answers&)> done);
 
 } // namespace caucus

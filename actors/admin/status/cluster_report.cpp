@@ -2,7 +2,7 @@
 
 #include "actors/admin/health/catalog_health.hpp"
 #include "actors/admin/health/health_report.hpp"
-#include "actors/cluster/cluster_context.hpp"
+#include "actors/cluster/common/cluster_context.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "actors/cluster/rules/zones.hpp"
 #include "transport/http/percent.hpp"
@@ -16,8 +16,8 @@ namespace {
 using cluster::node_name;
 using nlohmann::ordered_json;
 
-std::string as_body(const ordered_json& json) {
-  return json.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+std::string as_body(const ordered_json& body) {
+  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }
 
 std::string progress_of(uint64_t id, const cluster::node_record& record) {
@@ -28,7 +28,8 @@ std::string progress_of(uint64_t id, const cluster::node_record& record) {
                  + (record.storage.is_full ? " has a full disk" : " is short of disk space")
                  + ", and gets no replicas";
   if (record.state == cluster::node_state::draining && record.replicas == 0)
-    return node_name(id) + " is drained";
+    return node_name(id) + " is drained"
+           + (record.storage.is_full ? ", but its disk is still full" : "");
   const auto text = node_name(id) + " is " + std::string{to_string(record.state)};
   return record.stays() ? text
                         : text + ": " + std::to_string(record.replicas) + " of "
@@ -38,12 +39,13 @@ std::string progress_of(uint64_t id, const cluster::node_record& record) {
 
 /// Names the nodes that came back with a new disk. Until such a node has registered the disk, the
 /// catalog still lists its replicas.
-std::string describe_wiped(const node_context& node, const cluster::node_list& all) {
+std::string describe_wiped(const node_view& node, const cluster::node_list& all) {
   cluster::node_set wiped;
   for (const auto& [id, record] : all.nodes) {
-    const auto actual_disk =
-      node_id{id} == node.options.id ? node.past->own() : node.peers->directory_of(node_id{id});
-    if (record.storage.id != 0 && cluster::is_alive(node, id)
+    const auto actual_disk = node_id{id} == node.options.id
+                               ? node.peers.past->own()
+                               : node.peers.registry->directory_of(node_id{id});
+    if (record.storage.id != 0 && cluster::is_alive(node.peers, id)
         && actual_disk.value() != record.storage.id)
       wiped.insert(id);
   }
@@ -65,7 +67,7 @@ std::string describe_unhealthy(const unhealthy_groups& groups) {
   return text.empty() ? text : text + " (caucus groups --all)";
 }
 
-std::string describe_zone_risks(const node_context& node) {
+std::string describe_zone_risks(const node_view& node) {
   const auto found = zone_risks::of(node, 1);
   return found.count == 0
            ? ""
@@ -91,7 +93,7 @@ std::string_view state_of(const cluster::node_list& all, const cluster::group_re
                                                                   : "closed";
 }
 
-ordered_json describe_record(const node_context& node, const cluster::node_list& all,
+ordered_json describe_record(const node_view& node, const cluster::node_list& all,
                              const cluster::node_set& connected, const std::string& name,
                              const cluster::group_record& record, bool has_zones) {
   cluster::node_set nodes;
@@ -125,14 +127,14 @@ ordered_json describe_record(const node_context& node, const cluster::node_list&
 
 std::string cluster_report::nodes() const {
   const auto all = copy.all();
-  const auto gauge = node.own_board.find(std::string{directory_name});
+  const auto gauge = node.reports.own_board.find(std::string{directory_name});
   const auto members = gauge ? gauge->members() : nullptr;
   auto list = ordered_json::array();
   for (const auto& [id, record] : all->nodes)
     list.push_back({{"node", id},
                     {"address", record.address},
                     {"state", to_string(record.state)},
-                    {"is_connected", cluster::is_alive(node, id)},
+                    {"is_connected", cluster::is_alive(node.peers, id)},
                     {"is_voter", members && members->is_voter(node_id{id})},
                     {"replicas", record.replicas},
                     {"kinds", record.kinds},
@@ -157,7 +159,7 @@ std::string cluster_report::nodes() const {
 
 std::string cluster_report::groups(const std::string& prefix, const std::string& after,
                                    size_t limit) const {
-  const auto connected = cluster::alive_nodes(node, *copy.all());
+  const auto connected = cluster::alive_nodes(node.peers, *copy.all());
   const bool has_zones = zone_risks::apply_to(*copy.all());
   const auto found = copy.list(prefix, after, limit + 1);
   auto list = ordered_json::array();
@@ -205,7 +207,7 @@ std::string cluster_report::balance(const cluster::balance_report& plan) const {
                     {"replicas", record.replicas},
                     {"leaders", has_answered ? plan.leaders.at(id) : 0},
                     {"has_answered", has_answered},
-                    {"is_connected", cluster::is_alive(node, id)},
+                    {"is_connected", cluster::is_alive(node.peers, id)},
                     {"note", progress_of(id, record)}});
   }
   const auto problem = catalog_problem(node);
@@ -240,7 +242,7 @@ std::string cluster_report::versions(const cluster::kind_reports& all) {
 std::string cluster_report::group(const std::string& name, bool was_placed) const {
   const auto found = copy.find(name);
   return as_body(
-    found ? describe_record(node, *copy.all(), cluster::alive_nodes(node, *copy.all()), name,
+    found ? describe_record(node, *copy.all(), cluster::alive_nodes(node.peers, *copy.all()), name,
                             *found, zone_risks::apply_to(*copy.all()))
           : ordered_json{{"group", name}, {"state", was_placed ? "deleted" : "forgotten"}});
 }

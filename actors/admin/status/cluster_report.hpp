@@ -1,15 +1,15 @@
 #pragma once
 
-#include "actors/cluster/catalog_copy.hpp"
-#include "actors/cluster/cluster_reports.hpp"
+#include "actors/admin/node_view.hpp"
+#include "actors/cluster/common/cluster_reports.hpp"
+#include "actors/cluster/records/catalog_copy.hpp"
 #include "actors/cluster/rules/recovery_choice.hpp"
-#include "actors/messages/node_context.hpp"
 
 namespace caucus {
 
 /// Renders this node's copy of the catalog as JSON, for the `caucus` tool, the console and scripts.
 struct cluster_report {
-  const node_context& node;
+  const node_view& node;
   const cluster::catalog_copy& copy;
 
   /// Lists the nodes, with a sentence on each operation in progress.

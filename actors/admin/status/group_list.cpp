@@ -30,18 +30,19 @@ group_list::group describe_gauge(const std::string& name, const group_gauge& gau
 
 } // namespace
 
-group_list group_list::of(const node_context& node, const filter& selection) {
+group_list group_list::of(const node_view& node, const filter& selection) {
   const auto limit = std::clamp<size_t>(selection.limit, 1, limit_max);
   // Fetches one more than the limit, to find out whether there is a next page.
   std::map<std::string, group> found;
   if (!selection.only_trouble)
-    node.board.each_after(selection.after, [&](const std::string& name, const group_gauge& gauge) {
-      found.emplace(name, describe_gauge(name, gauge));
-      return found.size() <= limit;
-    });
+    node.reports.board.each_after(selection.after,
+                                  [&](const std::string& name, const group_gauge& gauge) {
+                                    found.emplace(name, describe_gauge(name, gauge));
+                                    return found.size() <= limit;
+                                  });
   const auto row_of = [&](const std::string& name) -> group& {
     auto& row = found[name];
-    if (const auto gauge = row.name.empty() ? node.board.find(name) : nullptr)
+    if (const auto gauge = row.name.empty() ? node.reports.board.find(name) : nullptr)
       row = describe_gauge(name, *gauge);
     row.name = name;
     return row;
@@ -51,13 +52,13 @@ group_list group_list::of(const node_context& node, const filter& selection) {
          {health_state::degraded, health_state::unavailable, health_state::lost})
       for (const auto& [name, verdict] : node.health->list(health, selection.after, limit + 1))
         row_of(name).problem = to_phrase(verdict);
-  for (const auto& [name, missing] : node.unready.look_after(selection.after, limit + 1)) {
+  for (const auto& [name, missing] : node.reports.unready.look_after(selection.after, limit + 1)) {
     auto& row = row_of(name);
     row.problem = describe(missing);
     if (missing == lack::membership)
       row.role = "outsider";
   }
-  group_list list{.node = node.options.id, .open = node.board.size()};
+  group_list list{.node = node.options.id, .open = node.reports.board.size()};
   for (auto& [name, row] : found) {
     if (list.groups.size() == limit) {
       list.next = list.groups.back().name;

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "actors/admin/node_view.hpp"
 #include "actors/cluster/health/judgement.hpp"
-#include "actors/messages/node_context.hpp"
 
 #include <optional>
 #include <string>
@@ -38,7 +38,7 @@ struct group_list {
   std::vector<group> groups{};
   std::optional<std::string> next{}; ///< The `after` of the next page; empty on the last page.
 
-  static group_list of(const node_context& node, const filter& selection);
+  static group_list of(const node_view& node, const filter& selection);
   [[nodiscard]] std::string to_json() const;
 };
 

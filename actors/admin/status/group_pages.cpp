@@ -46,8 +46,8 @@ bool is_settled_by_record(const group_facts& facts) {
 
 /// A placed group stores the address that each member had when it joined. This replaces them with
 /// the current ones from the catalog.
-void update_addresses(const node_context& node, group_members& members) {
-  const auto catalog = node.own_board.find(std::string{directory_name});
+void update_addresses(const node_view& node, group_members& members) {
+  const auto catalog = node.reports.own_board.find(std::string{directory_name});
   const auto known = catalog ? catalog->members() : nullptr;
   if (!known)
     return;
@@ -128,8 +128,8 @@ void group_pages::explain_by_facts(const std::shared_ptr<pending_request>& pendi
                                     : unavailable_for(problem, "no_members")));
   }
   if (!facts || (!has_members && facts->standing == group_standing::running))
-    return node_.hears_all_replicas() ? pending->answer() : query_peers(pending);
-  if (!node_.hears_all_replicas() && !is_settled_by_record(*facts))
+    return node_.peers.hears_all_replicas() ? pending->answer() : query_peers(pending);
+  if (!node_.peers.hears_all_replicas() && !is_settled_by_record(*facts))
     return query_peers(pending);
   if (local && local->status.leader == 0 && !local->is_stopped() && !local->is_busy)
     facts->leaderless_reason = local->status.fault;
@@ -161,7 +161,7 @@ std::vector<node_id> group_pages::peers_to_query(const pending_request& pending)
   if (pending.http_request.is_local)
     return targets;
   const auto* local = pending.reports.most_current();
-  const auto gauge = node_.board.find(pending.http_request.name);
+  const auto gauge = node_.reports.board.find(pending.http_request.name);
   const auto members = local != nullptr                       ? local->configuration()
                        : gauge != nullptr && gauge->members() ? *gauge->members()
                                                               : membership::configuration{};
@@ -172,15 +172,15 @@ std::vector<node_id> group_pages::peers_to_query(const pending_request& pending)
 }
 
 group_reports group_pages::initial_reports() const {
-  group_reports reports{.local_node = node_.options.id, .now_ms = node_.wall_clock_ms()};
-  if (node_.past->is_blank())
+  group_reports reports{.local_node = node_.options.id, .now_ms = node_.context.wall_clock_ms()};
+  if (node_.peers.past->is_blank())
     reports.wiped.insert(reports.local_node);
-  for (const auto& [id, peer] : node_.cluster.all()) {
+  for (const auto& [id, peer] : node_.peers.known.all()) {
     reports.links.emplace(
       id, group_reports::peer_link_state{.is_connected = peer.is_connected,
-                                         .since_ms = node_.since_ms(peer),
+                                         .since_ms = node_.peers.since_ms(peer),
                                          .refusal = peer.is_refused ? peer.reason : std::string{}});
-    if (node_.peers->is_blank(id))
+    if (node_.peers.registry->is_blank(id))
       reports.wiped.insert(id);
   }
   return reports;
@@ -203,9 +203,9 @@ result<group_page> group_pages::make_page(const std::string& name,
     return error{errc::timeout, "the replica of group '" + name + "' on " + format_nodes({self})
                                   + " doesn't answer; if it stays so, restart the node"};
   group_page page{.status = {}, .members = *answer.members};
-  if (!node_.routes.find(hash_group(name, 1))) // A program's own group has generation 1.
+  if (!node_.routing.routes.find(hash_group(name, 1))) // A program's own group has generation 1.
     update_addresses(node_, page.members);
-  const auto gauge = node_.board.find(name);
+  const auto gauge = node_.reports.board.find(name);
   if (answer.status) {
     page.status = *answer.status;
   } else { // The state machine didn't respond, so only Raft's part of the status is known.
@@ -223,10 +223,10 @@ result<group_page> group_pages::make_page(const std::string& name,
     page.old_voters = members->outgoing;
   const node_id leader{page.status.leader};
   page.has_room = node_.room.is_there();
-  page.has_vote = !node_.past->is_blank();
+  page.has_vote = !node_.peers.past->is_blank();
   page.has_state = !gauge || !gauge->lacks_state;
   page.reaches_leader =
-    leader != node_id{} && (leader == self || node_.peers->is_connected(leader));
+    leader != node_id{} && (leader == self || node_.peers.registry->is_connected(leader));
   return page;
 }
 

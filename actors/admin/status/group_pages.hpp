@@ -2,9 +2,9 @@
 
 #include "actors/admin/health/group_reports.hpp"
 #include "actors/admin/http/admin_request.hpp"
+#include "actors/admin/node_view.hpp"
 #include "actors/admin/peers/peer_page_client.hpp"
-#include "actors/admin/status/replica_inspector.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/admin/replicas/replica_inspector.hpp"
 
 #include <functional>
 #include <memory>
@@ -22,7 +22,7 @@ public:
   using group_finder = std::function<result<group_actor>(const std::string& name)>;
 
   /// `node` and `peers` must stay valid until `close` has returned.
-  group_pages(const node_context& node, group_finder find, peer_page_client& peers)
+  group_pages(const node_view& node, group_finder find, peer_page_client& peers)
     : node_{node}, find_{std::move(find)}, peers_{peers} {}
 
   /// `GET /v1/groups/NAME`
@@ -47,7 +47,7 @@ private:
   [[nodiscard]] std::vector<node_id> peers_to_query(const pending_request& pending) const;
   void query_peers(const std::shared_ptr<pending_request>& pending);
 
-  const node_context& node_;
+  const node_view& node_;
   const group_finder find_;
   peer_page_client& peers_;
   replica_inspector replicas_;

@@ -15,13 +15,13 @@ constexpr int64_t ns_per_millisecond = 1'000'000;
 
 /// Describes a peer to which there is no connection.
 node_report::condition describe_disconnected(node_id id, const known_peers::peer& peer,
-                                             const node_context& node) {
+                                             const node_view& node) {
   if (peer.is_refused) // Unlike a silent node, this one isn't helped by a restart.
     return {.state = "refused", .problems = {peer.reason}};
   auto text = "node " + std::to_string(id.value());
   if (peer.was_connected)
     text += " has been silent for "
-            + format_duration((node.lasting_ns() - peer.since_ns) / ns_per_millisecond);
+            + format_duration((node.context.lasting_ns() - peer.since_ns) / ns_per_millisecond);
   else
     text += " hasn't answered since node " + std::to_string(node.options.id.value()) + " started";
   if (!peer.reason.empty() && !peer.has_timed_out)
@@ -38,50 +38,50 @@ std::string address_of(const known_peers::peer& peer, const std::string& reporte
   return peer.places.empty() ? "" : to_string(peer.places.front());
 }
 
-node_report::group_counts count_groups(const node_context& node) {
+node_report::group_counts count_groups(const node_view& node) {
   using enum unready_groups::lack;
-  const auto unready = node.unready.look(0).by_lack;
-  return {.open = node.board.size(),
-          .led = node.board.led(),
+  const auto unready = node.reports.unready.look(0).by_lack;
+  return {.open = node.reports.board.size(),
+          .led = node.reports.board.led(),
           .without_leader = unready.at(static_cast<size_t>(leader)),
           .out_of_service = unready.at(static_cast<size_t>(service)),
-          .awake = node.ticks.awake()};
+          .awake = node.routing.ticks.awake()};
 }
 
 } // namespace
 
-node_report node_report::of(const node_context& node, const node_checks& checks, int64_t started_ms,
+node_report node_report::of(const node_view& node, const node_checks& checks, int64_t started_ms,
                             const std::map<node_id, condition>& reported) {
   auto own = checks.describe_condition();
   node_report report{.cluster = node.options.cluster,
                      .node = node.options.id,
                      .version = CAUCUS_VERSION,
-                     .address = to_string(node.own_address()),
-                     .time_ms = node.wall_clock_ms(),
+                     .address = to_string(node.peers.own_address()),
+                     .time_ms = node.context.wall_clock_ms(),
                      .started_ms = started_ms,
                      .health = {std::string{own.state}, std::move(own.faults)},
                      .groups = count_groups(node),
-                     .disk_free_bytes = node.metrics->disk_free_bytes,
-                     .disk_size_bytes = node.metrics->disk_size_bytes,
-                     .log_batches = node.log_batches,
-                     .log_syncs = node.log_syncs,
-                     .log_bytes = node.log_bytes,
-                     .executed = node.board.executed()};
+                     .disk_free_bytes = node.context.metrics->disk_free_bytes,
+                     .disk_size_bytes = node.context.metrics->disk_size_bytes,
+                     .log_batches = node.context.metrics->log_batches,
+                     .log_syncs = node.context.metrics->synced_batches,
+                     .log_bytes = node.context.metrics->log_bytes,
+                     .executed = node.reports.board.executed()};
   if (node.health)
     report.verdicts = node.health->summarize();
   report.nodes.emplace(report.node, peer{report.address, true, started_ms, report.health});
-  for (auto [id, known] : node.cluster.all()) {
+  for (auto [id, known] : node.peers.known.all()) {
     const auto entry = reported.find(id);
     const bool gives_no_answer = entry != reported.end() && entry->second.state == condition{}.state
                                  && !entry->second.problems.empty();
-    if (node.hung_up_ns != 0 && known.is_connected && gives_no_answer) {
+    if (node.peers.hung_up_ns != 0 && known.is_connected && gives_no_answer) {
       known.is_connected = false;
-      known.since_ns = node.hung_up_ns;
+      known.since_ns = node.peers.hung_up_ns;
     }
     report.nodes.emplace(
       id, peer{.address = address_of(known, entry != reported.end() ? entry->second.address : ""),
                .is_connected = known.is_connected,
-               .since_ms = node.since_ms(known),
+               .since_ms = node.peers.since_ms(known),
                .health = !known.is_connected       ? describe_disconnected(id, known, node)
                          : entry != reported.end() ? entry->second
                                                    : condition{}});

@@ -53,7 +53,7 @@ struct node_report {
     verdicts{}; ///< On the whole cluster's groups; the field `health`.
 
   /// `reported` is what the peers report about themselves.
-  static node_report of(const node_context& node, const node_checks& checks, int64_t started_ms,
+  static node_report of(const node_view& node, const node_checks& checks, int64_t started_ms,
                         const std::map<node_id, condition>& reported);
   [[nodiscard]] std::string to_json() const;
 };

@@ -35,16 +35,17 @@ void summarize_replicas(const group_board& board, node_summary::group_figures& f
 
 } // namespace
 
-node_summary::group_figures node_summary::group_figures::of(const node_context& node) {
+node_summary::group_figures node_summary::group_figures::of(const node_view& node) {
   group_figures figures;
-  summarize_replicas(node.board, figures);
-  const auto unready = node.unready.look(0);
+  summarize_replicas(node.reports.board, figures);
+  const auto unready = node.reports.unready.look(0);
   figures.unready = unready.all;
   const auto without_majority =
     unready.by_lack.at(static_cast<size_t>(unready_groups::lack::majority));
   figures.leaders -= std::min<uint64_t>(figures.leaders, without_majority);
-  for (const auto& stats : node.actors->all()) {
-    if (const auto replica = node.board.find(stats->group); !replica || !is_leading(*replica))
+  for (const auto& stats : node.reports.actors->all()) {
+    if (const auto replica = node.reports.board.find(stats->group);
+        !replica || !is_leading(*replica))
       continue;
     figures.actors += stats->actors;
     figures.undelivered += stats->undelivered;

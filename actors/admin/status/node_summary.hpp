@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/admin/node_view.hpp"
 
 #include <map>
 #include <string>
@@ -24,7 +24,7 @@ struct node_summary {
     /// By follower, the most entries that it lacks in a group in which it is the slowest member.
     std::map<node_id, uint64_t> lags{};
 
-    static group_figures of(const node_context& node);
+    static group_figures of(const node_view& node);
   };
 
   int64_t started_ms = 0;   ///< Changes with a restart, which resets the counters.

@@ -1,7 +1,7 @@
 #include "actors/admin/status/overview_page.hpp"
 
 #include "actors/admin/http/page_errors.hpp"
-#include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/records/catalog_copy.hpp"
 
 namespace caucus {
 
@@ -26,14 +26,14 @@ void overview_page::show(const admin_request& request) {
     callers_.push_back(request);
     polled_at_ = now_();
     guard.unlock();
-    poll_peers(node_, peers_, "/v1/overview",
+    poll_peers(node_.peers, peers_, "/v1/overview",
                [this](const peer_answers& answers) { finish_poll(answers); });
   }
 }
 
 node_summary overview_page::summarize() {
   const auto now = now_();
-  auto summary = node_summary::of(*node_.metrics);
+  auto summary = node_summary::of(*node_.context.metrics);
   summary.started_ms = started_ms_;
   summary.monotonic_ms = now.time_since_epoch() / std::chrono::milliseconds{1};
   // All other nodes may be polling this one, so they share one scan of its groups.
@@ -55,7 +55,7 @@ void overview_page::finish_poll(const peer_answers& answers) {
 
   std::unique_lock guard{mutex_};
   const auto callers = std::exchange(callers_, {});
-  overview_ = {.time_ms = node_.environment->wall_clock_ns() / 1'000'000,
+  overview_ = {.time_ms = node_.context.environment->wall_clock_ns() / 1'000'000,
                .catalog_groups = has_catalog ? std::optional{node_.catalog->size()} : std::nullopt,
                .current = std::move(summaries),
                .previous = std::move(overview_.current)};

@@ -23,7 +23,7 @@ public:
   static constexpr size_t callers_max = 1000;
 
   /// `node` and `peers` outlive this, and `peers` is closed before this is destroyed.
-  overview_page(const node_context& node, peer_page_client& peers, int64_t started_ms,
+  overview_page(const node_view& node, peer_page_client& peers, int64_t started_ms,
                 std::function<clock::time_point()> now = clock::now)
     : node_{node}, peers_{peers}, started_ms_{started_ms}, now_{std::move(now)} {}
 
@@ -33,7 +33,7 @@ private:
   node_summary summarize();
   void finish_poll(const peer_answers& answers);
 
-  const node_context& node_;
+  const node_view& node_;
   peer_page_client& peers_;
   const int64_t started_ms_;
   const std::function<clock::time_point()> now_;

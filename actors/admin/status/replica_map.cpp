@@ -3,12 +3,11 @@
 #include "actors/admin/health/health_report.hpp"
 #include "actors/admin/http/page_errors.hpp"
 #include "actors/admin/status/group_list.hpp"
-#include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/records/catalog_copy.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 namespace caucus {
 
@@ -28,8 +27,8 @@ std::string name_before_prefix(std::string prefix) {
            : prefix + static_cast<char>(last - 1) + std::string(longer_than_any_name, '\xff');
 }
 
-ordered_json describe_local_replica(const node_context& node, const group_list::group& row) {
-  const auto gauge = node.board.find(row.name);
+ordered_json describe_local_replica(const node_view& node, const group_list::group& row) {
+  const auto gauge = node.reports.board.find(row.name);
   const auto members = gauge ? gauge->members() : nullptr;
   const bool is_learner = row.role == "follower" && members && !members->is_voter(node.options.id);
   auto member_ids = ordered_json::array();
@@ -48,24 +47,21 @@ ordered_json describe_local_replica(const node_context& node, const group_list::
 
 } // namespace
 
-void replica_map::show(const node_context& node, peer_page_client& peers,
+void replica_map::show(const node_view& node, peer_page_client& peers,
                        const admin_request& request) {
   range wanted{.prefix = request.parameter("prefix"), .after = request.parameter("after")};
-  const auto limit = request.parameter("limit");
-  const auto* const end = limit.data() + limit.size();
-  if (!limit.empty() && std::from_chars(limit.data(), end, wanted.limit).ptr != end) {
-    request.answer(
+  const auto limit = request.limit(wanted.limit);
+  if (!limit)
+    return request.answer(
       to_response({errc::invalid_argument, "limit is a number of groups, as in limit=20"}));
-    return;
-  }
-  wanted.limit = std::clamp<size_t>(wanted.limit, 1, limit_max);
+  wanted.limit = std::clamp<size_t>(*limit, 1, limit_max);
   if (request.is_local) {
     request.answer({.body = local_json(node, wanted)});
     return;
   }
   const auto path = "/v1/replicas?limit=" + std::to_string(wanted.limit) + "&prefix="
                     + http::to_percent(wanted.prefix) + "&after=" + http::to_percent(wanted.after);
-  poll_peers(node, peers, path, [&node, request, wanted](const peer_answers& answers) {
+  poll_peers(node.peers, peers, path, [&node, request, wanted](const peer_answers& answers) {
     replica_map map{wanted};
     map.add_answer(node.options.id, local_json(node, wanted));
     for (const auto& [peer, answer] : answers)
@@ -78,7 +74,7 @@ void replica_map::show(const node_context& node, peer_page_client& peers,
   });
 }
 
-std::string replica_map::local_json(const node_context& node, const range& wanted) {
+std::string replica_map::local_json(const node_view& node, const range& wanted) {
   const auto found =
     group_list::of(node, {.after = std::max(wanted.after, name_before_prefix(wanted.prefix)),
                           .limit = wanted.limit + 1});

@@ -24,11 +24,11 @@ public:
 
   /// Responds to the request, after polling the peers unless it is `local`. `node` must outlive
   /// `peers`.
-  static void show(const node_context& node, peer_page_client& peers, const admin_request& request);
+  static void show(const node_view& node, peer_page_client& peers, const admin_request& request);
 
   /// Returns this node's contribution: its first replicas in the range, up to one more than the
   /// limit.
-  static std::string local_json(const node_context& node, const range& wanted);
+  static std::string local_json(const node_view& node, const range& wanted);
 
   explicit replica_map(range wanted) : wanted_{std::move(wanted)} {}
 

@@ -1,7 +1,7 @@
 #include "actors/cluster/catalog/catalog.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "actors/cluster/rules/placement.hpp"
-#include "actors/messages/shard_names.hpp"
+#include "actors/shards/shard_names.hpp"
 
 namespace caucus::cluster {
 

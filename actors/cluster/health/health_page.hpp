@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/replica_table.hpp"
+#include "actors/reports/replica_table.hpp"
 #include "base/result.hpp"
 
 #include <set>

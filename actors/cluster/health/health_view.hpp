@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/cluster/catalog_copy.hpp"
 #include "actors/cluster/health/evidence.hpp"
 #include "actors/cluster/health/judgement.hpp"
+#include "actors/cluster/records/catalog_copy.hpp"
 
 namespace caucus::cluster {
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/cluster/catalog/records.hpp"
 #include "actors/cluster/health/evidence.hpp"
 #include "actors/cluster/health/judgement.hpp"
+#include "actors/cluster/records/records.hpp"
 
 namespace caucus::cluster {
 

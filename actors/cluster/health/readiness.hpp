@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/cluster/health/health_view.hpp"
-#include "actors/messages/replica_table.hpp"
+#include "actors/reports/replica_table.hpp"
 
 namespace caucus::cluster {
 

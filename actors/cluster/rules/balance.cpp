@@ -31,9 +31,9 @@ std::vector<uint32_t> mixed_order(size_t count) {
 }
 
 /// Moves units of load from the heaviest nodes to the lightest ones that can take them.
-class leveller {
+class balance_planner {
 public:
-  explicit leveller(const balance_view& view)
+  explicit balance_planner(const balance_view& view)
     : loads(view.nodes.size()),
       movable(view.nodes.size()),
       is_target(view.nodes.size()),
@@ -123,7 +123,7 @@ bool can_move(const balance_view& view, const balance_group& group) {
 }
 
 /// Plans a move from the group's most crowded zone to its emptiest, if that spreads it better.
-void spread_over_zones(const balance_view& view, uint32_t number, leveller& plan) {
+void spread_over_zones(const balance_view& view, uint32_t number, balance_planner& plan) {
   const auto& group = view.groups[number];
   balance_step step{number, no_node, no_node, true};
   std::tuple<size_t, uint64_t> most{0, 0};
@@ -149,7 +149,7 @@ void spread_over_zones(const balance_view& view, uint32_t number, leveller& plan
 } // namespace
 
 std::vector<balance_step> plan_replicas(const balance_view& now) {
-  leveller plan{now};
+  balance_planner plan{now};
   for (size_t x = 0; x < now.nodes.size(); ++x)
     plan.is_target[x] = static_cast<char>(now.nodes[x].is_available && now.nodes[x].has_room);
   for (const auto& group : now.groups)
@@ -174,7 +174,7 @@ std::vector<balance_step> plan_replicas(const balance_view& now) {
 }
 
 std::vector<balance_step> plan_leaders(const balance_view& now) {
-  leveller plan{now};
+  balance_planner plan{now};
   for (size_t x = 0; x < now.nodes.size(); ++x)
     plan.is_target[x] = static_cast<char>(now.nodes[x].is_available && now.nodes[x].has_room
                                           && now.nodes[x].priority != 0);

@@ -69,9 +69,8 @@ node_options options_of_shard(node_options options, uint32_t shards) {
 }
 
 result<void> check_kind(const std::string& kind) {
-  if (kind.empty() || kind.size() > 64 || kind.find('/') != std::string::npos || kind == "caucus")
-    return error{errc::invalid_argument,
-                 "a kind has 1 to 64 bytes without '/', and isn't 'caucus'"};
+  if (!is_valid_kind(kind) || kind == "caucus")
+    return error{errc::invalid_argument, std::string{kind_rule} + ", and isn't 'caucus'"};
   return {};
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/cluster/catalog/commands.hpp"
+#include "actors/cluster/records/commands.hpp"
 #include "caucus/options.hpp"
 
 #include <map>

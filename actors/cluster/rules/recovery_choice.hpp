@@ -1,8 +1,20 @@
 #pragma once
 
-#include "actors/cluster/rpc_messages.hpp"
+#include "actors/cluster/records/records.hpp"
+#include "base/result.hpp"
 
 namespace caucus::cluster {
+
+/// Where one replica's log ends. Its fields are on the wire.
+struct log_summary {
+  uint64_t last_term = 0;
+  uint64_t last = 0;
+  uint64_t committed = 0;
+  bool has_vote = false; ///< False: the replica is a newcomer.
+  bool has_leader = false;
+  node_set voters{};   ///< Of its newest configuration,
+  node_set outgoing{}; ///< and those before, if that is a joint one.
+};
 
 /// How a group without a majority would go on.
 struct recovery_plan {

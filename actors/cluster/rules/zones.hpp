@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/cluster/catalog/records.hpp"
+#include "actors/cluster/records/records.hpp"
 
 namespace caucus::cluster {
 

@@ -1,12 +1,12 @@
 #include "actors/node/access/access_gate.hpp"
 
-#include "actors/admin/control/json_responses.hpp"
 #include "actors/admin/http/cross_site.hpp"
+#include "actors/admin/http/json_responses.hpp"
+#include "actors/gateway/paths.hpp"
+#include "actors/gateway/responses.hpp"
 #include "actors/node/options/access_options.hpp"
 #include "transport/http/channel.hpp"
 #include "transport/http/media_type.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -20,14 +20,9 @@ constexpr auto token_cookie = "caucus_token";
 access_role role_needed_for(std::string_view path) {
   if (path == "/livez" || path == "/readyz")
     return access_role::anonymous;
-  if (path.starts_with("/v1/actors/") || path == "/v1/openapi.json")
+  if (path.starts_with(gateway::actors_root) || path == gateway::openapi_path)
     return access_role::caller;
   return access_role::full;
-}
-
-bool may_use_cookie(const http::exchange& x) {
-  return x.asked().method == "GET" && x.asked().path.starts_with("/v1/actors/")
-         && http::accepts_by_name(x.header("Accept"), "text/event-stream");
 }
 
 bool is_preflight(const http::exchange& x) {
@@ -40,9 +35,7 @@ bool lacks_encryption(const http::exchange& x) {
 }
 
 http::response access_refusal(unsigned status, const char* code, const std::string& message) {
-  const nlohmann::json body{{"error", code}, {"message", message}, {"outcome", "not_executed"}};
-  auto answer = json_response(body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
-  answer.body += '\n';
+  auto answer = json_response(gateway::failure{status, code, message}.to_json() + '\n');
   answer.status = status;
   return answer;
 }
@@ -87,8 +80,8 @@ access_gate::access_gate(node_options options, std::shared_ptr<token_store> toke
 }
 
 http::request_handler access_gate::guard(http::request_handler serve) const {
-  return [this, serve = std::move(serve)](const http::exchange_ptr& x) {
-    if (auto admitted = admit(x))
+  return [self = shared_from_this(), serve = std::move(serve)](const http::exchange_ptr& x) {
+    if (auto admitted = self->admit(x))
       serve(std::move(admitted));
   };
 }
@@ -138,7 +131,7 @@ void access_gate::authenticate(const http::exchange& x, verdict& into) const {
     return;
   const auto authorization = x.header("Authorization");
   std::string token{http::bearer_token(authorization)};
-  if (token.empty() && !into.is_bearer_only && may_use_cookie(x))
+  if (token.empty() && !into.is_bearer_only && gateway::is_subscription(x))
     token = http::cookie_value(x.header("Cookie"), token_cookie);
   if (token.empty() && !into.is_bearer_only)
     token = http::basic_password(authorization);

@@ -8,7 +8,7 @@ namespace caucus {
 /// Decides which HTTP requests reach a node's pages, by certificate, token and origin (ADR 0041).
 /// Every request on either port passes it first. A path that it doesn't know needs full rights, so
 /// a new route is closed to callers. The runtime owns it. Thread-safe.
-class access_gate {
+class access_gate : public std::enable_shared_from_this<access_gate> {
 public:
   /// Reads the tokens, and watches their file until `stop`. Precondition: the options are valid.
   static result<std::shared_ptr<access_gate>> open(const node_options& options,
@@ -20,7 +20,7 @@ public:
   /// CORS preflight. Only requests for the health checks may still have a `refusal`.
   [[nodiscard]] http::exchange_ptr admit(const http::exchange_ptr& x) const;
 
-  /// A handler for a port that passes admitted requests to `serve`. The gate must outlive the port.
+  /// A handler for a port that passes admitted requests to `serve`. It keeps the gate alive.
   [[nodiscard]] http::request_handler guard(http::request_handler serve) const;
 
   void stop();

@@ -1,6 +1,6 @@
 #include "actors/node/logging/spdlog_logger.hpp"
 
-#include "actors/node/logging/journal.hpp"
+#include "persistence/disk/journal.hpp"
 
 #include <atomic>
 #include <cerrno>

@@ -1,6 +1,6 @@
 #include "actors/node/options/access_options.hpp"
 
-#include "actors/node/options/saved_text.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
 #include <charconv>

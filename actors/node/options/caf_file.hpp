@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/node/options/saved_text.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <map>
 #include <string>

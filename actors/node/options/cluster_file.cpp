@@ -1,7 +1,7 @@
 // The file that all nodes of a cluster share.
 
-#include "actors/node/options/json_part.hpp"
 #include "actors/node/options/member_address.hpp"
+#include "caucus/json_part.hpp"
 #include "caucus/options.hpp"
 
 #include <algorithm>

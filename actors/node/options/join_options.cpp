@@ -1,7 +1,7 @@
 #include "actors/node/options/join_options.hpp"
 
-#include "actors/node/options/saved_text.hpp"
 #include "base/feature_level.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 namespace caucus {
 

@@ -1,4 +1,4 @@
-#include "actors/node/options/json_part.hpp"
+#include "caucus/json_part.hpp"
 
 #include <nlohmann/json.hpp>
 

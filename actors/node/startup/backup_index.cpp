@@ -1,7 +1,7 @@
 #include "actors/node/startup/backup_index.hpp"
 
-#include "actors/messages/shard_names.hpp"
-#include "actors/node/options/json_part.hpp"
+#include "actors/shards/shard_names.hpp"
+#include "caucus/json_part.hpp"
 #include "membership/configuration.hpp"
 #include "transport/http/percent.hpp"
 

@@ -1,7 +1,7 @@
 #include "actors/node/startup/cluster_restore.hpp"
 
 #include "actors/cluster/catalog/catalog.hpp"
-#include "actors/cluster/catalog_actor.hpp"
+#include "actors/cluster/catalog_actors/catalog_actor.hpp"
 #include "actors/cluster/rules/group_settings.hpp"
 #include "actors/cluster/rules/next_step.hpp"
 #include "actors/cluster/rules/placement.hpp"

@@ -1,6 +1,6 @@
 #include "actors/node/startup/disowned_directory.hpp"
 
-#include "actors/replicated/own_commands.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
 #include "base/generation.hpp"
 #include "raft/newcomer.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/node_context.hpp"
+#include "actors/context/node_context.hpp"
 #include "base/generation.hpp"
 #include "membership/configuration.hpp"
 #include "persistence/log/wal_recovery.hpp"

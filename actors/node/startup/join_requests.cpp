@@ -1,6 +1,6 @@
 #include "actors/node/startup/join_requests.hpp"
 
-#include "actors/clients/single_command.hpp"
+#include "caucus/peer_client.hpp"
 
 namespace caucus {
 
@@ -9,7 +9,6 @@ namespace {
 result<shared_bytes> call_service(const node_context& node, const endpoint& where,
                                   std::string_view service_name, const std::string& request) {
   constexpr std::chrono::milliseconds timeout{950};
-  const auto& options = node.options;
   const auto payload = shared_bytes::copy_of(request);
   if (node.environment->call_service)
     return node.environment->call_service(where, service_name, payload);
@@ -17,15 +16,8 @@ result<shared_bytes> call_service(const node_context& node, const endpoint& wher
     return service_name == cluster::join_service_name
              ? node.environment->ask_to_join(where, payload)
              : error{errc::no_such_group, "there is no such service"};
-  const auto own = options.tls_cert.empty()
-                     ? result{tls::credentials_ptr{}}
-                     : tls::credentials::open({options.tls_cert, options.tls_key, options.tls_ca,
-                                               options.tls_requires_role},
-                                              options.tls_optional, [](const auto&) {});
-  if (!own)
-    return own.reason();
-  return send_single_command({where, timeout, *own, {}, options.peer_transport}, service_name,
-                             payload);
+  const auto client = peer_client::open(node.options, timeout);
+  return client ? client->send_command(where, service_name, payload) : client.reason();
 }
 
 } // namespace

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/cluster/rpc_messages.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/cluster/common/rpc_messages.hpp"
+#include "actors/context/node_context.hpp"
 
 namespace caucus {
 

@@ -1,7 +1,7 @@
 #include "actors/node/startup/lone_survivor.hpp"
 
 #include "actors/cluster/catalog/catalog.hpp"
-#include "actors/messages/legacy_words.hpp"
+#include "actors/reports/legacy_words.hpp"
 #include "actors/storage/forced_configuration.hpp"
 #include "base/generation.hpp"
 #include "base/rng.hpp"

@@ -1,11 +1,11 @@
 #include "actors/node/startup/new_cluster.hpp"
 
-#include "actors/messages/disowning.hpp"
 #include "actors/node/startup/backup_index.hpp"
 #include "actors/node/startup/cluster_restore.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/lone_survivor.hpp"
 #include "actors/node/startup/required_state.hpp"
+#include "actors/peers/disowning.hpp"
 #include "actors/storage/backup_reader.hpp"
 #include "persistence/log/wal.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/node/startup/own_records.hpp"
 
-#include "actors/messages/disowning.hpp"
+#include "actors/peers/disowning.hpp"
 #include "base/feature_level.hpp"
 #include "raft/newcomer.hpp"
 

@@ -1,18 +1,7 @@
 #include "actors/node/startup/required_state.hpp"
 #include "base/generation.hpp"
 
-#include <algorithm>
-
 namespace caucus {
-
-bool has_state(const persistence::wal_recovery& found) {
-  // What an empty start has written of itself is nothing yet (own_records.hpp).
-  const auto is_peer = [&](const persistence::peer_identity& x) {
-    return x.node != node_id{} && x.directory != found.directory;
-  };
-  return !found.groups.empty() || !found.tombstones.empty() || found.founding.id
-         || std::any_of(found.peers.begin(), found.peers.end(), is_peer);
-}
 
 std::string describe_state(const persistence::wal_recovery& found) {
   std::string groups;

@@ -5,10 +5,6 @@
 
 namespace caucus {
 
-/// Whether a node has ever kept anything in this directory. Empty batches alone are nothing: a
-/// start may have stopped right after it had made the log.
-bool has_state(const persistence::wal_recovery& found);
-
 /// For people: what is there.
 std::string describe_state(const persistence::wal_recovery& found);
 

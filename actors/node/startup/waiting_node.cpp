@@ -1,9 +1,9 @@
 #include "actors/node/startup/waiting_node.hpp"
 
-#include "actors/admin/control/json_responses.hpp"
 #include "actors/admin/http/cross_site.hpp"
+#include "actors/admin/http/json_responses.hpp"
 #include "actors/clients/client_connection.hpp"
-#include "actors/cluster/group_proxy.hpp"
+#include "actors/cluster/calls/group_proxy.hpp"
 #include "actors/gateway/gateway.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/startup/group_founding.hpp"
@@ -25,9 +25,10 @@ constexpr auto waiting_words =
   "this node has no cluster yet: run 'caucus init' once to found a new one, or start the nodes of "
   "the existing one";
 
-entry_answer describe_process(const node_context& node) {
+entry_answer describe_process(const peer_context& peers) {
+  const auto& node = *peers.node;
   const auto& environment = *node.environment;
-  const auto address = to_string(node.own_address());
+  const auto address = to_string(peers.own_address());
   entry_answer self{.state = entry_state::waiting,
                     .process =
                       rng::mix(environment.seed ^ hash_group(address, 0).value()
@@ -47,8 +48,13 @@ http::response plain_text(unsigned status, const std::string& text) {
 
 } // namespace
 
-waiting_node::waiting_node(caf::actor_system& system, node_context& node, const access_gate& access)
-  : system_{system}, node_{node}, access_{access}, self_{describe_process(node)} {}
+waiting_node::waiting_node(caf::actor_system& system, const peer_context& peers,
+                           const access_gate& access)
+  : system_{system},
+    node_{*peers.node},
+    peers_{peers},
+    access_{access},
+    self_{describe_process(peers)} {}
 
 result<entry_answer> waiting_node::wait() {
   const auto& environment = *node_.environment;
@@ -56,7 +62,7 @@ result<entry_answer> waiting_node::wait() {
     return ask_for_id();
   if (auto opened = open_port(); !opened)
     return opened.reason();
-  const std::shared_ptr<void> closer{nullptr, [this](void*) { node_.links->stop(); }};
+  const std::shared_ptr<void> closer{nullptr, [this](void*) { peers_.links->stop(); }};
   for (bool is_first = true;; is_first = false) {
     auto answer = ask_for_id();
     if (answer || !may_wait_ || answer.reason().code == errc::invalid_change)
@@ -97,12 +103,13 @@ result<void> waiting_node::open_port() {
         system_, [this](std::string_view request, const auto& done) { done(answer(request)); });
     },
     .frame_bytes_max = node_.options.frame_bytes_max};
-  node_.links->serve({.on_client =
-                        [how](transport::client_link_ptr link) {
-                          return std::make_shared<client_connection>(how, std::move(link));
-                        },
-                      .on_http = access_.guard([this](const http::exchange_ptr& x) { serve(x); })});
-  return node_.links->start({.cluster = hash_cluster_name(node_.options.cluster)}, *this);
+  peers_.links->serve(
+    {.on_client =
+       [how](transport::client_link_ptr link) {
+         return std::make_shared<client_connection>(how, std::move(link));
+       },
+     .on_http = access_.guard([this](const http::exchange_ptr& x) { serve(x); })});
+  return peers_.links->start({.cluster = hash_cluster_name(node_.options.cluster)}, *this);
 }
 
 result<void> waiting_node::on_hello(const transport::node_identity& /*peer*/) {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/cluster/rpc_messages.hpp"
-#include "actors/messages/node_context.hpp"
+#include "actors/cluster/common/rpc_messages.hpp"
 #include "actors/node/access/access_gate.hpp"
+#include "actors/peers/peer_context.hpp"
 #include "caucus/http.hpp"
 
 #include <condition_variable>
@@ -16,7 +16,7 @@ namespace caucus {
 class waiting_node final : private transport::transport_listener {
 public:
   /// Precondition: the node's port is bound.
-  waiting_node(caf::actor_system& system, node_context& node, const access_gate& access);
+  waiting_node(caf::actor_system& system, const peer_context& peers, const access_gate& access);
 
   /// Blocks until this process has an id or is a founder, or can't become either. The node's
   /// transport is used up then, unless the environment is a simulation.
@@ -48,7 +48,8 @@ private:
   void on_messages(node_id /*from*/, std::vector<transport::routed_message> /*all*/) override {}
 
   caf::actor_system& system_;
-  node_context& node_;
+  const node_context& node_;
+  const peer_context& peers_;
   const access_gate& access_;
   const cluster::entry_answer self_;
   bool may_wait_ = false; ///< This process is in its own list, or a listed one waits, too.

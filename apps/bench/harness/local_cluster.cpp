@@ -1,7 +1,6 @@
 #include "apps/bench/harness/local_cluster.hpp"
 
-#include "actors/messages/message_instances.hpp"
-#include "actors/messages/tick_roster.hpp"
+#include "actors/routing/tick_roster.hpp"
 #include "apps/bench/harness/bench_machine.hpp"
 #include "apps/bench/harness/free_ports.hpp"
 #include "apps/bench/harness/run_directory.hpp"

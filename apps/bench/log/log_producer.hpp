@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/storage_interfaces.hpp"
+#include "actors/interfaces/storage_interfaces.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "apps/bench/log/log_load.hpp"
 

@@ -1,6 +1,7 @@
 #include "apps/bench/log/log_under_load.hpp"
 
 #include "actors/node/logging/spdlog_logger.hpp"
+#include "actors/node/node_parts.hpp"
 #include "actors/storage/gc.hpp"
 #include "actors/storage/wal_writer.hpp"
 #include "apps/bench/log/log_producer.hpp"
@@ -214,22 +215,23 @@ private:
 class actor_and_producers final : public log_under_load::appender {
 public:
   actor_and_producers(std::unique_ptr<persistence::wal> log, const log_load_plan& plan) {
-    node_->environment = make_production_environment();
-    node_->environment->log = make_spdlog_logger("", log_level::warning);
+    parts_.node->environment = make_production_environment();
+    parts_.node->environment->log = make_spdlog_logger("", log_level::warning);
     watcher_ = system_.spawn(watch_writer, load_);
-    node_->supervisor = caf::actor_cast<node_actor>(watcher_);
+    parts_.node->supervisor = caf::actor_cast<node_actor>(watcher_);
     home_.start();
     collectors_home_.start();
     const auto reader = log->reader();
-    node_->wal = caf::actor_cast<wal_writer_actor>(
-      spawn_on<wal_writer>(system_, home_, std::move(log), node_));
-    collector_ = spawn_on<gc>(system_, collectors_home_, reader, node_);
+    parts_.storage->wal = caf::actor_cast<wal_writer_actor>(
+      spawn_on<wal_writer>(system_, home_, std::move(log), parts_.node, parts_.storage));
+    collector_ =
+      spawn_on<gc>(system_, collectors_home_, reader, parts_.node, parts_.storage, parts_.routing);
     mark_sink marks;
     if (plan.producers == 1) // Else it is compared with a thread that collects nothing.
-      marks = [this](wal_mark x) { caf::anon_send(node_->wal, std::move(x)); };
+      marks = [this](wal_mark x) { caf::anon_send(parts_.storage->wal, std::move(x)); };
     producers_.emplace(
-      system_, plan, [this](wal_append x) { caf::anon_send(node_->wal, std::move(x)); }, marks,
-      load_);
+      system_, plan, [this](wal_append x) { caf::anon_send(parts_.storage->wal, std::move(x)); },
+      marks, load_);
   }
 
   ~actor_and_producers() override {
@@ -238,23 +240,24 @@ public:
     caf::anon_send_exit(collector_, caf::exit_reason::kill);
     self->wait_for(std::exchange(collector_, nullptr));
     collectors_home_.stop();
-    caf::anon_send(node_->wal, wal_close{});
-    self->wait_for(node_->wal);
+    caf::anon_send(parts_.storage->wal, wal_close{});
+    self->wait_for(parts_.storage->wal);
     home_.stop();
-    node_->wal = nullptr; // Which holds the node, too.
+    parts_.storage->wal = nullptr; // Which holds the node, too.
     caf::anon_send_exit(watcher_, caf::exit_reason::user_shutdown);
   }
 
   result<log_load_result> measure(std::chrono::nanoseconds duration) override {
-    return producers_->measure(duration,
-                               [&] { return node_->log_syncs.load(std::memory_order_relaxed); });
+    return producers_->measure(duration, [&] {
+      return parts_.node->metrics->synced_batches.load(std::memory_order_relaxed);
+    });
   }
 
 private:
   one_scheduler_thread config_;
   caf::actor_system system_{config_};
   std::shared_ptr<log_load> load_ = std::make_shared<log_load>();
-  node_context_ptr node_ = std::make_shared<node_context>();
+  const node_parts parts_;
   worker home_{system_, "bench.wal"};
   worker collectors_home_{system_, "bench.gc"};
   caf::actor watcher_;

@@ -1,6 +1,6 @@
 #include "apps/bench/node/actor_node.hpp"
 
-#include "actors/messages/shard_names.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "apps/bench/actors/bench_actors.hpp"
 
 #include <caf/scoped_actor.hpp>

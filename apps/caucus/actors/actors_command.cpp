@@ -1,6 +1,7 @@
 // `caucus actors`: the kinds of named actors, their busiest shards, and undelivered messages.
 
-#include "apps/caucus/actors/actor_stats.hpp"
+#include "actors/shards/shard_names.hpp"
+#include "apps/caucus/cluster/actor_stats.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
@@ -34,7 +35,7 @@ json summarize_kinds(const actor_stats& stats, const group_coverage& coverage) {
   for (const auto& [name, group] : stats.groups) {
     if (!bool_field(group, "is_shard"))
       continue;
-    auto& kind = sums[name.substr(0, name.find('/'))];
+    auto& kind = sums[caucus::kind_of(name)];
     ++kind["shards"];
     kind["actors"] += int_field(group, "actors");
     kind["file_bytes"] += int_field(group, "file_bytes");

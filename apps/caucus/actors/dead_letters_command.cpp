@@ -1,6 +1,6 @@
 // `caucus dead-letters`: lists, retries and discards messages that couldn't be executed.
 
-#include "apps/caucus/actors/actor_stats.hpp"
+#include "apps/caucus/cluster/actor_stats.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"

@@ -20,7 +20,7 @@ constexpr std::chrono::seconds stream_idle_timeout{30};
 
 } // namespace
 
-std::string message_caller::call(node_request request, idempotency retry) {
+std::string message_caller::call(outgoing_request request, idempotency retry) {
   using enum attempt::outcome_kind;
   const auto deadline = steady_clock::now() + timeout_;
   bool may_be_executed = false;
@@ -73,7 +73,7 @@ void message_caller::watch(const std::string& path,
   std::string last_data;
   client_.discover_nodes(); // Do this now, while the configured node still runs.
   while (const auto node = next_node(deadline)) {
-    node_request request{.path = path, .accept = "text/event-stream"};
+    outgoing_request request{.path = path, .accept = "text/event-stream"};
     if (!last_id.empty())
       request.headers.emplace_back("Last-Event-ID", last_id);
     const auto last_attempt =
@@ -106,16 +106,14 @@ void message_caller::watch(const std::string& path,
   throw failure{1, describe_problems()};
 }
 
-message_caller::attempt message_caller::send(const endpoint& node, const node_request& request,
+message_caller::attempt message_caller::send(const endpoint& node, const outgoing_request& request,
                                              time_point deadline) {
   using enum attempt::outcome_kind;
   auto connection = client_.connect(node, deadline);
   if (!connection)
     return {unreachable, connection.reason().what};
   has_reached_node_ = true;
-  const auto sent = (*connection)->send(request, deadline);
-  const auto status =
-    sent ? (*connection)->read_status(deadline) : caucus::result<unsigned>{sent.reason()};
+  const auto status = (*connection)->ask(request, deadline);
   if (!status)
     return {unknown, status.reason().what};
   if (*status == 200)
@@ -123,7 +121,7 @@ message_caller::attempt message_caller::send(const endpoint& node, const node_re
   return read_error(**connection, *status, deadline);
 }
 
-message_caller::attempt message_caller::read_error(node_connection& connection, unsigned status,
+message_caller::attempt message_caller::read_error(blocking_request& connection, unsigned status,
                                                    time_point deadline) {
   using enum attempt::outcome_kind;
   const auto body = connection.read_all(deadline);

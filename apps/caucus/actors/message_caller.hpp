@@ -25,7 +25,7 @@ public:
     : client_{std::move(client)}, timeout_{timeout} {}
 
   /// Returns the handler's result as JSON.
-  std::string call(node_request request, idempotency retry);
+  std::string call(outgoing_request request, idempotency retry);
 
   /// Subscribes to a query and reconnects whenever the stream ends. Throws once no node has
   /// accepted the subscription within the timeout.
@@ -33,7 +33,7 @@ public:
                           const std::function<void(const event_reader::event&)>& on_event);
 
 private:
-  using time_point = node_connection::time_point;
+  using time_point = blocking_request::time_point;
 
   struct attempt {
     enum class outcome_kind {
@@ -47,12 +47,12 @@ private:
     outcome_kind outcome = outcome_kind::accepted;
     std::string text{}; ///< The error message for the user.
     std::string code{}; ///< The field `error` of the node's response.
-    std::unique_ptr<node_connection> connection{};
+    std::unique_ptr<blocking_request> connection{};
   };
 
   /// Reads the body only if the status isn't 200.
-  attempt send(const caucus::endpoint& node, const node_request& request, time_point deadline);
-  static attempt read_error(node_connection& connection, unsigned status, time_point deadline);
+  attempt send(const caucus::endpoint& node, const outgoing_request& request, time_point deadline);
+  static attempt read_error(blocking_request& connection, unsigned status, time_point deadline);
   /// Returns the node for the next attempt, and pauses after each round through all nodes. Returns
   /// nothing if time has run out, or if no node was reachable in the first round.
   std::optional<caucus::endpoint> next_node(time_point deadline);

@@ -1,6 +1,6 @@
 #include "apps/caucus/cert/authority_files.hpp"
 
-#include "actors/node/options/saved_text.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <array>
 #include <cerrno>

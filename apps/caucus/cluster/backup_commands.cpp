@@ -2,6 +2,7 @@
 #include "apps/caucus/cluster/backup_gaps.hpp"
 #include "apps/caucus/cluster/cluster_backup.hpp"
 #include "apps/caucus/cluster/commands.hpp"
+#include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/nodes/member_address.hpp"
 #include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/shell_quote.hpp"
@@ -119,10 +120,10 @@ int run_restore(const cluster_options& options) {
       restore_commands(new_members(options, {.members = summary.members}), folder);
     if (!summary.missing.empty() && !options.accepts_partial)
       throw failure{1,
-                    "the backup is partial: it lacks " + describe_gaps(summary.missing)
+                    "the backup is partial: it lacks " + format_group_names(summary.missing)
                       + ". Keep your older backups. To use this one all the same, add --partial"};
     if (!summary.missing.empty())
-      std::cout << "The backup lacks " << describe_gaps(summary.missing)
+      std::cout << "The backup lacks " << format_group_names(summary.missing)
                 << ".\nThe new cluster reports them as lost, and 'caucus why' says what to do.\n";
     std::cout << (summary.missing.empty() ? "The backup is" : "The other files are")
               << " whole; groups: " << summary.groups

@@ -1,8 +1,6 @@
 #include "apps/caucus/cluster/backup_gaps.hpp"
 
-#include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
-#include "apps/caucus/text/printable.hpp"
 
 #include <thread>
 
@@ -40,18 +38,6 @@ std::set<std::string> find_groups_to_leave_out(const cluster_options& options,
             || (options.accepts_partial && is_unavailable_for_backup(group))))
       names.insert(string_field(group, "group"));
   return names;
-}
-
-std::string describe_gaps(const std::set<std::string>& groups) {
-  constexpr size_t named_max = 10;
-  auto text = format_group_count(std::ssize(groups));
-  size_t named = 0;
-  for (const auto& name : groups) {
-    if (named == named_max)
-      return text + " and others";
-    text += (named++ == 0 ? ": '" : ", '") + printable(name) + "'";
-  }
-  return text;
 }
 
 } // namespace caucus_tool

@@ -13,7 +13,4 @@ namespace caucus_tool {
 std::set<std::string> find_groups_to_leave_out(const cluster_options& options,
                                                cluster_client& client);
 
-/// Such as "2 groups: 'a/x', 'a/y'". Names only the first few.
-std::string describe_gaps(const std::set<std::string>& groups);
-
 } // namespace caucus_tool

@@ -1,9 +1,10 @@
 #include "apps/caucus/cluster/cluster_backup.hpp"
 
 #include "actors/node/startup/backup_index.hpp"
-#include "apps/caucus/actors/message_holds.hpp"
 #include "apps/caucus/cluster/backup_gaps.hpp"
 #include "apps/caucus/cluster/commands.hpp"
+#include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/cluster/message_holds.hpp"
 #include "apps/caucus/text/printable.hpp"
 #include "persistence/disk/file.hpp"
 #include "transport/http/percent.hpp"
@@ -94,7 +95,7 @@ backed_up_group describe_for_index(const json& group) {
 void refuse_gaps_unless_accepted(const cluster_options& options,
                                  const std::set<std::string>& gaps) {
   if (!gaps.empty() && !options.accepts_partial)
-    throw failure{1, "no backup: the cluster has lost " + describe_gaps(gaps)
+    throw failure{1, "no backup: the cluster has lost " + format_group_names(gaps)
                        + ". Keep your older backups. 'caucus status' says what to do, and "
                          "--partial saves the other groups"};
 }
@@ -116,7 +117,7 @@ void write_index(caucus::persistence::directory& folder,
 result<backup_info> fetch_backup(const stream_opener& open, const std::string& file,
                                  bool may_replace, std::chrono::milliseconds idle_timeout,
                                  const std::function<void()>& between_parts) {
-  std::unique_ptr<node_connection> connection;
+  std::unique_ptr<blocking_request> connection;
   return caucus::write_backup(file, may_replace, [&](uint64_t) -> result<caucus::shared_bytes> {
     if (!connection) {
       auto opened = open();
@@ -186,7 +187,7 @@ int run_cluster_backup(const cluster_options& options) {
   std::cout << "groups: " << std::ranges::count(groups, false, &backed_up_group::is_missing)
             << ", bytes: " << bytes << ", folder: " << printable(path) << '\n';
   if (!gaps.empty())
-    std::cout << "The backup is partial. It lacks " << describe_gaps(gaps) << ".\n";
+    std::cout << "The backup is partial. It lacks " << format_group_names(gaps) << ".\n";
   return 0;
 }
 

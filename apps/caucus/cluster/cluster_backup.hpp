@@ -1,13 +1,13 @@
 #pragma once
 
-#include "apps/caucus/nodes/node_connection.hpp"
+#include "apps/caucus/nodes/cluster_client.hpp"
 #include "caucus/backup.hpp"
 
 #include <set>
 
 namespace caucus_tool {
 
-using stream_opener = std::function<caucus::result<std::unique_ptr<node_connection>>()>;
+using stream_opener = std::function<caucus::result<std::unique_ptr<blocking_request>>()>;
 /// Appended to a group's path to request its backup. The parameter tells the node that this tool
 /// knows about messages between actors.
 inline constexpr auto backup_path_suffix = "/backup?with-messages=true";

@@ -1,7 +1,9 @@
 #include "apps/caucus/cluster/group_listing.hpp"
 
-#include "actors/messages/shard_names.hpp"
+#include "actors/shards/shard_names.hpp"
+#include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/cluster_options.hpp"
+#include "apps/caucus/text/printable.hpp"
 #include "transport/http/percent.hpp"
 
 #include <algorithm>
@@ -73,6 +75,18 @@ std::set<std::string> find_missing_shards(const json& groups) {
     if (string_field(group, "state") != "deleting")
       present.insert(string_field(group, "group"));
   return caucus::find_missing_shards(present);
+}
+
+std::string format_group_names(const std::set<std::string>& groups) {
+  constexpr size_t named_max = 10;
+  auto text = format_group_count(std::ssize(groups));
+  size_t named = 0;
+  for (const auto& name : groups) {
+    if (named == named_max)
+      return text + " and others";
+    text += (named++ == 0 ? ": '" : ", '") + printable(name) + "'";
+  }
+  return text;
 }
 
 } // namespace caucus_tool

@@ -25,4 +25,7 @@ json list_current_groups(cluster_client& client);
 /// their kind.
 std::set<std::string> find_missing_shards(const json& groups);
 
+/// Such as "2 groups: 'a/x', 'a/y'". Names only the first few.
+std::string format_group_names(const std::set<std::string>& groups);
+
 } // namespace caucus_tool

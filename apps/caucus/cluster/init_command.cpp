@@ -27,9 +27,14 @@ void report_missing_groups(cluster_client& client, const caucus::endpoint& node)
     return;
   std::cerr << "caucus: the backup lacks " << format_group_count(health->count("lost"))
             << ", which the cluster reports as lost (see caucus status):\n";
+  auto unnamed = health->count("lost");
   for (const auto& group : array_field(health->fields, "groups"))
-    if (string_field(group, "health") == "lost")
+    if (string_field(group, "health") == "lost") {
       std::cerr << "  " << printable(string_field(group, "group")) << '\n';
+      --unnamed;
+    }
+  if (unnamed > 0)
+    std::cerr << "  and " << unnamed << " more (see caucus groups --trouble)\n";
 }
 
 } // namespace

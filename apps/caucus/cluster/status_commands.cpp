@@ -100,6 +100,17 @@ void print_groups_of_node(cluster_client& client, const node_response& response)
             << shell_quote(printable(string_field(groups.front(), "group"))) << '\n';
 }
 
+/// Why a list of groups in trouble may be incomplete. Empty if it is complete.
+std::string describe_blind_spots(const caucus::result<cluster_health>& health) {
+  if (health && health->is_complete())
+    return "";
+  if (health || cluster_health::is_unsupported(health.reason()))
+    return "Not all nodes report their replicas, so this may miss trouble. 'caucus why GROUP' "
+           "asks them.\n";
+  return "The node gave no verdicts, so this may miss trouble:\n" + printable(health.reason().what)
+         + '\n';
+}
+
 } // namespace
 
 int run_status(const cluster_options& options) {
@@ -116,13 +127,7 @@ int run_status(const cluster_options& options) {
     return 0;
   }
   print_groups_of_node(client, response);
-  if (health || cluster_health::is_unsupported(health.reason()))
-    std::cout
-      << "Not all nodes report their replicas, so this may miss trouble. 'caucus why GROUP' "
-         "asks them.\n";
-  else
-    std::cout << "The node gave no verdicts, so this may miss trouble:\n"
-              << printable(health.reason().what) << '\n';
+  std::cout << describe_blind_spots(health);
   return 0;
 }
 
@@ -137,6 +142,8 @@ int run_groups(const cluster_options& options) {
   else
     std::cout << format_group_count(int_field(response.fields, "open"))
               << (options.only_unhealthy ? ", none in trouble\n" : "\n");
+  if (options.only_unhealthy && !options.as_json)
+    std::cout << describe_blind_spots(cluster_health::fetch(client, response.from));
   return 0;
 }
 

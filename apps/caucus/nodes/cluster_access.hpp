@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/node/options/saved_text.hpp"
 #include "base/endpoint.hpp"
+#include "persistence/disk/saved_text.hpp"
 #include "transport/tls/identity.hpp"
 
 #include <vector>

@@ -59,17 +59,26 @@ result<cluster_client> cluster_client::open(cluster_access access, milliseconds 
   return cluster_client{std::move(access), timeout, std::move(identity), *std::move(token)};
 }
 
-result<std::unique_ptr<node_connection>> cluster_client::connect(const endpoint& node,
-                                                                 time_point deadline) const {
+result<std::unique_ptr<blocking_request>> cluster_client::connect(const endpoint& node,
+                                                                  time_point deadline) const {
+  blocking_request::encrypter encrypt;
+  if (identity_)
+    encrypt = [&](int socket) {
+      return std::make_shared<caucus::tls::session>(identity_, socket,
+                                                    caucus::tls::expected_node{node.host, {}});
+    };
+  auto connection = std::make_unique<blocking_request>(node);
   // Nothing is executed before the connection exists, so a short timeout is safe here.
-  auto connection = node_connection::open(
-    node, identity_, std::min(deadline, steady_clock::now() + default_node_timeout));
+  if (auto connected = connection->connect(
+        encrypt, std::min(deadline, steady_clock::now() + default_node_timeout));
+      !connected)
+    return std::move(connected).reason();
   // Without TLS the token goes only to addresses that the user has chosen, such as admin ports.
-  if (connection
+  if (!token_.empty()
       && (identity_
           || std::find(configured_nodes_.begin(), configured_nodes_.end(), node)
                != configured_nodes_.end()))
-    (*connection)->authorize(token_);
+    connection->authorize("Bearer " + token_);
   return connection;
 }
 
@@ -110,7 +119,7 @@ result<node_response> cluster_client::post_without_probe(const std::string& path
   return fetch_json({{path, body.dump()}, timeout_, std::move(targets)});
 }
 
-result<std::unique_ptr<node_connection>>
+result<std::unique_ptr<blocking_request>>
 cluster_client::open_stream(const std::string& path, std::vector<endpoint> targets) {
   endpoint responder;
   return send_with_failover({{path}, default_node_timeout, std::move(targets), true}, responder);
@@ -156,7 +165,7 @@ result<node_response> cluster_client::fetch_json(const request_plan& plan) {
   return response;
 }
 
-result<std::unique_ptr<node_connection>>
+result<std::unique_ptr<blocking_request>>
 cluster_client::send_with_failover(const request_plan& plan, endpoint& responder) {
   const auto deadline = steady_clock::now() + timeout_;
   std::vector<std::pair<endpoint, error>> problems;
@@ -224,7 +233,8 @@ cluster_client::attempt cluster_client::try_node(const endpoint& node, const req
   return send_to(node, plan.request, steady_clock::now() + node_timeout);
 }
 
-cluster_client::attempt cluster_client::send_to(const endpoint& node, const node_request& request,
+cluster_client::attempt cluster_client::send_to(const endpoint& node,
+                                                const outgoing_request& request,
                                                 time_point deadline) {
   using outcome_kind = attempt::outcome_kind;
   const auto failed_attempt = [&](const error& reason) {
@@ -235,8 +245,7 @@ cluster_client::attempt cluster_client::send_to(const endpoint& node, const node
   if (!connection)
     return failed_attempt(
       {request.body ? errc::unreachable : connection.reason().code, connection.reason().what});
-  auto sent = (*connection)->send(request, deadline);
-  const auto status = sent ? (*connection)->read_status(deadline) : result<unsigned>{sent.reason()};
+  const auto status = (*connection)->ask(request, deadline);
   if (!status && request.body)
     return {outcome_kind::give_up,
             {status.reason().code == errc::timeout ? errc::timeout : errc::leadership_lost,
@@ -248,8 +257,8 @@ cluster_client::attempt cluster_client::send_to(const endpoint& node, const node
   return read_refusal(**connection, *status, request, deadline);
 }
 
-cluster_client::attempt cluster_client::read_refusal(node_connection& connection, unsigned status,
-                                                     const node_request& request,
+cluster_client::attempt cluster_client::read_refusal(blocking_request& connection, unsigned status,
+                                                     const outgoing_request& request,
                                                      time_point deadline) {
   const auto text = connection.read_all(deadline);
   const auto fields = text ? json::parse(*text, nullptr, false) : json{};

@@ -1,13 +1,16 @@
 #pragma once
 
 #include "apps/caucus/nodes/cluster_access.hpp"
-#include "apps/caucus/nodes/node_connection.hpp"
 #include "apps/caucus/nodes/node_response.hpp"
+#include "transport/http/blocking_request.hpp"
 
 #include <memory>
 #include <utility>
 
 namespace caucus_tool {
+
+using caucus::http::blocking_request;
+using caucus::http::outgoing_request;
 
 /// A blocking HTTP client that tries the nodes of a cluster in turn until one responds. It starts
 /// with the configured addresses and discovers the other nodes from their responses.
@@ -46,7 +49,7 @@ public:
 
   /// Requests a large response, and returns the connection from which to read its body. Tries
   /// `targets`, or all nodes if that is empty.
-  caucus::result<std::unique_ptr<node_connection>>
+  caucus::result<std::unique_ptr<blocking_request>>
   open_stream(const std::string& path, std::vector<caucus::endpoint> targets = {});
 
   /// Looks up a node's address in the cluster's status.
@@ -59,15 +62,15 @@ public:
   /// the role `caller`, which may not read the status.
   void discover_nodes();
   /// Opens a connection for one request, with the client's certificate and token.
-  [[nodiscard]] caucus::result<std::unique_ptr<node_connection>>
-  connect(const caucus::endpoint& node, node_connection::time_point deadline) const;
+  [[nodiscard]] caucus::result<std::unique_ptr<blocking_request>>
+  connect(const caucus::endpoint& node, blocking_request::time_point deadline) const;
 
 private:
-  using time_point = node_connection::time_point;
+  using time_point = blocking_request::time_point;
 
   /// A request, and the rules for choosing the node that gets it.
   struct request_plan {
-    node_request request;
+    outgoing_request request;
     milliseconds node_timeout;
     std::vector<caucus::endpoint> targets{}; ///< The nodes to try. If empty, all nodes are tried.
     /// Set if the request may take the whole timeout or can't be repeated. It is then sent only to
@@ -85,7 +88,7 @@ private:
     outcome_kind outcome = outcome_kind::succeeded;
     caucus::error reason{};
     bool is_refusal = false; ///< The error comes from the node's response, not from the connection.
-    std::unique_ptr<node_connection> connection{};
+    std::unique_ptr<blocking_request> connection{};
   };
 
   cluster_client(cluster_access access, milliseconds timeout, caucus::tls::identity_ptr identity,
@@ -101,13 +104,14 @@ private:
   caucus::result<node_response> fetch_json(const request_plan& plan);
   /// Tries nodes until one responds with status 200, stores that node's address in `responder`, and
   /// returns the connection with the body unread.
-  caucus::result<std::unique_ptr<node_connection>> send_with_failover(const request_plan& plan,
-                                                                      caucus::endpoint& responder);
+  caucus::result<std::unique_ptr<blocking_request>> send_with_failover(const request_plan& plan,
+                                                                       caucus::endpoint& responder);
   attempt try_node(const caucus::endpoint& node, const request_plan& plan,
                    milliseconds node_timeout);
-  attempt send_to(const caucus::endpoint& node, const node_request& request, time_point deadline);
-  attempt read_refusal(node_connection& connection, unsigned status, const node_request& request,
-                       time_point deadline);
+  attempt send_to(const caucus::endpoint& node, const outgoing_request& request,
+                  time_point deadline);
+  attempt read_refusal(blocking_request& connection, unsigned status,
+                       const outgoing_request& request, time_point deadline);
   [[nodiscard]] caucus::error
   unreachable_error(const std::vector<std::pair<caucus::endpoint, caucus::error>>& problems) const;
   /// Adds the nodes that a response of `/v1/status` lists.

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/messages/legacy_words.hpp"
+#include "actors/reports/legacy_words.hpp"
 #include "base/endpoint.hpp"
 #include "base/result.hpp"
 

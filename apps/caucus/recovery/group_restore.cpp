@@ -1,3 +1,4 @@
+#include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/printable.hpp"
 #include "caucus/backup.hpp"
@@ -30,7 +31,7 @@ json find_record(cluster_client& client, const std::string& group) {
 
 /// Chooses the node to upload to: an active node that offers the group's kind and isn't full.
 caucus::endpoint choose_receiver(cluster_client& client, const std::string& group) {
-  const auto kind = group.substr(0, group.find('/'));
+  const auto kind = caucus::kind_of(group);
   const auto cluster = value_or_throw(client.get("/v1/cluster"));
   std::optional<caucus::endpoint> receiver;
   for (const auto& node : array_field(cluster.fields, "nodes")) {

@@ -192,7 +192,16 @@ json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
     unresponsive.push_back({{"node", node}, {"problem", reason}});
   return {{"best", remaining.survivors[plan.best].node},
           {"survivors", std::move(survivors)},
+          {"missing_shards", plan.missing_shards},
           {"silent", std::move(unresponsive)}};
+}
+
+/// Empty if no shard is missing.
+std::string describe_missing_shards(const recovery_plan& plan) {
+  if (plan.missing_shards.empty())
+    return "";
+  return "Missing altogether are " + format_group_names(plan.missing_shards)
+         + ".\nOnly other nodes or a backup can have their data.\n";
 }
 
 std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan) {
@@ -212,7 +221,8 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
   const auto& best = remaining.survivors[plan.best];
   const auto& losses = plan.choices[plan.best].losses;
   if (losses.empty()) {
-    text += "Of what is left, " + node_label(best.node) + " has the newest state of every group.\n";
+    text += "Of what is left, " + node_label(best.node) + " has the newest state of every group"
+            + (plan.missing_shards.empty() ? ".\n" : " that is here.\n");
   } else {
     text += "No node has the newest state of every group. With " + node_label(best.node)
             + ", the least is lost:\n";
@@ -224,7 +234,8 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     if (losses.size() > losses_shown_max)
       text += "and " + std::to_string(losses.size() - losses_shown_max) + " more groups (--json)\n";
   }
-  return text + "What only the lost nodes had is lost as well. Nobody can tell how much that is.\n";
+  return text + describe_missing_shards(plan)
+         + "What only the lost nodes had is lost as well. Nobody can tell how much that is.\n";
 }
 
 std::string next_steps(const cluster_options& options, const remaining_nodes& remaining,
@@ -245,6 +256,15 @@ std::string next_steps(const cluster_options& options, const remaining_nodes& re
          + " --yes\n";
 }
 
+constexpr const char* steps_after_recovery =
+  "Start it without --restore; caucus-kv also needs --members with this node alone.\n"
+  "Move the directories of the other nodes aside, and keep them: they may have groups\n"
+  "that this node lacks, which 'caucus status' then shows as lost.\n"
+  "Start the other nodes with empty directories. With --join-at, start them as ever; they get new "
+  "ids.\nOtherwise start them with --join, and add them with caucus add-member GROUP "
+  "ID=HOST:PORT.\nThen put them back into this node's --members.\n"
+  "Nodes that come back with their old data are another cluster now: don't let clients use them.\n";
+
 } // namespace
 
 int run_recover(const cluster_options& options) {
@@ -254,32 +274,27 @@ int run_recover(const cluster_options& options) {
   const auto remaining =
     options.files.empty() ? query_running_nodes(options) : read_directories(options);
   const auto plan = recovery_plan::of(remaining.survivors);
-  if (remaining.survivors.size() > 1 && plan.groups_without_majority == 0
-      && plan.groups_with_known_members > 0)
-    throw failure{1, "these nodes are a majority of the members of every group: start them, and "
-                     "nothing is lost. If they refuse each other, go on with the newest alone: "
-                     "caucus recover "
-                       + shell_quote(remaining.survivors[plan.best].location) + " --yes"};
   const auto& best = remaining.survivors[plan.best];
+  const bool can_restart = remaining.survivors.size() > 1 && plan.has_all_majorities();
   if (options.as_json)
     std::cout << printable_json(
       to_json(remaining, plan).dump(-1, ' ', false, json::error_handler_t::replace))
               << '\n';
   else if (!options.is_confirmed)
-    std::cout << to_text(remaining, plan) << printable_lines(next_steps(options, remaining, best));
+    std::cout << to_text(remaining, plan)
+              << (can_restart ? "" : printable_lines(next_steps(options, remaining, best)));
+  if (can_restart)
+    throw failure{1, "these nodes are a majority of the members of every group: start them, and "
+                     "nothing is lost. Only if they refuse each other, or groups stay lost, go on "
+                     "with one node alone, at the loss shown above: caucus recover "
+                       + shell_quote(best.location) + " --yes"};
   if (!options.is_confirmed)
     return 0;
   if (const auto done = make_sole_member(best.location); !done)
     throw failure{1, done.reason().what};
   if (!options.as_json)
-    std::cout << "Node " << best.node
-              << " is the only member of its groups now. Start it without --restore; caucus-kv "
-                 "also needs --members with this node alone.\n"
-                 "Empty the directories of the other nodes. With --join-at, start these as ever; "
-                 "they get new ids.\nOtherwise start them with --join, and add them "
-                 "with caucus add-member GROUP ID=HOST:PORT.\nThen put them back into this node's "
-                 "--members.\nNodes that come back with their old data are another cluster "
-                 "now: don't let clients use them.\n";
+    std::cout << "Node " << best.node << " is the only member of its groups now.\n"
+              << describe_missing_shards(plan) << steps_after_recovery;
   return 0;
 }
 

@@ -1,5 +1,6 @@
 #include "apps/caucus/recovery/recovery_plan.hpp"
 
+#include "actors/shards/shard_names.hpp"
 #include "membership/quorum.hpp"
 
 #include <algorithm>
@@ -38,12 +39,17 @@ std::map<std::string, best_replica> find_best_replicas(const std::vector<survivo
   return found;
 }
 
-bool has_majority(const caucus::membership::configuration& members,
+/// A member counts only if it has data of the group. Without any, it doesn't vote.
+bool has_majority(const std::string& group, const caucus::membership::configuration& members,
                   const std::vector<survivor>& survivors) {
   using caucus::membership::vote;
   const auto vote_of = [&](caucus::node_id id) {
-    const auto has_id = [id](const survivor& node) { return node.node == id.value(); };
-    return std::any_of(survivors.begin(), survivors.end(), has_id) ? vote::granted : vote::refused;
+    const auto has_data = [&](const survivor& node) {
+      const auto log = node.groups.find(group);
+      return node.node == id.value() && log != node.groups.end() && log->second.is_usable
+             && log->second.last != 0;
+    };
+    return std::ranges::any_of(survivors, has_data) ? vote::granted : vote::refused;
   };
   return tally_votes(members, vote_of) == caucus::membership::vote_result::won;
 }
@@ -71,11 +77,15 @@ recovery_plan::choice evaluate_choice(const survivor& node,
 recovery_plan recovery_plan::of(const std::vector<survivor>& survivors) {
   recovery_plan plan;
   const auto best_replicas = find_best_replicas(survivors);
-  for (const auto& [group, state] : best_replicas)
+  std::set<std::string> present;
+  for (const auto& [group, state] : best_replicas) {
+    present.insert(group);
     if (state.newest.is_usable && state.newest.members) {
       ++plan.groups_with_known_members;
-      plan.groups_without_majority += has_majority(*state.newest.members, survivors) ? 0 : 1;
+      plan.groups_without_majority += has_majority(group, *state.newest.members, survivors) ? 0 : 1;
     }
+  }
+  plan.missing_shards = caucus::find_missing_shards(present);
   for (const auto& node : survivors)
     plan.choices.push_back(evaluate_choice(node, best_replicas));
   const auto best = std::min_element(plan.choices.begin(), plan.choices.end(),

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,8 +44,15 @@ struct recovery_plan {
   /// Counts only groups whose members are known.
   size_t groups_without_majority = 0;
   size_t groups_with_known_members = 0;
+  /// The shards that no survivor has, although some have other shards of their kind.
+  std::set<std::string> missing_shards{};
   std::vector<choice> choices{}; ///< One for each survivor, in the same order.
   size_t best = 0;               ///< The index of the choice that loses the least.
+
+  /// Whether the survivors, if they are started, have a majority of every group.
+  [[nodiscard]] bool has_all_majorities() const {
+    return groups_with_known_members > 0 && groups_without_majority == 0 && missing_shards.empty();
+  }
 
   /// `survivors` must not be empty.
   static recovery_plan of(const std::vector<survivor>& survivors);

@@ -1,5 +1,7 @@
 #include "apps/kv/access/secrets.hpp"
 
+#include "base/hex.hpp"
+
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/rand.h>
@@ -48,11 +50,7 @@ std::string make_token() {
   std::array<unsigned char, 24> random{};
   if (RAND_bytes(random.data(), random.size()) != 1)
     throw std::runtime_error{"OpenSSL has no random bytes for a token"};
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string token;
-  for (const unsigned byte : random)
-    token += {digits[byte / 16], digits[byte % 16]};
-  return token;
+  return caucus::to_hex(random);
 }
 
 std::string digest_of_token(std::string_view token) {

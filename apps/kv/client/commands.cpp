@@ -1,12 +1,13 @@
 #include "apps/kv/client/commands.hpp"
 
 #include "apps/kv/client/http_client.hpp"
-#include "apps/kv/etcd/api_error.hpp"
-#include "apps/kv/etcd/json_fields.hpp"
 #include "apps/kv/fail.hpp"
+#include "apps/kv/protocol/api_error.hpp"
+#include "apps/kv/protocol/json_fields.hpp"
 #include "apps/serving/remove_at_signal.hpp"
 #include "apps/serving/text_table.hpp"
 #include "base/base64.hpp"
+#include "base/one_line.hpp"
 #include "persistence/snapshots/backup_file.hpp"
 
 #include <caucus/backup.hpp>
@@ -33,20 +34,6 @@ std::string bytes_field(const json& object, const char* field) {
 
 /// Returns a 64-bit number, which etcd's JSON has as a string and omits if it is 0.
 std::string number_field(const json& object, const char* field) { return object.value(field, "0"); }
-
-/// Escapes control characters, so that a terminal doesn't interpret them.
-std::string printable(const std::string& bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < ' ' || byte == 0x7f)
-      text += {'\\', 'x', digits[byte >> 4], digits[byte & 15]};
-    else
-      text += c;
-  }
-  return text;
-}
 
 /// Sets the field `name`, or `name_base64` if the bytes aren't UTF-8.
 void set_bytes_field(json& object, const std::string& name, const std::string& bytes) {
@@ -196,8 +183,9 @@ struct watch_printer {
       std::cout << line.dump() << std::endl;
     } else {
       std::cout << number_field(record, "mod_revision") << (is_deleted ? " deleted " : " put ")
-                << printable(bytes_field(record, "key"))
-                << (is_deleted ? "" : " " + printable(bytes_field(record, "value"))) << std::endl;
+                << caucus::on_one_line(bytes_field(record, "key"))
+                << (is_deleted ? "" : " " + caucus::on_one_line(bytes_field(record, "value")))
+                << std::endl;
     }
   }
 };
@@ -251,8 +239,8 @@ int run_get(const client_options& options, const std::string& key) {
           std::cout << record_to_json(record).dump() << '\n';
         else
           rows.push_back({number_field(record, "mod_revision"), number_field(record, "version"),
-                          printable(bytes_field(record, "key")),
-                          printable(bytes_field(record, "value"))});
+                          caucus::on_one_line(bytes_field(record, "key")),
+                          caucus::on_one_line(bytes_field(record, "value"))});
       if (!options.as_json)
         std::cout << serving::aligned(rows);
       return 0;

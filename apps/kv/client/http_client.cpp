@@ -1,8 +1,8 @@
 #include "apps/kv/client/http_client.hpp"
 
 #include "apps/kv/client/request_connection.hpp"
-#include "apps/kv/etcd/api_error.hpp"
-#include "apps/kv/etcd/json_fields.hpp"
+#include "apps/kv/protocol/api_error.hpp"
+#include "apps/kv/protocol/json_fields.hpp"
 #include "base/endpoint.hpp"
 
 #include <algorithm>
@@ -77,31 +77,30 @@ void http_client::log_in_if_needed() {
 http_response http_client::ask_nodes(const std::string& method, const std::string& path,
                                      const std::string& body, bool is_read) {
   const auto deadline = std::chrono::steady_clock::now() + target_.timeout;
+  const caucus::http::outgoing_request request{path, method == "POST" ? std::optional{body}
+                                                                      : std::nullopt};
   std::string failure = "no node answers";
   std::string tls_refusal;
   http_response last_refusal; // Reported in preference to connection errors, because it says more.
   for (size_t attempts = 1;; ++attempts) {
-    request_connection client{target_.nodes[next_], deadline};
-    auto error = client.connect(tls_.get());
-    const bool is_sent = !error;
-    if (!error)
-      error = client.send(method, path, body, token_.value_or(""));
-    if (!error)
-      error = client.read();
-    if (!error) {
-      http_response response{client.response_parser().get().result_int(),
-                             client.response_parser().get().body()};
+    request_connection client{target_.nodes[next_]};
+    client.authorize(token_.value_or(""));
+    const auto opened = client.open(tls_.get(), deadline);
+    const auto status = opened ? client.ask(request, deadline) : opened.reason();
+    auto text = status ? client.read_all(deadline, SIZE_MAX) : status.reason();
+    if (text) {
+      http_response response{*status, *std::move(text)};
       // This error guarantees that the request wasn't executed, so another node can be tried.
       const bool is_refused =
         response.status == 503 && response.body.find("no leader") != response.body.npos;
       if (!is_refused)
         return response;
       last_refusal = std::move(response);
-    } else if (client.is_tls_refusal(error)) {
-      tls_refusal = client.describe(error);
+    } else if (client.is_tls_refusal()) {
+      tls_refusal = client.describe(text.reason());
     } else {
-      failure = client.describe(error);
-      if (is_sent && !is_read)
+      failure = client.describe(text.reason());
+      if (opened && !is_read)
         throw request_failed{failure, request_failed::kind::outcome_unknown};
     }
     const bool has_tried_all = attempts % target_.nodes.size() == 0;
@@ -122,29 +121,27 @@ void http_client::stream_lines(const std::string& path, const std::string& body,
                                const std::function<bool(std::string_view)>& on_line) {
   log_in_if_needed();
   const auto& node = target_.nodes[next_];
-  request_connection client{node, std::chrono::steady_clock::now() + target_.timeout};
-  auto error = client.connect(tls_.get());
-  if (!error)
-    error = client.send("POST", path, body, token_.value_or(""));
-  auto& response = client.response_parser().get();
-  std::string text;
-  bool has_first_line = false;
-  while (!error && !client.response_parser().is_done()) {
-    error = client.read_some(has_first_line);
-    text += std::exchange(response.body(), {});
-    if (client.response_parser().is_done() && response.result_int() / 100 == 4)
-      text += '\n'; // A refusal has no line end.
+  auto deadline = std::chrono::steady_clock::now() + target_.timeout;
+  request_connection client{node};
+  client.authorize(token_.value_or(""));
+  const auto opened = client.open(tls_.get(), deadline);
+  const auto status = opened ? client.ask({path, body}, deadline) : opened.reason();
+  auto part = status ? client.read_some(deadline) : status.reason();
+  for (std::string text; part; part = client.read_some(deadline)) {
+    text += part->empty() && *status / 100 == 4 ? "\n" : *part; // A refusal has no line end.
     for (size_t end = 0; (end = text.find('\n')) != text.npos; text.erase(0, end + 1)) {
-      has_first_line = true;
+      deadline = request_connection::time_point::max(); // A stream may be idle for any time.
       if (!on_line(std::string_view{text}.substr(0, end)))
         return;
     }
+    if (part->empty())
+      break;
   }
-  const auto failure = error ? client.describe(error)
-                             : to_string(node.address) + ": the stream has ended with status "
-                                 + std::to_string(response.result_int());
+  const auto failure =
+    part ? to_string(node.address) + ": the stream has ended with status " + std::to_string(*status)
+         : client.describe(part.reason());
   next_ = (next_ + 1) % target_.nodes.size();
-  const bool is_final = client.is_tls_refusal(error) && target_.nodes.size() == 1;
+  const bool is_final = client.is_tls_refusal() && target_.nodes.size() == 1;
   throw request_failed{failure, is_final ? request_failed::kind::refused
                                          : request_failed::kind::not_executed};
 }

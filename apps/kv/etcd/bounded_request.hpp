@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/etcd/api_error.hpp"
+#include "apps/kv/protocol/api_error.hpp"
 #include "apps/kv/send_budget.hpp"
 #include "apps/kv/store_caller.hpp"
 

@@ -6,7 +6,7 @@ namespace kv {
 
 bool check_parsed(const caucus::http::exchange_ptr& exchange, const std::string& error) {
   if (!error.empty())
-    exchange->answer(error_response({400, 3, error}));
+    exchange->answer(error_response({3, error}));
   return error.empty();
 }
 

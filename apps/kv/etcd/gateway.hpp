@@ -1,8 +1,8 @@
 #pragma once
 
 #include "apps/kv/etcd/api_backend.hpp"
-#include "apps/kv/etcd/json_fields.hpp"
 #include "apps/kv/etcd/write_answer.hpp"
+#include "apps/kv/protocol/json_fields.hpp"
 #include "transport/http/exchange.hpp"
 
 namespace kv {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "apps/kv/answer_origin.hpp"
-#include "apps/kv/etcd/json_writer.hpp"
+#include "apps/kv/protocol/json_writer.hpp"
 #include "apps/kv/store/operations.hpp"
 #include "apps/kv/watch/watch_reply.hpp"
 

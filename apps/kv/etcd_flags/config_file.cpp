@@ -1,7 +1,7 @@
 #include "apps/kv/etcd_flags/config_file.hpp"
 
-#include "actors/node/options/saved_text.hpp"
 #include "apps/kv/etcd_flags/flag_table.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <yaml-cpp/yaml.h>
 

@@ -1,6 +1,6 @@
 #include "apps/kv/etcd_flags/peer_flags.hpp"
 
-#include "actors/node/options/saved_text.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
 

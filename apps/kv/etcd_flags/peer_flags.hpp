@@ -1,7 +1,7 @@
 #pragma once
 
 #include "apps/kv/etcd_flags/given_flags.hpp"
-#include "apps/kv/server/store_options.hpp"
+#include "apps/kv/store_options.hpp"
 
 namespace kv::etcd_flags {
 

@@ -1,6 +1,6 @@
 #include "apps/kv/etcd_flags/shared_flags.hpp"
 
-#include "actors/replicated/proposal_limit.hpp"
+#include "caucus/options.hpp"
 
 #include <algorithm>
 

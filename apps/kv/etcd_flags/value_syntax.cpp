@@ -1,6 +1,6 @@
 #include "apps/kv/etcd_flags/value_syntax.hpp"
 
-#include "actors/node/options/saved_text.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
 #include <charconv>

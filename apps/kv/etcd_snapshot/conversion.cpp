@@ -1,14 +1,14 @@
 #include "apps/kv/etcd_snapshot/conversion.hpp"
 
-#include "actors/messages/machine_image.hpp"
-#include "actors/replicated/replicated_machine.hpp"
 #include "apps/kv/etcd_snapshot/child_process.hpp"
 #include "apps/kv/etcd_snapshot/etcd_schema.hpp"
 #include "apps/kv/etcd_snapshot/read_snapshot.hpp"
-#include "apps/kv/server/store_options.hpp"
 #include "apps/kv/store_actor.hpp"
+#include "apps/kv/store_options.hpp"
 #include "base/generation.hpp"
 #include "persistence/snapshots/snapshot_writer.hpp"
+
+#include <caucus/first_snapshot.hpp>
 
 namespace kv {
 
@@ -41,18 +41,6 @@ caucus::persistence::snapshot_header header_for_import(const conversion_source& 
           .group_name = group_name};
 }
 
-/// What a replica with this state, and without sessions or timers, would write as its snapshot.
-caucus::machine_image image_of_import(store_state state) {
-  // A machine gets its first state from a plain function, which can't capture anything.
-  static std::shared_ptr<void> first_state;
-  first_state = std::make_shared<store_state>(std::move(state));
-  caucus::handler_table table{{}, caucus::handlers::operations_of<store_state>()};
-  table.state.make = [](const std::string&) { return std::exchange(first_state, nullptr); };
-  caucus::raft::session_table sessions;
-  sessions.judge({.id = import_entry, .body = {.kind = caucus::raft::entry_kind::no_op}});
-  return {sessions.save(), caucus::replicated_machine{table}.take_view()};
-}
-
 class imported_backup_sink final : public caucus::snapshot_sink {
 public:
   explicit imported_backup_sink(caucus::persistence::snapshot_writer& writer) : writer_{writer} {}
@@ -71,13 +59,12 @@ caucus::result<void> write_imported_backup(const conversion_source& source,
   if (!imported)
     return imported.reason();
   const auto limits = limits_for_import(imported->content);
-  const auto image =
-    image_of_import({std::move(imported->content), std::move(imported->access), limits});
+  store_state state{std::move(imported->content), std::move(imported->access), limits};
   auto writer = caucus::persistence::snapshot_writer::create(into, header);
   if (!writer)
     return writer.reason();
   imported_backup_sink sink{*writer};
-  if (auto written = image.write(sink); !written)
+  if (auto written = caucus::write_first_snapshot(std::move(state), import_entry, sink); !written)
     return written;
   const auto finished = writer->finish();
   return finished ? caucus::result<void>{} : finished.reason();

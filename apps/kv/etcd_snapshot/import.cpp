@@ -3,6 +3,7 @@
 #include "apps/kv/etcd_snapshot/conversion.hpp"
 #include "apps/kv/etcd_snapshot/import_directory.hpp"
 #include "apps/kv/etcd_snapshot/read_snapshot.hpp"
+#include "base/hex.hpp"
 #include "persistence/disk/descriptors.hpp"
 #include "persistence/disk/posix_file.hpp"
 
@@ -65,13 +66,8 @@ caucus::result<import_file> open_import_file(const std::string& path) {
 
 /// The content of `import_source_file`.
 std::string describe_import_source(std::string_view digest, const import_options& settings) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text = "sha256=";
-  for (const char letter : digest) {
-    const auto byte = static_cast<unsigned char>(letter);
-    text += {digits[byte / 16], digits[byte % 16]};
-  }
-  return text + " bump-revision=" + std::to_string(settings.bump_revision) + "\n";
+  return "sha256=" + caucus::to_hex(digest)
+         + " bump-revision=" + std::to_string(settings.bump_revision) + "\n";
 }
 
 caucus::result<void> copy_caucus_backup(caucus::persistence::file& from,

@@ -1,6 +1,5 @@
 #include "apps/kv/etcd_snapshot/import_directory.hpp"
 
-#include "actors/node/startup/required_state.hpp"
 #include "persistence/log/segment_catalog.hpp"
 #include "persistence/log/wal.hpp"
 
@@ -26,7 +25,7 @@ caucus::result<bool> import_directory::has_node_state() const {
   std::optional<bool> has_state;
   // Refusing the log ends the opening before anything is written.
   const auto inspect = [&](const caucus::persistence::wal_recovery& found) -> caucus::result<void> {
-    has_state = caucus::has_state(found);
+    has_state = caucus::persistence::has_state(found);
     return caucus::error{caucus::errc::cancelled, "the log was only inspected"};
   };
   const auto opened = caucus::persistence::wal::open(

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "apps/kv/etcd/api_backend.hpp"
-#include "apps/kv/grpc/call.hpp"
+#include "apps/kv/protocol/call.hpp"
 
 #include <google/protobuf/message.h>
 
@@ -137,7 +137,7 @@ private:
   }
 };
 
-inline constexpr api_error malformed_request{400, 3, "caucus-kv can't read this request"};
+inline constexpr api_error malformed_request{3, "caucus-kv can't read this request"};
 
 inline void finish_with_error(const rpc::call_ptr& call, const api_error& error) {
   call->finish(error.code, error.text);

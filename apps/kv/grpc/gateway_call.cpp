@@ -43,24 +43,6 @@ json known_fields(const json& object, const protobuf::Descriptor& type) {
   return known;
 }
 
-/// The HTTP status that etcd's gateway gives to a gRPC status code.
-unsigned http_status_of(int code) {
-  switch (code) {
-    case 3:
-    case 9:
-    case 11: return 400;
-    case 4: return 504;
-    case 5: return 404;
-    case 6: return 409;
-    case 7: return 403;
-    case 8: return 429;
-    case 12: return 501;
-    case 14: return 503;
-    case 16: return 401;
-    default: return 500;
-  }
-}
-
 class gateway_call final : public rpc::call {
 public:
   gateway_call(caucus::http::exchange_ptr exchange, const etcd_service::method& called,
@@ -90,7 +72,7 @@ public:
     exchange_->end();
   }
   void finish(int code, std::string_view text) override {
-    const api_error error{http_status_of(code), code, text};
+    const api_error error{code, text};
     if (code != 0 && !has_begun_)
       return exchange_->answer(error_response(error));
     if (code != 0)

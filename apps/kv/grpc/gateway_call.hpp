@@ -1,7 +1,7 @@
 #pragma once
 
-#include "apps/kv/etcd/json_fields.hpp"
 #include "apps/kv/grpc/etcd_service.hpp"
+#include "apps/kv/protocol/json_fields.hpp"
 #include "transport/http/exchange.hpp"
 
 namespace kv {

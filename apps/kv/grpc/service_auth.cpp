@@ -11,9 +11,9 @@ namespace {
 using access_change_kind = enum access_change::kind;
 using access_query_kind = enum access_query::kind;
 
-constexpr api_error hash_given{400, 3, "caucus-kv: send the password itself, not hashedPassword"};
-constexpr api_error zero_in_password{400, 3, "caucus-kv: a password can't contain a zero byte"};
-constexpr api_error no_randomness{500, 13, "caucus-kv: the system gives no random numbers"};
+constexpr api_error hash_given{3, "caucus-kv: send the password itself, not hashedPassword"};
+constexpr api_error zero_in_password{3, "caucus-kv: a password can't contain a zero byte"};
+constexpr api_error no_randomness{13, "caucus-kv: the system gives no random numbers"};
 
 /// Returns a callback that responds with the message that `fill(Response&, answer)` completes.
 template <class Response, class Filler>
@@ -226,7 +226,7 @@ void etcd_service::grant_permission(grpc_call call, const std::string& message) 
   if (!parse(call, message, request))
     return;
   if (!request.has_perm())
-    return finish_with_error(call, {400, 3, "etcdserver: permission not given"});
+    return finish_with_error(call, {3, "etcdserver: permission not given"});
   const auto& granted = request.perm();
   if (!wire::Permission::Type_IsValid(granted.permtype()))
     return finish_with_error(call, malformed_request);

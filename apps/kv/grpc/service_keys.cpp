@@ -18,7 +18,7 @@ void etcd_service::range(grpc_call call, const std::string& message) const {
     return;
   auto query = from_wire(request);
   if (!query)
-    return finish_with_error(call, {400, 3, "etcdserver: invalid sort option"});
+    return finish_with_error(call, {3, "etcdserver: invalid sort option"});
   forward_within_budget<range_answer>(request.serializable() ? store_->local : store_->linearizable,
                                       call, as_message, *std::move(query));
 }

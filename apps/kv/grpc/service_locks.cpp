@@ -9,9 +9,9 @@ namespace kv {
 
 namespace {
 
-constexpr api_error not_elected{500, 2, "election: not leader"};
-constexpr api_error nobody_elected{500, 2, "election: no leader"};
-constexpr api_error leader_key_missing{500, 2, "\"leader\" field must be provided"};
+constexpr api_error not_elected{2, "election: not leader"};
+constexpr api_error nobody_elected{2, "election: no leader"};
+constexpr api_error leader_key_missing{2, "\"leader\" field must be provided"};
 
 std::string leader_message(const answer_origin& origin, int64_t revision, const record& leader) {
   wire::LeaderResponse response;

@@ -1,5 +1,5 @@
-#include "apps/kv/etcd_snapshot/snapshot_sender.hpp"
 #include "apps/kv/grpc/etcd_service.hpp"
+#include "apps/kv/grpc/snapshot_sender.hpp"
 
 namespace kv {
 

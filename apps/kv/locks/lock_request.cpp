@@ -1,7 +1,6 @@
 #include "apps/kv/locks/lock_request.hpp"
 
-#include <array>
-#include <charconv>
+#include "base/hex.hpp"
 
 namespace kv {
 
@@ -9,12 +8,7 @@ namespace {
 
 /// The TTL of the lease that a caller without one gets, which is the same as in etcd.
 constexpr int64_t default_lock_ttl_s = 60;
-constexpr api_error session_expired{500, 2, "mutex: session is expired"};
-
-std::string in_hexadecimal(int64_t number) {
-  std::array<char, 20> digits{};
-  return {digits.data(), std::to_chars(digits.begin(), digits.end(), number, 16).ptr};
-}
+constexpr api_error session_expired{2, "mutex: session is expired"};
 
 } // namespace
 
@@ -32,7 +26,7 @@ void lock_request::start(int64_t lease, std::string value) {
 /// The key is put even if it exists. It keeps its place in the queue, but the new revision protects
 /// it from the late `on_abandoned` of an earlier call, which would release a lock that is held.
 void lock_request::put_key(int64_t lease, std::string value) {
-  own_ = {.key = name_ + '/' + in_hexadecimal(lease), .lease = lease};
+  own_ = {.key = name_ + '/' + caucus::to_hex(lease), .lease = lease};
   transaction request;
   request.success.resize(2);
   auto& put = request.success.front();

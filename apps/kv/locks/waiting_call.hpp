@@ -1,8 +1,8 @@
 #pragma once
 
 #include "apps/kv/etcd/api_backend.hpp"
-#include "apps/kv/grpc/call.hpp"
 #include "apps/kv/locks/local_watch.hpp"
+#include "apps/kv/protocol/call.hpp"
 
 namespace kv {
 

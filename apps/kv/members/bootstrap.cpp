@@ -71,7 +71,7 @@ caucus::result<member_file> place_in(running_cluster cluster, member_file file,
   return file;
 }
 
-caucus::result<member_file> join_existing_cluster(const peer_client& client,
+caucus::result<member_file> join_existing_cluster(const caucus::peer_client& client,
                                                   const member_file& as_founder,
                                                   const etcd_membership& flags) {
   using namespace std::chrono_literals;
@@ -113,7 +113,7 @@ caucus::result<member_file> choose_first_place(const store_options& options,
   auto as_founder = place_as_founder(flags);
   if (!as_founder)
     return as_founder;
-  const auto client = peer_client::open(node);
+  const auto client = caucus::peer_client::open(node, peer_timeout);
   if (!client)
     return client.reason();
   if (flags.joins_existing_cluster)

@@ -3,7 +3,7 @@
 // How a node that was started with etcd's flags finds its id and its cluster.
 
 #include "apps/kv/members/member_file.hpp"
-#include "apps/kv/server/store_options.hpp"
+#include "apps/kv/store_options.hpp"
 
 namespace kv {
 

@@ -1,5 +1,7 @@
 #include "apps/kv/members/cluster_search.hpp"
 
+#include "apps/kv/store_options.hpp"
+
 #include <algorithm>
 #include <future>
 
@@ -13,10 +15,11 @@ struct leader_report {
 };
 
 /// A follower may not have heard of the last change of the members, so only a leader is believed.
-caucus::result<leader_report> ask_leader_behind(const peer_client& client, caucus::endpoint address,
+caucus::result<leader_report> ask_leader_behind(const caucus::peer_client& client,
+                                                caucus::endpoint address,
                                                 const std::string& wanted_name) {
   const caucus::error leaderless{caucus::errc::no_leader, "its cluster has no leader"};
-  auto group = client.members_at(address);
+  auto group = client.members_at(address, group_name);
   if (group && !group->is_leader) {
     const auto leader =
       std::ranges::find(group->members, group->leader, &caucus::member_info::node);
@@ -25,7 +28,7 @@ caucus::result<leader_report> ask_leader_behind(const peer_client& client, caucu
     if (!parsed)
       return leaderless;
     address = *std::move(parsed);
-    group = client.members_at(address);
+    group = client.members_at(address, group_name);
   }
   if (!group)
     return group.reason();
@@ -45,7 +48,7 @@ caucus::result<leader_report> ask_leader_behind(const peer_client& client, caucu
 
 } // namespace
 
-caucus::result<running_cluster> find_running_cluster(const peer_client& client,
+caucus::result<running_cluster> find_running_cluster(const caucus::peer_client& client,
                                                      const std::vector<caucus::endpoint>& peers,
                                                      const std::string& wanted_name) {
   std::vector<std::future<caucus::result<leader_report>>> reports;

@@ -3,7 +3,7 @@
 // What etcd's `--initial-*` flags mean for a new cluster.
 
 #include "apps/kv/cluster_records.hpp"
-#include "apps/kv/members/etcd_membership.hpp"
+#include "apps/kv/etcd_membership.hpp"
 #include "base/result.hpp"
 
 namespace kv {

@@ -3,7 +3,6 @@
 #include "apps/kv/members/await_answer.hpp"
 #include "apps/kv/members/catalog_role.hpp"
 #include "apps/kv/members/founders.hpp"
-#include "apps/kv/members/peer_client.hpp"
 
 #include <algorithm>
 #include <random>
@@ -66,8 +65,7 @@ member_answer member_changer::move_leader(uint64_t target) {
     return refused_member_change(member_not_leader);
   if (outcome.reason == caucus::errc::invalid_target)
     return refused_member_change(bad_leader_transferee);
-  return refused_member_change(
-    {500, 2, "etcdserver: request timed out, leader transfer took too long"});
+  return refused_member_change({2, "etcdserver: request timed out, leader transfer took too long"});
 }
 
 member_answer member_changer::repeat(const std::function<attempt_result()>& attempt) {
@@ -194,10 +192,10 @@ bool member_changer::read_leaders_members() {
   if (leader == group_.members.end())
     return false;
   const auto address = caucus::parse_endpoint(leader->address);
-  const auto client = peer_client::open(deps_.options);
+  const auto client = caucus::peer_client::open(deps_.options, peer_timeout);
   if (!address || !client)
     return false;
-  auto group = client->members_at(*address);
+  auto group = client->members_at(*address, group_name);
   if (!group || !group->is_leader || group->node != group_.leader
       || group->configuration != group_.configuration)
     return false;

@@ -2,8 +2,8 @@
 
 // What `member list` shows, and which changes of the members are refused. Pure functions.
 
-#include "apps/kv/etcd/api_error.hpp"
 #include "apps/kv/members/peer_urls.hpp"
+#include "apps/kv/protocol/api_error.hpp"
 #include "apps/kv/store_messages.hpp"
 
 #include <caucus/messages.hpp>
@@ -12,22 +12,20 @@
 
 namespace kv {
 
-inline constexpr api_error member_not_found{404, 5, "etcdserver: member not found"};
-inline constexpr api_error member_urls_invalid{400, 3, "etcdserver: given member URLs are invalid"};
-inline constexpr api_error peer_urls_exist{400, 9, "etcdserver: Peer URLs already exists"};
-inline constexpr api_error too_many_learners{400, 9,
-                                             "etcdserver: too many learner members in cluster"};
-inline constexpr api_error member_not_learner{400, 9,
-                                              "etcdserver: can only promote a learner member"};
+inline constexpr api_error member_not_found{5, "etcdserver: member not found"};
+inline constexpr api_error member_urls_invalid{3, "etcdserver: given member URLs are invalid"};
+inline constexpr api_error peer_urls_exist{9, "etcdserver: Peer URLs already exists"};
+inline constexpr api_error too_many_learners{9, "etcdserver: too many learner members in cluster"};
+inline constexpr api_error member_not_learner{9, "etcdserver: can only promote a learner member"};
 inline constexpr api_error learner_not_ready{
-  400, 9, "etcdserver: can only promote a learner member which is in sync with leader"};
+  9, "etcdserver: can only promote a learner member which is in sync with leader"};
 /// etcd's list of errors has code 9 for this one, but its server sends 2.
 inline constexpr api_error too_few_started{
-  500, 2, "etcdserver: re-configuration failed due to not enough started members"};
-inline constexpr api_error unhealthy_cluster{503, 14, "etcdserver: unhealthy cluster"};
-inline constexpr api_error member_not_leader{400, 9, "etcdserver: not leader"};
-inline constexpr api_error bad_leader_transferee{400, 9, "etcdserver: bad leader transferee"};
-inline constexpr api_error too_many_members{400, 9, "caucus-kv: a cluster has at most 128 members"};
+  2, "etcdserver: re-configuration failed due to not enough started members"};
+inline constexpr api_error unhealthy_cluster{14, "etcdserver: unhealthy cluster"};
+inline constexpr api_error member_not_leader{9, "etcdserver: not leader"};
+inline constexpr api_error bad_leader_transferee{9, "etcdserver: bad leader transferee"};
+inline constexpr api_error too_many_members{9, "caucus-kv: a cluster has at most 128 members"};
 
 /// What a node assumes about members of which the store has no record.
 struct member_defaults {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "apps/kv/background_worker.hpp"
+#include "apps/kv/members/cluster_tracker.hpp"
 #include "apps/kv/members/member_changer.hpp"
-#include "apps/kv/server/cluster_tracker.hpp"
 
 namespace kv {
 

@@ -1,8 +1,8 @@
 #include "apps/kv/members/own_membership.hpp"
 
-#include "actors/node/logging/journal.hpp"
 #include "apps/kv/members/await_answer.hpp"
 #include "apps/kv/members/catalog_role.hpp"
+#include "persistence/disk/journal.hpp"
 
 #include <algorithm>
 #include <csignal>

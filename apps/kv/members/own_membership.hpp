@@ -1,8 +1,8 @@
 #pragma once
 
+#include "apps/kv/members/client_gate.hpp"
+#include "apps/kv/members/cluster_tracker.hpp"
 #include "apps/kv/members/member_file.hpp"
-#include "apps/kv/server/client_gate.hpp"
-#include "apps/kv/server/cluster_tracker.hpp"
 
 #include <caucus/node.hpp>
 

@@ -1,7 +1,6 @@
 #include "apps/kv/metrics/call_metrics.hpp"
 
 #include "apps/kv/grpc/etcd_service.hpp"
-#include "apps/kv/metrics/metrics_text.hpp"
 
 namespace kv {
 
@@ -14,17 +13,6 @@ constexpr std::array<std::string_view, call_metrics::status_codes> status_names{
   "NotFound", "AlreadyExists",  "PermissionDenied", "ResourceExhausted", "FailedPrecondition",
   "Aborted",  "OutOfRange",     "Unimplemented",    "Internal",          "Unavailable",
   "DataLoss", "Unauthenticated"};
-
-std::string labels_of(const etcd_service::method& method) {
-  using type = etcd_service::call_type;
-  const auto slash = method.name.rfind('/');
-  return "grpc_method=\"" + std::string{method.name.substr(slash + 1)} + "\",grpc_service=\""
-         + std::string{method.name.substr(1, slash - 1)} + "\",grpc_type=\""
-         + (method.type == type::unary           ? "unary"
-            : method.type == type::server_stream ? "server_stream"
-                                                 : "bidi_stream")
-         + '"';
-}
 
 } // namespace
 
@@ -93,9 +81,15 @@ private:
 };
 
 call_metrics::call_metrics() {
+  using type = etcd_service::call_type;
   for (const auto& method : etcd_service::methods()) {
     auto& counts = methods_.emplace_back();
-    counts.labels = labels_of(method);
+    const auto slash = method.name.rfind('/');
+    counts.method = method.name.substr(slash + 1);
+    counts.service = method.name.substr(1, slash - 1);
+    counts.type = method.type == type::unary           ? "unary"
+                  : method.type == type::server_stream ? "server_stream"
+                                                       : "bidi_stream";
     by_name_[method.name] = &counts;
   }
 }
@@ -107,27 +101,33 @@ rpc::call_ptr call_metrics::count(const rpc::call_ptr& call) {
   return std::make_shared<counted_call>(call, shared_from_this(), *found->second);
 }
 
-std::string call_metrics::text() const {
-  metrics_text out;
-  out.write("etcd_network_client_grpc_sent_bytes_total", "counter",
+void call_metrics::write(caucus::metrics_writer& out) const {
+  const auto add = [&out](const method_counts& of, const auto& value) {
+    out.add({{"grpc_method", of.method}, {"grpc_service", of.service}, {"grpc_type", of.type}},
+            value);
+  };
+  out.write("etcd_network_client_grpc_sent_bytes_total", metric_kind::counter,
             "Bytes of the messages sent to gRPC clients.", sent_bytes_);
-  out.write("etcd_network_client_grpc_received_bytes_total", "counter",
+  out.write("etcd_network_client_grpc_received_bytes_total", metric_kind::counter,
             "Bytes of the messages received from gRPC clients.", received_bytes_);
-  out.begin("grpc_server_started_total", "counter", "gRPC calls that have begun.");
+  out.begin("grpc_server_started_total", metric_kind::counter, "gRPC calls that have begun.");
   for (const auto& counts : methods_)
-    out.add(counts.labels, counts.started);
-  out.begin("grpc_server_handled_total", "counter", "gRPC calls that have ended, by status.");
+    add(counts, counts.started.load());
+  out.begin("grpc_server_handled_total", metric_kind::counter,
+            "gRPC calls that have ended, by status.");
   for (const auto& counts : methods_)
     for (size_t code = 0; code < status_codes; ++code)
       if (code == 0 || counts.handled.at(code) != 0)
-        out.add("grpc_code=\"" + std::string{status_names.at(code)} + "\"," + counts.labels,
+        out.add({{"grpc_code", status_names.at(code)},
+                 {"grpc_method", counts.method},
+                 {"grpc_service", counts.service},
+                 {"grpc_type", counts.type}},
                 counts.handled.at(code));
-  out.begin("grpc_server_handling_seconds", "histogram",
+  out.begin("grpc_server_handling_seconds", metric_kind::histogram,
             "The time from a call's start to its end.");
   for (const auto& counts : methods_)
     if (counts.started != 0)
-      out.add(counts.labels, counts.duration);
-  return out.take();
+      add(counts, counts.duration.read());
 }
 
 } // namespace kv

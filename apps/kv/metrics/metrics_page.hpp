@@ -2,7 +2,6 @@
 
 #include "apps/kv/etcd/api_backend.hpp"
 #include "apps/kv/metrics/call_metrics.hpp"
-#include "apps/kv/metrics/node_metrics.hpp"
 #include "transport/http/exchange.hpp"
 
 #include <caucus/node.hpp>
@@ -24,7 +23,9 @@ public:
 private:
   /// `about` is null if the replica hasn't answered.
   void answer(const caucus::http::exchange_ptr& exchange, const store_about* about);
-  [[nodiscard]] std::string server_text(const store_about* about) const;
+  void write_server(caucus::metrics_writer& out, const store_about* about) const;
+  /// Repeats some of the node's metrics under etcd's names.
+  void write_node(caucus::metrics_writer& out, const caucus::node_measurements& now);
 
   const std::shared_ptr<call_metrics> calls_ = std::make_shared<call_metrics>();
   const std::shared_ptr<std::atomic<uint64_t>> leader_changes_ =
@@ -32,7 +33,8 @@ private:
   caucus::leader_listener listener_;
   std::mutex mutex_; ///< Guards the members below.
   std::optional<caucus::node> node_;
-  node_metrics_translator translator_;
+  /// Of the connected peers. The node knows only the current time, so each scrape adds one.
+  std::map<caucus::node_id, caucus::duration_histogram> round_trips_;
 };
 
 } // namespace kv

@@ -48,7 +48,7 @@ private:
   const listener& listener_;
   caucus::transport::stream client_;
   caucus::transport::tcp::endpoint peer_;
-  std::shared_ptr<tls_layer> tls_;
+  std::shared_ptr<caucus::tls::channel> tls_;
   clock::time_point deadline_;
   bool has_spoken_ = false;
   bool is_undecided_ = false; ///< Too few bytes have come on a port without encryption.

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/grpc/call.hpp"
+#include "apps/kv/protocol/call.hpp"
 #include "transport/http/exchange.hpp"
 
 namespace kv::port {

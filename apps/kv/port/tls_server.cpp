@@ -10,6 +10,9 @@ namespace kv::port {
 
 namespace {
 
+constexpr std::string_view answer_to_plain_http =
+  "HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain\r\n\r\nThis port needs TLS: use https.\n";
+
 /// A text that changes whenever the file is written or replaced.
 std::string version_of_file(const std::string& path) {
   struct stat file {};
@@ -41,10 +44,10 @@ caucus::result<void> tls_server::load() {
   return load_authorities();
 }
 
-std::shared_ptr<tls_layer> tls_server::accept(int socket) {
+std::shared_ptr<caucus::tls::channel> tls_server::accept(int socket) {
   reload(context_files_, context_version(), &tls_server::load_context);
   reload(authority_files_, authorities_version(), &tls_server::load_authorities);
-  tls_layer::ssl_ptr ssl{SSL_new(context_.get())};
+  caucus::tls::channel::ssl_ptr ssl{SSL_new(context_.get())};
   if (!ssl)
     throw std::bad_alloc{};
   if (authorities_) {
@@ -52,7 +55,10 @@ std::shared_ptr<tls_layer> tls_server::accept(int socket) {
     for (const auto& authority : authorities_->certificates)
       SSL_add_client_CA(ssl.get(), authority.get());
   }
-  return std::make_shared<tls_layer>(std::move(ssl), socket, options_.client_cert_auth);
+  return std::make_shared<caucus::tls::channel>(
+    std::move(ssl), socket,
+    caucus::tls::channel::options{.names_user = options_.client_cert_auth,
+                                  .answer_to_http = answer_to_plain_http});
 }
 
 caucus::result<void> tls_server::load_context() {

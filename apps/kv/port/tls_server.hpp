@@ -1,7 +1,7 @@
 #pragma once
 
 #include "apps/kv/port/tls_files.hpp"
-#include "apps/kv/port/tls_layer.hpp"
+#include "transport/tls/channel.hpp"
 
 namespace kv::port {
 
@@ -14,7 +14,7 @@ public:
   /// Reads the files for the first time.
   caucus::result<void> load();
   /// Reads the files that have changed, and makes a layer for a non-blocking socket.
-  std::shared_ptr<tls_layer> accept(int socket);
+  std::shared_ptr<caucus::tls::channel> accept(int socket);
 
 private:
   /// Two files that are read together. While they can't be used, their last good contents stay.

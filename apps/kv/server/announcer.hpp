@@ -1,7 +1,7 @@
 #pragma once
 
-#include "apps/kv/server/store_options.hpp"
 #include "apps/kv/store_actor.hpp"
+#include "apps/kv/store_options.hpp"
 
 namespace kv {
 

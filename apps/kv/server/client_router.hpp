@@ -1,7 +1,7 @@
 #pragma once
 
-#include "apps/kv/grpc/call.hpp"
 #include "apps/kv/metrics/metrics_page.hpp"
+#include "apps/kv/protocol/call.hpp"
 #include "apps/kv/server/health_pages.hpp"
 #include "apps/kv/server/snapshot_api.hpp"
 

@@ -54,7 +54,7 @@ std::function<void(const api_error&)> data_api::error_callback_for(const exchang
              "authentication is on: send a token from /v3/auth/authenticate in the header "
              "Authorization, or show a certificate");
     else
-      refuse(exchange, error.status, std::string{error.text});
+      refuse(exchange, error.http_status(), std::string{error.text});
   };
 }
 

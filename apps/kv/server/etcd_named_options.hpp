@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/server/store_options.hpp"
+#include "apps/kv/store_options.hpp"
 
 #include <CLI/CLI.hpp>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "apps/kv/etcd/api_backend.hpp"
-#include "apps/kv/server/client_gate.hpp"
+#include "apps/kv/members/client_gate.hpp"
 #include "transport/http/exchange.hpp"
 
 namespace kv {

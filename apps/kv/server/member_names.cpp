@@ -1,9 +1,9 @@
 #include "apps/kv/server/member_names.hpp"
 
-#include "actors/node/options/json_part.hpp"
 #include "apps/kv/http_address.hpp"
 #include "apps/serving/whole_number.hpp"
 #include "base/rng.hpp"
+#include "caucus/json_part.hpp"
 
 #include <algorithm>
 #include <array>

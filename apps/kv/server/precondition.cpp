@@ -1,8 +1,8 @@
 #include "apps/kv/server/precondition.hpp"
 
-#include "actors/node/options/saved_text.hpp"
 #include "apps/kv/store/request_check.hpp"
 #include "apps/serving/whole_number.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
 

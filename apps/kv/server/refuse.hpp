@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/etcd/json_fields.hpp"
+#include "apps/kv/protocol/json_fields.hpp"
 #include "transport/http/exchange.hpp"
 
 namespace kv {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "apps/kv/server/client_gate.hpp"
-#include "apps/kv/server/cluster_tracker.hpp"
+#include "apps/kv/members/client_gate.hpp"
+#include "apps/kv/members/cluster_tracker.hpp"
 #include "apps/kv/store_actor.hpp"
 
 #include <caf/event_based_actor.hpp>

@@ -1,6 +1,6 @@
 #include "apps/kv/watch/watch_request.hpp"
 
-#include "apps/kv/etcd/json_fields.hpp"
+#include "apps/kv/protocol/json_fields.hpp"
 
 namespace kv {
 

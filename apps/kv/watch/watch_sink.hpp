@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/etcd/api_error.hpp"
+#include "apps/kv/protocol/api_error.hpp"
 #include "apps/kv/watch/watch_reply.hpp"
 
 #include <functional>

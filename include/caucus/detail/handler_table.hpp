@@ -135,13 +135,11 @@ class group_version;
 struct machine_listener {
   /// There are new effects, and some were taken back.
   std::function<void(const std::vector<uint64_t>& cancelled)> on_effects{};
-  /// How the state looks after every `compare_entries` entries; 0: never.
+  /// How the state looks after every `compare_entries` entries; 0 or null: never.
   std::function<void(const state_digest&)> on_digest{};
-  uint64_t compare_entries = 0;
+  const std::atomic<uint64_t>* compare_entries = nullptr; ///< Has to outlive the machine.
   std::shared_ptr<const machine_services> services{}; ///< Null: the machine runs without a node.
   std::shared_ptr<upgrades::group_version> version{}; ///< Null: the machine makes its own.
-  /// If given, it counts in place of `compare_entries`. It has to outlive the machine.
-  const std::atomic<uint64_t>* changed_compare_entries = nullptr;
 };
 
 /// Runs a table's handlers as a state machine. `actor`: its name, for a state that keeps itself.

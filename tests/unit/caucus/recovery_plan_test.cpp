@@ -68,4 +68,24 @@ TEST_CASE("a group has lost its majority if too few of its newest members are le
   CHECK(count_without_majority({1, 3}) == 0);
 }
 
+TEST_CASE("a member that has lost its data doesn't count toward a majority") {
+  const auto members = std::make_shared<caucus::membership::configuration>();
+  for (const uint64_t id : {1U, 2U, 3U})
+    members->voters.insert(caucus::node_id{id});
+  const survivor intact{.node = 1,
+                        .groups = {{"a", {.last = 1, .last_term = 1, .members = members}}}};
+  CHECK(recovery_plan::of({intact, {.node = 2, .groups = intact.groups}}).has_all_majorities());
+  CHECK_FALSE(recovery_plan::of({intact, {.node = 2}}).has_all_majorities());
+  CHECK_FALSE(recovery_plan::of({intact, {.node = 2, .groups = {{"a", {}}}}}).has_all_majorities());
+}
+
+TEST_CASE("the shards that no survivor has are missing") {
+  const survivor::replica log{.last = 1, .last_term = 1};
+  const survivor first{.node = 1, .groups = {{"account/@0-of-4", log}, {"orders", log}}};
+  const survivor second{.node = 2, .groups = {{"account/@2-of-4", log}}};
+  CHECK(recovery_plan::of({first}).missing_shards.size() == 3);
+  CHECK(recovery_plan::of({first, second}).missing_shards
+        == std::set<std::string>{"account/@1-of-4", "account/@3-of-4"});
+}
+
 TEST_SUITE_END();

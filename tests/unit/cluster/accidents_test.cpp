@@ -83,7 +83,7 @@ TEST_SUITE("cluster/accidents") {
     x.pass(3s);
     x.run(4);
     const auto catalog_of = [&](uint64_t id) {
-      return x.node_of(id).context().own_board.find(std::string{directory_name});
+      return x.node_of(id).parts().reports->own_board.find(std::string{directory_name});
     };
     REQUIRE(
       x.run_until([&] { return catalog_of(3) && catalog_of(3)->members()->is_voter(node_id{4}); }));
@@ -100,7 +100,7 @@ TEST_SUITE("cluster/accidents") {
   TEST_CASE("wiped founders get no vote from one that has never met them") {
     virtual_nodes x{{.nodes = 3, .has_directory = true}};
     const auto catalog_of = [&](uint64_t id) {
-      return x.node_of(id).context().own_board.find(std::string{directory_name});
+      return x.node_of(id).parts().reports->own_board.find(std::string{directory_name});
     };
     REQUIRE(x.init());
     x.crash(1);
@@ -121,7 +121,7 @@ TEST_SUITE("cluster/accidents") {
     }
     for (const uint64_t id : {1U, 2U, 3U}) {
       CHECK(catalog_of(id)->committed == 0);
-      CHECK(x.node_of(id).context().past->is_blank() == (id != 1));
+      CHECK(x.node_of(id).parts().peers->past->is_blank() == (id != 1));
     }
   }
 
@@ -279,8 +279,9 @@ TEST_SUITE("cluster/accidents") {
     x.add(x.begin(1, "tally/a"));
     x.at(1).spawn_replicated("own", make_writers_tally());
     const auto group = x.must(x.at(1).group("own"));
-    const auto replica = x.node_of(1).context().routes.find(hash_group("own", 1));
-    const group_found found{.members = *x.node_of(1).context().board.find("tally/a")->members()};
+    const auto replica = x.node_of(1).parts().routing->routes.find(hash_group("own", 1));
+    const group_found found{.members =
+                              *x.node_of(1).parts().reports->board.find("tally/a")->members()};
     std::optional<outcome> answer;
     const auto send_both = [&](caf::event_based_actor* self, const group_actor& asked) {
       self->request(asked, caf::infinite, open_session{}).then([&](const outcome& told) {
@@ -299,7 +300,7 @@ TEST_SUITE("cluster/accidents") {
     for (uint64_t id = 1; id <= 3; ++id)
       x.at(id).spawn_replicated("own", make_writers_tally());
     x.pass(3s);
-    const auto replica = x.node_of(1).context().routes.find(hash_group("own", 1));
+    const auto replica = x.node_of(1).parts().routing->routes.find(hash_group("own", 1));
     std::optional<outcome> answer;
     const auto ask = [&](caf::event_based_actor* self, const group_actor& asked) {
       self->request(asked, caf::infinite, open_session{}).then([&](const outcome& told) {

@@ -40,7 +40,7 @@ private:
     pass(15s);
     counts found;
     for (uint64_t key = 1; key <= last; ++key)
-      found.push_back(count(node_of(key).context().board));
+      found.push_back(count(node_of(key).parts().reports->board));
     return found;
   }
 };
@@ -109,7 +109,7 @@ TEST_CASE("a pause, the option and a short disk keep replicas where they are") {
   x.set_paused(false);
   CHECK(x.replicas(4) == counts{8, 8, 8, 0});
 
-  auto& disk = *x.node_of(4).context().metrics;
+  auto& disk = *x.node_of(4).parts().node->metrics;
   disk.disk_size_bytes = 1000;
   disk.disk_free_bytes = 99;
   balances = true;
@@ -154,10 +154,10 @@ TEST_CASE("the loss of one zone of three costs no group its majority") {
   }
   x.add(x.begin(1, "tally/12"));
   CHECK(cluster::critical_zone(*x.books(1).all(), x.books(1).find("tally/12")->voters()).empty());
-  CHECK(zone_risks::of(x.node_of(1).context(), 0).count != 0);
+  CHECK(zone_risks::of(x.node_of(1).view(), 0).count != 0);
   x.set_paused(false);
   CHECK(differ_by_two_at_most(x.replicas(6)));
-  CHECK(zone_risks::of(x.node_of(1).context(), 0).count == 0);
+  CHECK(zone_risks::of(x.node_of(1).view(), 0).count == 0);
   x.crash(1);
   x.crash(2);
   for (int i = 0; i <= 12; ++i)
@@ -172,10 +172,10 @@ TEST_CASE("four nodes in three zones give the catalog three voters, and a drain 
                      }};
   x.begin_many(6);
   CHECK(x.replicas(4) == counts{3, 3, 6, 6});
-  CHECK(catalog_voters::of(x.node_of(3).context()).all.size() == 3);
+  CHECK(catalog_voters::of(x.node_of(3).view()).all.size() == 3);
   x.must(x.at(3).drain(node_id{1}));
   CHECK(x.replicas(4) == counts{0, 6, 6, 6});
-  CHECK(zone_risks::of(x.node_of(3).context(), 0).count == 0);
+  CHECK(zone_risks::of(x.node_of(3).view(), 0).count == 0);
 }
 
 TEST_CASE("the replicas of a group and of a kind change while they run") {

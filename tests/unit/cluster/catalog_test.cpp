@@ -1,6 +1,6 @@
 #include "actors/cluster/catalog/catalog.hpp"
-#include "actors/cluster/catalog_actor.hpp"
-#include "actors/cluster/rpc_messages.hpp"
+#include "actors/cluster/catalog_actors/catalog_actor.hpp"
+#include "actors/cluster/common/rpc_messages.hpp"
 #include "actors/cluster/rules/next_step.hpp"
 #include "actors/node/startup/lone_survivor.hpp"
 

@@ -49,7 +49,7 @@ TEST_SUITE("cluster/node_changes") {
     const auto leader = x.status(*x.at(1).group("tally/a")).leader;
     REQUIRE(x.at(1).drain(node_id{leader}));
     x.advance(3s);
-    CHECK(x.node_of(leader).context().board.led() == 0);
+    CHECK(x.node_of(leader).parts().reports->board.led() == 0);
     CHECK(x.books(2).all()->obstacle.find("no other node can take") != std::string::npos);
     REQUIRE(x.at(2).keep(node_id{leader}));
     x.run(4);
@@ -105,7 +105,7 @@ TEST_SUITE("cluster/node_changes") {
     level = feature_level::directory;
     for (uint64_t id = 1; id <= 3; ++id) {
       x.advance(3s);
-      CHECK(x.node_of(1).context().own_board.size() == 0);
+      CHECK(x.node_of(1).parts().reports->own_board.size() == 0);
       x.stop(id);
       x.run(id);
       CHECK(x.add(open(id)) == id);

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/cluster/service.hpp"
-#include "actors/messages/error_words.hpp"
+#include "actors/interfaces/error_words.hpp"
 #include "testing/virtual_nodes.hpp"
 #include "tests/unit/cluster/writers_tally.hpp"
 
@@ -130,7 +130,7 @@ public:
   /// Once it has heard what the catalog has committed.
   size_t replicas_on(uint64_t key) {
     advance(std::chrono::milliseconds{200});
-    return node_of(key).context().board.size();
+    return node_of(key).parts().reports->board.size();
   }
 
 private:

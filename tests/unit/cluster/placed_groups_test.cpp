@@ -1,5 +1,5 @@
 #include "actors/cluster/catalog/catalog.hpp"
-#include "actors/cluster/catalog_actor.hpp"
+#include "actors/cluster/catalog_actors/catalog_actor.hpp"
 #include "tests/unit/cluster/placed_cluster.hpp"
 
 namespace caucus::testing {
@@ -138,7 +138,8 @@ TEST_SUITE("cluster/placed_groups") {
     for (size_t i = 0; i <= cluster::catalog::recent_max; ++i)
       many.groups.push_back({std::to_string(i), 1, 1, {1}});
     const auto mark = directory_mark_of(x.books(1).find("tally/kept")->generation);
-    const auto catalog = x.node_of(1).find_replica(std::string{directory_name}, mark).typed;
+    const auto catalog =
+      x.node_of(1).groups().find_replica(std::string{directory_name}, mark).typed;
     caf::anon_send(caf::actor_cast<cluster::catalog_actor>(catalog), many);
     REQUIRE(x.run_until([&] { return x.books(1).size() == many.groups.size() + 1; }));
 

@@ -89,7 +89,7 @@ TEST_CASE("a node without a cluster refuses callers in their own terms") {
 
 TEST_CASE_FIXTURE(gateway_cluster, "a command whose fate isn't known gets 504, and its retry 200") {
   CHECK(note(1, "_/own", "") == R"(200 "")");
-  const auto leader = node_of(1).context().board.find("own")->leader.load();
+  const auto leader = node_of(1).parts().reports->board.find("own")->leader.load();
   CHECK(note(leader, "_/own", "a") == R"(200 "a")"); // Its session is open from now on.
   for (uint64_t id = 1; id <= 3; ++id)
     if (id != leader)

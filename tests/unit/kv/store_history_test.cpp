@@ -100,9 +100,10 @@ private:
   static constexpr uint32_t no_client = UINT32_MAX;
 
   void open(uint64_t id) {
-    stores_[id] = caucus::reading(caf::actor_cast<store_actor>(nodes_.node_of(id).open_replicated(
-                                    "store", make_store().table())),
-                                  reads_);
+    stores_[id] =
+      caucus::reading(caf::actor_cast<store_actor>(
+                        nodes_.node_of(id).groups().open_replicated("store", make_store().table())),
+                      reads_);
   }
 
   void call() {

@@ -155,10 +155,11 @@ private:
   }
   void open(uint64_t id) {
     auto& node = nodes.node_of(id);
-    stores_[id] = caf::actor_cast<store_actor>(node.open_replicated("store", make_store().table()));
+    stores_[id] =
+      caf::actor_cast<store_actor>(node.groups().open_replicated("store", make_store().table()));
     replicas_[id] = caucus::reading(stores_[id], caucus::consistency::local);
     hubs_[id] =
-      nodes.system().spawn<watch_hub>(replicas_[id], *node.find_group("store"),
+      nodes.system().spawn<watch_hub>(replicas_[id], *node.groups().find_group("store"),
                                       std::make_shared<cluster_with_leader>(), hub_limits_);
   }
   void close(uint64_t id) {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/named/shard_machine.hpp"
-#include "actors/replicated/machine_services.hpp"
-#include "actors/replicated/replicated_machine.hpp"
+#include "actors/replicated/machine/machine_services.hpp"
+#include "actors/replicated/machine/replicated_machine.hpp"
 #include "caucus/payload.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "tests/support/memory_snapshot.hpp"

@@ -37,7 +37,7 @@ struct split_cluster : testing::placed_cluster {
     return *text;
   }
   uint64_t count_on(uint64_t key, std::atomic<uint64_t> actor_gauge::*what) {
-    return (*node_of(key).context().actors->all().at(0)).*what;
+    return (*node_of(key).parts().reports->actors->all().at(0)).*what;
   }
 
   notebook_actor near;

@@ -1,4 +1,4 @@
-#include "actors/replicated/command_check.hpp"
+#include "actors/replicated/handles/command_check.hpp"
 #include "tests/unit/named/lone_machines.hpp"
 
 namespace notebooks {

@@ -1,6 +1,6 @@
 // Machines of an old and a new program execute the same log.
 
-#include "actors/replicated/request_parts.hpp"
+#include "actors/replicated/machine/request_parts.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "tests/support/shop.hpp"
 #include "tests/unit/named/golden_file.hpp"

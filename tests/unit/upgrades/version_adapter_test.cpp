@@ -1,8 +1,8 @@
 // A client of the new program, and nodes that are scripted.
 
-#include "actors/messages/caller.hpp"
-#include "actors/messaging/formats.hpp"
-#include "actors/replicated/version_adapter.hpp"
+#include "actors/interfaces/caller.hpp"
+#include "actors/message_state/formats.hpp"
+#include "actors/replicated/machine/version_adapter.hpp"
 #include "actors/upgrades/program.hpp"
 #include "tests/support/shop.hpp"
 

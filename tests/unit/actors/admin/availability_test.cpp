@@ -1,7 +1,7 @@
 // What people are told about a group: from facts, without a node.
 
 #include "actors/cluster/health/availability.hpp"
-#include "actors/messages/legacy_words.hpp"
+#include "actors/reports/legacy_words.hpp"
 
 #include <doctest/doctest.h>
 

@@ -3,7 +3,8 @@
 #include "actors/admin/status/overview_page.hpp"
 #include "actors/admin/status/replica_map.hpp"
 #include "actors/clients/client_connection.hpp"
-#include "actors/cluster/catalog_copy.hpp"
+#include "actors/cluster/records/catalog_copy.hpp"
+#include "actors/node/node_parts.hpp"
 #include "caucus/node.hpp"
 #include "tests/support/memory_line.hpp"
 #include "tests/support/served_pages.hpp"
@@ -46,18 +47,19 @@ struct polling_node {
   caf::actor_system system{config};
   std::shared_ptr<memory_dialler> dialler = std::make_shared<memory_dialler>();
   std::map<uint16_t, http::exchange_ptr> polls;
-  node_context node;
-  peer_page_client peers{node, dialler};
+  const node_parts parts;
+  peer_page_client peers{*parts.peers, dialler};
   overview_page::clock::time_point now{};
+  node_view node = parts.view();
   overview_page page{node, peers, 1, [this] { return now; }};
 
   polling_node() {
-    node.options.id = node_id{1};
-    node.environment = std::make_shared<node_environment>();
-    node.environment->wall_clock_ns = [] { return int64_t{0}; };
-    node.cluster.set_places({{node_id{2}, {{"node", 2}}}, {node_id{3}, {{"node", 3}}}}, 0);
+    parts.node->options.id = node_id{1};
+    parts.node->environment = std::make_shared<node_environment>();
+    parts.node->environment->wall_clock_ns = [] { return int64_t{0}; };
+    parts.peers->known.set_places({{node_id{2}, {{"node", 2}}}, {node_id{3}, {{"node", 3}}}}, 0);
     for (uint16_t id = 2; id <= 3; ++id) {
-      node.cluster.note_up(node_id{id}, 0);
+      parts.peers->known.note_up(node_id{id}, 0);
       dialler->nodes[id] = [this, id](transport::client_link_ptr link) {
         return std::make_shared<client_connection>(
           client_connection::setup{.system = &system,
@@ -84,9 +86,9 @@ struct polling_node {
   }
 };
 
-group_board::gauge_ptr add_replica(node_context& node, const std::string& name, raft::role role,
-                                   uint64_t term = 1) {
-  auto gauge = node.board.add(name);
+group_board::gauge_ptr add_replica(const node_parts& parts, const std::string& name,
+                                   raft::role role, uint64_t term = 1) {
+  auto gauge = parts.reports->board.add(name);
   gauge->role = role;
   gauge->term = term;
   return gauge;
@@ -99,18 +101,19 @@ nlohmann::json totals_of(const cluster_overview& x) {
 } // namespace
 
 TEST_CASE("a node's summary counts actors and lag only of the groups that it leads") {
-  node_context node;
+  const node_parts parts;
   for (int i = 0; i < 2500; ++i)
-    add_replica(node, "idle/" + std::to_string(i), raft::role::follower);
-  const auto led = add_replica(node, "led", raft::role::leader);
+    add_replica(parts, "idle/" + std::to_string(i), raft::role::follower);
+  const auto led = add_replica(parts, "led", raft::role::leader);
   led->lag = 7;
   led->last_one = 3;
-  add_replica(node, "cut off", raft::role::leader);
-  node.unready.tell("cut off", unready_groups::lack::majority);
-  const std::array shards{node.actors->add("led", true), node.actors->add("idle/0", true)};
+  add_replica(parts, "cut off", raft::role::leader);
+  parts.reports->unready.tell("cut off", unready_groups::lack::majority);
+  const std::array shards{parts.reports->actors->add("led", true),
+                          parts.reports->actors->add("idle/0", true)};
   for (const auto& shard : shards)
     shard->actors = 10;
-  const auto json = node_summary{.groups = node_summary::group_figures::of(node)}.to_json();
+  const auto json = node_summary{.groups = node_summary::group_figures::of(parts.view())}.to_json();
   CHECK(json.size() < 400);
   const auto summary = node_summary::read(json);
   REQUIRE(summary.ok());
@@ -185,7 +188,7 @@ TEST_CASE("the figures of a node that is silent, old or confused are unknown, no
   CHECK(first->json()["nodes"][1]["problem"] == "node 2 runs an older release");
   CHECK(first->json()["nodes"][2]["problem"] == "node 3 gave no answer within 1500 ms");
   x.now += 1s;
-  x.node.cluster.note_down(node_id{3}, {errc::unreachable, "gone"}, 1);
+  x.parts.peers->known.note_down(node_id{3}, {errc::unreachable, "gone"}, 1);
   const auto second = x.request();
   x.polls.at(2)->answer({.body = R"({"commands":"many"})"});
   for (auto body : {first->json(), second->json()}) {
@@ -198,9 +201,9 @@ TEST_CASE("the figures of a node that is silent, old or confused are unknown, no
 }
 
 TEST_CASE("the map of replicas believes the newest leader, and marks what it can't know") {
-  node_context stale;
+  const node_parts stale;
   add_replica(stale, "orders", raft::role::leader, 1);
-  node_context current;
+  const node_parts current;
   add_replica(current, "orders", raft::role::leader, 2)->lag = 5;
   cluster::catalog_copy catalog;
   cluster::group_record record{.places = {{.node = 1}, {.node = 2}, {.node = 3}}};
@@ -209,8 +212,8 @@ TEST_CASE("the map of replicas believes the newest leader, and marks what it can
   catalog.set("shut", std::make_shared<cluster::group_record>(record));
 
   replica_map map{{}};
-  map.add_answer(node_id{1}, replica_map::local_json(stale, {}));
-  map.add_answer(node_id{2}, replica_map::local_json(current, {}));
+  map.add_answer(node_id{1}, replica_map::local_json(stale.view(), {}));
+  map.add_answer(node_id{2}, replica_map::local_json(current.view(), {}));
   map.add_answer(node_id{3}, std::string{"[]"});
   map.add_catalog(catalog);
   auto groups = nlohmann::json::parse(map.to_json())["groups"];
@@ -225,7 +228,7 @@ TEST_CASE("the map of replicas believes the newest leader, and marks what it can
 TEST_CASE("the map of replicas is read in pages, also by prefix and with any bytes in names") {
   served_pages x;
   for (const auto* name : {"a\xff", "b", "b\xfe", "b\xff", "c"})
-    add_replica(x.node, name, raft::role::leader);
+    add_replica(x.parts, name, raft::role::leader);
   const auto get = [&](const std::string& query) {
     return nlohmann::json::parse(x.get("/v1/replicas?" + query).body);
   };
@@ -237,7 +240,7 @@ TEST_CASE("the map of replicas is read in pages, also by prefix and with any byt
   CHECK(second["groups"][0]["encoded"] == "b%FF");
   CHECK(second["next"].is_null());
   for (int i = 0; i < 200; ++i)
-    add_replica(x.node, "many/" + std::to_string(i), raft::role::follower);
+    add_replica(x.parts, "many/" + std::to_string(i), raft::role::follower);
   CHECK(get("limit=5000")["groups"].size() == replica_map::limit_max);
   CHECK(get("limit=some")["error"] == "invalid_argument");
 }

@@ -91,17 +91,17 @@ TEST_CASE("a peer's lag is that of the group where it lacks most, and only leade
 
 TEST_CASE("100,000 groups make no more lines than a few, and a scrape stays quick") {
   served_pages x;
-  x.node.uncommitted = std::make_shared<budget>(1);
-  x.node.cluster.set_places({{node_id{2}, {}}, {node_id{3}, {}}}, 0);
+  x.parts.routing->uncommitted = std::make_shared<budget>(1);
+  x.parts.peers->known.set_places({{node_id{2}, {}}, {node_id{3}, {}}}, 0);
   for (const char* name : {"a", "b"})
-    x.node.board.add(name)->executed = 1;
-  x.node.unready.tell("a", unready_groups::lack::leader);
+    x.parts.reports->board.add(name)->executed = 1;
+  x.parts.reports->unready.tell("a", unready_groups::lack::leader);
   const auto few = x.get("/metrics");
   CHECK(few.status == "200 OK");
   CHECK(few.has("Content-Type: text/plain; version=0.0.4; charset=utf-8\r\n"));
-  fill(x.node.board, 100'000);
+  fill(x.parts.reports->board, 100'000);
   for (size_t i = 0; i < 100'000; ++i)
-    x.node.unready.tell("g" + std::to_string(100'000 + i), unready_groups::lack::service);
+    x.parts.reports->unready.tell("g" + std::to_string(100'000 + i), unready_groups::lack::service);
   CHECK(x.get("/metrics").status == "200 OK");
   http_answer many;
   check_speed(duration_of([&] { many = x.get("/metrics"); }), std::chrono::milliseconds{250});

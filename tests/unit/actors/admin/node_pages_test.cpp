@@ -51,8 +51,8 @@ std::string sha256_of(const std::string& text) {
 
 TEST_CASE("the front page says what this is, and names from users stay text") {
   served_pages x;
-  x.node.options.cluster = "<script>alert('a & b')</script>";
-  x.node.unready.tell("<b>\"shop\"</b>", unready_groups::lack::leader);
+  x.parts.node->options.cluster = "<script>alert('a & b')</script>";
+  x.parts.reports->unready.tell("<b>\"shop\"</b>", unready_groups::lack::leader);
   REQUIRE(x.pages.mounted().add("/shop", say("shop")).ok());
   const auto page = x.get("/");
   CHECK(page.status == "200 OK");

@@ -20,9 +20,9 @@ struct node_with_groups : served_pages {
   explicit node_with_groups(size_t groups) {
     for (size_t i = 0; i < groups; ++i) {
       const auto name = name_of(i);
-      node.board.add(name)->committed = i;
+      parts.reports->board.add(name)->committed = i;
       if (i % 10 == 0)
-        node.unready.tell(name, lack::leader);
+        parts.reports->unready.tell(name, lack::leader);
     }
   }
   static std::string name_of(size_t i) {
@@ -41,19 +41,19 @@ struct node_with_groups : served_pages {
 
 TEST_CASE("the status tells how the node is, and which others it has lost since when") {
   node_with_groups x{20};
-  x.node.options.cluster = "\"shop\xff\"";
-  const auto leading = x.node.board.add("led");
-  x.node.board.count_led(*leading, true);
-  x.node.board.count_executed(7);
-  x.node.unready.tell("broken", lack::service);
-  x.node.cluster.set_places({{node_id{1}, {{"host1", 7101}}}, {node_id{3}, {{"host3", 7101}}}},
-                            20 * ns_per_second);
-  x.node.cluster.note_up(node_id{3}, 30 * ns_per_second);
-  x.node.cluster.note_up(node_id{1}, 30 * ns_per_second);
-  x.node.cluster.note_down(node_id{1}, {errc::unreachable, "Connection refused"},
-                           40 * ns_per_second);
-  x.node.cluster.note_down(node_id{1}, {errc::unreachable, "No route to host"},
-                           45 * ns_per_second); // Another attempt.
+  x.parts.node->options.cluster = "\"shop\xff\"";
+  const auto leading = x.parts.reports->board.add("led");
+  x.parts.reports->board.count_led(*leading, true);
+  x.parts.reports->board.count_executed(7);
+  x.parts.reports->unready.tell("broken", lack::service);
+  x.parts.peers->known.set_places(
+    {{node_id{1}, {{"host1", 7101}}}, {node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
+  x.parts.peers->known.note_up(node_id{3}, 30 * ns_per_second);
+  x.parts.peers->known.note_up(node_id{1}, 30 * ns_per_second);
+  x.parts.peers->known.note_down(node_id{1}, {errc::unreachable, "Connection refused"},
+                                 40 * ns_per_second);
+  x.parts.peers->known.note_down(node_id{1}, {errc::unreachable, "No route to host"},
+                                 45 * ns_per_second); // Another attempt.
   x.now_ns = 50 * ns_per_second;
   const auto told = x.read("/v1/status?local");
   CHECK(told["node"] == 2);
@@ -80,9 +80,9 @@ TEST_CASE("the status tells how the node is, and which others it has lost since 
 
 TEST_CASE("nobody knows since when a node is silent that was never reached") {
   node_with_groups x{0};
-  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
-  x.node.cluster.note_down(node_id{3}, {errc::unreachable, "Connection refused"},
-                           30 * ns_per_second);
+  x.parts.peers->known.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
+  x.parts.peers->known.note_down(node_id{3}, {errc::unreachable, "Connection refused"},
+                                 30 * ns_per_second);
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["since_ms"] == 0);
   CHECK(told["problems"][0] == "node 3 hasn't answered since node 2 started: Connection refused");
@@ -90,11 +90,11 @@ TEST_CASE("nobody knows since when a node is silent that was never reached") {
 
 TEST_CASE("a wall clock that is set doesn't change for how long a node is silent") {
   node_with_groups x{0};
-  x.node.environment->boot_clock_ns = [] { return 50 * ns_per_second; };
-  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
-  x.node.cluster.note_up(node_id{3}, 30 * ns_per_second);
-  x.node.cluster.note_down(node_id{3}, {errc::unreachable, "Connection refused"},
-                           40 * ns_per_second);
+  x.parts.node->environment->boot_clock_ns = [] { return 50 * ns_per_second; };
+  x.parts.peers->known.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
+  x.parts.peers->known.note_up(node_id{3}, 30 * ns_per_second);
+  x.parts.peers->known.note_down(node_id{3}, {errc::unreachable, "Connection refused"},
+                                 40 * ns_per_second);
   x.now_ns = 1'000'000 * ns_per_second;
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["since_ms"] == 999'990'000);
@@ -103,9 +103,9 @@ TEST_CASE("a wall clock that is set doesn't change for how long a node is silent
 
 TEST_CASE("a node that is refused isn't silent, and the status says why") {
   node_with_groups x{0};
-  x.node.cluster.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
-  x.node.cluster.note_down(node_id{3}, {errc::identity_mismatch, "another data directory"},
-                           30 * ns_per_second);
+  x.parts.peers->known.set_places({{node_id{3}, {{"host3", 7101}}}}, 20 * ns_per_second);
+  x.parts.peers->known.note_down(node_id{3}, {errc::identity_mismatch, "another data directory"},
+                                 30 * ns_per_second);
   const auto told = x.read("/v1/status?local")["nodes"][1];
   CHECK(told["state"] == "refused");
   CHECK(told["is_connected"] == false);
@@ -114,13 +114,13 @@ TEST_CASE("a node that is refused isn't silent, and the status says why") {
 
 TEST_CASE("of the places where a peer may be, the status has the one that the peer names") {
   served_pages x;
-  x.node.cluster.set_places({{node_id{3}, {{"old", 7101}, {"new", 7101}}}}, 0);
-  x.node.cluster.note_up(node_id{3}, 0);
-  const node_checks checks{x.node, [&] { return x.health; }};
+  x.parts.peers->known.set_places({{node_id{3}, {{"old", 7101}, {"new", 7101}}}}, 0);
+  x.parts.peers->known.note_up(node_id{3}, 0);
+  const node_checks checks{x.view, [&] { return x.health; }};
   const auto address = [&](const std::string& said) {
     node_report::condition how;
     how.address = said;
-    return node_report::of(x.node, checks, 0, {{node_id{3}, how}}).nodes.at(node_id{3}).address;
+    return node_report::of(x.view, checks, 0, {{node_id{3}, how}}).nodes.at(node_id{3}).address;
   };
   CHECK(address("new:7101") == "new:7101");
   CHECK(address("0.0.0.0:7101") == "old:7101"); // Nobody else can use that.
@@ -131,7 +131,7 @@ TEST_CASE("a node says whether it has failed, is stopping or ready") {
   served_pages x;
   const auto state = [&] { return nlohmann::json::parse(x.get("/v1/status").body)["state"]; };
   CHECK(state() == "ready");
-  x.node.is_stopping = true;
+  x.parts.node->is_stopping = true;
   CHECK(state() == "stopping");
   x.health = {.healthy = false, .reason = "the disk is gone"};
   CHECK(state() == "failed");
@@ -139,12 +139,14 @@ TEST_CASE("a node says whether it has failed, is stopping or ready") {
 
 TEST_CASE("a node that has failed calls only those connected who answer") {
   node_with_groups x{0};
-  x.node.uncommitted = std::make_shared<budget>(1); // The metrics tell how much of it is used.
-  x.node.cluster.note_up(node_id{3}, 30 * ns_per_second); // Without a place: it can't be asked.
+  x.parts.routing->uncommitted =
+    std::make_shared<budget>(1); // The metrics tell how much of it is used.
+  x.parts.peers->known.note_up(node_id{3},
+                               30 * ns_per_second); // Without a place: it can't be asked.
   x.now_ns = 50 * ns_per_second;
   CHECK(x.read("/v1/status")["nodes"][1]["is_connected"] == true);
   CHECK(x.get("/metrics").has("\ncaucus_peer_connected{peer=\"3\"} 1\n"));
-  x.node.hung_up_ns = 40 * ns_per_second;
+  x.parts.peers->hung_up_ns = 40 * ns_per_second;
   const auto lost = x.read("/v1/status")["nodes"][1];
   CHECK(lost["is_connected"] == false);
   CHECK(lost["since_ms"] == 40'000);
@@ -171,7 +173,7 @@ TEST_CASE("groups are told in parts, in the order of their names") {
 TEST_CASE("groups whose names have any bytes are in the next part, too") {
   node_with_groups x{0};
   for (const auto* name : {"caf\xE9-1", "caf\xE9-2", "caf\xF0/3"})
-    x.node.board.add(name);
+    x.parts.reports->board.add(name);
   std::vector<std::string> asked_after;
   for (nlohmann::json told{{"next", ""}}; !told["next"].is_null();) {
     asked_after.push_back(told["next"]);
@@ -183,7 +185,7 @@ TEST_CASE("groups whose names have any bytes are in the next part, too") {
 
 TEST_CASE("only groups in trouble, also those that couldn't be opened") {
   node_with_groups x{25};
-  x.node.unready.tell("a lost one", lack::start);
+  x.parts.reports->unready.tell("a lost one", lack::start);
   const auto told = x.read("/v1/groups?only=trouble");
   CHECK(told["next"].is_null());
   std::vector<std::string> names;

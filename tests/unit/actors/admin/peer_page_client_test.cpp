@@ -5,6 +5,7 @@
 #include "actors/admin/http/page_errors.hpp"
 #include "actors/admin/peers/peer_page_connection.hpp"
 #include "actors/clients/client_connection.hpp"
+#include "actors/node/node_parts.hpp"
 #include "caucus/node.hpp"
 #include "tests/support/memory_line.hpp"
 
@@ -27,13 +28,13 @@ struct asked_peer {
   std::shared_ptr<memory_dialler> dialler = std::make_shared<memory_dialler>();
   std::vector<http::exchange_ptr> requests;
   std::vector<result<std::string>> told;
-  node_context node;
-  peer_page_client pages{node, dialler};
+  const node_parts parts;
+  peer_page_client pages{*parts.peers, dialler};
 
   asked_peer() {
-    node.options.id = node_id{1};
-    node.cluster.set_places({{node_id{2}, {{"old", 9}, {"node", 2}}}}, 5);
-    node.cluster.note_up(node_id{2}, 10);
+    parts.node->options.id = node_id{1};
+    parts.peers->known.set_places({{node_id{2}, {{"old", 9}, {"node", 2}}}}, 5);
+    parts.peers->known.note_up(node_id{2}, 10);
     serve_as(node_id{2});
   }
   void serve_as(node_id self) {
@@ -105,7 +106,7 @@ TEST_CASE("a peer that can't answer is an error at once") {
   x.serve_as(node_id{4});
   x.ask("/v1/status");
   x.expect(errc::identity_mismatch, "this is node 4, not node 2");
-  x.node.cluster.note_down(node_id{2}, {errc::unreachable, "Connection refused"}, 20);
+  x.parts.peers->known.note_down(node_id{2}, {errc::unreachable, "Connection refused"}, 20);
   x.ask("/v1/status");
   x.expect(errc::unreachable, "node 2 isn't connected: Connection refused");
   CHECK(x.requests.empty());
@@ -120,7 +121,7 @@ TEST_CASE("a peer of the first release is asked once for as long as it is connec
   x.dialler->refusal.reset(); // It is a newer one now, but wasn't started anew.
   x.ask("/v1/status");
   x.expect(errc::version_mismatch, "release 0.1.0");
-  x.node.cluster.note_up(node_id{2}, 30);
+  x.parts.peers->known.note_up(node_id{2}, 30);
   x.ask("/v1/status");
   CHECK(x.requests.size() == 1);
 }

@@ -1,6 +1,7 @@
-#include "actors/admin/peers/peer_status_cache.hpp"
+#include "actors/admin/status/peer_status_cache.hpp"
 
 #include "actors/clients/client_connection.hpp"
+#include "actors/node/node_parts.hpp"
 #include "caucus/node.hpp"
 #include "tests/support/memory_line.hpp"
 
@@ -22,16 +23,16 @@ struct curious_node {
   caf::actor_system system{config};
   std::shared_ptr<memory_dialler> dialler = std::make_shared<memory_dialler>();
   std::vector<http::exchange_ptr> requests;
-  node_context node;
-  peer_page_client pages{node, dialler};
+  const node_parts parts;
+  peer_page_client pages{*parts.peers, dialler};
   peer_status_cache::clock::time_point now{};
-  peer_status_cache conditions{node, pages, [this] { return now; }};
+  peer_status_cache conditions{*parts.peers, pages, [this] { return now; }};
   int answers = 0;
 
   curious_node() {
-    node.cluster.set_places({{node_id{2}, {{"node", 2}}}, {node_id{3}, {{"node", 3}}}}, 0);
+    parts.peers->known.set_places({{node_id{2}, {{"node", 2}}}, {node_id{3}, {{"node", 3}}}}, 0);
     for (uint16_t id = 2; id <= 3; ++id) {
-      node.cluster.note_up(node_id{id}, 0);
+      parts.peers->known.note_up(node_id{id}, 0);
       dialler->nodes[id] = [this, id](transport::client_link_ptr link) {
         return std::make_shared<client_connection>(
           client_connection::setup{.system = &system,
@@ -102,13 +103,13 @@ TEST_CASE("what a node said counts for a while if it doesn't answer") {
 
 TEST_CASE("nobody is asked who isn't connected, and nonsense is no condition") {
   curious_node x;
-  x.node.cluster.note_down(node_id{2}, {errc::unreachable, "gone"}, 1);
+  x.parts.peers->known.note_down(node_id{2}, {errc::unreachable, "gone"}, 1);
   x.look();
   CHECK(x.requests.size() == 1);
   x.answer_all("splendid");
   CHECK(x.state_of(3) == "unknown");
   CHECK(x.state_of(2) == "none");
-  x.node.cluster.note_down(node_id{3}, {errc::unreachable, "gone"}, 1);
+  x.parts.peers->known.note_down(node_id{3}, {errc::unreachable, "gone"}, 1);
   x.now += 1s;
   x.look();
   CHECK(x.answers == 2);

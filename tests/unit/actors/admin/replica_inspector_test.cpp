@@ -1,4 +1,4 @@
-#include "actors/admin/status/replica_inspector.hpp"
+#include "actors/admin/replicas/replica_inspector.hpp"
 
 #include <doctest/doctest.h>
 

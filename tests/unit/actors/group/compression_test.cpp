@@ -33,7 +33,7 @@ struct echoing_cluster : elected_cluster {
 
   /// By how much a command of so many letters lets the leader's log grow.
   uint64_t stored_bytes(uint64_t at, size_t letters) {
-    const auto& written = node_of(leader()).context().log_bytes;
+    const auto& written = node_of(leader()).parts().node->metrics->log_bytes;
     const auto before = written.load();
     const std::string text(letters, 'x');
     const auto told = wait_for(client, client.propose(group(at), text));

@@ -18,7 +18,7 @@ struct damaged_cluster : virtual_cluster {
       }}} {
     start_all();
     for (uint64_t id = 1; id <= 3; ++id)
-      others[id] = *node_of(id).create_group("other", machine());
+      others[id] = *node_of(id).groups().create_group("other", machine());
     REQUIRE(run_until([&] { return virtual_nodes::leader(others) != 0; }));
     propose("what rots");
     propose("so that it is no torn tail");
@@ -62,7 +62,7 @@ struct damaged_cluster : virtual_cluster {
 
   /// As the refusal to open the group names it.
   void permit_to_begin_anew() {
-    const auto told = node_of(3).create_group("other", machine()).reason().what;
+    const auto told = node_of(3).groups().create_group("other", machine()).reason().what;
     const auto permission = told.find("other@");
     REQUIRE(permission != std::string::npos);
     begins_anew = told.substr(permission, told.find(',', permission) - permission);
@@ -83,7 +83,7 @@ struct damaged_cluster : virtual_cluster {
   }
   void open(uint64_t id) {
     REQUIRE(start(id).ok());
-    const auto opened = node_of(id).create_group("other", machine());
+    const auto opened = node_of(id).groups().create_group("other", machine());
     REQUIRE_MESSAGE(opened.ok(), opened.reason().what);
     others[id] = *opened;
   }
@@ -106,7 +106,7 @@ TEST_CASE("what a start on a full disk can't save of a damaged group is saved on
 
 TEST_CASE_FIXTURE(damaged_cluster,
                   "a damaged group is refused with what to do, which brings it back (E-09)") {
-  const auto refused = node_of(3).create_group("other", machine());
+  const auto refused = node_of(3).groups().create_group("other", machine());
   REQUIRE_FALSE(refused.ok());
   CHECK(refused.reason().code == errc::wal_corrupt);
   CHECK(refused.reason().what.find("wal-") != std::string::npos);

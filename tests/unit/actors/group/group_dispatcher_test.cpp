@@ -2,6 +2,7 @@
 
 #include "actors/group/group_replica.hpp"
 #include "actors/links/inbound.hpp"
+#include "actors/node/node_parts.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "tests/support/elected_cluster.hpp"
 
@@ -21,7 +22,7 @@ struct many_groups_cluster : elected_cluster {
     : elected_cluster{{.adjust = [workers](node_options& x) { x.workers = workers; }}} {
     for (size_t i = 0; i < group_count; ++i)
       for (uint64_t id = 1; id <= size(); ++id)
-        replicas[i].emplace(id, *node_of(id).create_group(name_of(i), machine()));
+        replicas[i].emplace(id, *node_of(id).groups().create_group(name_of(i), machine()));
     for (const auto& one : replicas)
       REQUIRE(run_until([&] { return virtual_nodes::leader(one) != 0; }));
     command_each();
@@ -47,7 +48,7 @@ TEST_CASE("with any number of workers, all get groups and all replicas execute a
     cluster.advance(1s);
     std::set<size_t> used;
     for (size_t i = 0; i < group_count; ++i) {
-      used.insert(cluster.node_of(1).context().worker_of(hash_group(name_of(i), 1)));
+      used.insert(cluster.node_of(1).parts().routing->worker_of(hash_group(name_of(i), 1)));
       for (const auto& [id, replica] : cluster.replicas.at(i))
         CHECK(cluster.status(replica).machine == R"({"count":2})");
     }
@@ -58,41 +59,41 @@ TEST_CASE("with any number of workers, all get groups and all replicas execute a
 TEST_CASE("a replica that is stuck keeps only its own messages' share of the inbound budget") {
   many_groups_cluster cluster;
   cluster.settle();
-  auto& node = const_cast<node_context&>(cluster.node_of(1).context());
+  const auto& parts = cluster.node_of(1).parts();
   auto& stuck = dynamic_cast<group_replica&>(
-    *caf::actor_cast<caf::abstract_actor*>(node.routes.find(hash_group(name_of(0), 1))));
+    *caf::actor_cast<caf::abstract_actor*>(parts.routing->routes.find(hash_group(name_of(0), 1))));
   REQUIRE(stuck.try_claim());
 
   // No core accepts a message of term 0, so these change nothing.
   std::vector<transport::routed_message> frame;
   for (size_t i = 0; i < group_count; ++i)
     frame.push_back({hash_group(name_of(i), 1), raft::heartbeat{}});
-  inbound{node}.on_messages(node_id{2}, frame);
-  const auto whole_frame = node.inbound->used();
+  inbound{*parts.node, *parts.peers, *parts.routing, *parts.storage}.on_messages(node_id{2}, frame);
+  const auto whole_frame = parts.routing->inbound->used();
   cluster.settle();
-  CHECK(node.inbound->used() > 0);
-  CHECK(node.inbound->used() < whole_frame / 4);
+  CHECK(parts.routing->inbound->used() > 0);
+  CHECK(parts.routing->inbound->used() < whole_frame / 4);
 
   stuck.schedule();
   cluster.settle();
-  CHECK(node.inbound->used() == 0);
+  CHECK(parts.routing->inbound->used() == 0);
 }
 
 TEST_CASE("a commit index that no append takes along reaches the log with the next tick") {
   elected_cluster cluster{{.nodes = 1}};
   recording_client client{cluster.system()};
   const auto index = cluster.wait_for(client, client.propose(cluster.group(1), "x")).index;
-  const auto staged = cluster.node_of(1).context().log_bytes.load();
-  const auto batches = cluster.node_of(1).context().log_batches.load();
+  const auto staged = cluster.node_of(1).parts().node->metrics->log_bytes.load();
+  const auto batches = cluster.node_of(1).parts().node->metrics->log_batches.load();
   REQUIRE(index > 0);
-  cluster.advance(std::chrono::milliseconds{cluster.node_of(1).context().options.tick_ms});
-  CHECK(cluster.node_of(1).context().log_bytes > staged);
-  CHECK(cluster.node_of(1).context().log_batches == batches);
+  cluster.advance(std::chrono::milliseconds{cluster.node_of(1).parts().node->options.tick_ms});
+  CHECK(cluster.node_of(1).parts().node->metrics->log_bytes > staged);
+  CHECK(cluster.node_of(1).parts().node->metrics->log_batches == batches);
 }
 
 TEST_CASE("the death of a dispatcher takes the node out of service, and the node still stops") {
   many_groups_cluster cluster;
-  caf::anon_send_exit(cluster.node_of(1).context().dispatchers.front().actor(),
+  caf::anon_send_exit(cluster.node_of(1).parts().routing->dispatchers.front().actor(),
                       caf::exit_reason::kill);
   cluster.settle();
   CHECK(cluster.health(1).reason.find("dispatcher") != std::string::npos);

@@ -7,8 +7,8 @@ namespace caucus::testing {
 
 namespace {
 
-template <class Handle>
-void check_death(Handle node_context::*victim, const char* name) {
+template <class Finder>
+void check_death(const Finder& victim_in, const char* name) {
   CAPTURE(name);
   virtual_cluster cluster{{}};
   cluster.start_all();
@@ -16,8 +16,7 @@ void check_death(Handle node_context::*victim, const char* name) {
   SUBCASE("while its group is awake") {}
   SUBCASE("while its group sleeps") { cluster.advance(std::chrono::seconds{3}); }
   auto leader = cluster.leader();
-  auto& context = cluster.node_of(leader).context();
-  caf::anon_send_exit(context.*victim, caf::exit_reason::kill);
+  caf::anon_send_exit(victim_in(cluster.node_of(leader)), caf::exit_reason::kill);
   cluster.settle();
   CHECK_FALSE(cluster.health(leader).healthy);
   CHECK(cluster.health(leader).reason.find(name) != std::string::npos);
@@ -27,7 +26,7 @@ void check_death(Handle node_context::*victim, const char* name) {
   cluster.settle();
   REQUIRE(client.at(refused).has_value());
   CHECK(client.at(refused)->kind == outcome_kind::not_executed);
-  auto late = cluster.node_of(leader).create_group("late", cluster.machine());
+  auto late = cluster.node_of(leader).groups().create_group("late", cluster.machine());
   REQUIRE_FALSE(late.ok());
   CHECK(late.reason().what.find(name) != std::string::npos);
 
@@ -44,7 +43,7 @@ void check_death(Handle node_context::*victim, const char* name) {
 /// The replicas of a node. Those of the application's groups are known to nobody else.
 std::vector<replica_actor> replicas_of(virtual_cluster& cluster, uint64_t id) {
   std::vector<replica_actor> found;
-  cluster.node_of(id).context().routes.for_each([&](auto& one) { found.push_back(one); });
+  cluster.node_of(id).parts().routing->routes.for_each([&](auto& one) { found.push_back(one); });
   return found;
 }
 
@@ -73,7 +72,7 @@ private:
 } // namespace
 
 TEST_CASE("the death of the supervisor takes the node out of service, not the cluster") {
-  check_death(&node_context::supervisor, "supervisor");
+  check_death([](const node_runtime& x) { return x.parts().node->supervisor; }, "supervisor");
 }
 
 TEST_CASE(
@@ -84,7 +83,7 @@ TEST_CASE(
   auto victim = replicas_of(cluster, leader).front();
   std::map<uint64_t, group_actor> others;
   for (uint64_t id = 1; id <= 3; ++id)
-    others.emplace(id, *cluster.node_of(id).create_group("other", cluster.machine()));
+    others.emplace(id, *cluster.node_of(id).groups().create_group("other", cluster.machine()));
   for (uint64_t id = 1; id <= 3; ++id)
     if (id != leader)
       cluster.network().cut(node_id{id}, node_id{leader});
@@ -176,7 +175,7 @@ TEST_CASE("what waited in the mailbox of a replica that dies takes no room from 
   elected_cluster cluster;
   auto leader = cluster.leader();
   auto victim = replicas_of(cluster, leader).front();
-  auto& room = *cluster.node_of(leader).context().uncommitted;
+  auto& room = *cluster.node_of(leader).parts().routing->uncommitted;
   caf::anon_send_exit(victim, caf::exit_reason::kill);
   for (int i = 0; i < 3; ++i) // Behind that in the mailbox.
     caf::anon_send(cluster.group(leader), numbered(0, 0, std::string(1000, 'x')));
@@ -186,19 +185,19 @@ TEST_CASE("what waited in the mailbox of a replica that dies takes no room from 
 }
 
 TEST_CASE("A-02 the death of the WAL writer takes the node out of service, not the cluster") {
-  check_death(&node_context::wal, "wal_writer");
+  check_death([](const node_runtime& x) { return x.parts().storage->wal; }, "wal_writer");
 }
 
 TEST_CASE("the death of the log reader takes the node out of service, not the cluster") {
-  check_death(&node_context::reader, "log_reader");
+  check_death([](const node_runtime& x) { return x.parts().storage->reader; }, "log_reader");
 }
 
 TEST_CASE("A-04 the death of the transport takes the node out of service, not the cluster") {
-  check_death(&node_context::sender, "transport");
+  check_death([](const node_runtime& x) { return x.parts().peers->sender; }, "transport");
 }
 
 TEST_CASE("the death of the pulse takes the node out of service, not the cluster") {
-  check_death(&node_context::pulse, "pulse");
+  check_death([](const node_runtime& x) { return x.timer(); }, "pulse");
 }
 
 } // namespace caucus::testing

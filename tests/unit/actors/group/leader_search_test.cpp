@@ -9,7 +9,7 @@ TEST_CASE("a group that the other nodes haven't opened says which, and what to d
   elected_cluster cluster;
   recording_client client{cluster.system()};
   std::map<uint64_t, group_actor> orders;
-  orders.emplace(1, *cluster.node_of(1).create_group("orders", cluster.machine()));
+  orders.emplace(1, *cluster.node_of(1).groups().create_group("orders", cluster.machine()));
   cluster.advance(10s);
   const std::string why =
     "nodes 2 and 3 are connected but don't answer for the group 'orders': start a program there "
@@ -20,7 +20,7 @@ TEST_CASE("a group that the other nodes haven't opened says which, and what to d
   CHECK(refused.reason == errc::no_leader);
   CHECK(refused.detail.find(why) != std::string::npos);
 
-  orders.emplace(2, *cluster.node_of(2).create_group("orders", cluster.machine()));
+  orders.emplace(2, *cluster.node_of(2).groups().create_group("orders", cluster.machine()));
   REQUIRE(cluster.run_until([&] { return cluster.status(orders[1]).leader != 0; }));
   CHECK(cluster.status(orders[1]).fault.empty());
 }

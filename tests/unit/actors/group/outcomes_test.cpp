@@ -72,7 +72,7 @@ TEST_CASE("a forwarded command is unknown when its origin is quarantined") {
   cluster.network().silence(node_id{leader}, node_id{origin});
   auto position = client.propose(cluster.group(origin), "x");
   REQUIRE(cluster.run_until([&] { return cluster.status(leader).machine == "{\"count\":1}"; }));
-  caf::anon_send_exit(cluster.node_of(origin).context().wal, caf::exit_reason::kill);
+  caf::anon_send_exit(cluster.node_of(origin).parts().storage->wal, caf::exit_reason::kill);
   auto told = cluster.wait_for(client, position);
   CHECK(told.kind == outcome_kind::unknown);
 }

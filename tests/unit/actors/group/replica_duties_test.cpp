@@ -144,8 +144,8 @@ TEST_CASE("a replica whose state differs from most is stopped, and says after wh
     const std::string name = is_sound ? "sound" : "broken";
     std::map<uint64_t, sum_actor> sums;
     for (uint64_t id = 1; id <= 3; ++id)
-      sums[id] =
-        caf::actor_cast<sum_actor>(nodes.node_of(id).open_replicated(name, make_sum(is_sound)));
+      sums[id] = caf::actor_cast<sum_actor>(
+        nodes.node_of(id).groups().open_replicated(name, make_sum(is_sound)));
     for (int i = 0; i < 30; ++i) {
       caf::anon_send(sums[1], caf::add_atom{}, int64_t{1});
       nodes.advance(20ms);
@@ -153,7 +153,7 @@ TEST_CASE("a replica whose state differs from most is stopped, and says after wh
     nodes.advance(5s);
     size_t faults = 0;
     for (uint64_t id = 1; id <= 3; ++id) {
-      const auto status = nodes.status(*nodes.node_of(id).find_group(name));
+      const auto status = nodes.status(*nodes.node_of(id).groups().find_group(name));
       if (status.fault.empty())
         continue;
       ++faults;

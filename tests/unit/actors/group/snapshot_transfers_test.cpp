@@ -31,7 +31,7 @@ TEST_CASE("the list of groups has the right indexes after a snapshot was receive
     REQUIRE(cluster.start(away).ok());
     REQUIRE(cluster.run_until([&] { return cluster.is_level(away); }));
     cluster.advance(200ms); // A replica looks at its machine once a tick.
-    const auto listed = group_list::of(cluster.node_of(away).context(), {}).groups.at(0);
+    const auto listed = group_list::of(cluster.node_of(away).view(), {}).groups.at(0);
     CHECK(listed.committed == cluster.status(away).commit);
     CHECK(listed.applied == cluster.status(away).applied);
     CHECK(listed.executed < listed.applied);
@@ -183,7 +183,8 @@ TEST_CASE("many groups' snapshots go to a peer a few at a time, and all arrive")
   const auto sender = cluster.leader();
   constexpr int groups = 7;
   const auto open = [&](uint64_t id, int group) {
-    return *cluster.node_of(id).create_group("g" + std::to_string(group), cluster.machine());
+    return *cluster.node_of(id).groups().create_group("g" + std::to_string(group),
+                                                      cluster.machine());
   };
   std::vector<group_actor> opened;
   for (int i = 0; i < groups; ++i) {

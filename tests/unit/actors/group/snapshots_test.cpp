@@ -170,7 +170,7 @@ TEST_CASE("E-11 no snapshot is made that is older than a damaged one: to the log
   const std::byte wrong{'!'};
   cluster.disk(id).overwrite(cluster.snapshot_files(id).back(), 500'000, {&wrong, 1});
   REQUIRE(cluster.virtual_nodes::start(id).ok());
-  const auto group = cluster.node_of(id).create_group("tally", cluster.machine());
+  const auto group = cluster.node_of(id).groups().create_group("tally", cluster.machine());
   REQUIRE(group.ok());
   const auto take = [&] {
     return cluster.wait_for(cluster.client, cluster.client.request(*group, take_snapshot{}));
@@ -250,8 +250,8 @@ TEST_CASE("E-02 a segment that can't be read for a while goes once it can") {
   snapshot_cluster cluster{with_short_logs()};
   group_actor cold; // What the oldest segment has of it must be read to be moved.
   for (uint64_t id = 1; id <= 3; ++id)
-    cold = *cluster.node_of(id).create_group("cold",
-                                             [] { return std::make_unique<without_snapshots>(); });
+    cold = *cluster.node_of(id).groups().create_group(
+      "cold", [] { return std::make_unique<without_snapshots>(); });
   REQUIRE(cluster.run_until([&] { return cluster.status(cold).leader != 0; }));
   REQUIRE(cluster.wait_for(cluster.client, cluster.client.propose(cold, "x")).kind
           == outcome_kind::committed);

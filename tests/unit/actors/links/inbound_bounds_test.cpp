@@ -1,6 +1,7 @@
 // What arrives faster than the workers look at it.
 
 #include "actors/links/inbound.hpp"
+#include "actors/node/node_parts.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "tests/support/virtual_cluster.hpp"
 
@@ -16,8 +17,8 @@ struct late_node {
     for (size_t i = 0; i < times; ++i)
       listener.on_messages(node_id{2}, {{group, body}});
   }
-  [[nodiscard]] uint64_t dropped() { return node.inbound_dropped; }
-  [[nodiscard]] uint64_t waiting_bytes() { return node.inbound->used(); }
+  [[nodiscard]] uint64_t dropped() { return parts.node->metrics->inbound_dropped; }
+  [[nodiscard]] uint64_t waiting_bytes() { return parts.routing->inbound->used(); }
 
   struct started : virtual_cluster {
     started()
@@ -28,8 +29,8 @@ struct late_node {
   };
 
   started cluster;
-  node_context& node = const_cast<node_context&>(cluster.node_of(1).context());
-  inbound listener{node};
+  const node_parts& parts = cluster.node_of(1).parts();
+  inbound listener{*parts.node, *parts.peers, *parts.routing, *parts.storage};
   group_id group = hash_group("tally", 1);
 };
 
@@ -37,7 +38,7 @@ struct late_node {
 
 TEST_CASE("of heartbeats and votes that nobody has time for only the first are kept") {
   late_node x;
-  const auto crowded = x.node.inbound->max() / 16;
+  const auto crowded = x.parts.routing->inbound->max() / 16;
   for (const raft::message& body : {raft::message{raft::heartbeat{}},
                                     {raft::heartbeat_reply{}},
                                     {raft::request_vote{}},
@@ -61,29 +62,29 @@ TEST_CASE("what waits to be looked at never takes more memory than inbound-bytes
   late_node x;
   const raft::message body = raft::append_entries{};
   x.receive(body, 100'000);
-  CHECK(x.waiting_bytes() <= x.node.inbound->max());
+  CHECK(x.waiting_bytes() <= x.parts.routing->inbound->max());
   CHECK(x.dropped() > 0);
   // So many bytes, at least, are around each.
-  CHECK(100'000 - x.dropped() <= x.node.inbound->max() / (sizeof(raft::message) + 256));
+  CHECK(100'000 - x.dropped() <= x.parts.routing->inbound->max() / (sizeof(raft::message) + 256));
 }
 
 TEST_CASE("groups that were closed are forgotten, however many there have been") {
   late_node x;
-  const auto replica = x.node.routes.find(x.group);
+  const auto replica = x.parts.routing->routes.find(x.group);
   x.receive(raft::heartbeat{}, 2000); // Deliveries are counted only while the workers are late.
   for (uint64_t id = 1; id <= 1000; ++id) {
-    x.node.routes.add(group_id{id}, replica);
+    x.parts.routing->routes.add(group_id{id}, replica);
     x.listener.on_messages(node_id{2}, {{group_id{id}, raft::heartbeat{}}});
-    x.node.routes.remove(group_id{id});
+    x.parts.routing->routes.remove(group_id{id});
   }
   CHECK(x.listener.counted_groups() <= 64);
   for (uint64_t id = 1; id <= 200; ++id) // Who is open stays.
-    x.node.routes.add(group_id{id}, replica);
+    x.parts.routing->routes.add(group_id{id}, replica);
   for (uint64_t id = 1; id <= 200; ++id)
     x.listener.on_messages(node_id{2}, {{group_id{id}, raft::heartbeat{}}});
   CHECK(x.listener.counted_groups() >= 200);
   for (uint64_t id = 1; id <= 200; ++id)
-    x.node.routes.remove(group_id{id});
+    x.parts.routing->routes.remove(group_id{id});
   x.cluster.settle();
 }
 

@@ -72,11 +72,11 @@ TEST_CASE("strangers are told of, but not each time") {
 
 TEST_CASE("L-09 frames that are damaged on their way are counted for each peer and told of") {
   elected_cluster cluster;
-  CHECK(cluster.node_of(1).context().frame_errors.all().empty());
+  CHECK(cluster.node_of(1).parts().node->metrics->frame_errors.all().empty());
   cluster.network().set_faults({.corrupt_percent = 100});
   cluster.advance(2s);
   cluster.network().set_faults({});
-  auto errors = cluster.node_of(1).context().frame_errors.all();
+  auto errors = cluster.node_of(1).parts().node->metrics->frame_errors.all();
   CHECK(errors[node_id{2}] + errors[node_id{3}] > 0);
   CHECK(errors.size() <= 2);
   CHECK(cluster.log(1).count("checksum") > 0);

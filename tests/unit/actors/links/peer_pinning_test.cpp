@@ -1,6 +1,7 @@
 // A peer counts once its directory is durably known, and only that one.
 
 #include "actors/links/inbound.hpp"
+#include "actors/node/node_parts.hpp"
 #include "tests/support/no_links.hpp"
 #include "tests/support/virtual_cluster.hpp"
 
@@ -25,16 +26,17 @@ struct pinning_fixture {
 
   pinning_fixture() {
     remember({}, {});
-    node.environment = std::make_shared<node_environment>();
-    node.environment->log = log;
-    node.environment->wall_clock_ns = [] { return 0; };
+    parts.node->environment = std::make_shared<node_environment>();
+    parts.node->environment->log = log;
+    parts.node->environment->wall_clock_ns = [] { return 0; };
     auto made = std::make_unique<fake_links>();
     links = made.get();
-    node.links = std::move(made);
-    node.past =
+    parts.peers->links = std::move(made);
+    parts.peers->past =
       std::make_unique<own_past>(directory_id{11}, std::nullopt, std::set<node_id>{}, false);
-    node.gate = std::make_unique<feature_gate>(feature_level::newest, feature_level::newest);
-    node.wal = world.system().spawn(
+    parts.peers->gate =
+      std::make_unique<feature_gate>(feature_level::newest, feature_level::newest);
+    parts.storage->wal = world.system().spawn(
       [](wal_writer_actor::pointer,
          const std::shared_ptr<pins>& kept) -> wal_writer_actor::behavior_type {
         return {[](const wal_append_all&) {},
@@ -53,12 +55,12 @@ struct pinning_fixture {
       asked);
     listener.add_link(node_id{}, peer_link_actor{});
   }
-  ~pinning_fixture() { caf::anon_send_exit(node.wal, caf::exit_reason::user_shutdown); }
+  ~pinning_fixture() { caf::anon_send_exit(parts.storage->wal, caf::exit_reason::user_shutdown); }
 
   /// What the node's own log knew at its start.
   void remember(const std::vector<persistence::peer_identity>& peers,
                 const membership::founding& founding) {
-    node.peers = std::make_unique<peer_registry>(
+    parts.peers->registry = std::make_unique<peer_registry>(
       node_id{1}, std::set<node_id>{node_id{1}, node_id{2}, node_id{3}}, peers, founding);
   }
   static transport::node_identity peer(uint64_t directory, uint64_t id = 2,
@@ -73,10 +75,10 @@ struct pinning_fixture {
 
   virtual_cluster world{{.nodes = 0}};
   std::shared_ptr<recording_logger> log = std::make_shared<recording_logger>();
-  node_context node;
+  const node_parts parts;
   fake_links* links = nullptr;
   std::shared_ptr<pins> asked = std::make_shared<pins>();
-  inbound listener{node};
+  inbound listener{*parts.node, *parts.peers, *parts.routing, *parts.storage};
 };
 
 } // namespace
@@ -203,7 +205,7 @@ transport::node_identity blank_peer(uint64_t directory) {
 TEST_CASE_FIXTURE(pinning_fixture, "O-08 a peer's new directory gets in once all know how") {
   remember({{node_id{2}, directory_id{21}}}, ours);
   SUBCASE("not before") {
-    node.gate->set(feature_level::first);
+    parts.peers->gate->set(feature_level::first);
     auto refused = listener.on_hello(blank_peer(22));
     REQUIRE_FALSE(refused.ok());
     CHECK(refused.reason().what.find("once with --accept-directory=2") != std::string::npos);
@@ -234,7 +236,7 @@ TEST_CASE_FIXTURE(pinning_fixture, "O-08 a peer's new directory gets in once all
     lost.said.knows = directory_id{11}; // It has met this node.
     auto refused = listener.on_hello(lost);
     REQUIRE_FALSE(refused.ok());
-    CHECK(refused.reason().what.find("wipe its directory and start it again") != std::string::npos);
+    CHECK(refused.reason().what.find("Stop node 2 and keep its directory") != std::string::npos);
   }
   SUBCASE("a directory that votes says which one it replaces") {
     auto healed = blank_peer(22);
@@ -247,8 +249,9 @@ TEST_CASE_FIXTURE(pinning_fixture, "O-08 a peer's new directory gets in once all
 
 TEST_CASE_FIXTURE(pinning_fixture, "O-08 a node that began empty hears that it had a directory") {
   const directory_id own{11};
-  node.options.id = node_id{1};
-  node.past = std::make_unique<own_past>(own, own, std::set<node_id>{node_id{2}, node_id{3}}, true);
+  parts.node->options.id = node_id{1};
+  parts.peers->past =
+    std::make_unique<own_past>(own, own, std::set<node_id>{node_id{2}, node_id{3}}, true);
   const auto knowing = [](uint64_t id, uint64_t directory) {
     auto x = peer(10 * id + 1, id);
     x.said.knows = directory_id{directory};
@@ -259,21 +262,21 @@ TEST_CASE_FIXTURE(pinning_fixture, "O-08 a node that began empty hears that it h
     world.settle();
     REQUIRE(asked->size() == 1);
     CHECK(asked->front().peer == persistence::peer_identity{node_id{1}, directory_id{10}});
-    CHECK_FALSE(node.past->is_blank());
+    CHECK_FALSE(parts.peers->past->is_blank());
     sync();
-    CHECK(node.past->is_blank());
+    CHECK(parts.peers->past->is_blank());
     CHECK(listener.introduce(node_id{2}).replaces == directory_id{10});
   }
   SUBCASE("from nobody: it is the first, once all have said so and it has listened") {
     listener.on_peer_up(knowing(2, 0));
     sync();
-    CHECK_FALSE(node.past->is_first());
+    CHECK_FALSE(parts.peers->past->is_first());
     listener.on_peer_up(knowing(3, 11)); // Met since it began.
     sync();
-    CHECK_FALSE(node.past->is_first()); // A node that isn't listed may still dial it.
+    CHECK_FALSE(parts.peers->past->is_first()); // A node that isn't listed may still dial it.
     listener.end_listening();
     sync();
-    CHECK(node.past->is_first());
+    CHECK(parts.peers->past->is_first());
   }
 }
 

@@ -49,7 +49,7 @@ struct changing_nodes : virtual_cluster {
   void change(member_change_kind kind, uint64_t node) { change(group(leading()), kind, node); }
 
   bool has_peer(uint64_t id, uint64_t peer) {
-    return node_of(id).context().peers->is_member(node_id{peer});
+    return node_of(id).parts().peers->registry->is_member(node_id{peer});
   }
   group_members members_of(uint64_t id) {
     auto answer = std::make_shared<group_members>();
@@ -125,7 +125,7 @@ TEST_CASE_FIXTURE(three_nodes, "who was away while the others were replaced goes
   REQUIRE(run_until([&] { return status(away).persisted == status(leading()).last; }));
   crash(away);
   REQUIRE(start(away).ok());
-  REQUIRE(node_of(away).create_group("second", machine()).ok());
+  REQUIRE(node_of(away).groups().create_group("second", machine()).ok());
   CHECK(log(away).count("event=begins_with_founders members=1,2,3 voters_of_tally=3,4,5") == 1);
   network().redial();
   stop(leading() == 4 ? 5 : 4); // The majority has the one that was away.
@@ -147,7 +147,7 @@ TEST_CASE_FIXTURE(three_nodes, "a peer that comes back while it leaves stays") {
 TEST_CASE_FIXTURE(three_nodes, "a peer stays for as long as one group has it as a member") {
   std::map<uint64_t, group_actor> second;
   for (uint64_t id = 1; id <= 3; ++id)
-    second[id] = *node_of(id).create_group("second", machine());
+    second[id] = *node_of(id).groups().create_group("second", machine());
   advance(drop_delay);
   auto removed = follower();
   auto kept = leading();

@@ -1,4 +1,5 @@
 #include "actors/links/transport_hub.hpp"
+#include "actors/node/node_parts.hpp"
 #include "tests/support/function_job.hpp"
 #include "tests/support/live_cluster.hpp"
 #include "tests/support/no_links.hpp"
@@ -13,7 +14,7 @@ namespace {
 
 struct hub_fixture {
   hub_fixture() {
-    node->links = std::make_unique<no_links>();
+    parts.peers->links = std::make_unique<no_links>();
     for (uint64_t group = 1; group <= 3; ++group) {
       auto replica = world.system().spawn(
         [](caf::event_based_actor*, const std::shared_ptr<std::vector<uint64_t>>& heard,
@@ -24,21 +25,22 @@ struct hub_fixture {
           }};
         },
         told, group);
-      node->routes.add(group_id{group}, caf::actor_cast<replica_actor>(replica));
+      parts.routing->routes.add(group_id{group}, caf::actor_cast<replica_actor>(replica));
       replicas.push_back(replica);
     }
-    hub = world.system().spawn<transport_hub>(static_cast<spelling::run_queue*>(nullptr), node);
+    hub = world.system().spawn<transport_hub>(static_cast<spelling::run_queue*>(nullptr),
+                                              parts.node, parts.peers, parts.routing);
   }
   ~hub_fixture() {
     for (auto& one : replicas)
       caf::anon_send_exit(one, caf::exit_reason::user_shutdown);
     caf::anon_send_exit(hub, caf::exit_reason::user_shutdown);
-    node->routes.clear();
+    parts.routing->routes.clear();
     world.settle();
   }
 
   virtual_cluster world{{.nodes = 0}};
-  node_context_ptr node = std::make_shared<node_context>();
+  const node_parts parts;
   std::shared_ptr<std::vector<uint64_t>> told = std::make_shared<std::vector<uint64_t>>();
   std::vector<caf::actor> replicas;
   transport_actor hub;
@@ -86,12 +88,13 @@ TEST_CASE("the hub sends all that waited in one turn, however many groups sent i
   caf::actor_system system{config};
   std::atomic<size_t> sent{0};
   std::atomic<size_t> sent_in_turn{SIZE_MAX};
-  const auto node = std::make_shared<node_context>();
-  node->links = std::make_unique<counting_links>(sent);
+  const node_parts parts;
+  parts.peers->links = std::make_unique<counting_links>(sent);
   worker thread{system, "test"};
   caf::actor_config hub_config{thread.home()};
-  const auto hub = caf::actor_cast<transport_actor>(
-    system.spawn_class<transport_hub, caf::no_spawn_options>(hub_config, thread.home(), node));
+  const auto hub =
+    caf::actor_cast<transport_actor>(system.spawn_class<transport_hub, caf::no_spawn_options>(
+      hub_config, thread.home(), parts.node, parts.peers, parts.routing));
   for (uint64_t group = 1; group <= groups; ++group)
     caf::anon_send(hub, transport_send{group_id{group}, {{node_id{2}, raft::heartbeat_reply{}}}});
   run_on(thread, [&] {

@@ -20,7 +20,7 @@ std::unique_ptr<state_machine> fail_to_make() { throw std::runtime_error{"no roo
 void fill(virtual_cluster& cluster, const std::string& name, size_t commands) {
   group_actor group;
   for (uint64_t id = 1; id <= 3; ++id)
-    group = *cluster.node_of(id).create_group(name, cluster.machine());
+    group = *cluster.node_of(id).groups().create_group(name, cluster.machine());
   REQUIRE(cluster.run_until([&] { return cluster.status(group).leader != 0; }));
   recording_client client{cluster.system()};
   for (size_t i = 0; i < commands; ++i)
@@ -46,28 +46,28 @@ TEST_CASE("a factory that fails changes nothing: the next try opens the group wi
   cluster.start_all();
 
   for (int i = 0; i < 2; ++i) {
-    auto thrown = cluster.node_of(1).create_group("other", fail_to_make);
+    auto thrown = cluster.node_of(1).groups().create_group("other", fail_to_make);
     REQUIRE_FALSE(thrown.ok());
     CHECK(thrown.reason().code == errc::machine_failed);
     check_names(thrown.reason(), "other", "no room for it");
-    auto none = cluster.node_of(1).create_group("other", [] { return nullptr; });
+    auto none = cluster.node_of(1).groups().create_group("other", [] { return nullptr; });
     REQUIRE_FALSE(none.ok());
     CHECK(none.reason().code == errc::machine_failed);
     check_names(none.reason(), "other", "no state machine");
   }
-  auto without = cluster.node_of(1).create_group("other", machine_factory{});
+  auto without = cluster.node_of(1).groups().create_group("other", machine_factory{});
   REQUIRE_FALSE(without.ok());
   CHECK(without.reason().code == errc::invalid_argument);
   cluster.settle();
   CHECK(cluster.health(1).healthy);
 
-  auto opened = cluster.node_of(1).create_group("other", cluster.machine());
+  auto opened = cluster.node_of(1).groups().create_group("other", cluster.machine());
   REQUIRE(opened.ok());
   auto status = cluster.status(*opened);
   CHECK(status.fault.empty());
   CHECK(status.last >= 5);
   for (uint64_t id = 2; id <= 3; ++id)
-    REQUIRE(cluster.node_of(id).create_group("other", cluster.machine()).ok());
+    REQUIRE(cluster.node_of(id).groups().create_group("other", cluster.machine()).ok());
   CHECK(cluster.run_until([&] { return cluster.status(*opened).machine == "{\"count\":5}"; }));
   CHECK(cluster.health(1).healthy);
 }
@@ -75,7 +75,7 @@ TEST_CASE("a factory that fails changes nothing: the next try opens the group wi
 TEST_CASE("a factory that fails for a group that never was leaves no trace of it") {
   virtual_cluster cluster{{}};
   cluster.start_all();
-  CHECK_FALSE(cluster.node_of(1).create_group("fresh", fail_to_make).ok());
+  CHECK_FALSE(cluster.node_of(1).groups().create_group("fresh", fail_to_make).ok());
   fill(cluster, "fresh", 3);
   CHECK(cluster.health(1).healthy);
 }
@@ -84,10 +84,10 @@ TEST_CASE("a factory may use the node, but not ask for the group that it is call
   virtual_cluster cluster{{}};
   cluster.start_all();
   auto& node = cluster.node_of(1);
-  auto outer = node.create_group("outer", [&]() -> std::unique_ptr<state_machine> {
+  auto outer = node.groups().create_group("outer", [&]() -> std::unique_ptr<state_machine> {
     CHECK(node.health().healthy);
-    CHECK(node.create_group("inner", cluster.machine()).ok());
-    auto again = node.create_group("outer", cluster.machine());
+    CHECK(node.groups().create_group("inner", cluster.machine()).ok());
+    auto again = node.groups().create_group("outer", cluster.machine());
     REQUIRE_FALSE(again.ok());
     CHECK(again.reason().code == errc::invalid_argument);
     check_names(again.reason(), "outer", "factory");
@@ -142,10 +142,11 @@ TEST_CASE("two that create one group at once get one group, and nobody else wait
 TEST_CASE("a node that stops while a factory runs takes no group any more") {
   virtual_cluster cluster{{}};
   cluster.start_all();
-  auto made = cluster.node_of(1).create_group("late", [&]() -> std::unique_ptr<state_machine> {
-    cluster.node_of(1).stop();
-    return std::make_unique<tally_machine>();
-  });
+  auto made =
+    cluster.node_of(1).groups().create_group("late", [&]() -> std::unique_ptr<state_machine> {
+      cluster.node_of(1).stop();
+      return std::make_unique<tally_machine>();
+    });
   REQUIRE_FALSE(made.ok());
   CHECK(made.reason().code == errc::stopping);
 }

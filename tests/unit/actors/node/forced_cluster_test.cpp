@@ -80,7 +80,7 @@ TEST_CASE("a node that was forced beside a damaged group starts, then and later"
   nodes.start_all();
   std::map<uint64_t, group_actor> others;
   for (uint64_t id = 1; id <= 3; ++id)
-    others[id] = *nodes.node_of(id).create_group("other", nodes.machine());
+    others[id] = *nodes.node_of(id).groups().create_group("other", nodes.machine());
   REQUIRE(nodes.run_until([&] { return nodes.virtual_nodes::leader(others) != 0; }));
   recording_client client{nodes.system()};
   client.propose(others[1], "what rots");
@@ -102,7 +102,7 @@ TEST_CASE("a node that was forced beside a damaged group starts, then and later"
     const auto started = nodes.start(1);
     REQUIRE_MESSAGE(started.ok(), started.reason().what);
     REQUIRE(nodes.run_until([&] { return nodes.status(1).role == "leader"; }));
-    CHECK_FALSE(nodes.node_of(1).create_group("other", nodes.machine()).ok());
+    CHECK_FALSE(nodes.node_of(1).groups().create_group("other", nodes.machine()).ok());
     nodes.stop(1);
   }
 }

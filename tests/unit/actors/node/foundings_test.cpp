@@ -35,7 +35,7 @@ struct founded_cluster : virtual_cluster {
     REQUIRE(start(id).ok());
   }
   std::string founders_known_to(uint64_t id) {
-    return node_of(id).context().peers->founding().members;
+    return node_of(id).parts().peers->registry->founding().members;
   }
   size_t change(recording_client& client, member_change_kind kind, uint64_t node) {
     return client.request(
@@ -117,7 +117,7 @@ TEST_CASE_FIXTURE(founded_cluster,
   network().redial(); // The first dials came before it had read whom it knows.
   CHECK(run_until([&] { return status(4).leader == leader(); }));
   // A group of its own can't begin with that list: founders alone begin with members.
-  auto later = node_of(4).create_group("later", machine());
+  auto later = node_of(4).groups().create_group("later", machine());
   REQUIRE(later.ok());
   advance(std::chrono::seconds{5});
   CHECK(status(*later).leader == 0);

@@ -105,7 +105,7 @@ TEST_CASE("nodes with different lists go on, and begin a new group alike") {
   CHECK(cluster.log(1).count("event=listed_without_being_member") == 0);
   std::vector<group_actor> later;
   for (uint64_t id = 1; id <= 3; ++id) {
-    auto made = cluster.node_of(id).create_group("later", cluster.machine());
+    auto made = cluster.node_of(id).groups().create_group("later", cluster.machine());
     REQUIRE(made.ok());
     later.push_back(*made);
   }

@@ -55,7 +55,7 @@ TEST_CASE("each of many groups gets another leader") {
   for (size_t i = 0; i < groups; ++i)
     for (uint64_t id = 1; id <= 3; ++id) {
       const auto name = "one-of-" + std::to_string(i);
-      all[name].emplace(id, *cluster.node_of(id).create_group(name, cluster.machine()));
+      all[name].emplace(id, *cluster.node_of(id).groups().create_group(name, cluster.machine()));
     }
   cluster.advance(5s);
   cluster.stop(1);

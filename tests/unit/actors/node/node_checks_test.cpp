@@ -37,16 +37,16 @@ TEST_CASE("a node is restarted only if it has failed, and not asked while it can
     why = "the disk is full\n";
   }
   SUBCASE("stopping") {
-    x.node.led.begin(0);
+    x.parts.reports->led.begin(0);
     why = "the node is stopping\n";
   }
   SUBCASE("a group has no leader") {
-    x.node.unready.tell("shop", lack::leader);
+    x.parts.reports->unready.tell("shop", lack::leader);
     why = "group 'shop' has no leader\n";
   }
   SUBCASE("two reasons") {
     x.health.trouble = "the disk is full";
-    x.node.unready.tell("shop", lack::majority);
+    x.parts.reports->unready.tell("shop", lack::majority);
     why = "the disk is full\ngroup 'shop' can't reach a majority of its members\n";
   }
   CHECK(x.get("/livez").status == (lives ? "200 OK" : "503 Service Unavailable"));
@@ -58,7 +58,7 @@ TEST_CASE("a node is restarted only if it has failed, and not asked while it can
 TEST_CASE("a verbose answer has a line for each check, and a check can be left out") {
   served_pages x;
   CHECK(x.get("/livez?verbose").body == "[+]node ok\nlivez check passed\n");
-  x.node.unready.tell("shop", lack::start);
+  x.parts.reports->unready.tell("shop", lack::start);
   CHECK(x.get("/readyz?verbose").body
         == "[+]node ok\n[+]shutdown ok\n[+]resources ok\n"
            "[-]groups failed: group 'shop' isn't open yet, or couldn't be opened\n"
@@ -72,18 +72,18 @@ TEST_CASE("a verbose answer has a line for each check, and a check can be left o
 TEST_CASE("of thousands of groups without a leader some are named") {
   served_pages x;
   for (int i = 1000; i < 6000; ++i)
-    x.node.unready.tell("g" + std::to_string(i), lack::leader);
+    x.parts.reports->unready.tell("g" + std::to_string(i), lack::leader);
   const auto told = x.get("/readyz").body;
   CHECK(told.starts_with("group 'g1000' has no leader; group 'g1001' has no leader; "));
   CHECK(told.ends_with("group 'g1007' has no leader; 4992 more groups aren't ready\n"));
   for (int i = 1000; i < 6000; ++i)
-    x.node.unready.tell("g" + std::to_string(i), lack::nothing);
+    x.parts.reports->unready.tell("g" + std::to_string(i), lack::nothing);
   CHECK(x.get("/readyz").body == "ok");
 }
 
 TEST_CASE("a group's name can't pretend to be another line") {
   served_pages x;
-  x.node.unready.tell("a\n[+]all ok", lack::service);
+  x.parts.reports->unready.tell("a\n[+]all ok", lack::service);
   CHECK(x.get("/readyz").body == "group 'a [+]all ok' is out of service on this node\n");
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/node/node_supervisor.hpp"
 
+#include "actors/node/node_parts.hpp"
 #include "tests/support/no_links.hpp"
 #include "tests/support/virtual_cluster.hpp"
 
@@ -25,22 +26,23 @@ struct recording_links final : no_links {
 /// A node whose options say that its peer is at "new", and whose group believes "old".
 struct moved_peer {
   moved_peer() {
-    node->options.id = node_id{1};
-    node->options.members = {{node_id{1}, {"self", 1}}, {moved_node, {"new", 2}}};
-    node->environment = std::make_shared<node_environment>();
-    node->environment->log = std::make_shared<recording_logger>();
-    node->environment->wall_clock_ns = [] { return int64_t{0}; };
-    node->gate = std::make_unique<feature_gate>(feature_level::newest, feature_level::first);
-    node->peers = std::make_unique<peer_registry>(node->options.id, std::set<node_id>{},
-                                                  std::vector<persistence::peer_identity>{});
+    parts.node->options.id = node_id{1};
+    parts.node->options.members = {{node_id{1}, {"self", 1}}, {moved_node, {"new", 2}}};
+    parts.node->environment = std::make_shared<node_environment>();
+    parts.node->environment->log = std::make_shared<recording_logger>();
+    parts.node->environment->wall_clock_ns = [] { return int64_t{0}; };
+    parts.peers->gate = std::make_unique<feature_gate>(feature_level::newest, feature_level::first);
+    parts.peers->registry = std::make_unique<peer_registry>(
+      parts.node->options.id, std::set<node_id>{}, std::vector<persistence::peer_identity>{});
     auto made = std::make_unique<recording_links>();
     links = made.get();
-    node->links = std::move(made);
+    parts.peers->links = std::move(made);
     supervisor = world.system().spawn<node_supervisor>(
-      static_cast<spelling::run_queue*>(nullptr), node,
+      static_cast<spelling::run_queue*>(nullptr), parts.node, parts.peers, parts.routing,
+      parts.storage,
       node_supervisor::callbacks{.on_new_peer = [](node_id) {},
                                  .on_gone_peer = [](node_id) { return peer_link_actor{}; }},
-      recorded_places(node->options, {}));
+      recorded_places(parts.node->options, {}));
     tell(group_id{7}, "old");
   }
   ~moved_peer() {
@@ -64,7 +66,7 @@ struct moved_peer {
   }
 
   virtual_cluster world{{.nodes = 0}};
-  node_context_ptr node = std::make_shared<node_context>();
+  const node_parts parts;
   recording_links* links = nullptr;
   node_actor supervisor;
 };

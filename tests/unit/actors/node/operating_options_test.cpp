@@ -1,6 +1,6 @@
 // `admin` and `log-level`: wherever options are told, and what becomes of them.
 
-#include "actors/messages/leveled_log.hpp"
+#include "actors/context/leveled_log.hpp"
 #include "caucus/config.hpp"
 #include "testing/recording_logger.hpp"
 #include "tests/support/served_pages.hpp"

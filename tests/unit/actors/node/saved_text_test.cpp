@@ -1,6 +1,6 @@
 // The same text however an editor saved it.
 
-#include "actors/node/options/saved_text.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // What a client of a replicated actor counts.
 
-#include "actors/replicated/answered_commands.hpp"
-#include "actors/replicated/batch_limit.hpp"
+#include "actors/replicated/handles/answered_commands.hpp"
+#include "actors/replicated/machine/batch_limit.hpp"
 
 #include <doctest/doctest.h>
 

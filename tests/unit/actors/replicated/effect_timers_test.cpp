@@ -1,4 +1,4 @@
-#include "actors/replicated/effect_timers.hpp"
+#include "actors/replicated/effects/effect_timers.hpp"
 
 #include <doctest/doctest.h>
 

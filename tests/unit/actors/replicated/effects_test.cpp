@@ -113,15 +113,15 @@ struct street {
     registry.erase(known_as);
   }
   void open(uint64_t id) {
-    shops[id] =
-      caf::actor_cast<shop_actor>(nodes.node_of(id).open_replicated("shop", make_shop().table()));
+    shops[id] = caf::actor_cast<shop_actor>(
+      nodes.node_of(id).groups().open_replicated("shop", make_shop().table()));
   }
   template <class... Ts>
   void ask(uint64_t id, Ts... xs) {
     caf::anon_send(seller, caf::actor_cast<caf::actor>(shops[id]), caf::make_message(xs...));
   }
   group_actor group(uint64_t id) { // It is there: no machine is made.
-    return *nodes.node_of(id).create_group("shop", [] { return nullptr; });
+    return *nodes.node_of(id).groups().create_group("shop", [] { return nullptr; });
   }
   uint64_t leader() {
     uint64_t found = 0;

@@ -1,4 +1,4 @@
-#include "actors/replicated/host_contact.hpp"
+#include "actors/replicated/remote/host_contact.hpp"
 
 #include <array>
 #include <doctest/doctest.h>

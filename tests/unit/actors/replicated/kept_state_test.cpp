@@ -1,6 +1,6 @@
 // A replicated actor whose state keeps itself in a file, as others do in a database.
 
-#include "actors/replicated/replicated_machine.hpp"
+#include "actors/replicated/machine/replicated_machine.hpp"
 #include "caucus/testing.hpp"
 #include "tests/support/account.hpp"
 #include "tests/support/memory_snapshot.hpp"

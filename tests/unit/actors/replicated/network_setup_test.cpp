@@ -1,4 +1,4 @@
-#include "actors/replicated/host_contact.hpp"
+#include "actors/replicated/remote/host_contact.hpp"
 #include "caucus/compat.hpp"
 #include "caucus/network_setup.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "caucus/testing.hpp"
 
-#include "actors/replicated/connected_handle.hpp"
+#include "actors/replicated/remote/connected_handle.hpp"
 #include "caucus/connect.hpp"
 #include "caucus/local_messages.hpp"
 #include "caucus/node_connector.hpp"

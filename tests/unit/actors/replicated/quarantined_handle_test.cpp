@@ -61,7 +61,7 @@ TEST_CASE("a quarantined replica tells other programs how it is, and refuses the
 TEST_CASE("a replicated actor that couldn't be opened tells why when it's asked for its status") {
   bank x;
   const std::string name(256, 'x');
-  const auto handle = x.nodes.node_of(2).open_replicated(name, make_account().table());
+  const auto handle = x.nodes.node_of(2).groups().open_replicated(name, make_account().table());
   const auto group = caf::actor_cast<group_actor>(handle);
   const auto status = x.nodes.status(group);
   CHECK(status.group == name);

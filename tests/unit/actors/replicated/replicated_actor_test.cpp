@@ -77,7 +77,7 @@ TEST_CASE("who asks on a node that is no member hears at once what to do") {
                          }}};
   nodes.start_all();
   const auto outside = caf::actor_cast<account_actor>(
-    nodes.node_of(4).open_replicated("alice", make_account().table()));
+    nodes.node_of(4).groups().open_replicated("alice", make_account().table()));
   std::vector<std::string> refused;
   const auto note = [&](const caf::error& why) {
     CHECK(is_not_executed(why));
@@ -101,8 +101,8 @@ TEST_CASE("a name that an actor of another type has is refused") {
   using other = interface<caf::result<int64_t>(balance_atom)>;
   const auto type =
     replicated<other, int64_t>().query([](const int64_t& state, balance_atom) { return state; });
-  const auto refused =
-    caf::actor_cast<account_actor>(x.nodes.node_of(1).open_replicated("alice", type.table()));
+  const auto refused = caf::actor_cast<account_actor>(
+    x.nodes.node_of(1).groups().open_replicated("alice", type.table()));
   x.ask(refused, balance_atom_v);
   REQUIRE(x.hears(1));
   REQUIRE(x.told->errors.size() == 1);
@@ -134,8 +134,8 @@ TEST_CASE("a state that throws when it is to say how it is stops nobody") {
   virtual_cluster nodes{{}};
   nodes.start_all();
   for (uint64_t id = 1; id <= 3; ++id)
-    nodes.node_of(id).open_replicated("shy", type.table());
-  const auto group = nodes.node_of(1).create_group("shy", [] { return nullptr; });
+    nodes.node_of(id).groups().open_replicated("shy", type.table());
+  const auto group = nodes.node_of(1).groups().create_group("shy", [] { return nullptr; });
   REQUIRE(group);
   const auto told = nodes.status(*group);
   CHECK(told.fault.empty());

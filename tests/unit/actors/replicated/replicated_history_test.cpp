@@ -51,9 +51,10 @@ struct recorded_run {
     handles.clear();
   }
   void open(uint64_t id) {
-    handles[id] = reading(caf::actor_cast<register_actor>(
-                            nodes.node_of(id).open_replicated("register", make_register().table())),
-                          how);
+    handles[id] =
+      reading(caf::actor_cast<register_actor>(
+                nodes.node_of(id).groups().open_replicated("register", make_register().table())),
+              how);
   }
 
   /// On a node of the client's choice.
@@ -171,7 +172,7 @@ TEST_CASE(
   std::map<uint64_t, register_actor> handles;
   for (uint64_t id = 1; id <= 3; ++id)
     handles[id] = caf::actor_cast<register_actor>(
-      nodes.node_of(id).open_replicated("register", make_register().table()));
+      nodes.node_of(id).groups().open_replicated("register", make_register().table()));
   std::vector<int64_t> told;
   const auto asker = nodes.system().spawn(
     [](caf::event_based_actor* self, std::vector<int64_t>* into) -> caf::behavior {

@@ -1,6 +1,6 @@
 // A replicated actor's handlers without any node: what they make of the bytes in a log.
 
-#include "actors/replicated/replicated_machine.hpp"
+#include "actors/replicated/machine/replicated_machine.hpp"
 #include "tests/support/account.hpp"
 #include "tests/support/memory_snapshot.hpp"
 
@@ -152,9 +152,10 @@ TEST_CASE("a command that this program doesn't know, or with other arguments, is
 
 TEST_CASE("replicas compare their states as entries pass, but not because of what they compared") {
   std::vector<state_digest> told;
+  const std::atomic<uint64_t> every{4};
   replicated_machine machine{
     make_account().table(),
-    {.on_digest = [&](const state_digest& x) { told.push_back(x); }, .compare_entries = 4}};
+    {.on_digest = [&](const state_digest& x) { told.push_back(x); }, .compare_entries = &every}};
   const auto pass = [&](uint64_t from, uint64_t to, const shared_bytes& command) {
     for (auto index = from; index <= to; ++index)
       REQUIRE(machine.apply({index_t{index}, term_t{1}}, command).ok());

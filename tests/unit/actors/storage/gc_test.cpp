@@ -25,7 +25,7 @@ struct lone_node : elected_cluster {
     disk(1).on_call([this](const disk_call& call) -> std::optional<error> {
       if (call.kind == disk_call::kind::shrink)
         sizes.push_back(call.offset);
-      if (call.kind == disk_call::kind::shrink && !node_of(1).context().room.is_there())
+      if (call.kind == disk_call::kind::shrink && !node_of(1).parts().storage->room.is_there())
         ++pieces_while_full;
       if (call.kind == disk_call::kind::allocate && is_full)
         return error{errc::no_space, "cannot allocate memory/" + std::string{call.name}};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/node/node_parts.hpp"
 #include "actors/storage/wal_writer.hpp"
 #include "testing/disk/memory_directory.hpp"
 
@@ -39,15 +40,15 @@ public:
     REQUIRE(log->commit(true).ok());
     REQUIRE(log->reserve().ok());
     reader_ = log->reader();
-    auto node = std::make_shared<node_context>();
-    node->environment = make_production_environment();
-    node->supervisor = caf::actor_cast<node_actor>(self_);
+    const node_parts parts;
+    parts.node->environment = make_production_environment();
+    parts.node->supervisor = caf::actor_cast<node_actor>(self_);
     disk_.on_call([this](const disk_call& call) { return on_call(call); });
     home_.start();
     caf::actor_config config{home_.home()};
     writer_ =
       caf::actor_cast<wal_writer_actor>(system_.spawn_class<wal_writer, caf::no_spawn_options>(
-        config, home_.home(), std::move(log), std::move(node)));
+        config, home_.home(), std::move(log), parts.node, parts.storage));
   }
 
   ~running_writer() {

@@ -13,7 +13,7 @@ template <class... Messages>
 void check_failure(std::string_view why, Messages... messages) {
   virtual_cluster cluster{{}};
   cluster.start_all();
-  auto& writer = cluster.node_of(1).context().wal;
+  auto& writer = cluster.node_of(1).parts().storage->wal;
   (caf::anon_send(writer, std::move(messages)), ...);
   cluster.settle();
   auto health = cluster.health(1);

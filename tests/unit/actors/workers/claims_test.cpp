@@ -1,6 +1,6 @@
 // An idle actor that handles messages on the thread of their sender.
 
-#include "actors/messages/interfaces.hpp"
+#include "actors/interfaces/interfaces.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "tests/support/live_cluster.hpp"
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
 #include <thread>
 
 using namespace caucus;
@@ -22,10 +23,12 @@ public:
   explicit counting_directory(persistence::directory& whole) : whole_{whole} {}
 
   [[nodiscard]] uint64_t bytes_read() const { return bytes_read_; }
+  std::function<void()> before_open = [] {};
 
   std::string path() const override { return whole_.path(); }
   result<std::vector<std::string>> list() override { return whole_.list(); }
   result<std::unique_ptr<persistence::file>> open(std::string_view name) override {
+    before_open();
     auto opened = whole_.open(name);
     if (!opened)
       return opened;
@@ -87,6 +90,21 @@ TEST_SUITE("persistence/log_reader") {
     node.put(group_a, entries(1, 50, 1, ""));
     const auto some = *node.log->reader()->read(group_a, index_t{1}, index_t{50}, 1000);
     CHECK(some.size() == 1000 / some.front()->cost());
+  }
+
+  TEST_CASE("a replica that is deleted during a read isn't reported as damaged") {
+    memory_disk disk;
+    auto node = start(disk);
+    node.log->add(descriptor(group_a));
+    node.put(group_a, entries(1, 5, 1));
+    const auto whole = node.log->reader();
+    counting_directory dir{*node.dir};
+    dir.before_open = [&] {
+      node.log->add_deleted(group_a);
+      node.commit();
+    };
+    persistence::log_reader reader{dir, {whole, &whole->index()}, uint64_t{1} << 20};
+    CHECK(reader.read(group_a, index_t{1}, index_t{5}, unbounded).reason().code == errc::not_found);
   }
 
   TEST_CASE("says what it does not have") {

@@ -1,0 +1,52 @@
+#pragma once
+
+// Path matching and response functions that the files with the routes of `control_api` share.
+
+#include "actors/admin/http/json_responses.hpp"
+#include "actors/cluster/common/interfaces.hpp"
+
+#include <array>
+#include <charconv>
+
+namespace caucus {
+
+/// Matches a path of the form `ROOT/NAME/VERB`. Returns NAME, still percent-encoded, and the value
+/// that `verbs` has for VERB.
+template <class Verb, size_t Count>
+std::optional<std::pair<std::string_view, Verb>>
+match_verb(std::string_view path, std::string_view root,
+           const std::array<std::pair<std::string_view, Verb>, Count>& verbs) {
+  const auto slash = path.find('/', root.size());
+  for (const auto& [word, verb] : verbs)
+    if (path.starts_with(root) && slash != std::string_view::npos && path.substr(slash + 1) == word)
+      return std::pair{path.substr(root.size(), slash - root.size()), verb};
+  return std::nullopt;
+}
+
+/// Returns 0 unless the whole text is a decimal number.
+inline uint64_t parse_number_or_zero(std::string_view text) {
+  uint64_t number = 0;
+  return std::from_chars(text.data(), text.data() + text.size(), number).ptr
+             == text.data() + text.size()
+           ? number
+           : 0;
+}
+
+/// Converts an error of the cluster service to a response. Invalid input gives status 400.
+inline http::response cluster_error_response(const error& failure) {
+  const bool is_bad_input =
+    failure.code == errc::invalid_argument || failure.code == errc::invalid_option;
+  return is_bad_input ? error_response(400, failure)
+                      : error_response(refusal(failure.code, failure.what));
+}
+
+/// Returns a callback that responds with `body()` if the operation succeeds, and with the error
+/// otherwise.
+inline cluster::callback<uint64_t> respond_when_done(const http::exchange_ptr& exchange,
+                                                     std::function<std::string()> body) {
+  return [exchange, body = std::move(body)](const result<uint64_t>& ended) {
+    exchange->answer(ended ? json_response(body()) : cluster_error_response(ended.reason()));
+  };
+}
+
+} // namespace caucus

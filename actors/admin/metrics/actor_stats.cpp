@@ -1,0 +1,87 @@
+#include "actors/admin/metrics/actor_stats.hpp"
+
+#include "actors/cluster/records/records.hpp"
+#include "actors/shards/shard_names.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace caucus {
+
+namespace {
+
+bool is_led_here(const node_view& node, const std::string& group) {
+  const auto replica = node.reports.board.find(group);
+  return replica && replica->leader == node.options.id.value();
+}
+
+struct kind_totals {
+  uint64_t actors = 0;
+  uint64_t memory_bytes = 0;
+  uint64_t file_bytes = 0;
+};
+
+} // namespace
+
+std::string actor_stats_json(const node_view& node) {
+  const auto wall_ns = node.context.environment->wall_clock_ns();
+  auto groups = nlohmann::json::array();
+  for (const auto& stats : node.reports.actors->all())
+    groups.push_back({{"group", stats->group},
+                      {"is_shard", stats->is_shard},
+                      {"is_leader", is_led_here(node, stats->group)},
+                      {"is_delivering", stats->has_level.load()},
+                      {"is_held", stats->is_held.load()},
+                      {"actors", stats->actors.load()},
+                      {"commands", stats->commands.load()},
+                      {"memory_bytes", stats->memory_bytes.load()},
+                      {"file_bytes", stats->file_bytes.load()},
+                      {"undelivered", stats->undelivered.load()},
+                      {"oldest_undelivered_ms", stats->oldest_age_ns(wall_ns) / 1'000'000},
+                      {"dead_letters", stats->dead_letters.load()}});
+  const nlohmann::json page{{"node", node.options.id.value()},
+                            {"feature_level", node.peers.gate->level()},
+                            {"groups", std::move(groups)}};
+  return page.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+}
+
+void write_actor_stats(metrics_writer& out, const node_view& node) {
+  constexpr auto gauge = metrics_writer::kind::gauge;
+  const auto wall_ns = node.context.environment->wall_clock_ns();
+  std::map<std::string, kind_totals> kinds;
+  uint64_t undelivered = 0;
+  uint64_t dead_letters = 0;
+  int64_t oldest_ns = 0;
+  for (const auto& stats : node.reports.actors->all()) {
+    // Only leaders count, so that a sum over all nodes counts each group once.
+    const bool is_led = is_led_here(node, stats->group);
+    if (stats->is_shard) {
+      auto& kind = kinds[kind_of(stats->group)];
+      kind.actors += is_led ? stats->actors.load() : 0;
+      kind.memory_bytes += stats->memory_bytes;
+      kind.file_bytes += stats->file_bytes;
+    }
+    if (!is_led)
+      continue;
+    undelivered += stats->undelivered;
+    dead_letters += stats->dead_letters;
+    oldest_ns = std::max(oldest_ns, stats->oldest_age_ns(wall_ns));
+  }
+  const auto by_kind = [&](const char* name, const char* help, uint64_t kind_totals::*value) {
+    out.begin(name, gauge, help);
+    for (const auto& [kind, totals] : kinds)
+      out.add({{"kind", kind}}, totals.*value);
+  };
+  by_kind("caucus_actors", "Named actors in the shards that this node leads.",
+          &kind_totals::actors);
+  by_kind("caucus_actor_memory_bytes", "Memory of the states and messages of all shards here.",
+          &kind_totals::memory_bytes);
+  by_kind("caucus_actor_file_bytes", "Scratch files of all shards here.", &kind_totals::file_bytes);
+  out.write("caucus_undelivered_messages", gauge,
+            "Messages of the groups led here that their receivers haven't acknowledged.",
+            undelivered);
+  out.begin("caucus_oldest_undelivered_message_seconds", gauge, "The age of the oldest of these.");
+  out.add_seconds({}, static_cast<double>(oldest_ns) / 1e9);
+  out.write("caucus_dead_letters", gauge, "Dead letters of the groups led here.", dead_letters);
+}
+
+} // namespace caucus

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "actors/cluster/common/interfaces.hpp"
+
+#include <caf/actor_system.hpp>
+
+#include <atomic>
+
+namespace caucus::cluster {
+
+/// Makes handles of groups, wherever their replicas are. It may outlive the node, and so may they.
+struct handle_factory {
+  caf::actor_system* system = nullptr;
+  router_actor router;
+  std::shared_ptr<const std::atomic<bool>> is_stopped;
+  std::chrono::milliseconds timeout{};
+  std::function<int64_t()> boot_clock_ns;
+
+  /// Looks like the group to a client. `messages`: see `route`.
+  [[nodiscard]] caf::strong_actor_ptr make_proxy(const std::string& name, uint64_t incarnation,
+                                                 std::span<const handler_row> messages) const;
+  /// A `typed_handle` in front of a proxy.
+  [[nodiscard]] caf::strong_actor_ptr make_handle(const std::string& name, uint64_t incarnation,
+                                                  std::span<const handler_row> messages) const;
+};
+
+} // namespace caucus::cluster

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "actors/cluster/common/cluster_context.hpp"
+#include "actors/cluster/health/health_page.hpp"
+#include "actors/cluster/health/voter_problems.hpp"
+
+namespace caucus::cluster {
+
+// What this node reports about itself and its replicas. Thread-safe.
+
+/// The node's facts, and the first of the replicas that have changed behind `after`.
+health_page read_own_health(const cluster_context& context, replica_table::position after);
+
+/// What this node can say about a peer to which it has no connection.
+voter_state state_of_unconnected(const peer_context& peers, const known_peers::peer& peer);
+
+/// Reports a placed replica that is on the disk, and waits to be opened.
+void report_stored_replica(report_context& reports, const persistence::recovered_group& stored);
+
+/// Notices a disk that is too full for snapshots and scratch files, and that it has room again.
+class file_room_watch {
+public:
+  /// Looks at most once a second. May block.
+  void look(const cluster_context& context, int64_t now_ns);
+
+private:
+  int64_t next_look_ns_ = 0;
+  bool has_warned_ = false;
+};
+
+} // namespace caucus::cluster

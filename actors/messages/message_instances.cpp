@@ -1,4 +1,0 @@
-#include "actors/messages/message_instances.hpp"
-
-CAUCUS_COMMON_MESSAGES(template)
-CAUCUS_GROUP_MESSAGES(template)

@@ -1,0 +1,233 @@
+// The second part of local_groups: replicated actors in front of their groups.
+
+#include "actors/cluster/service.hpp"
+#include "actors/named/shard_machine.hpp"
+#include "actors/node/groups/local_groups.hpp"
+#include "actors/replicated/machine/replicated_machine.hpp"
+
+#include <algorithm>
+#include <caf/event_based_actor.hpp>
+#include <caf/scoped_actor.hpp>
+#include <caf/send.hpp>
+#include <cstring>
+
+namespace caucus {
+
+namespace {
+
+/// Whether handles of the one could be handles of the other.
+bool are_alike(const handler_table& one, const handler_table& other) {
+  const auto is_same = [](const handler_row& x, const handler_row& y) {
+    return x.id == y.id && x.is_command == y.is_command;
+  };
+  std::string outline;
+  std::string wanted;
+  return std::equal(one.rows.begin(), one.rows.end(), other.rows.begin(), other.rows.end(), is_same)
+         && !one.state.outline(outline, nullptr) && !other.state.outline(wanted, nullptr)
+         && outline == wanted;
+}
+
+} // namespace
+
+uint64_t local_groups::compare_entries(const node_options& options, const state_operations& state) {
+  if (state.applied_index) // Is ahead of the log at times, and perhaps larger than memory.
+    return 0;
+#ifdef CAUCUS_DEBUG_BUILD // Not NDEBUG: the release preset keeps its assertions.
+  return options.compare_entries != 0 ? options.compare_entries : 1000;
+#else
+  return options.compare_entries;
+#endif
+}
+
+client_actor local_groups::spawn_client(const group_actor& group, const node_options& options,
+                                        const version_gate& gate) {
+  const auto patience = std::chrono::milliseconds{options.proposal_timeout_ms};
+  return threads_.spawn<replicated_client>(
+    threads_.consensus_home(group->id()),
+    replicated_client::setup{.group = group,
+                             .patience = patience,
+                             .boot_clock_ns = parts_.node->environment->boot_clock_ns,
+                             .gate = gate});
+}
+
+caf::strong_actor_ptr local_groups::make_typed_handle(typed_handle::setup how) {
+  auto& system = threads_.system();
+  caf::actor_config config;
+  return caf::make_actor<typed_handle, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
+                                                              &system, config, std::move(how));
+}
+
+std::shared_ptr<runner_line> local_groups::line_to_runner(const std::string& name) {
+  std::lock_guard guard{mutex_};
+  auto& line = lines_[name];
+  if (!line)
+    line = std::make_shared<runner_line>();
+  return line;
+}
+
+machine_factory local_groups::replicated_factory(const std::string& name,
+                                                 const handler_table& table,
+                                                 const node_options& options,
+                                                 const std::string& version_key) {
+  const auto line = line_to_runner(name);
+  const auto version = [&] {
+    const std::lock_guard guard{mutex_};
+    if (!line->version && cluster_ && !is_stopped_)
+      line->version = cluster_->programs().open(version_key, name);
+    return line->version;
+  }();
+  line->compare_entries = compare_entries(options, table.state);
+  return (table.is_sharded ? make_shard_machine : make_machine)(
+    table,
+    {.on_effects = [line](const auto& cancelled) { line->tell(effects_changed{cancelled}); },
+     .on_digest = [line](const auto& found) { line->tell(found); },
+     .compare_entries = &line->compare_entries,
+     .services = machine_services_,
+     .version = version},
+    name);
+}
+
+void local_groups::add_typed(const std::string& name, const handler_table& table,
+                             const node_options& options) {
+  const auto& group = groups_.at(name);
+  auto& opened = typed_[name];
+  opened.room = std::make_shared<admission>(options.waiting_commands_max,
+                                            options.uncommitted_bytes_max, waiting_);
+  opened.table = table;
+  const version_gate gate{table.rows, lines_.at(name)->version};
+  opened.handle = make_typed_handle(
+    {.table = table,
+     .client =
+       is_placed(group.generation) ? client_actor{} : spawn_client(group.handle, options, gate),
+     .room = opened.room,
+     .request_bytes_max = options.proposal_bytes_max,
+     .group = group.handle,
+     .subscribed_group = group.handle,
+     .timeout = std::chrono::milliseconds{options.proposal_timeout_ms},
+     .gate = gate});
+  opened.runner = threads_.spawn<effect_runner>(
+    threads_.consensus_home(group.handle->id()),
+    effect_runner::setup{group.handle, parts_.node, name, group.time});
+  lines_.at(name)->attach(opened.runner);
+}
+
+caf::strong_actor_ptr local_groups::open_replicated(const std::string& name,
+                                                    const handler_table& table) {
+  const auto key = upgrades::own_actor_key(name);
+  auto allowed = check_message_names(table);
+  if (allowed && cluster_)
+    allowed = cluster_->programs().enter(key, table);
+  if (!allowed && allowed.reason().code == errc::version_mismatch)
+    parts_.reports->unready.set_outdated(allowed.reason().what);
+  const auto machine = replicated_factory(name, table, parts_.node->options, key);
+  auto group = allowed ? create_group(name, machine, table.has_own_thread) : allowed.reason();
+  if (!group) {
+    parts_.node->log().error("group=" + name + " event=not_opened reason=\""
+                             + to_string(group.reason()) + "\"");
+    if (!parts_.reports->replicas.find(name)) // Otherwise the name is that of another group.
+      parts_.reports->replicas.set_fault(name, replica_fault::of(group.reason()), 1);
+    std::lock_guard guard{mutex_};
+    not_opened_.insert_or_assign(name, group.reason());
+    return make_typed_handle({.table = table,
+                              .fault = group.reason(),
+                              .name = name,
+                              .node = parts_.node->options.id.value()});
+  }
+  std::lock_guard guard{mutex_};
+  if (is_stopped_)
+    return make_typed_handle({.table = table});
+  auto& opened = typed_[name];
+  if (opened.handle && !are_alike(opened.table, table)) {
+    const error taken{errc::invalid_argument, "there is an actor of another type with this name"};
+    parts_.node->log().error("group=" + name + " event=not_opened reason=\"" + to_string(taken)
+                             + "\"");
+    return make_typed_handle({.table = table, .fault = taken});
+  }
+  if (!opened.handle)
+    add_typed(name, table, parts_.node->options);
+  return opened.handle;
+}
+
+void local_groups::end_replicated(group_id group, const error& reason) {
+  caf::strong_actor_ptr handle;
+  {
+    std::lock_guard guard{mutex_};
+    if (is_stopped_)
+      return;
+    for (const auto& [name, one] : groups_)
+      if (const auto found = typed_.find(name); one.group == group && found != typed_.end())
+        handle = found->second.handle;
+  }
+  if (handle)
+    static_cast<typed_handle*>(handle->get())->fail(reason);
+}
+
+shared_bytes local_groups::read_state(const std::string& name, uint32_t version) {
+  group_actor group;
+  {
+    std::lock_guard guard{mutex_};
+    auto found = is_stopped_ ? groups_.end() : groups_.find(name);
+    if (found != groups_.end() && typed_.contains(name))
+      group = found->second.handle;
+  }
+  shared_bytes state;
+  if (!group)
+    return state;
+  const std::chrono::milliseconds timeout{parts_.node->options.proposal_timeout_ms};
+  const query whole{.how = freshness::stale, .payload = encode_nothing()};
+  if (parts_.node->environment->is_cooperative) { // No other thread would run the replica.
+    const auto answer = std::make_shared<std::optional<shared_bytes>>();
+    threads_.system().spawn(
+      [=](caf::event_based_actor* self, const group_actor& asked) {
+        self->request(asked, timeout, whole)
+          .then([answer](const outcome& told) { *answer = told.reply; },
+                [answer](const caf::error&) { answer->emplace(); });
+      },
+      group);
+    parts_.node->environment->wait_until([&] { return answer->has_value(); }, timeout);
+    state = answer->value_or(shared_bytes{});
+  } else {
+    const caf::scoped_actor self{threads_.system()};
+    self->request(group, timeout, whole)
+      .receive([&](const outcome& told) { state = told.reply; }, [](const caf::error&) {});
+  }
+  uint32_t found = 0;
+  if (version != 0 && state.size() >= sizeof found)
+    std::memcpy(&found, state.data(), sizeof found);
+  return found == version ? state : shared_bytes{};
+}
+
+result<gateway::own_actor> local_groups::find_own_actor(const std::string& name) const {
+  const std::lock_guard guard{mutex_};
+  if (is_stopped_)
+    return error{errc::node_stopped, {}};
+  if (const auto found = typed_.find(name);
+      found != typed_.end() && !is_managed(groups_.at(name).generation))
+    return gateway::own_actor{found->second.handle, found->second.table};
+  if (const auto found = not_opened_.find(name); found != not_opened_.end())
+    return error{errc::stopping, found->second.what};
+  if (being_made_.contains(name) || (records_.contains(name) && !groups_.contains(name)))
+    return error{errc::not_member, "this node's program hasn't opened '" + name + "' yet"};
+  return error{errc::not_found, {}};
+}
+
+std::vector<std::string> local_groups::list_own_actors(const std::string& prefix,
+                                                       const std::string& after,
+                                                       size_t limit) const {
+  std::vector<std::string> names;
+  const std::lock_guard guard{mutex_};
+  if (is_stopped_) // The stop empties the maps without the lock.
+    return names;
+  for (auto at = typed_.lower_bound(std::max(prefix, after + '\0'));
+       at != typed_.end() && at->first.starts_with(prefix) && names.size() < limit; ++at)
+    if (!is_managed(groups_.at(at->first).generation))
+      names.push_back(at->first);
+  return names;
+}
+
+bool local_groups::is_replicated_actor(const std::string& name) const {
+  const std::lock_guard guard{mutex_};
+  return lines_.contains(name); // Made before the group, unlike its handle.
+}
+
+} // namespace caucus

@@ -1,0 +1,34 @@
+#pragma once
+
+#include "actors/replicated/effects/effect_runner.hpp"
+
+#include <caf/send.hpp>
+#include <mutex>
+
+namespace caucus {
+
+/// From the machine, which is there first, to the runner of its effects. It also keeps what the
+/// machine shares with the node.
+class runner_line {
+public:
+  void attach(const runner_actor& runner) {
+    const std::lock_guard guard{mutex_};
+    runner_ = caf::actor_cast<caf::weak_actor_ptr>(runner);
+    caf::anon_send(runner, effects_changed{}); // There may be some already.
+  }
+  template <class Message>
+  void tell(Message x) {
+    const std::lock_guard guard{mutex_};
+    if (auto runner = caf::actor_cast<runner_actor>(runner_))
+      caf::anon_send(runner, std::move(x));
+  }
+
+  std::shared_ptr<upgrades::group_version> version; ///< Null: the actor has none.
+  std::atomic<uint64_t> compare_entries{0};
+
+private:
+  std::mutex mutex_;
+  caf::weak_actor_ptr runner_; ///< Null: it will look by itself.
+};
+
+} // namespace caucus

@@ -1,0 +1,183 @@
+#include "actors/node/node_ports.hpp"
+
+#include "actors/admin/control/control_api.hpp"
+#include "actors/clients/client_connection.hpp"
+#include "actors/cluster/service.hpp"
+#include "actors/gateway/gateway.hpp"
+#include "actors/node/access/access_gate.hpp"
+#include "actors/node/change_body.hpp"
+#include "actors/node/startup/waiting_node.hpp"
+
+namespace caucus {
+
+result<cluster::service*> require_cluster(cluster::service* cluster) {
+  if (cluster == nullptr)
+    return error{errc::invalid_option,
+                 "this node has no catalog of the cluster: its feature-level is below 3"};
+  return cluster;
+}
+
+node_ports::node_ports(caf::actor_system& system, const node_parts& parts, local_groups& groups,
+                       std::function<node_health()> health)
+  : system_{system},
+    parts_{parts},
+    groups_{groups},
+    pages_{view_, std::move(health),
+           [&groups](const std::string& name) { return groups.find_group(name); }} {}
+
+result<void> node_ports::open_access() {
+  auto gate = access_gate::open(parts_.node->options, parts_.node->lines);
+  if (!gate)
+    return std::move(gate).reason();
+  access_ = *std::move(gate);
+  return {};
+}
+
+result<void> node_ports::bind() {
+  auto links = parts_.node->environment->make_transport(parts_.node->options);
+  if (!links)
+    return links.reason();
+  parts_.peers->links = *std::move(links);
+  return open_admin_port();
+}
+
+result<void> node_ports::open_admin_port() {
+  auto where = parts_.node->options.admin;
+  if (!where || admin_port_)
+    return {};
+  if (where->host.empty())
+    where->host = parts_.peers->links->local_endpoint().host;
+  const auto serve = [this](const http::exchange_ptr& x) {
+    if (has_started_)
+      return pages_.serve(x);
+    std::unique_lock guard{mutex_};
+    const auto waiting = waiting_node_;
+    guard.unlock();
+    if (waiting)
+      return waiting->serve(x);
+    if (gateway::refuse_while_starting(x, "the node is starting"))
+      return;
+    x->answer({.status = 503,
+               .type = "text/plain; charset=utf-8",
+               .body = "the node is starting\n",
+               .headers = {{"Cache-Control", "no-store"}}});
+  };
+  auto opened = http::lone_port::open(*where, access_->guard(serve));
+  if (!opened)
+    return error{opened.reason().code, "--admin: " + opened.reason().what};
+  admin_port_ = *std::move(opened);
+  parts_.node->log().info("event=admin_port address=" + to_string(admin_port_->address()));
+  return {};
+}
+
+result<cluster::entry_answer> node_ports::wait_for_id() {
+  const auto waiting = std::make_shared<waiting_node>(system_, *parts_.peers, *access_);
+  const auto show_on_admin_port = [this](std::shared_ptr<waiting_node> x) {
+    const std::lock_guard guard{mutex_};
+    waiting_node_ = std::move(x);
+  };
+  show_on_admin_port(waiting);
+  auto answer = waiting->wait();
+  show_on_admin_port(nullptr);
+  if (answer && answer->plan.ids.contains(waiting->process()))
+    answer->admission.node = answer->plan.ids.at(waiting->process());
+  if (parts_.node->environment->is_cooperative)
+    return answer;
+  parts_.node->options.listen.port = parts_.peers->links->local_endpoint().port;
+  parts_.peers->links.reset(); // A transport starts only once.
+  if (const auto bound = answer ? bind() : result<void>{}; !bound)
+    return bound.reason();
+  return answer;
+}
+
+transport::visitors node_ports::serve(std::shared_ptr<cluster::service> cluster,
+                                      control_handle control) {
+  cluster_ = std::move(cluster);
+  if (cluster_) {
+    view_.catalog = &cluster_->copy();
+    view_.health = &cluster_->verdicts();
+  }
+  serve_control_api(std::move(control));
+  // The transport calls none of these once it has stopped.
+  const client_connection::setup how{
+    .system = &system_,
+    .find = [this](const std::string& name) { return find_for_client(name); },
+    .frame_bytes_max = parts_.node->options.frame_bytes_max,
+    .self = parts_.node->options.id,
+    .pages = [this](const http::exchange_ptr& x) { pages_.serve_own(x); },
+    .founding = [this] { return parts_.peers->registry->founding().id.value(); }};
+  return {.on_client =
+            [how](transport::client_link_ptr link) {
+              return std::make_shared<client_connection>(how, std::move(link));
+            },
+          .on_http = access_->guard([this](const http::exchange_ptr& x) { pages_.serve(x); })};
+}
+
+result<caf::strong_actor_ptr> node_ports::find_for_client(const std::string& name) const {
+  if (auto front = cluster_ ? cluster_->proxy_for_visitor(name) : nullptr)
+    return front;
+  const auto found = groups_.find_own_actor(name);
+  if (found)
+    return found->handle;
+  const auto code = found.reason().code;
+  if (code == errc::stopping)
+    return found.reason();
+  return error{
+    errc::no_such_group,
+    "node " + std::to_string(parts_.node->options.id.value())
+      + (code == errc::node_stopped ? " is stopping" : " has no replicated actor '" + name + "'")};
+}
+
+void node_ports::serve_control_api(control_handle control) {
+  const auto made = std::make_shared<const control_api>(control_api::setup{
+    .find_group = [this](const std::string& name) { return groups_.find_group(name); },
+    .read_change = read_change_body,
+    .read_level = read_level_body,
+    .node = view_,
+    .actor = std::move(control),
+    .cluster = require_cluster(cluster_.get()),
+    .read_begin = read_begin_body,
+    .is_replicated_actor =
+      [this](const std::string& name) { return groups_.is_replicated_actor(name); },
+    .read_configure = read_configure_body,
+    .reserve_stop = [this](const http::exchange_ptr& x) { pages_.reserve_stop(x); }});
+  pages_.set_cluster(cluster_.get());
+  gateway::own_actors own;
+  own.find = [this](const std::string& name) -> result<gateway::own_actor> {
+    auto found = groups_.find_own_actor(name);
+    if (!found && found.reason().code == errc::node_stopped)
+      return error{errc::stopping, "the node is stopping; ask another one"};
+    return found;
+  };
+  own.list = std::bind_front(&local_groups::list_own_actors, &groups_);
+  const auto& options = parts_.node->options;
+  const bool is_alone = options.members.size() <= 1 && options.join_at.empty() && !options.join;
+  actor_finder_ = std::make_shared<gateway::actor_finder>(cluster_, std::move(own), is_alone);
+  pages_.set_control_handler([this, made](const http::exchange_ptr& x) {
+    return gateway::serve(x, *actor_finder_, *parts_.peers) || made->serve(x);
+  });
+}
+
+void node_ports::close_admin_port() {
+  if (admin_port_)
+    admin_port_->close();
+}
+
+void node_ports::close_gateway() {
+  if (actor_finder_)
+    actor_finder_->close();
+}
+
+void node_ports::release() {
+  if (access_)
+    access_->stop();
+  admin_port_.reset();
+  pages_.set_control_handler(nullptr);
+}
+
+bool node_ports::is_answering() const {
+  return (parts_.peers->links && parts_.peers->links->has_busy_visitors())
+         || (admin_port_ && !admin_port_->has_ended());
+}
+
+} // namespace caucus

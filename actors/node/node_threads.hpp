@@ -1,0 +1,61 @@
+#pragma once
+
+#include "actors/node/actor_census.hpp"
+#include "actors/workers/worker_watch.hpp"
+
+namespace caucus {
+
+/// The threads of a node, and the count of the actors that live on them. In a simulation there are
+/// no threads, and each home is null. Callers take turns, except for `spawn`, `consensus_home` and
+/// the const functions.
+class node_threads {
+public:
+  node_threads(caf::actor_system& system, bool is_cooperative)
+    : system_{system}, is_cooperative_{is_cooperative} {}
+
+  void start(uint64_t group_workers);
+  /// Call this after all actors have ended.
+  void stop();
+
+  [[nodiscard]] spelling::run_queue* consensus_home(uint64_t shard) const;
+  /// The machines' common thread, or one of this machine alone.
+  [[nodiscard]] spelling::run_queue* machine_home(bool is_own);
+  /// The machine that had this thread for itself has been closed.
+  void give_back(spelling::run_queue* home) { spare_.push_back(home); }
+  /// A new thread, for actors that block.
+  [[nodiscard]] spelling::run_queue* start_thread(std::string name, int niceness = 0);
+
+  /// `if_left`: what it means if a stop waits for this actor.
+  template <class Actor, class... Ts>
+  auto spawn_named(std::string_view if_left, spelling::run_queue* home, Ts&&... xs) {
+    caf::actor_config config{home};
+    auto who = caf::actor_cast<typename Actor::actor_hdl>(
+      system_.spawn_class<Actor, caf::no_spawn_options>(config, home, std::forward<Ts>(xs)...));
+    census_.add(who, if_left);
+    return who;
+  }
+  template <class Actor, class... Ts>
+  auto spawn(spelling::run_queue* home, Ts&&... xs) {
+    return spawn_named<Actor>(actor_census::anybody, home, std::forward<Ts>(xs)...);
+  }
+
+  [[nodiscard]] caf::actor_system& system() const noexcept { return system_; }
+  [[nodiscard]] actor_census& census() noexcept { return census_; }
+  [[nodiscard]] const actor_census& census() const noexcept { return census_; }
+  /// Whether handlers that haven't returned keep other machines from getting a thread.
+  [[nodiscard]] bool is_exhausted() const {
+    return machine_worker_ && machine_worker_->is_exhausted();
+  }
+
+private:
+  caf::actor_system& system_;
+  const bool is_cooperative_;
+  worker_watch watch_; ///< Of the workers that actors share.
+  std::vector<std::unique_ptr<worker>> group_workers_;
+  std::unique_ptr<worker> machine_worker_;
+  std::vector<std::unique_ptr<worker>> own_threads_; ///< Of one actor that blocks, each.
+  std::vector<spelling::run_queue*> spare_;
+  actor_census census_;
+};
+
+} // namespace caucus

@@ -1,0 +1,49 @@
+#include "actors/replicated/handles/version_gate.hpp"
+
+#include "actors/interfaces/caller.hpp"
+#include "actors/message_state/formats.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/replicated/machine/request_parts.hpp"
+
+namespace caucus {
+
+bool version_gate::holds_query(const shared_bytes& query) const {
+  const auto parts = is_open() ? std::nullopt : request_parts::of(query.view());
+  return parts && version_->holds_query(parts->message);
+}
+
+bool version_gate::holds_delivery(const shared_bytes& command) const noexcept {
+  if (!version_ || !is_own(command, own_command::deliver))
+    return false;
+  try { // The application's `inspect`.
+    const auto terms = version_->agreed();
+    const auto delivery = read_own<messaging::delivery>(command.view().substr(own_prefix.size()));
+    return std::ranges::any_of(delivery.messages, [&](const messaging::envelope& x) {
+      const auto& content = x.message.content;
+      const auto* row = find_row(rows_, handlers::hash_of(content.name));
+      if (row == nullptr || x.is_unreadable)
+        return false;
+      // The sender may be a group of the same program that has switched a moment earlier.
+      return terms->takes(row->id) ? terms->are_newer(*row, content.arguments)
+                                   : !version_->has_older_node();
+    });
+  } catch (...) {
+    return false;
+  }
+}
+
+void version_gate::convert(std::span<command> commands) const {
+  if (is_open())
+    return;
+  const auto terms = version_->agreed();
+  for (auto& x : commands)
+    if (auto older = convert_request(rows_, x.payload.view(), terms->scope.limits))
+      x.payload = *std::move(older);
+}
+
+outcome version_gate::refusal_for_now() const {
+  return refusal(version_->is_stalled() ? errc::no_leader : errc::proposal_dropped,
+                 "the group is switching to another version of its program (see caucus kinds)");
+}
+
+} // namespace caucus

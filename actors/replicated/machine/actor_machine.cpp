@@ -1,0 +1,406 @@
+#include "actors/replicated/machine/actor_machine.hpp"
+
+#include "actors/json/text_sink.hpp"
+#include "actors/message_state/idempotency_keys.hpp"
+#include "actors/replicated/machine/hashing_sink.hpp"
+#include "actors/replicated/machine/machine_services.hpp"
+#include "actors/replicated/machine/written_error.hpp"
+#include "actors/shards/shard_names.hpp"
+#include "actors/workers/thrown.hpp"
+#include "actors/workers/worker.hpp"
+
+#include <cstring>
+#include <new>
+
+namespace caucus {
+
+namespace {
+
+shared_bytes reply_with(const auto& value) {
+  return shared_bytes::copy_of(messaging::encode(value));
+}
+
+/// The requests of clients, unlike those of Caucus itself.
+bool is_request(const shared_bytes& bytes) {
+  return !bytes.view().starts_with(own_prefix) || bytes.size() == own_prefix.size()
+         || is_own(bytes, own_command::named) || is_own(bytes, own_command::list_names);
+}
+
+error refusal_of_query(const handler_row* row) {
+  return {errc::rejected_by_machine,
+          row != nullptr
+            ? row->name + " is a command in this node's program, not a query"
+            : "this program has no handler for the query; start its newest version on this node"};
+}
+
+} // namespace
+
+actor_machine::actor_machine(handler_table table, machine_listener tells, std::string group)
+  : table_{std::move(table)}, tells_{std::move(tells)}, group_{std::move(group)} {}
+
+apply_result actor_machine::apply(const apply_context& context, const shared_bytes& command) {
+  const auto before = std::exchange(last_, context).index;
+  due_.reset();
+  if (command.view() == own_prefix) { // It changes nothing.
+    compare_if_due(before);
+    return shared_bytes{};
+  }
+  auto reply = is_request(command) ? apply_request(command.view())
+               : is_own(command, own_command::keyed)
+                 ? apply_keyed(command.view())
+                 : apply_own(command.view().substr(own_prefix.size()));
+  if (messages_)
+    publish();
+  if (!is_own(command, own_command::compare)) // Else comparing would go on by itself.
+    compare_if_due(before);
+  return reply;
+}
+
+actor_machine::invocation actor_machine::read_request(std::string_view bytes) const {
+  uint32_t id = 0;
+  if (bytes.size() < sizeof id)
+    return {};
+  std::memcpy(&id, bytes.data(), sizeof id);
+  return {.row = table_.find(id),
+          .arguments = bytes.substr(sizeof id),
+          .is_from_outside = true,
+          .message = id};
+}
+
+apply_result actor_machine::execute_request(const invocation& x) {
+  if (auto refused = refusal_of_new(x.message, {}))
+    return *std::move(refused);
+  require_command(x.row);
+  const auto reply = run_in_version(x);
+  return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
+}
+
+apply_result actor_machine::evaluate_request(const invocation& x) const {
+  if (auto refused = refusal_of_new(x.message, {}))
+    return *std::move(refused);
+  if (x.row == nullptr || x.row->is_command)
+    return refusal_of_query(x.row);
+  return shared_bytes::copy_of(evaluate(x));
+}
+
+void actor_machine::require_command(const handler_row* row) {
+  // Another program's replicas may know it: who doesn't must not go on with a state of its own.
+  if (row == nullptr || !row->is_command)
+    throw unreadable_command{"this program has no handler for a command in the log"
+                             + (row ? ": " + row->name + " is a query here" : std::string{})};
+}
+
+void actor_machine::check_own_messages(effects& asked) const {
+  const auto check = [this](const std::string& name) {
+    if (table_.find_command(name) == nullptr)
+      throw std::logic_error{"it asks to be sent " + name
+                             + ", which isn't a command of its interface"};
+  };
+  for (const auto& x : asked.asked())
+    if (x.kind != effect::kind::send)
+      check(x.message);
+  for (const auto& x : asked.messages())
+    for (const auto* answer : {&x.on_result, &x.on_error})
+      if (!answer->name.empty())
+        check(answer->name);
+  if (terms_)
+    drop_new_messages(asked);
+}
+
+std::string actor_machine::result_of_thrown(const handler_row& row) {
+  try {
+    throw;
+  } catch (const unreadable_command&) {
+    throw;
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const disk_failure&) {
+    throw;
+  } catch (...) {
+    std::string result;
+    handlers::write_error(
+      caf::make_error(caf::sec::runtime_error, row.name + " threw: " + describe_thrown()), result);
+    return result;
+  }
+}
+
+result<void> actor_machine::admit_messages(effects& asked) const {
+  if (messages_)
+    for (const auto& x : asked.messages())
+      if (const auto full = messages_->outgoing().full_queue_for(x))
+        return error{errc::machine_busy, "too many messages are waiting for '" + *full
+                                           + "'; try again later (see caucus actors)"};
+  return {};
+}
+
+void actor_machine::take_effects(effects& asked, std::string_view sender_kind,
+                                 std::string_view sender_name) {
+  for (auto& x : asked.messages()) {
+    messages().send(last_, {std::move(x), std::string{sender_kind}, std::string{sender_name}});
+    has_news_for_relay_ = true;
+  }
+  const bool has_changed = !asked.asked().empty() || !asked.cancelled().empty();
+  effects_.take(asked);
+  if (has_changed && tells_.on_effects)
+    tells_.on_effects(asked.cancelled());
+}
+
+void actor_machine::note_change(std::string_view actor) {
+  if (changes_)
+    changes_->add(last_.index.value(), table_.is_sharded ? hash_actor_name(actor) : 0);
+}
+
+apply_result actor_machine::apply_keyed(std::string_view command) {
+  const auto keyed = split_keyed(command);
+  if (!keyed)
+    throw unreadable_command{"a command's idempotency key doesn't decode"};
+  if (table_.state.applied_index != nullptr) // It doesn't replay its log, so it would forget.
+    return error{errc::rejected_by_machine,
+                 "an actor that keeps its own state (applied_index) takes no idempotency keys"};
+  const auto named = split_named(keyed->request);
+  const messaging::idempotency_keys::use use{named ? named->first : "", keyed->key,
+                                             hash_of_bytes(keyed->request), keyed->timeout_ms};
+  messaging::idempotency_keys keys{messages().table()};
+  auto earlier = keys.find(last_, use);
+  if (earlier && earlier->front() == static_cast<char>(messaging::key_verdict::other_request))
+    if (const auto older = as_before_switch(keyed->request))
+      earlier =
+        keys.find(last_, {use.actor, use.key, hash_of_bytes(older->view()), use.timeout_ms});
+  was_repetition_ = earlier.has_value();
+  if (earlier)
+    return shared_bytes::copy_of(*earlier);
+  auto reply = apply_request(keyed->request);
+  if (!reply) // Nothing was executed, so a retry may be.
+    return reply;
+  keys.add(last_, use, reply->view());
+  return shared_bytes::copy_of(static_cast<char>(messaging::key_verdict::executed)
+                               + std::string{reply->view()});
+}
+
+apply_result actor_machine::apply_own(std::string_view command) {
+  switch (const auto kind = static_cast<own_command>(command.front())) {
+    case own_command::arrived:
+      for (const auto id : read_own<std::vector<uint64_t>>(command))
+        if (effects_.remove(id))
+          forget_effect(id);
+      return shared_bytes{};
+    case own_command::due: return apply_due(read_own<uint64_t>(command));
+    case own_command::found: {
+      auto found = read_own<found_actor>(command);
+      effects_.note_found(found.id, std::move(found.who));
+      return shared_bytes{};
+    }
+    case own_command::compare: {
+      const auto vote = read_own<digest_vote>(command);
+      if (vote.format == digest_format() && votes_.is_outvoted_by(vote))
+        throw std::runtime_error{"after entry " + std::to_string(vote.index)
+                                 + " its state differed from that of most replicas: a handler uses "
+                                   "something that differs between them"};
+      return shared_bytes{};
+    }
+    case own_command::switch_version:
+      return apply_switch(read_own<upgrades::version_record>(command));
+    default: return apply_messaging(kind, command);
+  }
+}
+
+apply_result actor_machine::apply_due(uint64_t id) {
+  due_ = effects_.remove(id);
+  if (!due_)
+    return shared_bytes{};
+  const auto actor = forget_effect(id);
+  const auto* row = table_.find_command(due_->message);
+  const auto removed = refusal_of_new(handlers::hash_of(due_->message), due_->message);
+  if (!removed)
+    require_command(row);
+  const auto reply = removed ? result<std::string>{*removed}
+                             : execute({.row = row, .arguments = due_->arguments, .actor = actor});
+  if (table_.is_sharded && (!reply || reply->front() != 0)) { // Nobody else would hear of it.
+    const auto kind = kind_of(group_);
+    messages().add_dead_letter(
+      last_, {{kind, actor, {due_->message, due_->arguments}}, kind, actor},
+      reply ? read_written_error(std::string_view{*reply}.substr(1)).text : reply.reason().what,
+      false);
+  }
+  if (removed)
+    due_.reset();
+  return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
+}
+
+apply_result actor_machine::apply_messaging(own_command kind, std::string_view command) {
+  if (table_.state.applied_index != nullptr) { // It doesn't replay its log, so it would forget.
+    if (kind == own_command::hold)
+      return reply_with(true);
+    if (kind == own_command::deliver || kind == own_command::dead_letters)
+      return error{errc::rejected_by_machine,
+                   "an actor that keeps its own state (applied_index) takes no messages"};
+  }
+  has_news_for_relay_ = true;
+  switch (kind) {
+    case own_command::deliver: {
+      const auto receipt = messages().deliver(
+        last_, read_own<messaging::delivery>(command),
+        [this](const auto& x, uint64_t position) { return execute_message(x, position); });
+      return receipt ? apply_result{reply_with(*receipt)} : receipt.reason();
+    }
+    case own_command::settle: {
+      const auto settled = messages().settle(last_, read_own<messaging::settlement>(command));
+      return settled ? apply_result{shared_bytes{}} : settled.reason();
+    }
+    case own_command::resolve:
+      messages().resolve(last_, read_own<messaging::resolution>(command));
+      return shared_bytes{};
+    case own_command::hold:
+      return reply_with(messages().change_hold(last_, read_own<messaging::hold>(command)));
+    case own_command::dead_letters:
+      return reply_with(
+        messages().change_dead_letters(last_, read_own<messaging::dead_letter_order>(command)));
+    default: throw unreadable_command{"this program is older than a command in the log"};
+  }
+}
+
+messaging::execution actor_machine::execute_message(const messaging::envelope& x,
+                                                    uint64_t position) {
+  const auto& content = x.message.content;
+  if (!is_receiver(x.message))
+    return {.error = "the group '" + group_ + "' doesn't have this actor"};
+  if (x.is_unreadable)
+    return {.error = "the receiver's program has no handler that can read " + content.name};
+  const invocation call{.row = table_.find(handlers::hash_of(content.name)),
+                        .arguments = content.arguments,
+                        .actor = x.message.name,
+                        .position = position};
+  if (const auto refused = refusal_of_new(handlers::hash_of(content.name), content.name))
+    return {.error = refused->what};
+  if (call.row == nullptr)
+    require_command(nullptr);
+  result<std::string> reply = std::string{};
+  try {
+    reply = run_in_version(call);
+  } catch (...) {
+    if (call.row->is_command)
+      throw;
+    reply = result_of_thrown(*call.row);
+  }
+  if (!reply)
+    return {.error = reply.reason().what};
+  const auto& written = *reply;
+  if (written.front() != 0)
+    return {.error = read_written_error(std::string_view{written}.substr(1)).text};
+  return {.result = written.substr(1)};
+}
+
+void actor_machine::compare_if_due(index_t before) {
+  const auto every =
+    tells_.compare_entries != nullptr ? tells_.compare_entries->load(std::memory_order_relaxed) : 0;
+  const auto now = last_.index.value();
+  if (every == 0 || now / every == before.value() / every)
+    return;
+  if (last_.is_replay) // Perhaps by another program than the one that voted.
+    return;
+  const auto found = digest();
+  votes_.note_own(now, found);
+  if (tells_.on_digest)
+    tells_.on_digest({.index = now, .digest = found, .format = digest_format()});
+}
+
+void actor_machine::skip(const shared_bytes& command) {
+  // Else the next leader would have the timer, or the sender its messages, executed once more.
+  if (is_own(command, own_command::due)) {
+    const auto id = read_own<uint64_t>(command.view().substr(own_prefix.size()));
+    if (effects_.remove(id))
+      forget_effect(id);
+  } else if (is_own(command, own_command::deliver) && table_.state.applied_index == nullptr) {
+    const auto left_out = [](const auto&, uint64_t) {
+      return messaging::execution{.error = "skipped by an operator"};
+    };
+    static_cast<void>(messages().deliver(
+      last_, read_own<messaging::delivery>(command.view().substr(own_prefix.size())), left_out));
+    publish();
+  }
+}
+
+apply_result actor_machine::query(const shared_bytes& question) const {
+  constexpr size_t effects_bytes = size_t{1} << 20;
+  if (is_request(question))
+    return answer_request(question);
+  const auto own = question.view().substr(own_prefix.size());
+  switch (static_cast<own_command>(own.front())) {
+    case own_command::effects_after:
+      return reply_with(effects_.after(read_own<uint64_t>(own), effects_bytes));
+    case own_command::outgoing:
+      return reply_with(
+        messages_ ? messages_->read_outgoing(last_, read_own<messaging::outgoing_query>(own))
+                  : messaging::outgoing_page{});
+    case own_command::list_dead_letters:
+      return reply_with(messages_ ? messages_->read_dead_letters(read_own<uint64_t>(own))
+                                  : std::vector<messaging::dead_letter>{});
+    case own_command::show_state:
+      return shared_bytes::copy_of(show_state(read_own<std::string>(own)));
+    case own_command::changes:
+      if (!changes_)
+        changes_ = std::make_unique<change_log>(
+          std::max(last_.index, applied_index().value_or(index_t{})).value());
+      return reply_with(changes_->after(read_own<uint64_t>(own)));
+    case own_command::group_version: return reply_with(terms_ ? terms_->record.serial : 0);
+    case own_command::program_types:
+      return reply_with(version() != nullptr ? version()->program().types : type_versions{});
+    case own_command::convert_result: return convert_result(own);
+    default:
+      return error{errc::rejected_by_machine,
+                   "this program doesn't know the query; start its newest version on this node"};
+  }
+}
+
+std::string actor_machine::show_state(std::string_view actor) const {
+  constexpr size_t shown_bytes_max = size_t{1} << 20;
+  const auto state = find_state(actor);
+  if (!state)
+    return R"({"exists":false,"is_truncated":false,"state":null})";
+  if (!table_.is_sharded)
+    worker::step_aside(); // Its `inspect` may go through a large state.
+  json_codec::text_sink json{shown_bytes_max};
+  if (const auto failed = table_.state.write_json(state.get(), json);
+      failed && !json.is_truncated())
+    throw std::runtime_error{"the state can't be written: " + to_string(failed)};
+  return std::string{R"({"exists":true,"is_truncated":)"} + (json.is_truncated() ? "true" : "false")
+         + R"(,"state":)" + json.take() + "}";
+}
+
+messaging::message_state& actor_machine::messages() {
+  if (!messages_)
+    messages_ = std::make_unique<messaging::message_state>(
+      tells_.services ? tells_.services->scratch : nullptr, group_);
+  return *messages_;
+}
+
+void actor_machine::publish() {
+  if (messages_ && messages_->is_blank() && !table_.is_sharded)
+    messages_.reset(); // Its snapshots keep the format that older releases read.
+  if (!messages_ || !tells_.services) {
+    gauge_.reset();
+    return;
+  }
+  if (!gauge_)
+    gauge_ = tells_.services->board->add(group_, table_.is_sharded);
+  constexpr auto relaxed = std::memory_order_relaxed;
+  const auto& outgoing = messages_->outgoing();
+  gauge_->memory_bytes.store(messages_->table().memory_bytes(), relaxed);
+  gauge_->file_bytes.store(messages_->table().file_bytes(), relaxed);
+  gauge_->undelivered.store(outgoing.size(), relaxed);
+  gauge_->oldest_sent_ns.store(outgoing.oldest_sent_ns(), relaxed);
+  gauge_->dead_letters.store(messages_->dead_letters(), relaxed);
+  gauge_->is_held.store(messages_->is_held(last_), relaxed);
+  gauge_->has_level.store(table_.is_sharded || messages_->has_level(), relaxed);
+  if (std::exchange(has_news_for_relay_, false) && outgoing.size() != 0
+      && tells_.services->on_messages && !gauge_->is_relay_told.exchange(true))
+    tells_.services->on_messages(gauge_);
+}
+
+uint64_t actor_machine::state_format() const {
+  std::string outline;
+  hashing_sink hash;
+  return table_.state.outline(outline, type_limits()) || hash.take(outline) ? 0 : hash.hash();
+}
+
+} // namespace caucus

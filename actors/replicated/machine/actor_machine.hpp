@@ -1,0 +1,145 @@
+#pragma once
+
+#include "actors/message_state/message_state.hpp"
+#include "actors/replicated/machine/change_log.hpp"
+#include "actors/replicated/machine/outbox.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/reports/actor_board.hpp"
+#include "actors/upgrades/group_version.hpp"
+#include "caucus/detail/handler_table.hpp"
+
+namespace caucus {
+
+/// What the machines of a single replicated actor and of a shard have in common: effects, messages
+/// between actors, idempotency keys, versions of the program, and the comparison of replicas. A
+/// subclass keeps the state and runs handlers.
+///
+/// A reply is a result as `handlers::read_result` reads it, also if that is the handler's error: it
+/// is the same on every replica.
+class actor_machine : public state_machine {
+public:
+  apply_result apply(const apply_context& context, const shared_bytes& command) final;
+  void skip(const shared_bytes& command) final;
+  void pass(const apply_context& context) final {
+    last_ = context;
+    changes_.reset();
+  }
+  [[nodiscard]] apply_result query(const shared_bytes& question) const final;
+
+protected:
+  /// One call of a handler.
+  struct invocation {
+    const handler_row* row = nullptr;
+    std::string_view arguments{};
+    std::string_view actor{}; ///< In a shard.
+    /// Only commands from outside are refused because too many messages wait. Otherwise two groups
+    /// that are full of messages for each other would stay so.
+    bool is_from_outside = false;
+    uint64_t position = 0; ///< In a delivery, from 1.
+    uint32_t message = 0;  ///< Its id, in a request.
+  };
+
+  actor_machine(handler_table table, machine_listener tells, std::string group);
+
+  /// A command or a query of a client.
+  virtual apply_result apply_request(std::string_view command) = 0;
+  [[nodiscard]] virtual apply_result answer_request(const shared_bytes& question) const = 0;
+  /// Runs a command's handler. An error: it was refused, and has changed nothing.
+  virtual result<std::string> execute(const invocation& x) = 0;
+  /// Runs a query's handler. Throws what that throws.
+  [[nodiscard]] virtual std::string evaluate(const invocation& x) const = 0;
+  /// The state of an actor, for operators. Null: a named actor has none.
+  [[nodiscard]] virtual state_operations::pointer find_state(std::string_view actor) const = 0;
+  /// Whether the receiver of a message is an actor of this group.
+  [[nodiscard]] virtual bool is_receiver(const handlers::addressed_message& x) const = 0;
+  /// An effect is done. @returns the named actor that has asked for it.
+  virtual std::string forget_effect(uint64_t /*id*/) { return {}; }
+  /// Only the digests of replicas that agree in this number can be compared.
+  [[nodiscard]] virtual uint64_t digest_format() const = 0;
+  /// Gives the state's fields that are newer than `limits` their initial values. `is_first`: the
+  /// group has had no version so far.
+  virtual void reset_new_fields(const type_versions& limits, bool is_first) = 0;
+  virtual void on_version_change() = 0;
+
+  /// The row and the arguments of a request; no row if this program has none.
+  [[nodiscard]] invocation read_request(std::string_view bytes) const;
+  /// Runs a client's command, unless the group's version doesn't have it.
+  apply_result execute_request(const invocation& x);
+  /// Answers a client's query, with the same exception.
+  [[nodiscard]] apply_result evaluate_request(const invocation& x) const;
+  /// What a handler gets as its context.
+  [[nodiscard]] effects effects_for(std::string_view actor, const invocation& x) const {
+    return {{last_, actor, x.position, terms_ ? &terms_->scope : nullptr}, effects_.next_id()};
+  }
+  /// The versions in which the state is written.
+  [[nodiscard]] const type_versions* type_limits() const noexcept {
+    return terms_ ? &terms_->scope.limits : nullptr;
+  }
+  /// Before a snapshot's state is read. Fails if this program is too old for it.
+  result<void> restore_version(const upgrades::version_record& record);
+  /// Throws `unreadable_command` unless this is a command's row.
+  static void require_command(const handler_row* row);
+  /// Throws if the handler wants to be sent something that isn't a command of its interface. Drops
+  /// the messages that the group's version doesn't have.
+  void check_own_messages(effects& asked) const;
+  /// Within a `catch` block: the result that tells a caller of the exception. Failures of this
+  /// replica alone are thrown on.
+  static std::string result_of_thrown(const handler_row& row);
+  /// The refusal of a command from outside that would add to a full queue.
+  [[nodiscard]] result<void> admit_messages(effects& asked) const;
+  /// Adds what a handler has asked for to the replicated state.
+  void take_effects(effects& asked, std::string_view sender_kind, std::string_view sender_name);
+
+  /// A handler has run, so subscriptions to this actor have to run their queries again.
+  void note_change(std::string_view actor);
+
+  /// Made at its first use, since most groups never need it.
+  messaging::message_state& messages();
+  /// After each change of the state: updates the gauge, and tells the relay of new messages.
+  void publish();
+  /// A hash of how states of this type are laid out.
+  [[nodiscard]] uint64_t state_format() const;
+
+  handler_table table_;
+  machine_listener tells_;
+  std::string group_;
+  upgrades::terms_ptr terms_; ///< Null until the group has recorded a version.
+  outbox effects_;
+  std::unique_ptr<messaging::message_state> messages_;
+  actor_board::gauge_ptr gauge_; ///< Null without `messages_`, or without a node.
+  apply_context last_;           ///< Of the newest command that this life has executed.
+  std::optional<effect> due_;    ///< Whose message that was, if its time had come.
+  bool was_repetition_ = false;  ///< The newest command had a key that was known.
+  /// Null until a subscriber asks for changes, and again after the state was replaced.
+  mutable std::unique_ptr<change_log> changes_;
+
+private:
+  apply_result apply_own(std::string_view command);
+  apply_result apply_keyed(std::string_view command);
+  [[nodiscard]] std::string show_state(std::string_view actor) const;
+  apply_result apply_due(uint64_t id);
+  apply_result apply_messaging(own_command kind, std::string_view command);
+  messaging::execution execute_message(const messaging::envelope& x, uint64_t position);
+  /// Once there have been so many entries.
+  void compare_if_due(index_t before);
+
+  // actor_machine_versions.cpp
+  /// Null: the state keeps itself. A machine without a node makes it at its first use.
+  [[nodiscard]] upgrades::group_version* version() const;
+  apply_result apply_switch(const upgrades::version_record& next);
+  /// Nothing if the group's version has the message. `name` may be empty.
+  [[nodiscard]] std::optional<error> refusal_of_new(uint32_t message, std::string_view name) const;
+  [[nodiscard]] std::optional<error> refusal_of_arguments(const invocation& x) const;
+  /// Runs a handler for an entry of the log, unless its arguments are newer than the group.
+  result<std::string> run_in_version(const invocation& x);
+  void drop_new_messages(effects& asked) const;
+  /// The bytes that this request would have had before the last switch, if they differ.
+  [[nodiscard]] std::optional<shared_bytes> as_before_switch(std::string_view request) const;
+  [[nodiscard]] apply_result convert_result(std::string_view query) const;
+
+  mutable std::shared_ptr<upgrades::group_version> version_ = tells_.version;
+  digest_votes votes_;
+  bool has_news_for_relay_ = false;
+};
+
+} // namespace caucus

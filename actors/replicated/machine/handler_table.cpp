@@ -1,0 +1,56 @@
+#include "caucus/detail/handler_table.hpp"
+
+#include "actors/replicated/machine/request_parts.hpp"
+#include "caucus/detail/handler_values.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
+#include "caucus/detail/spelling/error_category.hpp"
+
+#include <caf/message_builder.hpp>
+
+#include <algorithm>
+
+namespace caucus {
+
+const handler_row* handler_table::find(const spelling::content& asked) const {
+  const auto found = std::find_if(rows.begin(), rows.end(),
+                                  [&](const handler_row& row) { return row.matches(asked); });
+  return found == rows.end() ? nullptr : &*found;
+}
+
+const handler_row* handler_table::find(uint32_t id) const { return find_row(rows, id); }
+
+const handler_row* handler_table::find_command(const std::string& name) const {
+  const auto found = std::find_if(rows.begin(), rows.end(), [&](const handler_row& row) {
+    return row.is_command && row.name == name;
+  });
+  return found == rows.end() ? nullptr : &*found;
+}
+
+namespace handlers {
+
+void write_error(const caf::error& what, std::string& to) {
+  std::vector<std::string> texts;
+  const auto& context = what.context();
+  for (size_t i = 0; i < context.size(); ++i)
+    texts.push_back(context.match_element<std::string>(i) ? context.get_as<std::string>(i)
+                                                          : spelling::text_at(context, i));
+  to.push_back(1);
+  if (archive_writer{to}(what.code(), static_cast<uint64_t>(what.category()), texts))
+    throw std::runtime_error{"its error can't be written"};
+}
+
+caf::error read_error(archive_reader& from, caf::error& what) {
+  uint8_t code = 0;
+  uint64_t category = 0;
+  std::vector<std::string> texts;
+  if (auto failed = from(code, category, texts))
+    return failed;
+  caf::message_builder context;
+  for (auto& text : texts)
+    context.append(std::move(text));
+  what = make_error(code, category, context.to_message());
+  return {};
+}
+
+} // namespace handlers
+} // namespace caucus

@@ -1,0 +1,19 @@
+#pragma once
+
+#include "actors/reports/actor_board.hpp"
+#include "actors/tables/scratch_space.hpp"
+
+#include <functional>
+
+namespace caucus {
+
+/// What a node gives to the machines of shards, and of groups that exchange messages. Machines may
+/// outlive their node, so they share it.
+struct machine_services {
+  std::shared_ptr<scratch_space> scratch;
+  std::shared_ptr<actor_board> board;
+  /// Tells the relay that a group has messages to deliver. Called on the machine's thread.
+  std::function<void(const actor_board::gauge_ptr&)> on_messages;
+};
+
+} // namespace caucus

@@ -1,0 +1,76 @@
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+namespace caucus {
+
+/// The figures of a shard, or of a group that exchanges messages. Only the group's machine writes
+/// them.
+struct actor_gauge {
+  std::string group;
+  bool is_shard = false;
+
+  std::atomic<uint64_t> actors{0};
+  std::atomic<uint64_t> commands{0}; ///< Executed since this replica was opened.
+  std::atomic<uint64_t> memory_bytes{0};
+  std::atomic<uint64_t> file_bytes{0};
+  std::atomic<uint64_t> undelivered{0};
+  std::atomic<int64_t> oldest_sent_ns{0}; ///< By the log's time; 0 if nothing is undelivered.
+  std::atomic<uint64_t> dead_letters{0};
+  /// Its log shows that all nodes have spoken the feature level of messages.
+  std::atomic<bool> has_level{false};
+  std::atomic<bool> is_held{false}; ///< By a backup, as of the last entry.
+  /// The relay has been told of new messages, and hasn't looked yet. The relay resets it.
+  std::atomic<bool> is_relay_told{false};
+
+  /// How long the oldest undelivered message has waited.
+  [[nodiscard]] int64_t oldest_age_ns(int64_t wall_ns) const {
+    const auto sent_ns = oldest_sent_ns.load();
+    return undelivered == 0 || sent_ns == 0 || sent_ns > wall_ns ? 0 : wall_ns - sent_ns;
+  }
+};
+
+/// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.
+class actor_board {
+public:
+  using gauge_ptr = std::shared_ptr<actor_gauge>;
+
+  gauge_ptr add(const std::string& group, bool is_shard) {
+    auto gauge = std::make_shared<actor_gauge>();
+    gauge->group = group;
+    gauge->is_shard = is_shard;
+    const std::lock_guard guard{mutex_};
+    gauges_.insert_or_assign(group, gauge);
+    return gauge;
+  }
+  /// Null unless the group is a shard, or exchanges messages.
+  [[nodiscard]] gauge_ptr find(const std::string& group) {
+    const std::lock_guard guard{mutex_};
+    const auto found = gauges_.find(group);
+    return found == gauges_.end() ? nullptr : found->second.lock();
+  }
+  /// In the order of the groups' names.
+  [[nodiscard]] std::vector<gauge_ptr> all() {
+    std::vector<gauge_ptr> found;
+    const std::lock_guard guard{mutex_};
+    std::erase_if(gauges_, [&](const auto& x) {
+      auto gauge = x.second.lock();
+      if (!gauge)
+        return true;
+      found.push_back(std::move(gauge));
+      return false;
+    });
+    return found;
+  }
+
+private:
+  std::mutex mutex_;
+  std::map<std::string, std::weak_ptr<actor_gauge>> gauges_;
+};
+
+} // namespace caucus

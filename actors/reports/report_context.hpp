@@ -1,0 +1,36 @@
+#pragma once
+
+#include "actors/reports/actor_board.hpp"
+#include "actors/reports/clock_check.hpp"
+#include "actors/reports/group_board.hpp"
+#include "actors/reports/leader_lines.hpp"
+#include "actors/reports/led_groups.hpp"
+#include "actors/reports/member_news.hpp"
+#include "actors/reports/replica_table.hpp"
+#include "actors/reports/shared_configurations.hpp"
+#include "base/generation.hpp"
+
+namespace caucus {
+
+/// What the node's replicas report about themselves, so that readers needn't ask or wake them.
+struct report_context {
+  group_board board;
+  group_board own_board; ///< The catalog's replica, which isn't shown among the groups.
+  std::shared_ptr<actor_board> actors = std::make_shared<actor_board>(); ///< Shared with machines.
+  replica_table replicas;
+  shared_configurations configurations; ///< The members in these reports.
+  unready_groups unready;
+  member_news news;
+  led_groups led; ///< Filled when the node stops.
+  // These two limit the log lines of all replicas together.
+  leader_lines on_leaders;
+  clock_check clock;
+
+  [[nodiscard]] group_board& board_for(uint64_t generation) {
+    return is_directory(generation) ? own_board : board;
+  }
+};
+
+using report_context_ptr = std::shared_ptr<report_context>;
+
+} // namespace caucus

@@ -1,0 +1,23 @@
+#pragma once
+
+#include "actors/interfaces/storage_interfaces.hpp"
+#include "actors/storage/snapshot_transfers.hpp"
+#include "actors/storage/storage_room.hpp"
+
+namespace caucus {
+
+class snapshot_store;
+
+/// The actors that use the node's disk, and what they report about it.
+struct storage_context {
+  wal_writer_actor wal;
+  log_reader_actor reader;
+  snapshotter_actor snapshots;
+  std::shared_ptr<const snapshot_store> store;
+  storage_room room;
+  snapshot_transfers transfers;
+};
+
+using storage_context_ptr = std::shared_ptr<storage_context>;
+
+} // namespace caucus

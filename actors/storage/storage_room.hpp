@@ -1,0 +1,72 @@
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <cstdint>
+#include <mutex>
+#include <string>
+
+namespace caucus {
+
+/// Whether the node's disk has room for entries: the log's writer tells, all replicas look. The log
+/// has set its room aside, so snapshots and scratch files may lack theirs before. Thread-safe.
+class storage_room {
+public:
+  [[nodiscard]] bool is_there() const noexcept { return is_there_.load(std::memory_order_relaxed); }
+  /// For people; empty while there is room.
+  [[nodiscard]] std::string why_not() const {
+    const std::lock_guard guard{mutex_};
+    return why_not_;
+  }
+
+  /// An empty `why_not`: there is room.
+  void tell(std::string why_not) {
+    const std::lock_guard guard{mutex_};
+    why_not_ = std::move(why_not);
+    is_there_.store(why_not_.empty(), std::memory_order_relaxed);
+  }
+
+  /// While there is no room: what the log can still take, in the blocks that it already has.
+  [[nodiscard]] uint64_t log_bytes_left() const noexcept { return log_bytes_left_; }
+  void set_log_bytes_left(uint64_t bytes) noexcept { log_bytes_left_ = bytes; }
+
+  /// While there is no room: how many bytes small snapshots, which are stored in the log, may use.
+  void set_snapshot_budget(uint64_t bytes) {
+    const std::lock_guard guard{mutex_};
+    snapshot_budget_ = bytes;
+  }
+  /// Whether the log can take a small snapshot of this size. If so, it is charged to the budget.
+  [[nodiscard]] bool reserve_for_snapshot(uint64_t bytes) {
+    const std::lock_guard guard{mutex_};
+    if (is_there())
+      return true;
+    if (bytes > snapshot_budget_)
+      return false;
+    snapshot_budget_ -= bytes;
+    return true;
+  }
+
+  /// How much room a snapshot or a scratch file has lacked; 0: there is enough for all that is
+  /// known.
+  [[nodiscard]] uint64_t file_bytes_needed() const noexcept { return file_bytes_needed_; }
+  [[nodiscard]] bool has_room_for_files() const noexcept { return file_bytes_needed_ == 0; }
+  /// A file of about this size couldn't be written; 0: its size is unknown.
+  void note_no_room_for_file(uint64_t bytes) {
+    const std::lock_guard guard{mutex_};
+    file_bytes_needed_ = std::max(file_bytes_needed_.load(), bytes + file_bytes_min);
+  }
+  void note_room_for_files() noexcept { file_bytes_needed_ = 0; }
+
+  /// With less free space a disk counts as too full for files.
+  static constexpr uint64_t file_bytes_min = uint64_t{1} << 20;
+
+private:
+  std::atomic<bool> is_there_{true};
+  std::atomic<uint64_t> log_bytes_left_{0};
+  std::atomic<uint64_t> file_bytes_needed_{0};
+  mutable std::mutex mutex_;
+  std::string why_not_;
+  uint64_t snapshot_budget_ = 0;
+};
+
+} // namespace caucus

@@ -1,0 +1,160 @@
+#include "apps/caucus/cluster/message_holds.hpp"
+
+#include "actors/shards/shard_names.hpp"
+#include "apps/caucus/cluster/actor_stats.hpp"
+#include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/text/printable.hpp"
+#include "base/feature_level.hpp"
+
+#include <random>
+#include <thread>
+
+namespace caucus_tool {
+
+namespace {
+
+constexpr std::chrono::milliseconds hold_duration_min{15'000};
+/// Renewing all holds must take a small part of their duration.
+constexpr std::chrono::milliseconds hold_duration_per_group{30};
+constexpr std::chrono::milliseconds hold_retry_timeout_max{20'000};
+constexpr std::chrono::milliseconds hold_retry_pause{100};
+constexpr int listings_max = 20;
+
+bool is_closed(const json& group) { return string_field(group, "state") == "closed"; }
+
+uint64_t random_hold_id() {
+  std::random_device source;
+  // Small enough to be exact as a double, as JSON needs.
+  return (uint64_t{source()} << 20) + source();
+}
+
+} // namespace
+
+message_holds::message_holds(const cluster_options& options, cluster_client& client,
+                             std::set<std::string> left_out)
+  : client_{client},
+    left_out_{std::move(left_out)},
+    timeout_{std::min(std::chrono::milliseconds{options.timeout_ms}, hold_retry_timeout_max)},
+    id_{random_hold_id()} {}
+
+message_holds::~message_holds() {
+  // Stop after `duration_`, when the remaining holds have expired anyway.
+  for (const auto deadline = clock::now() + duration_; !held_.empty() && clock::now() < deadline;)
+    release_hold(held_.begin()->first);
+}
+
+bool message_holds::needs_hold(const json& group) const {
+  const auto state = string_field(group, "state");
+  return state != "lost" && state != "deleting" && state != "closed"
+         && !left_out_.contains(string_field(group, "group"));
+}
+
+bool message_holds::are_messages_used() {
+  const auto stats = actor_stats::gather(client_);
+  return std::ranges::any_of(
+           stats.groups,
+           [](const auto& entry) { return bool_field(entry.second, "is_delivering"); })
+         || (stats.has_unqueried_replicas
+             && stats.feature_level >= caucus::feature_level::named_actors);
+}
+
+json message_holds::hold_all() {
+  auto listed = list_current_groups(client_);
+  const auto is_shard = [](const json& group) {
+    return caucus::parse_shard_name(string_field(group, "group")).has_value();
+  };
+  is_needed_ = std::ranges::any_of(listed, is_shard) || are_messages_used();
+  duration_ = hold_duration_min + hold_duration_per_group * listed.size();
+  renewed_at_ = clock::now();
+  for (int listings = 1; is_needed_; ++listings) {
+    bool has_new = false;
+    for (const auto& group : listed) {
+      const auto encoded = string_field(group, "encoded");
+      if (!needs_hold(group) || held_.contains(encoded))
+        continue;
+      has_new = true;
+      if (request_hold(encoded, string_field(group, "group"), "hold-messages"))
+        held_.emplace(encoded, string_field(group, "group"));
+      renew_if_due();
+    }
+    if (!has_new)
+      break;
+    if (listings == listings_max)
+      throw failure{1, "no backup: groups are created faster than their messages can be held"};
+    listed = list_current_groups(
+      client_); // A new group may have received messages before their sender was held.
+  }
+  return listed;
+}
+
+bool message_holds::request_hold(const std::string& encoded, const std::string& name,
+                                 const char* verb) {
+  const auto incomplete = "the backup is incomplete: group '" + printable(name) + "': ";
+  for (const auto deadline = clock::now() + timeout_;;
+       std::this_thread::sleep_for(hold_retry_pause)) {
+    const auto response = client_.post("/v1/groups/" + encoded + "/" + verb,
+                                       {{"id", id_}, {"milliseconds", duration_.count()}});
+    if (response && bool_field(response->fields, "is_held"))
+      return true;
+    if (response)
+      throw failure{1, incomplete
+                         + "the hold on its messages has expired, or too many backups run; "
+                           "try again"};
+    if (response.reason().code == caucus::errc::no_such_group) {
+      const auto listed = list_current_groups(client_);
+      if (std::ranges::none_of(listed, [&](const json& group) {
+            return string_field(group, "encoded") == encoded && needs_hold(group);
+          }))
+        return false;
+    }
+    if (clock::now() >= deadline)
+      throw failure{1, incomplete + "its messages can't be held: " + response.reason().what};
+  }
+}
+
+void message_holds::renew_if_due() {
+  if (clock::now() - renewed_at_ < duration_ / 4)
+    return;
+  renewed_at_ = clock::now();
+  for (const auto& [encoded, name] : held_)
+    request_hold(encoded, name, "renew-hold");
+}
+
+void message_holds::release(const json& group) {
+  const auto held = held_.find(string_field(group, "encoded"));
+  if (held == held_.end())
+    return;
+  if (!request_hold(held->first, held->second, "renew-hold"))
+    throw failure{1, "the backup is incomplete: group '" + printable(held->second)
+                       + "' was closed or deleted while it was copied; try again"};
+  release_hold(held->first);
+}
+
+void message_holds::release_hold(const std::string& encoded) {
+  // A failure is harmless, because the hold expires by itself.
+  static_cast<void>(client_.post("/v1/groups/" + encoded + "/release-messages",
+                                 {{"id", id_}, {"milliseconds", 0}}));
+  held_.erase(held_.find(encoded));
+}
+
+void message_holds::check_closed(const json& listed) {
+  if (!is_needed_ || std::ranges::none_of(listed, is_closed))
+    return;
+  std::set<std::string> closed;
+  for (const auto& group : listed)
+    if (is_closed(group))
+      closed.insert(string_field(group, "encoded"));
+  for (const auto& group : list_current_groups(client_))
+    if (closed.contains(string_field(group, "encoded")) && needs_hold(group))
+      throw failure{1, "the backup is incomplete: group '" + printable(string_field(group, "group"))
+                         + "' was opened meanwhile; try again"};
+}
+
+void message_holds::check_still_unneeded() {
+  if (!is_needed_ && are_messages_used())
+    throw failure{1,
+                  "the backup is incomplete: groups have begun to exchange messages meanwhile, or "
+                  "a node doesn't say whether they have; try again"};
+}
+
+} // namespace caucus_tool

@@ -1,0 +1,54 @@
+// A plugin for clang-tidy that keeps its checks out of code that isn't being linted. Without it,
+// they visit every template instantiation of CAF and the standard library, and clang-tidy then
+// discards the findings. lint_groups.py builds and loads it.
+//
+// CAUCUS_LINT_HEADERS names the headers to check besides the source: one absolute path per line.
+#include <clang/AST/ASTConsumer.h>
+#include <clang/AST/ASTContext.h>
+#include <clang/Basic/SourceManager.h>
+#include <clang/Frontend/FrontendPluginRegistry.h>
+
+#include <cstdlib>
+#include <set>
+
+namespace {
+
+std::set<clang::FileID> find_linted_files(clang::SourceManager& sources) {
+  std::set<clang::FileID> files{sources.getMainFileID()};
+  const char* headers = std::getenv("CAUCUS_LINT_HEADERS");
+  llvm::SmallVector<llvm::StringRef> paths;
+  llvm::StringRef{headers == nullptr ? "" : headers}.split(paths, '\n', -1, false);
+  for (const auto path : paths)
+    if (const auto file = sources.getFileManager().getOptionalFileRef(path))
+      files.insert(sources.translateFile(*file));
+  return files;
+}
+
+class scope_setter : public clang::ASTConsumer {
+public:
+  void HandleTranslationUnit(clang::ASTContext& context) override {
+    auto& sources = context.getSourceManager();
+    const auto linted = find_linted_files(sources);
+    std::vector<clang::Decl*> scope;
+    for (auto* declaration : context.getTranslationUnitDecl()->decls())
+      if (linted.contains(sources.getFileID(sources.getExpansionLoc(declaration->getLocation()))))
+        scope.push_back(declaration);
+    context.setTraversalScope(scope);
+  }
+};
+
+class scope_action : public clang::PluginASTAction {
+public:
+  std::unique_ptr<clang::ASTConsumer> CreateASTConsumer(clang::CompilerInstance&,
+                                                        llvm::StringRef) override {
+    return std::make_unique<scope_setter>();
+  }
+  bool ParseArgs(const clang::CompilerInstance&, const std::vector<std::string>&) override {
+    return true;
+  }
+  ActionType getActionType() override { return AddBeforeMainAction; }
+};
+
+const clang::FrontendPluginRegistry::Add<scope_action> registration{"caucus-lint-scope", ""};
+
+} // namespace

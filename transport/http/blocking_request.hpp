@@ -1,0 +1,65 @@
+#pragma once
+
+#include "base/endpoint.hpp"
+#include "transport/stream.hpp"
+
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http/buffer_body.hpp>
+#include <boost/beast/http/parser.hpp>
+
+#include <functional>
+
+namespace caucus::http {
+
+struct outgoing_request {
+  std::string path; ///< Percent-encoded, including the query string.
+  /// A JSON body makes the request a POST, which may change state. Otherwise it is a GET.
+  std::optional<std::string> body{};
+  std::string accept = "*/*";
+  std::vector<std::pair<std::string, std::string>> headers{};
+};
+
+/// An HTTP connection for a single request, with or without TLS. Calls block, and fail
+/// with `timeout` when their deadline passes.
+class blocking_request {
+public:
+  using time_point = std::chrono::steady_clock::time_point;
+
+  /// Makes the TLS layer for a connected socket.
+  using encrypter = std::function<transport::layer_ptr(int socket)>;
+
+  explicit blocking_request(endpoint address);
+
+  /// Nothing of a request is sent yet. Uses TLS unless `encrypt` is null.
+  result<void> connect(const encrypter& encrypt, time_point deadline);
+  /// Sets the header `Authorization` of the request.
+  void authorize(std::string value) { authorization_ = std::move(value); }
+  /// Sends the request, reads the response's header and returns its HTTP status. The server may
+  /// have received the request even if this fails. `malformed`: it doesn't speak HTTP.
+  result<unsigned> ask(const outgoing_request& request, time_point deadline);
+  /// Returns the next part of the body, or an empty string at its end.
+  result<std::string> read_some(time_point deadline);
+  /// Returns the whole body. Fails if it exceeds `bytes_max`.
+  result<std::string> read_all(time_point deadline, size_t bytes_max = size_t{64} << 20);
+  /// Whether the server has closed the connection.
+  [[nodiscard]] bool has_ended() const noexcept { return has_ended_; }
+
+private:
+  result<void> dial(time_point deadline);
+  result<void> send(const outgoing_request& request, time_point deadline);
+  /// Waits until the socket reports one of the poll(2) `events`.
+  result<void> wait(short events, time_point deadline);
+  /// Reads more bytes into the buffer. Returns false at the end of the stream.
+  result<bool> receive(time_point deadline);
+  [[nodiscard]] error connection_error(const transport::error_code& cause) const;
+
+  const endpoint address_;
+  std::string authorization_;
+  bool has_ended_ = false;
+  transport::asio::io_context io_{1}; ///< Runs only while the socket connects.
+  std::optional<transport::stream> stream_;
+  boost::beast::flat_buffer received_;
+  boost::beast::http::response_parser<boost::beast::http::buffer_body> parser_;
+};
+
+} // namespace caucus::http
