@@ -123,6 +123,7 @@ nav:
       - explanation/comparison.md
   - Contributing:
       - architecture.md
+      - contributing/common-changes.md
       - contributing/testing.md
       - contributing/writing-the-manual.md
       - contributing/raft-map.md

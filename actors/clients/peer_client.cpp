@@ -30,7 +30,8 @@ public:
     auto decoded = decode_client_answer(body);
     if (!decoded)
       return false;
-    finish(std::move(decoded));
+    if (!std::holds_alternative<replica_ended>(decoded->content)) // That is only a notification.
+      finish(std::move(decoded));
     return true;
   }
   void on_end(const error& failure) override { finish(error{errc::unreachable, failure.what}); }
@@ -99,7 +100,7 @@ result<Answer> peer_client::ask(const endpoint& address, transport::frame reques
     return std::move(*wanted);
   const auto* refusal = std::get_if<client_refusal>(&answer->content);
   return refusal != nullptr ? error{refusal->code, refusal->reason}
-                            : error{errc::unreachable, "its actor has stopped"};
+                            : error{errc::unreachable, "its answer doesn't fit the request"};
 }
 
 result<group_members> peer_client::members_at(const endpoint& address,
@@ -118,17 +119,15 @@ result<std::string> peer_client::cluster_name_at(const endpoint& address) const 
   return status["cluster"].get<std::string>();
 }
 
-result<shared_bytes> peer_client::send_command(const endpoint& address, std::string_view group,
-                                               const shared_bytes& payload) const {
+result<outcome> peer_client::send_command(const endpoint& address, std::string_view group,
+                                          const shared_bytes& payload) const {
   const auto batch = ask<batch_outcomes>(
     address, encode({1, std::string{group}}, command_batch{{command{.payload = payload}}}));
   if (!batch)
     return batch.reason();
   if (batch->outcomes.empty())
     return error{errc::unreachable, "its answer has no outcome"};
-  const auto& ended = batch->outcomes.front();
-  return ended.kind == outcome_kind::committed ? result{ended.reply}
-                                               : error{ended.reason, ended.detail};
+  return batch->outcomes.front();
 }
 
 } // namespace caucus

@@ -49,9 +49,9 @@ private:
   std::array<std::atomic<uint64_t>, std::tuple_size_v<counts>> counts_{};
 };
 
-/// The node's counters for `/metrics`, which count from its start. Thread-safe.
+/// The node's counters for its status and `/metrics`, which count from its start. Thread-safe.
 struct node_metrics {
-  duration_histogram log_syncs; ///< Writing and syncing a batch of the log.
+  duration_histogram log_syncs; ///< Syncing a batch of the log; with the write unless it overlaps.
   duration_histogram commands;  ///< From a command's arrival at its group here to its answer.
   duration_histogram applies;   ///< Executing a batch of committed commands.
   outcome_counts outcomes;      ///< Of commands that were given to groups here.

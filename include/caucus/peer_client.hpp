@@ -18,10 +18,10 @@ public:
   [[nodiscard]] result<group_members> members_at(const endpoint& address,
                                                  std::string_view group) const;
   [[nodiscard]] result<std::string> cluster_name_at(const endpoint& address) const;
-  /// Sends one command without a session, and returns its reply. `unreachable`: the node hasn't
-  /// responded, and may have executed the command.
-  [[nodiscard]] result<shared_bytes> send_command(const endpoint& address, std::string_view group,
-                                                  const shared_bytes& payload) const;
+  /// Sends one command without a session, and returns its outcome. If the call fails, the command
+  /// may still have been executed.
+  [[nodiscard]] result<outcome> send_command(const endpoint& address, std::string_view group,
+                                             const shared_bytes& payload) const;
 
 private:
   explicit peer_client(transport::destination any) : any_{std::move(any)} {}

@@ -20,7 +20,7 @@ class ChangedTestsTest(unittest.TestCase):
             self.assertEqual(select(file).suites, {suite}, file)
 
     def test_a_source_selects_the_tests_that_include_its_header(self):
-        self.assertLessEqual({"actors", "gateway"}, select("tests/support/live_cluster.cpp").suites)
+        self.assertLessEqual({"base", "persistence"}, select("base/rng.hpp").suites)
 
     def test_each_named_suite_exists(self):
         for folder, suite in changed_tests.SUITE_OF_FOLDER.items():

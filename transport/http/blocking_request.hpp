@@ -41,8 +41,10 @@ public:
   result<std::string> read_some(time_point deadline);
   /// Returns the whole body. Fails if it exceeds `bytes_max`.
   result<std::string> read_all(time_point deadline, size_t bytes_max = size_t{64} << 20);
-  /// Whether the server has closed the connection.
-  [[nodiscard]] bool has_ended() const noexcept { return has_ended_; }
+  /// Whether the server has closed the connection before the end of a response's header.
+  [[nodiscard]] bool has_ended_without_response() const {
+    return has_ended_ && !parser_.is_header_done();
+  }
 
 private:
   result<void> dial(time_point deadline);

@@ -140,6 +140,7 @@ bool channel::has_more() const {
 }
 
 channel::progress channel::decrypt(std::span<std::byte> into) {
+  ERR_clear_error(); // A program's HTTP handler may have left one on this thread.
   size_t bytes = 0;
   const auto returned = SSL_read_ex(ssl_.get(), into.data(), into.size(), &bytes);
   const auto state = returned == 1 ? status::done : explain(returned);
@@ -199,7 +200,6 @@ bool channel::flush() {
   return true;
 }
 
-/// Leaves the thread's queue of errors empty, as `SSL_get_error` needs it for the next call.
 channel::status channel::explain(int returned) {
   const auto kind = SSL_get_error(ssl_.get(), returned);
   if (kind == SSL_ERROR_WANT_READ)

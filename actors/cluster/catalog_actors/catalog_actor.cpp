@@ -1,6 +1,7 @@
 #include "actors/cluster/catalog_actors/catalog_actor.hpp"
 
 #include "actors/cluster/catalog/catalog.hpp"
+#include "actors/cluster/records/verb_format.hpp"
 #include "base/assert.hpp"
 #include "caucus/replicated.hpp"
 #include "caucus/versioned.hpp"
@@ -102,7 +103,7 @@ auto inspect(F& f, found_cluster& x) {
 template <class F>
 auto inspect(F& f, node_command& x) {
   const uint32_t older = x.traits ? 3 : x.storage != storage_record{} ? 2 : 1;
-  const uint32_t needed = x.verb >= node_verb::reserve_stop ? 4 : older;
+  const uint32_t needed = format_of(x.verb) >= 4 ? format_of(x.verb) : older;
   return lowest_version<4>(f, "node_command", needed, field("verb", x.verb), field("node", x.node),
                            field("text", x.text), field("kinds", x.kinds),
                            since<2>("storage", x.storage), since<3>("traits", x.traits),

@@ -1,5 +1,6 @@
 #include "actors/cluster/catalog_actors/catalog_client.hpp"
 
+#include "actors/cluster/records/verb_format.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 
 namespace caucus::cluster {
@@ -9,7 +10,7 @@ namespace {
 bool needs_format_3(const catalog_request& x) {
   const auto* of_node = std::get_if<node_command>(&x.what);
   const auto* of_group = std::get_if<group_command>(&x.what);
-  return (of_node != nullptr && of_node->verb >= node_verb::pause_balance)
+  return (of_node != nullptr && format_of(of_node->verb) >= 3)
          || (of_group != nullptr && of_group->verb == group_verb::configure);
 }
 

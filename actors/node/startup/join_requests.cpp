@@ -17,7 +17,11 @@ result<shared_bytes> call_service(const node_context& node, const endpoint& wher
              ? node.environment->ask_to_join(where, payload)
              : error{errc::no_such_group, "there is no such service"};
   const auto client = peer_client::open(node.options, timeout);
-  return client ? client->send_command(where, service_name, payload) : client.reason();
+  const auto ended = client ? client->send_command(where, service_name, payload) : client.reason();
+  if (!ended)
+    return ended.reason();
+  return ended->kind == outcome_kind::committed ? result{ended->reply}
+                                                : error{ended->reason, ended->detail};
 }
 
 } // namespace

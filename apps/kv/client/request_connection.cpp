@@ -96,7 +96,7 @@ std::string request_connection::describe(const caucus::error& failure) const {
            + "; check --cert and --key";
   if (channel_ && !channel_->is_ready())
     return node + "the TLS handshake has failed: " + failure.what + "; does this port have TLS?";
-  if (has_ended() || failure.code == caucus::errc::malformed)
+  if (has_ended_without_response() || failure.code == caucus::errc::malformed)
     return node + "it ends the connection; is this the node's address for clients?"
            + (channel_ ? "" : " If it has TLS, give --cacert");
   return node + failure.what;

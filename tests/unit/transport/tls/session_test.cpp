@@ -5,6 +5,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <openssl/err.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
@@ -163,6 +164,15 @@ TEST_SUITE("transport/tls/session") {
     CHECK(x.far->read(some).is == status::wants_read);
     x.near->end();
     CHECK(x.far->read(some).is == status::ended);
+  }
+
+  TEST_CASE("an error that other code has left in OpenSSL's queue doesn't end the session") {
+    sample_authority authority;
+    pair_of_sessions x{load(authority.make())};
+    REQUIRE(x.shake_hands() == status::done);
+    ERR_raise(ERR_LIB_EVP, ERR_R_PASSED_INVALID_ARGUMENT);
+    std::array<std::byte, 4> some;
+    CHECK(x.far->read(some).is == status::wants_read);
   }
 
   TEST_CASE("who hangs up without a word has ended, too") {
