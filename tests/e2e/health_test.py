@@ -149,8 +149,9 @@ class Health(OperatorCase):
         nodes = self.found(5)
         for node in nodes:
             node.kill()
-        self.assertRegex(run_offline("recover", nodes[0].data), r"Missing altogether are \d+ groups: 'account/@")
-        self.assertRegex(run_offline("recover", nodes[0].data, "--yes"), "(?s)Missing altogether.*aside, and keep them")
+        self.assertRegex(run_offline("recover", nodes[0].data), r"no replica here of \d+ groups: 'account/@")
+        self.assertRegex(run_offline("recover", nodes[0].data, "--yes"),
+                         "(?s)no replica here of.*aside, and keep them.*must include this node's address")
 
     def test_the_catalog_is_not_recovered_beside_voters_that_are_back_with_their_old_disks(self) -> None:
         *others, survivor = self.found()

@@ -200,8 +200,8 @@ json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
 std::string describe_missing_shards(const recovery_plan& plan) {
   if (plan.missing_shards.empty())
     return "";
-  return "Missing altogether are " + format_group_names(plan.missing_shards)
-         + ".\nOnly other nodes or a backup can have their data.\n";
+  return "There is no replica here of " + format_group_names(plan.missing_shards)
+         + ".\nOnly other nodes or a backup can have that data.\n";
 }
 
 std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan) {
@@ -233,6 +233,8 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     text += table.text();
     if (losses.size() > losses_shown_max)
       text += "and " + std::to_string(losses.size() - losses_shown_max) + " more groups (--json)\n";
+    text += "Keep this table, and all directories. A group that this node lacks can be fetched\n"
+            "later from the node in its row: see docs/how-to/recover-a-lost-group.md.\n";
   }
   return text + describe_missing_shards(plan)
          + "What only the lost nodes had is lost as well. Nobody can tell how much that is.\n";
@@ -260,9 +262,10 @@ constexpr const char* steps_after_recovery =
   "Start it without --restore; caucus-kv also needs --members with this node alone.\n"
   "Move the directories of the other nodes aside, and keep them: they may have groups\n"
   "that this node lacks, which 'caucus status' then shows as lost.\n"
-  "Start the other nodes with empty directories. With --join-at, start them as ever; they get new "
-  "ids.\nOtherwise start them with --join, and add them with caucus add-member GROUP "
-  "ID=HOST:PORT.\nThen put them back into this node's --members.\n"
+  "Start the other nodes with empty directories, and don't run 'caucus init'.\n"
+  "If they have --join-at, it must include this node's address; they get new ids.\n"
+  "Otherwise start them with --join, and add them with caucus add-member GROUP ID=HOST:PORT.\n"
+  "Then put them back into this node's --members.\n"
   "Nodes that come back with their old data are another cluster now: don't let clients use them.\n";
 
 } // namespace
