@@ -14,6 +14,7 @@ usage: check_layers.py [ROOT]     prints one line per violation, exit status 1 i
 """
 import re
 import sys
+from functools import cache
 from pathlib import Path
 
 # Those with C++; a new one needs an ADR and its name here. Others are nobody's business: who follows
@@ -171,9 +172,10 @@ class Tree:
                     yield ours, target, seen[ours]
 
 
+@cache
 def sibling_folders(one, other):
-    """The two subfolders of one folder in which these files lie, or None."""
-    first, second = one.split("/")[:-1], other.split("/")[:-1]
+    """The two subfolders of one folder in which these folders lie, or None."""
+    first, second = one.split("/"), other.split("/")
     for depth, (mine, theirs) in enumerate(zip(first, second)):
         if mine != theirs:
             return ("/".join(first[:depth + 1]), "/".join(second[:depth + 1])) if depth > 0 else None
@@ -210,11 +212,12 @@ def violations(root):
     for name in sorted(tree.text):
         layer = layer_of(name)
         room = room_of(name)
+        folder = name.rpartition("/")[0]
         if room and room[1] not in ROOMS[room[0]]:
             note(layer, f"{room[0]} has no room for {name}: it lies in one of its folders", [name])
             continue
         for ours, target, chain in tree.reach(name):
-            pair = ours and layer != "tests" and sibling_folders(name, ours)
+            pair = ours and layer != "tests" and sibling_folders(folder, ours.rpartition("/")[0])
             if pair and (pair not in uses or len(chain) < len(uses[pair])):
                 uses[pair] = chain
             if ours and name.startswith("apps/kv/") and layer_of(ours) in ("actors", "testing"):

@@ -99,8 +99,9 @@ class Manual(unittest.TestCase):
 
     def test_scripts_exist_and_can_be_run(self):
         for page in all_pages():
-            for name in set(re.findall(r"\bscripts/[\w/-]*\w(?:\.py|\.sh)?", page.read_text())):
-                self.assertTrue(os.access(ROOT / name, os.X_OK), f"{page}: {name}")
+            for name in set(re.findall(r"\bscripts/[\w/-]*\w(?:\.py|\.sh|\.cpp)?", page.read_text())):
+                mode = os.R_OK if name.endswith(".cpp") else os.X_OK
+                self.assertTrue(os.access(ROOT / name, mode), f"{page}: {name}")
 
 
 class Checks(unittest.TestCase):
