@@ -32,7 +32,7 @@ node_runtime::~node_runtime() { stop(); }
 
 result<std::shared_ptr<node_runtime>>
 node_runtime::start(caf::actor_system& system, const node_options& options,
-                    std::shared_ptr<node_environment> environment) {
+                    const std::shared_ptr<node_environment>& environment) {
   if (auto valid = validate(options); !valid)
     return valid.reason();
   persistence::fill_standard_descriptors();
@@ -167,17 +167,17 @@ void node_runtime::spawn_services() {
   const auto& [node, peers, routing, reports, storage] = parts_;
   auto* const shared_home = threads_.consensus_home(0);
   peers->sender = threads_.spawn<transport_hub>(shared_home, node, peers, routing);
-  storage->wal = threads_.spawn_named<wal_writer>(disk_hangs, threads_.start_thread("caucus.wal"),
-                                                  std::move(stored_.log), node, storage);
+  storage->wal = threads_.spawn_blocking<wal_writer>(
+    disk_hangs, threads_.start_thread("caucus.wal"), std::move(stored_.log), node, storage);
   spawner_.spawn_dispatchers();
   storage->store = std::make_shared<const snapshot_store>(*stored_.directory, stored_.reader,
                                                           hash_cluster_name(node->options.cluster));
-  collector_ = threads_.spawn_named<gc>(disk_hangs, threads_.start_thread("caucus.gc"),
-                                        stored_.reader, node, storage, routing);
+  collector_ = threads_.spawn_blocking<gc>(disk_hangs, threads_.start_thread("caucus.gc"),
+                                           stored_.reader, node, storage, routing);
   // Constructed, not assigned: CAF 1.1 can't assign a handle with one message (typed_actor.hpp).
-  storage->reader = log_reader_actor{threads_.spawn_named<log_fetcher>(
+  storage->reader = log_reader_actor{threads_.spawn_blocking<log_fetcher>(
     disk_hangs, threads_.start_thread("caucus.reader"), std::move(stored_.reader), node)};
-  storage->snapshots = threads_.spawn_named<snapshotter>(
+  storage->snapshots = threads_.spawn_blocking<snapshotter>(
     "a snapshot is still being written or sent",
     threads_.start_thread("caucus.snapshot", snapshotter::niceness), storage->store,
     stored_.recovery.boot.value(), node, storage, peers, routing);

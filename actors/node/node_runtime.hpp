@@ -8,9 +8,9 @@ namespace caucus {
 /// Owns the parts of one node, starts them in order, and stops them (node_stop.cpp).
 class node_runtime : public std::enable_shared_from_this<node_runtime> {
 public:
-  static result<std::shared_ptr<node_runtime>> start(caf::actor_system& system,
-                                                     const node_options& options,
-                                                     std::shared_ptr<node_environment> environment);
+  static result<std::shared_ptr<node_runtime>>
+  start(caf::actor_system& system, const node_options& options,
+        const std::shared_ptr<node_environment>& environment);
   node_runtime(caf::actor_system& system, node_parts parts);
   ~node_runtime();
 
@@ -29,8 +29,7 @@ public:
   [[nodiscard]] result<cluster::service*> cluster_service() const {
     return require_cluster(cluster_.get());
   }
-  /// The node's timer.
-  [[nodiscard]] const pulse_actor& timer() const noexcept { return pulse_; }
+  [[nodiscard]] const pulse_actor& pulse_handle() const noexcept { return pulse_; }
 
 private:
   result<void> open_all();
@@ -79,7 +78,7 @@ private:
   control_handle control_;
   std::atomic<bool> has_ended_{false}; ///< Nothing is left to wait for.
 
-  mutable std::mutex mutex_; ///< Guards what follows.
+  mutable std::mutex mutex_; ///< Guards what follows. Lock it before that of `groups_`.
   std::map<node_id, peer_link_actor> links_;
   node_health health_;
   bool is_stopped_ = false;

@@ -6,8 +6,8 @@
 namespace caucus {
 
 /// The threads of a node, and the count of the actors that live on them. In a simulation there are
-/// no threads, and each home is null. Callers take turns, except for `spawn`, `consensus_home` and
-/// the const functions.
+/// no threads, and each home is null. Callers take turns, except for the functions that spawn
+/// and the const ones.
 class node_threads {
 public:
   node_threads(caf::actor_system& system, bool is_cooperative)
@@ -25,9 +25,9 @@ public:
   /// A new thread, for actors that block.
   [[nodiscard]] spelling::run_queue* start_thread(std::string name, int niceness = 0);
 
-  /// `if_left`: what it means if a stop waits for this actor.
+  /// For an actor that may block. A stop that has to wait for it reports `if_left`.
   template <class Actor, class... Ts>
-  auto spawn_named(std::string_view if_left, spelling::run_queue* home, Ts&&... xs) {
+  auto spawn_blocking(std::string_view if_left, spelling::run_queue* home, Ts&&... xs) {
     caf::actor_config config{home};
     auto who = caf::actor_cast<typename Actor::actor_hdl>(
       system_.spawn_class<Actor, caf::no_spawn_options>(config, home, std::forward<Ts>(xs)...));
@@ -36,7 +36,7 @@ public:
   }
   template <class Actor, class... Ts>
   auto spawn(spelling::run_queue* home, Ts&&... xs) {
-    return spawn_named<Actor>(actor_census::anybody, home, std::forward<Ts>(xs)...);
+    return spawn_blocking<Actor>(actor_census::anybody, home, std::forward<Ts>(xs)...);
   }
 
   [[nodiscard]] caf::actor_system& system() const noexcept { return system_; }

@@ -24,7 +24,7 @@ bool own_group_records::begins_anew(const std::string& name, const error& why) {
   if (!node_.options.begin_anew.contains(permission_to_begin_anew(known.descriptor, name)))
     return false;
   node_.log().warning("group=" + name + " event=begins_anew reason=\"" + to_string(why)
-                      + "\" action=\"add this node to the group if it was removed\"");
+                      + R"(" action="add this node to the group if it was removed")");
   persistence::recovered_group anew;
   anew.descriptor = {known.descriptor.group,
                      std::max<uint64_t>(known.descriptor.generation, 1),

@@ -72,12 +72,37 @@ raft::core_options replica_spawner::options_of_core(const node_options& options,
   return made;
 }
 
+replica_spawner::machine_starter
+replica_spawner::prepare_machine(const group_parts& from,
+                                 const std::shared_ptr<node_metrics>& metrics) const {
+  const auto& name = from.stored.descriptor.name;
+  const auto group = from.stored.descriptor.group;
+  const auto skipped = stored_.skipped.contains(group)
+                         ? stored_.skipped.at(group)
+                         : persistence::skipped_commands::mapped_type{};
+  for (const auto& entry : skipped)
+    parts_.node->log().warning(
+      "group=" + name + " event=skips_command index=" + std::to_string(entry.index.value())
+      + " term=" + std::to_string(entry.term.value()) + " reason=\"skipped by an operator\"");
+  return
+    [home = from.machine_home, &system = threads_.system(), all = machines_, machine = from.machine,
+     name = name, skipped, metrics](const replica_actor& replica, index_t replay_until) {
+      caf::actor_config config{home};
+      auto place = all->enter(name);
+      auto who = system.spawn_class<machine_host, caf::no_spawn_options>(
+        config, home,
+        machine_host::setup{name, std::move(*machine), replica, replay_until, skipped, place,
+                            metrics});
+      who->attach_functor([place] { place->has_left.store(true, std::memory_order_release); });
+      return who;
+    };
+}
+
 open_group replica_spawner::spawn(group_parts from) {
   auto& system = threads_.system();
   const auto& options = from.options;
   auto& from_disk = from.stored;
   auto& begin = from.begin;
-  const auto name = from_disk.descriptor.name;
   const auto generation = from_disk.descriptor.generation;
   const auto metrics =
     is_directory(generation) ? std::make_shared<node_metrics>() : parts_.node->metrics;
@@ -90,6 +115,7 @@ open_group replica_spawner::spawn(group_parts from) {
   auto* handle_actor = static_cast<group_handle*>(handle->get());
 
   auto group = from_disk.descriptor.group;
+  auto spawn_machine = prepare_machine(from, metrics);
   const auto last_entry = from_disk.last_entry(); // Its term moves into the core's state.
   auto state = core_state(from_disk);
   state.applied = begin.loaded ? begin.loaded->at.last.index : index_t{};
@@ -97,25 +123,6 @@ open_group replica_spawner::spawn(group_parts from) {
   const bool is_successor =
     from.awaits_catalog || may_be_successor(from_disk, parts_.peers->gate->heals());
   state.is_newcomer = !from.is_founder && (!parts_.peers->past->is_first() || is_successor);
-  const auto skipped = stored_.skipped.contains(group)
-                         ? stored_.skipped.at(group)
-                         : persistence::skipped_commands::mapped_type{};
-  auto spawn_machine = [home = from.machine_home, &system, all = machines_, machine = from.machine,
-                        name, skipped,
-                        metrics](const replica_actor& replica, index_t replay_until) {
-    caf::actor_config config{home};
-    auto place = all->enter(name);
-    auto who = system.spawn_class<machine_host, caf::no_spawn_options>(
-      config, home,
-      machine_host::setup{name, std::move(*machine), replica, replay_until, skipped, place,
-                          metrics});
-    who->attach_functor([place] { place->has_left.store(true, std::memory_order_release); });
-    return who;
-  };
-  for (const auto& entry : skipped)
-    parts_.node->log().warning(
-      "group=" + name + " event=skips_command index=" + std::to_string(entry.index.value())
-      + " term=" + std::to_string(entry.term.value()) + " reason=\"skipped by an operator\"");
   const auto core_of_group = options_of_core(options, group, from.life, from_disk.descriptor.uid);
   const auto time = std::make_shared<group_time>();
   group_replica::setup how{.room = room,

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/context/node_context.hpp"
+#include "base/feature_level.hpp"
 #include "base/generation.hpp"
 #include "membership/configuration.hpp"
 #include "persistence/log/wal_recovery.hpp"

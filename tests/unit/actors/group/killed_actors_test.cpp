@@ -197,7 +197,7 @@ TEST_CASE("A-04 the death of the transport takes the node out of service, not th
 }
 
 TEST_CASE("the death of the pulse takes the node out of service, not the cluster") {
-  check_death([](const node_runtime& x) { return x.timer(); }, "pulse");
+  check_death([](const node_runtime& x) { return x.pulse_handle(); }, "pulse");
 }
 
 } // namespace caucus::testing
