@@ -10,17 +10,17 @@
 
 #include <cstdlib>
 #include <set>
+#include <sstream>
 
 namespace {
 
-std::set<clang::FileID> find_linted_files(clang::SourceManager& sources) {
-  std::set<clang::FileID> files{sources.getMainFileID()};
+std::set<const clang::FileEntry*> find_linted_files(clang::SourceManager& sources) {
+  std::set<const clang::FileEntry*> files{sources.getFileEntryForID(sources.getMainFileID())};
   const char* headers = std::getenv("CAUCUS_LINT_HEADERS");
-  llvm::SmallVector<llvm::StringRef> paths;
-  llvm::StringRef{headers == nullptr ? "" : headers}.split(paths, '\n', -1, false);
-  for (const auto path : paths)
+  std::istringstream paths{headers == nullptr ? "" : headers};
+  for (std::string path; std::getline(paths, path);)
     if (const auto file = sources.getFileManager().getOptionalFileRef(path))
-      files.insert(sources.translateFile(*file));
+      files.insert(&file->getFileEntry());
   return files;
 }
 
@@ -30,9 +30,11 @@ public:
     auto& sources = context.getSourceManager();
     const auto linted = find_linted_files(sources);
     std::vector<clang::Decl*> scope;
-    for (auto* declaration : context.getTranslationUnitDecl()->decls())
-      if (linted.contains(sources.getFileID(sources.getExpansionLoc(declaration->getLocation()))))
+    for (auto* declaration : context.getTranslationUnitDecl()->decls()) {
+      const auto file = sources.getFileID(sources.getExpansionLoc(declaration->getLocation()));
+      if (linted.contains(sources.getFileEntryForID(file)))
         scope.push_back(declaration);
+    }
     context.setTraversalScope(scope);
   }
 };

@@ -35,8 +35,9 @@ result<node> node::start(caf::actor_system& system) {
 }
 
 result<node> node::start(caf::actor_system& system, const node_options& options,
+                         // NOLINTNEXTLINE(performance-unnecessary-value-param): a public API.
                          std::shared_ptr<node_environment> environment) {
-  auto runtime = node_runtime::start(system, options, std::move(environment));
+  auto runtime = node_runtime::start(system, options, environment);
   if (!runtime)
     return runtime.reason();
   return node{*std::move(runtime)};
