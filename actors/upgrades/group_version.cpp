@@ -55,4 +55,9 @@ terms_ptr group_version::agreed() const {
   return entry_->agreed;
 }
 
+terms_ptr group_version::in_force() const {
+  const std::lock_guard guard{registry_->mutex_};
+  return in_force_ ? in_force_ : entry_->agreed;
+}
+
 } // namespace caucus::upgrades

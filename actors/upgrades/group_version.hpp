@@ -34,6 +34,9 @@ public:
   /// The same for a query, which waits only if the group would refuse it now.
   [[nodiscard]] bool holds_query(uint32_t message);
   [[nodiscard]] terms_ptr agreed() const;
+  /// What the replica executes now, or `agreed` before its first record. Requests have to fit
+  /// this: the agreed version may change right after `holds_commands` has let them pass.
+  [[nodiscard]] terms_ptr in_force() const;
   /// A node is known to run another program, so no switch is near.
   [[nodiscard]] bool has_older_node() const noexcept { return entry_->has_older_node; }
 

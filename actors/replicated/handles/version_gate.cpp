@@ -16,7 +16,7 @@ bool version_gate::holds_delivery(const shared_bytes& command) const noexcept {
   if (!version_ || !is_own(command, own_command::deliver))
     return false;
   try { // The application's `inspect`.
-    const auto terms = version_->agreed();
+    const auto terms = version_->in_force();
     const auto delivery = read_own<messaging::delivery>(command.view().substr(own_prefix.size()));
     return std::ranges::any_of(delivery.messages, [&](const messaging::envelope& x) {
       const auto& content = x.message.content;
@@ -35,7 +35,7 @@ bool version_gate::holds_delivery(const shared_bytes& command) const noexcept {
 void version_gate::convert(std::span<command> commands) const {
   if (is_open())
     return;
-  const auto terms = version_->agreed();
+  const auto terms = version_->in_force();
   for (auto& x : commands)
     if (auto older = convert_request(rows_, x.payload.view(), terms->scope.limits))
       x.payload = *std::move(older);

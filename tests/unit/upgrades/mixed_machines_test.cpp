@@ -1,5 +1,6 @@
 // Machines of an old and a new program execute the same log.
 
+#include "actors/replicated/handles/version_gate.hpp"
 #include "actors/replicated/machine/request_parts.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "tests/support/shop.hpp"
@@ -99,6 +100,34 @@ TEST_CASE("a group with newer data is reported, and doesn't switch the other gro
   CHECK_FALSE(programs->open("shop", "shop/restored")->switch_to(newer).ok());
   CHECK(programs->find("shop")->unreadable_version == 2);
   CHECK(programs->find("shop")->agreed->record.serial == 0);
+}
+
+TEST_CASE("requests fit the version in force, although the next one has just been agreed") {
+  const mixed_group x{"shop/main"};
+  const auto table = make_second().table();
+  const auto programs =
+    std::make_shared<upgrades::program_registry>(upgrades::program_registry::setup{});
+  REQUIRE(programs->enter("shop", table).ok());
+  const auto version = programs->open("shop", "shop/main");
+  const version_gate gate{table.rows, version};
+  const auto converted_order = [&] {
+    command order{.payload = x.new_order(5)};
+    gate.convert({&order, 1});
+    return std::string{order.payload.view()};
+  };
+  const messaging::envelope message{
+    {.content = handlers::encode_message(nullptr, order_atom_v, second::item{5, "tea"})}};
+  const auto delivery = encode_own(own_command::deliver, messaging::delivery{1, 0, 1, {message}});
+
+  REQUIRE(version->switch_to(x.first_record).ok());
+  REQUIRE_FALSE(gate.holds_commands());
+  programs->adopt("shop", x.second_record);
+  CHECK(converted_order() == x.old_order(5).view());
+  CHECK(gate.holds_delivery(delivery));
+
+  REQUIRE(version->switch_to(x.second_record).ok());
+  CHECK(converted_order() == x.new_order(5).view());
+  CHECK_FALSE(gate.holds_delivery(delivery));
 }
 
 TEST_CASE("the first record undoes what a new program has added while it replayed an older log") {
