@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 /// What the members of a cluster have agreed to use. A release speaks all levels up to its newest;
 /// a level is in force once every member speaks it (actors/peers/feature_gate.hpp).
@@ -33,5 +34,11 @@ inline constexpr uint16_t store_users = 10;
 /// clocks, and appends the stamp of the entry before them.
 inline constexpr uint16_t health = 11;
 inline constexpr uint16_t newest = health;
+
+/// Completes a sentence such as "balancing needs ".
+inline std::string describe(uint16_t level) {
+  return "feature level " + std::to_string(level)
+         + ", which is in force once all nodes run this release and are connected";
+}
 
 } // namespace caucus::feature_level

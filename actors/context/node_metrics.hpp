@@ -51,16 +51,17 @@ private:
 
 /// The node's counters for its status and `/metrics`, which count from its start. Thread-safe.
 struct node_metrics {
-  duration_histogram log_syncs; ///< Syncing a batch of the log; with the write unless it overlaps.
-  duration_histogram commands;  ///< From a command's arrival at its group here to its answer.
-  duration_histogram applies;   ///< Executing a batch of committed commands.
-  outcome_counts outcomes;      ///< Of commands that were given to groups here.
+  duration_histogram
+    log_sync_times;            ///< Syncing a batch of the log; with the write unless it overlaps.
+  duration_histogram commands; ///< From a command's arrival at its group here to its answer.
+  duration_histogram applies;  ///< Executing a batch of committed commands.
+  outcome_counts outcomes;     ///< Of commands that were given to groups here.
   std::atomic<uint64_t> leader_changes{0};
   std::atomic<uint64_t> outbound_dropped{0}; ///< Messages for peers that couldn't be sent.
   std::atomic<uint64_t> inbound_dropped{0};  ///< Messages from peers that nobody has handled.
   peer_counts frame_errors;             ///< Connections ended by bytes that are no frame (L-09).
   std::atomic<uint64_t> log_batches{0}; ///< Written, with a sync or without.
-  std::atomic<uint64_t> synced_batches{0};
+  std::atomic<uint64_t> log_syncs{0};
   std::atomic<uint64_t> log_bytes{0}; ///< That groups have appended.
 
   // The file system of the data directory, measured every second. 0: unknown.

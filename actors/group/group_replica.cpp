@@ -288,10 +288,9 @@ void group_replica::on_peer_up(group_peer_up x) {
 }
 
 void group_replica::look_for_room() {
-  // The catalog tells the node what to delete, so it may use up the log, but for a rest for votes.
-  const bool has_room =
-    storage_->room.is_there()
-    || (!is_shown() && storage_->room.log_bytes_left() > node_->options.segment_bytes / 8);
+  const bool has_room = is_shown()
+                          ? storage_->room.is_there()
+                          : storage_->room.has_room_for_catalog(node_->options.segment_bytes);
   if (has_room != knew_room_) {
     knew_room_ = has_room;
     step(raft::storage{has_room});

@@ -46,7 +46,7 @@ public:
     raft::entry_id recovered_last;
     boxed<persistence::kept_snapshot> loaded; ///< That the machine begins with.
     index_t damaged_end; ///< Of the newest snapshot that the log knows, if it is damaged; else 0.
-    std::function<machine_actor(const replica_actor&, index_t replay_until)> spawn_machine;
+    machine_starter spawn_machine;
     std::shared_ptr<node_metrics> metrics;
     replica_observer* observer = nullptr; ///< May be null. Outlives the replica.
   };

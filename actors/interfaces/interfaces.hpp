@@ -225,6 +225,7 @@ struct machine_stop {};
 
 using machine_actor = one_way_actor<machine_apply, machine_query, machine_status, machine_take_view,
                                     machine_restore, machine_listen, machine_stop>;
+using machine_starter = std::function<machine_actor(const replica_actor&, index_t replay_until)>;
 
 // -- to the transport
 // -------------------------------------------------------------------------------

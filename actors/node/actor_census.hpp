@@ -19,14 +19,14 @@ public:
   /// Of actors that block only with the application's code or a crowded CPU.
   static constexpr std::string_view anybody = "anybody";
 
-  /// `if_left`: what it means if a stop waits for this one.
+  /// A stop that has to wait for this actor reports `description`.
   template <class Handle>
-  void add(const Handle& who, std::string_view if_left = anybody) {
+  void add(const Handle& who, std::string_view description = anybody) {
     {
       const std::lock_guard guard{alive_->mutex};
-      ++alive_->count[std::string{if_left}];
+      ++alive_->count[std::string{description}];
     }
-    who->attach_functor([alive = alive_, what = std::string{if_left}] {
+    who->attach_functor([alive = alive_, what = std::string{description}] {
       const std::lock_guard leaving{alive->mutex};
       if (const auto found = alive->count.find(what); --found->second == 0)
         alive->count.erase(found);
@@ -47,7 +47,7 @@ public:
 private:
   struct living {
     std::mutex mutex;
-    std::map<std::string, size_t> count; ///< By `if_left`.
+    std::map<std::string, size_t> count; ///< By `description`.
   };
 
   std::shared_ptr<living> alive_ = std::make_shared<living>(); ///< The last may outlive the node.

@@ -88,7 +88,7 @@ std::string node::metrics() const { return runtime_->pages().metrics().body; }
 node_counters node::counters() const {
   const auto& counted = *runtime_->parts().node->metrics;
   return {.log_batches = counted.log_batches.load(std::memory_order_relaxed),
-          .log_syncs = counted.synced_batches.load(std::memory_order_relaxed),
+          .log_syncs = counted.log_syncs.load(std::memory_order_relaxed),
           .inbound_dropped = counted.inbound_dropped.load(std::memory_order_relaxed),
           .awake_groups = runtime_->parts().routing->ticks.awake(),
           .frame_errors = counted.frame_errors.all()};
@@ -98,7 +98,7 @@ node_measurements node::measurements() const {
   using enum outcome_counts::ending;
   const auto& counted = *runtime_->parts().node->metrics;
   auto& links = *runtime_->parts().peers->links;
-  node_measurements now{counted.log_syncs.read(),
+  node_measurements now{counted.log_sync_times.read(),
                         counted.outcomes.read(not_executed) + counted.outcomes.read(unknown),
                         {},
                         links.round_trips()};

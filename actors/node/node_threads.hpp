@@ -25,13 +25,13 @@ public:
   /// A new thread, for actors that block.
   [[nodiscard]] spelling::run_queue* start_thread(std::string name, int niceness = 0);
 
-  /// For an actor that may block. A stop that has to wait for it reports `if_left`.
+  /// For an actor that may block. A stop that has to wait for it reports `description`.
   template <class Actor, class... Ts>
-  auto spawn_blocking(std::string_view if_left, spelling::run_queue* home, Ts&&... xs) {
+  auto spawn_blocking(std::string_view description, spelling::run_queue* home, Ts&&... xs) {
     caf::actor_config config{home};
     auto who = caf::actor_cast<typename Actor::actor_hdl>(
       system_.spawn_class<Actor, caf::no_spawn_options>(config, home, std::forward<Ts>(xs)...));
-    census_.add(who, if_left);
+    census_.add(who, description);
     return who;
   }
   template <class Actor, class... Ts>

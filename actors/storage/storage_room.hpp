@@ -26,14 +26,18 @@ public:
     is_there_.store(why_not_.empty(), std::memory_order_relaxed);
   }
 
-  /// While there is no room: what the log can still take, in the blocks that it already has.
+  /// What the log can still take, in the blocks that it already has. While there is no room, small
+  /// snapshots may use all of that but a quarter of a segment. The catalog, which tells the node
+  /// what to delete, may use all but an eighth. The rest is for votes.
   [[nodiscard]] uint64_t log_bytes_left() const noexcept { return log_bytes_left_; }
   void set_log_bytes_left(uint64_t bytes) noexcept { log_bytes_left_ = bytes; }
-
-  /// While there is no room: how many bytes small snapshots, which are stored in the log, may use.
-  void set_snapshot_budget(uint64_t bytes) {
+  [[nodiscard]] bool has_room_for_catalog(uint64_t segment_bytes) const noexcept {
+    return is_there() || log_bytes_left_ > segment_bytes / 8;
+  }
+  /// Call this when the room runs out.
+  void reset_snapshot_budget(uint64_t segment_bytes) {
     const std::lock_guard guard{mutex_};
-    snapshot_budget_ = bytes;
+    snapshot_budget_ = std::max(log_bytes_left_.load(), segment_bytes / 4) - segment_bytes / 4;
   }
   /// Whether the log can take a small snapshot of this size. If so, it is charged to the budget.
   [[nodiscard]] bool reserve_for_snapshot(uint64_t bytes) {

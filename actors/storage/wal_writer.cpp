@@ -23,7 +23,7 @@ wal_writer::wal_writer(caf::actor_config& cfg, spelling::run_queue* home,
   const auto self = caf::actor_cast<caf::weak_actor_ptr>(ctrl());
   for (auto& syncer : syncers_)
     syncer = std::make_unique<sync_thread>([self, told = node_->metrics](auto took) {
-      told->log_syncs.observe(took);
+      told->log_sync_times.observe(took);
       if (auto writer = caf::actor_cast<wal_writer_actor>(self))
         caf::anon_send(writer, wal_flush{});
     });
@@ -198,7 +198,7 @@ void wal_writer::end_commit() {
     fail(ended.reason());
     return;
   }
-  node_->metrics->synced_batches.fetch_add(1, std::memory_order_relaxed);
+  node_->metrics->log_syncs.fetch_add(1, std::memory_order_relaxed);
   acknowledge(std::move(told));
 }
 
@@ -248,8 +248,8 @@ bool wal_writer::commit() {
   }
   node_->metrics->log_batches.fetch_add(1, std::memory_order_relaxed);
   if (std::exchange(must_sync_, false)) {
-    node_->metrics->synced_batches.fetch_add(1, std::memory_order_relaxed);
-    node_->metrics->log_syncs.observe(std::chrono::steady_clock::now() - began);
+    node_->metrics->log_syncs.fetch_add(1, std::memory_order_relaxed);
+    node_->metrics->log_sync_times.observe(std::chrono::steady_clock::now() - began);
   }
   return true;
 }
@@ -308,11 +308,8 @@ void wal_writer::save_postponed() {
 void wal_writer::tell_room(const result<void>& found) {
   const bool had_room = storage_->room.is_there();
   storage_->room.set_log_bytes_left(log_->bytes_left());
-  if (had_room && !found) {
-    // The rest is for the catalog, without which the node can't be drained.
-    const auto kept_free = node_->options.segment_bytes / 4;
-    storage_->room.set_snapshot_budget(std::max(log_->bytes_left(), kept_free) - kept_free);
-  }
+  if (had_room && !found)
+    storage_->room.reset_snapshot_budget(node_->options.segment_bytes);
   storage_->room.tell(found ? std::string{} : found.reason().what);
   if (!found && !std::exchange(is_full_, true))
     delayed_send(this, full_pause, wal_reserve{});

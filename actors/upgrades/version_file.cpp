@@ -2,6 +2,7 @@
 
 #include "actors/message_state/formats.hpp"
 #include "base/crc32c.hpp"
+#include "persistence/disk/replace_file.hpp"
 
 namespace caucus::upgrades {
 
@@ -66,15 +67,7 @@ result<void> save_versions(persistence::directory& into, uint64_t founding,
   }
   auto bytes = messaging::encode(version_file_format, founding, records);
   bytes += messaging::encode(checksum_of(bytes));
-  const auto file = into.create(unfinished_name);
-  if (!file)
-    return file.reason();
-  auto done = (*file)->write_at(0, std::as_bytes(std::span{bytes}));
-  if (done)
-    done = (*file)->sync();
-  if (done)
-    done = into.rename(unfinished_name, version_file_name);
-  return done ? into.sync() : done;
+  return persistence::replace_file(into, version_file_name, unfinished_name, bytes);
 }
 
 } // namespace caucus::upgrades

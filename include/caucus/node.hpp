@@ -66,7 +66,7 @@ struct node_measurements {
     uint64_t received_bytes = 0;
   };
 
-  duration_histogram::reading log_syncs;
+  duration_histogram::reading log_sync_times;
   uint64_t failed_commands = 0;            ///< Not executed, or with an unknown outcome.
   std::map<node_id, traffic> peer_traffic; ///< On the current connections, without snapshots.
   std::map<node_id, std::chrono::microseconds> round_trips;

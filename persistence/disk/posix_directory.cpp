@@ -1,5 +1,6 @@
 #include "persistence/disk/descriptors.hpp"
 #include "persistence/disk/posix_file.hpp"
+#include "persistence/disk/replace_file.hpp"
 
 #include <algorithm>
 #include <array>
@@ -278,6 +279,14 @@ result<std::unique_ptr<directory>> open_posix_directory(const std::string& path)
 
 result<std::unique_ptr<directory>> open_posix_directory_to_read(const std::string& path) {
   return open_with_lock(path, access::look);
+}
+
+result<void> replace_file(const std::string& path, std::string_view name, std::string_view text) {
+  const int opened = above_standard(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (opened < 0)
+    return posix_error("cannot open directory", path, errno);
+  posix_directory into{path, opened, -1, access::change};
+  return replace_file(into, name, std::string{name} + ".tmp", text);
 }
 
 } // namespace caucus::persistence

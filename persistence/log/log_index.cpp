@@ -106,6 +106,12 @@ uint64_t log_index::drops(group_id group) const {
   return log == nullptr ? 0 : log->drops();
 }
 
+bool log_index::is_intact(group_id group, replica_uid uid, uint64_t drops) const {
+  const std::lock_guard guard{mutex_};
+  const auto* log = find(group);
+  return log != nullptr && log->uid() == uid && log->drops() == drops;
+}
+
 std::optional<log_index::summary> log_index::describe(group_id group) const {
   const std::lock_guard guard{mutex_};
   const auto* log = find(group);

@@ -59,6 +59,8 @@ public:
                                      const std::vector<raft::entry_ptr>& entries) const;
   /// Counts the times that the group lost entries at either end; 0 if it is unknown.
   [[nodiscard]] uint64_t drops(group_id group) const;
+  /// Whether the group still has this replica, and has lost no entry since it had these `drops`.
+  [[nodiscard]] bool is_intact(group_id group, replica_uid uid, uint64_t drops) const;
 
   [[nodiscard]] std::optional<summary> describe(group_id group) const;
   /// The last entry of a group's log if it were truncated at `first`, 0:0 if there is none.

@@ -167,13 +167,7 @@ result<std::vector<raft::entry_ptr>> log_reader::read(group_id group, index_t fi
   }
   const auto current = index_->count_current(group, wanted.uid, wanted.entries);
   // Entries that were dropped during the read, or deleted with their replica, are no damage.
-  const auto is_log_unchanged = [&] {
-    if (index_->drops(group) != drops)
-      return false;
-    const auto log = index_->describe(group);
-    return log && log->uid == wanted.uid;
-  };
-  if (current < wanted.entries.size() && is_log_unchanged())
+  if (current < wanted.entries.size() && index_->is_intact(group, wanted.uid, drops))
     return error{errc::wal_corrupt, "the log of group " + std::to_string(group.value())
                                       + " holds entry "
                                       + std::to_string(wanted.entries[current]->id.index.value())

@@ -1,5 +1,7 @@
 #include "persistence/log/skipped_commands.hpp"
 
+#include "persistence/disk/replace_file.hpp"
+
 #include <algorithm>
 #include <charconv>
 
@@ -88,16 +90,7 @@ result<void> write_skipped_commands(directory& dir, const skipped_commands& all)
     for (const auto& entry : entries)
       text += std::to_string(group.value()) + " " + std::to_string(entry.index.value()) + " "
               + std::to_string(entry.term.value()) + "\n";
-  auto file = dir.create(unfinished_name);
-  if (!file)
-    return std::move(file).reason();
-  if (auto done = (*file)->write_at(0, std::as_bytes(std::span{text})); !done)
-    return done;
-  if (auto done = (*file)->sync(); !done)
-    return done;
-  if (auto done = dir.rename(unfinished_name, finished_name); !done)
-    return done;
-  return dir.sync();
+  return replace_file(dir, finished_name, unfinished_name, text);
 }
 
 } // namespace caucus::persistence

@@ -165,6 +165,28 @@ class Etcd(StoreTest):
         self.assertNotIn("TTL", ask(one.client, "POST", "/v3/lease/keepalive", {"ID": lease}).json()["result"])
         stream.close()
 
+    def test_one_body_renews_many_leases_or_opens_many_watches(self):
+        node = self.cluster(1).nodes[0]
+        lease = ask(node.client, "POST", "/v3/lease/grant", {"TTL": 600}).json()["ID"]
+        renewal = json.dumps({"ID": lease}).encode()
+        lines = ask(node.client, "POST", "/v3/lease/keepalive", renewal * 10_000).body.splitlines()
+        self.assertEqual([json.loads(x)["result"]["TTL"] for x in lines], ["600"] * 10_000)
+        self.assertEqual(ask(node.client, "POST", "/v3/lease/keepalive", renewal * 10_001).status, 400)
+        link = http.client.HTTPConnection(node.client, timeout=20)
+        self.addCleanup(link.close)
+        link.request("POST", "/v3/watch", json.dumps({"create_request": {"key": b64("a")}}) * 500)
+        response = link.getresponse()
+        created = [json.loads(response.readline())["result"].get("watch_id", "0") for _ in range(500)]
+        self.assertEqual(created, [str(i) for i in range(500)])
+
+    def test_transactions_nest_as_deeply_as_their_operations_allow(self):
+        node = self.cluster(1).nodes[0]
+        body = {"success": [{"request_put": {"key": b64("deep")}}]}
+        for _ in range(100):
+            body = {"success": [{"request_txn": body}]}
+        self.assertEqual(ask(node.client, "POST", "/v3/kv/txn", body).status, 200)
+        self.assertEqual(ask(node.client, "GET", "/v1/data/deep").status, 200)
+
     def test_a_full_store_refuses_puts_until_there_is_room(self):
         node = self.cluster(1, [*OPTIONS, "--space-mib", "1"]).nodes[0]
 

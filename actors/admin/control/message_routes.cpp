@@ -5,6 +5,7 @@
 #include "actors/admin/http/route_support.hpp"
 #include "actors/message_state/formats.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
+#include "base/feature_level.hpp"
 #include "base/hex.hpp"
 #include "transport/http/percent.hpp"
 
@@ -135,8 +136,8 @@ bool control_api::serve_messages(const http::exchange_ptr& exchange) const {
                                    "\n"));
   } else if (verb != message_verb::list && !may_use_messages(setup_.node)) {
     exchange->answer(error_response(
-      409, {errc::version_mismatch, "messages between actors need feature level 7, which is in "
-                                    "force once all nodes run this release and are connected"}));
+      409, {errc::version_mismatch, "messages between actors need "
+                                      + feature_level::describe(feature_level::named_actors)}));
   } else {
     call->group = *group;
     caf::anon_send(setup_.actor, *std::move(call));

@@ -217,7 +217,7 @@ void metrics_page::write_commands(metrics_writer& out) const {
 void metrics_page::write_storage(metrics_writer& out) const {
   const auto& measured = *node_.context.metrics;
   out.write("caucus_log_sync_duration_seconds", "Writing a batch of the log durably.",
-            measured.log_syncs);
+            measured.log_sync_times);
   out.write("caucus_log_batches_total", counter, "Batches written to the log.",
             node_.context.metrics->log_batches);
   out.write("caucus_log_written_bytes_total", counter, "What groups appended to the log.",

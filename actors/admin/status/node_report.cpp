@@ -64,7 +64,7 @@ node_report node_report::of(const node_view& node, const node_checks& checks, in
                      .disk_free_bytes = node.context.metrics->disk_free_bytes,
                      .disk_size_bytes = node.context.metrics->disk_size_bytes,
                      .log_batches = node.context.metrics->log_batches,
-                     .log_syncs = node.context.metrics->synced_batches,
+                     .log_syncs = node.context.metrics->log_syncs,
                      .log_bytes = node.context.metrics->log_bytes,
                      .executed = node.reports.board.executed()};
   if (node.health)

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/records/verb_format.hpp"
 #include "actors/cluster/rules/group_health.hpp"
+#include "base/feature_level.hpp"
 
 namespace caucus::cluster {
 
@@ -79,8 +80,7 @@ void catalog_client::advance(uint64_t number) {
   if (context_.copy->all()->format < 3 && needs_format_3(x.request)) {
     if (context_.can_reach_catalog())
       x.obstacle = {errc::change_too_early,
-                    "this needs feature level 9, which is in force once all nodes run this "
-                    "release and are connected"};
+                    "this needs " + feature_level::describe(feature_level::balance)};
     return;
   }
   const bool concerns_all_groups = of_node != nullptr

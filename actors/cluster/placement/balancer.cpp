@@ -1,6 +1,7 @@
 #include "actors/cluster/placement/balancer.hpp"
 
 #include "actors/cluster/rules/group_health.hpp"
+#include "base/feature_level.hpp"
 
 namespace caucus::cluster {
 
@@ -130,8 +131,7 @@ void balancer::survey(bool wants_groups, const std::function<void(const load_map
 std::string balancer::obstacle(const load_map& loads) const {
   const auto all = context_.copy->all();
   if (all->format < 3)
-    return "balancing needs feature level 9, which is in force once all nodes run this release "
-           "and are connected";
+    return "balancing needs " + feature_level::describe(feature_level::balance);
   node_set unwilling;
   for (const auto& [id, load] : loads)
     if (!load.balances)

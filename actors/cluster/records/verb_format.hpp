@@ -13,7 +13,7 @@ constexpr uint32_t format_of(node_verb verb) {
     case node_verb::leave:
     case node_verb::keep:
     case node_verb::retire:
-    case node_verb::explain: break;
+    case node_verb::explain: return 1;
     case node_verb::remove:
     case node_verb::presume_dead: return 2;
     case node_verb::pause_balance:
@@ -21,7 +21,7 @@ constexpr uint32_t format_of(node_verb verb) {
     case node_verb::reserve_stop:
     case node_verb::release_stop: return 4;
   }
-  return 1;
+  return 1; // Not a verb.
 }
 
 } // namespace caucus::cluster

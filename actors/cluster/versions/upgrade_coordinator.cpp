@@ -1,6 +1,7 @@
 #include "actors/cluster/versions/upgrade_coordinator.hpp"
 
 #include "actors/upgrades/version_file.hpp"
+#include "base/feature_level.hpp"
 
 namespace caucus::cluster {
 
@@ -201,8 +202,7 @@ bool upgrade_coordinator::has_answered(uint64_t id) const {
 
 std::string upgrade_coordinator::why_node_cannot_decide(const key_status& x) const {
   if (context_.peers.gate->level() < feature_level::balance)
-    return "versions need feature level 9, which is in force once all nodes run this release of "
-           "Caucus and are connected";
+    return "versions need " + feature_level::describe(feature_level::balance);
   for (const auto& [id, peer] : peers_)
     if (!peer.has_answered) // It may know of a later decision.
       return node_name(id) + " doesn't answer";

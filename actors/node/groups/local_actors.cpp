@@ -57,31 +57,31 @@ caf::strong_actor_ptr local_groups::make_typed_handle(typed_handle::setup how) {
                                                               &system, config, std::move(how));
 }
 
-std::shared_ptr<runner_line> local_groups::line_to_runner(const std::string& name) {
+std::shared_ptr<machine_link> local_groups::link_of_machine(const std::string& name) {
   std::lock_guard guard{mutex_};
-  auto& line = lines_[name];
-  if (!line)
-    line = std::make_shared<runner_line>();
-  return line;
+  auto& link = machine_links_[name];
+  if (!link)
+    link = std::make_shared<machine_link>();
+  return link;
 }
 
 machine_factory local_groups::replicated_factory(const std::string& name,
                                                  const handler_table& table,
                                                  const node_options& options,
                                                  const std::string& version_key) {
-  const auto line = line_to_runner(name);
+  const auto link = link_of_machine(name);
   const auto version = [&] {
     const std::lock_guard guard{mutex_};
-    if (!line->version && cluster_ && !is_stopped_)
-      line->version = cluster_->programs().open(version_key, name);
-    return line->version;
+    if (!link->version && cluster_ && !is_stopped_)
+      link->version = cluster_->programs().open(version_key, name);
+    return link->version;
   }();
-  line->compare_entries = compare_entries(options, table.state);
+  link->compare_entries = compare_entries(options, table.state);
   return (table.is_sharded ? make_shard_machine : make_machine)(
     table,
-    {.on_effects = [line](const auto& cancelled) { line->tell(effects_changed{cancelled}); },
-     .on_digest = [line](const auto& found) { line->tell(found); },
-     .compare_entries = &line->compare_entries,
+    {.on_effects = [link](const auto& cancelled) { link->tell(effects_changed{cancelled}); },
+     .on_digest = [link](const auto& found) { link->tell(found); },
+     .compare_entries = &link->compare_entries,
      .services = machine_services_,
      .version = version},
     name);
@@ -94,7 +94,7 @@ void local_groups::add_typed(const std::string& name, const handler_table& table
   opened.room = std::make_shared<admission>(options.waiting_commands_max,
                                             options.uncommitted_bytes_max, waiting_);
   opened.table = table;
-  const version_gate gate{table.rows, lines_.at(name)->version};
+  const version_gate gate{table.rows, machine_links_.at(name)->version};
   opened.handle = make_typed_handle(
     {.table = table,
      .client =
@@ -108,7 +108,7 @@ void local_groups::add_typed(const std::string& name, const handler_table& table
   opened.runner = threads_.spawn<effect_runner>(
     threads_.consensus_home(group.handle->id()),
     effect_runner::setup{group.handle, parts_.node, name, group.time});
-  lines_.at(name)->attach(opened.runner);
+  machine_links_.at(name)->attach(opened.runner);
 }
 
 caf::strong_actor_ptr local_groups::open_replicated(const std::string& name,
@@ -227,7 +227,7 @@ std::vector<std::string> local_groups::list_own_actors(const std::string& prefix
 
 bool local_groups::is_replicated_actor(const std::string& name) const {
   const std::lock_guard guard{mutex_};
-  return lines_.contains(name); // Made before the group, unlike its handle.
+  return machine_links_.contains(name); // Made before the group, unlike its handle.
 }
 
 } // namespace caucus

@@ -220,7 +220,8 @@ result<void> local_groups::open_replica(persistence::recovered_group& stored, co
     return error{errc::already_exists, "this node's program has a group of its own with this name"};
   constexpr uint64_t lives_max = uint64_t{1} << 24; // As many as the numbers of reads tell apart.
   const boot_count life{
-    (rng::mix(stored_.recovery.boot.value() ^ stored_.recovery.directory.value()) + ++lives_)
+    (rng::mix(stored_.recovery.boot.value() ^ stored_.recovery.directory.value())
+     + ++opened_replicas_)
     % lives_max};
   auto* home = threads_.machine_home(how.table.has_own_thread);
   const auto opened = add_group({stored, *std::move(begin), *machine, home, how.options, life,
@@ -238,7 +239,7 @@ void local_groups::close_replica(const std::string& name, std::function<void()> 
     return;
   const auto group = std::move(groups_.extract(name).mapped());
   const auto typed = std::move(typed_.extract(name).mapped());
-  lines_.erase(name);
+  machine_links_.erase(name);
   if (group.own_thread != nullptr)
     threads_.give_back(group.own_thread);
   parts_.routing->routes.remove(group.group);
@@ -261,7 +262,7 @@ void local_groups::reconfigure_replica(const std::string& name, const node_optio
   const auto group = is_stopped_ ? groups_.end() : groups_.find(name);
   if (group == groups_.end())
     return;
-  lines_.at(name)->compare_entries = compare_entries(options, typed_.at(name).table.state);
+  machine_links_.at(name)->compare_entries = compare_entries(options, typed_.at(name).table.state);
   caf::anon_send(
     group->second.replica,
     group_reconfigured{std::make_shared<const node_options>(options),

@@ -2,9 +2,9 @@
 
 #include "actors/cluster/common/replica_host.hpp"
 #include "actors/gateway/actor_finder.hpp"
+#include "actors/node/groups/machine_link.hpp"
 #include "actors/node/groups/own_group_records.hpp"
 #include "actors/node/groups/replica_spawner.hpp"
-#include "actors/node/groups/runner_line.hpp"
 #include "actors/node/stop_deadline.hpp"
 #include "actors/replicated/handles/typed_handle.hpp"
 #include "caucus/node.hpp"
@@ -96,7 +96,7 @@ private:
   /// In front of a group's handle, for the senders of typed messages.
   client_actor spawn_client(const group_actor& group, const node_options& options,
                             const version_gate& gate);
-  std::shared_ptr<runner_line> line_to_runner(const std::string& name);
+  std::shared_ptr<machine_link> link_of_machine(const std::string& name);
   caf::strong_actor_ptr make_typed_handle(typed_handle::setup how);
 
   const node_parts& parts_;
@@ -106,18 +106,18 @@ private:
   own_group_records records_{*parts_.peers, stored_};
   cluster::service* cluster_ = nullptr;
   std::shared_ptr<const machine_services> machine_services_;
-  /// Bytes that wait in front of their groups, whose own budget they need to get on.
+  /// Limits the bytes of requests that wait for room in their groups' own budgets.
   const std::shared_ptr<budget> waiting_;
 
   mutable std::mutex mutex_; ///< Guards what follows.
   std::map<std::string, open_group> groups_;
   std::map<std::string, open_actor> typed_; ///< Replicated actors.
   std::map<std::string, error> not_opened_; ///< Those that should be, and why they aren't.
-  std::map<std::string, std::shared_ptr<runner_line>> lines_;
-  std::map<std::string, std::thread::id> being_made_; ///< And by whom.
-  std::condition_variable group_was_made_;            ///< Or not: its claim was given up.
-  uint64_t lives_ = 0;                                ///< Replicas that the cluster has opened.
-  std::string failure_;                               ///< Of the node; empty while it works.
+  std::map<std::string, std::shared_ptr<machine_link>> machine_links_;
+  std::map<std::string, std::thread::id> being_made_; ///< With the thread that makes it.
+  std::condition_variable group_was_made_; ///< Signaled when a name leaves `being_made_`.
+  uint64_t opened_replicas_ = 0;           ///< By the cluster.
+  std::string failure_;                    ///< Of the node; empty while it works.
   bool is_stopped_ = false;
 };
 

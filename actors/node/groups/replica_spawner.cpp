@@ -72,7 +72,7 @@ raft::core_options replica_spawner::options_of_core(const node_options& options,
   return made;
 }
 
-replica_spawner::machine_starter
+machine_starter
 replica_spawner::prepare_machine(const group_parts& from,
                                  const std::shared_ptr<node_metrics>& metrics) const {
   const auto& name = from.stored.descriptor.name;

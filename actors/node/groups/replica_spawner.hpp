@@ -59,8 +59,6 @@ public:
   [[nodiscard]] const machine_roster& machines() const noexcept { return *machines_; }
 
 private:
-  using machine_starter = std::function<machine_actor(const replica_actor&, index_t replay_until)>;
-
   /// The replica calls the result when it needs its machine.
   [[nodiscard]] machine_starter prepare_machine(const group_parts& from,
                                                 const std::shared_ptr<node_metrics>& metrics) const;

@@ -86,9 +86,7 @@ result<persistence::snapshot_reader> open_backup(const std::string& path,
 
 result<void> check_forced(const wal_recovery& found, const node_options& options,
                           const std::string& path) {
-  if (std::none_of(found.groups.begin(), found.groups.end(), [](const auto& x) {
-        return can_go_on(x) && !is_directory(x.descriptor.generation);
-      }))
+  if (!has_group_to_go_on(found))
     return nothing_to_go_on_with(path);
   const auto self = "node " + std::to_string(options.id.value());
   if (options.members.size() != 1)
@@ -108,7 +106,7 @@ result<void> check_forced(const wal_recovery& found, const node_options& options
     return error{errc::already_exists, self + " in " + path
                                          + " is the only member already: start it without "
                                            "--force-new-cluster"};
-  return has_group_to_go_on(found) ? result<void>{} : nothing_to_go_on_with(path);
+  return {};
 }
 
 } // namespace

@@ -3,6 +3,7 @@
 #include "actors/message_state/formats.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
+#include "actors/replicated/machine/request_parts.hpp"
 #include "actors/shards/shard_names.hpp"
 
 #include <cstring>
@@ -12,12 +13,9 @@ namespace caucus {
 namespace {
 
 bool can_read_request(const handler_table& table, std::string_view request) {
-  uint32_t id = 0;
-  if (request.size() < sizeof id)
-    return false;
-  std::memcpy(&id, request.data(), sizeof id);
-  const auto* row = table.find(id);
-  return row != nullptr && row->is_command && row->can_read(request.substr(sizeof id));
+  const auto message = split_message(request);
+  const auto* row = message ? table.find(message->first) : nullptr;
+  return row != nullptr && row->is_command && row->can_read(message->second);
 }
 
 bool can_read_delivery(const handler_table& table, std::string_view bytes) {

@@ -4,6 +4,7 @@
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/hashing_sink.hpp"
 #include "actors/replicated/machine/machine_services.hpp"
+#include "actors/replicated/machine/request_parts.hpp"
 #include "actors/replicated/machine/written_error.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "actors/workers/thrown.hpp"
@@ -57,14 +58,11 @@ apply_result actor_machine::apply(const apply_context& context, const shared_byt
 }
 
 actor_machine::invocation actor_machine::read_request(std::string_view bytes) const {
-  uint32_t id = 0;
-  if (bytes.size() < sizeof id)
+  const auto message = split_message(bytes);
+  if (!message)
     return {};
-  std::memcpy(&id, bytes.data(), sizeof id);
-  return {.row = table_.find(id),
-          .arguments = bytes.substr(sizeof id),
-          .is_from_outside = true,
-          .message = id};
+  const auto [id, arguments] = *message;
+  return {.row = table_.find(id), .arguments = arguments, .is_from_outside = true, .message = id};
 }
 
 apply_result actor_machine::execute_request(const invocation& x) {

@@ -6,6 +6,14 @@
 
 namespace caucus {
 
+std::optional<std::pair<uint32_t, std::string_view>> split_message(std::string_view bytes) {
+  uint32_t id = 0;
+  if (bytes.size() < sizeof id)
+    return std::nullopt;
+  std::memcpy(&id, bytes.data(), sizeof id);
+  return std::pair{id, bytes.substr(sizeof id)};
+}
+
 std::optional<request_parts> request_parts::of(std::string_view request) {
   request_parts parts;
   auto rest = request;
@@ -15,10 +23,10 @@ std::optional<request_parts> request_parts::of(std::string_view request) {
   }
   if (const auto named = split_named(rest))
     rest = named->second;
-  if (rest.size() < sizeof parts.message || rest.starts_with(own_prefix))
+  const auto message = split_message(rest);
+  if (!message || rest.starts_with(own_prefix))
     return std::nullopt;
-  std::memcpy(&parts.message, rest.data(), sizeof parts.message);
-  parts.arguments = rest.substr(sizeof parts.message);
+  std::tie(parts.message, parts.arguments) = *message;
   parts.head = request.substr(0, request.size() - parts.arguments.size());
   return parts;
 }

@@ -17,6 +17,9 @@ struct request_parts {
   static std::optional<request_parts> of(std::string_view request);
 };
 
+/// The id of a message, and its arguments. Nothing if the bytes are too short.
+std::optional<std::pair<uint32_t, std::string_view>> split_message(std::string_view bytes);
+
 /// Null if the rows don't have this message.
 const handler_row* find_row(std::span<const handler_row> rows, uint32_t id);
 

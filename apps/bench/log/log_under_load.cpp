@@ -248,9 +248,8 @@ public:
   }
 
   result<log_load_result> measure(std::chrono::nanoseconds duration) override {
-    return producers_->measure(duration, [&] {
-      return parts_.node->metrics->synced_batches.load(std::memory_order_relaxed);
-    });
+    return producers_->measure(
+      duration, [&] { return parts_.node->metrics->log_syncs.load(std::memory_order_relaxed); });
   }
 
 private:

@@ -5,7 +5,6 @@
 #include "apps/caucus/text/shell_quote.hpp"
 
 #include <algorithm>
-#include <thread>
 
 namespace caucus_tool {
 
@@ -46,12 +45,12 @@ std::string message_caller::call(outgoing_request request, idempotency retry) {
       last_attempt.code == "idempotency_unsupported" || last_attempt.code == "version_mismatch";
     if (rejects_key && retry.is_optional && !may_be_executed && !retry.key.empty()) {
       retry.key.clear();
-      --next_index_; // Tries the same node again.
+      rotation_.repeat();
       continue;
     }
     if (last_attempt.outcome == refused && !may_be_executed)
       throw failure{1, last_attempt.text};
-    record_problem(*node, last_attempt);
+    rotation_.record_problem(last_attempt.text);
     may_be_executed = may_be_executed || last_attempt.outcome == unknown;
     if (last_attempt.outcome == refused || (may_be_executed && retry.key.empty()))
       break;
@@ -81,7 +80,7 @@ void message_caller::watch(const std::string& path,
     if (last_attempt.outcome == refused || last_attempt.outcome == failed)
       throw failure{last_attempt.outcome == failed ? handler_failed_status : 1, last_attempt.text};
     if (last_attempt.outcome != accepted) {
-      record_problem(*node, last_attempt);
+      rotation_.record_problem(last_attempt.text);
       continue;
     }
     for (event_reader reader;;) {
@@ -100,7 +99,7 @@ void message_caller::watch(const std::string& path,
           on_event(event);
       }
     }
-    record_problem(*node, {unavailable, "the stream has ended"});
+    rotation_.record_problem("the stream has ended");
     deadline = steady_clock::now() + timeout_;
   }
   throw failure{1, describe_problems()};
@@ -152,30 +151,22 @@ message_caller::attempt message_caller::read_error(blocking_request& connection,
 }
 
 std::optional<endpoint> message_caller::next_node(time_point deadline) {
-  if (next_index_ >= client_.nodes().size()) {
+  rotation_.add(client_.nodes());
+  if (rotation_.is_round_over()) {
     if (!has_reached_node_)
       return std::nullopt;
     client_.discover_nodes();
+    rotation_.add(client_.nodes());
   }
-  if (next_index_ >= client_.nodes().size()) {
-    std::this_thread::sleep_for(pause_between_attempts);
-    next_index_ = 0;
-  }
+  auto node = rotation_.next(pause_between_attempts);
   // An attempt that is cut off at once would only turn "not executed" into "unknown".
-  if (!problems_.empty() && deadline - steady_clock::now() < timeout_ / 10)
+  if (rotation_.problem_count() != 0 && deadline - steady_clock::now() < timeout_ / 10)
     return std::nullopt;
-  return client_.nodes().at(next_index_++);
-}
-
-void message_caller::record_problem(const endpoint& node, const attempt& failed_attempt) {
-  std::erase_if(problems_, [&](const auto& problem) { return problem.first == node; });
-  problems_.emplace_back(node, failed_attempt.text);
+  return node;
 }
 
 std::string message_caller::describe_problems() const {
-  std::string text = problems_.size() == 1 ? "" : "no node has given a result";
-  for (const auto& [node, message] : problems_)
-    text += (problems_.size() == 1 ? "" : "\n  ") + to_string(node) + ": " + message;
+  auto text = rotation_.describe_problems("no node has given a result");
   if (!has_reached_node_)
     text += "\nSay where the nodes are: --nodes HOST:PORT,… or the variable CAUCUS_NODES";
   return text;

@@ -56,15 +56,13 @@ private:
   /// Returns the node for the next attempt, and pauses after each round through all nodes. Returns
   /// nothing if time has run out, or if no node was reachable in the first round.
   std::optional<caucus::endpoint> next_node(time_point deadline);
-  void record_problem(const caucus::endpoint& node, const attempt& failed_attempt);
   /// An error message that lists each node's most recent problem.
   [[nodiscard]] std::string describe_problems() const;
 
   cluster_client client_;
   const std::chrono::milliseconds timeout_;
-  size_t next_index_ = 0; ///< An index into `client_.nodes()`.
+  node_rotation rotation_;
   bool has_reached_node_ = false;
-  std::vector<std::pair<caucus::endpoint, std::string>> problems_;
 };
 
 } // namespace caucus_tool

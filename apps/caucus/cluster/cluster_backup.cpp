@@ -7,6 +7,7 @@
 #include "apps/caucus/cluster/message_holds.hpp"
 #include "apps/caucus/text/printable.hpp"
 #include "persistence/disk/file.hpp"
+#include "persistence/disk/replace_file.hpp"
 #include "transport/http/percent.hpp"
 
 #include <filesystem>
@@ -105,11 +106,8 @@ void write_index(caucus::persistence::directory& folder,
                  const std::vector<backed_up_group>& groups) {
   const auto text = caucus::write_backup_index(groups);
   check_backup_step(folder.sync());
-  const auto file = value_or_throw(folder.create(unfinished_name));
-  check_backup_step(file->write_at(0, std::as_bytes(std::span{text})));
-  check_backup_step(file->sync());
-  check_backup_step(folder.rename(unfinished_name, caucus::backup_index_name));
-  check_backup_step(folder.sync());
+  check_backup_step(
+    caucus::persistence::replace_file(folder, caucus::backup_index_name, unfinished_name, text));
 }
 
 } // namespace

@@ -101,7 +101,7 @@ void print_groups_of_node(cluster_client& client, const node_response& response)
 }
 
 /// Why a list of groups in trouble may be incomplete. Empty if it is complete.
-std::string describe_blind_spots(const caucus::result<cluster_health>& health) {
+std::string describe_missing_reports(const caucus::result<cluster_health>& health) {
   if (health && health->is_complete())
     return "";
   if (health || cluster_health::is_unsupported(health.reason()))
@@ -127,7 +127,7 @@ int run_status(const cluster_options& options) {
     return 0;
   }
   print_groups_of_node(client, response);
-  std::cout << describe_blind_spots(health);
+  std::cout << describe_missing_reports(health);
   return 0;
 }
 
@@ -143,7 +143,7 @@ int run_groups(const cluster_options& options) {
     std::cout << format_group_count(int_field(response.fields, "open"))
               << (options.only_unhealthy ? ", none in trouble\n" : "\n");
   if (options.only_unhealthy && !options.as_json)
-    std::cout << describe_blind_spots(cluster_health::fetch(client, response.from));
+    std::cout << describe_missing_reports(cluster_health::fetch(client, response.from));
   return 0;
 }
 

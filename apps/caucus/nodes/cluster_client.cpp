@@ -168,16 +168,17 @@ result<node_response> cluster_client::fetch_json(const request_plan& plan) {
 result<std::unique_ptr<blocking_request>>
 cluster_client::send_with_failover(const request_plan& plan, endpoint& responder) {
   const auto deadline = steady_clock::now() + timeout_;
-  std::vector<std::pair<endpoint, error>> problems;
   std::optional<error> refusal;
-  auto nodes = plan.targets.empty() ? nodes_ : plan.targets;
+  node_rotation rotation;
+  rotation.add(plan.targets.empty() ? nodes_ : plan.targets);
   std::vector<endpoint> slow_nodes;
   auto node_timeout = plan.node_timeout;
   bool may_discover = plan.targets.empty(); // Whether newly discovered nodes are tried too.
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    auto last_attempt = try_node(nodes[i], plan, node_timeout);
+  while (!rotation.is_round_over()) {
+    const auto node = rotation.next();
+    auto last_attempt = try_node(node, plan, node_timeout);
     if (last_attempt.outcome == attempt::outcome_kind::succeeded) {
-      responder = nodes[i];
+      responder = node;
       if (const auto known = std::find(nodes_.begin(), nodes_.end(), responder);
           plan.targets.empty() && known != nodes_.end())
         std::rotate(nodes_.begin(), known, known + 1);
@@ -185,36 +186,31 @@ cluster_client::send_with_failover(const request_plan& plan, endpoint& responder
     }
     if (last_attempt.outcome == attempt::outcome_kind::give_up) {
       if (!last_attempt.is_refusal)
-        last_attempt.reason.what = to_string(nodes[i]) + ": " + last_attempt.reason.what;
+        last_attempt.reason.what = to_string(node) + ": " + last_attempt.reason.what;
       return plan.request.body ? last_attempt.reason : as_read_error(last_attempt.reason);
     }
     if (last_attempt.is_refusal && may_discover && !std::exchange(has_discovered_, true))
-      (void)get_from(nodes[i], "/v1/status"); // Discovers other nodes to try.
+      (void)get_from(node, "/v1/status"); // Discovers other nodes to try.
     if (last_attempt.is_refusal && (!refusal || refusal->code == errc::no_such_group))
       refusal = last_attempt.reason;
-    problems.emplace_back(nodes[i], last_attempt.reason);
+    rotation.record_problem(last_attempt.reason.what);
     if (last_attempt.outcome == attempt::outcome_kind::timed_out)
-      slow_nodes.push_back(nodes[i]);
-    for (const auto& discovered : may_discover ? nodes_ : std::vector<endpoint>{})
-      if (std::find(nodes.begin(), nodes.end(), discovered) == nodes.end())
-        nodes.push_back(discovered);
+      slow_nodes.push_back(node);
+    if (may_discover)
+      rotation.add(nodes_);
     const auto remaining = std::chrono::ceil<milliseconds>(deadline - steady_clock::now());
-    if (i + 1 == nodes.size() && !slow_nodes.empty() && !refusal && remaining > plan.node_timeout) {
+    if (rotation.is_round_over() && !slow_nodes.empty() && !refusal
+        && remaining > plan.node_timeout) {
       // No node has responded quickly. The nodes that timed out share the remaining time.
-      nodes = std::exchange(slow_nodes, {});
-      node_timeout = remaining / static_cast<int>(nodes.size());
-      std::erase_if(problems, [&](const auto& problem) {
-        return std::find(nodes.begin(), nodes.end(), problem.first) != nodes.end();
-      });
+      node_timeout = remaining / static_cast<int>(slow_nodes.size());
+      rotation.restart(std::exchange(slow_nodes, {}));
       may_discover = false;
-      i = SIZE_MAX; // The increment wraps around, and the loop starts again.
     }
   }
   if (!refusal && plan.targets.size() == 1) // No other node could answer in its place.
-    return error{errc::unreachable,
-                 to_string(plan.targets.front()) + ": " + problems.back().second.what};
+    return error{errc::unreachable, rotation.describe_problems({})};
   if (!refusal)
-    return unreachable_error(problems);
+    return unreachable_error(rotation);
   return plan.request.body ? *refusal : as_read_error(*refusal);
 }
 
@@ -292,12 +288,9 @@ cluster_client::attempt cluster_client::read_refusal(blocking_request& connectio
           !name.empty()};
 }
 
-error cluster_client::unreachable_error(
-  const std::vector<std::pair<endpoint, error>>& problems) const {
-  std::string text = problems.size() == 1 ? "" : "no node answers";
-  for (const auto& [node, reason] : problems)
-    text += (problems.size() == 1 ? "" : "\n  ") + to_string(node) + ": " + reason.what;
-  if (!uses_default_address_ && problems.size() == 1)
+error cluster_client::unreachable_error(const node_rotation& tried) const {
+  auto text = tried.describe_problems("no node answers");
+  if (!uses_default_address_ && tried.problem_count() == 1)
     text += "\nIf this node is down, name another one of the cluster: --nodes HOST:PORT,…";
   if (uses_default_address_)
     text += "\nSay where the nodes are: --nodes HOST:PORT,… or the variable CAUCUS_NODES, with "

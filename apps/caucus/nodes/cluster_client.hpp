@@ -3,6 +3,7 @@
 #include "apps/caucus/nodes/cluster_access.hpp"
 #include "apps/caucus/nodes/node_response.hpp"
 #include "transport/http/blocking_request.hpp"
+#include "transport/http/node_rotation.hpp"
 
 #include <memory>
 #include <utility>
@@ -10,6 +11,7 @@
 namespace caucus_tool {
 
 using caucus::http::blocking_request;
+using caucus::http::node_rotation;
 using caucus::http::outgoing_request;
 
 /// A blocking HTTP client that tries the nodes of a cluster in turn until one responds. It starts
@@ -112,8 +114,7 @@ private:
                   time_point deadline);
   attempt read_refusal(blocking_request& connection, unsigned status,
                        const outgoing_request& request, time_point deadline);
-  [[nodiscard]] caucus::error
-  unreachable_error(const std::vector<std::pair<caucus::endpoint, caucus::error>>& problems) const;
+  [[nodiscard]] caucus::error unreachable_error(const node_rotation& tried) const;
   /// Adds the nodes that a response of `/v1/status` lists.
   void add_nodes_from(const json& status);
 

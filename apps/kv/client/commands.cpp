@@ -3,7 +3,7 @@
 #include "apps/kv/client/http_client.hpp"
 #include "apps/kv/fail.hpp"
 #include "apps/kv/protocol/api_error.hpp"
-#include "apps/kv/protocol/json_fields.hpp"
+#include "apps/kv/protocol/json_text.hpp"
 #include "apps/serving/remove_at_signal.hpp"
 #include "apps/serving/text_table.hpp"
 #include "base/base64.hpp"

@@ -2,11 +2,10 @@
 
 #include "apps/kv/client/request_connection.hpp"
 #include "apps/kv/protocol/api_error.hpp"
-#include "apps/kv/protocol/json_fields.hpp"
+#include "apps/kv/protocol/json_text.hpp"
 #include "base/endpoint.hpp"
 
 #include <algorithm>
-#include <thread>
 
 namespace kv {
 
@@ -24,6 +23,13 @@ http_client::http_client(client_target target) : target_{std::move(target)} {
   if (std::any_of(target_.nodes.begin(), target_.nodes.end(),
                   [](const node_url& node) { return node.is_encrypted; }))
     tls_ = std::make_shared<request_tls>(target_);
+  for (const auto& node : target_.nodes)
+    rotation_.add({node.address});
+  switch_node({});
+}
+
+void http_client::switch_node(std::chrono::milliseconds pause) {
+  node_ = *std::ranges::find(target_.nodes, rotation_.next(pause), &node_url::address);
 }
 
 http_response http_client::ask(const std::string& method, const std::string& path,
@@ -47,8 +53,8 @@ bool http_client::forget_token_after(std::string_view error) {
 }
 
 void http_client::stay_with_node() {
-  target_.nodes = {target_.nodes[next_]};
-  next_ = 0;
+  target_.nodes = {node_};
+  rotation_.restart({node_.address});
 }
 
 void http_client::log_in_if_needed() {
@@ -83,7 +89,7 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
   std::string tls_refusal;
   http_response last_refusal; // Reported in preference to connection errors, because it says more.
   for (size_t attempts = 1;; ++attempts) {
-    request_connection client{target_.nodes[next_]};
+    request_connection client{node_};
     client.authorize(token_.value_or(""));
     const auto opened = client.open(tls_.get(), deadline);
     const auto status = opened ? client.ask(request, deadline) : opened.reason();
@@ -103,7 +109,7 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
       if (opened && !is_read)
         throw request_failed{failure, request_failed::kind::outcome_unknown};
     }
-    const bool has_tried_all = attempts % target_.nodes.size() == 0;
+    const bool has_tried_all = attempts >= target_.nodes.size();
     if (has_tried_all && !tls_refusal.empty() && last_refusal.status == 0)
       throw request_failed{tls_refusal, request_failed::kind::refused};
     if (std::chrono::steady_clock::now() + node_retry_pause > deadline) {
@@ -111,18 +117,15 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
         return last_refusal;
       throw request_failed{failure, request_failed::kind::not_executed};
     }
-    next_ = (next_ + 1) % target_.nodes.size();
-    if (has_tried_all)
-      std::this_thread::sleep_for(node_retry_pause);
+    switch_node(node_retry_pause);
   }
 }
 
 void http_client::stream_lines(const std::string& path, const std::string& body,
                                const std::function<bool(std::string_view)>& on_line) {
   log_in_if_needed();
-  const auto& node = target_.nodes[next_];
   auto deadline = std::chrono::steady_clock::now() + target_.timeout;
-  request_connection client{node};
+  request_connection client{node_};
   client.authorize(token_.value_or(""));
   const auto opened = client.open(tls_.get(), deadline);
   const auto status = opened ? client.ask({path, body}, deadline) : opened.reason();
@@ -137,10 +140,10 @@ void http_client::stream_lines(const std::string& path, const std::string& body,
     if (part->empty())
       break;
   }
-  const auto failure =
-    part ? to_string(node.address) + ": the stream has ended with status " + std::to_string(*status)
-         : client.describe(part.reason());
-  next_ = (next_ + 1) % target_.nodes.size();
+  const auto failure = part ? to_string(node_.address) + ": the stream has ended with status "
+                                + std::to_string(*status)
+                            : client.describe(part.reason());
+  switch_node({});
   const bool is_final = client.is_tls_refusal() && target_.nodes.size() == 1;
   throw request_failed{failure, is_final ? request_failed::kind::refused
                                          : request_failed::kind::not_executed};

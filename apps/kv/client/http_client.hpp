@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/kv/client/client_target.hpp"
+#include "transport/http/node_rotation.hpp"
 
 #include <functional>
 #include <memory>
@@ -54,6 +55,8 @@ public:
 
 private:
   void log_in_if_needed();
+  /// Pauses before it begins another round.
+  void switch_node(std::chrono::milliseconds pause);
   http_response ask_nodes(const std::string& method, const std::string& path,
                           const std::string& body, bool is_read);
 
@@ -61,7 +64,8 @@ private:
   std::shared_ptr<request_tls> tls_;
   /// Not set before the login. Empty if the store's authentication is off.
   std::optional<std::string> token_;
-  size_t next_ = 0;
+  caucus::http::node_rotation rotation_;
+  node_url node_; ///< Gets requests until it fails.
 };
 
 } // namespace kv

@@ -31,10 +31,10 @@ const etcd_service::method* etcd_service::find_method(std::string_view name) {
 }
 
 const etcd_service::method* etcd_service::find_gateway_method(std::string_view path) {
+  if (path == "kv/lease/revoke" || path == "kv/lease/timetolive" || path == "kv/lease/leases")
+    path.remove_prefix(path.find("lease"));
   const auto& all = methods();
-  const auto found = std::find_if(all.begin(), all.end(), [path](const method& entry) {
-    return entry.request != nullptr && entry.path == path;
-  });
+  const auto found = std::ranges::find(all, path, &method::path);
   return found == all.end() ? nullptr : &*found;
 }
 

@@ -13,7 +13,7 @@ client_callbacks callbacks_for(const rpc::call_ptr& call);
 /// The credentials that came with a call.
 credentials credentials_of(const rpc::call& call);
 
-/// Routes and handles etcd's v3 API over gRPC, for one caller. Thread-safe.
+/// Routes and handles etcd's v3 API, for one caller. Thread-safe.
 class etcd_service : public api_backend {
 public:
   using grpc_call = const rpc::call_ptr&;
@@ -22,14 +22,12 @@ public:
 
   enum class call_type : uint8_t { unary, server_stream, bidi_stream };
   struct method {
-    std::string_view name; ///< In the form `/package.Service/Method`.
-    handler_type handler;  ///< Null for the two calls with a stream of requests.
-    call_type type = call_type::unary;
-    /// For a call that `gateway_call` translates: its path below `/v3/`, and empty messages of its
-    /// request's and its response's types.
-    std::string_view path{};
-    const google::protobuf::Message* request = nullptr;
-    const google::protobuf::Message* response = nullptr;
+    std::string name;     ///< In the form `/package.Service/Method`.
+    handler_type handler; ///< Null for the two calls with a stream of requests.
+    call_type type;
+    std::string_view path; ///< In the JSON gateway, below `/v3/`.
+    const google::protobuf::Descriptor* request;
+    const google::protobuf::Descriptor* response;
   };
 
   explicit etcd_service(api_backend backend) : api_backend{std::move(backend)} {}

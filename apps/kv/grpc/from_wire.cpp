@@ -6,11 +6,11 @@ namespace kv {
 
 namespace {
 
-/// Returns false if `number` exceeds `last`, the enum's highest value.
+/// Returns false if `number` isn't between 0 and `last`, the enum's highest value.
 template <class Enum>
-bool read_enum(Enum& converted, uint32_t number, Enum last) {
+bool read_enum(Enum& converted, int number, Enum last) {
   converted = static_cast<Enum>(number);
-  return number <= static_cast<uint32_t>(last);
+  return number >= 0 && number <= static_cast<int>(last);
 }
 
 bool convert_condition(condition& converted, const wire::Compare& message) {
@@ -21,8 +21,8 @@ bool convert_condition(condition& converted, const wire::Compare& message) {
   converted.range_end = message.range_end();
   switch (converted.target) {
     case compare_target::version: converted.number = message.version(); break;
-    case compare_target::created: converted.number = message.created(); break;
-    case compare_target::modified: converted.number = message.modified(); break;
+    case compare_target::created: converted.number = message.create_revision(); break;
+    case compare_target::modified: converted.number = message.mod_revision(); break;
     case compare_target::value: converted.value = message.value(); break;
     case compare_target::lease: converted.number = message.lease(); break;
   }
@@ -40,46 +40,46 @@ bool assign_if_valid(T& converted, std::optional<T> value) {
 /// The recursion is bounded, because protobuf's parser limits the nesting of messages.
 bool convert_operation(operation& converted, const wire::RequestOp& message) {
   using kind = enum operation::kind;
-  switch (message.kind_case()) {
-    case wire::RequestOp::kRange:
+  switch (message.request_case()) {
+    case wire::RequestOp::kRequestRange:
       converted.kind = kind::range;
-      return assign_if_valid(converted.range, from_wire(message.range()));
-    case wire::RequestOp::kPut:
+      return assign_if_valid(converted.range, from_wire(message.request_range()));
+    case wire::RequestOp::kRequestPut:
       converted.kind = kind::put;
-      converted.put = from_wire(message.put());
+      converted.put = from_wire(message.request_put());
       break;
-    case wire::RequestOp::kErase:
+    case wire::RequestOp::kRequestDeleteRange:
       converted.kind = kind::erase;
-      converted.erase = from_wire(message.erase());
+      converted.erase = from_wire(message.request_delete_range());
       break;
-    case wire::RequestOp::kTransaction:
+    case wire::RequestOp::kRequestTxn:
       converted.kind = kind::transaction;
-      return assign_if_valid(converted.transaction, from_wire(message.transaction()));
-    case wire::RequestOp::KIND_NOT_SET: break;
+      return assign_if_valid(converted.transaction, from_wire(message.request_txn()));
+    case wire::RequestOp::REQUEST_NOT_SET: break;
   }
   return true;
 }
 
 /// Counts conditions and operations, including those of nested transactions.
 int count_operations(const wire::TxnRequest& message) {
-  auto count = message.conditions_size() + message.success_size() + message.failure_size();
+  auto count = message.compare_size() + message.success_size() + message.failure_size();
   for (const auto* list : {&message.success(), &message.failure()})
     for (const auto& item : *list)
-      count += item.has_transaction() ? count_operations(item.transaction()) : 0;
+      count += item.has_request_txn() ? count_operations(item.request_txn()) : 0;
   return count;
 }
 
 watch_create watch_of(const wire::WatchCreateRequest& message) {
-  watch_create result{.id = message.id(),
+  watch_create result{.id = message.watch_id(),
                       .keys = watched_interval(message.key(), message.range_end()),
                       .start_revision = message.start_revision(),
-                      .wants_previous = message.wants_previous(),
-                      .wants_progress = message.wants_progress(),
-                      .allows_fragments = message.allows_fragments()};
+                      .wants_previous = message.prev_kv(),
+                      .wants_progress = message.progress_notify(),
+                      .allows_fragments = message.fragment()};
   for (const auto filter : message.filters()) {
-    result.wants_puts = result.wants_puts && filter != 0;
-    result.wants_deletes = result.wants_deletes && filter != 1;
-    result.has_unknown_filter = result.has_unknown_filter || filter > 1;
+    result.wants_puts = result.wants_puts && filter != wire::WatchCreateRequest::NOPUT;
+    result.wants_deletes = result.wants_deletes && filter != wire::WatchCreateRequest::NODELETE;
+    result.has_unknown_filter |= !wire::WatchCreateRequest::Filter_IsValid(filter);
   }
   return result;
 }
@@ -93,12 +93,12 @@ std::optional<range_query> from_wire(const wire::RangeRequest& message) {
                      .revision = message.revision(),
                      .keys_only = message.keys_only(),
                      .count_only = message.count_only(),
-                     .modified_min = message.modified_min(),
-                     .modified_max = message.modified_max(),
-                     .created_min = message.created_min(),
-                     .created_max = message.created_max()};
-  if (!read_enum(result.order, message.order(), sort_order::descend)
-      || !read_enum(result.target, message.target(), sort_target::value))
+                     .modified_min = message.min_mod_revision(),
+                     .modified_max = message.max_mod_revision(),
+                     .created_min = message.min_create_revision(),
+                     .created_max = message.max_create_revision()};
+  if (!read_enum(result.order, message.sort_order(), sort_order::descend)
+      || !read_enum(result.target, message.sort_target(), sort_target::value))
     return std::nullopt;
   return result;
 }
@@ -107,21 +107,20 @@ put_request from_wire(const wire::PutRequest& message) {
   return {.key = message.key(),
           .value = message.value(),
           .lease = message.lease(),
-          .wants_previous = message.wants_previous(),
-          .keeps_value = message.keeps_value(),
-          .keeps_lease = message.keeps_lease()};
+          .wants_previous = message.prev_kv(),
+          .keeps_value = message.ignore_value(),
+          .keeps_lease = message.ignore_lease()};
 }
 
 erase_request from_wire(const wire::DeleteRangeRequest& message) {
-  return {.key = message.key(),
-          .range_end = message.range_end(),
-          .wants_previous = message.wants_previous()};
+  return {
+    .key = message.key(), .range_end = message.range_end(), .wants_previous = message.prev_kv()};
 }
 
 std::optional<transaction> from_wire(const wire::TxnRequest& message) {
   transaction result;
   bool is_valid = true;
-  for (const auto& item : message.conditions())
+  for (const auto& item : message.compare())
     is_valid = is_valid && convert_condition(result.conditions.emplace_back(), item);
   for (const auto& item : message.success())
     is_valid = is_valid && convert_operation(result.success.emplace_back(), item);
@@ -136,11 +135,12 @@ bool has_too_many_operations(const wire::TxnRequest& message, size_t list_limit)
 }
 
 std::optional<watch_request> from_wire(const wire::WatchRequest& message) {
-  switch (message.kind_case()) {
-    case wire::WatchRequest::kCreate: return watch_of(message.create());
-    case wire::WatchRequest::kCancel: return watch_cancel{message.cancel().id()};
-    case wire::WatchRequest::kProgress: return watch_progress{};
-    case wire::WatchRequest::KIND_NOT_SET: break;
+  switch (message.request_case()) {
+    case wire::WatchRequest::kCreateRequest: return watch_of(message.create_request());
+    case wire::WatchRequest::kCancelRequest:
+      return watch_cancel{message.cancel_request().watch_id()};
+    case wire::WatchRequest::kProgressRequest: return watch_progress{};
+    case wire::WatchRequest::REQUEST_NOT_SET: break;
   }
   return std::nullopt;
 }

@@ -1,6 +1,9 @@
 #include "apps/kv/grpc/etcd_service.hpp"
 #include "apps/kv/grpc/from_wire.hpp"
+#include "apps/kv/grpc/json_mapping.hpp"
 #include "apps/kv/grpc/to_wire.hpp"
+
+#include <google/protobuf/io/coded_stream.h>
 
 namespace kv {
 
@@ -27,7 +30,7 @@ void etcd_service::put(grpc_call call, const std::string& message) const {
   wire::PutRequest request;
   if (!parse(call, message, request))
     return;
-  if (request.wants_previous())
+  if (request.prev_kv())
     forward_within_budget<put_answer>(store_->linearizable, call, as_message, from_wire(request));
   else
     forward<put_answer>(store_->linearizable, call, as_message, from_wire(request));
@@ -39,9 +42,12 @@ void etcd_service::erase(grpc_call call, const std::string& message) const {
 }
 
 void etcd_service::txn(grpc_call call, const std::string& message) const {
+  google::protobuf::io::CodedInputStream input{reinterpret_cast<const uint8_t*>(message.data()),
+                                               static_cast<int>(message.size())};
+  input.SetRecursionLimit(message_depth_max); // The default allows 49 nested transactions.
   wire::TxnRequest request;
-  if (!parse(call, message, request))
-    return;
+  if (!request.ParseFromCodedStream(&input) || !input.ConsumedEntireMessage())
+    return finish_with_error(call, malformed_request);
   const auto list_limit = settings().transaction_operations_max;
   if (has_too_many_operations(request, list_limit))
     return finish_with_error(call, to_api_error(store_error::too_many_operations));
@@ -57,7 +63,7 @@ void etcd_service::txn(grpc_call call, const std::string& message) const {
 void etcd_service::compact(grpc_call call, const std::string& message) const {
   if (wire::CompactionRequest request; parse(call, message, request))
     ask_compaction(
-      request.revision(), request.is_physical(),
+      request.revision(), request.physical(),
       [call](const answer_origin& origin, int64_t current_revision) {
         call->answer(header_to_wire(origin, current_revision));
       },

@@ -37,14 +37,16 @@ private:
   static constexpr size_t in_flight_max = 256;
 
   void renew(int64_t id) {
-    const std::lock_guard guard{mutex_};
+    std::unique_lock guard{mutex_};
+    const bool has_room = ++in_flight_ < in_flight_max;
+    guard.unlock();
     ask<lease_answer>(
       store_->linearizable,
       [self = shared_from_this()](const answer_origin& origin, lease_answer& answer) {
         self->send_answer(origin, answer);
       },
       [call = call_](const api_error& error) { finish_with_error(call, error); }, renew_atom_v, id);
-    if (++in_flight_ < in_flight_max)
+    if (has_room)
       read_next();
   }
 
@@ -52,10 +54,12 @@ private:
     // 0 tells the client that the lease has expired.
     answer.ttl_s = std::max<int64_t>(answer.ttl_s, 0);
     call_->write(lease_message(origin, answer).SerializeAsString());
-    const std::lock_guard guard{mutex_};
-    if (in_flight_-- == in_flight_max)
-      read_next();
+    std::unique_lock guard{mutex_};
+    const bool was_full = in_flight_-- == in_flight_max;
     finish_if_done();
+    guard.unlock();
+    if (was_full)
+      read_next();
   }
 
   void on_end_of_requests() {
@@ -98,10 +102,10 @@ void etcd_service::keep_alive(grpc_call call) const {
 
 void etcd_service::time_to_live(grpc_call call, const std::string& message) const {
   if (wire::LeaseRequest request; parse(call, message, request))
-    ask_time_to_live(request.id(), request.wants_keys(), callbacks_for(call),
+    ask_time_to_live(request.id(), request.keys(), callbacks_for(call),
                      [call](const answer_origin& origin, const lease_answer& answer) {
                        auto response = lease_message(origin, answer);
-                       response.set_granted_ttl(answer.granted_s);
+                       response.set_grantedttl(answer.granted_s);
                        for (const auto& key : answer.keys)
                          response.add_keys(key);
                        call->answer(response.SerializeAsString());

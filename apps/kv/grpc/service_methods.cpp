@@ -8,12 +8,11 @@ namespace kv {
 
 namespace {
 
-/// Describes a call that the JSON gateway serves by translating it.
 template <class Request, class Response>
-etcd_service::method translated(std::string_view name, etcd_service::handler_type handler,
-                                std::string_view path,
-                                etcd_service::call_type type = etcd_service::call_type::unary) {
-  return {name, handler, type, path, &Request::default_instance(), &Response::default_instance()};
+etcd_service::method make_method(std::string name, etcd_service::handler_type handler,
+                                 std::string_view path,
+                                 etcd_service::call_type type = etcd_service::call_type::unary) {
+  return {std::move(name), handler, type, path, Request::descriptor(), Response::descriptor()};
 }
 
 } // namespace
@@ -21,62 +20,71 @@ etcd_service::method translated(std::string_view name, etcd_service::handler_typ
 std::vector<etcd_service::method> etcd_service::data_methods() {
   using self = etcd_service;
   return {
-    {"/etcdserverpb.KV/Range", &self::range},
-    {"/etcdserverpb.KV/Put", &self::put},
-    {"/etcdserverpb.KV/DeleteRange", &self::erase},
-    {"/etcdserverpb.KV/Txn", &self::txn},
-    {"/etcdserverpb.KV/Compact", &self::compact},
-    {"/etcdserverpb.Lease/LeaseGrant", &self::grant},
-    {"/etcdserverpb.Lease/LeaseRevoke", &self::revoke},
-    {"/etcdserverpb.Lease/LeaseTimeToLive", &self::time_to_live},
-    {"/etcdserverpb.Lease/LeaseLeases", &self::leases},
-    {"/etcdserverpb.Lease/LeaseKeepAlive", nullptr, call_type::bidi_stream},
-    {"/etcdserverpb.Watch/Watch", nullptr, call_type::bidi_stream},
-    translated<wire::CampaignRequest, wire::LockResponse>("/v3lockpb.Lock/Lock", &self::lock,
-                                                          "lock/lock"),
-    translated<wire::UnlockRequest, wire::HeaderOnlyResponse>("/v3lockpb.Lock/Unlock",
-                                                              &self::unlock, "lock/unlock"),
-    translated<wire::CampaignRequest, wire::CampaignResponse>("/v3electionpb.Election/Campaign",
-                                                              &self::campaign, "election/campaign"),
-    translated<wire::ProclaimRequest, wire::HeaderOnlyResponse>(
+    make_method<wire::RangeRequest, wire::RangeResponse>("/etcdserverpb.KV/Range", &self::range,
+                                                         "kv/range"),
+    make_method<wire::PutRequest, wire::PutResponse>("/etcdserverpb.KV/Put", &self::put, "kv/put"),
+    make_method<wire::DeleteRangeRequest, wire::DeleteRangeResponse>(
+      "/etcdserverpb.KV/DeleteRange", &self::erase, "kv/deleterange"),
+    make_method<wire::TxnRequest, wire::TxnResponse>("/etcdserverpb.KV/Txn", &self::txn, "kv/txn"),
+    make_method<wire::CompactionRequest, wire::HeaderOnlyResponse>("/etcdserverpb.KV/Compact",
+                                                                   &self::compact, "kv/compaction"),
+    make_method<wire::LeaseGrantRequest, wire::LeaseResponse>("/etcdserverpb.Lease/LeaseGrant",
+                                                              &self::grant, "lease/grant"),
+    make_method<wire::LeaseRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Lease/LeaseRevoke",
+                                                              &self::revoke, "lease/revoke"),
+    make_method<wire::LeaseRequest, wire::LeaseResponse>("/etcdserverpb.Lease/LeaseTimeToLive",
+                                                         &self::time_to_live, "lease/timetolive"),
+    make_method<wire::EmptyRequest, wire::LeaseLeasesResponse>("/etcdserverpb.Lease/LeaseLeases",
+                                                               &self::leases, "lease/leases"),
+    make_method<wire::LeaseRequest, wire::LeaseResponse>(
+      "/etcdserverpb.Lease/LeaseKeepAlive", nullptr, "lease/keepalive", call_type::bidi_stream),
+    make_method<wire::WatchRequest, wire::WatchResponse>("/etcdserverpb.Watch/Watch", nullptr,
+                                                         "watch", call_type::bidi_stream),
+    make_method<wire::CampaignRequest, wire::LockResponse>("/v3lockpb.Lock/Lock", &self::lock,
+                                                           "lock/lock"),
+    make_method<wire::UnlockRequest, wire::HeaderOnlyResponse>("/v3lockpb.Lock/Unlock",
+                                                               &self::unlock, "lock/unlock"),
+    make_method<wire::CampaignRequest, wire::CampaignResponse>(
+      "/v3electionpb.Election/Campaign", &self::campaign, "election/campaign"),
+    make_method<wire::ProclaimRequest, wire::HeaderOnlyResponse>(
       "/v3electionpb.Election/Proclaim", &self::proclaim, "election/proclaim"),
-    translated<wire::ProclaimRequest, wire::HeaderOnlyResponse>("/v3electionpb.Election/Resign",
-                                                                &self::resign, "election/resign"),
-    translated<wire::LeaderRequest, wire::LeaderResponse>("/v3electionpb.Election/Leader",
-                                                          &self::leader, "election/leader"),
-    translated<wire::LeaderRequest, wire::LeaderResponse>("/v3electionpb.Election/Observe",
-                                                          &self::observe, "election/observe",
-                                                          call_type::server_stream),
+    make_method<wire::ProclaimRequest, wire::HeaderOnlyResponse>("/v3electionpb.Election/Resign",
+                                                                 &self::resign, "election/resign"),
+    make_method<wire::LeaderRequest, wire::LeaderResponse>("/v3electionpb.Election/Leader",
+                                                           &self::leader, "election/leader"),
+    make_method<wire::LeaderRequest, wire::LeaderResponse>("/v3electionpb.Election/Observe",
+                                                           &self::observe, "election/observe",
+                                                           call_type::server_stream),
   };
 }
 
 std::vector<etcd_service::method> etcd_service::cluster_methods() {
   using self = etcd_service;
   return {
-    translated<wire::MemberListRequest, wire::MemberListResponse>(
+    make_method<wire::MemberListRequest, wire::MemberListResponse>(
       "/etcdserverpb.Cluster/MemberList", &self::members, "cluster/member/list"),
-    translated<wire::MemberAddRequest, wire::MemberAddResponse>(
+    make_method<wire::MemberAddRequest, wire::MemberAddResponse>(
       "/etcdserverpb.Cluster/MemberAdd", &self::add_member, "cluster/member/add"),
-    translated<wire::MemberRequest, wire::MemberListResponse>(
+    make_method<wire::MemberRequest, wire::MemberListResponse>(
       "/etcdserverpb.Cluster/MemberRemove", &self::remove_member, "cluster/member/remove"),
-    translated<wire::MemberUpdateRequest, wire::MemberListResponse>(
+    make_method<wire::MemberUpdateRequest, wire::MemberListResponse>(
       "/etcdserverpb.Cluster/MemberUpdate", &self::update_member, "cluster/member/update"),
-    translated<wire::MemberRequest, wire::MemberListResponse>(
+    make_method<wire::MemberRequest, wire::MemberListResponse>(
       "/etcdserverpb.Cluster/MemberPromote", &self::promote_member, "cluster/member/promote"),
-    translated<wire::EmptyRequest, wire::StatusResponse>("/etcdserverpb.Maintenance/Status",
-                                                         &self::status, "maintenance/status"),
-    translated<wire::AlarmRequest, wire::AlarmResponse>("/etcdserverpb.Maintenance/Alarm",
-                                                        &self::alarm, "maintenance/alarm"),
-    translated<wire::EmptyRequest, wire::HeaderOnlyResponse>(
+    make_method<wire::EmptyRequest, wire::StatusResponse>("/etcdserverpb.Maintenance/Status",
+                                                          &self::status, "maintenance/status"),
+    make_method<wire::AlarmRequest, wire::AlarmResponse>("/etcdserverpb.Maintenance/Alarm",
+                                                         &self::alarm, "maintenance/alarm"),
+    make_method<wire::EmptyRequest, wire::HeaderOnlyResponse>(
       "/etcdserverpb.Maintenance/Defragment", &self::defragment, "maintenance/defragment"),
-    translated<wire::HashRequest, wire::HashResponse>("/etcdserverpb.Maintenance/Hash", &self::hash,
-                                                      "maintenance/hash"),
-    translated<wire::HashRequest, wire::HashResponse>("/etcdserverpb.Maintenance/HashKV",
-                                                      &self::hash, "maintenance/hashkv"),
-    translated<wire::EmptyRequest, wire::SnapshotResponse>("/etcdserverpb.Maintenance/Snapshot",
-                                                           &self::snapshot, "maintenance/snapshot",
-                                                           call_type::server_stream),
-    translated<wire::MoveLeaderRequest, wire::HeaderOnlyResponse>(
+    make_method<wire::HashRequest, wire::HashResponse>("/etcdserverpb.Maintenance/Hash",
+                                                       &self::hash, "maintenance/hash"),
+    make_method<wire::HashRequest, wire::HashResponse>("/etcdserverpb.Maintenance/HashKV",
+                                                       &self::hash, "maintenance/hashkv"),
+    make_method<wire::EmptyRequest, wire::SnapshotResponse>("/etcdserverpb.Maintenance/Snapshot",
+                                                            &self::snapshot, "maintenance/snapshot",
+                                                            call_type::server_stream),
+    make_method<wire::MoveLeaderRequest, wire::HeaderOnlyResponse>(
       "/etcdserverpb.Maintenance/MoveLeader", &self::move_leader,
       "maintenance/transfer-leadership"),
   };
@@ -85,39 +93,39 @@ std::vector<etcd_service::method> etcd_service::cluster_methods() {
 std::vector<etcd_service::method> etcd_service::auth_methods() {
   using self = etcd_service;
   return {
-    translated<wire::UserRequest, wire::AuthenticateResponse>(
+    make_method<wire::UserRequest, wire::AuthenticateResponse>(
       "/etcdserverpb.Auth/Authenticate", &self::authenticate, "auth/authenticate"),
-    translated<wire::EmptyRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/AuthEnable",
-                                                             &self::enable_auth, "auth/enable"),
-    translated<wire::EmptyRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/AuthDisable",
-                                                             &self::disable_auth, "auth/disable"),
-    translated<wire::EmptyRequest, wire::AuthStatusResponse>("/etcdserverpb.Auth/AuthStatus",
-                                                             &self::auth_status, "auth/status"),
-    translated<wire::UserAddRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/UserAdd",
-                                                               &self::add_user, "auth/user/add"),
-    translated<wire::UserRequest, wire::RolesResponse>("/etcdserverpb.Auth/UserGet",
-                                                       &self::get_user, "auth/user/get"),
-    translated<wire::EmptyRequest, wire::UsersResponse>("/etcdserverpb.Auth/UserList",
-                                                        &self::list_users, "auth/user/list"),
-    translated<wire::UserRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/UserDelete",
-                                                            &self::delete_user, "auth/user/delete"),
-    translated<wire::PasswordChangeRequest, wire::HeaderOnlyResponse>(
+    make_method<wire::EmptyRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/AuthEnable",
+                                                              &self::enable_auth, "auth/enable"),
+    make_method<wire::EmptyRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/AuthDisable",
+                                                              &self::disable_auth, "auth/disable"),
+    make_method<wire::EmptyRequest, wire::AuthStatusResponse>("/etcdserverpb.Auth/AuthStatus",
+                                                              &self::auth_status, "auth/status"),
+    make_method<wire::UserAddRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/UserAdd",
+                                                                &self::add_user, "auth/user/add"),
+    make_method<wire::UserRequest, wire::RolesResponse>("/etcdserverpb.Auth/UserGet",
+                                                        &self::get_user, "auth/user/get"),
+    make_method<wire::EmptyRequest, wire::UsersResponse>("/etcdserverpb.Auth/UserList",
+                                                         &self::list_users, "auth/user/list"),
+    make_method<wire::UserRequest, wire::HeaderOnlyResponse>(
+      "/etcdserverpb.Auth/UserDelete", &self::delete_user, "auth/user/delete"),
+    make_method<wire::PasswordChangeRequest, wire::HeaderOnlyResponse>(
       "/etcdserverpb.Auth/UserChangePassword", &self::change_password, "auth/user/changepw"),
-    translated<wire::GrantRoleRequest, wire::HeaderOnlyResponse>(
+    make_method<wire::GrantRoleRequest, wire::HeaderOnlyResponse>(
       "/etcdserverpb.Auth/UserGrantRole", &self::grant_role, "auth/user/grant"),
-    translated<wire::RevokeRoleRequest, wire::HeaderOnlyResponse>(
+    make_method<wire::RevokeRoleRequest, wire::HeaderOnlyResponse>(
       "/etcdserverpb.Auth/UserRevokeRole", &self::revoke_role, "auth/user/revoke"),
-    translated<wire::RoleAddRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/RoleAdd",
-                                                               &self::add_role, "auth/role/add"),
-    translated<wire::RoleRequest, wire::PermissionsResponse>("/etcdserverpb.Auth/RoleGet",
-                                                             &self::get_role, "auth/role/get"),
-    translated<wire::EmptyRequest, wire::RolesResponse>("/etcdserverpb.Auth/RoleList",
-                                                        &self::list_roles, "auth/role/list"),
-    translated<wire::RoleRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/RoleDelete",
-                                                            &self::delete_role, "auth/role/delete"),
-    translated<wire::GrantPermissionRequest, wire::HeaderOnlyResponse>(
+    make_method<wire::RoleAddRequest, wire::HeaderOnlyResponse>("/etcdserverpb.Auth/RoleAdd",
+                                                                &self::add_role, "auth/role/add"),
+    make_method<wire::RoleRequest, wire::PermissionsResponse>("/etcdserverpb.Auth/RoleGet",
+                                                              &self::get_role, "auth/role/get"),
+    make_method<wire::EmptyRequest, wire::RolesResponse>("/etcdserverpb.Auth/RoleList",
+                                                         &self::list_roles, "auth/role/list"),
+    make_method<wire::RoleRequest, wire::HeaderOnlyResponse>(
+      "/etcdserverpb.Auth/RoleDelete", &self::delete_role, "auth/role/delete"),
+    make_method<wire::GrantPermissionRequest, wire::HeaderOnlyResponse>(
       "/etcdserverpb.Auth/RoleGrantPermission", &self::grant_permission, "auth/role/grant"),
-    translated<wire::RevokePermissionRequest, wire::HeaderOnlyResponse>(
+    make_method<wire::RevokePermissionRequest, wire::HeaderOnlyResponse>(
       "/etcdserverpb.Auth/RoleRevokePermission", &self::revoke_permission, "auth/role/revoke"),
   };
 }

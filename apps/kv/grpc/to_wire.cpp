@@ -4,31 +4,22 @@ namespace kv {
 
 namespace {
 
-void fill(wire::KeyValue& message, const record& entry) {
-  message.set_key(entry.key);
-  message.set_create_revision(entry.created);
-  message.set_mod_revision(entry.modified);
-  message.set_version(entry.version);
-  message.set_value(entry.value);
-  message.set_lease(entry.lease);
-}
-
 void fill(wire::RangeResponse& message, const range_answer& answer) {
   for (const auto& entry : answer.records)
-    fill(*message.add_records(), *entry);
-  message.set_has_more(answer.has_more);
+    fill_record(*message.add_kvs(), *entry);
+  message.set_more(answer.has_more);
   message.set_count(answer.count);
 }
 
 void fill(wire::PutResponse& message, const put_answer& answer) {
   if (answer.previous)
-    fill(*message.mutable_previous(), *answer.previous);
+    fill_record(*message.mutable_prev_kv(), *answer.previous);
 }
 
 void fill(wire::DeleteRangeResponse& message, const erase_answer& answer) {
-  message.set_count(answer.count);
+  message.set_deleted(answer.count);
   for (const auto& entry : answer.previous)
-    fill(*message.add_previous(), *entry);
+    fill_record(*message.add_prev_kvs(), *entry);
 }
 
 void fill(wire::TxnResponse& message, const transaction_answer& answer) {
@@ -40,12 +31,15 @@ void fill(wire::TxnResponse& message, const transaction_answer& answer) {
   };
   message.set_succeeded(answer.has_succeeded);
   for (const auto& entry : answer.answers) {
-    auto& part = *message.add_answers();
+    auto& part = *message.add_responses();
     switch (entry.kind) {
-      case kind::range: fill_nested(part.mutable_range(), entry.range); break;
-      case kind::put: fill_nested(part.mutable_put(), entry.put); break;
-      case kind::erase: fill_nested(part.mutable_erase(), entry.erase); break;
-      case kind::transaction: fill_nested(part.mutable_transaction(), entry.transaction); break;
+      case kind::range: fill_nested(part.mutable_response_range(), entry.range); break;
+      case kind::put: fill_nested(part.mutable_response_put(), entry.put); break;
+      case kind::erase: fill_nested(part.mutable_response_delete_range(), entry.erase); break;
+      case kind::transaction:
+        part.mutable_response_txn()->mutable_header(); // etcd sends this header empty.
+        fill(*part.mutable_response_txn(), entry.transaction);
+        break;
       case kind::none: break;
     }
   }
@@ -68,7 +62,14 @@ void fill_header(wire::ResponseHeader& message, const answer_origin& origin, int
   message.set_raft_term(origin.term);
 }
 
-void fill_record(wire::KeyValue& message, const record& entry) { fill(message, entry); }
+void fill_record(wire::KeyValue& message, const record& entry) {
+  message.set_key(entry.key);
+  message.set_create_revision(entry.created);
+  message.set_mod_revision(entry.modified);
+  message.set_version(entry.version);
+  message.set_value(entry.value);
+  message.set_lease(entry.lease);
+}
 
 std::string header_to_wire(const answer_origin& origin, int64_t revision) {
   wire::HeaderOnlyResponse message;
@@ -92,19 +93,19 @@ std::string to_wire(const answer_origin& origin, const transaction_answer& answe
 std::string to_wire(const watch_reply& reply) {
   wire::WatchResponse message;
   fill_header(*message.mutable_header(), reply.origin, reply.revision);
-  message.set_id(reply.id);
-  message.set_is_created(reply.is_created);
-  message.set_is_canceled(reply.is_canceled);
-  message.set_compacted(reply.compacted);
+  message.set_watch_id(reply.id);
+  message.set_created(reply.is_created);
+  message.set_canceled(reply.is_canceled);
+  message.set_compact_revision(reply.compacted);
   if (!reply.reason.empty())
-    message.set_reason(std::string{reply.reason});
-  message.set_is_fragment(reply.is_fragment);
+    message.set_cancel_reason(std::string{reply.reason});
+  message.set_fragment(reply.is_fragment);
   for (const auto& entry : reply.events) {
     auto& event = *message.add_events();
-    event.set_is_delete(entry.is_delete);
-    fill(*event.mutable_current(), *entry.current);
+    event.set_type(entry.is_delete ? wire::Event::DELETE : wire::Event::PUT);
+    fill_record(*event.mutable_kv(), *entry.current);
     if (entry.previous)
-      fill(*event.mutable_previous(), *entry.previous);
+      fill_record(*event.mutable_prev_kv(), *entry.previous);
   }
   return message.SerializeAsString();
 }

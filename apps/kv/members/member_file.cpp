@@ -1,12 +1,12 @@
 #include "apps/kv/members/member_file.hpp"
 
 #include "persistence/disk/posix_file.hpp"
+#include "persistence/disk/replace_file.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <fcntl.h>
 
 namespace kv {
@@ -87,25 +87,7 @@ caucus::result<std::optional<member_file>> read_member_file(const std::string& d
 }
 
 caucus::result<void> write_member_file(const std::string& directory, const member_file& content) {
-  using caucus::persistence::posix_error;
-  const auto path = directory + '/' + std::string{member_file_name};
-  const auto unfinished = path + ".tmp";
-  const int descriptor = ::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (descriptor < 0)
-    return posix_error("create", unfinished, errno);
-  caucus::persistence::posix_file file{descriptor, unfinished};
-  const auto text = member_file_text(content);
-  if (auto written = file.write_at(0, std::as_bytes(std::span{text})); !written)
-    return written;
-  if (auto synced = file.sync(); !synced)
-    return synced;
-  if (::rename(unfinished.c_str(), path.c_str()) != 0)
-    return posix_error("rename", unfinished, errno);
-  const int parent = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (parent < 0)
-    return posix_error("open", directory, errno);
-  const auto synced = caucus::persistence::sync_and_close_directory(parent, directory);
-  return synced ? caucus::result<void>{} : synced.reason();
+  return caucus::persistence::replace_file(directory, member_file_name, member_file_text(content));
 }
 
 } // namespace kv

@@ -84,13 +84,14 @@ call_metrics::call_metrics() {
   using type = etcd_service::call_type;
   for (const auto& method : etcd_service::methods()) {
     auto& counts = methods_.emplace_back();
-    const auto slash = method.name.rfind('/');
-    counts.method = method.name.substr(slash + 1);
-    counts.service = method.name.substr(1, slash - 1);
+    const std::string_view name = method.name;
+    const auto slash = name.rfind('/');
+    counts.method = name.substr(slash + 1);
+    counts.service = name.substr(1, slash - 1);
     counts.type = method.type == type::unary           ? "unary"
                   : method.type == type::server_stream ? "server_stream"
                                                        : "bidi_stream";
-    by_name_[method.name] = &counts;
+    by_name_[name] = &counts;
   }
 }
 

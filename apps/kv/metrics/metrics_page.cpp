@@ -77,7 +77,7 @@ void metrics_page::answer(const caucus::http::exchange_ptr& exchange, const stor
 void metrics_page::write_node(caucus::metrics_writer& out, const caucus::node_measurements& now) {
   out.begin("etcd_disk_wal_fsync_duration_seconds", metric_kind::histogram,
             "The time to write a batch to the log durably.");
-  out.add({}, now.log_syncs);
+  out.add({}, now.log_sync_times);
   out.write("etcd_server_proposals_failed_total", metric_kind::counter,
             "Commands that weren't executed, or whose outcome is unknown.", now.failed_commands);
   out.begin("etcd_network_peer_sent_bytes_total", metric_kind::counter, "Bytes sent to the peer.");

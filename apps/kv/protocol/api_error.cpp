@@ -1,6 +1,6 @@
 #include "apps/kv/protocol/api_error.hpp"
 
-#include "apps/kv/protocol/json_fields.hpp"
+#include "apps/kv/protocol/json_text.hpp"
 
 #include <caucus/outcome_error.hpp>
 

@@ -26,8 +26,8 @@ public:
   /// Whether the client has made this call as JSON over HTTP.
   [[nodiscard]] virtual bool is_from_gateway() const noexcept { return false; }
 
-  /// Passes the next message to `on_message`, on the server's thread. Only one read may be pending.
-  /// Reading pauses while many bytes wait to be sent to the client.
+  /// Passes the next message to `on_message`, perhaps at once. Only one read may be pending. Over
+  /// gRPC, reading pauses while many bytes wait to be sent to the client.
   virtual void read(reader on_message) = 0;
   /// Queues a message. @returns the number of unsent bytes.
   virtual size_t write(std::string message) = 0;

@@ -1,6 +1,6 @@
 #include "apps/kv/server/client_router.hpp"
 
-#include "apps/kv/etcd/gateway.hpp"
+#include "apps/kv/grpc/etcd_service.hpp"
 #include "apps/kv/grpc/gateway_call.hpp"
 #include "apps/kv/server/data_api.hpp"
 #include "transport/http/channel.hpp"
@@ -8,10 +8,6 @@
 namespace kv {
 
 namespace {
-
-void answer_not_found(const caucus::http::exchange_ptr& exchange) {
-  exchange->answer({.status = 404, .type = "text/plain", .body = "Not Found\n"});
-}
 
 credentials credentials_in(const caucus::http::exchange& exchange) {
   auto token = exchange.header("Authorization");
@@ -42,9 +38,11 @@ void client_router::serve(const caucus::http::exchange_ptr& exchange) const {
   else if (gate_->is_open() || gateway_path(path) == "maintenance/status")
     serve_data(backend, exchange);
   else
-    gate_->pass([this, backend, exchange] { serve_data(backend, exchange); },
-                path.starts_with("/v1") ? data_api::error_callback_for(exchange)
-                                        : callbacks_for(exchange).refuse);
+    gate_->pass(
+      [this, backend, exchange] { serve_data(backend, exchange); },
+      path.starts_with("/v1")
+        ? data_api::error_callback_for(exchange)
+        : [exchange](const api_error& error) { exchange->answer(error_response(error)); });
 }
 
 void client_router::serve_status(const caucus::http::exchange_ptr& exchange) const {
@@ -61,20 +59,12 @@ bool client_router::try_status(const caucus::http::exchange_ptr& exchange) const
 
 void client_router::serve_data(const api_backend& backend,
                                const caucus::http::exchange_ptr& exchange) const {
-  const auto path = gateway_path(exchange->asked().path);
-  if (!path) {
-    if (!data_api{backend}.serve(exchange))
-      answer_not_found(exchange);
-    return;
-  }
-  if (etcd_gateway{backend}.serve(exchange, *path))
-    return;
-  const auto* method = etcd_service::find_gateway_method(*path);
-  if (method == nullptr)
-    return answer_not_found(exchange);
-  if (const auto body = read_gateway_body(exchange, *cluster_))
-    if (const auto call = make_gateway_call(exchange, *method, *body))
+  if (const auto path = gateway_path(exchange->asked().path)) {
+    if (const auto call = make_gateway_call(exchange, *path))
       etcd_service{backend}.serve(call);
+  } else if (!data_api{backend}.serve(exchange)) {
+    answer_not_found(exchange);
+  }
 }
 
 void client_router::serve_backup(const api_backend& backend,

@@ -11,11 +11,9 @@ namespace kv {
 /// Requests for the store's data wait at the gate. Thread-safe.
 class client_router {
 public:
-  client_router(const api_backend& backend, std::shared_ptr<const cluster_view> cluster,
-                std::shared_ptr<const snapshot_api> snapshots,
+  client_router(const api_backend& backend, std::shared_ptr<const snapshot_api> snapshots,
                 const std::shared_ptr<client_gate>& gate, std::shared_ptr<metrics_page> metrics)
     : backend_{backend},
-      cluster_{std::move(cluster)},
       health_{backend, gate},
       snapshots_{std::move(snapshots)},
       gate_{gate},
@@ -32,7 +30,6 @@ private:
   void serve_backup(const api_backend& backend, const caucus::http::exchange_ptr& exchange) const;
 
   const api_backend backend_;
-  const std::shared_ptr<const cluster_view> cluster_;
   const health_pages health_;
   const std::shared_ptr<const snapshot_api> snapshots_;
   const std::shared_ptr<client_gate> gate_;

@@ -1,6 +1,5 @@
 #include "apps/kv/server/data_api.hpp"
 
-#include "apps/kv/etcd/gateway.hpp"
 #include "apps/kv/server/refuse.hpp"
 #include "transport/http/percent.hpp"
 
@@ -100,8 +99,12 @@ bool data_api::serve(const exchange_ptr& exchange) const {
 
 void data_api::get(http_exchange exchange, std::string key, const precondition& required,
                    bool is_raw) const {
-  auto client = callbacks_for(exchange);
-  client.refuse = error_callback_for(exchange);
+  client_callbacks client{.refuse = error_callback_for(exchange),
+                          .disconnect = [exchange] { exchange->abort(); },
+                          .keep_until_sent =
+                            [exchange](std::shared_ptr<void> kept) {
+                              exchange->on_progress([exchange, kept = std::move(kept)] {});
+                            }};
   ask_within_budget<range_answer>(
     store_->linearizable, std::move(client),
     [exchange, required, is_raw](const answer_origin&, const range_answer& result) {

@@ -1,6 +1,6 @@
 #include "apps/kv/server/health_pages.hpp"
 
-#include "apps/kv/protocol/json_fields.hpp"
+#include "apps/kv/protocol/json_text.hpp"
 #include "transport/http/percent.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "apps/kv/protocol/json_fields.hpp"
+#include "apps/kv/protocol/json_text.hpp"
 #include "transport/http/exchange.hpp"
 
 namespace kv {

@@ -120,8 +120,8 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
     store_opener::dependencies{node, store, tracker, gate, watches, election_timeout,
                                std::chrono::milliseconds{options.node.proposal_timeout_ms}});
   const auto metrics = std::make_shared<metrics_page>(backend, system, node, group);
-  const client_router router{backend, tracker, std::make_shared<const snapshot_api>(system, group),
-                             gate, metrics};
+  const client_router router{backend, std::make_shared<const snapshot_api>(system, group), gate,
+                             metrics};
   reserved.clear();
   std::vector<caf::actor> helpers{watches, caf::actor_cast<caf::actor>(follower)};
   std::string problem;

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <string>
 #include <variant>
-#include <vector>
 
 namespace kv {
 
@@ -41,8 +40,5 @@ struct watch_caller {
 
 /// One request on a watch stream.
 using watch_request = std::variant<watch_create, watch_cancel, watch_progress>;
-
-/// Parses a body that is a sequence of JSON objects. On invalid input, sets `error`.
-std::vector<watch_request> read_watch_requests(const std::string& body, std::string& error);
 
 } // namespace kv

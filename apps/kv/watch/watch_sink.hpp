@@ -8,8 +8,7 @@
 
 namespace kv {
 
-/// The connection of a watch stream to its client, over HTTP or gRPC. The hub holds the sink until
-/// the stream is over.
+/// The connection of a watch stream to its client. The hub holds it until the stream is over.
 class watch_sink {
 public:
   virtual ~watch_sink() = default;

@@ -1,11 +1,15 @@
 // Tests which JSON requests of etcd's API are accepted, and how answers are written.
 
-#include "apps/kv/etcd/read_request.hpp"
-#include "apps/kv/etcd/write_answer.hpp"
+#include "apps/kv/grpc/etcd_service.hpp"
+#include "apps/kv/grpc/from_wire.hpp"
+#include "apps/kv/grpc/json_mapping.hpp"
+#include "apps/kv/grpc/to_wire.hpp"
 #include "base/base64.hpp"
 #include "base/rng.hpp"
 
 #include <doctest/doctest.h>
+#include <google/protobuf/util/json_util.h>
+#include <management.pb.h>
 
 using namespace kv;
 using caucus::append_base64;
@@ -19,11 +23,67 @@ std::string to_base64(std::string_view bytes) {
   return text;
 }
 
-/// Returns the first error in a range request, or an empty string.
-std::string range_error(const char* text) {
+template <class Message>
+Message read_json(const std::string& text) {
   std::string error;
-  read_range(json::parse(text), error);
+  Message message;
+  CHECK(message.ParseFromString(json_to_message(json::parse(text), *Message::descriptor(), error)));
+  CHECK(error == "");
+  return message;
+}
+
+/// Returns the first error in a request, or an empty string.
+template <class Message>
+std::string error_in(const std::string& text) {
+  std::string error;
+  json_to_message(json::parse(text), *Message::descriptor(), error);
   return error;
+}
+
+std::string range_error(const char* text) { return error_in<wire::RangeRequest>(text); }
+
+std::string json_of(const std::string& message, const google::protobuf::Descriptor* type) {
+  std::string text;
+  append_as_json(text, message, *type);
+  return text;
+}
+
+/// Gives most fields of `message` a value, and lists two.
+void fill_at_random(google::protobuf::Message& message, caucus::rng& random, int depth) {
+  using field_type = google::protobuf::FieldDescriptor;
+  const auto& fields = *message.GetReflection();
+  const auto number = [&] { return random.next() >> random.below(64); };
+  const auto text = [&] { return std::string(random.below(3), "a\"\n<"[random.below(4)]); };
+  for (int i = 0; i < 2 * message.GetDescriptor()->field_count(); ++i) {
+    const auto* field = message.GetDescriptor()->field(i / 2);
+    const bool is_list = field->is_repeated();
+    if (random.below(3) == 0)
+      continue;
+    switch (field->cpp_type()) {
+      case field_type::CPPTYPE_MESSAGE:
+        if (depth > 0)
+          fill_at_random(is_list ? *fields.AddMessage(&message, field)
+                                 : *fields.MutableMessage(&message, field),
+                         random, depth - 1);
+        break;
+      case field_type::CPPTYPE_STRING:
+        is_list ? fields.AddString(&message, field, text())
+                : fields.SetString(&message, field, text());
+        break;
+      case field_type::CPPTYPE_ENUM:
+        is_list ? fields.AddEnumValue(&message, field, 1) : fields.SetEnumValue(&message, field, 1);
+        break;
+      case field_type::CPPTYPE_BOOL: fields.SetBool(&message, field, true); break;
+      case field_type::CPPTYPE_INT64:
+        fields.SetInt64(&message, field, static_cast<int64_t>(number()));
+        break;
+      case field_type::CPPTYPE_UINT64: fields.SetUInt64(&message, field, number()); break;
+      case field_type::CPPTYPE_UINT32:
+        fields.SetUInt32(&message, field, static_cast<uint32_t>(number()));
+        break;
+      default: FAIL("the translation doesn't know the type of " << field->full_name());
+    }
+  }
 }
 
 } // namespace
@@ -47,11 +107,10 @@ TEST_CASE("base64 is read as it was written, whatever the bytes are") {
 }
 
 TEST_CASE("a request's fields may be spelled in any way that etcd takes") {
-  std::string error;
-  const auto query = read_range(json::parse(R"({"key": "YQ==", "rangeEnd": "AA==", "limit": "5",
-    "revision": 7.0, "sort_order": "DESCEND", "sortTarget": 3, "keys_only": null, "other": [1]})"),
-                                error);
-  CHECK(error.empty());
+  const auto query = from_wire(read_json<wire::RangeRequest>(R"({"key": "YQ==", "rangeEnd": "AA==",
+    "limit": "5", "revision": 7.0, "sort_order": "DESCEND", "sortTarget": 3, "keys_only": null,
+    "other": [1]})"))
+                       .value();
   CHECK(query.key == "a");
   CHECK(query.range_end == std::string(1, '\0'));
   CHECK(query.limit == 5);
@@ -69,6 +128,61 @@ TEST_CASE("a field of a wrong type is named") {
   CHECK(range_error(R"({"key": 5})").find("key") != std::string::npos);
   CHECK(range_error(R"({"sort_order": "UP"})").find("sort_order") != std::string::npos);
   CHECK_FALSE(range_error("[]").empty());
+  CHECK(error_in<wire::MemberRequest>(R"({"ID": -1})").starts_with("field ID:"));
+  CHECK(error_in<wire::Permission>(R"({"permType": "WRIT"})").starts_with("field permType:"));
+  CHECK(error_in<wire::Compare>(R"({"version": 1, "value": ""})")
+        == "field value: expected no other operand beside it");
+  CHECK(error_in<wire::WatchRequest>(R"({"create_request": {"key": 1}})")
+        == "field key: expected base64");
+  const auto deep = std::string(100'000, '[') + std::string(100'000, ']');
+  CHECK(error_in<wire::WatchCreateRequest>(R"({"filters":)" + deep + "}")
+          .starts_with("field filters:"));
+}
+
+TEST_CASE("each object in a watch's body is a request") {
+  const auto read = [](const char* text) { return from_wire(read_json<wire::WatchRequest>(text)); };
+  const auto options = std::get<watch_create>(
+    read(R"({"create_request": {"watch_id": 7, "filters": ["NOPUT"]}})").value());
+  CHECK(options.id == 7);
+  CHECK(options.keys.first == std::string(1, '\0'));
+  CHECK_FALSE(options.wants_puts);
+  CHECK(options.wants_deletes);
+  CHECK(std::get<watch_cancel>(read(R"({"cancelRequest": {"watchId": "7"}})").value()).id == 7);
+  CHECK(std::holds_alternative<watch_progress>(read(R"({"progress_request": {}})").value()));
+  CHECK_FALSE(read(R"({"other": 1})"));
+  std::string error;
+  CHECK(parse_json_sequence("{} {\"a\": 1}{}", error).size() == 3);
+}
+
+TEST_CASE("the translation of every request and response agrees with protobuf's own") {
+  namespace protobuf = google::protobuf;
+  protobuf::util::JsonPrintOptions options;
+  options.preserve_proto_field_names = true;
+  caucus::rng random{1};
+  const auto make = [&](const protobuf::Descriptor* type) {
+    std::unique_ptr<protobuf::Message> message{
+      protobuf::MessageFactory::generated_factory()->GetPrototype(type)->New()};
+    fill_at_random(*message, random, 4);
+    return message;
+  };
+  const auto by_protobuf = [&](const protobuf::Message& message) {
+    std::string text;
+    REQUIRE(protobuf::util::MessageToJsonString(message, &text, options).ok());
+    return json::parse(text);
+  };
+  for (int round = 0; round < 20; ++round)
+    for (const auto& method : etcd_service::methods()) {
+      CAPTURE(method.name);
+      const auto response = make(method.response);
+      CHECK(json::parse(json_of(response->SerializeAsString(), method.response))
+            == by_protobuf(*response));
+      const auto request = make(method.request);
+      const auto sent = by_protobuf(*request);
+      std::string error;
+      REQUIRE(request->ParseFromString(json_to_message(sent, *method.request, error)));
+      CHECK(error == "");
+      CHECK(by_protobuf(*request) == sent);
+    }
 }
 
 TEST_CASE("what is no JSON is refused, with the parser's words") {
@@ -91,28 +205,27 @@ TEST_CASE("a transaction that goes too deep is refused without following it") {
     end += "}]}";
   }
   text += "{}" + end;
-  std::string error;
-  read_transaction(json::parse(text), error);
-  CHECK(error == "etcdserver: too many operations in txn request");
+  CHECK(error_in<wire::TxnRequest>(text) == "etcdserver: too many operations in txn request");
 }
 
 TEST_CASE("an answer leaves out what is zero, and has 64-bit numbers as strings") {
   const answer_origin origin{1, 2, 3};
   range_answer answer{.revision = 9, .count = 1};
   answer.records.push_back(make_record({"a", "", 5, 6, 2, -7}));
-  CHECK(write(origin, answer)
+  CHECK(json_of(to_wire(origin, answer), wire::RangeResponse::descriptor())
         == R"({"header":{"cluster_id":"1","member_id":"2","revision":"9","raft_term":"3"},)"
            R"("kvs":[{"key":"YQ==","create_revision":"5","mod_revision":"6",)"
            R"("version":"2","lease":"-7"}],)"
            R"("count":"1"})");
-  CHECK(write({}, erase_answer{}) == R"({"header":{}})");
+  CHECK(json_of(to_wire({}, erase_answer{}), wire::DeleteRangeResponse::descriptor())
+        == R"({"header":{}})");
   transaction_answer txn_answer;
   txn_answer.has_succeeded = true;
   operation_answer nested;
   nested.kind = operation::kind::put;
   nested.put.revision = 4;
   txn_answer.answers.push_back(nested);
-  CHECK(write({}, txn_answer)
+  CHECK(json_of(to_wire({}, txn_answer), wire::TxnResponse::descriptor())
         == R"({"header":{},"succeeded":true,)"
            R"("responses":[{"response_put":{"header":{"revision":"4"}}}]})");
 }

@@ -1,6 +1,7 @@
 // Tests which messages a watch makes of changes, and which watches a change matches.
 
-#include "apps/kv/etcd/write_answer.hpp"
+#include "apps/kv/grpc/json_mapping.hpp"
+#include "apps/kv/grpc/to_wire.hpp"
 #include "apps/kv/watch/watch.hpp"
 #include "apps/kv/watch/watch_table.hpp"
 
@@ -18,33 +19,7 @@ record_ptr make(const char* key, std::string value, int64_t revision) {
   return make_record({key, std::move(value), 2, revision, 1, 0});
 }
 
-std::vector<watch_request> read(const std::string& body) {
-  std::string error;
-  auto requests = read_watch_requests(body, error);
-  CHECK(error.empty());
-  return requests;
-}
-
 } // namespace
-
-TEST_CASE("a body has as many requests as it has objects") {
-  const auto requests = read(R"({"create_request": {"watch_id": 7, "filters": ["NOPUT"]}}
-    {"cancelRequest": {"watchId": "7"}}{"progress_request": {}} {} {"other": 1})");
-  REQUIRE(requests.size() == 3);
-  const auto& options = std::get<watch_create>(requests[0]);
-  CHECK(options.id == 7);
-  CHECK(options.keys.first == std::string(1, '\0'));
-  CHECK_FALSE(options.wants_puts);
-  CHECK(options.wants_deletes);
-  CHECK(std::get<watch_cancel>(requests[1]).id == 7);
-  std::string error;
-  CHECK(read_watch_requests(R"({"create_request": {"key": 1}})", error).size() == 1);
-  CHECK(error == "field key: expected base64");
-  error.clear();
-  const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
-  static_cast<void>(read_watch_requests(R"({"create_request":{"filters":)" + deep + "}}", error));
-  CHECK(error == "field filters: expected NOPUT or NODELETE");
-}
 
 TEST_CASE("a watch tells what it was asked for, from its revision on") {
   const watch watcher{
@@ -55,13 +30,14 @@ TEST_CASE("a watch tells what it was asked for, from its revision on") {
   messages.add(7, {{make("a", "1", 5), make("a", "2", 7)}});
   const auto parts = messages.take(7);
   REQUIRE(parts.size() == 1);
-  CHECK(write_watch_line(parts[0])
-        == R"({"result":{"header":{"revision":"7"},"watch_id":"3","events":[{"kv":{)"
+  std::string text;
+  append_as_json(text, to_wire(parts[0]), *wire::WatchResponse::descriptor());
+  CHECK(text
+        == R"({"header":{"revision":"7"},"watch_id":"3","events":[{"kv":{)"
            R"("key":"YQ==","create_revision":"2","mod_revision":"7","version":"1",)"
            R"("value":"Mg=="},"prev_kv":{)"
            R"("key":"YQ==","create_revision":"2","mod_revision":"5","version":"1",)"
-           R"("value":"MQ=="}}]}})"
-           "\n");
+           R"("value":"MQ=="}}]})");
 }
 
 TEST_CASE("a deletion has no previous value if etcd had compacted that before an import") {

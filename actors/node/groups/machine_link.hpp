@@ -7,9 +7,9 @@
 
 namespace caucus {
 
-/// From the machine, which is there first, to the runner of its effects. It also keeps what the
-/// machine shares with the node.
-class runner_line {
+/// What a replicated actor's machine shares with the node. It passes messages to the runner of the
+/// machine's effects, which starts later than the machine.
+class machine_link {
 public:
   void attach(const runner_actor& runner) {
     const std::lock_guard guard{mutex_};
@@ -28,7 +28,7 @@ public:
 
 private:
   std::mutex mutex_;
-  caf::weak_actor_ptr runner_; ///< Null: it will look by itself.
+  caf::weak_actor_ptr runner_; ///< Null before `attach`, which makes up for lost messages.
 };
 
 } // namespace caucus
