@@ -135,13 +135,12 @@ bool has_too_many_operations(const wire::TxnRequest& message, size_t list_limit)
 }
 
 std::optional<watch_request> from_wire(const wire::WatchRequest& message) {
-  switch (message.request_case()) {
-    case wire::WatchRequest::kCreateRequest: return watch_of(message.create_request());
-    case wire::WatchRequest::kCancelRequest:
-      return watch_cancel{message.cancel_request().watch_id()};
-    case wire::WatchRequest::kProgressRequest: return watch_progress{};
-    case wire::WatchRequest::REQUEST_NOT_SET: break;
-  }
+  if (message.has_create_request())
+    return watch_of(message.create_request());
+  if (message.has_cancel_request())
+    return watch_cancel{message.cancel_request().watch_id()};
+  if (message.has_progress_request())
+    return watch_progress{};
   return std::nullopt;
 }
 

@@ -47,11 +47,16 @@ std::optional<uint64_t> read_number(const json& item) {
 }
 
 std::optional<uint64_t> read_enum(const json& item, const google::protobuf::EnumDescriptor& type) {
-  const auto number = read_number<int32_t>(item);
+  const auto number = item.is_null() ? 0 : read_number<int32_t>(item); // Null only in a list.
   const auto* value = number             ? type.FindValueByNumber(static_cast<int>(*number))
                       : item.is_string() ? type.FindValueByName(item.get<std::string>())
                                          : nullptr;
   return value != nullptr ? std::optional<uint64_t>{value->number()} : std::nullopt;
+}
+
+/// Any value stands for a message without fields, as in `"progress_request": true`.
+bool can_be_message(const json& item, const google::protobuf::Descriptor& type) {
+  return item.is_object() || type.field_count() == 0;
 }
 
 class message_writer {
@@ -105,7 +110,7 @@ private:
   }
 
   void add_message(const field_type& field, const json& item) {
-    if (!item.is_object())
+    if (!can_be_message(item, *field.message_type()))
       refuse(field, "an object");
     else if (depth_ == message_depth_max)
       error_ = to_api_error(store_error::too_many_operations).text;
@@ -162,7 +167,7 @@ void append_value(std::string& text, const field_type& field, uint64_t number,
 
 std::string json_to_message(const json& object, const google::protobuf::Descriptor& type,
                             std::string& error) {
-  if (!object.is_object() && !object.is_null() && error.empty())
+  if (!can_be_message(object, type) && !object.is_null() && error.empty())
     error = "expected a JSON object";
   return message_writer{error, 0}.write(object, type);
 }

@@ -149,7 +149,11 @@ TEST_CASE("each object in a watch's body is a request") {
   CHECK(options.wants_deletes);
   CHECK(std::get<watch_cancel>(read(R"({"cancelRequest": {"watchId": "7"}})").value()).id == 7);
   CHECK(std::holds_alternative<watch_progress>(read(R"({"progress_request": {}})").value()));
+  CHECK(std::holds_alternative<watch_progress>(read(R"({"progress_request": true})").value()));
+  const auto first = read(R"({"create_request": {"filters": [null]}, "progress_request": {}})");
+  CHECK_FALSE(std::get<watch_create>(first.value()).wants_puts);
   CHECK_FALSE(read(R"({"other": 1})"));
+  CHECK(error_in<wire::EmptyRequest>("[]") == "");
   std::string error;
   CHECK(parse_json_sequence("{} {\"a\": 1}{}", error).size() == 3);
 }
