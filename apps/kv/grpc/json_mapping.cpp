@@ -23,6 +23,10 @@ using field_type = google::protobuf::FieldDescriptor;
 constexpr int tag_type_bits = 3;
 constexpr uint32_t tag_has_length = 2;
 
+uint32_t tag_of(const field_type& field) {
+  return static_cast<uint32_t>(field.number()) << tag_type_bits;
+}
+
 void append_varint(std::string& message, uint64_t number) {
   constexpr size_t varint_bytes_max = 10;
   std::array<uint8_t, varint_bytes_max> bytes{};
@@ -119,7 +123,7 @@ private:
   }
 
   void add_bytes(const field_type& field, std::string_view bytes) {
-    append_varint(message_, field.number() << tag_type_bits | tag_has_length);
+    append_varint(message_, tag_of(field) | tag_has_length);
     append_varint(message_, bytes.size());
     message_ += bytes;
   }
@@ -127,7 +131,7 @@ private:
   void add_number(const field_type& field, std::optional<uint64_t> number, const char* expected) {
     if (!number)
       return refuse(field, expected);
-    append_varint(message_, field.number() << tag_type_bits);
+    append_varint(message_, tag_of(field));
     append_varint(message_, *number);
   }
 

@@ -99,12 +99,12 @@ bool data_api::serve(const exchange_ptr& exchange) const {
 
 void data_api::get(http_exchange exchange, std::string key, const precondition& required,
                    bool is_raw) const {
-  client_callbacks client{.refuse = error_callback_for(exchange),
-                          .disconnect = [exchange] { exchange->abort(); },
-                          .keep_until_sent =
-                            [exchange](std::shared_ptr<void> kept) {
-                              exchange->on_progress([exchange, kept = std::move(kept)] {});
-                            }};
+  client_callbacks client;
+  client.refuse = error_callback_for(exchange);
+  client.disconnect = [exchange] { exchange->abort(); };
+  client.keep_until_sent = [exchange](std::shared_ptr<void> kept) {
+    exchange->on_progress([exchange, kept = std::move(kept)] {});
+  };
   ask_within_budget<range_answer>(
     store_->linearizable, std::move(client),
     [exchange, required, is_raw](const answer_origin&, const range_answer& result) {
