@@ -86,7 +86,9 @@ result<persistence::snapshot_reader> open_backup(const std::string& path,
 
 result<void> check_forced(const wal_recovery& found, const node_options& options,
                           const std::string& path) {
-  if (!has_group_to_go_on(found))
+  if (std::none_of(found.groups.begin(), found.groups.end(), [](const auto& x) {
+        return can_go_on(x) && !is_directory(x.descriptor.generation);
+      }))
     return nothing_to_go_on_with(path);
   const auto self = "node " + std::to_string(options.id.value());
   if (options.members.size() != 1)
@@ -106,7 +108,7 @@ result<void> check_forced(const wal_recovery& found, const node_options& options
     return error{errc::already_exists, self + " in " + path
                                          + " is the only member already: start it without "
                                            "--force-new-cluster"};
-  return {};
+  return has_group_to_go_on(found) ? result<void>{} : nothing_to_go_on_with(path);
 }
 
 } // namespace
