@@ -251,10 +251,10 @@ class Completeness(unittest.TestCase):
                          {METHODS[case.method].full_name for case in CASES})
 
     def test_every_path_has_a_case(self) -> None:
-        served = set().union(*(self.strings_in(file, r"[a-z][a-z0-9/_-]*")
-                               for file in ("grpc/service_methods.cpp", "etcd/gateway.cpp")))
+        served = (self.strings_in("grpc/service_methods.cpp", r"[a-z][a-z0-9/_-]*")
+                  | self.strings_in("grpc/etcd_service.cpp", r"[a-z]+/[a-z/]+"))
         self.assertEqual(served, {path for case in CASES for path in PATHS[case.method]})
-        self.assertEqual(self.strings_in("etcd/gateway.cpp", r"/v\w+/"), set(PREFIXES))
+        self.assertEqual(self.strings_in("grpc/gateway_call.cpp", r"/v\w+/"), set(PREFIXES))
 
 
 class Walk(UsersTest):
