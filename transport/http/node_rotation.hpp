@@ -24,6 +24,7 @@ public:
     nodes_ = std::move(nodes);
     next_ = 0;
   }
+  [[nodiscard]] size_t size() const noexcept { return nodes_.size(); }
   [[nodiscard]] bool is_round_over() const noexcept { return next_ == nodes_.size(); }
   /// Pauses before it begins another round.
   endpoint next(std::chrono::milliseconds pause = {}) {

@@ -116,7 +116,7 @@ private:
   std::map<std::string, std::shared_ptr<machine_link>> machine_links_;
   std::map<std::string, std::thread::id> being_made_; ///< With the thread that makes it.
   std::condition_variable group_was_made_; ///< Signaled when a name leaves `being_made_`.
-  uint64_t opened_replicas_ = 0;           ///< By the cluster.
+  uint64_t opened_replicas_ = 0;           ///< Gives each placed replica its own life.
   std::string failure_;                    ///< Of the node; empty while it works.
   bool is_stopped_ = false;
 };

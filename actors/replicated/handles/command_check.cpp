@@ -6,8 +6,6 @@
 #include "actors/replicated/machine/request_parts.hpp"
 #include "actors/shards/shard_names.hpp"
 
-#include <cstring>
-
 namespace caucus {
 
 namespace {

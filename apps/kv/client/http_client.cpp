@@ -52,10 +52,7 @@ bool http_client::forget_token_after(std::string_view error) {
   return true;
 }
 
-void http_client::stay_with_node() {
-  target_.nodes = {node_};
-  rotation_.restart({node_.address});
-}
+void http_client::stay_with_node() { rotation_.restart({node_.address}); }
 
 void http_client::log_in_if_needed() {
   if (target_.user.empty() || token_)
@@ -109,7 +106,7 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
       if (opened && !is_read)
         throw request_failed{failure, request_failed::kind::outcome_unknown};
     }
-    const bool has_tried_all = attempts >= target_.nodes.size();
+    const bool has_tried_all = attempts >= rotation_.size();
     if (has_tried_all && !tls_refusal.empty() && last_refusal.status == 0)
       throw request_failed{tls_refusal, request_failed::kind::refused};
     if (std::chrono::steady_clock::now() + node_retry_pause > deadline) {
@@ -144,7 +141,7 @@ void http_client::stream_lines(const std::string& path, const std::string& body,
                                 + std::to_string(*status)
                             : client.describe(part.reason());
   switch_node({});
-  const bool is_final = client.is_tls_refusal() && target_.nodes.size() == 1;
+  const bool is_final = client.is_tls_refusal() && rotation_.size() == 1;
   throw request_failed{failure, is_final ? request_failed::kind::refused
                                          : request_failed::kind::not_executed};
 }

@@ -1,67 +1,132 @@
 #include "apps/kv/etcd/api_backend.hpp"
+#include "apps/kv/access/secrets.hpp"
+#include "apps/kv/watch/watch_hub.hpp"
+
+#include <caf/send.hpp>
 
 namespace kv {
 
-void api_backend::await_freed(const about_callback& on_answer,
-                              const error_callback& on_error) const {
-  constexpr std::chrono::milliseconds poll_interval{20};
+credentials make_credentials(std::string_view token, std::string_view certified_user) {
+  constexpr std::string_view scheme = "Bearer ";
+  if (token.starts_with(scheme))
+    token.remove_prefix(scheme.size());
+  return {token.empty() ? std::string{} : digest_of_token(token), std::string{certified_user}};
+}
+
+api_backend api_backend::acting_for(credentials caller) const {
+  auto copy = *this;
+  copy.caller_ = std::move(caller);
+  return copy;
+}
+
+const credentials& api_backend::credentials_to_send() const {
+  static const credentials anonymous;
+  return cluster_->has_rules_3() ? caller_ : anonymous;
+}
+
+void api_backend::report_token_use() const {
+  auto& renewals = services_->renewals;
+  if (!caller_.token_digest.empty() && cluster_->has_rules_3()
+      && renewals.is_due(caller_.token_digest, token_renewals::clock::now()))
+    store_->linearizable.tell(token_atom_v, caller_.token_digest,
+                              static_cast<int64_t>(renewals.lifetime().count()));
+}
+
+void api_backend::ask_access(const store_caller& route, access_query query,
+                             const access_callback& on_answer,
+                             const error_callback& on_error) const {
+  if (cluster_->has_rules_3())
+    return ask<access_answer>(route, on_answer, on_error, caller_, std::move(query));
+  // Beside older nodes the query would be refused. Such a store has no users, so its answer is
+  // known.
+  const auto on_about = [self = *this, &route, query = std::move(query), on_answer,
+                         on_error](const answer_origin& origin, const store_about& about) {
+    if (about.has_rules_3)
+      return self.ask<access_answer>(route, on_answer, on_error, self.caller_, query);
+    auto answer = access_control{}.answer(self.caller_, query);
+    answer.revision = about.revision;
+    if (answer.error == store_error::none)
+      on_answer(origin, answer);
+    else
+      on_error(to_api_error(answer.error));
+  };
+  ask<store_about>(route, on_about, on_error, about_atom_v);
+}
+
+void api_backend::require_root(const std::function<void()>& proceed,
+                               const error_callback& on_error) const {
+  // A node without a leader can still be backed up, as long as authentication is off there. With
+  // authentication, its users might be outdated.
+  const bool is_local = cluster_->leader() == 0;
+  ask_access(
+    is_local ? store_->local : store_->linearizable, {access_query::kind::root_user},
+    [self = *this, is_local, proceed, on_error](const answer_origin&, const access_answer& answer) {
+      if (!is_local || !answer.is_enabled)
+        return proceed();
+      self.ask_access(
+        self.store_->linearizable, {access_query::kind::root_user},
+        [proceed](const answer_origin&, const access_answer&) { proceed(); }, on_error);
+    },
+    on_error);
+}
+
+void api_backend::require_rules_3(const std::function<void()>& proceed,
+                                  const error_callback& on_error) const {
+  if (cluster_->has_rules_3())
+    return proceed();
   ask<store_about>(
-    store_->local,
-    [self = *this, on_answer, on_error, poll_interval](const answer_origin& origin,
-                                                       store_about& about) {
-      if (!about.has_garbage
-          || !about.has_rules_2()) // Version 1 of the rules frees memory only during writes.
-        on_answer(origin, about);
-      else if (self.cluster_->is_leaderless())
-        on_error(timed_out);
+    store_->linearizable,
+    [proceed, on_error](const answer_origin&, const store_about& about) {
+      if (about.has_rules_3)
+        proceed();
       else
-        self.store_->local.after(
-          poll_interval, [self, on_answer, on_error] { self.await_freed(on_answer, on_error); });
+        on_error(to_api_error(store_error::needs_rules_3));
     },
     on_error, about_atom_v);
 }
 
-void api_backend::ask_compaction(
-  int64_t revision, bool is_physical,
-  const std::function<void(const answer_origin&, int64_t)>& on_answer,
-  const error_callback& on_error) const {
-  ask<lease_answer>(
-    store_->linearizable,
-    [self = *this, is_physical, on_answer, on_error](const answer_origin& origin,
-                                                     const lease_answer& result) {
-      if (!is_physical)
-        return on_answer(origin, result.revision);
-      // The local replica may not have executed the command yet. A linearizable read waits for
-      // that.
-      self.ask<store_about>(
-        self.store_->linearizable,
-        [self, on_answer, on_error](const answer_origin&, const store_about&) {
-          self.await_freed(
-            [on_answer](const answer_origin& later_origin, const store_about& about) {
-              on_answer(later_origin, about.revision);
-            },
-            on_error);
-        },
-        [on_error](const api_error&) { on_error(timed_out); }, about_atom_v);
+void api_backend::with_state_copy(const std::function<void(const answer_origin&, state_copy)>& use,
+                                  const error_callback& on_error) const {
+  const auto ticket = std::make_shared<state_copy_ticket>();
+  const auto on_copied = [services = services_, ticket, use, on_error](const answer_origin& origin,
+                                                                       const change_answer&) {
+    const auto task = [ticket, use, on_error, origin] {
+      if (auto copy = ticket->take())
+        use(origin, *std::move(copy));
+      else
+        on_error(not_serving);
+    };
+    if (!services->maintenance.submit(task))
+      on_error(too_many_requests);
+  };
+  const auto on_refused = [cluster = cluster_, on_error](const api_error& error) {
+    on_error(cluster->has_rules_3() ? error : to_api_error(store_error::needs_rules_3));
+  };
+  require_root(
+    [self = *this, ticket, on_copied, on_refused] {
+      self.ask<change_answer>(self.store_->local, on_copied, on_refused, copy_atom_v,
+                              ticket->number());
     },
-    on_error, compact_atom_v, revision);
+    on_error);
 }
 
-void api_backend::ask_time_to_live(
-  int64_t id, bool wants_keys, client_callbacks client,
-  const std::function<void(const answer_origin&, lease_answer&)>& on_answer) const {
-  if (wants_keys)
-    return ask_within_budget<lease_answer>(store_->linearizable, std::move(client), on_answer,
-                                           lease_atom_v, id);
-  const auto without_keys = [on_answer](const answer_origin& origin, lease_answer& result) {
-    result.keys.clear();
-    on_answer(origin, result);
+void api_backend::send_to_hub(const watch_sink_ptr& sink,
+                              std::optional<watch_request> request) const {
+  const auto open = [hub = watches_, sink, request = std::move(request)](std::string user,
+                                                                         bool has_bad_token) {
+    caf::anon_send(hub, watch_open{sink, request, {std::move(user), has_bad_token}});
   };
-  if (cluster_->has_rules_2())
-    ask<lease_answer>(store_->linearizable, without_keys, client.refuse, within_atom_v, uint64_t{0},
-                      lease_atom_v, id);
-  else
-    ask<lease_answer>(store_->linearizable, without_keys, client.refuse, lease_atom_v, id);
+  if (caller_.token_digest.empty())
+    return open(caller_.user, false);
+  ask_access(
+    store_->local, {access_query::kind::any_user},
+    [open](const answer_origin&, const access_answer& answer) { open(answer.caller, false); },
+    [open, sink](const api_error& error) {
+      if (error.text == to_api_error(store_error::invalid_token).text)
+        open({}, true);
+      else
+        sink->refuse(catching_up);
+    });
 }
 
 } // namespace kv

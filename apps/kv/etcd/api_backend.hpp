@@ -68,8 +68,8 @@ public:
 
   /// Calls `proceed` if authentication is off or the caller has the role `root`.
   void require_root(const std::function<void()>& proceed, const error_callback& on_error) const;
-  /// Passes requests of a watch stream to the hub, with the name of the caller.
-  void open_watches(const watch_sink_ptr& sink, std::vector<watch_request> requests) const;
+  /// Passes the next request of a watch stream to the hub, with the name of the caller.
+  void send_to_hub(const watch_sink_ptr& sink, std::optional<watch_request> request) const;
 
 protected:
   /// Sends a request, and later calls either `on_answer(origin, Answer&)` or `on_error(api_error)`
@@ -132,21 +132,6 @@ protected:
   /// before.
   void with_state_copy(const std::function<void(const answer_origin&, state_copy)>& use,
                        const error_callback& on_error) const;
-
-  /// Asks for a lease's remaining TTL, and for its keys if `wants_keys` is set.
-  void
-  ask_time_to_live(int64_t id, bool wants_keys, client_callbacks client,
-                   const std::function<void(const answer_origin&, lease_answer&)>& on_answer) const;
-
-  using about_callback = std::function<void(const answer_origin&, store_about&)>;
-
-  /// Calls `on_answer` once this node has freed all compacted revisions.
-  void await_freed(const about_callback& on_answer, const error_callback& on_error) const;
-  /// Compacts the history and passes the store's revision to `on_answer`. With `is_physical`, waits
-  /// until this node has freed the memory.
-  void ask_compaction(int64_t revision, bool is_physical,
-                      const std::function<void(const answer_origin&, int64_t)>& on_answer,
-                      const error_callback& on_error) const;
 
   [[nodiscard]] const api_settings& settings() const noexcept { return services_->settings; }
   [[nodiscard]] const credentials& caller() const noexcept { return caller_; }

@@ -5,8 +5,12 @@
 
 namespace kv {
 
+api_backend::error_callback error_callback_for(const rpc::call_ptr& call) {
+  return [call](const api_error& error) { finish_with_error(call, error); };
+}
+
 client_callbacks callbacks_for(const rpc::call_ptr& call) {
-  return {.refuse = [call](const api_error& error) { finish_with_error(call, error); },
+  return {.refuse = error_callback_for(call),
           .disconnect = [call] { call->cancel(); },
           .keep_until_sent =
             [call](std::shared_ptr<void> kept) { call->on_progress([kept = std::move(kept)] {}); }};
@@ -31,6 +35,7 @@ const etcd_service::method* etcd_service::find_method(std::string_view name) {
 }
 
 const etcd_service::method* etcd_service::find_gateway_method(std::string_view path) {
+  // etcd serves these three calls at a second, older path.
   if (path == "kv/lease/revoke" || path == "kv/lease/timetolive" || path == "kv/lease/leases")
     path.remove_prefix(path.find("lease"));
   const auto& all = methods();

@@ -7,7 +7,8 @@
 
 namespace kv {
 
-/// Returns the callbacks for a call, which send errors as a gRPC status.
+/// Returns a callback that ends the call with an error.
+api_backend::error_callback error_callback_for(const rpc::call_ptr& call);
 client_callbacks callbacks_for(const rpc::call_ptr& call);
 
 /// The credentials that came with a call.
@@ -52,6 +53,8 @@ private:
   void erase(grpc_call call, const std::string& message) const;
   void txn(grpc_call call, const std::string& message) const;
   void compact(grpc_call call, const std::string& message) const;
+  /// Responds with a header once this node has freed all compacted revisions.
+  void answer_once_freed(grpc_call call) const;
 
   // service_watch.cpp
   void watch(grpc_call call) const;

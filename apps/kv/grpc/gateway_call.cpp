@@ -13,6 +13,15 @@ namespace {
 /// The most leases that one keep-alive request may renew.
 constexpr size_t renewals_max = 10'000;
 
+/// Released versions have sent a member's `clientURLs` even while that list is empty.
+std::string with_empty_client_urls(const std::string& member_list) {
+  auto list = json::parse(member_list);
+  if (const auto members = list.find("members"); members != list.end())
+    for (auto& member : *members)
+      member.emplace("clientURLs", json::array());
+  return to_json_text(list);
+}
+
 class gateway_call final : public rpc::call {
 public:
   gateway_call(caucus::http::exchange_ptr exchange, const etcd_service::method& called,
@@ -73,14 +82,9 @@ private:
     text.reserve(message.size() / 2 * 3 + names_bytes);
     text += prefix;
     append_as_json(text, message, *called_.response);
-    if (called_.path != "cluster/member/list")
-      return text;
-    // Released versions have sent this list even while it is empty.
-    auto list = json::parse(text);
-    if (const auto members = list.find("members"); members != list.end())
-      for (auto& member : *members)
-        member.emplace("clientURLs", json::array());
-    return to_json_text(list);
+    if (called_.path == "cluster/member/list")
+      return with_empty_client_urls(text);
+    return text;
   }
 
   const caucus::http::exchange_ptr exchange_;

@@ -9,6 +9,7 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <utility>
 
 namespace kv {
 
@@ -17,13 +18,13 @@ const int message_depth_max = 2 * (operations_max + 1);
 
 namespace {
 
-using field_type = google::protobuf::FieldDescriptor;
+using google::protobuf::FieldDescriptor;
 
 // A field's tag has its number above these bits, and within them whether a length follows.
 constexpr int tag_type_bits = 3;
 constexpr uint32_t tag_has_length = 2;
 
-uint32_t tag_of(const field_type& field) {
+uint32_t tag_of(const FieldDescriptor& field) {
   return static_cast<uint32_t>(field.number()) << tag_type_bits;
 }
 
@@ -36,22 +37,27 @@ void append_varint(std::string& message, uint64_t number) {
 
 template <class Number>
 std::optional<uint64_t> read_number(const json& item) {
+  const auto if_it_fits = [](auto number) {
+    return std::in_range<Number>(number) ? std::optional<uint64_t>{number} : std::nullopt;
+  };
   // Accepts 5.0, but nothing above 2^53, where doubles are inexact.
   const auto is_whole = [](double x) { return std::trunc(x) == x && std::abs(x) <= 0x1p53; };
-  const auto text = item.is_string()            ? item.get<std::string>()
-                    : item.is_number_unsigned() ? std::to_string(item.get<uint64_t>())
-                    : item.is_number_integer() || (item.is_number() && is_whole(item.get<double>()))
-                      ? std::to_string(item.get<int64_t>())
-                      : std::string{};
+  if (item.is_number_unsigned())
+    return if_it_fits(item.get<uint64_t>());
+  if (item.is_number_integer() || (item.is_number() && is_whole(item.get<double>())))
+    return if_it_fits(item.get<int64_t>());
+  const auto* text = item.get_ptr<const std::string*>();
+  if (text == nullptr)
+    return std::nullopt;
   Number number = 0;
-  const auto* end = text.data() + text.size();
-  const auto [parsed_end, status] = std::from_chars(text.data(), end, number);
-  return status == std::errc{} && parsed_end == end ? std::optional<uint64_t>{number}
-                                                    : std::nullopt;
+  const auto* end = text->data() + text->size();
+  const auto [parsed_end, status] = std::from_chars(text->data(), end, number);
+  return status == std::errc{} && parsed_end == end ? if_it_fits(number) : std::nullopt;
 }
 
 std::optional<uint64_t> read_enum(const json& item, const google::protobuf::EnumDescriptor& type) {
-  const auto number = item.is_null() ? 0 : read_number<int32_t>(item); // Null only in a list.
+  // In a list, null stands for the first value.
+  const auto number = item.is_null() ? 0 : read_number<int32_t>(item);
   const auto* value = number             ? type.FindValueByNumber(static_cast<int>(*number))
                       : item.is_string() ? type.FindValueByName(item.get<std::string>())
                                          : nullptr;
@@ -68,7 +74,7 @@ public:
   message_writer(std::string& error, int depth) : error_{error}, depth_{depth} {}
 
   std::string write(const json& object, const google::protobuf::Descriptor& type) {
-    const field_type* chosen = nullptr; // No message has more than one `oneof`.
+    const FieldDescriptor* chosen = nullptr; // No message has more than one `oneof`.
     for (int i = 0; i < type.field_count() && error_.empty(); ++i) {
       const auto& field = *type.field(i);
       auto found = object.find(field.name());
@@ -90,30 +96,30 @@ public:
   }
 
 private:
-  void add(const field_type& field, const json& item) {
+  void add(const FieldDescriptor& field, const json& item) {
     const auto* text = item.get_ptr<const std::string*>();
     switch (field.type()) {
-      case field_type::TYPE_MESSAGE: return add_message(field, item);
-      case field_type::TYPE_STRING:
+      case FieldDescriptor::TYPE_MESSAGE: return add_message(field, item);
+      case FieldDescriptor::TYPE_STRING:
         return text != nullptr ? add_bytes(field, *text) : refuse(field, "a string");
-      case field_type::TYPE_BYTES: {
+      case FieldDescriptor::TYPE_BYTES: {
         const auto bytes = text != nullptr ? caucus::from_base64(*text) : std::nullopt;
         return bytes ? add_bytes(field, *bytes) : refuse(field, "base64");
       }
-      case field_type::TYPE_BOOL:
+      case FieldDescriptor::TYPE_BOOL:
         return add_number(
           field, item.is_boolean() ? std::optional<uint64_t>{item.get<bool>()} : std::nullopt,
           "true or false");
-      case field_type::TYPE_ENUM:
+      case FieldDescriptor::TYPE_ENUM:
         return add_number(field, read_enum(item, *field.enum_type()),
                           "one of the names that the API has for it");
-      case field_type::TYPE_INT64:
+      case FieldDescriptor::TYPE_INT64:
         return add_number(field, read_number<int64_t>(item), "a whole number of 64 bits");
       default: return add_number(field, read_number<uint64_t>(item), "a whole number from 0");
     }
   }
 
-  void add_message(const field_type& field, const json& item) {
+  void add_message(const FieldDescriptor& field, const json& item) {
     if (!can_be_message(item, *field.message_type()))
       refuse(field, "an object");
     else if (depth_ == message_depth_max)
@@ -122,20 +128,21 @@ private:
       add_bytes(field, message_writer{error_, depth_ + 1}.write(item, *field.message_type()));
   }
 
-  void add_bytes(const field_type& field, std::string_view bytes) {
+  void add_bytes(const FieldDescriptor& field, std::string_view bytes) {
     append_varint(message_, tag_of(field) | tag_has_length);
     append_varint(message_, bytes.size());
     message_ += bytes;
   }
 
-  void add_number(const field_type& field, std::optional<uint64_t> number, const char* expected) {
+  void add_number(const FieldDescriptor& field, std::optional<uint64_t> number,
+                  const char* expected) {
     if (!number)
       return refuse(field, expected);
     append_varint(message_, tag_of(field));
     append_varint(message_, *number);
   }
 
-  void refuse(const field_type& field, const std::string& expected) {
+  void refuse(const FieldDescriptor& field, const std::string& expected) {
     if (error_.empty())
       error_ = "field " + field.name() + ": expected " + expected;
   }
@@ -146,21 +153,21 @@ private:
 };
 
 /// `bytes` is the value of a field that has a length, and `number` that of any other.
-void append_value(std::string& text, const field_type& field, uint64_t number,
+void append_value(std::string& text, const FieldDescriptor& field, uint64_t number,
                   std::string_view bytes) {
   switch (field.type()) {
-    case field_type::TYPE_MESSAGE: return append_as_json(text, bytes, *field.message_type());
-    case field_type::TYPE_STRING: text += to_json_text(bytes); return;
-    case field_type::TYPE_BOOL: text += number != 0 ? "true" : "false"; return;
-    case field_type::TYPE_UINT32: text += std::to_string(number); return;
+    case FieldDescriptor::TYPE_MESSAGE: return append_as_json(text, bytes, *field.message_type());
+    case FieldDescriptor::TYPE_STRING: text += to_json_text(bytes); return;
+    case FieldDescriptor::TYPE_BOOL: text += number != 0 ? "true" : "false"; return;
+    case FieldDescriptor::TYPE_UINT32: text += std::to_string(number); return;
     default: break;
   }
   text += '"';
-  if (field.type() == field_type::TYPE_BYTES)
+  if (field.type() == FieldDescriptor::TYPE_BYTES)
     caucus::append_base64(text, bytes);
-  else if (field.type() == field_type::TYPE_INT64)
+  else if (field.type() == FieldDescriptor::TYPE_INT64)
     text += std::to_string(static_cast<int64_t>(number));
-  else if (field.type() != field_type::TYPE_ENUM)
+  else if (field.type() != FieldDescriptor::TYPE_ENUM)
     text += std::to_string(number);
   else if (const auto* value = field.enum_type()->FindValueByNumber(static_cast<int>(number)))
     text += value->name();
@@ -180,7 +187,7 @@ void append_as_json(std::string& text, std::string_view message,
                     const google::protobuf::Descriptor& type) {
   google::protobuf::io::CodedInputStream input{reinterpret_cast<const uint8_t*>(message.data()),
                                                static_cast<int>(message.size())};
-  const field_type* previous = nullptr; // The items of a list follow each other.
+  const FieldDescriptor* previous = nullptr; // The items of a list follow each other.
   const auto end_list = [&] { text += previous != nullptr && previous->is_repeated() ? "]" : ""; };
   text += '{';
   uint64_t number = 0;

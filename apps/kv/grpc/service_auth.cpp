@@ -65,7 +65,7 @@ void etcd_service::authenticate(grpc_call call, const std::string& message) cons
   // Clients go on without a token if authentication is off, which must also work without a leader.
   self.ask_access(cluster_->is_leaderless() ? store_->local : store_->linearizable,
                   {access_query_kind::password_hash, request.name()}, check_password,
-                  callbacks_for(call).refuse);
+                  error_callback_for(call));
 }
 
 void etcd_service::log_in(grpc_call call, const std::string& user,
@@ -89,7 +89,7 @@ void etcd_service::auth_status(grpc_call call, const std::string& /*message*/) c
     response.set_authrevision(answer.rules_revision);
   };
   ask_access(store_->linearizable, {access_query_kind::root_user},
-             respond_with<wire::AuthStatusResponse>(call, fill), callbacks_for(call).refuse);
+             respond_with<wire::AuthStatusResponse>(call, fill), error_callback_for(call));
 }
 
 void etcd_service::list_users(grpc_call call, const std::string& /*message*/) const {
@@ -97,18 +97,18 @@ void etcd_service::list_users(grpc_call call, const std::string& /*message*/) co
     response.mutable_users()->Add(answer.names.begin(), answer.names.end());
   };
   ask_access(store_->linearizable, {access_query_kind::list_users},
-             respond_with<wire::UsersResponse>(call, fill), callbacks_for(call).refuse);
+             respond_with<wire::UsersResponse>(call, fill), error_callback_for(call));
 }
 
 void etcd_service::list_roles(grpc_call call, const std::string& /*message*/) const {
   ask_access(store_->linearizable, {access_query_kind::list_roles}, respond_with_roles(call),
-             callbacks_for(call).refuse);
+             error_callback_for(call));
 }
 
 void etcd_service::get_user(grpc_call call, const std::string& message) const {
   if (wire::UserRequest request; parse(call, message, request))
     ask_access(store_->linearizable, {access_query_kind::get_user, request.name()},
-               respond_with_roles(call), callbacks_for(call).refuse);
+               respond_with_roles(call), error_callback_for(call));
 }
 
 void etcd_service::get_role(grpc_call call, const std::string& message) const {
@@ -122,7 +122,7 @@ void etcd_service::get_role(grpc_call call, const std::string& message) const {
   };
   if (wire::RoleRequest request; parse(call, message, request))
     ask_access(store_->linearizable, {access_query_kind::get_role, request.role()},
-               respond_with<wire::PermissionsResponse>(call, fill), callbacks_for(call).refuse);
+               respond_with<wire::PermissionsResponse>(call, fill), error_callback_for(call));
 }
 
 void etcd_service::change_access(grpc_call call, access_change change) const {
@@ -131,7 +131,7 @@ void etcd_service::change_access(grpc_call call, access_change change) const {
       self.forward<change_answer>(self.store_->linearizable, call, as_header, self.caller(),
                                   change);
     },
-    callbacks_for(call).refuse);
+    error_callback_for(call));
 }
 
 void etcd_service::change_access_with_password(grpc_call call, access_change change,
@@ -148,7 +148,7 @@ void etcd_service::change_access_with_password(grpc_call call, access_change cha
   // The command checks the caller again. This check keeps others from using up the processor.
   require_root([services = services_, call,
                 hash_and_send] { run_slowly(services->passwords, call, hash_and_send); },
-               callbacks_for(call).refuse);
+               error_callback_for(call));
 }
 
 void etcd_service::enable_auth(grpc_call call, const std::string& /*message*/) const {
@@ -165,7 +165,7 @@ void etcd_service::disable_auth(grpc_call call, const std::string& /*message*/) 
       else
         call->answer(header_to_wire(origin, answer.revision));
     },
-    callbacks_for(call).refuse);
+    error_callback_for(call));
 }
 
 void etcd_service::add_user(grpc_call call, const std::string& message) const {

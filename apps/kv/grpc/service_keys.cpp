@@ -61,13 +61,37 @@ void etcd_service::txn(grpc_call call, const std::string& message) const {
 }
 
 void etcd_service::compact(grpc_call call, const std::string& message) const {
-  if (wire::CompactionRequest request; parse(call, message, request))
-    ask_compaction(
-      request.revision(), request.physical(),
-      [call](const answer_origin& origin, int64_t current_revision) {
-        call->answer(header_to_wire(origin, current_revision));
-      },
-      callbacks_for(call).refuse);
+  wire::CompactionRequest request;
+  if (!parse(call, message, request))
+    return;
+  const auto on_compacted = [self = *this, call, waits_until_freed = request.physical()](
+                              const answer_origin& origin, const lease_answer& result) {
+    if (!waits_until_freed)
+      return call->answer(header_to_wire(origin, result.revision));
+    // The local replica may not have executed the command yet. A linearizable read waits for that.
+    self.ask<store_about>(
+      self.store_->linearizable,
+      [self, call](const answer_origin&, const store_about&) { self.answer_once_freed(call); },
+      [call](const api_error&) { finish_with_error(call, timed_out); }, about_atom_v);
+  };
+  ask<lease_answer>(store_->linearizable, on_compacted, error_callback_for(call), compact_atom_v,
+                    request.revision());
+}
+
+void etcd_service::answer_once_freed(grpc_call call) const {
+  constexpr std::chrono::milliseconds poll_interval{20};
+  ask<store_about>(
+    store_->local,
+    [self = *this, call, poll_interval](const answer_origin& origin, const store_about& about) {
+      // Version 1 of the rules frees memory only during writes.
+      if (!about.has_garbage || !about.has_rules_2())
+        call->answer(header_to_wire(origin, about.revision));
+      else if (self.cluster_->is_leaderless())
+        finish_with_error(call, timed_out);
+      else
+        self.store_->local.after(poll_interval, [self, call] { self.answer_once_freed(call); });
+    },
+    error_callback_for(call), about_atom_v);
 }
 
 } // namespace kv

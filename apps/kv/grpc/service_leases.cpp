@@ -101,15 +101,25 @@ void etcd_service::keep_alive(grpc_call call) const {
 }
 
 void etcd_service::time_to_live(grpc_call call, const std::string& message) const {
-  if (wire::LeaseRequest request; parse(call, message, request))
-    ask_time_to_live(request.id(), request.keys(), callbacks_for(call),
-                     [call](const answer_origin& origin, const lease_answer& answer) {
-                       auto response = lease_message(origin, answer);
-                       response.set_grantedttl(answer.granted_s);
-                       for (const auto& key : answer.keys)
-                         response.add_keys(key);
-                       call->answer(response.SerializeAsString());
-                     });
+  wire::LeaseRequest request;
+  if (!parse(call, message, request))
+    return;
+  const auto encode = [wants_keys = request.keys()](const answer_origin& origin,
+                                                    const lease_answer& answer) {
+    auto response = lease_message(origin, answer);
+    response.set_grantedttl(answer.granted_s);
+    if (wants_keys)
+      response.mutable_keys()->Add(answer.keys.begin(), answer.keys.end());
+    return response.SerializeAsString();
+  };
+  const auto& route = store_->linearizable;
+  if (request.keys())
+    forward_within_budget<lease_answer>(route, call, encode, lease_atom_v, request.id());
+  else if (cluster_->has_rules_2()) // With a budget of 0 bytes, the store leaves the keys out.
+    forward<lease_answer>(route, call, encode, within_atom_v, uint64_t{0}, lease_atom_v,
+                          request.id());
+  else
+    forward<lease_answer>(route, call, encode, lease_atom_v, request.id());
 }
 
 void etcd_service::leases(grpc_call call, const std::string& /*message*/) const {

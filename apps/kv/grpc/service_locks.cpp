@@ -35,7 +35,7 @@ void etcd_service::as_user(grpc_call call, const std::function<void(api_backend)
     [self = *this, proceed](const answer_origin&, const access_answer& answer) {
       proceed(self.acting_for({.user = answer.caller}));
     },
-    callbacks_for(call).refuse);
+    error_callback_for(call));
 }
 
 void etcd_service::lock(grpc_call call, const std::string& message) const {
@@ -97,7 +97,7 @@ void etcd_service::proclaim(grpc_call call, const std::string& message) const {
       else
         finish_with_error(call, not_elected);
     },
-    callbacks_for(call).refuse, while_elected(request.leader(), std::move(op)));
+    error_callback_for(call), while_elected(request.leader(), std::move(op)));
 }
 
 void etcd_service::resign(grpc_call call, const std::string& message) const {

@@ -68,7 +68,7 @@ void etcd_service::alarm(grpc_call call, const std::string& message) const {
                             request.action() == wire::AlarmRequest::ACTIVATE};
   if (request.action() == wire::AlarmRequest::GET)
     return list_alarms(call, change.alarm.type);
-  const auto refuse = callbacks_for(call).refuse;
+  const auto refuse = error_callback_for(call);
   const auto on_about = [self = *this, call, change](const answer_origin& origin,
                                                      const store_about& about) {
     self.change_alarm(call, change, origin, about);
@@ -94,7 +94,7 @@ void etcd_service::list_alarms(grpc_call call, alarm_type wanted) const {
     [self = *this, call, encode](const answer_origin&, const access_answer&) {
       self.forward<store_about>(self.store_->local, call, encode, about_atom_v);
     },
-    callbacks_for(call).refuse);
+    error_callback_for(call));
 }
 
 void etcd_service::change_alarm(grpc_call call, const alarm_change& change,
@@ -116,11 +116,7 @@ void etcd_service::change_alarm(grpc_call call, const alarm_change& change,
 }
 
 void etcd_service::defragment(grpc_call call, const std::string& /*message*/) const {
-  const auto refuse = callbacks_for(call).refuse;
-  const auto on_freed = [call](const answer_origin& origin, const store_about& about) {
-    call->answer(header_to_wire(origin, about.revision));
-  };
-  require_root([self = *this, on_freed, refuse] { self.await_freed(on_freed, refuse); }, refuse);
+  require_root([self = *this, call] { self.answer_once_freed(call); }, error_callback_for(call));
 }
 
 void etcd_service::hash(grpc_call call, const std::string& message) const {
@@ -143,7 +139,7 @@ void etcd_service::hash(grpc_call call, const std::string& message) const {
     }
     call->answer(response.SerializeAsString());
   };
-  with_state_copy(compute, callbacks_for(call).refuse);
+  with_state_copy(compute, error_callback_for(call));
 }
 
 } // namespace kv

@@ -49,7 +49,7 @@ void change_members_as_root(const api_backend& backend,
       services->members->change(
         change, [call] { return call->is_over(); }, on_answer);
     },
-    callbacks_for(call).refuse);
+    error_callback_for(call));
 }
 
 } // namespace
@@ -64,7 +64,7 @@ void etcd_service::members(grpc_call call, const std::string& message) const {
       services->members->list(std::move(about),
                               answer_with_members<wire::MemberListResponse>(call, cluster));
     },
-    callbacks_for(call).refuse, about_atom_v);
+    error_callback_for(call), about_atom_v);
 }
 
 void etcd_service::add_member(grpc_call call, const std::string& message) const {

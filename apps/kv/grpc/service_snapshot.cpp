@@ -9,7 +9,7 @@ void etcd_service::snapshot(grpc_call call, const std::string& /*message*/) cons
     [call, worker](const answer_origin& origin, const state_copy& state) {
       send_snapshot(call, origin, state, worker);
     },
-    callbacks_for(call).refuse);
+    error_callback_for(call));
 }
 
 } // namespace kv

@@ -9,12 +9,12 @@ namespace kv {
 
 namespace {
 
-/// Connects a gRPC watch stream to the hub. It reads one request at a time, so that requests keep
+/// Connects a call of Watch to the hub. It reads one request at a time, so that requests keep
 /// their order and don't pile up.
-class grpc_watch_sink final : public watch_sink,
-                              public std::enable_shared_from_this<grpc_watch_sink> {
+class call_watch_sink final : public watch_sink,
+                              public std::enable_shared_from_this<call_watch_sink> {
 public:
-  grpc_watch_sink(rpc::call_ptr call, api_backend backend)
+  call_watch_sink(rpc::call_ptr call, api_backend backend)
     : call_{std::move(call)}, backend_{std::move(backend)}, needs_leader_{wants_leader(*call_)} {}
 
   size_t write(const watch_reply& reply) override { return call_->write(to_wire(reply)); }
@@ -32,10 +32,7 @@ public:
       wire::WatchRequest request;
       if (!message || !parse(self->call_, *message, request))
         return; // Watches continue after the client has closed its side of the stream.
-      std::vector<watch_request> requests;
-      if (auto converted = from_wire(request))
-        requests.push_back(*std::move(converted));
-      self->backend_.open_watches(self, std::move(requests));
+      self->backend_.send_to_hub(self, from_wire(request));
     });
   }
 
@@ -48,7 +45,7 @@ private:
 } // namespace
 
 void etcd_service::watch(grpc_call call) const {
-  caf::anon_send(watches_, watch_open{std::make_shared<grpc_watch_sink>(call, *this), {}});
+  caf::anon_send(watches_, watch_open{std::make_shared<call_watch_sink>(call, *this), {}});
 }
 
 } // namespace kv

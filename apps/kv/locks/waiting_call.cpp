@@ -38,7 +38,7 @@ void waiting_call::watch(watch_create options,
   if (has_ended_)
     return;
   watch_ = sink;
-  open_watches(sink, {std::move(options)});
+  send_to_hub(sink, std::move(options));
 }
 
 void waiting_call::succeed(std::string response) {

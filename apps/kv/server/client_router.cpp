@@ -24,7 +24,7 @@ void client_router::serve(const rpc::call_ptr& uncounted) const {
   if (gate_->is_open() || call->method() == "/etcdserverpb.Maintenance/Status")
     service.serve(call);
   else
-    gate_->pass([service, call] { service.serve(call); }, callbacks_for(call).refuse);
+    gate_->pass([service, call] { service.serve(call); }, error_callback_for(call));
 }
 
 void client_router::serve(const caucus::http::exchange_ptr& exchange) const {

@@ -63,7 +63,7 @@ void watch_hub::on_open(watch_open& event) {
   read_changes(
     INT64_MAX,
     [this, stream_id, event = std::move(event)](const changes_answer& status) {
-      handle_requests(stream_id, event, status);
+      handle_request(stream_id, event, status);
     },
     [sink](const caf::error&) { sink->refuse(catching_up); });
 }
@@ -83,17 +83,17 @@ uint64_t watch_hub::add_stream(const watch_sink_ptr& sink) {
   return stream_id;
 }
 
-void watch_hub::handle_requests(uint64_t stream_id, const watch_open& event,
-                                const changes_answer& status) {
+void watch_hub::handle_request(uint64_t stream_id, const watch_open& event,
+                               const changes_answer& status) {
   const auto found = streams_.find(stream_id);
   if (found == streams_.end())
     return; // The client has gone.
   auto& stream = found->second;
   history_ms_ = status.history_ms;
-  for (const auto& item : event.requests) {
-    if (const auto* options = std::get_if<watch_create>(&item)) {
+  if (const auto& request = event.request) {
+    if (const auto* options = std::get_if<watch_create>(&*request)) {
       create(stream_id, stream, *options, event.caller, status);
-    } else if (const auto* canceled = std::get_if<watch_cancel>(&item)) {
+    } else if (const auto* canceled = std::get_if<watch_cancel>(&*request)) {
       if (const auto it = stream.watches.find(canceled->id); it != stream.watches.end()) {
         write(stream, {.origin = cluster_->origin(),
                        .revision = status.revision,

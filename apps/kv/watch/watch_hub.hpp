@@ -19,10 +19,10 @@
 
 namespace kv {
 
-/// Opens a client's stream of watches, or brings further requests for an open stream.
+/// Opens a client's stream of watches, or brings the next request of an open stream.
 struct watch_open {
   watch_sink_ptr sink;
-  std::vector<watch_request> requests;
+  std::optional<watch_request> request;
   watch_caller caller{};
 };
 /// Tells the hub that a stream has sent all its messages, or that its client has disconnected.
@@ -104,7 +104,7 @@ private:
   void subscribe();
   void on_open(watch_open& event);
   uint64_t add_stream(const watch_sink_ptr& sink);
-  void handle_requests(uint64_t stream_id, const watch_open& event, const changes_answer& status);
+  void handle_request(uint64_t stream_id, const watch_open& event, const changes_answer& status);
   void create(uint64_t stream_id, stream_state& stream, const watch_create& options,
               const watch_caller& caller, const changes_answer& status);
   [[nodiscard]] std::string_view check_create(const stream_state& stream,

@@ -136,7 +136,7 @@ TEST_CASE("a field of a wrong type is named") {
         == "field key: expected base64");
   const auto deep = std::string(100'000, '[') + std::string(100'000, ']');
   CHECK(error_in<wire::WatchCreateRequest>(R"({"filters":)" + deep + "}")
-          .starts_with("field filters:"));
+        == "field filters: expected one of the names that the API has for it");
 }
 
 TEST_CASE("each object in a watch's body is a request") {

@@ -51,7 +51,11 @@ TEST_CASE("a watch that reuses an id skips nothing for the answer to its predece
   const auto since = [](int64_t revision) {
     return kv::watch_create{.id = 7, .keys = kv::interval_of("a", ""), .start_revision = revision};
   };
-  caf::anon_send(hub, kv::watch_open{client, {since(5), kv::watch_cancel{7}, since(2)}});
+  for (const auto& request :
+       std::vector<kv::watch_request>{since(5), kv::watch_cancel{7}, since(2)})
+    caf::anon_send(hub, kv::watch_open{client, request});
+  world.settle();
+  caf::anon_send(replica, kv::watch_poll{}); // Answers the read for the canceled watch.
   world.settle();
   CHECK(client->revisions().empty());
   caf::anon_send(replica, kv::watch_poll{});

@@ -139,10 +139,13 @@ public:
   }
 
   std::shared_ptr<recording_sink> watch(uint64_t id, std::vector<watch_request> requests,
-                                        watch_caller caller = {}) {
+                                        const watch_caller& caller = {}) {
     auto sink = std::make_shared<recording_sink>();
     sinks_.emplace(id, sink);
-    caf::anon_send(hubs_.at(id), watch_open{sink, std::move(requests), std::move(caller)});
+    if (requests.empty())
+      caf::anon_send(hubs_.at(id), watch_open{sink, {}, caller});
+    for (auto& request : requests)
+      caf::anon_send(hubs_.at(id), watch_open{sink, std::move(request), caller});
     nodes.settle();
     return sink;
   }
