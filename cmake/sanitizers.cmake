@@ -1,4 +1,16 @@
-if(CAUCUS_SANITIZE)
+if(CAUCUS_SANITIZE AND CAUCUS_SANITIZE_THREADS)
+  file(STRINGS ${CAF_CORE_LIBRARY} is_caf_instrumented REGEX __tsan_init LIMIT_COUNT 1)
+  if(NOT is_caf_instrumented)
+    set(found ${CAF_CORE_LIBRARY})
+    foreach(name CAF_INCLUDE_DIR CAF_CORE_LIBRARY CAF_IO_LIBRARY) # So that the next attempt searches again.
+      unset(${name} CACHE)
+    endforeach()
+    message(FATAL_ERROR "${found} isn't built with ThreadSanitizer, so messages between actors would look like "
+                        "races. See \"ThreadSanitizer\" in docs/contributing/testing.md.")
+  endif()
+  add_compile_options(-fsanitize=thread -fno-omit-frame-pointer)
+  add_link_options(-fsanitize=thread -no-pie)
+elseif(CAUCUS_SANITIZE)
   # A report ends the program. The checks for null and of an object's dynamic type take a quarter of the
   # compile time of CAF's templates, and find little that AddressSanitizer doesn't: left out.
   add_compile_options(-fsanitize=address,undefined -fno-sanitize=null,vptr -fno-omit-frame-pointer -fno-sanitize-recover=all)
