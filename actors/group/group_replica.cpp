@@ -48,6 +48,7 @@ group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, 
     search_{node_->election_timeout_ns()} {
   published_.group = how_.descriptor.name;
   gauge_ = board().add(how_.descriptor.name);
+  gauge_->generation = how_.descriptor.generation;
   gauge_->tell_last(how_.recovered_last);
   if (how_.loaded)
     handed_out_ = how_.loaded->at.last.index;

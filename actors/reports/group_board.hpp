@@ -24,6 +24,7 @@ struct group_gauge {
   std::atomic<bool> is_newcomer{true};  ///< It has no vote yet, or hasn't started.
   std::atomic<bool> lacks_state{false}; ///< Its snapshots are damaged, and it waits for another.
   std::atomic<bool> is_counted_as_led{false};
+  std::atomic<uint64_t> generation{0};
   std::atomic<uint64_t> term{0};
   std::atomic<uint64_t> leader{0};         ///< 0: none is known.
   std::atomic<uint64_t> leader_changes{0}; ///< Since the node started.

@@ -19,6 +19,7 @@ using lack = unready_groups::lack;
 group_list::group describe_gauge(const std::string& name, const group_gauge& gauge) {
   return {.name = name,
           .role = gauge.has_failed ? "quarantined" : std::string{to_string(gauge.role.load())},
+          .generation = revision_of(gauge.generation),
           .leader = gauge.leader,
           .term = gauge.term,
           .committed = gauge.committed,
@@ -79,6 +80,7 @@ std::string group_list::to_json() const {
   for (const auto& row : groups) {
     rows.push_back({{"group", row.name},
                     {"role", row.role},
+                    {"generation", row.generation},
                     {"leader", row.leader},
                     {"term", row.term},
                     {"committed", row.committed},

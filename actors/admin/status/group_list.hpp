@@ -19,7 +19,8 @@ struct group_list {
   };
   struct group {
     std::string name{};
-    std::string role{}; ///< As in `group_status`; empty if the group isn't open.
+    std::string role{};      ///< As in `group_status`; empty if the group isn't open.
+    uint64_t generation = 0; ///< Without the catalog's mark.
     uint64_t leader = 0;
     uint64_t term = 0;
     uint64_t committed = 0;

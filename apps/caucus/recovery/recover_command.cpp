@@ -14,9 +14,6 @@ namespace caucus_tool {
 
 namespace {
 
-/// The text output lists at most this many groups with losses. `--json` lists all.
-constexpr size_t losses_shown_max = 20;
-
 struct remaining_nodes {
   std::vector<survivor> survivors;
   /// The error for each node that didn't respond, by id.
@@ -60,7 +57,8 @@ survivor read_groups(uint64_t node, const node_response& response, known_leaders
     state.groups[name] = {.last = number(group, "last"),
                           .last_term = number(group, "last_term"),
                           .committed = number(group, "committed"),
-                          .is_usable = string_field(group, "role") != "quarantined"};
+                          .is_usable = string_field(group, "role") != "quarantined",
+                          .generation = number(group, "generation")};
   }
   return state;
 }
@@ -162,9 +160,11 @@ remaining_nodes read_directories(const cluster_options& options) {
   return remaining;
 }
 
-std::string format_log_end(const survivor::replica& log) {
+std::string format_log_end(const survivor::replica& log, const survivor::replica& newest) {
   if (!log.is_usable)
     return "damaged";
+  if (log.last != 0 && log.is_superseded_by(newest))
+    return "replaced";
   return log.last == 0 ? "nothing"
                        : std::to_string(log.last) + " of term " + std::to_string(log.last_term);
 }
@@ -177,6 +177,8 @@ json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
       losses.push_back({{"group", loss.group},
                         {"last", loss.local.last},
                         {"last_term", loss.local.last_term},
+                        {"is_damaged", !loss.local.is_usable},
+                        {"is_replaced", loss.local.is_superseded_by(loss.newest)},
                         {"newest", loss.newest.last},
                         {"newest_term", loss.newest.last_term},
                         {"newest_on", loss.holder},
@@ -192,6 +194,7 @@ json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
     unresponsive.push_back({{"node", node}, {"problem", reason}});
   return {{"best", remaining.survivors[plan.best].node},
           {"survivors", std::move(survivors)},
+          {"has_several_clusters", plan.has_several_clusters},
           {"missing_shards", plan.missing_shards},
           {"silent", std::move(unresponsive)}};
 }
@@ -227,15 +230,21 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     text += "No node has the newest state of every group. With " + node_label(best.node)
             + ", the least is lost:\n";
     terminal_table table{{"GROUP", "ENDS AT ENTRY", "ELSEWHERE AT", "ON NODE"}};
-    for (size_t i = 0; i < std::min(losses.size(), losses_shown_max); ++i)
-      table.add({losses[i].group, format_log_end(losses[i].local), format_log_end(losses[i].newest),
-                 std::to_string(losses[i].holder)});
-    text += table.text();
-    if (losses.size() > losses_shown_max)
-      text += "and " + std::to_string(losses.size() - losses_shown_max) + " more groups (--json)\n";
-    text += "Keep this table, and all directories. A group that this node lacks can be fetched\n"
-            "later from the node in its row: see docs/how-to/recover-a-lost-group.md.\n";
+    for (const auto& loss : losses)
+      table.add({loss.group, format_log_end(loss.local, loss.newest),
+                 format_log_end(loss.newest, loss.newest), std::to_string(loss.holder)});
+    text += table.text()
+            + "Keep this table, and all directories. Each of these groups can be fetched later\n"
+              "from the node in its row: see docs/how-to/recover-a-lost-group.md.\n";
   }
+  if (std::ranges::any_of(plan.choices, [&](const auto& other) {
+        return &other.losses != &losses && !other.losses.empty();
+      }))
+    text +=
+      "If you go on with another node, keep the output of --json: it lists what that lacks.\n";
+  if (plan.has_several_clusters)
+    text += "These nodes belong to several clusters, as after an earlier recovery or restore.\n"
+            "Their logs may be unrelated, so check the choice above, and keep all directories.\n";
   return text + describe_missing_shards(plan)
          + "What only the lost nodes had is lost as well. Nobody can tell how much that is.\n";
 }

@@ -12,9 +12,15 @@ namespace {
 
 using replica = survivor::replica;
 
-/// A key that orders logs as Raft's voters do: by the last term, then by length.
-auto log_rank(const replica& log) {
-  return log.is_usable ? std::tuple{log.last_term, log.last} : std::tuple{uint64_t{0}, uint64_t{0}};
+bool has_entries(const replica& log) { return log.is_usable && log.last != 0; }
+
+/// Orders replicas by generation, and then as Raft's voters do: by the last term, then by length.
+bool is_older(const replica& log, const replica& other) {
+  if (!has_entries(log) || !has_entries(other))
+    return has_entries(other);
+  if (log.is_superseded_by(other) || other.is_superseded_by(log))
+    return log.is_superseded_by(other);
+  return std::tie(log.last_term, log.last) < std::tie(other.last_term, other.last);
 }
 
 /// The newest surviving replica of a group.
@@ -29,29 +35,31 @@ std::map<std::string, best_replica> find_best_replicas(const std::vector<survivo
   for (const auto& node : survivors)
     for (const auto& [group, log] : node.groups) {
       auto& best = found[group];
-      if (best.holder == nullptr || log_rank(log) > log_rank(best.newest)) {
+      if (best.holder == nullptr || is_older(best.newest, log)) {
+        if (best.newest.is_superseded_by(log))
+          best.committed = 0;
         best.holder = &node;
         best.newest = log;
       }
-      if (log.is_usable)
+      if (log.is_usable && !log.is_superseded_by(best.newest))
         best.committed = std::max(best.committed, log.committed);
     }
   return found;
 }
 
 /// A member counts only if it has data of the group. Without any, it doesn't vote.
-bool has_majority(const std::string& group, const caucus::membership::configuration& members,
+bool has_majority(const std::string& group, const replica& newest,
                   const std::vector<survivor>& survivors) {
   using caucus::membership::vote;
   const auto vote_of = [&](caucus::node_id id) {
     const auto has_data = [&](const survivor& node) {
       const auto log = node.groups.find(group);
-      return node.node == id.value() && log != node.groups.end() && log->second.is_usable
-             && log->second.last != 0;
+      return node.node == id.value() && log != node.groups.end() && has_entries(log->second)
+             && !log->second.is_superseded_by(newest);
     };
     return std::ranges::any_of(survivors, has_data) ? vote::granted : vote::refused;
   };
-  return tally_votes(members, vote_of) == caucus::membership::vote_result::won;
+  return tally_votes(*newest.members, vote_of) == caucus::membership::vote_result::won;
 }
 
 /// Computes what is lost if the cluster continues from `node` alone.
@@ -62,9 +70,9 @@ recovery_plan::choice evaluate_choice(const survivor& node,
     const auto found = node.groups.find(group);
     const auto local = found == node.groups.end() ? replica{} : found->second;
     const bool has_none = found == node.groups.end() || !local.is_usable;
-    if (!has_none && log_rank(local) == log_rank(best.newest))
+    if (!has_none && !is_older(local, best.newest))
       continue;
-    const auto kept = has_none ? 0 : local.last;
+    const auto kept = has_none || local.is_superseded_by(best.newest) ? 0 : local.last;
     const auto lost = best.committed > kept ? best.committed - kept : 0;
     choice.losses.push_back({group, local, best.newest, best.holder->node, lost});
     choice.committed_lost += lost;
@@ -82,12 +90,17 @@ recovery_plan recovery_plan::of(const std::vector<survivor>& survivors) {
     present.insert(group);
     if (state.newest.is_usable && state.newest.members) {
       ++plan.groups_with_known_members;
-      plan.groups_without_majority += has_majority(group, *state.newest.members, survivors) ? 0 : 1;
+      plan.groups_without_majority += has_majority(group, state.newest, survivors) ? 0 : 1;
     }
   }
   plan.missing_shards = caucus::find_missing_shards(present);
-  for (const auto& node : survivors)
+  std::set<uint64_t> foundings;
+  for (const auto& node : survivors) {
     plan.choices.push_back(evaluate_choice(node, best_replicas));
+    foundings.insert(node.founding);
+  }
+  foundings.erase(0);
+  plan.has_several_clusters = foundings.size() > 1;
   const auto best = std::min_element(plan.choices.begin(), plan.choices.end(),
                                      [](const choice& a, const choice& b) {
                                        return std::tuple{a.committed_lost, a.losses.size()}

@@ -18,10 +18,18 @@ struct survivor {
     uint64_t committed = 0; ///< The commit index, as far as this node knows.
     bool is_usable = true;  ///< False if the replica is damaged.
     caucus::membership::configuration_ptr members{}; ///< Null if the members are unknown.
+    /// Rises when the group is restored or created again. 0 if an older node doesn't tell.
+    uint64_t generation = 0;
+
+    /// Whether `other` belongs to a later group of this name. Their logs are then unrelated.
+    [[nodiscard]] bool is_superseded_by(const replica& other) const {
+      return generation != 0 && generation < other.generation;
+    }
   };
   uint64_t node = 0;
   std::string location{}; ///< The node's address or data directory.
   std::map<std::string, replica> groups{};
+  uint64_t founding = 0; ///< Tells clusters of one name apart. 0 if unknown.
 };
 
 /// Compares the survivors from which a cluster could be recovered, by what each choice would lose.
@@ -46,6 +54,8 @@ struct recovery_plan {
   size_t groups_with_known_members = 0;
   /// The shards that no survivor has, although some have other shards of their kind.
   std::set<std::string> missing_shards{};
+  /// If the survivors belong to several clusters, a longer log need not be the newer one.
+  bool has_several_clusters = false;
   std::vector<choice> choices{}; ///< One for each survivor, in the same order.
   size_t best = 0;               ///< The index of the choice that loses the least.
 

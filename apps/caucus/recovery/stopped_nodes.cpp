@@ -80,7 +80,9 @@ result<survivor> read_survivor(const std::string& path) {
   const auto log_contents = caucus::wal_tool::recover(**dir, std::make_shared<log_index>());
   if (!log_contents)
     return log_contents.reason();
-  survivor state{.node = self->node.value(), .location = path};
+  survivor state{.node = self->node.value(),
+                 .location = path,
+                 .founding = log_contents->recovery.founding.id.value()};
   for (const auto& group : log_contents->recovery.groups) {
     const auto generation = group.descriptor.generation;
     if (caucus::is_directory(generation)
@@ -88,14 +90,17 @@ result<survivor> read_survivor(const std::string& path) {
       continue; // Skips the catalog, and groups that have moved to other nodes.
     const auto& name = group.descriptor.name;
     const auto last = group.last_entry();
-    state.groups.emplace(
-      name.empty() ? caucus::wal_tool::to_hex(group.descriptor.group.value()) : name,
-      survivor::replica{.last = last.index.value(),
-                        .last_term = last.term.value(),
-                        .committed = group.hard.commit.value(),
-                        .is_usable = caucus::can_go_on(group),
-                        .members = std::make_shared<const caucus::membership::configuration>(
-                          group.latest_members())});
+    const survivor::replica found{
+      .last = last.index.value(),
+      .last_term = last.term.value(),
+      .committed = group.hard.commit.value(),
+      .is_usable = caucus::can_go_on(group),
+      .members = std::make_shared<const caucus::membership::configuration>(group.latest_members()),
+      .generation = caucus::revision_of(generation)};
+    const auto key = name.empty() ? caucus::wal_tool::to_hex(group.descriptor.group.value()) : name;
+    if (auto& kept = state.groups.try_emplace(key, found).first->second;
+        kept.is_superseded_by(found))
+      kept = found;
   }
   return state;
 }

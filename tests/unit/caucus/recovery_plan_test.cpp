@@ -35,6 +35,27 @@ TEST_CASE("committed entries that another node has count more than the number of
   CHECK(plan.choices[1].losses.size() == 2);
 }
 
+TEST_CASE("a restored group is newer than its predecessor, whatever their logs") {
+  const survivor::replica before{.last = 90, .last_term = 9, .committed = 90, .generation = 5};
+  const survivor::replica restored{.last = 32, .last_term = 5, .committed = 30, .generation = 8};
+  const survivor outdated{.node = 1, .groups = {{"a", before}}};
+  const survivor current{.node = 2, .groups = {{"a", restored}}};
+  for (const size_t best : {0U, 1U}) {
+    const auto plan = recovery_plan::of(best == 0 ? std::vector{current, outdated}
+                                                  : std::vector{outdated, current});
+    CHECK(plan.best == best);
+    CHECK(plan.choices[best].losses.empty());
+    CHECK(plan.choices[1 - best].committed_lost == 30);
+  }
+}
+
+TEST_CASE("a replica whose generation is unknown is compared by its log") {
+  const auto plan =
+    recovery_plan::of({{.node = 1, .groups = {{"a", {.last = 3, .last_term = 1, .generation = 5}}}},
+                       {.node = 2, .groups = {{"a", {.last = 4, .last_term = 1}}}}});
+  CHECK(plan.best == 1);
+}
+
 TEST_CASE("a group that a node lacks or has damaged is lost with it") {
   const survivor::replica intact{.last = 10, .last_term = 2, .committed = 9};
   const survivor::replica damaged{.last = 50, .last_term = 7, .committed = 50, .is_usable = false};
