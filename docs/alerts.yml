@@ -52,6 +52,28 @@ groups:
             Look for event=peer_down and event=peer_refused in the logs of both. Check the network between them, the
             address of node {{ $labels.peer }} in `members`, and the certificates.
 
+      - alert: CaucusSecondCluster
+        expr: caucus_foreign_nodes > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Nodes of a second cluster try to connect to {{ $labels.instance }}"
+          description: >-
+            Both clusters may accept writes. `caucus status` names the nodes. Stop those of the wrong cluster, and keep
+            their directories.
+
+      - alert: CaucusClockWrong
+        expr: abs(caucus_clock_error_seconds) > 10
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the others by {{ $value | humanizeDuration }}"
+          description: >-
+            Compare the clocks of all nodes, and set the wrong ones. Timers and idempotency keys are safe only while
+            most clocks are right.
+
       - alert: CaucusNodeNotReady
         expr: caucus_node_ready == 0
         for: 5m

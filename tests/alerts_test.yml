@@ -26,6 +26,8 @@ tests:
       - {series: 'caucus_command_duration_seconds_bucket{job="shop",instance="a",le="0.01"}', values: "0+900x80"}
       - {series: 'caucus_command_duration_seconds_bucket{job="shop",instance="a",le="+Inf"}', values: "0+900x80"}
       - {series: 'caucus_disk_has_room{job="shop",instance="a"}', values: "1x80"}
+      - {series: 'caucus_foreign_nodes{job="shop",instance="a"}', values: "0x80"}
+      - {series: 'caucus_clock_error_seconds{job="shop",instance="a"}', values: "-2x80"}
       - {series: 'caucus_disk_free_bytes{job="shop",instance="a"}', values: "50x80"}
       - {series: 'caucus_disk_size_bytes{job="shop",instance="a"}', values: "100x80"}
       - {series: 'caucus_certificate_expiry_timestamp_seconds{job="shop",instance="a"}', values: "9999999x80"}
@@ -205,6 +207,8 @@ tests:
       - {series: 'caucus_command_duration_seconds_bucket{job="shop",instance="a",le="2.5"}', values: "0+1000x80"}
       - {series: 'caucus_command_duration_seconds_bucket{job="shop",instance="a",le="+Inf"}', values: "0+1000x80"}
       - {series: 'caucus_disk_has_room{job="shop",instance="a"}', values: "0x80"}
+      - {series: 'caucus_foreign_nodes{job="shop",instance="a"}', values: "1x80"}
+      - {series: 'caucus_clock_error_seconds{job="shop",instance="a"}', values: "-60x80"}
       - {series: 'caucus_disk_free_bytes{job="shop",instance="a"}', values: "5x80"}
       - {series: 'caucus_disk_size_bytes{job="shop",instance="a"}', values: "100x80"}
       - {series: 'caucus_certificate_expiry_timestamp_seconds{job="shop",instance="a"}', values: "866400x80"}
@@ -242,6 +246,7 @@ tests:
           - {labels: '{alertname="CaucusCatalogUnavailable"}', value: 1}
           - {labels: '{alertname="CaucusCertificateExpires"}', value: 1}
           - {labels: '{alertname="CaucusCertificateFilesUnusable"}', value: 1}
+          - {labels: '{alertname="CaucusClockWrong"}', value: 1}
           - {labels: '{alertname="CaucusCommandsFail"}', value: 1}
           - {labels: '{alertname="CaucusCommandsSlow"}', value: 1}
           - {labels: '{alertname="CaucusDiskAlmostFull"}', value: 1}
@@ -254,6 +259,7 @@ tests:
           - {labels: '{alertname="CaucusLeadersChange"}', value: 1}
           - {labels: '{alertname="CaucusLogSyncSlow"}', value: 1}
           - {labels: '{alertname="CaucusMemberBehind"}', value: 1}
+          - {labels: '{alertname="CaucusSecondCluster"}', value: 1}
           - {labels: '{alertname="CaucusNodeNotReady"}', value: 1}
           - {labels: '{alertname="CaucusNodeRestarts"}', value: 1}
           - {labels: '{alertname="CaucusRoundTripSlow"}', value: 1}

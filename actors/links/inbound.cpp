@@ -156,15 +156,19 @@ result<void> inbound::on_hello(const transport::node_identity& peer) {
                     "node " + std::to_string(peer.node.value()) + " and node "
                       + std::to_string(node_.options.id.value())
                       + " belong to clusters that were founded separately: check the address, or "
-                        "wipe the directory of the node that should join the other cluster"};
+                        "stop the node that should join the other cluster, and "
+                      + how_to_rejoin};
+  if (!verdict && (!peers_.registry->is_of_our_cluster(peer) || has_other_catalog(peer)))
+    peers_.foreign.note_refusal(peer.node, verdict.reason().what, node_.lasting_ns());
   if (const auto why = peers_.past->why_disowned(); !why.empty())
     verdict = error{errc::identity_mismatch,
                     "node " + std::to_string(node_.options.id.value()) + " says: " + why};
   if (!verdict && has_restored_again(peer, peers_))
     verdict = error{errc::identity_mismatch,
                     "node " + std::to_string(peer.node.value())
-                      + " began with the cluster's backup a second time: stop it, wipe its "
-                        "directory and start it with --join instead of --restore"};
+                      + " began with the cluster's backup a second time: stop it, remove "
+                        "--restore, and "
+                      + how_to_rejoin};
   if (!verdict)
     caf::anon_send(link_of(peer.node), link_refused{peer.node, verdict.reason()});
   return verdict;

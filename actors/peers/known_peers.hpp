@@ -4,6 +4,7 @@
 #include "base/ids.hpp"
 #include "base/result.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <map>
 #include <mutex>
@@ -25,8 +26,15 @@ public:
     std::string reason{};       ///< Why it isn't connected; empty while nobody knows.
     bool is_refused = false;    ///< One of the two nodes runs and doesn't accept the other.
     bool has_timed_out = false; ///< The connection ended because nothing came through it.
+    std::optional<int64_t> clock_offset_ns{}; ///< See `clock_offset`. Known only while connected.
   };
   using table = std::map<node_id, peer>;
+
+  /// How far a wall clock that showed `wall_ns` at `now_ns` is ahead of `lasting_ns`. Absurd times
+  /// are cut, so that the difference of two offsets doesn't overflow.
+  static int64_t clock_offset(int64_t wall_ns, int64_t now_ns) {
+    return std::clamp<int64_t>(wall_ns, 0, INT64_MAX / 2) - now_ns;
+  }
 
   /// All peers that are dialled; others aren't shown.
   void set_places(const std::map<node_id, std::vector<endpoint>>& all, int64_t now_ns) {
@@ -53,6 +61,11 @@ public:
     x.reason.clear();
     x.is_refused = x.has_timed_out = false;
   }
+  void note_clock(node_id id, int64_t wall_ns, int64_t now_ns) {
+    const std::lock_guard guard{mutex_};
+    if (const auto found = peers_.find(id); found != peers_.end() && found->second.is_connected)
+      found->second.clock_offset_ns = clock_offset(wall_ns, now_ns);
+  }
   /// Also called for each failed attempt to connect.
   void note_down(node_id id, const error& why, int64_t now_ns) {
     const std::lock_guard guard{mutex_};
@@ -63,6 +76,7 @@ public:
     auto& x = found->second;
     if (std::exchange(x.is_connected, false))
       x.since_ns = now_ns;
+    x.clock_offset_ns.reset();
     x.reason = why.what;
     x.is_refused = why.code == errc::identity_mismatch || why.code == errc::version_mismatch;
     x.has_timed_out = why.code == errc::timeout;

@@ -2,6 +2,7 @@
 
 #include "actors/context/node_context.hpp"
 #include "actors/peers/feature_gate.hpp"
+#include "actors/peers/foreign_nodes.hpp"
 #include "actors/peers/known_peers.hpp"
 #include "actors/peers/lost_peers.hpp"
 #include "actors/peers/own_past.hpp"
@@ -21,6 +22,7 @@ struct peer_context {
   std::unique_ptr<feature_gate> gate;
   lost_peers lost;
   known_peers known;
+  foreign_nodes foreign;
   /// When this node failed and closed its connections, by `lasting_ns`. `known` still shows the
   /// connections of that moment. 0: it hasn't failed.
   std::atomic<int64_t> hung_up_ns{0};

@@ -14,6 +14,11 @@
 
 namespace caucus {
 
+/// The end of the advice for a node that belongs to the wrong cluster.
+inline constexpr const char* how_to_rejoin =
+  "start it on an empty directory, with --join-at or --join. Keep its old directory, which may "
+  "have the only copy of some commands";
+
 /// Which data directory each peer is known to have, and which cluster this node belongs to. A
 /// member whose directory was wiped has forgotten its votes and what it acknowledged: it gets in
 /// once all members know how to take it in, or an operator says so (O-08, S-68). A node of a
@@ -46,12 +51,11 @@ public:
     auto self = std::to_string(self_.value());
     auto peer = std::to_string(x.node.value());
     if (is_of_another_cluster(x)) // First: it explains more than what else may be wrong.
-      return error{errc::identity_mismatch,
-                   "node " + peer + " belongs to a cluster founded by " + x.founding.members
-                     + ", but node " + self + " belongs to one of the same name founded by "
-                     + founding_.members
-                     + ": stop the node that should have joined the other's cluster, wipe its "
-                       "directory and start it with --join"};
+      return error{
+        errc::identity_mismatch,
+        "node " + peer + " belongs to a cluster founded by " + x.founding.members + ", but node "
+          + self + " belongs to one of the same name founded by " + founding_.members
+          + ": stop the node that should have joined the other's cluster, and " + how_to_rejoin};
     if (banned_.contains(x.node))
       return error{errc::identity_mismatch,
                    "node " + peer + " was removed from the cluster for good, says node " + self

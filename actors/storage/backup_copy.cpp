@@ -5,11 +5,12 @@ namespace caucus {
 
 result<copied_backup> copy_backup(persistence::directory& dir, persistence::snapshot_reader& backup,
                                   cluster_id cluster, const persistence::group_descriptor& replica,
-                                  const membership::configuration& members) {
+                                  const membership::configuration& members, int64_t stamp_min_ns) {
   auto header = backup.header();
   header.cluster = cluster;
   header.group = replica.group;
   header.group_name = replica.name;
+  header.wall_ns = std::max(header.wall_ns, stamp_min_ns);
   const auto last = header.at.last;
   // As if the last entry had brought them: a configuration of its own, not one that the old members
   // had a number for.

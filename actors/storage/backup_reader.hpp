@@ -19,10 +19,12 @@ struct copied_backup {
   persistence::kept_snapshot snapshot;
   raft::persist_batch batch;
 };
-/// The snapshot has `members` in place of the backup's. A large one becomes a file in `dir`.
+/// The snapshot has `members` in place of the backup's, and a stamp of at least `stamp_min_ns`. A
+/// large one becomes a file in `dir`.
 result<copied_backup> copy_backup(persistence::directory& dir, persistence::snapshot_reader& backup,
                                   cluster_id cluster, const persistence::group_descriptor& replica,
-                                  const membership::configuration& members);
+                                  const membership::configuration& members,
+                                  int64_t stamp_min_ns = 0);
 
 /// A backup on its way into a running cluster is a file of the data directory. A start removes it.
 inline constexpr std::string_view upload_prefix = "upload-";

@@ -25,8 +25,8 @@ def flip_bit(file: Path, offset: int | None = None) -> None:
     file.write_bytes(content)
 
 
-def run_offline(*words: object) -> str:
-    return subprocess.run([BUILD / "bin/caucus", *map(str, words)], check=True, capture_output=True, text=True,
+def run_offline(*words: object, check: bool = True) -> str:
+    return subprocess.run([BUILD / "bin/caucus", *map(str, words)], check=check, capture_output=True, text=True,
                           timeout=TIMEOUT_SECONDS).stdout
 
 

@@ -309,7 +309,7 @@ class Commands(StoreTest):
 
     def test_below_level_5_a_node_that_restores_the_backup_again_is_told_to_join(self):
         _, lost = self.restore_twice([*OPTIONS, "--feature-level", "4"])
-        wait_until("the advice", lambda: "with --join instead of --restore" in lost.log.read_text(), 30)
+        wait_until("the advice", lambda: "remove --restore, and start it on an empty" in lost.log.read_text(), 30)
 
     def test_a_node_that_restores_the_backup_again_rejoins_instead(self):
         cluster, lost = self.restore_twice(OPTIONS)

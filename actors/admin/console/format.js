@@ -139,7 +139,8 @@ function verdict_of(status, unready, overview) {
     nodes.splice(named_max, nodes.length, as_fault(more));
   }
   const counts = (...verdicts) => faults_of_health(status.health, ...verdicts).map(as_fault);
-  const faults = [...counts("lost", "unavailable"), ...groups, ...nodes, ...counts("degraded")];
+  const warnings = (status.warnings ?? []).slice(0, named_max).map(x => as_fault(`${capitalized(x)}.`));
+  const faults = [...counts("lost", "unavailable"), ...groups, ...nodes, ...counts("degraded"), ...warnings];
   const is_good = faults.length === 0;
   if (is_good) {
     const size = `${count(status.nodes.length, "node")}, ${group_total_of(status, overview)}.`;

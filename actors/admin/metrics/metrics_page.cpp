@@ -4,6 +4,7 @@
 #include "actors/admin/metrics/actor_stats.hpp"
 #include "actors/admin/metrics/process_metrics.hpp"
 #include "actors/cluster/health/health_board.hpp"
+#include "actors/peers/clock_errors.hpp"
 
 namespace caucus {
 
@@ -170,6 +171,12 @@ void metrics_page::write_peers(metrics_writer& out, const std::map<node_id, uint
             "To the peer's machine and back, as the operating system measures it.");
   for (const auto& [peer, time] : node_.peers.links->round_trips())
     out.add_seconds({{"peer", name(peer)}}, std::chrono::duration<double>{time}.count());
+  out.write("caucus_foreign_nodes", gauge, "Nodes of a second cluster that try to connect.",
+            node_.peers.foreign.list(node_.context.lasting_ns()).size());
+  out.begin("caucus_clock_error_seconds", gauge, "How far the wall clock is ahead of most others.");
+  const std::chrono::nanoseconds clock_error{
+    measure_clock_errors(node_.peers).at(node_.options.id)};
+  out.add_seconds({}, std::chrono::duration<double>{clock_error}.count());
   const auto traffic = node_.peers.links->traffic();
   out.begin("caucus_peer_sent_bytes_total", counter, "Bytes sent to the peer, without snapshots.");
   for (const auto& [peer, counted] : traffic)

@@ -2,6 +2,7 @@
 
 #include "actors/admin/health/health_report.hpp"
 #include "actors/cluster/health/sentences.hpp"
+#include "actors/peers/clock_errors.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -48,6 +49,20 @@ node_report::group_counts count_groups(const node_view& node) {
           .awake = node.routing.ticks.awake()};
 }
 
+std::vector<std::string> list_warnings(const node_view& node) {
+  std::vector<std::string> warnings;
+  for (const auto& [id, reason] : node.peers.foreign.list(node.context.lasting_ns()))
+    if (const auto known = node.peers.known.find(id); !known || !known->is_refused)
+      warnings.push_back("a second cluster runs, and may accept writes: " + reason);
+  for (const auto& [id, error_ns] : measure_clock_errors(node.peers))
+    if (const auto ms = std::abs(error_ns) / ns_per_millisecond;
+        ms > 1000 * clock_check::tolerated_s)
+      warnings.push_back("the clock of node " + std::to_string(id.value()) + " is "
+                         + format_duration(ms) + (error_ns > 0 ? " ahead of" : " behind")
+                         + " the others: compare all clocks, and set the wrong ones");
+  return warnings;
+}
+
 } // namespace
 
 node_report node_report::of(const node_view& node, const node_checks& checks, int64_t started_ms,
@@ -60,6 +75,7 @@ node_report node_report::of(const node_view& node, const node_checks& checks, in
                      .time_ms = node.context.wall_clock_ms(),
                      .started_ms = started_ms,
                      .health = {std::string{own.state}, std::move(own.faults)},
+                     .warnings = list_warnings(node),
                      .groups = count_groups(node),
                      .disk_free_bytes = node.context.metrics->disk_free_bytes,
                      .disk_size_bytes = node.context.metrics->disk_size_bytes,
@@ -107,6 +123,7 @@ std::string node_report::to_json() const {
     {"started_ms", started_ms},
     {"state", health.state},
     {"problems", health.problems},
+    {"warnings", warnings},
     {"nodes", std::move(rows)},
     {"groups",
      {{"open", groups.open},

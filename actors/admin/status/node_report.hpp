@@ -40,7 +40,8 @@ struct node_report {
   int64_t time_ms = 0;
   int64_t started_ms = 0;
   condition health{};
-  std::map<node_id, peer> nodes{}; ///< Includes this node.
+  std::map<node_id, peer> nodes{};     ///< Includes this node.
+  std::vector<std::string> warnings{}; ///< Dangers that don't keep any node from serving.
   group_counts groups{};
   uint64_t disk_free_bytes = 0;
   uint64_t disk_size_bytes = 0;

@@ -113,6 +113,7 @@ std::string encode_health_page(const health_page& page) {
     if (facts)
       put_replica(out, *facts, written);
   }
+  out.i64(page.wall_ns);
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
@@ -137,6 +138,7 @@ result<health_page> decode_health_page(std::string_view bytes) {
     if (in.u8() != 0)
       row.second = take_replica(in, read);
   }
+  page.wall_ns = in.i64();
   if (!in.at_end())
     return error{errc::malformed, "a node's report of its replicas doesn't decode"};
   return page;

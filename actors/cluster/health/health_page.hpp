@@ -26,6 +26,7 @@ struct health_page {
   host_facts host{};
   replica_table::stuck_handlers stuck{};
   replica_table::changes replicas{};
+  int64_t wall_ns = 0; ///< What the node's wall clock shows.
 };
 
 std::string encode_health_page(const health_page& page);

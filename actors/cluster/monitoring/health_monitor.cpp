@@ -4,6 +4,12 @@
 
 namespace caucus::cluster {
 
+namespace {
+
+constexpr int64_t poll_timeout_ns = 1'000'000'000;
+
+} // namespace
+
 template <class T, class Answer>
 replies<T> health_monitor::answer_after_round(Answer answer) {
   waiters_.push_back({round_ + 1, [done = responder<T>(), answer = std::move(answer)](
@@ -86,13 +92,14 @@ void health_monitor::update_link(node_id peer, const known_peers::peer& link) {
 }
 
 void health_monitor::poll(node_id peer) {
-  constexpr int64_t timeout_ns = 1'000'000'000;
   auto& state = polls_.at(peer);
   state.is_under_way = true;
+  state.asked_ns = context_.node.lasting_ns();
   const auto position = evidence_.host_of(peer).position;
   ask<call_answer>(
     context_.rpc,
-    rpc_request{peer.value(), {.what = health_query{position.epoch, position.version}}, timeout_ns},
+    rpc_request{
+      peer.value(), {.what = health_query{position.epoch, position.version}}, poll_timeout_ns},
     expecting<health_answer>([this, peer, round = round_, connected_ns = state.connected_ns](
                                const result<health_answer>& answer) {
       if (polls_.contains(peer) && polls_.at(peer).connected_ns == connected_ns)
@@ -119,6 +126,9 @@ void health_monitor::on_page(node_id peer, uint64_t round, const result<health_a
     evidence_.set_link(peer, {.problem = problem_of_failed_poll(peer, page.reason().code)});
     return;
   }
+  // If this process was paused meanwhile, the peer's clock would seem to be behind.
+  if (const auto now = context_.node.lasting_ns(); now - state.asked_ns <= poll_timeout_ns)
+    context_.peers.known.note_clock(peer, page->wall_ns, now);
   for (auto& [group, facts] : page->replicas.rows)
     if (facts && facts->members)
       facts->members = context_.reports.configurations(std::move(facts->members));

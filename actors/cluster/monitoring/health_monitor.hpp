@@ -23,6 +23,7 @@ private:
   struct peer_poll {
     int64_t connected_ns = 0; ///< Tells one connection from the next.
     uint64_t round = 0;       ///< The last one that it has answered, or failed to.
+    int64_t asked_ns = 0;
     bool is_under_way = false;
   };
   struct waiter {

@@ -31,7 +31,8 @@ health_page read_own_health(const cluster_context& context, replica_table::posit
                    .has_expired_certificate = certificate && certificate->has_expired,
                    .connected = context.peers.registry->connected()},
           .stuck = context.reports.replicas.stuck(),
-          .replicas = context.reports.replicas.read(after, page_bytes_max)};
+          .replicas = context.reports.replicas.read(after, page_bytes_max),
+          .wall_ns = node.environment->wall_clock_ns()};
 }
 
 voter_state state_of_unconnected(const peer_context& peers, const known_peers::peer& peer) {

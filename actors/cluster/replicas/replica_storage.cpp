@@ -1,13 +1,37 @@
 #include "actors/cluster/replicas/replica_storage.hpp"
 
+#include "actors/peers/clock_errors.hpp"
 #include "actors/storage/backup_reader.hpp"
 #include "actors/storage/forced_configuration.hpp"
 #include "actors/storage/snapshot_store.hpp"
 #include "persistence/log/recalled_entries.hpp"
+#include "raft/voter_clocks.hpp"
 
 #include <caf/send.hpp>
 
 namespace caucus::cluster {
+
+namespace {
+
+/// The end of a log whose only voter is this node. That voter takes the time from its own clock.
+struct log_ending {
+  int64_t stamp_ns = 0;
+  int64_t lag_ns = 0;
+
+  /// If most nodes disagree with this one's clock, the group's time goes on from theirs: the stamp
+  /// keeps it from falling behind, and the lag from jumping ahead (ADR 0022).
+  [[nodiscard]] log_ending corrected(const cluster_context& context) const {
+    const auto error_ns = measure_clock_errors(context.peers).at(context.node.options.id);
+    if (std::abs(error_ns) <= raft::clock_tolerance_ns)
+      return *this;
+    const auto own_ns = std::clamp<int64_t>(context.node.environment->wall_clock_ns(), 0,
+                                            raft::voter_clocks::wall_ns_max);
+    const auto time_ns = std::max(stamp_ns, own_ns - error_ns - lag_ns);
+    return {time_ns, std::max<int64_t>(own_ns - time_ns, 0)};
+  }
+};
+
+} // namespace
 
 void replica_storage::release(const persistence::group_descriptor& emptied, bool is_open,
                               wal_release::fate fate) const {
@@ -27,11 +51,15 @@ void replica_storage::force(const persistence::recovered_group& stored,
                             const shared_bytes& command) const {
   const term_t term{(epoch_of(stored.hard.term.value()) + 1) << 32};
   auto batch = forced_configuration(stored, members, term);
+  auto last = *batch.entries.back();
+  const auto ending = log_ending{last.wall_ns, batch.hard->time_lag_ns}.corrected(context);
+  last.wall_ns = ending.stamp_ns;
+  batch.entries.back() = std::make_shared<raft::entry>(last);
+  batch.hard->time_lag_ns = ending.lag_ns;
   if (!command.empty()) {
-    auto next = std::make_shared<raft::entry>(*batch.entries.back());
-    next->id.index = next->id.index + 1;
-    next->body = {.payload = command};
-    batch.entries.push_back(std::move(next));
+    last.id.index = last.id.index + 1;
+    last.body = {.payload = command};
+    batch.entries.push_back(std::make_shared<raft::entry>(last));
   }
   caf::anon_send(context.storage.wal, wal_append{stored.descriptor.group, std::move(batch), {}});
   release(stored.descriptor, false, wal_release::fate::kept);
@@ -43,10 +71,13 @@ result<void> replica_storage::import(const persistence::group_descriptor& create
   auto backup = open_upload(store, file);
   if (!backup)
     return backup.reason();
-  auto copied = copy_backup(store.directory(), *backup, store.cluster(), created, alone());
+  const auto ending = log_ending{backup->header().wall_ns}.corrected(context);
+  auto copied =
+    copy_backup(store.directory(), *backup, store.cluster(), created, alone(), ending.stamp_ns);
   static_cast<void>(store.directory().remove(file)); // Otherwise the next start removes it.
   if (!copied)
     return copied.reason();
+  copied->batch.hard->time_lag_ns = ending.lag_ns;
   // The descriptor names no members, so a crash between the two records leaves a newcomer.
   caf::anon_send(context.storage.wal, wal_describe{created});
   caf::anon_send(context.storage.wal,

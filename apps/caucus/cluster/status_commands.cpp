@@ -121,6 +121,9 @@ int run_status(const cluster_options& options) {
     return 0;
   }
   std::cout << status_headline(response) << "\n\n" << nodes_table(response.fields).text() << '\n';
+  for (const auto& warning : array_field(response.fields, "warnings"))
+    if (warning.is_string())
+      std::cout << "Warning: " << printable(warning.get<std::string>()) << ".\n\n";
   const auto health = cluster_health::fetch(client, response.from);
   if (health && health->is_complete()) {
     std::cout << health->describe();

@@ -135,8 +135,9 @@ TEST_CASE_FIXTURE(pinning_fixture, "a peer of a cluster that others founded is r
   CHECK(refused.reason().code == errc::identity_mismatch);
   CHECK(refused.reason().what
         == "node 2 belongs to a cluster founded by 2, but node 1 belongs to one of the same name "
-           "founded by 1,2,3: stop the node that should have joined the other's cluster, wipe its "
-           "directory and start it with --join");
+           "founded by 1,2,3: stop the node that should have joined the other's cluster, and "
+           "start it on an empty directory, with --join-at or --join. Keep its old directory, "
+           "which may have the only copy of some commands");
   CHECK(listener.on_hello(peer(21, 2, ours)).ok());
   CHECK(listener.on_hello(peer(31, 3)).ok()); // It is to join and has met nobody.
 }

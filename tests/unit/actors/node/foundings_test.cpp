@@ -78,7 +78,7 @@ TEST_CASE_FIXTURE(founded_cluster,
   network().redial();
   advance(std::chrono::seconds{1});
   CHECK(log(4).count("founded by 1,2,3") > 0);
-  CHECK(log(4).count("wipe its directory and start it with --join") > 0);
+  CHECK(log(4).count("start it on an empty directory, with --join-at or --join") > 0);
   CHECK(log(leader()).count("peer=4") > 0);
   CHECK(log(4).count("event=peer_up") == 0);
   CHECK(status(4).last == ended);
