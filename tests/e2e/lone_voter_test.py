@@ -49,8 +49,10 @@ class LoneVoter(OperatorCase):
             self.restore_shard()
             self.assertEqual(self.deposit_once(nodes[1], "once"), OPENING_CENTS + 1)
             self.await_all_well()
+        nodes[2].stop()
+        wait_until("doubt", lambda: "either may be wrong" in warnings_of(nodes[1]), TIMEOUT_SECONDS)
         clock.set()
-        for node in nodes:
+        for node in nodes[:2]:
             wait_until("no warning", lambda x=node: not warnings_of(x), TIMEOUT_SECONDS)
 
     def test_a_wrong_clock_ends_no_key_of_a_recovered_shard(self) -> None:
@@ -96,7 +98,7 @@ class LoneVoter(OperatorCase):
         copy = shutil.copytree(nodes[0].data, self.directory / "survivor")
         self.await_status(nodes[0].launch(), "/readyz")
         wait_until("both old nodes", lambda: metric(nodes[0], "caucus_foreign_nodes") == 2, TIMEOUT_SECONDS)
-        self.await_output("a second cluster runs", "status")
+        self.await_output("a second cluster runs, and may accept writes. Its nodes 2 and 3 tried", "status")
         self.assertIn("Keep its old directory", warnings_of(nodes[0]))
         nodes[1].stop()
         self.assertIn("belong to several clusters", run_offline("recover", copy, nodes[1].data, check=False))

@@ -49,18 +49,33 @@ node_report::group_counts count_groups(const node_view& node) {
           .awake = node.routing.ticks.awake()};
 }
 
-std::vector<std::string> list_warnings(const node_view& node) {
-  std::vector<std::string> warnings;
-  for (const auto& [id, reason] : node.peers.foreign.list(node.context.lasting_ns()))
+void warn_of_second_cluster(const node_view& node, std::vector<std::string>& warnings) {
+  const auto refusals = node.peers.foreign.list(node.context.lasting_ns());
+  std::vector<node_id> unlisted; // The others show as `refused` among the nodes.
+  for (const auto& [id, reason] : refusals)
     if (const auto known = node.peers.known.find(id); !known || !known->is_refused)
-      warnings.push_back("a second cluster runs, and may accept writes: " + reason);
-  for (const auto& [id, error_ns] : measure_clock_errors(node.peers))
-    if (const auto ms = std::abs(error_ns) / ns_per_millisecond;
-        ms > 1000 * clock_check::tolerated_s)
-      warnings.push_back("the clock of node " + std::to_string(id.value()) + " is "
-                         + format_duration(ms) + (error_ns > 0 ? " ahead of" : " behind")
-                         + " the others: compare all clocks, and set the wrong ones");
-  return warnings;
+      unlisted.push_back(id);
+  if (!unlisted.empty())
+    warnings.push_back("a second cluster runs, and may accept writes. Its " + format_nodes(unlisted)
+                       + " tried to connect. Decide which cluster goes on: "
+                       + refusals.at(unlisted.front()));
+}
+
+void warn_of_clocks(const node_view& node, std::vector<std::string>& warnings) {
+  const auto errors = measure_clock_errors(node.peers);
+  for (const auto& [id, error_ns] : errors) {
+    const auto error_ms = std::abs(error_ns) / ns_per_millisecond;
+    if (error_ms <= 1000 * clock_check::tolerated_s)
+      continue;
+    const auto agreeing = std::ranges::count_if(errors, [](const auto& other) {
+      return std::abs(other.second) / ns_per_millisecond <= 1000 * clock_check::tolerated_s;
+    });
+    const bool has_majority = 2 * static_cast<size_t>(agreeing) > errors.size();
+    warnings.push_back("the clock of node " + std::to_string(id.value()) + " is "
+                       + format_duration(error_ms) + (error_ns > 0 ? " ahead of" : " behind")
+                       + (has_majority ? " the others" : " another, and either may be wrong")
+                       + ": compare all clocks, and set the wrong ones");
+  }
 }
 
 } // namespace
@@ -75,7 +90,6 @@ node_report node_report::of(const node_view& node, const node_checks& checks, in
                      .time_ms = node.context.wall_clock_ms(),
                      .started_ms = started_ms,
                      .health = {std::string{own.state}, std::move(own.faults)},
-                     .warnings = list_warnings(node),
                      .groups = count_groups(node),
                      .disk_free_bytes = node.context.metrics->disk_free_bytes,
                      .disk_size_bytes = node.context.metrics->disk_size_bytes,
@@ -83,6 +97,8 @@ node_report node_report::of(const node_view& node, const node_checks& checks, in
                      .log_syncs = node.context.metrics->log_syncs,
                      .log_bytes = node.context.metrics->log_bytes,
                      .executed = node.reports.board.executed()};
+  warn_of_second_cluster(node, report.warnings);
+  warn_of_clocks(node, report.warnings);
   if (node.health)
     report.verdicts = node.health->summarize();
   report.nodes.emplace(report.node, peer{report.address, true, started_ms, report.health});

@@ -81,7 +81,8 @@ failure refuse_for_leader(uint64_t leader, const std::string& group,
       1, text + ", so only a part of the cluster is lost: " + describe_online_recovery(remaining)};
   if (remaining.unavailable_groups != 0)
     return {1, text + ", but some node calls " + format_group_count(remaining.unavailable_groups)
-                 + " unavailable: 'caucus status' says what to do"};
+                 + " unavailable: 'caucus status' says what to do. To compare the nodes all the "
+                   "same, stop them and name their directories"};
   return {1, text
                + ": this cluster hasn't lost its majority. If a node has just died, ask again in a "
                  "few seconds. If it is lost for good, see docs/how-to/replace-a-machine.md."};
