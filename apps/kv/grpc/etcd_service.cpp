@@ -10,10 +10,13 @@ api_backend::error_callback error_callback_for(const rpc::call_ptr& call) {
 }
 
 client_callbacks callbacks_for(const rpc::call_ptr& call) {
-  return {.refuse = error_callback_for(call),
-          .disconnect = [call] { call->cancel(); },
-          .keep_until_sent =
-            [call](std::shared_ptr<void> kept) { call->on_progress([kept = std::move(kept)] {}); }};
+  client_callbacks client;
+  client.refuse = error_callback_for(call);
+  client.disconnect = [call] { call->cancel(); };
+  client.keep_until_sent = [call](std::shared_ptr<void> kept) {
+    call->on_progress([kept = std::move(kept)] {});
+  };
+  return client;
 }
 
 credentials credentials_of(const rpc::call& call) {
