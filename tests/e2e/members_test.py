@@ -170,7 +170,7 @@ class Members(ProcessTest):
         cluster.ask("add-member", f"4={peer}")
         sentence = "to one of the same name founded by 4: stop the node that should have joined"
         wait_until("node 4 to say why it is refused", lambda: sentence in node.log.read_text(), 20)
-        self.assertIn("start it with --join", node.log.read_text())
+        self.assertIn("with --join-at or --join. Keep its old directory", node.log.read_text())
         wait_until("a member to say the same",
                    lambda: any("founded by 4" in x.log.read_text() for x in cluster.nodes[:3]), 20)
         self.assertEqual(cluster.members()[4], "staging")  # Silent, and without a vote.
