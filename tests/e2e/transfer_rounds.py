@@ -68,9 +68,13 @@ class Accidents:
         node.wipe()
         logged = log.stat().st_size
         node.start()
+
+        def has_recovered():
+            voting = set(re.findall(r"group=(\S+) event=votes_again", log.read_bytes()[logged:].decode()))
+            moved_away = {name for name, x in self.cluster.groups().items() if node.id not in x["nodes"]}
+            return shards <= voting | moved_away
         # The catalog hears of the loss a moment later, so at first it would call the cluster whole.
-        wait_until("the node's votes", lambda: shards <= set(
-            re.findall(r"group=(\S+) event=votes_again", log.read_bytes()[logged:].decode())), 300, poll=0.2)
+        wait_until("the node's votes", has_recovered, 300, poll=0.2)
 
     def cut_off(self, node):
         node.process.send_signal(signal.SIGSTOP)
