@@ -1,6 +1,11 @@
 #pragma once
 
+#include "caucus/local_messages.hpp"
 #include "caucus/node.hpp"
+
+CAUCUS_BEGIN_LOCAL_MESSAGES(stamp_book_types, 770)
+CAF_ADD_TYPE_ID(stamp_book_types, (std::vector<int64_t>))
+CAUCUS_END_LOCAL_MESSAGES(stamp_book_types)
 
 namespace caucus::cluster_sim {
 
