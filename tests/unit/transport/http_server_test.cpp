@@ -286,6 +286,7 @@ TEST_SUITE("transport/http") {
       const std::filesystem::directory_iterator all{"/proc/self/task"};
       return std::distance(begin(all), end(all));
     };
+    const echo_server first; // ThreadSanitizer starts a thread of its own along with the first.
     const auto before = threads();
     const server never_asked{{}, [](const exchange_ptr&) {}};
     CHECK(threads() == before);
