@@ -286,7 +286,8 @@ TEST_SUITE("transport/http") {
       const std::filesystem::directory_iterator all{"/proc/self/task"};
       return std::distance(begin(all), end(all));
     };
-    const echo_server first; // ThreadSanitizer starts a thread of its own along with the first.
+    // ThreadSanitizer adds a background thread when the process creates its first thread.
+    const echo_server started_earlier;
     const auto before = threads();
     const server never_asked{{}, [](const exchange_ptr&) {}};
     CHECK(threads() == before);
