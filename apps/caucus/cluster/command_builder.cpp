@@ -16,43 +16,50 @@ std::string check_nodes_not_empty(const std::string& list) {
   return addresses && addresses->empty() ? "the list is empty; expected HOST:PORT,…" : "";
 }
 
-} // namespace
-
-void command_builder::add_connection_options(uint64_t timeout_ms) const {
-  options_->timeout_ms = timeout_ms;
-  current_
-    ->add_option(
-      "--nodes", options_->nodes,
+void add_connection_options_to(CLI::App& subcommand, cluster_options& options) {
+  subcommand
+    .add_option(
+      "--nodes", options.nodes,
       "addresses of nodes, as in --join-at or --members: HOST:PORT,…; one is enough [default: "
       "CAUCUS_NODES, else the file's, else 127.0.0.1:7101]")
     ->type_name("LIST")
     ->check(check_nodes_not_empty);
-  current_
-    ->add_option("--config", options_->config,
-                 "file with nodes=LIST, tls-cert=FILE, … [default ~/.config/caucus/nodes]")
+  subcommand
+    .add_option("--config", options.config,
+                "file with nodes=LIST, tls-cert=FILE, … [default ~/.config/caucus/nodes]")
     ->type_name("FILE");
-  current_->add_option("--tls-cert", options_->tls.certificate, "PEM file with your certificate")
+  subcommand.add_option("--tls-cert", options.tls.certificate, "PEM file with your certificate")
     ->type_name("FILE");
-  current_->add_option("--tls-key", options_->tls.key, "PEM file with the key of that certificate")
+  subcommand.add_option("--tls-key", options.tls.key, "PEM file with the key of that certificate")
     ->type_name("FILE");
-  current_
-    ->add_option("--tls-ca", options_->tls.authorities,
-                 "PEM file with the authorities that certify the cluster")
+  subcommand
+    .add_option("--tls-ca", options.tls.authorities,
+                "PEM file with the authorities that certify the cluster")
     ->type_name("FILE");
-  current_->add_flag_callback(
-    "--tls-without-roles", [options = options_] { options->tls.requires_role = false; },
+  subcommand.add_flag_callback(
+    "--tls-without-roles", [&options] { options.tls.requires_role = false; },
     "the nodes' certificates name no role, like those that were made for etcd");
-  current_
-    ->add_option("--token-file", options_->token_file,
-                 "file with your token, in place of a certificate; with TLS it needs --tls-ca")
+  subcommand
+    .add_option("--token-file", options.token_file,
+                "file with your token, in place of a certificate; with TLS it needs --tls-ca")
     ->type_name("FILE");
-  current_
-    ->add_option("--timeout", options_->timeout_ms,
-                 "milliseconds until the command gives up [default " + std::to_string(timeout_ms)
-                   + "]")
+  subcommand
+    .add_option("--timeout", options.timeout_ms,
+                "milliseconds until the command gives up [default "
+                  + std::to_string(options.timeout_ms) + "]")
     ->type_name("MS")
     ->transform(whole_number<uint64_t>(1))
     ->check(CLI::Range(1, 3'600'000));
+}
+
+} // namespace
+
+void command_builder::add_connection_options(uint64_t timeout_ms) const {
+  options_->timeout_ms = timeout_ms;
+  // Only the subcommand that is used gets them. For all, it would take a third of the tool's start.
+  current_->preparse_callback([subcommand = current_, options = options_](size_t) {
+    add_connection_options_to(*subcommand, *options);
+  });
 }
 
 CLI::Option* command_builder::add_node_argument(const char* help) const {
