@@ -110,14 +110,19 @@ add_test(NAME "transport: all of TCP over TLS"
 set_tests_properties("transport: all of TCP over TLS" PROPERTIES LABELS io TIMEOUT 300 ENVIRONMENT CAUCUS_TEST_TLS=1)
 
 # The simulator and the proof that its oracles see; its own core, so it links no other.
-caucus_unit_tests(sim LINK caucus_sim LABELS pure UNITS sim_disk_test)
+# Under the sanitizers its seeded runs are too long for CI, which selects by the label `pure`: scripts/check has them.
+set(sim_labels sim)
+if(NOT CAUCUS_SANITIZE)
+  list(APPEND sim_labels pure)
+endif()
+caucus_unit_tests(sim LINK caucus_sim LABELS ${sim_labels} UNITS sim_disk_test)
 if(NOT CAUCUS_SANITIZE)
   target_sources(test_sim PRIVATE ${CMAKE_SOURCE_DIR}/apps/sim/blocks.cpp)
 endif()
 add_test(NAME "sim: 1000 seeds of 5000 events" COMMAND caucus-sim --seeds 1000 --strict --json)
-set_tests_properties("sim: 1000 seeds of 5000 events" PROPERTIES LABELS "pure;sim" TIMEOUT 1200)
+set_tests_properties("sim: 1000 seeds of 5000 events" PROPERTIES LABELS "${sim_labels}" TIMEOUT 1200)
 add_test(NAME "sim: 300 seeds on the production log" COMMAND caucus-sim --seeds 300 --storage wal --json)
-set_tests_properties("sim: 300 seeds on the production log" PROPERTIES LABELS "pure;sim" TIMEOUT 1200)
+set_tests_properties("sim: 300 seeds on the production log" PROPERTIES LABELS "${sim_labels}" TIMEOUT 1200)
 add_test(NAME "bench: the core alone replicates" COMMAND caucus-bench-core 100000)
 set_tests_properties("bench: the core alone replicates" PROPERTIES LABELS pure TIMEOUT 60)
 if(TARGET caucus-bench-links)
@@ -130,8 +135,11 @@ caucus_unit_tests(bench LINK caucus::base LABELS pure SOURCES ${CMAKE_SOURCE_DIR
 # What the tests with the labels `pure` and `io` run.
 add_custom_target(tests_without_caf)
 add_dependencies(tests_without_caf test_base test_membership test_raft test_persistence test_golden_interpreter
-                 test_transport test_sim test_bench test_golden published_scripts fuzz_wal fuzz_snapshot fuzz_wire
-                 caucus-sim caucus-bench-core)
+                 test_transport test_bench test_golden published_scripts fuzz_wal fuzz_snapshot fuzz_wire
+                 caucus-bench-core)
+if(pure IN_LIST sim_labels)
+  add_dependencies(tests_without_caf test_sim caucus-sim)
+endif()
 
 # tests/meta: the tree itself, its scripts and its package. Standard library unittest, one file a test.
 function(caucus_meta_test name)
