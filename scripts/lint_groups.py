@@ -124,19 +124,13 @@ def divide(files: list[Path]) -> list[list[Path]]:
     return groups
 
 
-def is_caf_program(file: Path) -> bool:
-    """Two of them never compile as one source, and each attempt would parse CAF again."""
-    return file.suffix == ".cpp" and "\nCAF_MAIN(" in (ROOT / file).read_text()
-
-
 def main() -> int:
     tree = Path(sys.argv[1]).resolve()
     lint_memory.forget_old()
     build_plugin(tree)
     known = flags_by_file(tree)
-    files = [Path(name) for name in sys.argv[2:]]
-    groups = [([file], flags_of(file, known)) for file in files if is_caf_program(file)]
-    kinds = {file: ("tests" in file.parts, flags_of(file, known)) for file in files if not is_caf_program(file)}
+    kinds = {file: ("tests" in file.parts, flags_of(file, known)) for file in map(Path, sys.argv[2:])}
+    groups = []
     for (_, flags), same in groupby(sorted(kinds, key=lambda x: (kinds[x], x)), key=lambda x: kinds[x]):
         groups += [(members, flags) for members in divide(list(same))]
     groups.sort(key=lambda x: -len(x[0]))  # So that no long one starts last.
