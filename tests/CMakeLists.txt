@@ -110,15 +110,12 @@ add_test(NAME "transport: all of TCP over TLS"
 set_tests_properties("transport: all of TCP over TLS" PROPERTIES LABELS io TIMEOUT 300 ENVIRONMENT CAUCUS_TEST_TLS=1)
 
 # The simulator and the proof that its oracles see; its own core, so it links no other.
-# Under the sanitizers its seeded runs are too long for CI, which selects by the label `pure`: scripts/check has them.
+# Under the sanitizers it takes too long for CI, so it lacks the label `pure` there. `scripts/check asan` runs it.
 set(sim_labels sim)
 if(NOT CAUCUS_SANITIZE)
   list(APPEND sim_labels pure)
 endif()
 caucus_unit_tests(sim LINK caucus_sim LABELS ${sim_labels} UNITS sim_disk_test)
-if(NOT CAUCUS_SANITIZE)
-  target_sources(test_sim PRIVATE ${CMAKE_SOURCE_DIR}/apps/sim/blocks.cpp)
-endif()
 add_test(NAME "sim: 1000 seeds of 5000 events" COMMAND caucus-sim --seeds 1000 --strict --json)
 set_tests_properties("sim: 1000 seeds of 5000 events" PROPERTIES LABELS "${sim_labels}" TIMEOUT 1200)
 add_test(NAME "sim: 300 seeds on the production log" COMMAND caucus-sim --seeds 300 --storage wal --json)
@@ -137,7 +134,8 @@ add_custom_target(tests_without_caf)
 add_dependencies(tests_without_caf test_base test_membership test_raft test_persistence test_golden_interpreter
                  test_transport test_bench test_golden published_scripts fuzz_wal fuzz_snapshot fuzz_wire
                  caucus-bench-core)
-if(pure IN_LIST sim_labels)
+if(NOT CAUCUS_SANITIZE)
+  target_sources(test_sim PRIVATE ${CMAKE_SOURCE_DIR}/apps/sim/blocks.cpp)
   add_dependencies(tests_without_caf test_sim caucus-sim)
 endif()
 

@@ -48,8 +48,9 @@ void work(caf::event_based_actor* self, job* shared) {
     ++shared->done;
     work(self, shared);
   };
-  const auto fail = [self, shared](const caf::error&) {
-    ++shared->failed;
+  const auto fail = [self, shared](const caf::error& error) {
+    if (shared->failed++ == 0)
+      std::cerr << shared->verb << ": first failure: " << caf::to_string(error) << '\n';
     work(self, shared);
   };
   caucus::rng random{number};

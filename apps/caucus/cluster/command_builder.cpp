@@ -56,7 +56,7 @@ void add_connection_options_to(CLI::App& subcommand, cluster_options& options) {
 
 void command_builder::add_connection_options(uint64_t timeout_ms) const {
   options_->timeout_ms = timeout_ms;
-  // Only the subcommand that is used gets them. For all, it would take a third of the tool's start.
+  // Only the subcommand in use gets them. Adding them to every subcommand slows the tool's start.
   current_->preparse_callback([subcommand = current_, options = options_](size_t) {
     add_connection_options_to(*subcommand, *options);
   });
