@@ -18,7 +18,7 @@
 
 namespace accounts {
 
-constexpr uint64_t batch_clients = 500;
+constexpr uint64_t batch_clients = 100; // More would miss their deadline under ThreadSanitizer.
 
 class load_config : public caucus::config {
 public:

@@ -147,10 +147,10 @@ class Etcd(StoreTest):
         node = self.cluster(1, [*OPTIONS, "--history-mib", "200"]).nodes[0]
         stream = Stream(node.client, key=b64("a"))
         self.assertTrue(stream.read()["created"])
-        for i in range(60):  # More than the sockets and the server hold.
-            self.put(node, "a", str(i) + "x" * 500_000)
-        values = [value for _, _, value in stream.read_events(60)]
-        self.assertEqual(values, [b64(str(i) + "x" * 500_000) for i in range(60)])
+        values = [str(i) + "x" * 500_000 for i in range(25)]  # Twice what the sockets and the server hold.
+        for value in values:
+            self.assertEqual(ask(node.client, "PUT", "/v1/data/a", value.encode()).status, 200)
+        self.assertEqual([value for _, _, value in stream.read_events(len(values))], list(map(b64, values)))
         stream.close()
 
     def test_a_lease_takes_its_keys_along(self):
