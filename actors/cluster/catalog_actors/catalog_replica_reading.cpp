@@ -75,9 +75,11 @@ void catalog_replica::read_changes() {
   if (!handle_ || is_reading_ || (gauge_->committed == read_commit_ && waiting_.empty()))
     return;
   is_reading_ = true;
+  // Read before the request: a later value may include entries that the answer lacks.
+  const auto commit = gauge_->committed.load();
   request(local_, caf::infinite, caf::make_message(next_))
     .then(
-      [this, life = life_, commit = gauge_->committed.load()](changes& found) {
+      [this, life = life_, commit](changes& found) {
         if (life != life_)
           return;
         if (!found.has_more && !found.are_forgotten && !next_.after_name)

@@ -329,9 +329,10 @@ void replicated_client::ask(std::vector<question> all, query_batch asked) {
   const bool is_confirmed = asked.how != freshness::stale;
   const auto shared = std::make_shared<std::vector<question>>(std::move(all));
   under_way_.emplace_back(now, shared);
+  const auto asked_at = age_clock(); // Before the request, so that no age is underestimated.
   request(how_.group, caf::infinite, std::move(asked))
     .then(
-      [this, shared, is_confirmed, asked_at = age_clock()](std::vector<outcome>& told) {
+      [this, shared, is_confirmed, asked_at](std::vector<outcome>& told) {
         const auto& last = told.back();
         if (is_confirmed && last.kind == outcome_kind::committed && asked_at > confirmed_.asked_at)
           confirmed_ = {told.front().index, asked_at};

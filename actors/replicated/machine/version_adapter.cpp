@@ -102,9 +102,10 @@ void version_adapter::on_outcomes(const exchange_ptr<Batch>& x, outcomes told) {
 
 void version_adapter::learn_limits(const std::function<void()>& then) {
   const auto query = encode_own(own_command::program_types, std::tuple{});
+  const auto asked_at = clock().now();
   request(group_, caf::infinite, query_batch{.how = freshness::stale, .payloads = {query}})
     .then(
-      [this, then, asked_at = clock().now()](const outcomes& told) {
+      [this, then, asked_at](const outcomes& told) {
         const auto known = told.at(0).kind == outcome_kind::committed
                              ? messaging::try_decode<type_versions>(told.front().reply.view())
                              : std::nullopt;
