@@ -94,7 +94,11 @@ public:
   }
   spdlog_logger(const spdlog_logger&) = delete;
   spdlog_logger& operator=(const spdlog_logger&) = delete;
-  ~spdlog_logger() override { output_->end(); }
+  ~spdlog_logger() override {
+    output_->end();
+    // Its thread ends first: ThreadSanitizer can't see how the spdlog library releases `sink_`.
+    pool_.reset();
+  }
 
   bool enabled(log_level level) const noexcept override {
     return sink_->should_log(to_spdlog(level));

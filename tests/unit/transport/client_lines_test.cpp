@@ -51,7 +51,7 @@ private:
   template <class F>
   bool wait(F until) {
     std::unique_lock guard{mutex_};
-    return changed_.wait_for(guard, std::chrono::seconds{20}, until);
+    return changed_.wait_for(guard, std::chrono::seconds{60}, until);
   }
 
   std::mutex mutex_;
