@@ -8,7 +8,8 @@
 
 namespace caucus::transport {
 
-/// A thread that runs the handlers of one `io_context`. What the handlers use must outlive `stop`.
+/// A thread that runs the handlers of one `io_context`, in the order in which they were posted by
+/// any thread. What the handlers use must outlive `stop`.
 class io_thread {
 public:
   ~io_thread() { stop(); }
@@ -23,7 +24,9 @@ public:
   [[nodiscard]] const std::shared_ptr<asio::io_context>& io() const noexcept { return io_; }
 
 private:
-  const std::shared_ptr<asio::io_context> io_ = std::make_shared<asio::io_context>(1);
+  /// No concurrency hint of 1: with it, Asio holds back what a handler posts until that handler
+  /// returns, so what another thread posts later can run first.
+  const std::shared_ptr<asio::io_context> io_ = std::make_shared<asio::io_context>();
   std::thread thread_;
 };
 

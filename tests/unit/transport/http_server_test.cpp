@@ -13,6 +13,7 @@
 #include <future>
 #include <mutex>
 #include <sstream>
+#include <thread>
 
 namespace caucus::http {
 
@@ -20,8 +21,9 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// Answers with method, path, query and body; `/stream`, `/file` and `/keep` with streams, `/drop`
-/// not at all, `/header` with the header X-Wanted, and `/both` with a stream and an answer.
+/// Answers with method, path, query and body; `/stream`, `/threads`, `/file` and `/keep` with
+/// streams, `/drop` not at all, `/header` with the header X-Wanted, and `/both` with a stream and
+/// an answer.
 class echo_server {
 public:
   explicit echo_server(server_limits limits = {})
@@ -39,6 +41,11 @@ private:
     if (asked.path == "/stream") {
       x->write("one\n");
       x->write("two\n");
+      x->end();
+    } else if (asked.path == "/threads") {
+      x->begin({.type = "text/event-stream"});
+      x->write("one\n");
+      std::thread{[&] { x->write("two\n"); }}.join();
       x->end();
     } else if (asked.path == "/keep") {
       kept_.set_value(x);
@@ -224,6 +231,14 @@ TEST_SUITE("transport/http") {
     CHECK(x.read_to("0\r\n\r\n") == "4\r\none\n\r\n4\r\ntwo\n\r\n0\r\n\r\n");
     x.send("GET / HTTP/1.1\r\nHost: x\r\n\r\n");
     CHECK(x.read_answer().second == "GET /? ");
+  }
+
+  TEST_CASE("a stream keeps its order when another thread writes before the handler has returned") {
+    echo_server server;
+    client x{server.address()};
+    x.send("GET /threads HTTP/1.1\r\nHost: x\r\n\r\n");
+    CHECK(x.read_to("\r\n\r\n").find("Content-Type: text/event-stream") != std::string::npos);
+    CHECK(x.read_to("0\r\n\r\n") == "4\r\none\n\r\n4\r\ntwo\n\r\n0\r\n\r\n");
   }
 
   TEST_CASE("a stream hears when all is sent, how much waits, and when its client has gone") {
