@@ -30,6 +30,8 @@ RULES = [
      CODE | {".py"}, "tests/"),
     ("an absolute path of somebody's machine", re.compile(r"(?<![\w.])/(home|root|work)/"), None, ""),
 ]
+# `request` has sent its message by the time that the captures of `then` are evaluated.
+LATE_CAPTURE = re.compile(r"\.then\(\s*\[[^]]*(\.load|now|now_ns|clock)\(\)")
 
 
 def text_files(root):
@@ -53,6 +55,9 @@ def findings(root):
             yield False, f"{name}: {len(lines)} lines, more than {FILE_MAX}; consider splitting it"
         if file.suffix == ".hpp" and "#pragma once" not in text:
             yield True, f"{name}: no #pragma once"
+        for found in LATE_CAPTURE.finditer(text if file.suffix in CODE else ""):
+            number = text.count("\n", 0, found.end()) + 1
+            yield True, f"{name}:{number}: read the clock or the atomic before the request, not in a capture"
         for number, line in enumerate(lines, 1):
             if file.suffix in CODE and len(line) > LINE_MAX:
                 yield True, f"{name}:{number}: {len(line)} columns, more than {LINE_MAX}"

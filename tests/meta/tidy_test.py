@@ -52,6 +52,13 @@ class TidyTest(unittest.TestCase):
                 self.assertEqual(status, 1)
                 self.assertIn(words, output)
 
+    def test_a_value_that_is_read_after_its_request_was_sent_is_refused(self):
+        for value in ["gauge_->committed.load()", "age_clock()", "clock().now()"]:
+            with self.subTest(value):
+                status, output = self.plant("actors/a.cpp", f"request(x).then(\n  [this, y = {value}] {{}});\n")
+                self.assertEqual(status, 1)
+                self.assertIn("a.cpp:2: read the clock or the atomic before the request", output)
+
     def test_a_header_without_its_guard_is_refused(self):
         status, output = self.plant("base/planted.hpp", "int x();\n")
         self.assertEqual((status, output), (1, "base/planted.hpp: no #pragma once\n"))

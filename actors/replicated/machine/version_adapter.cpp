@@ -102,7 +102,7 @@ void version_adapter::on_outcomes(const exchange_ptr<Batch>& x, outcomes told) {
 
 void version_adapter::learn_limits(const std::function<void()>& then) {
   const auto query = encode_own(own_command::program_types, std::tuple{});
-  const auto asked_at = clock().now();
+  const auto asked_at = clock().now(); // Before the request, so that no age is underestimated.
   request(group_, caf::infinite, query_batch{.how = freshness::stale, .payloads = {query}})
     .then(
       [this, then, asked_at](const outcomes& told) {
