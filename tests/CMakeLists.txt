@@ -116,6 +116,9 @@ if(NOT CAUCUS_SANITIZE)
   list(APPEND sim_labels pure)
 endif()
 caucus_unit_tests(sim LINK caucus_sim LABELS ${sim_labels} UNITS sim_disk_test)
+if(NOT CAUCUS_SANITIZE) # The sanitizers replace the allocator themselves.
+  target_sources(test_sim PRIVATE ${CMAKE_SOURCE_DIR}/apps/sim/blocks.cpp)
+endif()
 add_test(NAME "sim: 1000 seeds of 5000 events" COMMAND caucus-sim --seeds 1000 --strict --json)
 set_tests_properties("sim: 1000 seeds of 5000 events" PROPERTIES LABELS "${sim_labels}" TIMEOUT 1200)
 add_test(NAME "sim: 300 seeds on the production log" COMMAND caucus-sim --seeds 300 --storage wal --json)
@@ -135,7 +138,6 @@ add_dependencies(tests_without_caf test_base test_membership test_raft test_pers
                  test_transport test_bench test_golden published_scripts fuzz_wal fuzz_snapshot fuzz_wire
                  caucus-bench-core)
 if(NOT CAUCUS_SANITIZE)
-  target_sources(test_sim PRIVATE ${CMAKE_SOURCE_DIR}/apps/sim/blocks.cpp)
   add_dependencies(tests_without_caf test_sim caucus-sim)
 endif()
 

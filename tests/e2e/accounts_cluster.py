@@ -67,10 +67,13 @@ class AccountsCluster(PlacedCluster):
         return node
 
     def succeeds(self, *words):
-        """Runs the tool. Any thread."""
+        """Runs the tool, and prints why it has failed. Any thread."""
         nodes = ",".join(x.address for x in self.nodes if x.address)
-        return subprocess.run([BUILD / "bin/caucus", *map(str, words), "--nodes", nodes], capture_output=True,
-                              timeout=600).returncode == 0
+        done = subprocess.run([BUILD / "bin/caucus", *map(str, words), "--nodes", nodes], capture_output=True,
+                              text=True, timeout=600)
+        if done.returncode != 0:
+            print(f"caucus {words[0]}: {done.stderr.strip()}", flush=True)
+        return done.returncode == 0
 
     def actors(self):
         return json.loads(self.tool("actors", "--json"))

@@ -7,6 +7,7 @@
 //     failures
 
 #include "apps/examples/accounts.hpp"
+#include "tests/support/thread_sanitizer.hpp"
 
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
@@ -18,7 +19,7 @@
 
 namespace accounts {
 
-constexpr uint64_t batch_clients = 100; // More would miss their deadline under ThreadSanitizer.
+constexpr uint64_t batch_clients = caucus::testing::has_thread_sanitizer ? 100 : 500;
 
 class load_config : public caucus::config {
 public:

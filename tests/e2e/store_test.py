@@ -11,7 +11,7 @@ import sys
 import threading
 from urllib.parse import quote_from_bytes
 
-from e2e import BUILD, QUICK, ROOT, ProcessTest, free_ports, skips, wait_until
+from e2e import BUILD, HAS_THREAD_SANITIZER, QUICK, ROOT, ProcessTest, free_ports, skips, wait_until
 from fake_node import FakeNode
 from store_cluster import StoreCluster, ask, b64
 
@@ -147,9 +147,10 @@ class Etcd(StoreTest):
         node = self.cluster(1, [*OPTIONS, "--history-mib", "200"]).nodes[0]
         stream = Stream(node.client, key=b64("a"))
         self.assertTrue(stream.read()["created"])
-        values = [str(i) + "x" * 500_000 for i in range(25)]  # Twice what the sockets and the server hold.
+        # More than the sockets and the server hold.
+        values = [str(i) + "x" * 500_000 for i in range(25 if HAS_THREAD_SANITIZER else 60)]
         for value in values:
-            self.assertEqual(ask(node.client, "PUT", "/v1/data/a", value.encode()).status, 200)
+            self.put(node, "a", value)
         self.assertEqual([value for _, _, value in stream.read_events(len(values))], list(map(b64, values)))
         stream.close()
 

@@ -96,7 +96,7 @@ public:
   spdlog_logger& operator=(const spdlog_logger&) = delete;
   ~spdlog_logger() override {
     output_->end();
-    // Its thread ends first: ThreadSanitizer can't see how the spdlog library releases `sink_`.
+    // Join the pool's thread first: ThreadSanitizer can't see spdlog release `sink_` there.
     pool_.reset();
   }
 

@@ -1,6 +1,7 @@
 // Programs without a node, and HTTP, on the port of a node.
 #include "raw_client.hpp"
 #include "tcp_node.hpp"
+#include "tests/support/thread_sanitizer.hpp"
 #include "transport/client_dialler.hpp"
 #include "transport/frame_writer.hpp"
 
@@ -51,7 +52,8 @@ private:
   template <class F>
   bool wait(F until) {
     std::unique_lock guard{mutex_};
-    return changed_.wait_for(guard, std::chrono::seconds{60}, until);
+    const std::chrono::seconds timeout{testing::has_thread_sanitizer ? 60 : 20};
+    return changed_.wait_for(guard, timeout, until);
   }
 
   std::mutex mutex_;
