@@ -28,6 +28,8 @@ public:
   preempting_group(caf::actor_config& config, group_state* state)
     : mailboxless_actor{config}, state_{state} {}
 
+  const char* name() const override { return "preempting_group"; }
+
 private:
   void handle(caf::mailbox_element_ptr element, spelling::run_queue* /*host*/) override {
     if (!element->content().match_elements<query_batch>())
