@@ -10,8 +10,8 @@ function(caucus_e2e_test name)
            WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
   set_tests_properties(
     "e2e: ${name}" PROPERTIES LABELS "e2e;${arg_LABELS}" TIMEOUT "${arg_TIMEOUT}" SKIP_RETURN_CODE 77
-    ENVIRONMENT "CAUCUS_BUILD_DIR=${CMAKE_BINARY_DIR};PYTHONDONTWRITEBYTECODE=1")
-  set_property(TEST "e2e: ${name}" APPEND PROPERTY ENVIRONMENT CAUCUS_SANITIZE_THREADS=${CAUCUS_SANITIZE_THREADS})
+    ENVIRONMENT
+    "CAUCUS_BUILD_DIR=${CMAKE_BINARY_DIR};CAUCUS_SANITIZE_THREADS=${CAUCUS_SANITIZE_THREADS};PYTHONDONTWRITEBYTECODE=1")
 endfunction()
 
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
@@ -131,10 +131,9 @@ caucus_e2e_test(disk_loss_rounds_20_minutes TIMEOUT 2400 LABELS slow COMMAND ${d
 set(cluster_rounds ${CMAKE_CURRENT_SOURCE_DIR}/cluster_rounds.py)
 caucus_e2e_test(cluster_rounds TIMEOUT 300 COMMAND ${cluster_rounds} --seconds 10 --groups 20 --seed 1 --untimed)
 set(transfer_rounds ${CMAKE_CURRENT_SOURCE_DIR}/transfer_rounds.py)
-# Under ThreadSanitizer, more clients slow the nodes down until the holds of a backup expire.
-caucus_e2e_test(transfer_rounds TIMEOUT 900 COMMAND ${transfer_rounds} --seconds 10 --accounts 2000 --backups 1 --seed 1
-                --clients $<IF:$<BOOL:${CAUCUS_SANITIZE_THREADS}>,1,4>)
-if(CAUCUS_SANITIZE_THREADS) # Beside other tests, their nodes miss timeouts.
+caucus_e2e_test(transfer_rounds TIMEOUT 900 COMMAND ${transfer_rounds} --seconds 10 --accounts 2000 --clients 4 --backups 1
+                --seed 1)
+if(CAUCUS_SANITIZE_THREADS) # There, each of these needs all the CPU time of a small machine.
   set_tests_properties("e2e: bench" "e2e: transfer_rounds" PROPERTIES RUN_SERIAL TRUE)
 endif()
 # Minutes: left out of scripts/test, run with ctest -L slow.

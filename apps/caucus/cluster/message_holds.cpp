@@ -65,7 +65,7 @@ json message_holds::hold_all() {
   };
   is_needed_ = std::ranges::any_of(listed, is_shard) || are_messages_used();
   duration_ = hold_duration_min + hold_duration_per_group * listed.size();
-  renewed_at_ = clock::now();
+  renewals_ = renewal_schedule<clock>{duration_ / 4};
   for (int listings = 1; is_needed_; ++listings) {
     bool has_new = false;
     for (const auto& group : listed) {
@@ -113,11 +113,10 @@ bool message_holds::request_hold(const std::string& encoded, const std::string& 
 }
 
 void message_holds::renew_if_due() {
-  if (clock::now() - renewed_at_ < duration_ / 4)
-    return;
-  renewed_at_ = clock::now();
-  for (const auto& [encoded, name] : held_)
-    request_hold(encoded, name, "renew-hold");
+  renewals_.run_if_due([this] {
+    for (const auto& [encoded, name] : held_)
+      request_hold(encoded, name, "renew-hold");
+  });
 }
 
 void message_holds::release(const json& group) {

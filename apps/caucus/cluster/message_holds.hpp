@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/caucus/cluster/cluster_options.hpp"
+#include "apps/caucus/cluster/renewal_schedule.hpp"
 
 #include <map>
 #include <set>
@@ -51,7 +52,7 @@ private:
   uint64_t id_;
   bool is_needed_ = false;
   std::chrono::milliseconds duration_{0};
-  clock::time_point renewed_at_;
+  renewal_schedule<clock> renewals_{duration_};
   /// Maps the percent-encoded name of each held group to its plain name.
   std::map<std::string, std::string> held_;
 };
