@@ -112,13 +112,13 @@ set_tests_properties("transport: all of TCP over TLS" PROPERTIES LABELS io TIMEO
 # The simulator and the proof that its oracles see; its own core, so it links no other.
 # Under the sanitizers it takes too long for CI, so it lacks the label `pure` there. `scripts/check asan` runs it.
 set(sim_labels sim)
+set(sim_allocator) # The sanitizers replace the allocator themselves.
 if(NOT CAUCUS_SANITIZE)
   list(APPEND sim_labels pure)
+  set(sim_allocator ${CMAKE_SOURCE_DIR}/apps/sim/blocks.cpp)
 endif()
 caucus_unit_tests(sim LINK caucus_sim LABELS ${sim_labels} UNITS sim_disk_test)
-if(NOT CAUCUS_SANITIZE) # The sanitizers replace the allocator themselves.
-  target_sources(test_sim PRIVATE ${CMAKE_SOURCE_DIR}/apps/sim/blocks.cpp)
-endif()
+target_sources(test_sim PRIVATE ${sim_allocator})
 add_test(NAME "sim: 1000 seeds of 5000 events" COMMAND caucus-sim --seeds 1000 --strict --json)
 set_tests_properties("sim: 1000 seeds of 5000 events" PROPERTIES LABELS "${sim_labels}" TIMEOUT 1200)
 add_test(NAME "sim: 300 seeds on the production log" COMMAND caucus-sim --seeds 300 --storage wal --json)

@@ -67,10 +67,8 @@ class AccountsCluster(PlacedCluster):
         return node
 
     def succeeds(self, *words):
-        """Runs the tool, and prints why it has failed. Any thread."""
-        nodes = ",".join(x.address for x in self.nodes if x.address)
-        done = subprocess.run([BUILD / "bin/caucus", *map(str, words), "--nodes", nodes], capture_output=True,
-                              text=True, timeout=600)
+        """Runs the tool, and prints why it has failed. Another thread may stop and start nodes meanwhile."""
+        done = self.run_tool(*words, seconds=600, nodes=[x for x in self.nodes if x.address])
         if done.returncode != 0:
             print(f"caucus {words[0]}: {done.stderr.strip()}", flush=True)
         return done.returncode == 0

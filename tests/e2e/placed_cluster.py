@@ -104,10 +104,10 @@ class PlacedCluster:
     def running(self):
         return [x for x in self.nodes if x.process]
 
-    def run_tool(self, *words, seconds=120):
+    def run_tool(self, *words, seconds=120, nodes=None):
         is_offline = words[0] == "restore" and len(words) == 2
-        nodes = [] if is_offline else ["--nodes", ",".join(x.address for x in self.running())]
-        return subprocess.run([BUILD / "bin/caucus", *map(str, words), *nodes, *self.tool_options],
+        addresses = [] if is_offline else ["--nodes", ",".join(x.address for x in nodes or self.running())]
+        return subprocess.run([BUILD / "bin/caucus", *map(str, words), *addresses, *self.tool_options],
                               capture_output=True, text=True, timeout=seconds)
 
     def tool(self, *words, status=0, seconds=120):

@@ -2,8 +2,7 @@
 
 namespace caucus::testing {
 
-/// Under ThreadSanitizer a node needs about 30 times its usual CPU time, so some tests use less
-/// load or longer timeouts there.
+/// Nodes are much slower under ThreadSanitizer, so some tests use less load or longer timeouts.
 #ifdef __SANITIZE_THREAD__
 constexpr bool has_thread_sanitizer = true;
 #else

@@ -46,8 +46,8 @@ private:
   group_state* state_;
 };
 
-/// How two reads with an age limit of one second are asked, one after the other.
-std::vector<freshness> ask_twice(std::chrono::nanoseconds send_duration) {
+/// Makes two reads with an age limit of one second, and returns the freshness of their queries.
+std::vector<freshness> read_twice(std::chrono::nanoseconds send_duration) {
   group_state state{.send_duration = send_duration, .queries = {}};
   const auto table = replicated<value_actor, int64_t>()
                        .query([](const int64_t& x, caf::get_atom) { return x; })
@@ -75,8 +75,8 @@ std::vector<freshness> ask_twice(std::chrono::nanoseconds send_duration) {
 } // namespace
 
 TEST_CASE("a bounded read doesn't trust a confirmation that grew old while it was requested") {
-  CHECK(ask_twice(900ms) == std::vector{freshness::linearizable, freshness::stale});
-  CHECK(ask_twice(1100ms) == std::vector{freshness::linearizable, freshness::linearizable});
+  CHECK(read_twice(900ms) == std::vector{freshness::linearizable, freshness::stale});
+  CHECK(read_twice(1100ms) == std::vector{freshness::linearizable, freshness::linearizable});
 }
 
 } // namespace caucus::testing
