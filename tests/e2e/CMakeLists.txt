@@ -133,9 +133,6 @@ caucus_e2e_test(cluster_rounds TIMEOUT 300 COMMAND ${cluster_rounds} --seconds 1
 set(transfer_rounds ${CMAKE_CURRENT_SOURCE_DIR}/transfer_rounds.py)
 caucus_e2e_test(transfer_rounds TIMEOUT 900 COMMAND ${transfer_rounds} --seconds 10 --accounts 2000 --clients 4 --backups 1
                 --seed 1)
-if(CAUCUS_SANITIZE_THREADS) # There, each of these needs all the CPU time of a small machine.
-  set_tests_properties("e2e: bench" "e2e: transfer_rounds" PROPERTIES RUN_SERIAL TRUE)
-endif()
 # Minutes: left out of scripts/test, run with ctest -L slow.
 caucus_e2e_test(transfer_rounds_20_minutes TIMEOUT 3600 LABELS slow COMMAND ${transfer_rounds})
 caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store_rounds} --seconds 1800)
