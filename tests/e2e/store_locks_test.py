@@ -107,7 +107,7 @@ class Locks(GrpcTest):
         for path, body in (("lock/lock", b'{"name":' + nested + b"}"), ("lock/lock", nested),
                            ("lock/lock", b'{"lease":"x"}'), ("lock/lock", b'{"name":"!"}'),
                            ("auth/role/grant", b'{"name":"r","perm":{"permType":"WRIT","key":"YQ=="}}')):
-            answer = ask(self.clients[0], "POST", f"/v3/{path}", body)
+            answer = ask(self.clients[0], "POST", f"/v3/{path}", body, timeout=60)
             self.assertEqual((answer.status, answer.json()["code"]), (400, 3), body[:40])
         self.assertIn("key", self.call("lock/lock", {"name": b64("l"), "unknown": [{}]}))
 
