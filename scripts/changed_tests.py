@@ -11,6 +11,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -71,15 +72,25 @@ def run_tests(preset: str, targets: list[str], patterns: list[str]) -> bool:
     return all(subprocess.run(x, cwd=ROOT, stdin=subprocess.DEVNULL, check=False).returncode == 0 for x in commands)
 
 
+def build_quietly(preset: str, targets: list[str]) -> None:
+    """The result is ignored: `run_tests` builds again, and shows any errors then."""
+    subprocess.run(["scripts/build", preset, *targets], cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True,
+                   check=False)
+
+
 def main() -> int:
     selection = select(changed_files(sys.argv[1]))
     targets = [f"test_{suite}" for suite in sorted(selection.suites)]
     patterns = [f"^{suite}: " for suite in sorted(selection.suites)]
     results = []
-    if selection.patterns:
-        results.append(run_tests("dev", [], [*patterns, *sorted(selection.patterns)]))
-    elif targets:
-        results.append(run_tests("dev", targets, patterns))
+    with ThreadPoolExecutor() as background:
+        if targets:  # A changed unit keeps only one core busy, and takes longest with the sanitizers.
+            subprocess.run(["scripts/bootstrap", "--build-tests"], cwd=ROOT, check=True)  # Not twice at a time.
+            background.submit(build_quietly, "asan", targets)
+        if selection.patterns:
+            results.append(run_tests("dev", [], [*patterns, *sorted(selection.patterns)]))
+        elif targets:
+            results.append(run_tests("dev", targets, patterns))
     if targets:
         results.append(run_tests("asan", targets, patterns))
     print("changed tests:", ", ".join([*targets, *sorted(selection.patterns)]) or "none")
