@@ -20,6 +20,8 @@ UNIT_TESTS = ROOT / "tests" / "unit"
 # Where the folder of tests/unit has another name than the source's folder.
 SUITE_OF_FOLDER = {"actors/json": "gateway", "actors/message_state": "named", "actors/shards": "named",
                    "actors/tables": "named", "apps/serving": "counter", "include": "actors"}
+# The programs that a suite runs besides its test program.
+PROGRAMS_OF_SUITE = {"bench": ["caucus-bench-core", "caucus-bench-links"], "sim": ["caucus-sim"]}
 
 
 @dataclass
@@ -64,6 +66,10 @@ def select(files: list[Path]) -> Selection:
     return selection
 
 
+def targets_of(suite: str) -> list[str]:
+    return [f"test_{suite}", *PROGRAMS_OF_SUITE.get(suite, [])]
+
+
 def run_tests(preset: str, targets: list[str], patterns: list[str]) -> bool:
     """Without targets, it builds everything."""
     commands = (["scripts/build", preset, *targets],
@@ -80,7 +86,7 @@ def build_quietly(preset: str, targets: list[str]) -> None:
 
 def main() -> int:
     selection = select(changed_files(sys.argv[1]))
-    targets = [f"test_{suite}" for suite in sorted(selection.suites)]
+    targets = [target for suite in sorted(selection.suites) for target in targets_of(suite)]
     patterns = [f"^{suite}: " for suite in sorted(selection.suites)]
     results = []
     with ThreadPoolExecutor() as background:
