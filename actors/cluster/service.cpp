@@ -134,7 +134,7 @@ void service::start(std::vector<persistence::recovered_group> stored, std::set<g
   for (auto& x : stored) {
     if (x.descriptor.name.empty())
       of_catalog.nameless.insert(x.descriptor.group);
-    if (is_directory(x.descriptor.generation))
+    if (is_catalog(x.descriptor.generation))
       of_catalog.stored = std::move(x);
     else
       placed.stored.push_back(std::move(x));

@@ -50,12 +50,14 @@ private:
 };
 
 /// The node's counters for its status and `/metrics`, which count from its start. Thread-safe.
+/// The counters about groups leave out the catalog.
 struct node_metrics {
   duration_histogram
     log_sync_times;            ///< Syncing a batch of the log; with the write unless it overlaps.
   duration_histogram commands; ///< From a command's arrival at its group here to its answer.
   duration_histogram applies;  ///< Executing a batch of committed commands.
   outcome_counts outcomes;     ///< Of commands that were given to groups here.
+  /// How often a replica on this node has learned of a new leader, apart from its first.
   std::atomic<uint64_t> leader_changes{0};
   std::atomic<uint64_t> outbound_dropped{0}; ///< Messages for peers that couldn't be sent.
   std::atomic<uint64_t> inbound_dropped{0};  ///< Messages from peers that nobody has handled.

@@ -144,7 +144,7 @@ void group_replica::announce_members() {
   if (!is_placed(generation)) // The members of those are the directory's, too.
     send(node_->supervisor,
          node_members{how_.descriptor.group, std::move(core.members),
-                      std::move(core.committed_members), is_directory(generation)});
+                      std::move(core.committed_members), is_catalog(generation)});
 }
 
 void group_replica::report_members() {

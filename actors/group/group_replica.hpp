@@ -47,6 +47,7 @@ public:
     boxed<persistence::kept_snapshot> loaded; ///< That the machine begins with.
     index_t damaged_end; ///< Of the newest snapshot that the log knows, if it is damaged; else 0.
     machine_starter spawn_machine;
+    /// The node's counters. The catalog's replica gets separate ones, which no page shows.
     std::shared_ptr<node_metrics> metrics;
     replica_observer* observer = nullptr; ///< May be null. Outlives the replica.
   };
@@ -243,8 +244,8 @@ private:
   [[nodiscard]] group_board& board() const {
     return reports_->board_for(how_.descriptor.generation);
   }
-  /// The directory is in no list, count or log line about the program's groups.
-  [[nodiscard]] bool is_shown() const { return !is_directory(how_.descriptor.generation); }
+  /// The catalog is in no list, count or log line about the program's groups.
+  [[nodiscard]] bool is_shown() const { return !is_catalog(how_.descriptor.generation); }
 
   /// Stops this group on this node, visibly; the node and its other groups live on.
   void quarantine(error reason, bool is_of_command = false);

@@ -307,7 +307,7 @@ struct node_members {
   group_id group;
   membership::configuration_ptr in_force;
   membership::configuration_ptr committed;
-  bool is_directory = false;
+  bool is_catalog = false;
 };
 /// A peer has said which feature level it speaks.
 struct node_level_heard {};

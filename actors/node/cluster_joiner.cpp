@@ -80,7 +80,7 @@ result<void> cluster_joiner::join_again(node_id self) {
     return opened;
   endpoint before;
   for (const auto& x : stored_.managed)
-    if (is_directory(x.descriptor.generation) && x.latest_members().addresses.contains(self))
+    if (is_catalog(x.descriptor.generation) && x.latest_members().addresses.contains(self))
       before = x.latest_members().addresses.at(self);
   const auto told = ask_any_member(
     node_, {node_.options.cluster, self.value(), stored_.recovery.founding.id.value()});

@@ -121,8 +121,7 @@ void node_supervisor::learn(const node_members& x) {
   for (auto* members : {&x.committed, &x.in_force})
     for (auto& [id, address] : (*members)->addresses)
       if (id != node_->options.id && !peers_->registry->is_banned(id))
-        is_news |=
-          learn_place(id, x.is_directory ? listed_or(address, id, node_->options) : address);
+        is_news |= learn_place(id, x.is_catalog ? listed_or(address, id, node_->options) : address);
   if (is_news)
     dial();
   choose_level();

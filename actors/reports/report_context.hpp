@@ -15,7 +15,7 @@ namespace caucus {
 /// What the node's replicas report about themselves, so that readers needn't ask or wake them.
 struct report_context {
   group_board board;
-  group_board own_board; ///< The catalog's replica, which isn't shown among the groups.
+  group_board catalog_board; ///< The catalog's replica, which isn't shown among the groups.
   std::shared_ptr<actor_board> actors = std::make_shared<actor_board>(); ///< Shared with machines.
   replica_table replicas;
   shared_configurations configurations; ///< The members in these reports.
@@ -27,7 +27,7 @@ struct report_context {
   clock_check clock;
 
   [[nodiscard]] group_board& board_for(uint64_t generation) {
-    return is_directory(generation) ? own_board : board;
+    return is_catalog(generation) ? catalog_board : board;
   }
 };
 

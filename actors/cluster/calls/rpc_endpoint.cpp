@@ -165,7 +165,7 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
         const auto gauge = context_.reports.board_for(x.generation).find(x.group);
         // A removed node can't go on with the catalog, so others mustn't choose it.
         const bool is_out =
-          is_directory(x.generation) && context_.copy->all()->removed.contains(context_.self());
+          is_catalog(x.generation) && context_.copy->all()->removed.contains(context_.self());
         on_done(gauge && !gauge->has_failed && !is_out ? result<call_answer>{summary_of(*gauge)}
                                                        : not_open());
       } else if constexpr (!is_any_of<T, discovery_request, load_query, upgrades::program_query,

@@ -85,7 +85,7 @@ void catalog_discovery::on_answer(uint64_t from, discovery_answer x) {
     return; // It will know in a moment.
   if (is_listed && ((!past.is_first() && promised_to_ == 0) || x.voters.size() == 1))
     x = {.mark = x.mark};
-  if (is_directory(x.mark) && !std::exchange(is_found_, true))
+  if (is_catalog(x.mark) && !std::exchange(is_found_, true))
     send(context_.catalog, catalog_found{std::move(x)});
 }
 

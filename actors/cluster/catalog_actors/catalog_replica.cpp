@@ -65,7 +65,7 @@ void catalog_replica::start(catalog_start& x) {
 }
 
 void catalog_replica::create(const discovery_answer& first) {
-  if (status_.mark != 0 || !is_directory(first.mark))
+  if (status_.mark != 0 || !is_catalog(first.mark))
     return;
   persistence::recovered_group made{
     .descriptor = {hash_group(directory_name, first.mark), first.mark, std::string{directory_name},

@@ -66,7 +66,7 @@ struct cluster_context {
   }
   /// Null: this node has no replica of the catalog.
   [[nodiscard]] std::shared_ptr<const group_gauge> catalog_gauge() const {
-    return reports.own_board.find(std::string{directory_name});
+    return reports.catalog_board.find(std::string{directory_name});
   }
   [[nodiscard]] bool leads_catalog() const {
     const auto gauge = catalog_gauge();

@@ -105,7 +105,7 @@ open_group replica_spawner::spawn(group_parts from) {
   auto& begin = from.begin;
   const auto generation = from_disk.descriptor.generation;
   const auto metrics =
-    is_directory(generation) ? std::make_shared<node_metrics>() : parts_.node->metrics;
+    is_catalog(generation) ? std::make_shared<node_metrics>() : parts_.node->metrics;
   auto room = std::make_shared<admission>(
     options.waiting_commands_max, options.uncommitted_bytes_max, parts_.routing->uncommitted);
   caf::actor_config handle_config;

@@ -18,7 +18,7 @@ bool has_founded_group(const persistence::wal_recovery& found, node_id self) {
 
 bool may_have_acknowledged(const persistence::wal_recovery& found) {
   return std::any_of(found.groups.begin(), found.groups.end(), [](const auto& x) {
-    if (is_directory(x.descriptor.generation))
+    if (is_catalog(x.descriptor.generation))
       return false;
     const auto first = x.begins_after.last.index;
     // The snapshot that a backup becomes has a configuration with the number of its last entry.

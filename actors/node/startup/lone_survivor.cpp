@@ -41,7 +41,7 @@ void replace_catalog(persistence::opened_wal& node, const membership::configurat
     found.groups, [](const auto& x) { return is_placed(x.descriptor.generation) && can_go_on(x); });
   if (placed == found.groups.end()) { // The new cluster founds another one.
     for (const auto& x : found.groups)
-      if (is_directory(x.descriptor.generation))
+      if (is_catalog(x.descriptor.generation))
         node.log->add_deleted(x.descriptor.group);
     return;
   }
@@ -66,7 +66,7 @@ bool can_go_on(const recovered_group& x) {
 bool has_group_to_go_on(const persistence::wal_recovery& found) {
   return std::any_of(found.groups.begin(), found.groups.end(), [](const auto& x) {
     // A node that has lost its disk knows the members from its options, but has an empty log.
-    return can_go_on(x) && x.last && !is_directory(x.descriptor.generation);
+    return can_go_on(x) && x.last && !is_catalog(x.descriptor.generation);
   });
 }
 
@@ -90,12 +90,12 @@ result<void> go_on_alone(persistence::opened_wal& node, const membership::config
   for (const auto& group : found.groups) {
     if (is_placed(group.descriptor.generation) && !group.descriptor.uid)
       continue; // It has moved away.
-    const bool is_catalog = is_directory(group.descriptor.generation);
+    const bool is_of_catalog = is_catalog(group.descriptor.generation);
     // A repair forgets the votes, and may have cut the log.
-    const bool may_be_cut = is_catalog && group.hard.voted_for == raft::forgotten_vote;
-    if (is_catalog && (!can_go_on(group) || (may_be_cut && !group.last)))
+    const bool may_be_cut = is_of_catalog && group.hard.voted_for == raft::forgotten_vote;
+    if (is_of_catalog && (!can_go_on(group) || (may_be_cut && !group.last)))
       continue;
-    has_catalog = has_catalog || is_catalog;
+    has_catalog = has_catalog || is_of_catalog;
     if (!can_go_on(group)) {
       log.warning("event=group_not_forced group=" + group.descriptor.name + " reason=\""
                   + (group.damaged ? to_string(*group.damaged) : "this node has no data of it")
@@ -107,7 +107,7 @@ result<void> go_on_alone(persistence::opened_wal& node, const membership::config
       add_adoption(batch, found);
     into.add_new_beginning(group.descriptor.group, alone);
     into.add(group.descriptor.group, batch);
-    if (!is_catalog)
+    if (!is_of_catalog)
       log.warning("event=cluster_forced group=" + group.descriptor.name + " founders=\""
                   + founding.members + "\" last=" + std::to_string(group.last.value())
                   + " known_committed=" + std::to_string(group.hard.commit.value()));

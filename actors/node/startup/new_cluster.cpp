@@ -87,7 +87,7 @@ result<persistence::snapshot_reader> open_backup(const std::string& path,
 result<void> check_forced(const wal_recovery& found, const node_options& options,
                           const std::string& path) {
   if (std::none_of(found.groups.begin(), found.groups.end(), [](const auto& x) {
-        return can_go_on(x) && !is_directory(x.descriptor.generation);
+        return can_go_on(x) && !is_catalog(x.descriptor.generation);
       }))
     return nothing_to_go_on_with(path);
   const auto self = "node " + std::to_string(options.id.value());

@@ -6,7 +6,7 @@ namespace caucus {
 std::string describe_state(const persistence::wal_recovery& found) {
   std::string groups;
   for (const auto& x : found.groups)
-    if (!is_directory(x.descriptor.generation) && groups.size() < 200)
+    if (!is_catalog(x.descriptor.generation) && groups.size() < 200)
       groups += (groups.empty() ? "" : ", ") + x.descriptor.name;
   return groups.empty() ? "a node's state" : "the group " + groups;
 }

@@ -151,7 +151,7 @@ void stored_state::stage_initialized_cluster() {
     log->add(recovery.founding);
   }
   if (std::any_of(recovery.groups.begin(), recovery.groups.end(),
-                  [](const auto& x) { return is_directory(x.descriptor.generation); }))
+                  [](const auto& x) { return is_catalog(x.descriptor.generation); }))
     return;
   cluster::node_set voters;
   for (const auto& node : plan.nodes)
@@ -203,11 +203,11 @@ void stored_state::sort_recovered() {
   for (auto& x : std::exchange(recovery.groups, {})) {
     const auto& described = x.descriptor;
     group_count +=
-      is_directory(described.generation) || (is_placed(described.generation) && !described.uid) ? 0
-                                                                                                : 1;
+      is_catalog(described.generation) || (is_placed(described.generation) && !described.uid) ? 0
+                                                                                              : 1;
     if (described.name.empty()) // Damaged: it may be of either sort.
       managed.push_back(x);
-    if (is_directory(described.generation))
+    if (is_catalog(described.generation))
       node_.catalog_facts.set_mark(described.generation);
     if (is_managed(described.generation)) {
       managed.push_back(std::move(x));
@@ -224,7 +224,7 @@ peer_places stored_state::first_peers() const {
   const auto& options = node_.options;
   auto peers = recorded_places(options, recovery.groups);
   for (const auto& x : managed)
-    if (is_directory(x.descriptor.generation) && !x.damaged)
+    if (is_catalog(x.descriptor.generation) && !x.damaged)
       for (const auto& [id, address] : x.latest_members().addresses)
         if (id != options.id && peers[id].empty())
           peers[id].push_back(listed_or(address, id, options));

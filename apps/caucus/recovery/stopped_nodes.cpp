@@ -85,7 +85,7 @@ result<survivor> read_survivor(const std::string& path) {
                  .founding = log_contents->recovery.founding.id.value()};
   for (const auto& group : log_contents->recovery.groups) {
     const auto generation = group.descriptor.generation;
-    if (caucus::is_directory(generation)
+    if (caucus::is_catalog(generation)
         || (caucus::is_placed(generation) && !group.damaged && !caucus::can_go_on(group)))
       continue; // Skips the catalog, and groups that have moved to other nodes.
     const auto& name = group.descriptor.name;

@@ -105,7 +105,7 @@ TEST_SUITE("cluster/node_changes") {
     level = feature_level::directory;
     for (uint64_t id = 1; id <= 3; ++id) {
       x.advance(3s);
-      CHECK(x.node_of(1).parts().reports->own_board.size() == 0);
+      CHECK(x.node_of(1).parts().reports->catalog_board.size() == 0);
       x.stop(id);
       x.run(id);
       CHECK(x.add(open(id)) == id);
