@@ -1,19 +1,24 @@
 #!/usr/bin/env python3
 """Builds and runs the tests for what has changed since a commit, with assertions and then with the sanitizers.
 
-A source file selects the test program of its folder, and each one whose tests include the file's header. A test in
-tests/e2e or tests/meta selects itself, and a page selects the tests of the manual. Other changes are listed.
+A source file selects the test program of its folder, and each one whose tests include the file's header. A Python
+test or a page selects the fast tests that run it, and a page also the checks of the manual's text. Other changes are
+listed.
 
 usage: changed_tests.py COMMIT
 """
 from __future__ import annotations
 
+import json
 import os
+import re
 import subprocess
 import sys
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import IO
 
 ROOT = Path(__file__).resolve().parents[1]
 UNIT_TESTS = ROOT / "tests" / "unit"
@@ -27,7 +32,7 @@ PROGRAMS_OF_SUITE = {"bench": ["caucus-bench-core", "caucus-bench-links"], "sim"
 @dataclass
 class Selection:
     suites: set[str] = field(default_factory=set)  # Folders of tests/unit.
-    patterns: set[str] = field(default_factory=set)  # For the names of tests that need the whole build.
+    whole_build_tests: set[str] = field(default_factory=set)  # The names of tests that may run any program.
     untested: list[Path] = field(default_factory=list)
 
 
@@ -49,7 +54,22 @@ def suite_of_folder(file: Path) -> set[str]:
     return set()
 
 
-def select(files: list[Path]) -> Selection:
+def fast_tests(tree: Path) -> dict[str, list[str]]:
+    """Maps each test's name to its command, which is empty if the program isn't built."""
+    with tempfile.TemporaryDirectory() as folder:  # In the tree itself, ctest would replace the log of its last run.
+        Path(folder, "CTestTestfile.cmake").write_text(f'subdirs("{tree.resolve()}")')
+        listing = subprocess.run(["ctest", "--show-only=json-v1", "--label-exclude", "slow"], cwd=folder, check=True,
+                                 capture_output=True)
+    return {test["name"]: test.get("command", []) for test in json.loads(listing.stdout)["tests"]}
+
+
+def tests_that_run(file: Path, commands: dict[str, list[str]]) -> set[str]:
+    spellings = {str(ROOT / file), str(file), str(file).removeprefix("tests/manual/")}
+    names = {name for name, command in commands.items() if spellings.intersection(command)}
+    return names | {"manual: text"} if file.suffix == ".md" else names
+
+
+def select(files: list[Path], commands: dict[str, list[str]]) -> Selection:
     selection = Selection()
     tests = [(x.relative_to(UNIT_TESTS).parts[0], x.read_text()) for x in UNIT_TESTS.rglob("*.?pp")]
     for file in files:
@@ -57,10 +77,8 @@ def select(files: list[Path]) -> Selection:
         if file.suffix in (".cpp", ".hpp") and (
                 suites := suite_of_folder(file) | {suite for suite, text in tests if header in text}):
             selection.suites |= suites
-        elif file.parent.as_posix() in ("tests/e2e", "tests/meta") and file.name.endswith("_test.py"):
-            selection.patterns.add(f"^{file.parent.name}: {file.name.removesuffix('_test.py')}( |$)")
-        elif file.suffix == ".md":
-            selection.patterns.add(f"^manual: (links|.*{file.stem})")
+        elif names := tests_that_run(file, commands):
+            selection.whole_build_tests |= names
         else:
             selection.untested.append(file)
     return selection
@@ -70,36 +88,47 @@ def targets_of(suite: str) -> list[str]:
     return [f"test_{suite}", *PROGRAMS_OF_SUITE.get(suite, [])]
 
 
-def run_tests(preset: str, targets: list[str], patterns: list[str]) -> bool:
+def succeeds(command: list[str], output: IO[str] | None = None) -> bool:
+    return subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                          check=False).returncode == 0
+
+
+def build(preset: str, targets: list[str], output: IO[str] | None = None) -> bool:
     """Without targets, it builds everything."""
-    commands = (["scripts/build", preset, *targets],
-                ["ctest", "--test-dir", f"build/{preset}", "--parallel", str(os.cpu_count()), "--label-exclude", "slow",
-                 "--timeout", "300", "--output-on-failure", "--no-tests=error", "--tests-regex", "|".join(patterns)])
-    return all(subprocess.run(x, cwd=ROOT, stdin=subprocess.DEVNULL, check=False).returncode == 0 for x in commands)
+    return succeeds(["scripts/build", preset, *targets], output)
 
 
-def build_quietly(preset: str, targets: list[str]) -> None:
-    """The result is ignored: `run_tests` builds again, and shows any errors then."""
-    subprocess.run(["scripts/build", preset, *targets], cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True,
-                   check=False)
+def run_tests(preset: str, patterns: list[str]) -> bool:
+    return succeeds(["ctest", "--test-dir", f"build/{preset}", "--parallel", str(os.cpu_count()), "--label-exclude",
+                     "slow", "--timeout", "300", "--output-on-failure", "--no-tests=error", "--tests-regex",
+                     "|".join(patterns)])
 
 
 def main() -> int:
-    selection = select(changed_files(sys.argv[1]))
+    # This small target configures the tree, so that ctest lists new tests. It also installs the packages, which the two
+    # builds below couldn't do at the same time.
+    if not build("dev", ["caucus_doctest"]):
+        return 1
+    selection = select(changed_files(sys.argv[1]), fast_tests(ROOT / "build" / "dev"))
     targets = [target for suite in sorted(selection.suites) for target in targets_of(suite)]
     patterns = [f"^{suite}: " for suite in sorted(selection.suites)]
+    names = sorted(selection.whole_build_tests)
+    if names and not succeeds(["scripts/bootstrap", "--test"]):
+        return 1
     results = []
-    with ThreadPoolExecutor() as background:
-        if targets:  # A changed unit keeps only one core busy, and takes longest with the sanitizers.
-            subprocess.run(["scripts/bootstrap", "--build-tests"], cwd=ROOT, check=True)  # Not twice at a time.
-            background.submit(build_quietly, "asan", targets)
-        if selection.patterns:
-            results.append(run_tests("dev", [], [*patterns, *sorted(selection.patterns)]))
-        elif targets:
-            results.append(run_tests("dev", targets, patterns))
-    if targets:
-        results.append(run_tests("asan", targets, patterns))
-    print("changed tests:", ", ".join([*targets, *sorted(selection.patterns)]) or "none")
+    with tempfile.TemporaryFile("w+", errors="replace") as asan_output, ThreadPoolExecutor() as background:
+        # A changed unit keeps only one core busy, and takes longest with the sanitizers.
+        asan_build = background.submit(build, "asan", targets, asan_output) if targets else None
+        if targets or names:
+            results.append(build("dev", [] if names else targets)
+                           and run_tests("dev", [*patterns, *(f"^{re.escape(name)}$" for name in names)]))
+        if asan_build:
+            print("changed tests: waiting for the build with sanitizers", flush=True)
+            is_built = asan_build.result()
+            asan_output.seek(0)
+            print(asan_output.read(), end="", flush=True)
+            results.append(is_built and run_tests("asan", patterns))
+    print("changed tests:", ", ".join([*targets, *names]) or "none")
     for file in selection.untested:
         print(f"changed tests: no test was selected for {file}")
     return 0 if all(results) else 1

@@ -1,9 +1,6 @@
 """`scripts/check --since` selects the tests that belong to a change, and names the files that have none."""
-import json
 import os
-import subprocess
 import sys
-import tempfile
 import unittest
 from pathlib import Path
 
@@ -11,17 +8,11 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "scripts"))
 import changed_tests  # noqa: E402
 
+COMMANDS = changed_tests.fast_tests(Path(os.environ["CAUCUS_BUILD_DIR"]))
+
 
 def select(*files):
-    return changed_tests.select([Path(x) for x in files])
-
-
-def fast_tests():
-    with tempfile.TemporaryDirectory() as folder:  # In the build folder, ctest would replace the log of this run.
-        Path(folder, "CTestTestfile.cmake").write_text(f'subdirs("{Path(os.environ["CAUCUS_BUILD_DIR"]).resolve()}")')
-        listing = subprocess.run(["ctest", "--show-only=json-v1", "--label-exclude", "slow"], cwd=folder, check=True,
-                                 capture_output=True)
-    return json.loads(listing.stdout)["tests"]
+    return changed_tests.select([Path(x) for x in files], COMMANDS)
 
 
 class ChangedTestsTest(unittest.TestCase):
@@ -41,17 +32,27 @@ class ChangedTestsTest(unittest.TestCase):
 
     def test_each_program_that_a_suite_runs_is_built_first(self):
         suites = {x.name for x in changed_tests.UNIT_TESTS.iterdir()}
-        programs = {(suite, Path(test["command"][0]).name) for test in fast_tests()
-                    if (suite := test["name"].split(": ")[0]) in suites}
+        programs = {(suite, Path(command[0]).name) for name, command in COMMANDS.items()
+                    if (suite := name.split(": ")[0]) in suites}
         self.assertIn(("sim", "caucus-sim"), programs)
         for suite, program in programs:
             self.assertIn(program, changed_tests.targets_of(suite))
 
-    def test_a_test_of_processes_selects_itself(self):
-        self.assertEqual(select("tests/e2e/health_test.py").patterns, {"^e2e: health( |$)"})
+    def test_a_python_test_selects_the_fast_tests_that_run_it(self):
+        for file, names in {"tests/e2e/health_test.py": {"e2e: health"},
+                            "tests/e2e/gateway_test.py": {"e2e: gateway_calls", "e2e: gateway_subscriptions"},
+                            "tests/e2e/wipe_rounds.py": {"e2e: wipe_rounds"},
+                            "tests/manual/site_test.py": {"manual: site"}}.items():
+            self.assertEqual(select(file).whole_build_tests, names, file)
 
-    def test_a_file_without_tests_is_named(self):
-        self.assertEqual(select("debian/rules").untested, [Path("debian/rules")])
+    def test_a_page_selects_its_commands_and_the_checks_of_the_text(self):
+        self.assertIn("manual: text", COMMANDS)
+        self.assertEqual(select("README.md").whole_build_tests, {"manual: README.md", "manual: text"})
+        self.assertEqual(select("docs/architecture.md").whole_build_tests, {"manual: text"})
+
+    def test_a_file_without_fast_tests_is_named(self):
+        for file in "debian/rules", "tests/e2e/patroni_test.py":
+            self.assertEqual(select(file).untested, [Path(file)])
 
 
 if __name__ == "__main__":
