@@ -65,9 +65,10 @@ def build_plugin(tree: Path) -> None:
 
 def run_tidy(tree: Path, files: list[Path], *arguments: str | Path) -> subprocess.CompletedProcess[str]:
     headers = "\n".join(str(ROOT / file) for file in files if file.suffix == ".hpp")
+    # Transparent huge pages speed up the work on large syntax trees.
+    environment = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ, "CAUCUS_LINT_HEADERS": headers}
     return subprocess.run(["clang-tidy", f"--load={tree / PLUGIN}", *options_for(files[0]), *arguments],
-                          env={**os.environ, "CAUCUS_LINT_HEADERS": headers}, capture_output=True, text=True,
-                          check=False)
+                          env=environment, capture_output=True, text=True, check=False)
 
 
 def parts_of(files: list[Path]) -> dict[Path, str]:
