@@ -6,12 +6,13 @@ function(caucus_e2e_test name)
   if(arg_SYSTEM_PYTHON)
     set(python /usr/bin/python3)
   endif()
+  set(environment CAUCUS_BUILD_DIR=${CMAKE_BINARY_DIR} CAUCUS_SANITIZE=${CAUCUS_SANITIZE}
+                  CAUCUS_SANITIZE_THREADS=${CAUCUS_SANITIZE_THREADS} PYTHONDONTWRITEBYTECODE=1)
   add_test(NAME "e2e: ${name}" COMMAND ${python} ${arg_COMMAND}
            WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
   set_tests_properties(
     "e2e: ${name}" PROPERTIES LABELS "e2e;${arg_LABELS}" TIMEOUT "${arg_TIMEOUT}" SKIP_RETURN_CODE 77
-    ENVIRONMENT
-    "CAUCUS_BUILD_DIR=${CMAKE_BINARY_DIR};CAUCUS_SANITIZE_THREADS=${CAUCUS_SANITIZE_THREADS};PYTHONDONTWRITEBYTECODE=1")
+    ENVIRONMENT "${environment}")
 endfunction()
 
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool

@@ -14,6 +14,7 @@ import skips  # noqa: E402,F401
 BUILD = Path(os.environ.get("CAUCUS_BUILD_DIR", ROOT / "build" / "dev"))
 PROGRAM = BUILD / "bin" / "caucus-counter"
 JUDGES_SPEED = "CAUCUS_TEST_SPEED" in os.environ  # Only in slow tests that run alone.
+HAS_SANITIZER = os.environ.get("CAUCUS_SANITIZE") == "ON"
 HAS_THREAD_SANITIZER = os.environ.get("CAUCUS_SANITIZE_THREADS") == "ON"
 # Short ticks, so that a node's periodic work is done soon. The election timeout stays at its default of one second:
 # an election needs several syncs, and other programs may be writing to the same disk. Groups also fall asleep after

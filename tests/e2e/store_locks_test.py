@@ -4,7 +4,7 @@ import concurrent.futures
 import http.client
 import json
 
-from e2e import skips, wait_until
+from e2e import HAS_SANITIZER, skips, wait_until
 from grpc_cluster import GrpcTest
 from store_cluster import Answer, ask, b64
 
@@ -107,7 +107,7 @@ class Locks(GrpcTest):
         for path, body in (("lock/lock", b'{"name":' + nested + b"}"), ("lock/lock", nested),
                            ("lock/lock", b'{"lease":"x"}'), ("lock/lock", b'{"name":"!"}'),
                            ("auth/role/grant", b'{"name":"r","perm":{"permType":"WRIT","key":"YQ=="}}')):
-            answer = ask(self.clients[0], "POST", f"/v3/{path}", body, timeout=60)
+            answer = ask(self.clients[0], "POST", f"/v3/{path}", body, timeout=60 if HAS_SANITIZER else 15)
             self.assertEqual((answer.status, answer.json()["code"]), (400, 3), body[:40])
         self.assertIn("key", self.call("lock/lock", {"name": b64("l"), "unknown": [{}]}))
 
