@@ -8,12 +8,13 @@
 namespace caucus {
 
 // A group is its name and its generation. Groups that programs open themselves count generations
-// from 1. The directory gives those of the groups that it places: its own random mark in the upper
-// bits, and below it the revision that began the group.
+// from 1. The catalog gives those of the groups that it places: its own random mark in the upper
+// bits, and below it the revision that began the group. Released names call the catalog
+// "directory".
 
 inline constexpr unsigned revision_bits = 40;
 
-/// The name of the directory's own group, whose generation is its mark alone.
+/// The name of the catalog's own group, whose generation is its mark alone.
 inline constexpr std::string_view directory_name = "caucus/directory";
 
 constexpr uint64_t directory_mark_of(uint64_t generation) noexcept {
@@ -26,7 +27,7 @@ constexpr uint64_t revision_of(uint64_t generation) noexcept {
 constexpr uint64_t make_directory_mark(uint64_t random) noexcept {
   return directory_mark_of(random >> 2 | uint64_t{1} << 62);
 }
-/// The cluster opens such a group, not the program: a placed one, or the directory.
+/// The cluster opens such a group, not the program: a placed one, or the catalog.
 constexpr bool is_managed(uint64_t generation) noexcept {
   return directory_mark_of(generation) != 0;
 }
@@ -36,7 +37,7 @@ constexpr bool is_placed(uint64_t generation) noexcept {
 constexpr bool is_catalog(uint64_t generation) noexcept {
   return is_managed(generation) && revision_of(generation) == 0;
 }
-/// The name that release 0.2.0 has for `is_catalog`.
+/// The released name of `is_catalog`.
 constexpr bool is_directory(uint64_t generation) noexcept { return is_catalog(generation); }
 
 /// FNV-1a of the name, mixed with the generation: a re-created group is another group. Always odd.

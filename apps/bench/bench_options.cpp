@@ -318,7 +318,7 @@ result<node_options> make_node_options(const bench_options& from) {
   options.tls_cert = from.tls_cert;
   options.tls_key = from.tls_key;
   options.tls_ca = from.tls_ca;
-  options.balance = false; // A measurement puts its clients beside a leader, which must stay there.
+  options.balance = false; // Clients run on the leader's node, so the leader must stay there.
   if (from.mode != bench_mode::large) // Else commands of one letter would never fill a log.
     options.compress_bytes_min = 0;
   for (auto& [name, text] : from.node)

@@ -178,16 +178,16 @@ class Bench(unittest.TestCase):
         told = self.measured_beside_a_load("snapshot", "--bytes", "8388608", "--state", "sized")
         self.assertIsNone(told["turns"][0]["own"])
 
-    def test_the_balancer_leaves_the_leaders_of_a_measurement_where_they_are(self):
+    def test_the_nodes_of_a_measurement_have_balancing_off(self):
         addresses = [f"127.0.0.1:{port}" for port in free_ports(2)]
         for number in 1, 2:
             node = subprocess.Popen([PROGRAM, "node", f"--id={number}", f"--data={self.data}-{number}",
                                      f"--members=1={addresses[0]},2={addresses[1]}"],
                                     stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
             self.addCleanup(node.communicate, timeout=60)  # It stops at the end of its input.
-        plan = [PROGRAM.with_name("caucus"), "balance", "--nodes", addresses[0]]
+        command = [PROGRAM.with_name("caucus"), "balance", "--nodes", addresses[0]]
         wait_until("the balancer's report that it is off", lambda: "the option balance is off" in subprocess.run(
-            plan, capture_output=True, text=True, timeout=60).stdout, 60)
+            command, capture_output=True, text=True, timeout=60).stdout, 60)
 
     def refused(self, expected, *arguments, data=None):
         done = self.run_bench(*arguments, data=data)

@@ -52,7 +52,7 @@ private:
   uint64_t id_;
   bool is_needed_ = false;
   std::chrono::milliseconds duration_{0};
-  renewal_schedule<clock> renewals_{duration_};
+  renewal_schedule<clock> renewals_{std::chrono::milliseconds{0}}; ///< `hold_all` sets the pause.
   /// Maps the percent-encoded name of each held group to its plain name.
   std::map<std::string, std::string> held_;
 };
