@@ -36,17 +36,18 @@ class Selection:
     untested: list[Path] = field(default_factory=list)
 
 
-def changed_files(commit: str) -> list[Path]:
-    commands = (["diff", "--name-only", "--diff-filter=d", "-z", commit, "--"],
+def changed_files(commit: str, root: Path = ROOT) -> list[Path]:
+    """Includes deleted files, and both paths of a moved file."""
+    commands = (["diff", "--name-only", "--no-renames", "-z", commit, "--"],
                 ["ls-files", "--others", "--exclude-standard", "-z"])
-    names = "".join(subprocess.run(["git", *x], cwd=ROOT, stdout=subprocess.PIPE, text=True, check=True).stdout
+    names = "".join(subprocess.run(["git", *x], cwd=root, stdout=subprocess.PIPE, text=True, check=True).stdout
                     for x in commands)
     return [Path(name) for name in names.split("\0") if name]
 
 
 def suite_of_folder(file: Path) -> set[str]:
     if file.parts[:2] == ("tests", "unit"):
-        return {file.parts[2]}
+        return {file.parts[2]} if (UNIT_TESTS / file.parts[2]).is_dir() else set()
     for folder in (file.parts[:2], file.parts[:1]):
         name = SUITE_OF_FOLDER.get("/".join(folder), folder[-1])
         if (UNIT_TESTS / name).is_dir():
@@ -105,9 +106,9 @@ def run_tests(preset: str, patterns: list[str]) -> bool:
 
 
 def main() -> int:
-    # This small target configures the tree, so that ctest lists new tests. It also installs the packages, which the two
+    # This target only configures the tree, so that ctest lists new tests. It also installs the packages, which the two
     # builds below couldn't do at the same time.
-    if not build("dev", ["caucus_doctest"]):
+    if not build("dev", ["build.ninja"]):
         return 1
     selection = select(changed_files(sys.argv[1]), fast_tests(ROOT / "build" / "dev"))
     targets = [target for suite in sorted(selection.suites) for target in targets_of(suite)]
@@ -115,23 +116,25 @@ def main() -> int:
     names = sorted(selection.whole_build_tests)
     if names and not succeeds(["scripts/bootstrap", "--test"]):
         return 1
-    results = []
+    has_passed = {}
     with tempfile.TemporaryFile("w+", errors="replace") as asan_output, ThreadPoolExecutor() as background:
         # A changed unit keeps only one core busy, and takes longest with the sanitizers.
         asan_build = background.submit(build, "asan", targets, asan_output) if targets else None
         if targets or names:
-            results.append(build("dev", [] if names else targets)
-                           and run_tests("dev", [*patterns, *(f"^{re.escape(name)}$" for name in names)]))
+            has_passed["dev"] = (build("dev", [] if names else targets)
+                                 and run_tests("dev", [*patterns, *(f"^{re.escape(name)}$" for name in names)]))
         if asan_build:
             print("changed tests: waiting for the build with sanitizers", flush=True)
             is_built = asan_build.result()
             asan_output.seek(0)
             print(asan_output.read(), end="", flush=True)
-            results.append(is_built and run_tests("asan", patterns))
-    print("changed tests:", ", ".join([*targets, *names]) or "none")
+            has_passed["asan"] = is_built and run_tests("asan", patterns)
+    print("changed tests: selected", ", ".join([*targets, *names]) or "none")
+    for preset, is_ok in has_passed.items():
+        print(f"changed tests: {preset}: {'ok' if is_ok else 'FAILED'}")
     for file in selection.untested:
         print(f"changed tests: no test was selected for {file}")
-    return 0 if all(results) else 1
+    return 0 if all(has_passed.values()) else 1
 
 
 if __name__ == "__main__":

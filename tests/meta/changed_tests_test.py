@@ -1,6 +1,8 @@
 """`scripts/check --since` selects the tests that belong to a change, and names the files that have none."""
 import os
+import subprocess
 import sys
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -16,6 +18,15 @@ def select(*files):
 
 
 class ChangedTestsTest(unittest.TestCase):
+    def test_deleted_moved_and_untracked_files_count_as_changed(self):
+        with tempfile.TemporaryDirectory() as folder:
+            subprocess.run("""git init --quiet && for x in kept deleted moved; do echo $x >$x; done && git add . &&
+                              git -c user.name=test -c user.email=test@localhost commit --quiet --message=first &&
+                              rm deleted && git mv moved renamed && touch untracked""", shell=True, cwd=folder,
+                           check=True)
+            self.assertEqual(sorted(map(str, changed_tests.changed_files("HEAD", Path(folder)))),
+                             ["deleted", "moved", "renamed", "untracked"])
+
     def test_a_source_selects_the_tests_of_its_folder(self):
         for file, suite in {"raft/new.cpp": "raft", "actors/cluster/rules/new.cpp": "cluster",
                             "actors/storage/new.hpp": "actors", "actors/tables/new.cpp": "named",
@@ -51,7 +62,7 @@ class ChangedTestsTest(unittest.TestCase):
         self.assertEqual(select("docs/architecture.md").whole_build_tests, {"manual: text"})
 
     def test_a_file_without_fast_tests_is_named(self):
-        for file in "debian/rules", "tests/e2e/patroni_test.py":
+        for file in "debian/rules", "tests/e2e/patroni_test.py", "tests/unit/deleted_suite/old_test.cpp":
             self.assertEqual(select(file).untested, [Path(file)])
 
 

@@ -1,6 +1,7 @@
 """The scripts and documents that a newcomer meets: counts are true, links lead somewhere."""
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -29,6 +30,17 @@ def summary(*cases, options=()):
         run = subprocess.run([sys.executable, SUMMARY, *options, file.name], capture_output=True,
                              text=True)
     return run.returncode, run.stdout.splitlines()
+
+
+class InstallArgumentsTest(unittest.TestCase):
+    def test_help_and_unusable_prefixes_end_before_the_build(self):
+        with tempfile.TemporaryDirectory() as folder:  # A copy outside the tree can't build or install anything.
+            script = shutil.copy(ROOT / "scripts" / "install", folder)
+            for prefix, status, text in (("--help", 0, "usage: "), ("", 2, "usage: "),
+                                         (f"{script}/below", 1, "isn't a directory")):
+                run = subprocess.run(["bash", script, prefix], capture_output=True, text=True)
+                self.assertEqual(run.returncode, status, prefix)
+                self.assertIn(text, run.stderr if status else run.stdout)
 
 
 class SummaryTest(unittest.TestCase):
