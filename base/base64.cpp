@@ -23,12 +23,14 @@ constexpr auto base64_values = [] {
 } // namespace
 
 void append_base64(std::string& to, std::string_view bytes) {
+  const auto byte_at = [bytes](size_t i) -> uint32_t {
+    return i < bytes.size() ? static_cast<unsigned char>(bytes[i]) : 0;
+  };
+  auto next = to.insert(to.end(), (bytes.size() + 2) / 3 * 4, '=');
   for (size_t i = 0; i < bytes.size(); i += 3) {
-    uint32_t three = 0;
-    for (size_t j = i; j < i + 3; ++j)
-      three = three << 8 | (j < bytes.size() ? static_cast<unsigned char>(bytes[j]) : 0);
-    for (size_t j = 0; j < 4; ++j)
-      to += i + j > bytes.size() ? '=' : base64_digits[three >> (18 - 6 * j) & 63];
+    const auto three = byte_at(i) << 16 | byte_at(i + 1) << 8 | byte_at(i + 2);
+    for (size_t j = 0; j < 4 && i + j <= bytes.size(); ++j)
+      *next++ = base64_digits[three >> (18 - 6 * j) & 63];
   }
 }
 
@@ -38,21 +40,21 @@ std::optional<std::string> from_base64(std::string_view text) {
       text.remove_suffix(1);
   if (text.size() % 4 == 1)
     return std::nullopt;
-  std::string bytes;
-  bytes.reserve(text.size() * 3 / 4);
-  uint32_t held = 0;
-  int bits = 0;
-  for (const char x : text) {
-    const auto value = base64_values[static_cast<unsigned char>(x)];
-    if (value < 0)
+  const auto value_at = [text](size_t i) -> int32_t {
+    return i < text.size() ? base64_values[static_cast<unsigned char>(text[i])] : 0;
+  };
+  std::string bytes((text.size() + 3) / 4 * 3, '\0');
+  auto next = bytes.begin();
+  for (size_t i = 0; i < text.size(); i += 4) {
+    const auto three =
+      value_at(i) << 18 | value_at(i + 1) << 12 | value_at(i + 2) << 6 | value_at(i + 3);
+    if (three < 0) // One of the four is not a digit.
       return std::nullopt;
-    held = held << 6 | static_cast<uint32_t>(value);
-    bits += 6;
-    if (bits >= 8) {
-      bits -= 8;
-      bytes += static_cast<char>(held >> bits & 0xff);
-    }
+    *next++ = static_cast<char>(three >> 16);
+    *next++ = static_cast<char>(three >> 8);
+    *next++ = static_cast<char>(three);
   }
+  bytes.resize(text.size() * 3 / 4);
   return bytes;
 }
 

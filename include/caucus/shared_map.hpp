@@ -200,6 +200,8 @@ private:
     const auto& leaves = *branches_[in_branch].held;
     const auto in_leaf = last_not_above(leaves, key);
     const auto& in = *leaves[in_leaf].held;
+    for (const auto& element : in) // The cache misses of the search then overlap.
+      __builtin_prefetch(element.get());
     const auto found = std::lower_bound(in.begin(), in.end(), key,
                                         [](const auto& x, const Key& y) { return x->first < y; });
     return {in_branch, in_leaf, static_cast<size_t>(found - in.begin())};

@@ -106,6 +106,13 @@ TEST_CASE("base64 is read as it was written, whatever the bytes are") {
     CHECK_FALSE(from_base64(invalid));
 }
 
+TEST_CASE("base64 is refused wherever a character is not a digit") {
+  for (const std::string valid : {"AAAAAA", "///////", "YWJjZGVm"})
+    for (size_t i = 0; i < valid.size(); ++i)
+      for (const char wrong : {'!', '\0', '\xff'})
+        CHECK_FALSE(from_base64(std::string{valid}.replace(i, 1, 1, wrong)));
+}
+
 TEST_CASE("a request's fields may be spelled in any way that etcd takes") {
   const auto query = from_wire(read_json<wire::RangeRequest>(R"({"key": "YQ==", "rangeEnd": "AA==",
     "limit": "5", "revision": 7.0, "sort_order": "DESCEND", "sortTarget": 3, "keys_only": null,
