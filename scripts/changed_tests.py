@@ -65,8 +65,7 @@ def fast_tests(tree: Path) -> dict[str, list[str]]:
 
 
 def tests_that_run(file: Path, commands: dict[str, list[str]]) -> set[str]:
-    spellings = {str(ROOT / file), str(file), str(file).removeprefix("tests/manual/")}
-    names = {name for name, command in commands.items() if spellings.intersection(command)}
+    names = {name for name, command in commands.items() if str(ROOT / file) in command or str(file) in command}
     return names | {"manual: text"} if file.suffix == ".md" else names
 
 
@@ -113,23 +112,23 @@ def main() -> int:
     selection = select(changed_files(sys.argv[1]), fast_tests(ROOT / "build" / "dev"))
     targets = [target for suite in sorted(selection.suites) for target in targets_of(suite)]
     patterns = [f"^{suite}: " for suite in sorted(selection.suites)]
-    names = sorted(selection.whole_build_tests)
-    if names and not succeeds(["scripts/bootstrap", "--test"]):
+    whole_build_tests = sorted(selection.whole_build_tests)
+    print("changed tests: selected", ", ".join([*targets, *whole_build_tests]) or "none", flush=True)
+    if whole_build_tests and not succeeds(["scripts/bootstrap", "--test"]):
         return 1
     has_passed = {}
     with tempfile.TemporaryFile("w+", errors="replace") as asan_output, ThreadPoolExecutor() as background:
         # A changed unit keeps only one core busy, and takes longest with the sanitizers.
         asan_build = background.submit(build, "asan", targets, asan_output) if targets else None
-        if targets or names:
-            has_passed["dev"] = (build("dev", [] if names else targets)
-                                 and run_tests("dev", [*patterns, *(f"^{re.escape(name)}$" for name in names)]))
+        if targets or whole_build_tests:
+            dev_patterns = patterns + [f"^{re.escape(name)}$" for name in whole_build_tests]
+            has_passed["dev"] = build("dev", [] if whole_build_tests else targets) and run_tests("dev", dev_patterns)
         if asan_build:
             print("changed tests: waiting for the build with sanitizers", flush=True)
             is_built = asan_build.result()
             asan_output.seek(0)
             print(asan_output.read(), end="", flush=True)
             has_passed["asan"] = is_built and run_tests("asan", patterns)
-    print("changed tests: selected", ", ".join([*targets, *names]) or "none")
     for preset, is_ok in has_passed.items():
         print(f"changed tests: {preset}: {'ok' if is_ok else 'FAILED'}")
     for file in selection.untested:

@@ -24,8 +24,8 @@ function(caucus_manual_test name)
                        FIXTURES_REQUIRED installed ENVIRONMENT "${environment}")
 endfunction()
 
-caucus_manual_test(text text_test.py)
-caucus_manual_test(site site_test.py)
+caucus_manual_test(text ${CMAKE_CURRENT_SOURCE_DIR}/text_test.py)
+caucus_manual_test(site ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
 
 file(GLOB_RECURSE all_pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/*.md)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${all_pages} ${CMAKE_SOURCE_DIR}/README.md)
