@@ -29,6 +29,10 @@ struct report_context {
   [[nodiscard]] group_board& board_for(uint64_t generation) {
     return is_catalog(generation) ? catalog_board : board;
   }
+  /// Returns null if this node has no replica of the catalog.
+  [[nodiscard]] std::shared_ptr<const group_gauge> catalog_gauge() const {
+    return catalog_board.find(std::string{directory_name});
+  }
 };
 
 using report_context_ptr = std::shared_ptr<report_context>;

@@ -150,8 +150,7 @@ size_t machines::damage_snapshots(uint64_t key) {
 
 void machines::tell_catalogs() {
   for (const auto key : running_) {
-    const auto gauge =
-      node_of(key).parts().reports->catalog_board.find(std::string{directory_name});
+    const auto gauge = node_of(key).parts().reports->catalog_gauge();
     const auto members = gauge ? gauge->members() : nullptr;
     if (!members) {
       tell(key, "has no catalog");

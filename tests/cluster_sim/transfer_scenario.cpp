@@ -135,7 +135,7 @@ bool transfer_scenario::is_whole() {
   for (const auto key : cluster_.running()) {
     const auto& parts = cluster_.node_of(key).parts();
     const auto& catalog = cluster_.catalog(key);
-    const auto own = parts.reports->catalog_board.find(std::string{directory_name});
+    const auto own = parts.reports->catalog_gauge();
     if (!catalog.status()->is_fresh() || catalog.shard_count(purse_kind) == 0 || !own
         || own->is_newcomer)
       return false;

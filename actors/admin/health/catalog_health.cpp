@@ -46,7 +46,7 @@ void add_stop_risk(const node_view& node, const cluster::node_set& stopping,
 
 catalog_voters catalog_voters::of(const node_view& node) {
   catalog_voters found;
-  const auto gauge = node.reports.catalog_board.find(std::string{directory_name});
+  const auto gauge = node.reports.catalog_gauge();
   const auto members = gauge ? gauge->members() : nullptr;
   if (!members)
     return found;
@@ -67,7 +67,7 @@ catalog_voters catalog_voters::of(const node_view& node) {
 }
 
 std::string catalog_problem(const node_view& node) {
-  const auto gauge = node.reports.catalog_board.find(std::string{directory_name});
+  const auto gauge = node.reports.catalog_gauge();
   if (!gauge || !gauge->members())
     return node.peers.known.all().empty() ? ""
            : node.peers.past->is_first()

@@ -127,7 +127,7 @@ ordered_json describe_record(const node_view& node, const cluster::node_list& al
 
 std::string cluster_report::nodes() const {
   const auto all = copy.all();
-  const auto gauge = node.reports.catalog_board.find(std::string{directory_name});
+  const auto gauge = node.reports.catalog_gauge();
   const auto members = gauge ? gauge->members() : nullptr;
   auto list = ordered_json::array();
   for (const auto& [id, record] : all->nodes)

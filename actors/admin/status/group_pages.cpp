@@ -47,7 +47,7 @@ bool is_settled_by_record(const group_facts& facts) {
 /// A placed group stores the address that each member had when it joined. This replaces them with
 /// the current ones from the catalog.
 void update_addresses(const node_view& node, group_members& members) {
-  const auto catalog = node.reports.catalog_board.find(std::string{directory_name});
+  const auto catalog = node.reports.catalog_gauge();
   const auto known = catalog ? catalog->members() : nullptr;
   if (!known)
     return;

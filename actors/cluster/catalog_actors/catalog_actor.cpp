@@ -14,7 +14,8 @@ namespace {
 /// values. `needed`: the lowest version that has all other values.
 template <uint32_t Newest, class F, class... Fields>
 auto lowest_version(F& f, const char* name, uint32_t needed, Fields... fields) {
-  if constexpr (spelling::is_saving<F>) // Otherwise older nodes would misread the value.
+  // Older nodes would misread a value that is saved with a lower version than it needs.
+  if constexpr (spelling::is_saving<F>)
     CAUCUS_ASSERT_MSG(needed <= Newest, name);
   if constexpr (spelling::is_saving<F> && Newest > 1)
     if (needed < Newest)

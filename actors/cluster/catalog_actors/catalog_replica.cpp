@@ -105,7 +105,7 @@ void catalog_replica::open(persistence::recovered_group stored, bool is_new) {
   if (!opened && opened.reason().code != errc::stopping)
     node.log().error("event=directory_not_opened reason=\"" + to_string(opened.reason()) + "\"");
   const auto replica = context_.host.find_replica(descriptor_.name, status_.mark);
-  gauge_ = context_.catalog_gauge();
+  gauge_ = context_.reports.catalog_gauge();
   if (!replica.typed || !gauge_)
     return;
   known_commit_ = stored.hard.commit.value();

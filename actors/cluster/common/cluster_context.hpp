@@ -64,18 +64,14 @@ struct cluster_context {
   [[nodiscard]] int64_t timeouts_ns(int64_t count) const {
     return count * node.election_timeout_ns();
   }
-  /// Null: this node has no replica of the catalog.
-  [[nodiscard]] std::shared_ptr<const group_gauge> catalog_gauge() const {
-    return reports.catalog_board.find(std::string{directory_name});
-  }
   [[nodiscard]] bool leads_catalog() const {
-    const auto gauge = catalog_gauge();
+    const auto gauge = reports.catalog_gauge();
     return copy->status()->is_fresh() && gauge && gauge->role == raft::role::leader
            && !gauge->has_failed;
   }
   /// Whether a command for the catalog has a chance now.
   [[nodiscard]] bool can_reach_catalog() const {
-    const auto gauge = catalog_gauge();
+    const auto gauge = reports.catalog_gauge();
     return copy->status()->is_fresh() && gauge && is_alive(peers, gauge->leader);
   }
   [[nodiscard]] node_facts facts() const {

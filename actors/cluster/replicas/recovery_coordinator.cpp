@@ -100,7 +100,7 @@ void recovery_coordinator::recover_group(const recovery_request& x,
 
 void recovery_coordinator::recover_catalog(bool is_confirmed,
                                            const callback<recovery_plan>& on_done) {
-  const auto gauge = context_.catalog_gauge();
+  const auto gauge = context_.reports.catalog_gauge();
   const auto members = gauge ? gauge->members() : nullptr;
   if (!members || members->voters.empty())
     return on_done(error{errc::no_leader, "this node has none of the catalog; ask another one"});

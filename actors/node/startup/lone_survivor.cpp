@@ -90,12 +90,12 @@ result<void> go_on_alone(persistence::opened_wal& node, const membership::config
   for (const auto& group : found.groups) {
     if (is_placed(group.descriptor.generation) && !group.descriptor.uid)
       continue; // It has moved away.
-    const bool is_of_catalog = is_catalog(group.descriptor.generation);
+    const bool is_catalog_group = is_catalog(group.descriptor.generation);
     // A repair forgets the votes, and may have cut the log.
-    const bool may_be_cut = is_of_catalog && group.hard.voted_for == raft::forgotten_vote;
-    if (is_of_catalog && (!can_go_on(group) || (may_be_cut && !group.last)))
+    const bool may_be_cut = is_catalog_group && group.hard.voted_for == raft::forgotten_vote;
+    if (is_catalog_group && (!can_go_on(group) || (may_be_cut && !group.last)))
       continue;
-    has_catalog = has_catalog || is_of_catalog;
+    has_catalog = has_catalog || is_catalog_group;
     if (!can_go_on(group)) {
       log.warning("event=group_not_forced group=" + group.descriptor.name + " reason=\""
                   + (group.damaged ? to_string(*group.damaged) : "this node has no data of it")
@@ -107,7 +107,7 @@ result<void> go_on_alone(persistence::opened_wal& node, const membership::config
       add_adoption(batch, found);
     into.add_new_beginning(group.descriptor.group, alone);
     into.add(group.descriptor.group, batch);
-    if (!is_of_catalog)
+    if (!is_catalog_group)
       log.warning("event=cluster_forced group=" + group.descriptor.name + " founders=\""
                   + founding.members + "\" last=" + std::to_string(group.last.value())
                   + " known_committed=" + std::to_string(group.hard.commit.value()));

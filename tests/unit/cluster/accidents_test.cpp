@@ -83,7 +83,7 @@ TEST_SUITE("cluster/accidents") {
     x.pass(3s);
     x.run(4);
     const auto catalog_of = [&](uint64_t id) {
-      return x.node_of(id).parts().reports->catalog_board.find(std::string{directory_name});
+      return x.node_of(id).parts().reports->catalog_gauge();
     };
     REQUIRE(
       x.run_until([&] { return catalog_of(3) && catalog_of(3)->members()->is_voter(node_id{4}); }));
@@ -100,7 +100,7 @@ TEST_SUITE("cluster/accidents") {
   TEST_CASE("wiped founders get no vote from one that has never met them") {
     virtual_nodes x{{.nodes = 3, .has_directory = true}};
     const auto catalog_of = [&](uint64_t id) {
-      return x.node_of(id).parts().reports->catalog_board.find(std::string{directory_name});
+      return x.node_of(id).parts().reports->catalog_gauge();
     };
     REQUIRE(x.init());
     x.crash(1);
