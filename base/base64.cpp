@@ -28,9 +28,9 @@ void append_base64(std::string& to, std::string_view bytes) {
   };
   auto next = to.insert(to.end(), (bytes.size() + 2) / 3 * 4, '=');
   for (size_t i = 0; i < bytes.size(); i += 3) {
-    const auto three = byte_at(i) << 16 | byte_at(i + 1) << 8 | byte_at(i + 2);
+    const auto bits = byte_at(i) << 16 | byte_at(i + 1) << 8 | byte_at(i + 2);
     for (size_t j = 0; j < 4 && i + j <= bytes.size(); ++j)
-      *next++ = base64_digits[three >> (18 - 6 * j) & 63];
+      *next++ = base64_digits[bits >> (18 - 6 * j) & 63];
   }
 }
 
@@ -46,13 +46,13 @@ std::optional<std::string> from_base64(std::string_view text) {
   std::string bytes((text.size() + 3) / 4 * 3, '\0');
   auto next = bytes.begin();
   for (size_t i = 0; i < text.size(); i += 4) {
-    const auto three =
+    const auto bits =
       value_at(i) << 18 | value_at(i + 1) << 12 | value_at(i + 2) << 6 | value_at(i + 3);
-    if (three < 0) // One of the four is not a digit.
+    if (bits < 0) // One of the four characters is not a digit.
       return std::nullopt;
-    *next++ = static_cast<char>(three >> 16);
-    *next++ = static_cast<char>(three >> 8);
-    *next++ = static_cast<char>(three);
+    *next++ = static_cast<char>(bits >> 16);
+    *next++ = static_cast<char>(bits >> 8);
+    *next++ = static_cast<char>(bits);
   }
   bytes.resize(text.size() * 3 / 4);
   return bytes;

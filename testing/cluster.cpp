@@ -220,8 +220,7 @@ uint64_t cluster::leader(const std::string& name) {
         continue;
       if (auto group = nodes.node_of(id).groups().find_group(name))
         replicas.emplace(id, *std::move(group));
-      const auto gauge = nodes.node_of(id).parts().reports->board.find(name);
-      if (const auto members = gauge ? gauge->members() : nullptr)
+      if (const auto members = nodes.node_of(id).parts().reports->board.members_of(name))
         voters = std::max<uint64_t>(voters, members->voters.size());
     }
     return (found = nodes.leader(replicas, voters)) != 0;

@@ -100,6 +100,11 @@ public:
     const auto found = groups_.find(group);
     return found == groups_.end() ? nullptr : found->second;
   }
+  /// The members that are in force at this node's replica of the group. Null if none runs.
+  [[nodiscard]] membership::configuration_ptr members_of(const std::string& group) const {
+    const auto gauge = find(group);
+    return gauge ? gauge->members() : nullptr;
+  }
   /// Calls `look(name, gauge)` for the groups after this name, in order, until it returns false.
   /// `look` mustn't block, because no replica can begin or end meanwhile.
   template <class F>

@@ -33,6 +33,10 @@ struct report_context {
   [[nodiscard]] std::shared_ptr<const group_gauge> catalog_gauge() const {
     return catalog_board.find(std::string{directory_name});
   }
+  /// Returns null if no replica of the catalog runs on this node.
+  [[nodiscard]] membership::configuration_ptr catalog_members() const {
+    return catalog_board.members_of(std::string{directory_name});
+  }
 };
 
 using report_context_ptr = std::shared_ptr<report_context>;

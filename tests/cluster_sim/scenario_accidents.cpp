@@ -282,8 +282,7 @@ void scenario::note_holders() {
     }
     if (const auto record = cluster_.catalog(key).find(own_group))
       note_record(own_, *record);
-    const auto gauge = cluster_.node_of(key).parts().reports->catalog_gauge();
-    if (const auto members = gauge ? gauge->members() : nullptr;
+    if (const auto members = cluster_.node_of(key).parts().reports->catalog_members();
         members && !members->voters.empty())
       for (const auto id : members->voters)
         note(catalog_, {id.value()}, members->voters.size());

@@ -28,8 +28,7 @@ int64_t steady_ms() {
 /// A replica that is being repaired is no voter either, and that is a reason to wait.
 bool is_meant_to_be_small(const node_view& node, const std::string& group) {
   const auto record = node.catalog ? node.catalog->find(group) : nullptr;
-  const auto gauge = node.reports.board.find(group);
-  const auto members = gauge ? gauge->members() : nullptr;
+  const auto members = node.reports.board.members_of(group);
   return (!members || members->staging.empty())
          && (node.peers.known.all().size() < 2 || (record && record->replicas < 3));
 }

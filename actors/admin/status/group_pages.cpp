@@ -47,8 +47,7 @@ bool is_settled_by_record(const group_facts& facts) {
 /// A placed group stores the address that each member had when it joined. This replaces them with
 /// the current ones from the catalog.
 void update_addresses(const node_view& node, group_members& members) {
-  const auto catalog = node.reports.catalog_gauge();
-  const auto known = catalog ? catalog->members() : nullptr;
+  const auto known = node.reports.catalog_members();
   if (!known)
     return;
   for (auto& member : members.members)

@@ -162,8 +162,7 @@ void node_reporter::announce() {
 }
 
 void node_reporter::update_bans(const node_list& all) {
-  const auto gauge = context_.reports.catalog_gauge();
-  const auto members = gauge ? gauge->members() : nullptr;
+  const auto members = context_.reports.catalog_members();
   for (const auto id : all.removed) // Not before the node has had the chance to hear of it.
     if (!(members && members->is_member(node_id{id})) && banned_.insert(id).second)
       send(context_.node.supervisor, node_ban{node_id{id}});

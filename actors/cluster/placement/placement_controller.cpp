@@ -118,8 +118,7 @@ void placement_controller::schedule_moves() {
 
 void placement_controller::retire_nodes(const node_list& all) {
   const auto dead_ns = static_cast<int64_t>(context_.node.options.remove_dead_after_ms) * 1'000'000;
-  const auto gauge = context_.reports.catalog_gauge();
-  const auto members = gauge ? gauge->members() : nullptr;
+  const auto members = context_.reports.catalog_members();
   for (const auto& [id, node] : all.nodes) {
     const bool is_dead = dead_ns != 0 && silence_ns(id) > dead_ns;
     const bool never_came = node.is_expected() && silence_ns(id) > joining_ns_max;

@@ -100,8 +100,7 @@ void recovery_coordinator::recover_group(const recovery_request& x,
 
 void recovery_coordinator::recover_catalog(bool is_confirmed,
                                            const callback<recovery_plan>& on_done) {
-  const auto gauge = context_.reports.catalog_gauge();
-  const auto members = gauge ? gauge->members() : nullptr;
+  const auto members = context_.reports.catalog_members();
   if (!members || members->voters.empty())
     return on_done(error{errc::no_leader, "this node has none of the catalog; ask another one"});
   node_set nodes{context_.self()};

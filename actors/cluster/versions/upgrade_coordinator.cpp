@@ -208,8 +208,7 @@ std::string upgrade_coordinator::why_node_cannot_decide(const key_status& x) con
       return node_name(id) + " doesn't answer";
   if (!upgrades::is_own_actor_key(x.key))
     return context_.copy->status()->is_fresh() ? "" : "this node hasn't read the cluster's catalog";
-  const auto gauge = context_.reports.board.find(x.key.substr(2));
-  const auto members = gauge ? gauge->members() : nullptr;
+  const auto members = context_.reports.board.members_of(x.key.substr(2));
   return members && members->is_member(context_.node.options.id)
            ? ""
            : "this node isn't a member of the group";
@@ -233,9 +232,9 @@ node_set upgrade_coordinator::nodes_of(const std::string& key) const {
   for (const auto& [id, node] : all->nodes)
     if (node.kinds.contains(key))
       nodes.insert(id);
-  const auto gauge =
-    upgrades::is_own_actor_key(key) ? context_.reports.board.find(key.substr(2)) : nullptr;
-  if (const auto members = gauge ? gauge->members() : nullptr)
+  const auto members =
+    upgrades::is_own_actor_key(key) ? context_.reports.board.members_of(key.substr(2)) : nullptr;
+  if (members)
     for (const auto id : members->members())
       nodes.insert(id.value());
   std::erase_if(nodes, is_retired);
