@@ -261,16 +261,46 @@ class Commands(StoreTest):
             watch.wait()
             watch.stdout.close()
 
+    def test_a_node_that_hangs_gets_no_request(self):
+        hanging = self.proxy(200, {})
+        hanging.goes_on.clear()
+        nodes = f"{hanging.address},{self.cluster(1).addresses}"
+        self.assertEqual(self.command(None, "put", "a", "1", nodes=nodes).returncode, 0)
+        self.assertEqual(self.command(None, "get", "a", "--raw", nodes=nodes).stdout, "1")
+        self.assertEqual(set(hanging.asked), {("/version", None)})
+
+    def test_a_request_is_sent_although_all_nodes_are_too_slow_for_the_probe(self):
+        slow = [self.proxy(200, {"header": {"revision": "7"}}) for _ in range(2)]
+        for node in slow:
+            node.goes_on.clear()
+        with subprocess.Popen([str(PROGRAM), "put", "a", "1", "--nodes", ",".join(x.address for x in slow)],
+                              stdout=subprocess.PIPE, text=True) as put:
+            wait_until("the put", lambda: "/v3/kv/put" in dict(slow[0].asked), 20)
+            slow[0].goes_on.set()
+            self.assertEqual(put.stdout.read(), "revision 7\n")
+
+    def test_a_put_above_the_limit_for_proposals_is_too_large(self):
+        cluster = self.cluster(1, [*OPTIONS, "--proposal-bytes-max", "4096"])
+        self.assertIn("request is too large", self.command(cluster, "put", "a", "x" * 4096).stderr)
+        self.assertEqual(ask(cluster.nodes[0].client, "POST", "/v1/data", {"k": "a", "v": "x" * 4096}).status, 413)
+        self.put(cluster.nodes[0], "a", "1")
+
     def test_watch_goes_on_at_another_node(self):
+        self.check_that_watch_survives(lambda node: node.kill())
+
+    def test_watch_leaves_a_node_that_hangs(self):
+        self.check_that_watch_survives(lambda node: node.signal(signal.SIGSTOP), "--timeout", "4000")
+
+    def check_that_watch_survives(self, fault, *options):
         cluster = self.cluster()
-        watch = subprocess.Popen([str(PROGRAM), "watch", "a", "--nodes", cluster.addresses],
+        watch = subprocess.Popen([str(PROGRAM), "watch", "a", "--nodes", cluster.addresses, *options],
                                  stdout=subprocess.PIPE, text=True)
         try:
             def hears():
                 self.put(cluster.nodes[1], "a", "1")
                 return select.select([watch.stdout], [], [], 0.05)[0]
             wait_until("the watch to begin", hears, 20)
-            cluster.nodes[0].kill()
+            fault(cluster.nodes[0])
             last = self.put(cluster.nodes[1], "a", "2")
             seen = [int(watch.stdout.readline().split()[0])]
             while seen[-1] < last:

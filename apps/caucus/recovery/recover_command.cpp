@@ -269,7 +269,7 @@ std::string next_steps(const cluster_options& options, const remaining_nodes& re
 }
 
 constexpr const char* steps_after_recovery =
-  "Start it without --restore; caucus-kv also needs --members with this node alone.\n"
+  "Start it without --restore. If it is a caucus-kv with --members, list only this node there.\n"
   "Move the directories of the other nodes aside, and keep them: they may have groups\n"
   "that this node lacks, which 'caucus status' then shows as lost.\n"
   "Start the other nodes with empty directories, and don't run 'caucus init'.\n"

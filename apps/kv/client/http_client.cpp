@@ -12,6 +12,8 @@ namespace kv {
 namespace {
 
 constexpr std::chrono::milliseconds node_retry_pause{100};
+constexpr std::chrono::milliseconds probe_timeout_max{1000};
+constexpr std::chrono::seconds idle_stream_probe_period{5};
 
 bool mentions_error(std::string_view text, store_error error) {
   return text.find(to_api_error(error).text) != text.npos;
@@ -30,6 +32,27 @@ http_client::http_client(client_target target) : target_{std::move(target)} {
 
 void http_client::switch_node(std::chrono::milliseconds pause) {
   node_ = *std::ranges::find(target_.nodes, rotation_.next(pause), &node_url::address);
+}
+
+bool http_client::does_node_hang(std::chrono::milliseconds timeout) const {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  request_connection probe{node_};
+  const auto opened = probe.open(tls_.get(), deadline);
+  const auto status = opened ? probe.ask({"/version"}, deadline) : opened.reason();
+  return !status && status.reason().code == caucus::errc::timeout;
+}
+
+caucus::result<void> http_client::open(request_connection& connection,
+                                       std::chrono::steady_clock::time_point deadline) {
+  // After a round of failed probes, which takes at most half of the timeout, a slow node will do.
+  const auto nodes = static_cast<int>(rotation_.size());
+  if (nodes > 1 && failed_probes_ < nodes
+      && does_node_hang(std::min(probe_timeout_max, target_.timeout / (2 * nodes)))) {
+    ++failed_probes_;
+    return caucus::error{caucus::errc::timeout, "it doesn't answer in time"};
+  }
+  connection.authorize(token_.value_or(""));
+  return connection.open(tls_.get(), deadline);
 }
 
 http_response http_client::ask(const std::string& method, const std::string& path,
@@ -87,11 +110,11 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
   http_response last_refusal; // Reported in preference to connection errors, because it says more.
   for (size_t attempts = 1;; ++attempts) {
     request_connection client{node_};
-    client.authorize(token_.value_or(""));
-    const auto opened = client.open(tls_.get(), deadline);
+    const auto opened = open(client, deadline);
     const auto status = opened ? client.ask(request, deadline) : opened.reason();
     auto text = status ? client.read_all(deadline, SIZE_MAX) : status.reason();
     if (text) {
+      failed_probes_ = 0;
       http_response response{*status, *std::move(text)};
       // This error guarantees that the request wasn't executed, so another node can be tried.
       const bool is_refused =
@@ -118,19 +141,28 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
   }
 }
 
+caucus::result<std::string> http_client::read_stream(request_connection& connection) const {
+  for (;;) {
+    auto part = connection.read_some(std::chrono::steady_clock::now() + idle_stream_probe_period);
+    if (part || part.reason().code != caucus::errc::timeout || does_node_hang(target_.timeout))
+      return part;
+  }
+}
+
 void http_client::stream_lines(const std::string& path, const std::string& body,
                                const std::function<bool(std::string_view)>& on_line) {
   log_in_if_needed();
-  auto deadline = std::chrono::steady_clock::now() + target_.timeout;
+  const auto deadline = std::chrono::steady_clock::now() + target_.timeout;
   request_connection client{node_};
-  client.authorize(token_.value_or(""));
-  const auto opened = client.open(tls_.get(), deadline);
+  const auto opened = open(client, deadline);
   const auto status = opened ? client.ask({path, body}, deadline) : opened.reason();
   auto part = status ? client.read_some(deadline) : status.reason();
-  for (std::string text; part; part = client.read_some(deadline)) {
+  bool has_line = false;
+  for (std::string text; part; part = has_line ? read_stream(client) : client.read_some(deadline)) {
+    failed_probes_ = 0;
     text += part->empty() && *status / 100 == 4 ? "\n" : *part; // A refusal has no line end.
     for (size_t end = 0; (end = text.find('\n')) != text.npos; text.erase(0, end + 1)) {
-      deadline = request_connection::time_point::max(); // A stream may be idle for any time.
+      has_line = true;
       if (!on_line(std::string_view{text}.substr(0, end)))
         return;
     }

@@ -10,6 +10,7 @@
 
 namespace kv {
 
+class request_connection;
 struct request_tls;
 
 struct http_response {
@@ -57,6 +58,13 @@ private:
   void log_in_if_needed();
   /// Pauses before it begins another round.
   void switch_node(std::chrono::milliseconds pause);
+  /// Probes the node with a request. A connection proves nothing, because the kernel accepts it.
+  [[nodiscard]] bool does_node_hang(std::chrono::milliseconds timeout) const;
+  /// Fails early if the node hangs and there are others, because a write can be sent only once.
+  caucus::result<void> open(request_connection& connection,
+                            std::chrono::steady_clock::time_point deadline);
+  /// Waits for the next part of a stream for any time, unless the node hangs.
+  caucus::result<std::string> read_stream(request_connection& connection) const;
   http_response ask_nodes(const std::string& method, const std::string& path,
                           const std::string& body, bool is_read);
 
@@ -65,7 +73,8 @@ private:
   /// Not set before the login. Empty if the store's authentication is off.
   std::optional<std::string> token_;
   caucus::http::node_rotation rotation_;
-  node_url node_; ///< Gets requests until it fails.
+  node_url node_;         ///< Gets requests until it fails.
+  int failed_probes_ = 0; ///< Since the last response to a request.
 };
 
 } // namespace kv

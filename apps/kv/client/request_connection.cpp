@@ -95,7 +95,9 @@ std::string request_connection::describe(const caucus::error& failure) const {
     return node + "it refuses this client: " + channel_->last_cause().text
            + "; check --cert and --key";
   if (channel_ && !channel_->is_ready())
-    return node + "the TLS handshake has failed: " + failure.what + "; does this port have TLS?";
+    return node + "the TLS handshake has failed: " + failure.what
+           + (failure.code == caucus::errc::timeout ? "; the node hangs, or this port has no TLS"
+                                                    : "; does this port have TLS?");
   if (has_ended_without_response() || failure.code == caucus::errc::malformed)
     return node + "it ends the connection; is this the node's address for clients?"
            + (channel_ ? "" : " If it has TLS, give --cacert");

@@ -86,7 +86,9 @@ api_error to_api_error(store_error error) {
 }
 
 api_error to_api_error(const caf::error& error) {
-  return caucus::is_not_executed(error) ? no_leader : timed_out;
+  if (!caucus::is_not_executed(error))
+    return timed_out;
+  return caucus::errc{error.code()} == caucus::errc::proposal_too_large ? too_large : no_leader;
 }
 
 caucus::http::response error_response(const api_error& error) {

@@ -20,8 +20,8 @@ struct api_error {
 };
 
 api_error to_api_error(store_error error);
-/// Converts an error from the store's handle: `no_leader` if the request certainly wasn't executed,
-/// otherwise `timed_out`.
+/// Converts an error from the store's handle: `too_large` or `no_leader` if the request certainly
+/// wasn't executed, otherwise `timed_out`.
 api_error to_api_error(const caf::error& error);
 inline constexpr api_error no_leader{14, "etcdserver: no leader"};
 /// The request may or may not have been executed.

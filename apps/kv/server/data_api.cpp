@@ -43,6 +43,8 @@ std::function<void(const api_error&)> data_api::error_callback_for(const exchang
       refuse(exchange, 503, "no leader: nothing has happened, try again");
     else if (error.text == timed_out.text)
       refuse(exchange, 503, "no answer in time: it may have happened, or may still happen");
+    else if (error.text == too_large.text)
+      refuse(exchange, 413, "the request exceeds the node's --proposal-bytes-max");
     else if (error.text == to_api_error(store_error::no_space).text)
       refuse(exchange, 507,
              "the store has reached its size limit: delete keys, or raise the limit");
