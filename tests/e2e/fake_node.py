@@ -2,6 +2,7 @@
 import json
 import ssl
 import threading
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
@@ -52,8 +53,9 @@ class FakeNode:
         text = answer if isinstance(answer, bytes) else json.dumps(answer, ensure_ascii=False).encode()
         request.send_response(status)
         request.send_header("Content-Length", str(len(text)))
-        request.end_headers()
-        request.wfile.write(text)
+        with suppress(ConnectionError):  # The client may have given up.
+            request.end_headers()
+            request.wfile.write(text)
 
     def paths(self) -> list[str]:
         return [path for path, _ in self.asked]

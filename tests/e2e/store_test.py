@@ -269,15 +269,16 @@ class Commands(StoreTest):
         self.assertEqual(self.command(None, "get", "a", "--raw", nodes=nodes).stdout, "1")
         self.assertEqual(set(hanging.asked), {("/version", None)})
 
-    def test_a_request_is_sent_although_all_nodes_are_too_slow_for_the_probe(self):
-        slow = [self.proxy(200, {"header": {"revision": "7"}}) for _ in range(2)]
-        for node in slow:
+    def test_when_all_nodes_hang_a_put_goes_to_the_one_that_recovers(self):
+        first, second = (self.proxy(200, {"header": {"revision": "7"}}) for _ in range(2))
+        for node in (first, second):
             node.goes_on.clear()
-        with subprocess.Popen([str(PROGRAM), "put", "a", "1", "--nodes", ",".join(x.address for x in slow)],
-                              stdout=subprocess.PIPE, text=True) as put:
-            wait_until("the put", lambda: "/v3/kv/put" in dict(slow[0].asked), 20)
-            slow[0].goes_on.set()
+        command = [str(PROGRAM), "put", "a", "1", "--timeout", "60000", "--nodes", f"{first.address},{second.address}"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as put:
+            wait_until("the second round", lambda: len(first.asked) > 1, 30)
+            second.goes_on.set()
             self.assertEqual(put.stdout.read(), "revision 7\n")
+        self.assertNotIn("/v3/kv/put", dict(first.asked))
 
     def test_a_put_above_the_limit_for_proposals_is_too_large(self):
         cluster = self.cluster(1, [*OPTIONS, "--proposal-bytes-max", "4096"])

@@ -11,8 +11,10 @@ namespace kv {
 
 namespace {
 
+using std::chrono::steady_clock;
+
 constexpr std::chrono::milliseconds node_retry_pause{100};
-constexpr std::chrono::milliseconds probe_timeout_max{1000};
+constexpr std::chrono::milliseconds first_probe_timeout_max{1000};
 constexpr std::chrono::seconds idle_stream_probe_period{5};
 
 bool mentions_error(std::string_view text, store_error error) {
@@ -34,8 +36,7 @@ void http_client::switch_node(std::chrono::milliseconds pause) {
   node_ = *std::ranges::find(target_.nodes, rotation_.next(pause), &node_url::address);
 }
 
-bool http_client::does_node_hang(std::chrono::milliseconds timeout) const {
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
+bool http_client::does_node_hang(steady_clock::time_point deadline) const {
   request_connection probe{node_};
   const auto opened = probe.open(tls_.get(), deadline);
   const auto status = opened ? probe.ask({"/version"}, deadline) : opened.reason();
@@ -43,11 +44,13 @@ bool http_client::does_node_hang(std::chrono::milliseconds timeout) const {
 }
 
 caucus::result<void> http_client::open(request_connection& connection,
-                                       std::chrono::steady_clock::time_point deadline) {
-  // After a round of failed probes, which takes at most half of the timeout, a slow node will do.
-  const auto nodes = static_cast<int>(rotation_.size());
-  if (nodes > 1 && failed_probes_ < nodes
-      && does_node_hang(std::min(probe_timeout_max, target_.timeout / (2 * nodes)))) {
+                                       steady_clock::time_point deadline) {
+  // The timeout doubles with each failure, because all nodes may merely be slow.
+  const auto probe_timeout =
+    std::clamp(target_.timeout / 8, std::chrono::milliseconds{1}, first_probe_timeout_max)
+    * (1 << std::min(failed_probes_, 10));
+  if (rotation_.size() > 1
+      && does_node_hang(std::min(deadline, steady_clock::now() + probe_timeout))) {
     ++failed_probes_;
     return caucus::error{caucus::errc::timeout, "it doesn't answer in time"};
   }
@@ -102,7 +105,7 @@ void http_client::log_in_if_needed() {
 
 http_response http_client::ask_nodes(const std::string& method, const std::string& path,
                                      const std::string& body, bool is_read) {
-  const auto deadline = std::chrono::steady_clock::now() + target_.timeout;
+  const auto deadline = steady_clock::now() + target_.timeout;
   const caucus::http::outgoing_request request{path, method == "POST" ? std::optional{body}
                                                                       : std::nullopt};
   std::string failure = "no node answers";
@@ -132,7 +135,8 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
     const bool has_tried_all = attempts >= rotation_.size();
     if (has_tried_all && !tls_refusal.empty() && last_refusal.status == 0)
       throw request_failed{tls_refusal, request_failed::kind::refused};
-    if (std::chrono::steady_clock::now() + node_retry_pause > deadline) {
+    // A repeated attempt needs the pause and time of its own, or its timeout would hide the cause.
+    if (steady_clock::now() + (has_tried_all ? 2 : 0) * node_retry_pause > deadline) {
       if (last_refusal.status != 0)
         return last_refusal;
       throw request_failed{failure, request_failed::kind::not_executed};
@@ -143,8 +147,9 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
 
 caucus::result<std::string> http_client::read_stream(request_connection& connection) const {
   for (;;) {
-    auto part = connection.read_some(std::chrono::steady_clock::now() + idle_stream_probe_period);
-    if (part || part.reason().code != caucus::errc::timeout || does_node_hang(target_.timeout))
+    auto part = connection.read_some(steady_clock::now() + idle_stream_probe_period);
+    if (part || part.reason().code != caucus::errc::timeout
+        || does_node_hang(steady_clock::now() + target_.timeout))
       return part;
   }
 }
@@ -152,7 +157,7 @@ caucus::result<std::string> http_client::read_stream(request_connection& connect
 void http_client::stream_lines(const std::string& path, const std::string& body,
                                const std::function<bool(std::string_view)>& on_line) {
   log_in_if_needed();
-  const auto deadline = std::chrono::steady_clock::now() + target_.timeout;
+  const auto deadline = steady_clock::now() + target_.timeout;
   request_connection client{node_};
   const auto opened = open(client, deadline);
   const auto status = opened ? client.ask({path, body}, deadline) : opened.reason();

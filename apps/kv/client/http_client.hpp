@@ -59,7 +59,7 @@ private:
   /// Pauses before it begins another round.
   void switch_node(std::chrono::milliseconds pause);
   /// Probes the node with a request. A connection proves nothing, because the kernel accepts it.
-  [[nodiscard]] bool does_node_hang(std::chrono::milliseconds timeout) const;
+  [[nodiscard]] bool does_node_hang(std::chrono::steady_clock::time_point deadline) const;
   /// Fails early if the node hangs and there are others, because a write can be sent only once.
   caucus::result<void> open(request_connection& connection,
                             std::chrono::steady_clock::time_point deadline);
