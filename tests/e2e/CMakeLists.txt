@@ -137,9 +137,9 @@ caucus_e2e_test(transfer_rounds TIMEOUT 900 COMMAND ${transfer_rounds} --seconds
 # Minutes: left out of scripts/test, run with ctest -L slow.
 caucus_e2e_test(transfer_rounds_20_minutes TIMEOUT 3600 LABELS slow COMMAND ${transfer_rounds})
 caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store_rounds} --seconds 1800)
-set(slow_moves --caucus.moves-per-second=40) # At the default rate, these clusters need more than two cores.
-caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds} ${slow_moves})
-caucus_e2e_test(cluster_scale TIMEOUT 2400 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py ${slow_moves})
+caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds}
+                --caucus.moves-per-second=40) # At the default rate, nine nodes need more than two cores.
+caucus_e2e_test(cluster_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py)
 caucus_e2e_test(balance_scale TIMEOUT 2400 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/balance_scale.py)
 caucus_judge_speed("e2e: balance_scale" "e2e: cluster_rounds_30_minutes" "e2e: cluster_scale")
 caucus_e2e_test(packages TIMEOUT 3600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.py)
