@@ -135,7 +135,7 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
     const bool has_tried_all = attempts >= rotation_.size();
     if (has_tried_all && !tls_refusal.empty() && last_refusal.status == 0)
       throw request_failed{tls_refusal, request_failed::kind::refused};
-    // A repeated attempt needs the pause and time of its own, or its timeout would hide the cause.
+    // Don't retry just before the deadline: a timeout would replace the more useful last error.
     if (steady_clock::now() + (has_tried_all ? 2 : 0) * node_retry_pause > deadline) {
       if (last_refusal.status != 0)
         return last_refusal;

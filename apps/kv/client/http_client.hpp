@@ -63,7 +63,7 @@ private:
   /// Fails early if the node hangs and there are others, because a write can be sent only once.
   caucus::result<void> open(request_connection& connection,
                             std::chrono::steady_clock::time_point deadline);
-  /// Waits for the next part of a stream for any time, unless the node hangs.
+  /// Waits for the next part of a stream without a deadline, unless the node hangs.
   caucus::result<std::string> read_stream(request_connection& connection) const;
   http_response ask_nodes(const std::string& method, const std::string& path,
                           const std::string& body, bool is_read);
