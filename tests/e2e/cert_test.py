@@ -4,13 +4,13 @@ import os
 import resource
 import shutil
 import stat
-import struct
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
 from e2e import BUILD, skips
+from faked_clock import FakedClock
 from slow_sync_test import strace_problem
 
 PROGRAM = BUILD / "bin" / "caucus"
@@ -131,21 +131,14 @@ class Files(CertTest):
         self.refused("ca-key.pem can't be read: Permission denied", "client", "anna", **as_other)
 
     def test_an_expired_authority_signs_nothing(self):
-        compiler = shutil.which(os.environ.get("CC", "cc"))
-        if not compiler:
-            self.skipTest("there is no C compiler, which faked clocks need")
         self.make("ca")
-        library, clock = self.folder / "faked_clock.so", self.folder / "clock"
-        subprocess.run([compiler, "-shared", "-fPIC", "-o", library, Path(__file__).with_name("faked_clock.c"), "-ldl"],
-                       check=True)
-        sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
-        prefix = ["env", f"LD_PRELOAD={library}", f"CLOCK={clock}", f"ASAN_OPTIONS={sanitizer}"]
-        clock.write_bytes(struct.pack("qq", 9 * YEAR_MS, 0))
-        self.assertIn("when the authority itself expires", self.make("client", "late", prefix=prefix))
-        clock.write_bytes(struct.pack("qq", 11 * YEAR_MS, 0))
-        self.refused("expired on 20", "client", "anna", prefix=prefix)
+        clock = FakedClock(self.folder)
+        clock.set(ahead_ms=9 * YEAR_MS)
+        self.assertIn("when the authority itself expires", self.make("client", "late", prefix=clock.prefix))
+        clock.set(ahead_ms=11 * YEAR_MS)
+        self.refused("expired on 20", "client", "anna", prefix=clock.prefix)
         clock.write_bytes(struct.pack("qq", -YEAR_MS, 0))
-        self.refused("is this machine's clock right?", "client", "anna", prefix=prefix)
+        self.refused("is this machine's clock right?", "client", "anna", prefix=clock.prefix)
 
     def test_both_files_are_there_or_none(self):
         self.make("ca")

@@ -13,6 +13,7 @@ from urllib.parse import quote_from_bytes
 
 from e2e import BUILD, HAS_THREAD_SANITIZER, QUICK, ROOT, ProcessTest, free_ports, skips, wait_until
 from fake_node import FakeNode
+from preload import preload_prefix
 from store_cluster import StoreCluster, ask, b64
 
 PROGRAM = BUILD / "bin" / "caucus-kv"
@@ -280,6 +281,13 @@ class Commands(StoreTest):
             self.assertEqual(put.stdout.read(), "revision 7\n")
         self.assertNotIn("/v3/kv/put", dict(first.asked))
 
+    def test_a_probe_needs_no_name_lookup_of_its_own(self):
+        nodes = [self.proxy(200, {"header": {"revision": "7"}}) for _ in range(2)]
+        done = subprocess.run([*preload_prefix("logged_lookups.c", self.directory), PROGRAM, "put", "a", "1", "--nodes",
+                               ",".join(x.address for x in nodes)], capture_output=True, text=True, check=True)
+        probes = [path for node in nodes for path, _ in node.asked if path == "/version"]
+        self.assertEqual(done.stderr, "lookup 127.0.0.1\n" * len(probes))
+
     def test_a_put_above_the_limit_for_proposals_is_too_large(self):
         cluster = self.cluster(1, [*OPTIONS, "--proposal-bytes-max", "4096"])
         self.assertIn("request is too large", self.command(cluster, "put", "a", "x" * 4096).stderr)
@@ -287,30 +295,37 @@ class Commands(StoreTest):
         self.put(cluster.nodes[0], "a", "1")
 
     def test_watch_goes_on_at_another_node(self):
-        self.check_that_watch_survives(lambda node: node.kill())
-
-    def test_watch_leaves_a_node_that_hangs(self):
-        self.check_that_watch_survives(lambda node: node.signal(signal.SIGSTOP), "--timeout", "4000")
-
-    def check_that_watch_survives(self, fault, *options):
         cluster = self.cluster()
-        watch = subprocess.Popen([str(PROGRAM), "watch", "a", "--nodes", cluster.addresses, *options],
-                                 stdout=subprocess.PIPE, text=True)
-        try:
-            def hears():
-                self.put(cluster.nodes[1], "a", "1")
-                return select.select([watch.stdout], [], [], 0.05)[0]
-            wait_until("the watch to begin", hears, 20)
-            fault(cluster.nodes[0])
-            last = self.put(cluster.nodes[1], "a", "2")
-            seen = [int(watch.stdout.readline().split()[0])]
-            while seen[-1] < last:
-                seen.append(int(watch.stdout.readline().split()[0]))
-            self.assertEqual(seen, list(range(seen[0], last + 1)))
-        finally:
-            watch.kill()
-            watch.wait()
-            watch.stdout.close()
+        watch = self.start_watch(cluster, "--nodes", cluster.addresses)
+        cluster.nodes[0].kill()
+        self.check_revisions_up_to(watch, self.put(cluster.nodes[1], "a", "2"))
+
+    def test_watch_leaves_a_node_that_hangs_only_if_it_has_another(self):
+        cluster = self.cluster()
+        # If `waiting` gave up, it would do so after twice its timeout, which is before `leaving` moves on.
+        waiting = self.start_watch(cluster, "--nodes", cluster.nodes[0].client, "--timeout", "3000")
+        leaving = self.start_watch(cluster, "--nodes", cluster.addresses, "--timeout", "7000")
+        cluster.nodes[0].signal(signal.SIGSTOP)
+        last = self.put(cluster.nodes[1], "a", "2")
+        self.check_revisions_up_to(leaving, last)
+        cluster.nodes[0].signal(signal.SIGCONT)
+        self.check_revisions_up_to(waiting, last)
+
+    def start_watch(self, cluster, *options):
+        watch = self.enterContext(subprocess.Popen([PROGRAM, "watch", "a", *options], stdout=subprocess.PIPE))
+        self.addCleanup(watch.kill)
+
+        def hears():
+            self.put(cluster.nodes[1], "a", "1")
+            return select.select([watch.stdout], [], [], 0.05)[0]
+        wait_until("the watch to begin", hears, 20)
+        return watch
+
+    def check_revisions_up_to(self, watch, last):
+        seen = [int(watch.stdout.readline().split()[0])]
+        while seen[-1] < last:
+            seen.append(int(watch.stdout.readline().split()[0]))
+        self.assertEqual(seen, list(range(seen[0], last + 1)))
 
     def test_a_backup_begins_a_new_cluster(self):
         cluster = self.cluster()

@@ -4,6 +4,7 @@
 #include "apps/kv/protocol/api_error.hpp"
 #include "apps/kv/protocol/json_text.hpp"
 #include "base/endpoint.hpp"
+#include "transport/resolve_host.hpp"
 
 #include <algorithm>
 
@@ -36,8 +37,11 @@ void http_client::switch_node(std::chrono::milliseconds pause) {
   node_ = *std::ranges::find(target_.nodes, rotation_.next(pause), &node_url::address);
 }
 
-bool http_client::does_node_hang(steady_clock::time_point deadline) const {
+bool http_client::should_skip_node(steady_clock::time_point deadline) const {
+  if (rotation_.size() == 1)
+    return false;
   request_connection probe{node_};
+  probe.set_resolved(resolved_);
   const auto opened = probe.open(tls_.get(), deadline);
   const auto status = opened ? probe.ask({"/version"}, deadline) : opened.reason();
   return !status && status.reason().code == caucus::errc::timeout;
@@ -45,15 +49,20 @@ bool http_client::does_node_hang(steady_clock::time_point deadline) const {
 
 caucus::result<void> http_client::open(request_connection& connection,
                                        steady_clock::time_point deadline) {
+  // A slow name server must not count against the probe's timeout.
+  auto addresses = caucus::transport::resolve_host(node_.address, deadline);
+  if (!addresses)
+    return std::move(addresses).reason();
+  resolved_ = *std::move(addresses);
   // The timeout doubles with each failure, because all nodes may merely be slow.
   const auto probe_timeout =
     std::clamp(target_.timeout / 8, std::chrono::milliseconds{1}, first_probe_timeout_max)
     * (1 << std::min(failed_probes_, 10));
-  if (rotation_.size() > 1
-      && does_node_hang(std::min(deadline, steady_clock::now() + probe_timeout))) {
+  if (should_skip_node(std::min(deadline, steady_clock::now() + probe_timeout))) {
     ++failed_probes_;
     return caucus::error{caucus::errc::timeout, "it doesn't answer in time"};
   }
+  connection.set_resolved(resolved_);
   connection.authorize(token_.value_or(""));
   return connection.open(tls_.get(), deadline);
 }
@@ -149,7 +158,7 @@ caucus::result<std::string> http_client::read_stream(request_connection& connect
   for (;;) {
     auto part = connection.read_some(steady_clock::now() + idle_stream_probe_period);
     if (part || part.reason().code != caucus::errc::timeout
-        || does_node_hang(steady_clock::now() + target_.timeout))
+        || should_skip_node(steady_clock::now() + target_.timeout))
       return part;
   }
 }

@@ -58,12 +58,13 @@ private:
   void log_in_if_needed();
   /// Pauses before it begins another round.
   void switch_node(std::chrono::milliseconds pause);
-  /// Probes the node with a request. A connection proves nothing, because the kernel accepts it.
-  [[nodiscard]] bool does_node_hang(std::chrono::steady_clock::time_point deadline) const;
-  /// Fails early if the node hangs and there are others, because a write can be sent only once.
+  /// Whether the node hangs and there are others. Probes it with a request, because the kernel
+  /// accepts connections for a process that hangs.
+  [[nodiscard]] bool should_skip_node(std::chrono::steady_clock::time_point deadline) const;
+  /// Fails early if the node should be skipped, because a write can be sent only once.
   caucus::result<void> open(request_connection& connection,
                             std::chrono::steady_clock::time_point deadline);
-  /// Waits for the next part of a stream without a deadline, unless the node hangs.
+  /// Waits for the next part of a stream without a deadline, unless the node should be skipped.
   caucus::result<std::string> read_stream(request_connection& connection) const;
   http_response ask_nodes(const std::string& method, const std::string& path,
                           const std::string& body, bool is_read);
@@ -73,8 +74,9 @@ private:
   /// Not set before the login. Empty if the store's authentication is off.
   std::optional<std::string> token_;
   caucus::http::node_rotation rotation_;
-  node_url node_;         ///< Gets requests until it fails.
-  int failed_probes_ = 0; ///< Since the last response to a request.
+  node_url node_;                          ///< Gets requests until it fails.
+  std::vector<caucus::endpoint> resolved_; ///< The IP addresses of `node_`, set by `open`.
+  int failed_probes_ = 0;                  ///< Since the last response to a request.
 };
 
 } // namespace kv
