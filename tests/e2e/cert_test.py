@@ -137,7 +137,7 @@ class Files(CertTest):
         self.assertIn("when the authority itself expires", self.make("client", "late", prefix=clock.prefix))
         clock.set(ahead_ms=11 * YEAR_MS)
         self.refused("expired on 20", "client", "anna", prefix=clock.prefix)
-        clock.write_bytes(struct.pack("qq", -YEAR_MS, 0))
+        clock.set(ahead_ms=-YEAR_MS)
         self.refused("is this machine's clock right?", "client", "anna", prefix=clock.prefix)
 
     def test_both_files_are_there_or_none(self):
