@@ -13,7 +13,6 @@ from urllib.parse import quote_from_bytes
 
 from e2e import BUILD, HAS_THREAD_SANITIZER, QUICK, ROOT, ProcessTest, free_ports, skips, wait_until
 from fake_node import FakeNode
-from preload import preload_prefix
 from store_cluster import StoreCluster, ask, b64
 
 PROGRAM = BUILD / "bin" / "caucus-kv"
@@ -270,23 +269,16 @@ class Commands(StoreTest):
         self.assertEqual(self.command(None, "get", "a", "--raw", nodes=nodes).stdout, "1")
         self.assertEqual(set(hanging.asked), {("/version", None)})
 
-    def test_when_all_nodes_hang_a_put_goes_to_the_one_that_recovers(self):
+    def test_when_all_nodes_are_slow_a_put_goes_to_the_first(self):
         first, second = (self.proxy(200, {"header": {"revision": "7"}}) for _ in range(2))
         for node in (first, second):
             node.goes_on.clear()
         command = [str(PROGRAM), "put", "a", "1", "--timeout", "60000", "--nodes", f"{first.address},{second.address}"]
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as put:
-            wait_until("the second round", lambda: len(first.asked) > 1, 30)
-            second.goes_on.set()
+            wait_until("the put", lambda: "/v3/kv/put" in dict(first.asked), 30)
+            first.goes_on.set()
             self.assertEqual(put.stdout.read(), "revision 7\n")
-        self.assertNotIn("/v3/kv/put", dict(first.asked))
-
-    def test_a_probe_needs_no_name_lookup_of_its_own(self):
-        nodes = [self.proxy(200, {"header": {"revision": "7"}}) for _ in range(2)]
-        done = subprocess.run([*preload_prefix("logged_lookups.c", self.directory), PROGRAM, "put", "a", "1", "--nodes",
-                               ",".join(x.address for x in nodes)], capture_output=True, text=True, check=True)
-        probes = [path for node in nodes for path, _ in node.asked if path == "/version"]
-        self.assertEqual(done.stderr, "lookup 127.0.0.1\n" * len(probes))
+        self.assertNotIn("/v3/kv/put", dict(second.asked))
 
     def test_a_put_above_the_limit_for_proposals_is_too_large(self):
         cluster = self.cluster(1, [*OPTIONS, "--proposal-bytes-max", "4096"])
@@ -300,16 +292,18 @@ class Commands(StoreTest):
         cluster.nodes[0].kill()
         self.check_revisions_up_to(watch, self.put(cluster.nodes[1], "a", "2"))
 
-    def test_watch_leaves_a_node_that_hangs_only_if_it_has_another(self):
+    def test_watch_leaves_a_node_that_hangs_only_if_another_answers(self):
         cluster = self.cluster()
-        # If `waiting` gave up, it would do so after twice its timeout, which is before `leaving` moves on.
-        waiting = self.start_watch(cluster, "--nodes", cluster.nodes[0].client, "--timeout", "3000")
+        # If these gave up, they would do so after twice their timeout, which is before `leaving` moves on.
+        waiting = [self.start_watch(cluster, "--nodes", cluster.nodes[0].client + others, "--timeout", "3000")
+                   for others in ("", f",{self.proxy(503, {}).address}")]
         leaving = self.start_watch(cluster, "--nodes", cluster.addresses, "--timeout", "7000")
         cluster.nodes[0].signal(signal.SIGSTOP)
         last = self.put(cluster.nodes[1], "a", "2")
         self.check_revisions_up_to(leaving, last)
         cluster.nodes[0].signal(signal.SIGCONT)
-        self.check_revisions_up_to(waiting, last)
+        for watch in waiting:
+            self.check_revisions_up_to(watch, last)
 
     def start_watch(self, cluster, *options):
         watch = self.enterContext(subprocess.Popen([PROGRAM, "watch", "a", *options], stdout=subprocess.PIPE))

@@ -43,7 +43,7 @@ blocking_request::blocking_request(endpoint address) : address_{std::move(addres
 }
 
 result<void> blocking_request::dial(time_point deadline) {
-  auto addresses = resolved_.empty() ? transport::resolve_host(address_, deadline) : resolved_;
+  auto addresses = transport::resolve_host(address_, deadline);
   if (!addresses)
     return std::move(addresses).reason();
   std::optional<result<transport::dial::reached>> outcome;

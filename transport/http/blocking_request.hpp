@@ -30,8 +30,6 @@ public:
 
   explicit blocking_request(endpoint address);
 
-  /// Passes the result of `resolve_host`, so that `connect` doesn't look the host up again.
-  void set_resolved(std::vector<endpoint> addresses) { resolved_ = std::move(addresses); }
   /// Nothing of a request is sent yet. Uses TLS unless `encrypt` is null.
   result<void> connect(const encrypter& encrypt, time_point deadline);
   /// Sets the header `Authorization` of the request.
@@ -58,7 +56,6 @@ private:
   [[nodiscard]] error connection_error(const transport::error_code& cause) const;
 
   const endpoint address_;
-  std::vector<endpoint> resolved_;
   std::string authorization_;
   bool has_ended_ = false;
   transport::asio::io_context io_{1}; ///< Runs only while the socket connects.

@@ -4,7 +4,6 @@
 #include "apps/kv/protocol/api_error.hpp"
 #include "apps/kv/protocol/json_text.hpp"
 #include "base/endpoint.hpp"
-#include "transport/resolve_host.hpp"
 
 #include <algorithm>
 
@@ -37,32 +36,38 @@ void http_client::switch_node(std::chrono::milliseconds pause) {
   node_ = *std::ranges::find(target_.nodes, rotation_.next(pause), &node_url::address);
 }
 
-bool http_client::should_skip_node(steady_clock::time_point deadline) const {
+caucus::result<unsigned> http_client::probe(std::chrono::milliseconds timeout,
+                                            steady_clock::time_point deadline) const {
+  deadline = std::min(deadline, steady_clock::now() + timeout);
+  request_connection connection{node_};
+  const auto opened = connection.open(tls_.get(), deadline);
+  return opened ? connection.ask({"/version"}, deadline) : opened.reason();
+}
+
+std::chrono::milliseconds http_client::probe_timeout() const {
+  // It doubles, because a skipped node may be slow, but the only one that has a leader.
+  return std::clamp(target_.timeout / 8, std::chrono::milliseconds{1}, first_probe_timeout_max)
+         * (1 << std::min(skips_, 10));
+}
+
+bool http_client::skip_hanging_node(std::chrono::milliseconds timeout,
+                                    steady_clock::time_point deadline) {
   if (rotation_.size() == 1)
     return false;
-  request_connection probe{node_};
-  probe.set_resolved(resolved_);
-  const auto opened = probe.open(tls_.get(), deadline);
-  const auto status = opened ? probe.ask({"/version"}, deadline) : opened.reason();
-  return !status && status.reason().code == caucus::errc::timeout;
+  if (const auto status = probe(timeout, deadline);
+      status || status.reason().code != caucus::errc::timeout)
+    return false;
+  const auto hanging = node_.address;
+  for (switch_node({}); node_.address != hanging; switch_node({}))
+    if (const auto status = probe(probe_timeout(), deadline); status && *status == 200) {
+      ++skips_;
+      return true;
+    }
+  return false;
 }
 
 caucus::result<void> http_client::open(request_connection& connection,
-                                       steady_clock::time_point deadline) {
-  // A slow name server must not count against the probe's timeout.
-  auto addresses = caucus::transport::resolve_host(node_.address, deadline);
-  if (!addresses)
-    return std::move(addresses).reason();
-  resolved_ = *std::move(addresses);
-  // The timeout doubles with each failure, because all nodes may merely be slow.
-  const auto probe_timeout =
-    std::clamp(target_.timeout / 8, std::chrono::milliseconds{1}, first_probe_timeout_max)
-    * (1 << std::min(failed_probes_, 10));
-  if (should_skip_node(std::min(deadline, steady_clock::now() + probe_timeout))) {
-    ++failed_probes_;
-    return caucus::error{caucus::errc::timeout, "it doesn't answer in time"};
-  }
-  connection.set_resolved(resolved_);
+                                       steady_clock::time_point deadline) const {
   connection.authorize(token_.value_or(""));
   return connection.open(tls_.get(), deadline);
 }
@@ -114,6 +119,7 @@ void http_client::log_in_if_needed() {
 
 http_response http_client::ask_nodes(const std::string& method, const std::string& path,
                                      const std::string& body, bool is_read) {
+  skip_hanging_node(probe_timeout());
   const auto deadline = steady_clock::now() + target_.timeout;
   const caucus::http::outgoing_request request{path, method == "POST" ? std::optional{body}
                                                                       : std::nullopt};
@@ -126,13 +132,14 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
     const auto status = opened ? client.ask(request, deadline) : opened.reason();
     auto text = status ? client.read_all(deadline, SIZE_MAX) : status.reason();
     if (text) {
-      failed_probes_ = 0;
       http_response response{*status, *std::move(text)};
       // This error guarantees that the request wasn't executed, so another node can be tried.
       const bool is_refused =
         response.status == 503 && response.body.find("no leader") != response.body.npos;
-      if (!is_refused)
+      if (!is_refused) {
+        skips_ = 0;
         return response;
+      }
       last_refusal = std::move(response);
     } else if (client.is_tls_refusal()) {
       tls_refusal = client.describe(text.reason());
@@ -151,14 +158,14 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
       throw request_failed{failure, request_failed::kind::not_executed};
     }
     switch_node(node_retry_pause);
+    skip_hanging_node(probe_timeout(), deadline);
   }
 }
 
-caucus::result<std::string> http_client::read_stream(request_connection& connection) const {
+caucus::result<std::string> http_client::read_stream(request_connection& connection) {
   for (;;) {
     auto part = connection.read_some(steady_clock::now() + idle_stream_probe_period);
-    if (part || part.reason().code != caucus::errc::timeout
-        || should_skip_node(steady_clock::now() + target_.timeout))
+    if (part || part.reason().code != caucus::errc::timeout || skip_hanging_node(target_.timeout))
       return part;
   }
 }
@@ -166,14 +173,16 @@ caucus::result<std::string> http_client::read_stream(request_connection& connect
 void http_client::stream_lines(const std::string& path, const std::string& body,
                                const std::function<bool(std::string_view)>& on_line) {
   log_in_if_needed();
+  skip_hanging_node(probe_timeout());
   const auto deadline = steady_clock::now() + target_.timeout;
+  const auto address = node_.address;
   request_connection client{node_};
   const auto opened = open(client, deadline);
   const auto status = opened ? client.ask({path, body}, deadline) : opened.reason();
   auto part = status ? client.read_some(deadline) : status.reason();
   bool has_line = false;
   for (std::string text; part; part = has_line ? read_stream(client) : client.read_some(deadline)) {
-    failed_probes_ = 0;
+    skips_ = 0;
     text += part->empty() && *status / 100 == 4 ? "\n" : *part; // A refusal has no line end.
     for (size_t end = 0; (end = text.find('\n')) != text.npos; text.erase(0, end + 1)) {
       has_line = true;
@@ -183,10 +192,11 @@ void http_client::stream_lines(const std::string& path, const std::string& body,
     if (part->empty())
       break;
   }
-  const auto failure = part ? to_string(node_.address) + ": the stream has ended with status "
-                                + std::to_string(*status)
-                            : client.describe(part.reason());
-  switch_node({});
+  const auto failure =
+    part ? to_string(address) + ": the stream has ended with status " + std::to_string(*status)
+         : client.describe(part.reason());
+  if (node_.address == address) // Otherwise `read_stream` has switched.
+    switch_node({});
   const bool is_final = client.is_tls_refusal() && rotation_.size() == 1;
   throw request_failed{failure, is_final ? request_failed::kind::refused
                                          : request_failed::kind::not_executed};

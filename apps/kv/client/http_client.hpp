@@ -55,17 +55,22 @@ public:
   void stay_with_node();
 
 private:
+  using time_point = std::chrono::steady_clock::time_point;
+
   void log_in_if_needed();
   /// Pauses before it begins another round.
   void switch_node(std::chrono::milliseconds pause);
-  /// Whether the node hangs and there are others. Probes it with a request, because the kernel
-  /// accepts connections for a process that hangs.
-  [[nodiscard]] bool should_skip_node(std::chrono::steady_clock::time_point deadline) const;
-  /// Fails early if the node should be skipped, because a write can be sent only once.
-  caucus::result<void> open(request_connection& connection,
-                            std::chrono::steady_clock::time_point deadline);
-  /// Waits for the next part of a stream without a deadline, unless the node should be skipped.
-  caucus::result<std::string> read_stream(request_connection& connection) const;
+  /// Sends a harmless request. A connection proves nothing, because the kernel accepts it.
+  [[nodiscard]] caucus::result<unsigned> probe(std::chrono::milliseconds timeout,
+                                               time_point deadline) const;
+  [[nodiscard]] std::chrono::milliseconds probe_timeout() const;
+  /// Switches nodes if this one doesn't answer a probe within `timeout` and another does. Returns
+  /// whether it has switched. This precedes a request, because a write can be sent only once.
+  bool skip_hanging_node(std::chrono::milliseconds timeout,
+                         time_point deadline = time_point::max());
+  caucus::result<void> open(request_connection& connection, time_point deadline) const;
+  /// Waits for the next part of a stream without a deadline. Fails if it skips the node.
+  caucus::result<std::string> read_stream(request_connection& connection);
   http_response ask_nodes(const std::string& method, const std::string& path,
                           const std::string& body, bool is_read);
 
@@ -74,9 +79,8 @@ private:
   /// Not set before the login. Empty if the store's authentication is off.
   std::optional<std::string> token_;
   caucus::http::node_rotation rotation_;
-  node_url node_;                          ///< Gets requests until it fails.
-  std::vector<caucus::endpoint> resolved_; ///< The IP addresses of `node_`, set by `open`.
-  int failed_probes_ = 0;                  ///< Since the last response to a request.
+  node_url node_; ///< Gets requests until it fails.
+  int skips_ = 0; ///< Since a node last accepted a request.
 };
 
 } // namespace kv
