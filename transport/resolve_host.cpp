@@ -11,8 +11,9 @@ namespace {
 
 constexpr size_t addresses_max = 16;
 
-result<std::vector<endpoint>> look_up(const endpoint& address) {
+result<std::vector<endpoint>> look_up(const endpoint& address, int flags = 0) {
   addrinfo hints{};
+  hints.ai_flags = flags;
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (const int status = ::getaddrinfo(address.host.c_str(), nullptr, &hints, &found); status != 0)
@@ -35,6 +36,8 @@ result<std::vector<endpoint>> look_up(const endpoint& address) {
 
 result<std::vector<endpoint>> resolve_host(const endpoint& address,
                                            std::chrono::steady_clock::time_point deadline) {
+  if (auto numeric = look_up(address, AI_NUMERICHOST))
+    return numeric;
   std::promise<result<std::vector<endpoint>>> promise;
   auto future = promise.get_future();
   // `getaddrinfo` can't be cancelled, so it runs in a detached thread that may outlive the

@@ -270,15 +270,18 @@ class Commands(StoreTest):
         self.assertEqual(set(hanging.asked), {("/version", None)})
 
     def test_when_all_nodes_are_slow_a_put_goes_to_the_first(self):
-        first, second = (self.proxy(200, {"header": {"revision": "7"}}) for _ in range(2))
-        for node in (first, second):
+        # Nine probes take longer than the timeout, and must not count against it.
+        slow = [self.proxy(200, {"header": {"revision": "7"}}) for _ in range(9)]
+        for node in slow:
             node.goes_on.clear()
-        command = [str(PROGRAM), "put", "a", "1", "--timeout", "60000", "--nodes", f"{first.address},{second.address}"]
+        closed = f"127.0.0.1:{free_ports(1)[0]}"
+        command = [PROGRAM, "put", "a", "1", "--timeout", "5000", "--nodes",
+                   ",".join([closed, *(x.address for x in slow)])]
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as put:
-            wait_until("the put", lambda: "/v3/kv/put" in dict(first.asked), 30)
-            first.goes_on.set()
+            wait_until("the put", lambda: "/v3/kv/put" in dict(slow[0].asked), 30)
+            slow[0].goes_on.set()
             self.assertEqual(put.stdout.read(), "revision 7\n")
-        self.assertNotIn("/v3/kv/put", dict(second.asked))
+        self.assertEqual({path for node in slow[1:] for path, _ in node.asked}, {"/version"})
 
     def test_a_put_above_the_limit_for_proposals_is_too_large(self):
         cluster = self.cluster(1, [*OPTIONS, "--proposal-bytes-max", "4096"])

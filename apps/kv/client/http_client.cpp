@@ -119,14 +119,21 @@ void http_client::log_in_if_needed() {
 
 http_response http_client::ask_nodes(const std::string& method, const std::string& path,
                                      const std::string& body, bool is_read) {
-  skip_hanging_node(probe_timeout());
-  const auto deadline = steady_clock::now() + target_.timeout;
+  auto deadline = steady_clock::now() + target_.timeout;
   const caucus::http::outgoing_request request{path, method == "POST" ? std::optional{body}
                                                                       : std::nullopt};
   std::string failure = "no node answers";
   std::string tls_refusal;
   http_response last_refusal; // Reported in preference to connection errors, because it says more.
   for (size_t attempts = 1;; ++attempts) {
+    if (attempts <= rotation_.size() && last_refusal.status == 0) {
+      // These probes don't count against the timeout, because a slow node may need all of it.
+      const auto time_left = deadline - steady_clock::now();
+      skip_hanging_node(probe_timeout());
+      deadline = steady_clock::now() + time_left;
+    } else {
+      skip_hanging_node(probe_timeout(), deadline);
+    }
     request_connection client{node_};
     const auto opened = open(client, deadline);
     const auto status = opened ? client.ask(request, deadline) : opened.reason();
@@ -158,7 +165,6 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
       throw request_failed{failure, request_failed::kind::not_executed};
     }
     switch_node(node_retry_pause);
-    skip_hanging_node(probe_timeout(), deadline);
   }
 }
 

@@ -3,6 +3,7 @@
 #include "transport/dial.hpp"
 
 #include "tcp_node.hpp"
+#include "transport/resolve_host.hpp"
 
 #include <doctest/doctest.h>
 
@@ -142,6 +143,14 @@ TEST_CASE("a connection that works stays when its peer is said to be elsewhere")
   CHECK(one.links->send(two.id(), batch(numbered(1))));
   CHECK(two.wait_messages(1));
   CHECK(one.heard.look().downs.empty());
+}
+
+TEST_CASE("a numeric address resolves even after the deadline") {
+  for (const endpoint& address : {endpoint{"127.0.0.1", 7}, endpoint{"::1", 7}}) {
+    const auto resolved = resolve_host(address, {});
+    REQUIRE(resolved);
+    CHECK((*resolved == std::vector{address}));
+  }
 }
 
 } // namespace caucus::transport
