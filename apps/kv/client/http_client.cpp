@@ -120,6 +120,7 @@ void http_client::log_in_if_needed() {
 http_response http_client::ask_nodes(const std::string& method, const std::string& path,
                                      const std::string& body, bool is_read) {
   auto deadline = steady_clock::now() + target_.timeout;
+  const auto latest_deadline = deadline + target_.timeout;
   const caucus::http::outgoing_request request{path, method == "POST" ? std::optional{body}
                                                                       : std::nullopt};
   std::string failure = "no node answers";
@@ -129,8 +130,8 @@ http_response http_client::ask_nodes(const std::string& method, const std::strin
     if (attempts <= rotation_.size() && last_refusal.status == 0) {
       // These probes don't count against the timeout, because a slow node may need all of it.
       const auto time_left = deadline - steady_clock::now();
-      skip_hanging_node(probe_timeout());
-      deadline = steady_clock::now() + time_left;
+      skip_hanging_node(probe_timeout(), latest_deadline);
+      deadline = std::min(steady_clock::now() + time_left, latest_deadline);
     } else {
       skip_hanging_node(probe_timeout(), deadline);
     }
