@@ -4,8 +4,8 @@
 usage: upgrade_rounds.py PROGRAM [OLD_PROGRAM] [--rounds 6] [--seed N]
 
 Each round restarts the nodes with the new release in a random order, then with the old one in
-another. Some new nodes hold the feature level. The last round ends with all nodes new, and none
-holds it. What was acknowledged is counted as in kill_rounds.py. Then disks are lost. Without
+another. At least one new node holds the feature level. The last round ends with all nodes new, and
+none holds it. What was acknowledged is counted as in kill_rounds.py. Then disks are lost. Without
 OLD_PROGRAM, scripts/build_first_release builds it.
 """
 import argparse
@@ -76,9 +76,11 @@ def run(arguments, rng, directory):
             is_last = number == arguments.rounds
             there = rng.sample(cluster.nodes, 3)
             back = [] if is_last else rng.sample(cluster.nodes, 3)
+            # Without a holder the level rises, and the old release can't read what is written then.
+            holders = [] if is_last else rng.sample(cluster.nodes, rng.randint(1, 3))
             for node in there:
-                holds = not is_last and rng.random() < 0.5
-                restart(cluster, load, node, new, ["--feature-level", "1"] if holds else [], rng.random() < 0.5)
+                options = ["--feature-level", "1"] if node in holders else []
+                restart(cluster, load, node, new, options, rng.random() < 0.5)
             for node in back:
                 restart(cluster, load, node, old, [], rng.random() < 0.5)
             print(f"round {number:2}  new {[x.id for x in there]}  back {[x.id for x in back]}  "
