@@ -149,7 +149,8 @@ private:
       ->type_name("HOST:PORT,…");
     app
       ->add_option("--timeout", arguments_.timeout_ms,
-                   "milliseconds until the client gives up [default 10000; for status, 2000]")
+                   "milliseconds for each request; probing several nodes can take as long again "
+                   "[default 10000; for status, 2000]")
       ->type_name("MS")
       ->check(CLI::Range(1, 3600000));
     app->add_flag("--json", arguments_.options.as_json, "print one JSON object a line");

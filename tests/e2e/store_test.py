@@ -283,6 +283,16 @@ class Commands(StoreTest):
             self.assertEqual(put.stdout.read(), "revision 7\n")
         self.assertEqual({path for node in slow[1:] for path, _ in node.asked}, {"/version"})
 
+    def test_probes_add_at_most_one_timeout(self):
+        # Each probe takes an eighth of the timeout. The probes of a put may also use the time of the put itself.
+        for words, probes_max in ((["put", "a", "1"], 16), (["watch", "a"], 8)):
+            hanging = [self.proxy(200, {}) for _ in range(probes_max + 2)]
+            for node in hanging:
+                node.goes_on.clear()
+            self.command(None, *words, "--timeout", "2000", nodes=",".join(x.address for x in hanging))
+            self.assertIn("/version", dict(hanging[1].asked))
+            self.assertEqual([node.asked for node in hanging[probes_max:]], [[], []])
+
     def test_a_put_above_the_limit_for_proposals_is_too_large(self):
         cluster = self.cluster(1, [*OPTIONS, "--proposal-bytes-max", "4096"])
         self.assertIn("request is too large", self.command(cluster, "put", "a", "x" * 4096).stderr)

@@ -76,10 +76,10 @@ def run(arguments, rng, directory):
             is_last = number == arguments.rounds
             there = rng.sample(cluster.nodes, 3)
             back = [] if is_last else rng.sample(cluster.nodes, 3)
-            # Without a holder the level rises, and the old release can't read what is written then.
-            holders = [] if is_last else rng.sample(cluster.nodes, rng.randint(1, 3))
+            # Unless a node is pinned to level 1, the level rises, and the old release can't read the new data.
+            pinned = [] if is_last else rng.sample(cluster.nodes, rng.randint(1, 3))
             for node in there:
-                options = ["--feature-level", "1"] if node in holders else []
+                options = ["--feature-level", "1"] if node in pinned else []
                 restart(cluster, load, node, new, options, rng.random() < 0.5)
             for node in back:
                 restart(cluster, load, node, old, [], rng.random() < 0.5)

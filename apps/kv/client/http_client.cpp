@@ -38,6 +38,8 @@ void http_client::switch_node(std::chrono::milliseconds pause) {
 
 caucus::result<unsigned> http_client::probe(std::chrono::milliseconds timeout,
                                             steady_clock::time_point deadline) const {
+  if (steady_clock::now() >= deadline)
+    return caucus::error{caucus::errc::timeout, "no time is left for a probe"};
   deadline = std::min(deadline, steady_clock::now() + timeout);
   request_connection connection{node_};
   const auto opened = connection.open(tls_.get(), deadline);
@@ -45,7 +47,7 @@ caucus::result<unsigned> http_client::probe(std::chrono::milliseconds timeout,
 }
 
 std::chrono::milliseconds http_client::probe_timeout() const {
-  // It doubles, because a skipped node may be slow, but the only one that has a leader.
+  // Each skip doubles the timeout, so that a slow node is used in the end if no other has a leader.
   return std::clamp(target_.timeout / 8, std::chrono::milliseconds{1}, first_probe_timeout_max)
          * (1 << std::min(skips_, 10));
 }
@@ -180,7 +182,7 @@ caucus::result<std::string> http_client::read_stream(request_connection& connect
 void http_client::stream_lines(const std::string& path, const std::string& body,
                                const std::function<bool(std::string_view)>& on_line) {
   log_in_if_needed();
-  skip_hanging_node(probe_timeout());
+  skip_hanging_node(probe_timeout(), steady_clock::now() + target_.timeout);
   const auto deadline = steady_clock::now() + target_.timeout;
   const auto address = node_.address;
   request_connection client{node_};
