@@ -293,6 +293,12 @@ class Commands(StoreTest):
             self.assertIn("/version", dict(hanging[1].asked))
             self.assertEqual([node.asked for node in hanging[probes_max:]], [[], []])
 
+    def test_watch_pauses_only_after_it_has_tried_all_nodes(self):
+        last = self.proxy(404, b"")
+        closed = [f"127.0.0.1:{port}" for port in free_ports(60)]
+        self.command(None, "watch", "a", "--timeout", "5000", nodes=",".join([*closed, last.address]))
+        self.assertIn("/v3/watch", dict(last.asked))
+
     def test_a_put_above_the_limit_for_proposals_is_too_large(self):
         cluster = self.cluster(1, [*OPTIONS, "--proposal-bytes-max", "4096"])
         self.assertIn("request is too large", self.command(cluster, "put", "a", "x" * 4096).stderr)

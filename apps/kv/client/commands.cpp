@@ -272,11 +272,13 @@ int run_watch(const client_options& options, const std::string& key, int64_t rev
     create_request["start_revision"] = std::to_string(printer.revision);
     try {
       client.stream_lines("/v3/watch", json{{"create_request", create_request}}.dump(),
+                          disconnected_at + options.target.timeout,
                           [&printer](std::string_view line) { return printer.on_line(line); });
       if ((has_logged_in_again && !printer.was_created)
           || !client.forget_token_after(printer.refusal))
         return fail(explain_error(printer.refusal));
       has_logged_in_again = true;
+      disconnected_at = std::chrono::steady_clock::now();
       printer.was_created = false;
       printer.refusal.clear();
     } catch (const request_failed& error) { // Resumes on the next node.
@@ -285,7 +287,8 @@ int run_watch(const client_options& options, const std::string& key, int64_t rev
       if (error.outcome == request_failed::kind::refused
           || std::chrono::steady_clock::now() - disconnected_at > options.target.timeout)
         return fail(error.what());
-      std::this_thread::sleep_for(std::chrono::milliseconds{100});
+      if (!options.target.user.empty()) // A refused login doesn't pause by itself.
+        std::this_thread::sleep_for(std::chrono::milliseconds{100});
     }
   }
 }

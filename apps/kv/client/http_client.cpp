@@ -180,9 +180,10 @@ caucus::result<std::string> http_client::read_stream(request_connection& connect
 }
 
 void http_client::stream_lines(const std::string& path, const std::string& body,
+                               steady_clock::time_point probe_deadline,
                                const std::function<bool(std::string_view)>& on_line) {
   log_in_if_needed();
-  skip_hanging_node(probe_timeout(), steady_clock::now() + target_.timeout);
+  skip_hanging_node(probe_timeout(), probe_deadline);
   const auto deadline = steady_clock::now() + target_.timeout;
   const auto address = node_.address;
   request_connection client{node_};
@@ -205,7 +206,7 @@ void http_client::stream_lines(const std::string& path, const std::string& body,
     part ? to_string(address) + ": the stream has ended with status " + std::to_string(*status)
          : client.describe(part.reason());
   if (node_.address == address) // Otherwise `read_stream` has switched.
-    switch_node({});
+    switch_node(node_retry_pause);
   const bool is_final = client.is_tls_refusal() && rotation_.size() == 1;
   throw request_failed{failure, is_final ? request_failed::kind::refused
                                          : request_failed::kind::not_executed};

@@ -48,6 +48,7 @@ public:
   /// The first line must arrive within the timeout. Throws `request_failed` if the stream ends or
   /// fails; the next call then uses the next node.
   void stream_lines(const std::string& path, const std::string& body,
+                    std::chrono::steady_clock::time_point probe_deadline,
                     const std::function<bool(std::string_view)>& on_line);
   /// Whether a new login may help against this error message. If so, the next request logs in.
   bool forget_token_after(std::string_view error);
