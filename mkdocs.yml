@@ -82,6 +82,7 @@ nav:
           - reference/replicated-actors.md
           - reference/http-actors.md
           - reference/program-versions.md
+          - reference/mistakes.md
           - reference/raft-core.md
       - Operations:
           - reference/command-line.md

@@ -21,6 +21,7 @@ target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSIO
 caucus_unit(caucus_actors groups MATCHING "^actors/(workers|interfaces|peers|reports|shards|links|group|storage)/")
 caucus_unit(caucus_actors streams MATCHING "^actors/(tables|message_state)/")
 caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/relay/)")
+caucus_unit(caucus_actors machines MATCHING "^actors/replicated/machine/(actor|replicated)_machine")
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(calls/|common/rpc_))")
 caucus_unit(caucus_actors upgrades MATCHING "^actors/upgrades/" COLD)

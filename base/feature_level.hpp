@@ -33,7 +33,10 @@ inline constexpr uint16_t store_users = 10;
 /// Nodes report the health of their replicas and may reserve a stop (catalog format 4). Votes carry
 /// clocks, and appends the stamp of the entry before them.
 inline constexpr uint16_t health = 11;
-inline constexpr uint16_t newest = health;
+/// Groups of replicated actors record the layouts of their types, and from that entry on contain
+/// the mistakes of handlers (ADR 0056). Nodes compare their replicas, and record their progress.
+inline constexpr uint16_t containment = 12;
+inline constexpr uint16_t newest = containment;
 
 /// Completes a sentence such as "balancing needs ".
 inline std::string describe(uint16_t level) {

@@ -289,6 +289,33 @@ groups:
           summary: "Messages between actors that have failed: {{ $value }}"
           description: "`caucus dead-letters` lists them with their reasons, and retries or discards them."
 
+      - alert: CaucusActorsPaused
+        expr: sum by (job) (caucus_paused_actors) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Paused actors: {{ $value }}"
+          description: "`caucus actors` lists them, and `caucus inspect` says why each is paused."
+
+      - alert: CaucusActorsLarge
+        expr: sum by (job, kind) (caucus_large_actors) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Actors of the kind {{ $labels.kind }} are near the limit for a state"
+          description: "Commands that would pass the limit are refused. The log event actor_large names the actors."
+
+      - alert: CaucusStatesDiffer
+        expr: caucus_replicas_disputed > 0 or increase(caucus_replaced_states_total[1h]) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A replica on {{ $labels.instance }} has differed from the others"
+          description: "A handler has changed or isn't deterministic. The log event state_differs names the group."
+
       - alert: CaucusCertificateExpires
         expr: caucus_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels:

@@ -142,6 +142,7 @@ private:
   void on(const found_group& x);
   void on(const known_level& x);
   void on(const retire& x);
+  void on(const discard_state& x);
 
   // -- messages (election.cpp, follower.cpp, replication.cpp, proposals.cpp, reads.cpp)
   void on(node_id from, const request_vote& x);
@@ -444,6 +445,7 @@ private:
   uint32_t stalled_ticks_ = 0;  ///< Since the disk was done with anything, while it is awaited.
   bool has_room_ = true;        ///< On the disk, for entries.
   uint64_t state_due_tick_ = 0; ///< From then on the leader is asked again for a lost state.
+  index_t state_needed_;        ///< After `discard_state`: a snapshot must reach this index.
 
   role_data role_;
   node_id leader_;         ///< Whom we follow, or ourselves; 0: nobody known.

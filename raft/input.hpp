@@ -97,6 +97,10 @@ struct step_down {
 /// others.
 struct retire {};
 
+/// The machine's state is wrong. Nothing more is executed until a peer has sent a snapshot that
+/// goes beyond it. Term, vote and log stay.
+struct discard_state {};
+
 /// A snapshot that goes up to `upto` is durable here: the log up to and including it may go. What
 /// the machine hasn't applied stays until it has.
 struct compact {
@@ -142,6 +146,6 @@ struct known_level {
 using input = std::variant<tick, received, propose, propose_change, persisted, applied,
                            log_read_done, peer_unreachable, campaign, read, transfer, step_down,
                            compact, snapshot_sent, snapshot_installed, storage, peer_reachable,
-                           reached, original, known_level, retire, found_group>;
+                           reached, original, known_level, retire, found_group, discard_state>;
 
 } // namespace caucus::raft

@@ -71,7 +71,16 @@ void core::on(node_id from, const request_snapshot& x) {
 
 /// Term, vote and log are as good as ever, so it goes on voting and acknowledging. But without a
 /// state to begin with nothing can be executed or read.
-bool core::lacks_state() const noexcept { return apply_.handed() < log_.before().index; }
+bool core::lacks_state() const noexcept {
+  return apply_.handed() < std::max(log_.before().index, state_needed_);
+}
+
+void core::on(const discard_state&) {
+  state_needed_ = apply_.next();
+  state_due_tick_ = ticks_;
+  std::erase_if(reads_, [this](const auto& read) { return read.to == options_.self; });
+  read_to_apply_.clear();
+}
 
 void core::ask_for_state() {
   if (!lacks_state() || leader_ == node_id{} || ticks_ < state_due_tick_)
@@ -87,7 +96,8 @@ void core::ask_for_state() {
     const auto turn = static_cast<std::ptrdiff_t>(ticks_ / patience) % count;
     whom = (leading->peers.begin() + turn)->id;
   }
-  output().messages.push_back({whom, request_snapshot{log_.before().index}});
+  output().messages.push_back(
+    {whom, request_snapshot{std::max(log_.before().index, state_needed_)}});
 }
 
 void core::on(snapshot_installed& x) {
@@ -97,7 +107,8 @@ void core::on(snapshot_installed& x) {
   if (last.term > term_) // Its sender's term is at least that. Never lowered (S-05).
     become_follower(last.term, {});
   // Our own log leads on from there, once it is durable that far.
-  if (lacks_state() && log_.terms().contains(last) && last.index <= log_.persisted()) {
+  if (lacks_state() && last.index >= state_needed_ && log_.terms().contains(last)
+      && last.index <= log_.persisted()) {
     apply_.jump(last.index);
     output().restore = last;
   }

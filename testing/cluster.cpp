@@ -1,10 +1,13 @@
 #include "caucus/testing.hpp"
 
+#include "testing/determinism_check.hpp"
 #include "testing/virtual_nodes.hpp"
 
 #include <caf/event_based_actor.hpp>
 
 #include <algorithm>
+#include <cstdio>
+#include <cstdlib>
 #include <stdexcept>
 
 namespace caucus::testing {
@@ -52,13 +55,32 @@ void answer<void>::fail() const { throw std::runtime_error{"no result: " + to_st
 class cluster::state {
 public:
   explicit state(const cluster_options& how)
-    : nodes{{.nodes = how.nodes, .seed = how.seed, .adjust = how.adjust, .has_directory = true}},
+    : nodes{{.nodes = how.nodes,
+             .seed = how.seed,
+             .adjust =
+               [this, adjust = how.adjust](node_options& x) {
+                 if (adjust)
+                   adjust(x);
+                 compares_in_log = x.compare_entries != 0;
+               },
+             .has_directory = true,
+             .make_probe =
+               [this, checks = how.checks_determinism] {
+                 return checks && !compares_in_log ? determinism.make_probe() : nullptr;
+               }}},
       asker{nodes.system().spawn(asking, 0)} {
     for (uint64_t id = 1; id <= how.nodes; ++id)
       start(id);
   }
 
   ~state() {
+    if (std::uncaught_exceptions() == 0) {
+      let_followers_execute();
+      if (const auto finding = determinism.take_finding(); !finding.empty()) {
+        std::fprintf(stderr, "caucus::testing: %s\n", finding.c_str());
+        std::abort();
+      }
+    }
     for (auto& [name, actor] : actors)
       actor.handles->clear(); // The test may still have them when the actor system is gone.
     caf::anon_send_exit(asker, caf::exit_reason::user_shutdown);
@@ -95,6 +117,21 @@ public:
                                     nodes.node_of(id).groups().open_replicated(name, actor.table));
   }
 
+  /// One more entry tells them of the last commit. No time passes, so no timer comes.
+  void let_followers_execute() {
+    for (uint64_t id = 1; id <= nodes.size(); ++id)
+      for (const auto& name : determinism.groups())
+        if (nodes.is_running(id))
+          if (const auto group = nodes.node_of(id).groups().find_group(name))
+            caf::anon_send(*group, close_session{});
+    nodes.settle();
+  }
+
+  void throw_finding() {
+    if (const auto finding = determinism.take_finding(); !finding.empty())
+      throw std::logic_error{finding};
+  }
+
   /// Throws unless there is such a node, and it is running or not.
   void check(uint64_t id, bool is_running) const {
     if (id == 0 || id > nodes.size())
@@ -109,6 +146,8 @@ public:
     std::shared_ptr<handles_by_node> handles = std::make_shared<handles_by_node>();
   };
 
+  determinism_check determinism;
+  bool compares_in_log = false; ///< Such a test expects a replica that differs to stop.
   virtual_nodes nodes;
   std::map<std::string, replicated_actor> actors;
   std::map<std::string, std::function<result<void>(caucus::node&)>> offers; ///< By kind.
@@ -200,10 +239,20 @@ void cluster::wipe(uint64_t node) {
 
 void cluster::start(uint64_t node) { state_->start(node); }
 
-void cluster::advance(std::chrono::milliseconds time) { state_->nodes.advance(time); }
+void cluster::advance(std::chrono::milliseconds time) {
+  state_->nodes.advance(time);
+  state_->throw_finding();
+}
+
+void cluster::jump(std::chrono::milliseconds time) {
+  state_->nodes.jump(time);
+  state_->throw_finding();
+}
 
 bool cluster::run_until(const std::function<bool()>& condition, std::chrono::milliseconds limit) {
-  return state_->nodes.run_until(condition, limit);
+  const bool holds = state_->nodes.run_until(condition, limit);
+  state_->throw_finding();
+  return holds;
 }
 
 uint64_t cluster::leader(const std::string& name) {

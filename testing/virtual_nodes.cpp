@@ -145,6 +145,7 @@ std::shared_ptr<node_environment> virtual_nodes::make_environment(uint64_t id) {
   environment->new_directory = directory_id{
     how_.seed * 1000 + directories_[id] * (how_.has_directory ? 1'000'000'007 : 10) + id};
   environment->is_cooperative = true;
+  environment->probe = how_.make_probe ? how_.make_probe() : nullptr;
   environment->wait_until = [this](const std::function<bool()>& done,
                                    std::chrono::milliseconds limit) {
     return run_until(done, std::min<std::chrono::milliseconds>(limit, std::chrono::seconds{60}));
@@ -263,6 +264,47 @@ void virtual_nodes::advance(std::chrono::milliseconds time) {
        passed += std::chrono::milliseconds{5}) {
     scheduler_.clock().advance_time(std::chrono::milliseconds{5});
     settle();
+  }
+}
+
+int64_t virtual_nodes::next_due_ns() const {
+  auto next_ns = INT64_MAX;
+  for (const auto& [id, node] : nodes_) {
+    auto& reports = *node->parts().reports;
+    for (const auto& gauge : reports.actors->all())
+      if (const auto replica = reports.board.find(gauge->group);
+          replica && replica->role == raft::role::leader && !replica->has_failed)
+        next_ns = std::min(next_ns, gauge->next_due_ns.load());
+  }
+  return next_ns;
+}
+
+bool virtual_nodes::has_undelivered_messages() const {
+  return std::ranges::any_of(nodes_, [](const auto& node) {
+    return std::ranges::any_of(node.second->parts().reports->actors->all(),
+                               [](const auto& x) { return x->undelivered != 0; });
+  });
+}
+
+void virtual_nodes::jump(std::chrono::milliseconds time) {
+  using namespace std::chrono_literals;
+  using std::chrono::nanoseconds;
+  constexpr auto settling_time = 5s; // For elections, and for messages that are under way.
+  constexpr auto lead_time =
+    effect_timers::nap_max + 100ms; // A runner notices a jump after its nap.
+  constexpr std::chrono::years latest{290};
+  if (time > latest - std::chrono::ceil<std::chrono::seconds>(nanoseconds{now_ns()}))
+    throw std::invalid_argument{"a cluster's time ends after 290 years"};
+  const auto end_ns = now_ns() + nanoseconds{std::max(time, 0ms)}.count();
+  const auto advance_within = [&](nanoseconds most) {
+    advance(
+      std::chrono::ceil<std::chrono::milliseconds>(std::min(most, nanoseconds{end_ns - now_ns()})));
+  };
+  for (advance_within(settling_time); now_ns() < end_ns; advance_within(lead_time + 500ms)) {
+    for (auto waited = 0s; waited < settling_time && has_undelivered_messages(); ++waited)
+      advance_within(1s);
+    const nanoseconds idle{std::min(next_due_ns(), end_ns) - now_ns()};
+    suspend(std::max<nanoseconds>(idle - lead_time, 0ns));
   }
 }
 

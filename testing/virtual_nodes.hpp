@@ -28,6 +28,8 @@ public:
     std::function<void(std::chrono::nanoseconds)> on_pause;
     /// Off: the nodes stay below the directory's feature level, and have only the owner's groups.
     bool has_directory = false;
+    /// Called for each start of a node. May be null.
+    std::function<std::shared_ptr<handler_probe>()> make_probe{};
   };
 
   explicit virtual_nodes(options how);
@@ -56,6 +58,8 @@ public:
   /// Everything that can happen without time passing.
   void settle();
   void advance(std::chrono::milliseconds time);
+  /// Like `advance`, but skips the time between the timers of replicated actors.
+  void jump(std::chrono::milliseconds time);
   /// Somebody sets all wall clocks: by so much they differ from the time that has passed.
   void set_clocks(std::chrono::nanoseconds ahead) noexcept { clocks_ahead_ = ahead; }
   /// Somebody sets one machine's wall clock: by so much it differs from the others.
@@ -105,6 +109,9 @@ private:
   result<shared_bytes> call_service(uint64_t at, std::string_view service_name,
                                     const shared_bytes& request);
   std::shared_ptr<node_environment> make_environment(uint64_t id);
+  /// The earliest time at which a group that has a leader has something to do.
+  [[nodiscard]] int64_t next_due_ns() const;
+  [[nodiscard]] bool has_undelivered_messages() const;
   /// That has passed, as other machines have it.
   [[nodiscard]] int64_t now_ns() const;
 

@@ -55,6 +55,22 @@ tests:
           - {labels: '{alertname="CaucusDeadLetters"}', value: 1}
           - {labels: '{alertname="CaucusMessagesWait"}', value: 1}
 
+  - name: a program has mistakes
+    interval: 30s
+    input_series:
+      - {series: 'caucus_node_info{job="shop",instance="a",node="1"}', values: "1x20"}
+      - {series: 'caucus_paused_actors{job="shop",instance="a"}', values: "1x20"}
+      - {series: 'caucus_large_actors{job="shop",instance="a",kind="cart"}', values: "1x20"}
+      - {series: 'caucus_replicas_disputed{job="shop",instance="a"}', values: "1x20"}
+      - {series: 'caucus_replaced_states_total{job="shop",instance="b"}', values: "0 1x19"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="CaucusActorsLarge"}', value: 1}
+          - {labels: '{alertname="CaucusActorsPaused"}', value: 1}
+          - {labels: '{alertname="CaucusStatesDiffer"}', value: 2}
+
   - name: a dead node, told once by those that are left, and groups that need it
     interval: 30s
     input_series:

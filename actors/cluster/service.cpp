@@ -10,6 +10,7 @@
 #include "actors/cluster/catalog_actors/node_reporter.hpp"
 #include "actors/cluster/monitoring/health_monitor.hpp"
 #include "actors/cluster/monitoring/own_health.hpp"
+#include "actors/cluster/monitoring/replica_comparer.hpp"
 #include "actors/cluster/monitoring/stop_coordinator.hpp"
 #include "actors/cluster/placement/balancer.hpp"
 #include "actors/cluster/placement/placement_controller.hpp"
@@ -66,6 +67,9 @@ service::service(const setup& how)
   context_.upgrade = spawn(std::type_identity<upgrade_coordinator>{}, how.own_thread);
   context_.health = spawn(std::type_identity<health_monitor>{}, how.health_thread);
   context_.stops = spawn(std::type_identity<stop_coordinator>{}, how.health_thread);
+  // Constructed, because CAF 1.1 can't assign a handle with one message.
+  context_.comparer =
+    comparer_actor{spawn(std::type_identity<replica_comparer>{}, how.comparer_thread)};
   *coordinator = caf::actor_cast<caf::weak_actor_ptr>(context_.upgrade);
 
   context_.reports.replicas.set_epoch(rng::mix(context_.peers.past->own().value())
@@ -96,7 +100,8 @@ void service::open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordina
     .process = rng::mix(node.environment->seed ^ context_.peers.past->own().value()
                         ^ static_cast<uint64_t>(node.environment->wall_clock_ns()))
                + boot.value(),
-    .defers = node.options.defer_upgrades};
+    .defers = node.options.defer_upgrades,
+    .accepted_changes = node.options.accepted_changes};
   if (context_.peers.gate->speaks() >= feature_level::balance)
     how.on_demand = [coordinator](const std::string& group) {
       if (const auto to = caf::actor_cast<upgrade_actor>(*coordinator))
@@ -142,6 +147,7 @@ void service::start(std::vector<persistence::recovered_group> stored, std::set<g
   caf::anon_send(context_.replicas, std::move(placed)); // Before it hears that the copy is loaded.
   caf::anon_send(context_.catalog, std::move(of_catalog));
   caf::anon_send(context_.health, wake_up{});
+  caf::anon_send(context_.comparer, wake_up{});
 }
 
 void service::stop() {

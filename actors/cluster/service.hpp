@@ -22,6 +22,7 @@ public:
     spelling::run_queue* own_thread;    ///< For the actors that may block.
     spelling::run_queue* group_worker;  ///< For those on the path of commands.
     spelling::run_queue* health_thread; ///< For those that have to answer while others block.
+    spelling::run_queue* comparer_thread = nullptr; ///< It waits for the disk.
     std::function<void(const caf::actor&)> on_spawn;
     founding_plan plan{};
   };

@@ -59,6 +59,7 @@ struct node_metrics {
   outcome_counts outcomes;     ///< Of commands that were given to groups here.
   /// How often a replica on this node has learned of a new leader, apart from its first.
   std::atomic<uint64_t> leader_changes{0};
+  std::atomic<uint64_t> replaced_states{0}; ///< Because they differed from those of other replicas.
   std::atomic<uint64_t> outbound_dropped{0}; ///< Messages for peers that couldn't be sent.
   std::atomic<uint64_t> inbound_dropped{0};  ///< Messages from peers that nobody has handled.
   peer_counts frame_errors;             ///< Connections ended by bytes that are no frame (L-09).

@@ -93,7 +93,8 @@ void list_actors(const admin_request& visit, const actor_finder& finder, const s
     });
 }
 
-void show_state(const admin_request& visit, actor_finder& finder, const std::string& kind) {
+void show_actor(const admin_request& visit, actor_finder& finder, const std::string& kind,
+                own_command page) {
   static const handler_row query_row{.name = "the query for the state"};
   const auto name = visit.parameter("name");
   const auto actor = finder.identify(kind, name);
@@ -106,10 +107,10 @@ void show_state(const admin_request& visit, actor_finder& finder, const std::str
                                  + json_codec::quoted(name) + ","
                                  + std::string{x.reply.view().substr(1)}));
   };
-  finder.reach(*actor, [exchange = visit.exchange, name, on_answer](const auto& target) {
+  finder.reach(*actor, [exchange = visit.exchange, name, page, on_answer](const auto& target) {
     if (!target)
       return answer_error(exchange, target.reason());
-    target->group().submit(query_row, encode_own(own_command::show_state, name), on_answer);
+    target->group().submit(query_row, encode_own(page, name), on_answer);
   });
 }
 
@@ -127,10 +128,13 @@ void browse_actors(const http::exchange_ptr& exchange, actor_finder& finder) {
   if (kind && rest.substr(slash) == "/actors")
     list_actors({exchange}, finder, *kind);
   else if (kind && rest.substr(slash) == "/state")
-    show_state({exchange}, finder, *kind);
+    show_actor({exchange}, finder, *kind, own_command::show_state);
+  else if (kind && rest.substr(slash) == "/inspect")
+    show_actor({exchange}, finder, *kind, own_command::inspect_actor);
   else
-    answer_error(exchange, {errc::not_found, "a kind has the pages /v1/kinds/KIND/actors and "
-                                             "/v1/kinds/KIND/state?name=NAME"});
+    answer_error(exchange, {errc::not_found,
+                            "a kind has the pages /v1/kinds/KIND/actors, "
+                            "/v1/kinds/KIND/state?name=NAME and /v1/kinds/KIND/inspect?name=NAME"});
 }
 
 } // namespace caucus::gateway

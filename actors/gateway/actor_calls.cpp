@@ -4,6 +4,7 @@
 #include "actors/gateway/event_stream.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
+#include "actors/upgrades/atom_spellings.hpp"
 #include "transport/http/media_type.hpp"
 
 namespace caucus::gateway {
@@ -17,7 +18,8 @@ struct actor_call {
   const exposed_message* message = nullptr; ///< The actor's table owns it.
   const handler_row* row = nullptr;
   std::string arguments{};
-  std::string key_prefix{}; ///< Empty without an idempotency key.
+  std::string key_prefix{};                ///< Empty without an idempotency key.
+  std::shared_ptr<open_streams> streams{}; ///< Null unless the call is a subscription.
 };
 
 using check = std::optional<failure>;
@@ -53,7 +55,9 @@ check find_message(actor_call& call, const actor_finder& finder) {
     return failure_of(error{errc::not_member, "this node's program doesn't offer the kind '"
                                                 + call.actor.kind + "'; ask another node"});
   const auto exposed = call.actor.table->exposed_messages();
-  const auto found = std::ranges::find(exposed, wanted, &exposed_message::name);
+  auto found = std::ranges::find(exposed, wanted, &exposed_message::name);
+  if (found == exposed.end())
+    found = std::ranges::find(exposed, upgrades::other_spelling(wanted), &exposed_message::name);
   if (found == exposed.end())
     return failure{404, "not_found",
                    "this actor exposes no such message; /v1/openapi.json lists those that it does"};
@@ -69,6 +73,10 @@ check read_call_arguments(actor_call& call) {
       && !http::is_media_type(call.exchange->header("Content-Type"), "application/json"))
     return failure{415, "unsupported_media_type",
                    "a body needs the header 'Content-Type: application/json' (curl: --json)"};
+  if (const auto encoding = call.exchange->header("Content-Encoding");
+      !request.body.empty() && !encoding.empty() && !http::is_media_type(encoding, "identity"))
+    return failure{415, "unsupported_media_type",
+                   "a body can't have a Content-Encoding; send it uncompressed"};
   if (is_post ? !request.query.empty() : !request.body.empty())
     return failure{400, "invalid_argument",
                    "POST takes its arguments in the body, and GET in the query of the URL"};
@@ -129,7 +137,8 @@ void subscribe_to_call(const std::shared_ptr<actor_call>& call,
   if (!target)
     return event_stream::refuse(*call->exchange, failure_of(target.reason()));
   const auto stream = event_stream::open(call->exchange, call->actor.table, *call->message);
-  target->subscribe(stream, call->row->id, call->arguments);
+  if (call->streams->add(stream, call->exchange))
+    target->subscribe(stream, call->row->id, call->arguments);
 }
 
 } // namespace
@@ -145,6 +154,8 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
                 const peer_context& peers) {
   const auto& method = exchange->asked().method;
   const auto call = std::make_shared<actor_call>(actor_call{exchange});
+  if (is_subscription(*exchange))
+    call->streams = finder.streams();
   auto failed = find_message(*call, finder);
   if (!failed && method != "POST") {
     if (call->row->is_command)
@@ -161,7 +172,7 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
     refuse_call(*exchange, *failed);
   else
     finder.reach(call->actor, [call](const result<actor_target>& target) {
-      (is_subscription(*call->exchange) ? subscribe_to_call : send_call)(call, target);
+      (call->streams ? subscribe_to_call : send_call)(call, target);
     });
 }
 

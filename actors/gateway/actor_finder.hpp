@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/service.hpp"
+#include "actors/gateway/open_streams.hpp"
 #include "actors/replicated/handles/actor_target.hpp"
 
 #include <unordered_map>
@@ -48,6 +49,7 @@ public:
   void reach(const addressed_actor& actor, const target_callback& done);
   /// Lets go of all handles, so that their clients end.
   void close();
+  [[nodiscard]] const std::shared_ptr<open_streams>& streams() const noexcept { return streams_; }
 
   [[nodiscard]] cluster::service* cluster() const noexcept { return cluster_.get(); }
   [[nodiscard]] const own_actors& own() const noexcept { return own_; }
@@ -71,6 +73,7 @@ private:
   const std::shared_ptr<cluster::service> cluster_;
   const own_actors own_;
   const bool is_alone_;
+  const std::shared_ptr<open_streams> streams_ = std::make_shared<open_streams>();
   std::mutex mutex_; ///< Guards what follows.
   /// Of placed groups. When the newer cache is full, it replaces the older one.
   handle_cache newer_;

@@ -291,6 +291,7 @@ machine_actor& group_replica::machine() {
       std::exchange(how_.spawn_machine, nullptr)(replica_actor{this}, how_.recovered_last.index);
     host_ = dynamic_cast<machine_host*>(caf::actor_cast<caf::abstract_actor*>(machine_));
     monitor(machine_);
+    needs_report_ = true;
     if (const auto from = std::exchange(how_.loaded, std::nullopt))
       load_snapshot(*from);
   }

@@ -1,6 +1,7 @@
 #include "actors/group/group_replica.hpp"
 
 #include "actors/shards/shard_names.hpp"
+#include "actors/storage/progress_file.hpp"
 #include "actors/workers/thrown.hpp"
 #include "persistence/records/compressed_command.hpp"
 
@@ -83,6 +84,10 @@ replica_actor::behavior_type group_replica::make_behavior() {
   guarded([this] {
     look_for_room();
     look_at_node();
+    // The program may have changed since the snapshot. A peer that lacks earlier entries gets the
+    // state, because executing them again could have another outcome.
+    if (how_.loaded && storage_->progress->find(how_.descriptor.group.value()).finished_index != 0)
+      step(raft::compact{how_.loaded->at.last.index, how_.loaded->wall_ns});
     if (how_.leads_first
         || (members_->voters == std::set{node_->options.id} && members_->outgoing.empty()))
       step(raft::campaign{}); // There is nobody to wait for.

@@ -176,6 +176,7 @@ private:
   [[nodiscard]] snapshot_group named_group() const;
   void on_take_snapshot(const take_snapshot&);
   void on_snapshot_wanted(const group_make_snapshot& x);
+  void on_final_snapshot(const group_final_snapshot& x);
   void on_snapshot_sent(const group_snapshot_sent& x);
   void on_read_snapshot(const read_snapshot& asked);
   void make_snapshot_if_due();
@@ -199,6 +200,13 @@ private:
   persistence::kept_snapshot load_received(raft::entry_id last);
   void forget_superseded();
   void load_snapshot(const persistence::kept_snapshot& from);
+
+  // A state that differs from that of other replicas (group_healing.cpp).
+  void on_compared(const group_compared& x);
+  void set_aside(const group_view& x);
+  void on_set_aside(const result<made_snapshot>& made);
+  /// Call this when a peer's snapshot is loaded.
+  void end_healing(index_t loaded);
 
   // Who listens (group_telling.cpp).
   void on_listener(const leader_listener& listener);
@@ -282,6 +290,12 @@ private:
   bool is_run_by_dispatcher_ = false; ///< The dispatcher has read the clocks already.
   bool is_time_read_ = false;         ///< `now_` is set for the current batch of inputs.
   bool holds_commands_ = false;
+  enum class healing : uint8_t {
+    none,
+    setting_aside,
+    awaiting_room,
+    awaiting_snapshot
+  } healing_ = healing::none;
   bool was_newcomer_ = false;
   bool knew_room_ = true;     ///< On the disk, as the core knows it.
   bool needs_report_ = false; ///< The facts that it has reported may change with the next ready.
@@ -303,6 +317,8 @@ private:
   leader_search search_;
   replica_report_state reported_;
   membership::configuration_ptr members_; ///< In force.
+  boxed<std::string> difference_;         ///< How its state differs from that of other replicas.
+  index_t state_loaded_at_; ///< Comparisons of earlier entries concern a state that is gone.
   uint32_t held_ticks_ = 0;
   uint16_t eager_ticks_ = 0; ///< At which it has campaigned to be the first leader.
   std::optional<led_groups::standing> told_standing_;

@@ -233,6 +233,8 @@ void group_replica::leave_word() {
 }
 
 void group_replica::answer_queries() {
+  if (healing_ != healing::none)
+    return;
   if (auto due = queries_.take_due(handed_out_); !due.empty())
     send(machine(), machine_query{std::make_shared<std::vector<question>>(std::move(due))});
 }

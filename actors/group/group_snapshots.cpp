@@ -22,6 +22,14 @@ void group_replica::on_take_snapshot(const take_snapshot&) {
   make_snapshot();
 }
 
+void group_replica::on_final_snapshot(const group_final_snapshot& x) {
+  if (fault_)
+    return;
+  snapshots_.stop_ticket = x.ticket;
+  snapshots_.is_stop_late = snapshots_.is_making;
+  make_snapshot();
+}
+
 void group_replica::on_read_snapshot(const read_snapshot& asked) {
   auto who = single_caller(snapshot_read_bytes_max);
   if (fault_) {
@@ -85,6 +93,8 @@ void group_replica::make_snapshot() {
 void group_replica::on_view(const group_view& x) {
   if (fault_)
     return;
+  if (healing_ == healing::setting_aside)
+    return set_aside(x);
   if (!x.image) {
     end_snapshot(refusal(errc::snapshot_failed, x.image.reason().what));
     return;
@@ -116,6 +126,8 @@ void group_replica::on_view(const group_view& x) {
 }
 
 void group_replica::on_snapshot_made(const group_snapshot_made& x) {
+  if (healing_ == healing::setting_aside)
+    return on_set_aside(x.made);
   const auto group = how_.descriptor.group;
   if (!x.made) {
     node_->log().warning("group=" + how_.descriptor.name + " event=snapshot_failed reason=\""
@@ -195,12 +207,14 @@ outcome group_replica::newest_snapshot() const {
 void group_replica::end_snapshot(const outcome& told) {
   snapshots_.is_making = false;
   auto late = std::exchange(snapshots_.late_callers, {});
+  if (!std::exchange(snapshots_.is_stop_late, false) || told.kind != outcome_kind::committed)
+    snapshots_.stop_ticket.reset();
   for (auto& who : std::exchange(snapshots_.callers, {}))
     who.answer(told);
   if (told.kind != outcome_kind::committed) {
     for (auto& who : late)
       who.answer(told);
-  } else if (!late.empty()) {
+  } else if (!late.empty() || snapshots_.stop_ticket) {
     snapshots_.callers = std::move(late);
     make_snapshot();
   }
@@ -209,6 +223,8 @@ void group_replica::end_snapshot(const outcome& told) {
 // -- sending, receiving ---------------------------------------------------------
 
 void group_replica::send_snapshot(const raft::snapshot_wanted& wanted) {
+  if (healing_ != healing::none) // Its snapshots may have the wrong state.
+    return;
   // What was compacted, a snapshot goes beyond: the newest is the one that helps most. But who has
   // lost its state may have compacted more than we have. It asks again from time to time.
   if (snapshots_.newest().index < wanted.at_least) {
@@ -250,7 +266,9 @@ void group_replica::on_snapshot_received(const group_snapshot_received& x) {
     return;
   flush(); // So that the next ready says of this one alone what to do.
   snapshots_.received = x.got;
-  step(raft::snapshot_installed{x.got.at, x.got.wall_ns});
+  // Until the old state is set aside, the snapshot is dropped. The core asks again.
+  if (healing_ == healing::none || healing_ == healing::awaiting_snapshot)
+    step(raft::snapshot_installed{x.got.at, x.got.wall_ns});
   flush();
   const auto rest = std::exchange(snapshots_.received, std::nullopt);
   if (!rest || rest->is_small || persistence::find(snapshots_.kept, rest->at.last) != nullptr)
@@ -296,6 +314,7 @@ kept_snapshot group_replica::load_received(raft::entry_id last) {
   auto got = *std::exchange(snapshots_.received, std::nullopt);
   load_snapshot(got);
   gauge_->lacks_state = false;
+  end_healing(last.index);
   reported_.replay_end = std::max(reported_.replay_end, last.index);
   needs_report_ = true;
   pending_.pass(last.index);

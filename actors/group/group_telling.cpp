@@ -62,9 +62,14 @@ void group_replica::report_facts() {
                     .is_replaying = executed < reported_.replay_end,
                     .is_configuration_committed = core.configuration_id <= core.commit};
   needs_report_ = now.is_replaying || !core.behind.empty();
-  if (!core.silent.empty() || !core.behind.empty())
+  gauge_->has_replayed.store(!how_.loaded
+                               && executed >= std::min(how_.recovered_last.index, core.last),
+                             std::memory_order_relaxed);
+  if (!core.silent.empty() || !core.behind.empty() || difference_)
     now.troubles = std::make_shared<const replica_facts::trouble>(
-      replica_facts::trouble{.silent = std::move(core.silent), .behind = std::move(core.behind)});
+      replica_facts::trouble{.fault = {.text = difference_ ? *difference_ : ""},
+                             .silent = std::move(core.silent),
+                             .behind = std::move(core.behind)});
   if (now == reported_.facts)
     return;
   reported_.facts = now;

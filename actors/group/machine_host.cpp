@@ -3,6 +3,7 @@
 #include "actors/workers/running.hpp"
 #include "actors/workers/thrown.hpp"
 #include "actors/workers/wake_bundle.hpp"
+#include "caucus/detail/handler_table.hpp"
 #include "persistence/records/compressed_command.hpp"
 
 #include <nlohmann/json.hpp>
@@ -123,6 +124,7 @@ void machine_host::on_apply(machine_work& batch) {
     if (batch.must_acknowledge)
       send(how_.replica, group_applied{applied_});
   });
+  monitor_.after_batch();
   if (!is_done)
     for (auto& waiting : batch.callers)
       waiting.who.answer(refusal(errc::node_stopped, "the state machine failed"));
@@ -143,13 +145,28 @@ bool machine_host::guarded(F&& work) {
     fail({errc::machine_failed, why.what()});
   } catch (const disk_failure& why) {
     fail({errc::io_failed, why.what()});
+  } catch (const replay_refused& why) {
+    fail({errc::machine_failed, why.what()});
+  } catch (const unreadable_command&) {
+    fail_with_thrown(true);
   } catch (...) {
-    const auto where = executing_ ? "at entry " + std::to_string(executing_->value())
-                                  : "after entry " + std::to_string(applied_.value());
-    fail({errc::machine_failed, "the state machine threw " + where + ": " + describe_thrown()},
-         executing_.has_value());
+    fail_with_thrown(false);
   }
   return false;
+}
+
+void machine_host::fail_with_thrown(bool is_unreadable) {
+  const auto where = executing_ ? "at entry " + std::to_string(executing_->value())
+                                : "after entry " + std::to_string(applied_.value());
+  // Nobody must be advised to skip such a command.
+  const bool may_be_acknowledged =
+    executing_ && (is_unreadable || monitor_.was_executed(*executing_));
+  fail({errc::machine_failed,
+        "the state machine threw " + where + ": " + describe_thrown()
+          + (may_be_acknowledged
+               ? "; the command may have been acknowledged, so start a program that can execute it"
+               : "")},
+       executing_ && !may_be_acknowledged);
 }
 
 template <class F>
@@ -169,6 +186,7 @@ void machine_host::fail(error reason, bool is_of_command) {
 void machine_host::on_exit() {
   const at_work now{*how_.place};
   worker::step_aside(); // A large state takes its time to go.
+  monitor_.close();
   how_.machine.reset();
   listeners_.clear();
   how_.replica = nullptr;
@@ -181,7 +199,9 @@ void machine_host::apply_all(machine_work& batch) {
   auto waiting = batch.callers.begin();
   for (auto& next : batch.entries) {
     how_.place->count_call();
+    how_.place->entry.store(next->id.index.value(), std::memory_order_relaxed);
     auto result = apply(*next);
+    monitor_.after_entry(next->id.index, next->wall_ns);
     applied_ = next->id.index;
     wall_ns_ = next->wall_ns;
     while (waiting != batch.callers.end() && waiting->index <= applied_) {
@@ -194,6 +214,7 @@ void machine_host::apply_all(machine_work& batch) {
     if (wakes)
       wakes->hand_over_if_late();
   }
+  how_.place->entry.store(0, std::memory_order_relaxed);
   how_.metrics->outcomes.count(ended);
   if (!batch.entries.empty())
     measure(batch, began);
@@ -250,6 +271,7 @@ outcome machine_host::execute(const raft::entry& next) {
   }
   const auto payload = persistence::original_payload(next.body);
   if (how_.skipped.contains(next.id)) {
+    monitor_.note_skip();
     how_.machine->skip(payload ? *payload : shared_bytes{});
     const auto refused = refusal(errc::rejected_by_machine, "skipped by an operator");
     sessions_.record(next, {refused.reason, shared_bytes::copy_of(refused.detail)});
@@ -258,6 +280,7 @@ outcome machine_host::execute(const raft::entry& next) {
   executing_ = next.id.index;
   if (!payload) // To go on without it would leave this replica behind those that can read it.
     throw broken_payload{payload.reason().what};
+  monitor_.before_command(next.id.index, *payload);
   auto replied = how_.machine->apply(context, *payload);
   executing_.reset();
   if (replied) {
@@ -339,12 +362,15 @@ void machine_host::take_view() {
   try {
     if (kept_ && *kept_ > applied_) // Its state is of an index that the session table hasn't seen.
       view.image = error{errc::machine_failed, "the machine is still ahead of the replay"};
+    else if (monitor_.awaits_check())
+      view.image = error{errc::machine_failed, "the machine is still replaying its log"};
     else if (auto state = how_.machine->take_view())
       view.image = std::make_shared<const machine_image>(
         machine_image{.sessions = sessions_.save(), .state = std::move(state)});
   } catch (...) {
     view.image = error{errc::machine_failed, "taking a view threw: " + describe_thrown()};
   }
+
   send(how_.replica, std::move(view));
 }
 
@@ -377,6 +403,7 @@ result<void> machine_host::load(const machine_restore& from) {
     return std::move(left).reason();
   if (*left != 0)
     return error{errc::malformed, "the state machine didn't read the whole snapshot"};
+  monitor_.after_restore(from.index, from.wall_ns);
   return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/context/node_context.hpp"
 #include "actors/group/command_listeners.hpp"
+#include "actors/group/execution_monitor.hpp"
 #include "actors/group/machine_roster.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/own_pace.hpp"
@@ -25,6 +26,7 @@ public:
     std::set<raft::entry_id> skipped{}; ///< Commands that aren't executed: an operator has said so.
     std::shared_ptr<machine_roster::place> place = std::make_shared<machine_roster::place>();
     std::shared_ptr<node_metrics> metrics = std::make_shared<node_metrics>();
+    execution_monitor::setup monitoring{};
   };
 
   machine_host(caf::actor_config& cfg, spelling::run_queue* home, setup how);
@@ -77,12 +79,16 @@ private:
   template <class F>
   void paced(F&& work);
   void fail(error reason, bool is_of_command = false);
+  /// Within a `catch` block. `is_unreadable`: the entry is valid, but not for this program.
+  void fail_with_thrown(bool is_unreadable);
 
   std::optional<machine_work> taken_; ///< Comes before the messages in the mailbox.
   std::atomic<uint64_t> executed_{0}; ///< `applied_` after the last whole batch.
   setup how_;
   std::optional<index_t> kept_; ///< The machine's own state on disk holds everything up to here.
   raft::session_table sessions_;
+  execution_monitor monitor_{std::move(how_.monitoring), how_.group, *how_.machine,
+                             how_.replay_until};
   own_pace pace_;
   command_listeners listeners_;
   index_t applied_;

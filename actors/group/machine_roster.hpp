@@ -19,6 +19,7 @@ public:
     std::atomic<bool> is_at_work{false}; ///< The application's code runs.
     std::atomic<bool> has_left{false};
     std::atomic<uint64_t> calls{0}; ///< Of that code. Only the machine's actor counts.
+    std::atomic<uint64_t> entry{0}; ///< The index of the entry that is being executed, or 0.
 
     void count_call() noexcept {
       calls.store(calls.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
@@ -43,6 +44,15 @@ public:
       if (x->is_at_work.load(std::memory_order_relaxed))
         found.emplace(x->group, x->calls.load(std::memory_order_relaxed));
     return found;
+  }
+
+  /// 0 unless the group's machine is executing an entry.
+  [[nodiscard]] uint64_t running_entry(const std::string& group) const {
+    const std::lock_guard guard{mutex_};
+    for (const auto& x : places_)
+      if (x->is_at_work && x->group == group)
+        return x->entry;
+    return 0;
   }
 
 private:

@@ -40,6 +40,8 @@ struct replica_snapshots {
   std::vector<caller> callers;                ///< Who asked for the one being made.
   /// Who asked while it was made: it may lack what was confirmed to them before.
   std::vector<caller> late_callers;
+  std::shared_ptr<void> stop_ticket; ///< See `group_final_snapshot`.
+  bool is_stop_late = false;         ///< The stop came during a snapshot, so another is due.
 
   [[nodiscard]] raft::entry_id newest() const {
     return kept.empty() ? raft::entry_id{} : kept.front().at.last;

@@ -91,6 +91,16 @@ struct group_marked {
 struct group_make_snapshot {
   index_t last;
 };
+/// The node is stopping. The replica holds `ticket` until it has made a snapshot, or has failed to.
+struct group_final_snapshot {
+  std::shared_ptr<void> ticket;
+};
+/// The outcome of a comparison with the other replicas.
+struct group_compared {
+  index_t newest;           ///< The last entry that this replica had executed then.
+  std::string difference{}; ///< For people. Empty if the state is that of a majority.
+  bool must_replace_state = false;
+};
 /// The node knows more of itself or of its cluster (`own_past`, `feature_gate`).
 struct group_node_news {};
 /// The group's settings have changed.
@@ -120,7 +130,7 @@ using replica_actor =
                group_log_read, group_peer_down, group_peer_up, group_view, group_snapshot_made,
                group_snapshot_received, group_snapshot_sent, group_snapshot_damaged, group_marked,
                group_make_snapshot, group_node_news, group_found, group_left_out, group_flush,
-               group_reconfigured, group_fault>;
+               group_reconfigured, group_compared, group_final_snapshot, group_fault>;
 
 /// Is told what happens to the node's replicas, on their threads.
 class replica_observer {
@@ -399,4 +409,6 @@ CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_ticks)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::dispatch_flush)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::transport_send_all)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::node_place_heard)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::group_compared)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::group_final_snapshot)
 CAUCUS_END_LOCAL_MESSAGES(caucus_lists)

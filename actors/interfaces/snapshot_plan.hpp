@@ -21,6 +21,7 @@ struct snapshot_plan {
   raft::snapshot_boundary at;
   int64_t wall_ns = 0; ///< Of the last entry.
   std::shared_ptr<const machine_image> image;
+  bool is_set_aside = false; ///< It becomes a backup file, which the node never loads.
 };
 
 struct made_snapshot {

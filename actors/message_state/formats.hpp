@@ -3,6 +3,7 @@
 // What replicated actors store and send for `tell` and `ask`. All of it is in logs or snapshots
 // (docs/reference/typed-values.md), so enumerations are append only.
 
+#include "actors/tables/record.hpp"
 #include "caucus/actor_address.hpp"
 
 #include <map>
@@ -92,7 +93,7 @@ struct dead_letter {
   uint64_t id = 0;
   envelope content{};
   std::string reason{};
-  bool is_in_doubt = false; ///< A receiver that has lost its state since may have executed it.
+  bool is_in_doubt = false; ///< The receiver may have executed it.
   int64_t since_ns = 0;     ///< By the log's time.
 };
 
@@ -100,6 +101,22 @@ template <class F>
 auto inspect(F& f, dead_letter& x) {
   return f(x.id, x.content, x.reason, x.is_in_doubt, x.since_ns);
 }
+
+/// The receiver's kind in the dead letter of an `effects::send`. No real kind has this name.
+inline constexpr std::string_view ordinary_actor_kind = "@send";
+
+/// A handler can `tell` that kind too, but such a dead letter is never in doubt.
+inline bool is_for_ordinary_actor(const dead_letter& x) {
+  return x.is_in_doubt && x.content.message.kind == ordinary_actor_kind;
+}
+
+/// How operators name a sender or a receiver.
+inline std::string actor_path(const std::string& kind, const std::string& name) {
+  return kind.empty() ? name : kind + "/" + name;
+}
+
+/// A log time that never comes.
+inline constexpr int64_t never_ns = INT64_MAX;
 
 /// A command of an operator, for at most 1,000 dead letters in a range of ids. The reply is their
 /// number.
@@ -184,18 +201,40 @@ enum class key_space : char {
   incoming_stream = 'i',
   idempotency_key = 'k',
   outgoing_message = 'm',
+  parked_item = 'p',
+  timer_by_time = 't',
+  timer = 'u',
   key_sweep = 'w',
   key_expiry = 'x',
 };
 
-/// The numbers are big-endian, so that keys have their order.
+/// Numbers in keys are big-endian, so that the keys have their order.
+inline std::string with_number(std::string key, uint64_t number) {
+  for (int shift = 56; shift >= 0; shift -= 8)
+    key.push_back(static_cast<char>(number >> shift));
+  return key;
+}
+
+/// Reads the number that `with_number` has written at this offset.
+inline uint64_t number_in_key(std::string_view key, size_t offset) {
+  uint64_t number = 0;
+  for (const char byte : key.substr(offset, sizeof number))
+    number = number << 8 | static_cast<unsigned char>(byte);
+  return number;
+}
+
 template <class... Numbers>
 std::string make_key(key_space space, Numbers... numbers) {
   std::string key(1, static_cast<char>(space));
-  for (const uint64_t number : std::initializer_list<uint64_t>{numbers...})
-    for (int shift = 56; shift >= 0; shift -= 8)
-      key.push_back(static_cast<char>(number >> shift));
+  ((key = with_number(std::move(key), numbers)), ...);
   return key;
+}
+
+/// The prefix of one actor's keys in a key space. The actor of a plain group has an empty name.
+inline std::string actor_prefix(key_space space, std::string_view actor) {
+  auto key = make_key(space);
+  tables::append_length(key, actor.size());
+  return key.append(actor);
 }
 
 } // namespace caucus::messaging

@@ -7,7 +7,7 @@ namespace caucus::messaging {
 namespace {
 
 constexpr uint64_t key_timeout_ms_max = uint64_t{366} * 24 * 3600 * 1000;
-/// A scan sorts the table's newest changes, so it isn't done for each command.
+/// A scan reads the table's files, so it isn't done for each command.
 constexpr int64_t sweep_interval_ns = 10'000'000'000;
 constexpr size_t swept_keys_max = 4096;
 
@@ -27,10 +27,13 @@ auto inspect(F& f, kept_result& x) {
 /// pass all erased records that no merge has dropped yet.
 using sweep_position = std::pair<int64_t, std::string>;
 
+sweep_position read_sweep_position(const tables::record_table::value& stored) {
+  return stored ? decode<sweep_position>(*stored)
+                : sweep_position{0, make_key(key_space::key_expiry)};
+}
+
 std::string record_key_of(const idempotency_keys::use& x) {
-  auto key = make_key(key_space::idempotency_key);
-  tables::append_length(key, x.actor.size());
-  return key.append(x.actor).append(x.key);
+  return actor_prefix(key_space::idempotency_key, x.actor).append(x.key);
 }
 
 std::string expiry_key(int64_t expires_ns, uint64_t index) {
@@ -52,7 +55,7 @@ std::optional<std::string> idempotency_keys::find(const apply_context& now, cons
          + kept.result;
 }
 
-void idempotency_keys::add(const apply_context& now, const use& x, std::string_view result) {
+int64_t idempotency_keys::add(const apply_context& now, const use& x, std::string_view result) {
   const auto key = record_key_of(x);
   remove(key); // It may have expired.
   const auto timeout_ms = std::clamp<uint64_t>(x.timeout_ms, 1, key_timeout_ms_max);
@@ -62,6 +65,7 @@ void idempotency_keys::add(const apply_context& now, const use& x, std::string_v
   table_.replace(key, {}, encode(kept));
   table_.replace(expiry_key(kept.expires_ns, kept.index), {}, key);
   remove_expired(now);
+  return kept.expires_ns;
 }
 
 void idempotency_keys::remove(const std::string& record_key) {
@@ -76,8 +80,7 @@ void idempotency_keys::remove(const std::string& record_key) {
 void idempotency_keys::remove_expired(const apply_context& now) {
   const auto position_key = make_key(key_space::key_sweep);
   const auto stored = table_.find(position_key);
-  const auto [due_ns, first] =
-    stored ? decode<sweep_position>(*stored) : sweep_position{0, make_key(key_space::key_expiry)};
+  const auto [due_ns, first] = read_sweep_position(stored);
   if (now.wall_ns < due_ns)
     return;
   sweep_position next{now.wall_ns + sweep_interval_ns, expiry_key(now.wall_ns + 1, 0)};
@@ -95,6 +98,19 @@ void idempotency_keys::remove_expired(const apply_context& now) {
   for (const auto& key : expired)
     remove(key);
   table_.replace(position_key, stored, encode(next));
+}
+
+int64_t idempotency_keys::next_sweep_ns() const {
+  const auto position = read_sweep_position(table_.find(make_key(key_space::key_sweep)));
+  auto next_ns = never_ns;
+  table_.scan_prefix(
+    make_key(key_space::key_expiry),
+    [&](auto key, auto) {
+      next_ns = std::max(position.first, static_cast<int64_t>(number_in_key(key, 1)));
+      return false;
+    },
+    position.second);
+  return next_ns;
 }
 
 } // namespace caucus::messaging

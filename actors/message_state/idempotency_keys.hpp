@@ -33,12 +33,15 @@ public:
 
   /// The reply to a request that mustn't be executed; nothing if the key is unknown or expired.
   [[nodiscard]] std::optional<std::string> find(const apply_context& now, const use& x) const;
-  /// Remembers the result of a request, and removes some expired keys.
-  void add(const apply_context& now, const use& x, std::string_view result);
+  /// Remembers the result of a request, and removes some expired keys. Returns when the key
+  /// expires.
+  int64_t add(const apply_context& now, const use& x, std::string_view result);
+  void remove_expired(const apply_context& now);
+  /// The log time from which `remove_expired` has work, or `never_ns`.
+  [[nodiscard]] int64_t next_sweep_ns() const;
 
 private:
   void remove(const std::string& record_key);
-  void remove_expired(const apply_context& now);
 
   tables::record_table& table_;
 };

@@ -8,6 +8,8 @@ namespace caucus::messaging {
 namespace {
 
 constexpr uint32_t message_state_version = 1;
+/// Written only if there are timers, paused actors or congested queues.
+constexpr uint32_t extended_message_state_version = 2;
 constexpr size_t holds_max = 16;
 constexpr uint64_t hold_milliseconds_max = 3'600'000;
 constexpr size_t dead_letters_at_once = 1000;
@@ -37,7 +39,7 @@ size_t argument_bytes(const handlers::addressed_message& x) {
   return x.content.arguments.size() + x.on_result.arguments.size() + x.on_error.arguments.size();
 }
 
-/// Only a plain group gets here with such a message, since it can't take a command back.
+/// Timers, `effects::send` and plain groups can make dead letters of any size.
 void shorten(handlers::addressed_message& x) {
   for (auto* text : {&x.kind, &x.name})
     text->resize(std::min(text->size(), actor_name_bytes_max + 1));
@@ -96,6 +98,12 @@ void message_state::add_dead_letter(const apply_context& now, envelope x, std::s
                            now.wall_ns};
   table_.replace(make_key(key_space::dead_letter, letter.id), {}, encode(letter));
   ++dead_letters_;
+  new_dead_letter_ = letter.id;
+}
+
+std::optional<dead_letter> message_state::find_dead_letter(uint64_t id) const {
+  const auto stored = table_.find(make_key(key_space::dead_letter, id));
+  return stored ? std::optional{decode<dead_letter>(*stored)} : std::nullopt;
 }
 
 result<receipt> message_state::deliver(const apply_context& now, const delivery& x,
@@ -113,7 +121,13 @@ result<receipt> message_state::deliver(const apply_context& now, const delivery&
     if (x.first_number + i != executed + 1)
       continue;
     ++executed;
-    conclude(now, x.messages[i], execute(x.messages[i], i + 1));
+    const auto& next = x.messages[i];
+    const auto actor =
+      next.message.kind.empty() ? std::string_view{} : std::string_view{next.message.name};
+    if (paused_.find(actor) != nullptr)
+      paused_.park(actor, {.message = next});
+    else
+      conclude(now, next, execute(next, i + 1));
   }
   table_.replace(key, stored, encode(executed, is_closed));
   return receipt{x.stream, executed, is_closed};
@@ -166,15 +180,17 @@ bool message_state::change_hold(const apply_context& now, const hold& x) {
   return true;
 }
 
-uint64_t message_state::change_dead_letters(const apply_context& now, const dead_letter_order& x) {
+uint64_t message_state::change_dead_letters(const apply_context& now, const dead_letter_order& x,
+                                            const std::function<bool(const envelope&)>& resend) {
   uint64_t count = 0;
   for (auto& letter : read_dead_letters(x.first)) {
-    if (letter.id > x.last)
+    const bool is_resent = x.is_retry && is_for_ordinary_actor(letter);
+    if (letter.id > x.last || (is_resent && !resend(letter.content)))
       break;
     table_.replace(make_key(key_space::dead_letter, letter.id), encode(letter), {});
     --dead_letters_;
     ++count;
-    if (x.is_retry)
+    if (x.is_retry && !is_resent)
       send(now, std::move(letter.content));
   }
   return count;
@@ -199,8 +215,11 @@ std::vector<dead_letter> message_state::read_dead_letters(uint64_t first) const 
 }
 
 std::string message_state::save() const {
-  return encode(message_state_version, outgoing_.save(), holds_, last_dead_letter_, dead_letters_,
-                has_received_);
+  const auto lanes = outgoing_.save_lanes();
+  const bool is_extended = timers_.size() != 0 || !paused_.all().empty() || !lanes.empty();
+  return encode(is_extended ? extended_message_state_version : message_state_version,
+                outgoing_.save(), holds_, last_dead_letter_, dead_letters_, has_received_)
+         + (is_extended ? encode(timers_.size(), paused_.all(), lanes) : "");
 }
 
 uint64_t message_state::digest() const {
@@ -211,19 +230,26 @@ std::unique_ptr<snapshot_view> message_state::take_view() const {
   return std::make_unique<message_view>(save(), table_.content());
 }
 
-result<void> message_state::restore(snapshot_source& from) {
+result<void> message_state::restore(snapshot_source& from,
+                                    const tables::record_table::record_visitor& visit) {
   const auto head = read_section(from);
   if (!head)
     return head.reason();
   uint32_t version = 0;
   std::string queues;
+  uint64_t timers = 0;
+  paused_actors::queue_map paused;
+  std::string lanes;
   archive_reader reader{*head};
-  if (reader(version) || version != message_state_version)
+  if (reader(version) || version == 0 || version > extended_message_state_version)
     return error{errc::version_mismatch, "a newer release of Caucus has written its messages"};
-  if (reader(queues, holds_, last_dead_letter_, dead_letters_, has_received_) || !reader.at_end()
-      || !outgoing_.load(queues))
+  if (reader(queues, holds_, last_dead_letter_, dead_letters_, has_received_)
+      || (version == extended_message_state_version && reader(timers, paused, lanes))
+      || !reader.at_end() || !outgoing_.load(queues, lanes))
     return error{errc::malformed, "its messages don't decode"};
-  return table_.restore(from);
+  timers_.restore(timers);
+  paused_.restore(std::move(paused));
+  return table_.restore(from, visit);
 }
 
 result<void> write_section(snapshot_sink& into, std::string_view bytes) {

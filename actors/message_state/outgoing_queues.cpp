@@ -41,7 +41,9 @@ void outgoing_queues::index(const queue_map::value_type& x) {
   size_ += one.end - one.first;
   if (one.first != one.end)
     by_age_.emplace(one.first_sent_ns, id);
-  if (one.end - one.first >= messages_max || one.bytes >= bytes_max)
+  // A lane's sender has put up to a quarter of the limit into the shared queue before.
+  const uint64_t quarters = lanes_.contains(id) ? 3 : 4;
+  if (one.end - one.first >= messages_max / 4 * quarters || one.bytes >= bytes_max / 4 * quarters)
     full_.insert(id);
 }
 
@@ -53,8 +55,7 @@ void outgoing_queues::unindex(const queue_map::value_type& x) {
 }
 
 void outgoing_queues::push(const apply_context& now, envelope x) {
-  const auto to = open_queue(key_for(x.message));
-  append(now, to, {.sent_ns = now.wall_ns, .content = std::move(x)});
+  enqueue(now, {.sent_ns = now.wall_ns, .content = std::move(x)});
 }
 
 void outgoing_queues::append(const apply_context& now, queue_map::iterator to, queued_message x) {
@@ -76,12 +77,10 @@ void outgoing_queues::append(const apply_context& now, queue_map::iterator to, q
   index(*to);
 }
 
-std::optional<std::string>
-outgoing_queues::full_queue_for(const handlers::addressed_message& x) const {
-  const auto known = has_full_queue() ? ids_.find(key_for(x)) : ids_.end();
-  if (known == ids_.end() || !full_.contains(known->second))
-    return std::nullopt;
-  return known->first.second;
+std::optional<std::string> outgoing_queues::full_queue_for(const handlers::addressed_message& x,
+                                                           std::string_view sender) const {
+  const auto id = has_full_queue() ? find_queue(key_for(x), sender) : 0;
+  return full_.contains(id) ? std::optional{queues_.at(id).key.second} : std::nullopt;
 }
 
 std::string outgoing_queues::stored_at(uint64_t queue_id, uint64_t position) const {
@@ -118,6 +117,10 @@ void outgoing_queues::settle(uint64_t queue_id, const receipt& x, const undelive
               "the receiver was recovered, restored or replaced, and lacks earlier messages", true);
     return true;
   });
+  if (!is_congested(found->second))
+    senders_.erase(queue_id);
+  if (found->second.first == found->second.end && lanes_.contains(queue_id))
+    close_queue(found);
 }
 
 void outgoing_queues::resolve(const apply_context& now, const resolution& x,
@@ -136,8 +139,7 @@ void outgoing_queues::resolve(const apply_context& now, const resolution& x,
     else
       open_queue({queue_type::routed, destination});
     pop_while(found, [&](queued_message& next) {
-      const auto to = open_queue(key_for(next.content.message));
-      append(now, to, std::move(next));
+      enqueue(now, std::move(next));
       return true;
     });
   } else if (key.first == queue_type::routed) {
@@ -159,10 +161,8 @@ void outgoing_queues::resolve(const apply_context& now, const resolution& x,
       return true;
     });
   }
-  if (found->second.first == found->second.end) {
-    ids_.erase(key);
-    queues_.erase(found);
-  }
+  if (found->second.first == found->second.end)
+    close_queue(found);
 }
 
 size_t outgoing_queues::read_batch(const queue& from, queue_cursor at, outgoing_batch& into) const {
@@ -195,7 +195,7 @@ outgoing_page outgoing_queues::read(const outgoing_query& cursors) const {
     const auto known = cursors.find(id);
     auto at = known != cursors.end() ? known->second : queue_cursor{0, batch_messages_max};
     at.position = std::max(at.position, one.first);
-    if (at.messages_max == 0 || at.position >= one.end)
+    if (at.messages_max == 0 || at.position >= one.end || waits_for_shared_queue(id))
       continue;
     if (bytes >= outgoing_page_bytes_max || page.batches.size() >= outgoing_page_batches_max) {
       page.has_more = true;
@@ -212,16 +212,28 @@ std::string outgoing_queues::save() const {
   return encode(last_queue_, has_routes_, queues_, shard_counts_);
 }
 
-bool outgoing_queues::load(std::string_view bytes) {
+std::string outgoing_queues::save_lanes() const {
+  return lanes_.empty() && senders_.empty() ? "" : encode(lanes_, senders_);
+}
+
+bool outgoing_queues::load(std::string_view bytes, std::string_view lane_bytes) {
+  lanes_.clear();
+  senders_.clear();
+  if (!lane_bytes.empty() && archive_reader{lane_bytes}(lanes_, senders_))
+    return false;
   archive_reader from{bytes};
   if (from(last_queue_, has_routes_, queues_, shard_counts_) || !from.at_end())
     return false;
   ids_.clear();
+  lane_ids_.clear();
   by_age_.clear();
   full_.clear();
   size_ = 0;
   for (const auto& one : queues_) {
-    ids_.emplace(one.second.key, one.first);
+    if (const auto found = lanes_.find(one.first); found != lanes_.end())
+      lane_ids_[{one.second.key.second, found->second.sender}] = one.first;
+    else
+      ids_.emplace(one.second.key, one.first);
     index(one);
   }
   return true;

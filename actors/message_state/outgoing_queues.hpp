@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/message_state/formats.hpp"
+#include "actors/message_state/heavy_senders.hpp"
 #include "actors/tables/record_table.hpp"
 #include "caucus/state_machine.hpp"
 
@@ -13,6 +14,9 @@ namespace caucus::messaging {
 ///
 /// Messages are numbered within a stream. A queue begins a new stream in each term, so a group that
 /// is recovered or restored never gives a number to a second message (ADR 0039).
+///
+/// A named actor that fills a queue gets a *lane*: a queue of its own to the same destination. So
+/// its backlog doesn't delay the other actors of its shard (ADR 0056).
 class outgoing_queues {
 public:
   /// Commands from outside can't add to a queue that has so many messages, or bytes.
@@ -28,10 +32,17 @@ public:
   /// `group`: the name of the group that sends.
   outgoing_queues(tables::record_table& table, std::string_view group);
 
+  void set_opens_lanes(bool opens) noexcept { opens_lanes_ = opens; }
   void push(const apply_context& now, envelope x);
   /// The destination whose queue the message would go to, if that is full.
-  [[nodiscard]] std::optional<std::string>
-  full_queue_for(const handlers::addressed_message& x) const;
+  [[nodiscard]] std::optional<std::string> full_queue_for(const handlers::addressed_message& x,
+                                                          std::string_view sender) const;
+  /// Whether the sender alone has a backlog for this message's destination that no fan-out
+  /// explains. `sender` is empty for a plain group.
+  [[nodiscard]] bool is_flooded_by(const handlers::addressed_message& x,
+                                   std::string_view sender) const;
+  /// Counts the sender's messages by destination. Returns false if there were too many to search.
+  bool count_of(std::string_view sender, std::map<std::string, uint64_t>& into) const;
   [[nodiscard]] bool has_full_queue() const noexcept { return !full_.empty(); }
 
   void settle(uint64_t queue_id, const receipt& x, const undeliverable& give_up);
@@ -49,8 +60,10 @@ public:
 
   /// All but the messages.
   [[nodiscard]] std::string save() const;
-  /// False if the bytes aren't those of `save`.
-  [[nodiscard]] bool load(std::string_view bytes);
+  /// Empty if no queue is congested, and there is no lane.
+  [[nodiscard]] std::string save_lanes() const;
+  /// False if the bytes aren't those of these two functions.
+  [[nodiscard]] bool load(std::string_view bytes, std::string_view lane_bytes);
 
 private:
   using queue_key = std::pair<queue_type, std::string>;
@@ -82,11 +95,31 @@ private:
       return f(x.stream, x.number, x.sent_ns, x.content);
     }
   };
+  struct lane {
+    std::string sender{};
+    /// To keep the sender's order, the lane waits until this queue is settled up to `shared_end`.
+    uint64_t shared_queue = 0;
+    uint64_t shared_end = 0;
+
+    template <class F>
+    friend auto inspect(F& f, lane& x) {
+      return f(x.sender, x.shared_queue, x.shared_end);
+    }
+  };
   using queue_map = std::map<uint64_t, queue>;
 
   [[nodiscard]] queue_key key_for(const handlers::addressed_message& x) const;
   queue_map::iterator open_queue(const queue_key& key);
+  /// The id of the sender's lane or else of the shared queue; 0 if there is neither.
+  [[nodiscard]] uint64_t find_queue(const queue_key& key, std::string_view sender) const;
+  void enqueue(const apply_context& now, queued_message x);
   void append(const apply_context& now, queue_map::iterator to, queued_message x);
+  /// Counts a message for a congested queue. Returns that queue, or a new lane for a heavy sender.
+  queue_map::iterator count_sender(queue_map::iterator shared, const envelope& x);
+  [[nodiscard]] static bool is_congested(const queue& x);
+  [[nodiscard]] bool waits_for_shared_queue(uint64_t queue_id) const;
+  /// Precondition: the queue is empty.
+  void close_queue(queue_map::iterator which);
   /// Removes messages from the front as long as `take` returns true.
   void pop_while(queue_map::iterator from, const std::function<bool(queued_message&)>& take);
   [[nodiscard]] std::string stored_at(uint64_t queue_id, uint64_t position) const;
@@ -103,7 +136,12 @@ private:
   queue_map queues_;
   std::map<std::string, uint32_t> shard_counts_; ///< By kind.
 
-  // Derived from `queues_`.
+  std::map<uint64_t, lane> lanes_;            ///< By the id of the lane's queue.
+  std::map<uint64_t, heavy_senders> senders_; ///< By the id of a congested queue.
+  bool opens_lanes_ = false;
+
+  // Derived from `queues_` and `lanes_`.
+  std::map<std::pair<std::string, std::string>, uint64_t> lane_ids_; ///< By destination and sender.
   std::map<queue_key, uint64_t> ids_;
   std::set<std::pair<int64_t, uint64_t>> by_age_; ///< The queues that have messages.
   std::set<uint64_t> full_;

@@ -1,5 +1,6 @@
 #include "actors/named/shard_machine.hpp"
 
+#include "actors/json/text_sink.hpp"
 #include "actors/replicated/machine/state_bytes.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "caucus/named_actors.hpp"
@@ -11,11 +12,15 @@ namespace {
 constexpr uint32_t shard_snapshot_version = 1;
 /// Its head ends with the version of the program.
 constexpr uint32_t versioned_shard_snapshot_version = 2;
+/// The layout and the trace follow that.
+constexpr uint32_t traced_shard_snapshot_version = 3;
 constexpr uint32_t names_in_page_max = 1000;
 
 std::string key_of_actor(std::string_view name) {
   return messaging::make_key(messaging::key_space::actor).append(name);
 }
+
+bool is_large(size_t state_bytes) { return state_bytes > actor_state_bytes_max / 2; }
 
 class shard_view final : public snapshot_view {
 public:
@@ -87,8 +92,10 @@ void shard_machine::reset_new_fields(const type_versions& limits, bool is_first)
     from = some.size() < at_a_time ? std::string{} : some.back().first + '\0';
     for (const auto& [key, before] : some) {
       conversion older{.limits = limits};
-      if (!table_.state.convert(before, older) && older.has_lowered())
-        messages_->table().replace(key, before, std::move(older.bytes));
+      if (table_.state.convert(before, older) || !older.has_lowered())
+        continue;
+      count_large_actors(before.size(), older.bytes.size());
+      messages_->table().replace(key, before, std::move(older.bytes));
     }
   }
 }
@@ -119,12 +126,47 @@ result<std::string> shard_machine::execute(const invocation& x) {
   }
   if (auto admitted = admit(x, asked, after ? after->size() : 0); !admitted)
     return admitted.reason();
+  if (after)
+    look_for_discarded_write(state.get(), *after);
+  commit(x, key, before, std::move(after), asked);
+  return result;
+}
+
+result<void> shard_machine::erase_actor(const std::string& actor) {
+  const invocation call{.actor = actor};
+  auto asked = effects_for(actor, call);
+  asked.erase();
+  commit(call, key_of_actor(actor), stored_state(actor), {}, asked);
+  return {};
+}
+
+void shard_machine::commit(const invocation& x, const std::string& key,
+                           const tables::record_table::value& before,
+                           tables::record_table::value after, effects& asked) {
+  add_to_trace(after ? *after : std::string_view{}, asked);
+  if (after && is_large(after->size()) && !(before && is_large(before->size())))
+    note_large_actor(x.actor, after->size());
   store(key, before, std::move(after));
   note_change(x.actor);
+  take_timers(asked, x);
+  pause_if_flooding(asked, x);
   if (!asked.asked().empty() || !asked.cancelled().empty() || asked.is_erased())
     assign_effects(asked, std::string{x.actor});
   take_effects(asked, kind_, x.actor);
-  return result;
+}
+
+void shard_machine::count_large_actors(size_t bytes_before, size_t bytes_after) {
+  large_actors_ =
+    large_actors_ + (is_large(bytes_after) ? 1 : 0) - (is_large(bytes_before) ? 1 : 0);
+}
+
+void shard_machine::note_large_actor(std::string_view actor, size_t bytes) {
+  constexpr int64_t line_interval_ns = 10'000'000'000;
+  if (last_.wall_ns < next_large_actor_line_ns_)
+    return;
+  next_large_actor_line_ns_ = last_.wall_ns + line_interval_ns;
+  warn("event=actor_large actor=" + json_codec::quoted(kind_ + "/" + std::string{actor})
+       + " bytes=" + std::to_string(bytes) + " limit=" + std::to_string(actor_state_bytes_max));
 }
 
 result<void> shard_machine::admit(const invocation& x, effects& asked, size_t state_bytes) const {
@@ -143,7 +185,7 @@ result<void> shard_machine::admit(const invocation& x, effects& asked, size_t st
     return error{errc::machine_busy,
                  "too many messages are waiting for actors that don't accept them, the first for "
                    + effects_.first_receiver()};
-  return admit_messages(asked);
+  return admit_messages(asked, x.actor);
 }
 
 void shard_machine::store(const std::string& key, const tables::record_table::value& before,
@@ -151,9 +193,11 @@ void shard_machine::store(const std::string& key, const tables::record_table::va
   if (std::exchange(written_format_, format_) != format_)
     format_history_ = rng::mix(rng::mix(format_history_ ^ format_) ^ last_.index.value());
   actors_ = actors_ + (after ? 1 : 0) - (before ? 1 : 0);
+  count_large_actors(before ? before->size() : 0, after ? after->size() : 0);
   messages_->table().replace(key, before, std::move(after));
   if (gauge_) {
     gauge_->actors.store(actors_, std::memory_order_relaxed);
+    gauge_->large_actors.store(large_actors_, std::memory_order_relaxed);
     gauge_->commands.fetch_add(1, std::memory_order_relaxed);
   }
 }
@@ -169,7 +213,9 @@ void shard_machine::assign_effects(effects& asked, const std::string& actor) {
     const auto first_new = effects_.next_id();
     for (auto at = owned_.lower_bound({actor, 0}); at != owned_.end() && at->first == actor; ++at) {
       const auto id = at->second;
-      const auto& one = id >= first_new ? asked.asked().at(id - first_new) : *effects_.find(id);
+      const auto& one = id >= first_new
+                          ? *std::ranges::lower_bound(asked.asked(), id, {}, &effect::id)
+                          : *effects_.find(id);
       if (one.kind != effect::kind::send)
         cancelled.push_back(id);
     }
@@ -187,15 +233,24 @@ std::string shard_machine::forget_effect(uint64_t id) {
 }
 
 std::string shard_machine::evaluate(const invocation& x) const {
-  const auto state = load(messages_->table().find(key_of_actor(x.actor)));
+  const auto state = load(stored_state(x.actor));
   auto about = effects_for(x.actor, x);
   std::string result;
   x.row->run(state.get(), about, x.arguments, result);
   return result;
 }
 
+std::optional<std::string> shard_machine::stored_state(std::string_view actor) const {
+  return messages_->table().find(key_of_actor(actor));
+}
+
+std::optional<uint64_t> shard_machine::state_bytes(std::string_view actor) const {
+  const auto stored = stored_state(actor);
+  return stored ? std::optional<uint64_t>{stored->size()} : std::nullopt;
+}
+
 state_operations::pointer shard_machine::find_state(std::string_view actor) const {
-  const auto stored = messages_->table().find(key_of_actor(actor));
+  const auto stored = stored_state(actor);
   return stored ? load(stored) : nullptr;
 }
 
@@ -241,11 +296,14 @@ std::string shard_machine::describe() const {
 }
 
 std::unique_ptr<snapshot_view> shard_machine::take_view() const {
+  const auto version = layout_  ? traced_shard_snapshot_version
+                       : terms_ ? versioned_shard_snapshot_version
+                                : shard_snapshot_version;
   return std::make_unique<shard_view>(
-    messaging::encode(terms_ ? versioned_shard_snapshot_version : shard_snapshot_version,
-                      shard_.number, shard_.count, last_.index.value(), last_.term.value(),
+    messaging::encode(version, shard_.number, shard_.count, last_.index.value(), last_.term.value(),
                       last_.wall_ns, actors_, written_format_, format_history_, effects_, owners_)
-      + (terms_ ? messaging::encode(terms_->record) : ""),
+      + (terms_ ? messaging::encode(terms_->record) : "")
+      + (layout_ ? messaging::encode(save_layout()) : ""),
     messages_->take_view());
 }
 
@@ -260,28 +318,37 @@ result<void> shard_machine::restore(snapshot_source& from) {
   uint64_t term = 0;
   int64_t wall_ns = 0;
   upgrades::version_record record;
-  if (reader(version) || version == 0 || version > versioned_shard_snapshot_version)
+  std::string layout;
+  if (reader(version) || version == 0 || version > traced_shard_snapshot_version)
     return error{errc::version_mismatch, "it isn't a shard's, or a newer release has written it"};
   if (reader(shard.number, shard.count, index, term, wall_ns, actors_, written_format_,
              format_history_, effects_, owners_)
-      || (version == versioned_shard_snapshot_version && reader(record)) || !reader.at_end())
+      || (version >= versioned_shard_snapshot_version && reader(record))
+      || (version >= traced_shard_snapshot_version && reader(layout)) || !reader.at_end())
     return error{errc::malformed, "its head doesn't decode"};
   if (shard != shard_) // Its actors would seem to be gone.
     return error{errc::malformed, "it is one of the shard " + shard_name(kind_, shard)};
   if (auto restored = restore_version(record); !restored)
     return restored;
-  if (auto restored = messages_->restore(from); !restored)
+  if (auto restored = restore_layout(layout); !restored)
+    return restored;
+  large_actors_ = 0;
+  const auto count_large = [this](const tables::record& x) {
+    if (x.key.front() == static_cast<char>(messaging::key_space::actor))
+      count_large_actors(0, x.value.value_or("").size());
+  };
+  if (auto restored = messages_->restore(from, count_large); !restored)
     return restored;
   last_ = {index_t{index}, term_t{term}, wall_ns};
   changes_.reset();
   owned_.clear();
   for (const auto& [id, actor] : owners_)
     owned_.emplace(actor, id);
-  if (tells_.on_effects)
-    tells_.on_effects({});
-  publish();
-  if (gauge_)
+  finish_restore();
+  if (gauge_) {
     gauge_->actors = actors_;
+    gauge_->large_actors = large_actors_;
+  }
   return {};
 }
 

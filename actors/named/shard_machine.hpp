@@ -27,17 +27,25 @@ private:
   [[nodiscard]] std::string evaluate(const invocation& x) const override;
   [[nodiscard]] state_operations::pointer find_state(std::string_view actor) const override;
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const override;
+  [[nodiscard]] std::optional<std::string> stored_state(std::string_view actor) const override;
+  [[nodiscard]] std::optional<uint64_t> state_bytes(std::string_view actor) const override;
+  [[nodiscard]] bool has_name(std::string_view actor) const override;
+  result<void> erase_actor(const std::string& actor) override;
+  void assign_effects(effects& asked, const std::string& actor) override;
   std::string forget_effect(uint64_t id) override;
   [[nodiscard]] uint64_t digest_format() const override { return format_history_; }
   void reset_new_fields(const type_versions& limits, bool is_first) override;
   void on_version_change() override { format_ = state_format(); }
 
-  [[nodiscard]] bool has_name(std::string_view actor) const;
   [[nodiscard]] state_operations::pointer load(const tables::record_table::value& stored) const;
   /// Whether the outcome of a handler may become a part of the state.
   [[nodiscard]] result<void> admit(const invocation& x, effects& asked, size_t state_bytes) const;
-  /// Notes whose the new effects are, and cancels only those of this actor.
-  void assign_effects(effects& asked, const std::string& actor);
+  /// Adds the outcome of a handler to the replicated state.
+  void commit(const invocation& x, const std::string& key,
+              const tables::record_table::value& before, tables::record_table::value after,
+              effects& asked);
+  void count_large_actors(size_t bytes_before, size_t bytes_after);
+  void note_large_actor(std::string_view actor, size_t bytes);
   void store(const std::string& key, const tables::record_table::value& before,
              tables::record_table::value after);
   [[nodiscard]] std::string list_names(std::string_view request) const;
@@ -45,6 +53,8 @@ private:
   std::string kind_;
   shard_id shard_;
   uint64_t actors_ = 0;
+  uint64_t large_actors_ = 0; ///< Those above half of the limit for a state.
+  int64_t next_large_actor_line_ns_ = 0;
   std::map<uint64_t, std::string> owners_;           ///< Of the effects, by their ids.
   std::set<std::pair<std::string, uint64_t>> owned_; ///< The same by actor.
   uint64_t format_;                                  ///< In which this program writes states.

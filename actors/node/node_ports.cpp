@@ -158,6 +158,17 @@ void node_ports::serve_control_api(control_handle control) {
   });
 }
 
+void node_ports::end_streams() {
+  if (actor_finder_)
+    actor_finder_->streams()->end_all();
+}
+
+void node_ports::await_streams(std::chrono::milliseconds limit) {
+  if (actor_finder_ && !actor_finder_->streams()->have_ended())
+    parts_.node->environment->wait_until([this] { return actor_finder_->streams()->have_ended(); },
+                                         limit);
+}
+
 void node_ports::close_admin_port() {
   if (admin_port_)
     admin_port_->close();

@@ -30,6 +30,9 @@ public:
   [[nodiscard]] bool has_started() const noexcept { return has_started_; }
 
   // The steps of a stop, in this order.
+  void end_streams();
+  /// Waits until the ends of the event streams have been sent.
+  void await_streams(std::chrono::milliseconds limit);
   void close_admin_port();
   void close_gateway();
   void release();

@@ -11,6 +11,7 @@
 #include "actors/node/startup/required_state.hpp"
 #include "actors/storage/gc.hpp"
 #include "actors/storage/log_fetcher.hpp"
+#include "actors/storage/progress_file.hpp"
 #include "actors/storage/snapshotter.hpp"
 #include "actors/storage/wal_writer.hpp"
 #include "persistence/disk/descriptors.hpp"
@@ -172,6 +173,7 @@ void node_runtime::spawn_services() {
   spawner_.spawn_dispatchers();
   storage->store = std::make_shared<const snapshot_store>(*stored_.directory, stored_.reader,
                                                           hash_cluster_name(node->options.cluster));
+  storage->progress = open_progress();
   collector_ = threads_.spawn_blocking<gc>(disk_hangs, threads_.start_thread("caucus.gc"),
                                            stored_.reader, node, storage, routing);
   // Constructed, not assigned: CAF 1.1 can't assign a handle with one message (typed_actor.hpp).
@@ -193,6 +195,19 @@ void node_runtime::spawn_services() {
   watch(pulse_, "pulse");
 }
 
+std::shared_ptr<progress_file> node_runtime::open_progress() const {
+  progress_file::setup how{.directory = stored_.directory,
+                           .boot = static_cast<uint32_t>(stored_.recovery.boot.value()),
+                           .program = progress_file::identify_program(),
+                           .accepted_changes = parts_.node->options.accepted_changes};
+  if (parts_.node->environment->is_cooperative) // Each simulated crash is a power failure.
+    how.program = how.boot;
+  for (const auto* groups : {&stored_.recovery.groups, &stored_.managed})
+    for (const auto& x : *groups)
+      how.stored_groups.insert(x.descriptor.group.value());
+  return std::make_shared<progress_file>(how);
+}
+
 void node_runtime::spawn_cluster() {
   if (parts_.peers->gate->speaks() < feature_level::directory)
     return;
@@ -208,6 +223,7 @@ void node_runtime::spawn_cluster() {
     .own_thread = threads_.start_thread("caucus.cluster"),
     .group_worker = threads_.consensus_home(0),
     .health_thread = threads_.start_thread("caucus.health"),
+    .comparer_thread = threads_.start_thread("caucus.compare"),
     .on_spawn = on_spawn,
     .plan = stored_.plan});
   spawner_.set_observer(cluster_.get());

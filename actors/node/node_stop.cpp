@@ -3,6 +3,7 @@
 #include "actors/cluster/service.hpp"
 #include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
+#include "actors/storage/progress_file.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
 
 #include <caf/send.hpp>
@@ -71,10 +72,12 @@ bool node_runtime::begin_stop() {
 void node_runtime::stop_groups(const stop_deadline& until) {
   if (!parts_.node->supervisor) // The start failed before any actor was there.
     return;
+  ports_.end_streams();
   hand_over(*parts_.node, parts_.routing->routes, parts_.reports->led,
             until.share(std::chrono::milliseconds::max()));
   caf::anon_send(parts_.node->supervisor, node_stopping{});
   groups_.drain(until);
+  ports_.await_streams(until.share(std::chrono::seconds{1}));
 }
 
 void node_runtime::stop_services() {
@@ -175,6 +178,8 @@ void node_runtime::release_all() {
   parts_.storage->wal = nullptr;
   parts_.storage->reader = nullptr;
   parts_.storage->snapshots = nullptr;
+  if (parts_.storage->progress)
+    parts_.storage->progress->close();
   collector_ = nullptr;
   for (const auto& outbox : spawner_.outboxes())
     outbox->release();

@@ -22,6 +22,10 @@ struct actor_gauge {
   std::atomic<uint64_t> undelivered{0};
   std::atomic<int64_t> oldest_sent_ns{0}; ///< By the log's time; 0 if nothing is undelivered.
   std::atomic<uint64_t> dead_letters{0};
+  std::atomic<uint64_t> timers{0};
+  std::atomic<uint64_t> paused_actors{0};
+  std::atomic<uint64_t> large_actors{0};       ///< Above half of the limit for a state.
+  std::atomic<int64_t> next_due_ns{INT64_MAX}; ///< The agenda has nothing before this log time.
   /// Its log shows that all nodes have spoken the feature level of messages.
   std::atomic<bool> has_level{false};
   std::atomic<bool> is_held{false}; ///< By a backup, as of the last entry.
@@ -33,6 +37,23 @@ struct actor_gauge {
     const auto sent_ns = oldest_sent_ns.load();
     return undelivered == 0 || sent_ns == 0 || sent_ns > wall_ns ? 0 : wall_ns - sent_ns;
   }
+
+  /// Keeps the number, and the first few names.
+  void set_paused(std::vector<std::string> names) {
+    constexpr size_t names_max = 20;
+    paused_actors = names.size();
+    names.resize(std::min(names.size(), names_max));
+    const std::lock_guard guard{mutex_};
+    paused_names_ = std::move(names);
+  }
+  [[nodiscard]] std::vector<std::string> paused_names() const {
+    const std::lock_guard guard{mutex_};
+    return paused_names_;
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::vector<std::string> paused_names_;
 };
 
 /// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.

@@ -21,8 +21,9 @@ struct group_gauge {
 
   std::atomic<raft::role> role{raft::role::follower};
   std::atomic<bool> has_failed{false};
-  std::atomic<bool> is_newcomer{true};  ///< It has no vote yet, or hasn't started.
-  std::atomic<bool> lacks_state{false}; ///< Its snapshots are damaged, and it waits for another.
+  std::atomic<bool> is_newcomer{true};   ///< It has no vote yet, or hasn't started.
+  std::atomic<bool> lacks_state{false};  ///< It waits for a snapshot to replace its state.
+  std::atomic<bool> has_replayed{false}; ///< It has executed what its log had when it was opened.
   std::atomic<bool> is_counted_as_led{false};
   std::atomic<uint64_t> generation{0};
   std::atomic<uint64_t> term{0};

@@ -29,7 +29,7 @@ struct replica_fault {
 struct replica_facts {
   /// The facts that a healthy replica doesn't have.
   struct trouble {
-    replica_fault fault{};
+    replica_fault fault{};         ///< A text without a code says how the replica's state differs.
     std::vector<node_id> silent{}; ///< Leader: the members that don't answer.
     std::vector<node_id> behind{}; ///< Leader: those that lack what was committed a while ago.
 
@@ -54,6 +54,9 @@ struct replica_facts {
     return troubles ? *troubles : none;
   }
   [[nodiscard]] bool has_failed() const { return get_troubles().fault.code != errc::none; }
+  [[nodiscard]] bool is_differing() const {
+    return !has_failed() && !get_troubles().fault.text.empty();
+  }
 
   friend bool operator==(const replica_facts& a, const replica_facts& b) {
     const auto plain = [](const replica_facts& x) {

@@ -8,6 +8,7 @@
 #include "actors/reports/member_news.hpp"
 #include "actors/reports/replica_table.hpp"
 #include "actors/reports/shared_configurations.hpp"
+#include "actors/reports/trace_board.hpp"
 #include "base/generation.hpp"
 
 namespace caucus {
@@ -17,6 +18,7 @@ struct report_context {
   group_board board;
   group_board catalog_board; ///< The catalog's replica, which isn't shown among the groups.
   std::shared_ptr<actor_board> actors = std::make_shared<actor_board>(); ///< Shared with machines.
+  std::shared_ptr<trace_board> traces = std::make_shared<trace_board>(); ///< Likewise.
   replica_table replicas;
   shared_configurations configurations; ///< The members in these reports.
   unready_groups unready;

@@ -54,12 +54,12 @@ public:
   [[nodiscard]] persistence::log_reader& log() const noexcept { return *log_; }
   [[nodiscard]] cluster_id cluster() const noexcept { return cluster_; }
 
-private:
   [[nodiscard]] persistence::snapshot_header header_of(const snapshot_group& group,
                                                        const raft::snapshot_boundary& at,
                                                        int64_t wall_ns,
                                                        persistence::snapshot_uid uid) const;
 
+private:
   persistence::directory& directory_;
   std::shared_ptr<persistence::log_reader> log_;
   cluster_id cluster_;

@@ -1,5 +1,6 @@
 #include "actors/storage/snapshotter.hpp"
 
+#include "actors/storage/diverged_state.hpp"
 #include "actors/workers/thrown.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
 
@@ -83,10 +84,18 @@ void snapshotter::on_make(const snapshot_make& x) {
   uint64_t written = 0;
   const auto make = [&]() -> result<made_snapshot> {
     try { // The application's code writes its state.
-      return store_->make(x.plan, persistence::snapshot_uid{uids_.next() | 1}, [&](uint64_t bytes) {
+      const auto& plan = x.plan;
+      const persistence::snapshot_uid uid{uids_.next() | 1};
+      const auto pace = [&](uint64_t bytes) {
         written += bytes;
         keep_pace(bytes);
-      });
+      };
+      if (!plan.is_set_aside)
+        return store_->make(plan, uid, pace);
+      const auto kept = write_diverged_state(
+        store_->directory(), store_->header_of(plan.group, plan.at, plan.wall_ns, uid), *plan.image,
+        pace);
+      return kept ? result{made_snapshot{}} : kept.reason();
     } catch (...) {
       return error{errc::machine_failed, "writing the state: " + describe_thrown()};
     }

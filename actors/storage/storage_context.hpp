@@ -6,6 +6,7 @@
 
 namespace caucus {
 
+class progress_file;
 class snapshot_store;
 
 /// The actors that use the node's disk, and what they report about it.
@@ -14,6 +15,7 @@ struct storage_context {
   log_reader_actor reader;
   snapshotter_actor snapshots;
   std::shared_ptr<const snapshot_store> store;
+  std::shared_ptr<progress_file> progress;
   storage_room room;
   snapshot_transfers transfers;
 };

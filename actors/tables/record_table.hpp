@@ -4,6 +4,7 @@
 #include "caucus/snapshot.hpp"
 
 #include <functional>
+#include <map>
 #include <unordered_map>
 
 namespace caucus::tables {
@@ -13,11 +14,16 @@ struct key_hash : std::hash<std::string_view> {
   using is_transparent = void;
 };
 
+/// Changes of keys from this one on are kept in order, for key spaces that are scanned often.
+inline constexpr std::string_view first_ordered_key = "p";
+
 /// What a table has at one moment. A copy shares the runs, and stays as it is.
 struct table_content {
   /// The newest changes. No value: the key is erased. Not sorted, because a tree costs each command
   /// a dozen cache misses, and only merges need the order.
   std::unordered_map<std::string, std::optional<std::string>, key_hash, std::equal_to<>> changes;
+  /// The same for the keys from `first_ordered_key` on.
+  std::map<std::string, std::optional<std::string>, std::less<>> ordered_changes;
   std::vector<run_ptr> runs; ///< The oldest and largest first.
 
   /// Visits the newest record of each key that isn't below `from`, also if it says "erased", until
@@ -34,9 +40,11 @@ struct table_content {
 class record_table {
 public:
   using value = std::optional<std::string>;
+  using record_visitor = std::function<void(const record&)>;
 
-  /// Without a scratch space all records stay in memory.
-  explicit record_table(std::shared_ptr<scratch_space> space);
+  /// Without a scratch space all records stay in memory. A table that `may_stay_small` takes its
+  /// share of the memory only when it grows, so thousands of such tables don't starve the others.
+  explicit record_table(std::shared_ptr<scratch_space> space, bool may_stay_small = false);
   ~record_table();
   record_table(const record_table&) = delete;
   record_table& operator=(const record_table&) = delete;
@@ -48,9 +56,15 @@ public:
   void scan(std::string_view from,
             const std::function<bool(std::string_view, std::string_view)>& visit) const;
 
+  /// The same for the keys with a prefix. It ends at the first other key, even an erased one.
+  void scan_prefix(std::string_view prefix,
+                   const std::function<bool(std::string_view, std::string_view)>& visit,
+                   std::string_view from = {}) const;
+
   [[nodiscard]] const table_content& content() const noexcept { return content_; }
-  /// Replaces all records by those that `table_content::write` has written.
-  result<void> restore(snapshot_source& from);
+  /// Replaces all records by those that `table_content::write` has written, and shows
+  /// each of them to `visit`.
+  result<void> restore(snapshot_source& from, const record_visitor& visit = {});
 
   [[nodiscard]] uint64_t size() const noexcept { return size_; }
   [[nodiscard]] uint64_t digest() const noexcept { return digest_; }
@@ -58,11 +72,15 @@ public:
   [[nodiscard]] uint64_t file_bytes() const noexcept;
 
 private:
+  template <class Changes>
+  void add_change(Changes& changes, std::string_view key, value after);
   /// Moves the changes into a run, together with the runs that aren't much larger.
   result<void> flush();
+  void take_share();
   [[nodiscard]] bool may_be_in_runs(std::string_view key) const;
 
   std::shared_ptr<scratch_space> space_;
+  bool has_share_ = false;
   table_content content_;
   uint64_t size_ = 0;
   uint64_t digest_ = 0;

@@ -1,14 +1,17 @@
 #include "actors/upgrades/group_version.hpp"
 
+#include "actors/message_state/formats.hpp"
+
 namespace caucus::upgrades {
 
 result<terms_ptr> group_version::switch_to(const version_record& record) {
   const auto& on_demand = registry_->how_.on_demand;
   std::unique_lock guard{registry_->mutex_};
-  if (const auto why = why_older(program(), record); !why.empty()) {
+  if (auto refusal = program_registry::describe_refusal(key(), *entry_->own, record);
+      !refusal.empty()) {
     // Not adopted: one group from another cluster's backup must not stop all others of its kind.
     entry_->unreadable_version = record.program.version;
-    return error{errc::version_mismatch, program_registry::describe_refusal(key(), why)};
+    return error{errc::version_mismatch, std::move(refusal)};
   }
   const auto switches = registry_->switches();
   if (record.serial != 0)
@@ -25,6 +28,36 @@ result<terms_ptr> group_version::switch_to(const version_record& record) {
   if (on_demand && registry_->switches() != switches) // The coordinator makes that durable.
     on_demand({});
   return terms;
+}
+
+result<layout_ptr> group_version::accept_layout(std::string recorded) {
+  const auto& own = *entry_->own;
+  if (!recorded.empty())
+    if (const auto checked = registry_->check_layout(key(), own, recorded); !checked)
+      return checked.reason();
+  const bool is_own = recorded == *own.encoded_layout;
+  // A change that an operator has accepted is recorded only at a switch. Before, it would stop the
+  // nodes that still run the old program.
+  is_layout_current_ =
+    is_own
+    || (!recorded.empty() && !registry_->how_.accepted_changes.empty()
+        && !why_misread(messaging::decode<program_layout>(recorded), own.layout, {}).empty());
+  has_layout_ = true;
+  if (!is_own)
+    return std::make_shared<const std::string>(std::move(recorded));
+  registry_->adopt_layout(key(), own.encoded_layout);
+  return own.encoded_layout;
+}
+
+bool group_version::lacks_layout() const noexcept {
+  return registry_->records_layouts() && entry_->agreed_id != 0 && !is_given_up_
+         && (!has_layout_
+             || (!is_layout_current_ && !entry_->is_limited && !omits_layout_
+                 && entry_->agreed_id == in_force_id_));
+}
+
+std::string group_version::layout_to_record() const {
+  return entry_->is_limited || omits_layout_ ? std::string{} : *entry_->own->encoded_layout;
 }
 
 bool group_version::is_behind() const {

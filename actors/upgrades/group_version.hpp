@@ -20,7 +20,12 @@ public:
   /// The machine has executed a switch, or loaded a snapshot with this record. Refused if this
   /// program is too old for it.
   result<terms_ptr> switch_to(const version_record& record);
+  /// The machine has found this layout in its log or snapshot; it may be empty. Refused if this
+  /// program would misread the group's data.
+  result<layout_ptr> accept_layout(std::string recorded);
   void note_dropped_effect() noexcept { entry_->has_dropped = true; }
+  void note_discarded_write() noexcept { entry_->has_discarded = true; }
+  [[nodiscard]] bool has_discarded_write() const noexcept { return entry_->has_discarded; }
 
   /// The usual case: requests pass as they are. Takes no lock.
   [[nodiscard]] bool is_settled() const noexcept {
@@ -41,6 +46,12 @@ public:
   [[nodiscard]] bool has_older_node() const noexcept { return entry_->has_older_node; }
 
   // For the coordinator.
+  /// Whether the group has to record this program's layout, or any layout for the first time.
+  [[nodiscard]] bool lacks_layout() const noexcept;
+  /// Empty unless this program is the agreed one, because a new program may still be withdrawn.
+  [[nodiscard]] std::string layout_to_record() const;
+  /// The log doesn't take an entry with the layout. Returns false if that was known.
+  bool omit_layout() noexcept { return !omits_layout_.exchange(true); }
   /// Whether commands have waited since the last call.
   bool take_demand() noexcept { return is_demanded_.exchange(false); }
   /// Whether the last attempt to switch has failed, mostly for want of a leader.
@@ -61,6 +72,9 @@ private:
   std::atomic<bool> is_demanded_{false};
   std::atomic<bool> is_stalled_{false};
   std::atomic<bool> is_given_up_{false};
+  std::atomic<bool> has_layout_{false};
+  std::atomic<bool> is_layout_current_{false};
+  std::atomic<bool> omits_layout_{false};
 };
 
 } // namespace caucus::upgrades

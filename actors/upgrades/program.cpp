@@ -61,17 +61,44 @@ bool is_later(const version_record& a, const version_record& b) {
 } // namespace
 
 program_schema schema_of(const handler_table& table) {
-  program_schema found;
+  program_schema found{.types = types_used_by(table)};
   found.version =
     std::max({uint32_t{1}, table.version, table.state.list_types(found.types, nullptr)});
-  for (const auto& row : table.rows) {
+  for (const auto& row : table.rows)
     found.handlers.insert(row.id);
-    for (const auto* value : {&row.versioned_arguments, &row.versioned_result})
-      for (const auto& [name, version] : value->types)
-        note_version(found.types, name, version);
-  }
   add_sent_messages(found);
   return found;
+}
+
+type_versions types_used_by(const handler_table& table) {
+  type_versions found;
+  table.state.list_types(found, nullptr);
+  for (const auto& row : table.rows)
+    for (const auto* value : {&row.versioned_arguments, &row.versioned_result})
+      for (const auto& [name, version] : value->types)
+        note_version(found, name, version);
+  return found;
+}
+
+bool differ_only_elsewhere(const program_schema& a, const program_schema& b,
+                           const type_versions& used) {
+  const auto own_part = [&](program_schema x) {
+    x.sent.clear();
+    std::erase_if(x.types, [&](const auto& type) { return !used.contains(type.first); });
+    return x;
+  };
+  return own_part(a) == own_part(b);
+}
+
+std::vector<std::string> sent_message_names() {
+  auto& all = all_sent();
+  const std::lock_guard guard{all.mutex};
+  type_versions unused;
+  std::vector<std::string> names;
+  names.reserve(all.descriptions.size());
+  for (const auto describe : all.descriptions)
+    names.push_back(describe(unused));
+  return names;
 }
 
 program_schema common_part(const program_schema& a, const program_schema& b) {

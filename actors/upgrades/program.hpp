@@ -40,6 +40,16 @@ auto inspect(F& f, version_record& x) {
 
 /// Precondition: the state doesn't keep itself.
 program_schema schema_of(const handler_table& table);
+/// The versioned types of the table's state, arguments and results. Its schema also has those of
+/// the messages that any handler of the program sends.
+type_versions types_used_by(const handler_table& table);
+/// Whether two schemas differ only in messages and types that may belong to other kinds.
+bool differ_only_elsewhere(const program_schema& a, const program_schema& b,
+                           const type_versions& used);
+
+/// The names of the messages that any handler of this program sends.
+std::vector<std::string> sent_message_names();
+
 /// What both programs can do.
 program_schema common_part(const program_schema& a, const program_schema& b);
 /// The record of the switch from `before` to `program`.

@@ -1,5 +1,6 @@
 #include "actors/upgrades/program_registry.hpp"
 
+#include "actors/message_state/formats.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "actors/workers/thrown.hpp"
 
@@ -10,22 +11,54 @@ namespace {
 constexpr size_t reports_in_page_max = 64;
 constexpr size_t unswitched_keys_max = 256;
 
+std::string describe_key(const std::string& key) {
+  return (is_own_actor_key(key) ? "the actor '" + key.substr(2) : "the kind '" + key) + "'";
+}
+
+program_registry::own_program_ptr derive_program(const handler_table& table) {
+  auto own = std::make_shared<program_registry::own_program>();
+  own->schema = std::make_shared<const program_schema>(schema_of(table));
+  own->used_types = types_used_by(table);
+  own->layout = layout_of(table);
+  own->encoded_layout = std::make_shared<const std::string>(messaging::encode(own->layout));
+  return own;
+}
+
 } // namespace
 
-std::string program_registry::describe_refusal(const std::string& key, const std::string& why) {
+std::string program_registry::describe_refusal(const std::string& key, const own_program& own,
+                                               const version_record& record) {
+  const auto why = why_older(*own.schema, record);
+  if (why.empty())
+    return {};
+  const bool is_elsewhere = differ_only_elsewhere(*own.schema, record.program, own.used_types);
   return "this program is too old for "
-         + (is_own_actor_key(key) ? "the actor '" + key.substr(2) : "the kind '" + key)
-         + "': " + why + "; start the newer program";
+         + (is_elsewhere ? "the messages that the cluster's actors send" : describe_key(key)) + ": "
+         + why + "; start the newer program";
+}
+
+result<void> program_registry::check_layout(const std::string& key, const own_program& own,
+                                            std::string_view recorded) const {
+  if (recorded == *own.encoded_layout)
+    return {};
+  const auto layout = messaging::try_decode<program_layout>(recorded);
+  if (!layout)
+    return error{errc::malformed,
+                 "the recorded layout of " + describe_key(key) + " doesn't decode"};
+  if (const auto why = why_misread(*layout, own.layout, how_.accepted_changes); !why.empty())
+    return error{errc::version_mismatch,
+                 "this program would misread the data of " + describe_key(key) + ": " + why};
+  return {};
 }
 
 result<void> program_registry::enter(const std::string& key, const handler_table& table) {
   if (table.state.list_types == nullptr)
     return {};
   std::unique_lock guard{mutex_};
-  auto& schema = schemas_[{table.rows.data(), table.version}];
+  auto& own = own_programs_[{table.rows.data(), table.version}];
   try { // The application's constructors, and its `inspect`.
-    if (!schema)
-      schema = std::make_shared<const program_schema>(schema_of(table));
+    if (!own)
+      own = derive_program(table);
   } catch (...) {
     return error{errc::machine_failed, "its state can't be made or written: " + describe_thrown()};
   }
@@ -33,9 +66,15 @@ result<void> program_registry::enter(const std::string& key, const handler_table
   if (x.program) // Whoever opens a name again with another type is refused elsewhere.
     return {};
   const auto& record = x.agreed->record;
-  if (const auto why = why_older(*schema, record); !why.empty())
-    return error{errc::version_mismatch, describe_refusal(key, why)};
-  x.program = schema;
+  if (auto refusal = describe_refusal(key, *own, record); !refusal.empty())
+    return error{errc::version_mismatch, std::move(refusal)};
+  if (x.recorded_layout)
+    if (auto checked = check_layout(key, *own, *x.recorded_layout); !checked)
+      return checked;
+  x.own = own;
+  x.program = own->schema;
+  if (how_.on_demand && record.serial != 0)
+    x.unproven = "this node is starting";
   x.table = table;
   x.is_deciding = how_.on_demand != nullptr;
   set_agreed(x, record);
@@ -84,10 +123,15 @@ void program_registry::set_agreed(entry& x, version_record record) {
   x.is_limited = is_limited;
   if (!is_limited) {
     undecided_.erase(x.key);
-    x.is_deciding = x.has_older_node = x.has_dropped = false;
+    x.is_deciding = x.has_older_node = x.has_dropped = x.has_discarded = false;
+    x.unproven.clear();
   } else if (id != 0) {
     undecided_.insert(x.key);
   }
+  note_report_changed(x);
+}
+
+void program_registry::note_report_changed(entry& x) {
   by_revision_.erase(x.revision);
   by_revision_.emplace(x.revision = ++revision_, &x);
 }
@@ -129,6 +173,32 @@ void program_registry::set_unswitched(std::map<std::string, uint64_t> counts) {
   unswitched_ = std::move(counts);
 }
 
+void program_registry::set_unproven(const std::string& key, std::string reason) {
+  const std::lock_guard guard{mutex_};
+  auto& x = entry_of(key);
+  if (!x.is_limited) // The switch has happened meanwhile.
+    return;
+  if (x.unproven.empty() != reason.empty())
+    note_report_changed(x);
+  x.unproven = std::move(reason);
+}
+
+void program_registry::adopt_layout(const std::string& key, layout_ptr layout) {
+  const std::lock_guard guard{mutex_};
+  auto& recorded = entry_of(key).recorded_layout;
+  if (recorded != layout && (!recorded || *recorded != *layout))
+    ++changes_;
+  recorded = std::move(layout);
+}
+
+void program_registry::begin_recording_layouts() {
+  if (records_layouts_.exchange(true))
+    return;
+  const std::lock_guard guard{mutex_};
+  for (const auto& [key, x] : entries_)
+    changed_groups_.insert(changed_groups_.end(), x.groups.begin(), x.groups.end());
+}
+
 program_page program_registry::answer(const program_query& x) const {
   const std::lock_guard guard{mutex_};
   program_page page{.process = how_.process,
@@ -139,7 +209,8 @@ program_page program_registry::answer(const program_query& x) const {
   for (; next != by_revision_.end() && page.reports.size() < reports_in_page_max; ++next) {
     const auto& one = *next->second;
     page.reports.push_back(
-      {one.key, one.program ? std::optional{*one.program} : std::nullopt, one.agreed->record});
+      {one.key, one.program && one.unproven.empty() ? std::optional{*one.program} : std::nullopt,
+       one.agreed->record});
   }
   page.has_more = next != by_revision_.end();
   if (page.has_more)
@@ -148,7 +219,8 @@ program_page program_registry::answer(const program_query& x) const {
 }
 
 program_registry::status program_registry::status_of(const entry& x) {
-  return {x.key, x.program, x.agreed, x.has_dropped, x.unreadable_version};
+  return {x.key, x.program,         x.agreed,        x.has_dropped, x.unreadable_version,
+          x.own, x.recorded_layout, x.has_discarded, x.unproven};
 }
 
 std::optional<program_registry::status> program_registry::find(const std::string& key) const {

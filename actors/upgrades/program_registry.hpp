@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/upgrades/layout.hpp"
 #include "actors/upgrades/upgrade_rule.hpp"
 #include "actors/upgrades/version_terms.hpp"
 #include "base/result.hpp"
@@ -60,12 +61,22 @@ class program_registry : public std::enable_shared_from_this<program_registry> {
 public:
   using schema_ptr = std::shared_ptr<const program_schema>;
 
+  /// What is derived once from the handlers of this node's program.
+  struct own_program {
+    schema_ptr schema;
+    type_versions used_types;
+    program_layout layout;
+    layout_ptr encoded_layout;
+  };
+  using own_program_ptr = std::shared_ptr<const own_program>;
+
   struct setup {
     uint64_t process = 0; ///< Random.
     bool defers = false;
     /// Wakes the coordinator, for one group if that is named. Called on any thread. Null: nobody
     /// decides, so nothing waits for a decision.
     std::function<void(const std::string& group)> on_demand{};
+    std::set<std::string> accepted_changes{};
   };
   /// One key, at one moment.
   struct status {
@@ -74,12 +85,16 @@ public:
     terms_ptr agreed;
     bool has_dropped = false;        ///< A handler has asked for a message that is too new.
     uint32_t unreadable_version = 0; ///< A group has data of this version, too new for the program.
+    own_program_ptr own{};           ///< Null like `program`.
+    layout_ptr recorded_layout{};    ///< Null if none is known.
+    bool has_discarded = false;      ///< A handler has written to a field that is too new.
+    std::string unproven{};          ///< See `set_unproven`.
   };
 
   explicit program_registry(setup how) : how_{std::move(how)} {}
 
-  /// This node's program runs the key's groups. Refused if it is older than the agreed version. A
-  /// state that keeps itself has no versions.
+  /// This node's program runs the key's groups. Refused if it is older than the agreed version, or
+  /// would misread their data. A state that keeps itself has no versions.
   result<void> enter(const std::string& key, const handler_table& table);
   /// For a replica that is being opened. Null if the key wasn't entered.
   std::shared_ptr<group_version> open(const std::string& key, const std::string& group);
@@ -91,6 +106,15 @@ public:
   /// `may_wait`: commands go on waiting for a verdict that isn't certain.
   void take_verdict(const std::string& key, const upgrade_verdict& x, bool may_wait);
   void set_unswitched(std::map<std::string, uint64_t> counts);
+  /// While `reason` isn't empty, the node's replicas haven't shown that they can run its new
+  /// program. Other nodes aren't told of that program meanwhile, so that none of them decides on
+  /// the switch.
+  void set_unproven(const std::string& key, std::string reason);
+  /// The layout with which this node has stored the key's data.
+  void adopt_layout(const std::string& key, layout_ptr layout);
+  /// The feature level is in force, so groups record their layouts from now on.
+  void begin_recording_layouts();
+  [[nodiscard]] bool records_layouts() const noexcept { return records_layouts_; }
 
   [[nodiscard]] program_page answer(const program_query& x) const;
   [[nodiscard]] std::optional<status> find(const std::string& key) const;
@@ -101,13 +125,14 @@ public:
   [[nodiscard]] bool has_undecided() const;
   /// The groups that were opened, or whose key has got another record, since the last call.
   std::vector<std::weak_ptr<group_version>> take_changed_groups();
-  /// Counts the changes of agreed records.
+  /// Counts the changes of agreed records and of recorded layouts.
   [[nodiscard]] uint64_t changes() const noexcept { return changes_; }
   /// Counts those that end the way back to an earlier program.
   [[nodiscard]] uint64_t switches() const noexcept { return switches_; }
 
-  /// What a program that is too old is told.
-  static std::string describe_refusal(const std::string& key, const std::string& why);
+  /// What a program that is too old is told. Empty if it can run the record.
+  static std::string describe_refusal(const std::string& key, const own_program& own,
+                                      const version_record& record);
 
 private:
   friend group_version;
@@ -115,6 +140,9 @@ private:
   struct entry {
     std::string key;
     schema_ptr program;
+    own_program_ptr own;
+    layout_ptr recorded_layout;
+    std::string unproven;
     handler_table table;
     terms_ptr agreed = std::make_shared<version_terms>();
     uint64_t revision = 0;
@@ -126,9 +154,14 @@ private:
     std::atomic<bool> is_deciding{false}; ///< Commands wait for a verdict.
     std::atomic<bool> has_older_node{false};
     std::atomic<bool> has_dropped{false};
+    std::atomic<bool> has_discarded{false};
   };
 
+  [[nodiscard]] result<void> check_layout(const std::string& key, const own_program& own,
+                                          std::string_view recorded) const;
+
   // These hold the lock.
+  void note_report_changed(entry& x);
   entry& entry_of(const std::string& key);
   void set_agreed(entry& x, version_record record);
   void adopt(entry& x, const version_record& record);
@@ -137,12 +170,13 @@ private:
   const setup how_;
   std::atomic<uint64_t> changes_{0};
   std::atomic<uint64_t> switches_{0};
+  std::atomic<bool> records_layouts_{false};
   mutable std::mutex mutex_; ///< Guards what follows. Entries are never removed.
   std::map<std::string, entry> entries_;
   std::map<uint64_t, const entry*> by_revision_;
   std::set<std::string> undecided_;
   /// By the first row and the declared version, because thousands of own actors may have one type.
-  std::map<std::pair<const handler_row*, uint32_t>, schema_ptr> schemas_;
+  std::map<std::pair<const handler_row*, uint32_t>, own_program_ptr> own_programs_;
   std::vector<std::weak_ptr<group_version>> changed_groups_;
   std::map<std::string, uint64_t> unswitched_;
   uint64_t revision_ = 0;

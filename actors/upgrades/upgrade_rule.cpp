@@ -23,8 +23,8 @@ std::string describe_missing(std::span<const node_program> nodes) {
   return !silent.empty() ? silent
                          : nodes_that(
                            nodes, [](const node_program& x) { return x.program == nullptr; },
-                           " has replicas that its program doesn't open",
-                           " have replicas that their programs don't open");
+                           " has replicas that its program doesn't open, or hasn't replayed",
+                           " have replicas that their programs don't open, or haven't replayed");
 }
 
 /// Empty if all programs that are known are the same.

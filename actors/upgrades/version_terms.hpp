@@ -12,6 +12,9 @@ struct version_terms {
   bool limits_state = false; ///< The state has fields that the record's version lacks.
   /// A type of the state that this program can't write in the record's version, in words; or empty.
   std::string unwritable{};
+  /// Ids of messages that the record has only in the spelling of the other version of CAF.
+  std::set<uint32_t> respelled{};
+  std::set<uint32_t> respelled_sent{}; ///< The same for the messages that this program sends.
 
   static version_terms of(version_record record, const program_schema& program,
                           const handler_table& table);

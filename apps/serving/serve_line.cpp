@@ -64,6 +64,11 @@ void describe_beginnings(CLI::App& app, serve_line& line) {
     .add_option("--begin-anew", line.begin_anew,
                 "discard the data of a damaged group; the error message gives the value")
     ->type_name("GROUP@N");
+  app
+    .add_option(
+      "--accept-change", line.accept_change,
+      "accept changes of the program that were refused; the error messages give the codes")
+    ->type_name("CODE,…");
 }
 
 void describe_tls(CLI::App& app, serve_line& line) {
@@ -224,7 +229,8 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
        {std::pair{"admin", &line.admin}, std::pair{"log-level", &line.log_level},
         std::pair{"peer-transport", &line.peer_transport},
         std::pair{"tokens-file", &line.tokens_file},
-        std::pair{"allow-origins", &line.allow_origins}, std::pair{"zone", &line.zone}})
+        std::pair{"allow-origins", &line.allow_origins}, std::pair{"zone", &line.zone},
+        std::pair{"accept-change", &line.accept_change}})
     if (app.count(std::string{"--"} + name) > 0)
       or_throw(caucus::set_option(node, name, *text));
   for (auto peer : line.accept_directories)

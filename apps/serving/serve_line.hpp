@@ -27,6 +27,7 @@ struct serve_line {
   std::string data;
   std::vector<uint64_t> accept_directories;
   std::string begin_anew;
+  std::string accept_change;
   bool join = false;
   std::string join_at;
   std::string advertise;

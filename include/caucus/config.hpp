@@ -58,6 +58,7 @@ private:
   std::string listen_;
   uint64_t accept_directory_ = 0;
   std::string begin_anew_;
+  std::string accept_change_;
   std::string restore_;
   std::string restore_group_;
   bool force_new_cluster_ = false;

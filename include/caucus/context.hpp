@@ -44,7 +44,10 @@ public:
         std::chrono::nanoseconds{of_.wall_ns})};
   }
   /// The command was executed before: this replica starts and does again what its log has.
-  [[nodiscard]] bool is_replay() const noexcept { return of_.is_replay; }
+  [[nodiscard]] bool is_replay() const noexcept {
+    has_read_replay_ = true;
+    return of_.is_replay;
+  }
   /// The next of this command's random numbers. Not for secrets: who reads the log knows them.
   [[nodiscard]] uint64_t random() const noexcept { return random_.next(); }
   /// One below `bound`, which isn't 0.
@@ -57,6 +60,8 @@ public:
   [[nodiscard]] const type_versions* type_limits() const noexcept {
     return scope_ == nullptr ? nullptr : &scope_->limits;
   }
+  /// Whether the handler has called `is_replay`, so that its result may differ between replicas.
+  [[nodiscard]] bool has_read_replay() const noexcept { return has_read_replay_; }
 
 private:
   /// From the entry alone, and its time too: at the same index other groups draw other numbers, and
@@ -70,6 +75,7 @@ private:
   std::string_view name_;
   const version_scope* scope_ = nullptr;
   mutable rng random_;
+  mutable bool has_read_replay_ = false;
 };
 
 } // namespace caucus

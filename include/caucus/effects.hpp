@@ -13,6 +13,7 @@
 #include "caucus/context.hpp"
 #include "caucus/detail/handler_values.hpp"
 #include "caucus/detail/message_choice.hpp"
+#include "caucus/detail/timer_delay.hpp"
 
 #include <vector>
 
@@ -81,7 +82,7 @@ private:
 /// An actor is named by a text, which stays true when the leader changes: `HOST:PORT` of one that
 /// was published there, or the name (10 characters at most) of one in the registry of the leader's
 /// actor system. One that can't be reached for `proposal-timeout-ms` is given up: what was for it
-/// is dropped, and logged. So is one message to a replicated actor that has refused it for as long
+/// becomes a dead letter. So does one message to a replicated actor that has refused it for as long
 /// because too many of its own wait: two that are full of messages for each other would stay so.
 ///
 /// During an upgrade, a message that the group's version doesn't have yet is dropped, because the
@@ -133,13 +134,19 @@ public:
     handlers::note_sent<Ts...>();
     return add(effect::kind::send, std::move(to), {}, xs...);
   }
-  /// A command of this replicated actor, so much later, executed once.
+  /// A command of this replicated actor, so much later, executed once. A timer that would be due
+  /// after the year 2262 never comes.
   template <class... Ts>
   uint64_t after(std::chrono::nanoseconds delay, Ts... xs) {
-    using clock = std::chrono::system_clock;
-    return add(effect::kind::after, {}, time() + std::chrono::duration_cast<clock::duration>(delay),
-               xs...);
+    return add(effect::kind::after, {}, handlers::due_time(time(), delay), xs...);
   }
+  /// The same for other durations, whose conversion to nanoseconds could overflow.
+  template <class... Ts, class Rep, class Period>
+  requires(!std::is_same_v<std::chrono::duration<Rep, Period>, std::chrono::nanoseconds>) uint64_t
+    after(std::chrono::duration<Rep, Period> delay, Ts... xs) {
+    return after(handlers::clamp_delay(delay), std::move(xs)...);
+  }
+
   /// A command of this replicated actor, executed once when that actor is gone, or out of reach.
   template <class... Ts>
   uint64_t watch(std::string who, Ts... xs) {

@@ -29,6 +29,8 @@ public:
   virtual void role_changed(std::string_view group, const raft::soft_state& now) = 0;
 };
 
+class handler_probe;
+
 /// All that surrounds a node: files, network, time, threads. The default is the real thing; tests
 /// and simulations replace parts. Everything here outlives the node.
 struct node_environment {
@@ -65,6 +67,8 @@ struct node_environment {
   std::function<void()> on_waiting{};
   /// Ends that wait. By default: SIGTERM or SIGINT has come, and is blocked. May be null.
   std::function<bool()> is_interrupted{};
+  /// Set by `caucus::testing` to check that handlers are deterministic. Leave it null.
+  std::shared_ptr<handler_probe> probe{};
 };
 
 /// Real files, sockets, clocks and threads. All of it writes to `log`; null: to standard error. The

@@ -137,6 +137,9 @@ struct node_options {
   /// certificates that were issued for another program, by an authority that serves only the
   /// cluster.
   bool tls_requires_role = true;
+  /// Changes of the program that this node would otherwise refuse. Each refusal names its code,
+  /// such as `layout@N` or `replay@N`. A code never accepts a later change.
+  std::set<std::string> accepted_changes{};
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.
@@ -151,9 +154,9 @@ struct option_description {
 
 std::span<const option_description> option_table();
 
-/// Sets an option of the table, one of TLS, `join-at`, `advertise`, `admin`, `log-level`, `zone` or
-/// `peer-transport` by its name from text; the error names the option, the text and what is
-/// expected.
+/// Sets an option of the table, one of TLS, `join-at`, `advertise`, `admin`, `log-level`, `zone`,
+/// `accept-change` or `peer-transport` by its name from text; the error names the option, the text
+/// and what is expected.
 result<void> set_option(node_options& options, std::string_view name, std::string_view text);
 
 /// Parses `1=HOST:PORT,2=HOST:PORT,…`.

@@ -35,6 +35,9 @@ struct cluster_options {
   uint64_t seed = 1;
   /// Changes what the nodes are told (`snapshot_entries`, say).
   std::function<void(node_options&)> adjust{};
+  /// If a command's handler gives different outcomes on two nodes, or in a replay, the next call
+  /// that lets time pass throws `std::logic_error`. If there is no such call, the test aborts.
+  bool checks_determinism = true;
 };
 
 /// By node; of a node that isn't running its last one, which refuses.
@@ -131,6 +134,9 @@ public:
   void start(uint64_t node);
 
   void advance(std::chrono::milliseconds time);
+  /// Lets days or years pass quickly, by skipping the time in which no timer of a replicated actor
+  /// is due. Those timers come in order and on time. CAF's own timeouts don't count skipped time.
+  void jump(std::chrono::milliseconds time);
   /// Lets time pass until the condition holds; false if it doesn't within `limit`.
   bool run_until(const std::function<bool()>& condition,
                  std::chrono::milliseconds limit = std::chrono::minutes{1});

@@ -37,6 +37,11 @@ struct present {
   caf::error by_name(F& f) {
     return f.named(name != nullptr ? name : "", value, First == 1);
   }
+  template <class F>
+  caf::error describe_layout(F& f) {
+    return spelling::describe_field(f, name != nullptr ? name : "", value, First);
+  }
+
   static constexpr bool can_save(uint32_t) { return true; }
   template <class F>
   caf::error save(F& f, uint32_t version) {
@@ -58,6 +63,12 @@ struct gone {
   caf::error by_name(F&) {
     return {};
   }
+  template <class F>
+  caf::error describe_layout(F& f) {
+    T old{};
+    return spelling::describe_field(f, "", old, First, End);
+  }
+
   /// A made-up value would destroy the data that `take` has converted.
   static constexpr bool can_save(uint32_t version) {
     return version < First || version >= End || !std::is_null_pointer_v<Give>;
@@ -107,6 +118,27 @@ caf::error save(F& f, Field& x, [[maybe_unused]] uint32_t version) {
     return x.save(f);
 }
 
+template <class Field, class F>
+concept knows_its_versions = requires(Field& x, F& f) {
+  x.describe_layout(f);
+};
+
+/// With a field of the program's own making, only the newest version can be described.
+template <uint32_t Version, class F, class... Fields>
+[[gnu::cold]] caf::error describe_layout(F& f, const char* name, Fields&... fields) {
+  [[maybe_unused]] const auto describe = [&f]<class Field>(Field& x) {
+    if constexpr (knows_its_versions<Field, F>)
+      return x.describe_layout(f);
+    else
+      return versions::save(f, x, Version);
+  };
+  f.layout()->begin_versioned(name, (knows_its_versions<Fields, F> && ...) ? 1 : Version, Version);
+  caf::error failed;
+  static_cast<void>((... || static_cast<bool>(failed = describe(fields))));
+  f.layout()->end();
+  return failed;
+}
+
 /// `FollowsGroup`: the group's version decides which version of the type is written.
 template <uint32_t Version, bool FollowsGroup, class F, class... Fields>
 spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
@@ -117,6 +149,9 @@ spelling::inspect_result<F> walk(F& f, const char* name, Fields&... fields) {
     static_cast<void>((... || static_cast<bool>(failed = fields.by_name(f))));
     return failed;
   } else if constexpr (spelling::is_saving<F>) {
+    if constexpr (spelling::describes_layouts<F>)
+      if (f.layout() != nullptr)
+        return versions::describe_layout<Version>(f, name, fields...);
     auto version = Version;
     if constexpr (FollowsGroup && requires { f.version_limit(name, version); }) {
       if (const auto limit = f.version_limit(name, Version); (can_save<Fields>(limit) && ...))

@@ -99,7 +99,7 @@ caucus_e2e_test(member_rounds TIMEOUT 240 COMMAND ${member_rounds} --transfers $
                 --seed 1 --untimed)
 caucus_e2e_test(demo TIMEOUT 240 COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo.py --increments ${changes}000
                 --program $<TARGET_FILE:caucus-counter>)
-foreach(program bank_client poison_node two_counters fragile_counter placed_node accounts_load)
+foreach(program bank_client poison_node two_counters fragile_counter placed_node accounts_load faulty_node)
   add_executable(${program} ${program}.cpp)
   caucus_unit(${program} all UNOPTIMIZED)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
@@ -125,6 +125,7 @@ caucus_e2e_test(store_rounds TIMEOUT 240 COMMAND ${store_rounds} --seconds 10 --
 caucus_e2e_test(cluster TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_test.py)
 caucus_e2e_test(balance TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/balance_test.py)
 caucus_e2e_test(program_upgrade TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/program_upgrade_test.py)
+caucus_e2e_test(mistakes TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mistakes_test.py)
 caucus_e2e_test(founding TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/founding_test.py)
 set(disk_loss_rounds ${CMAKE_CURRENT_SOURCE_DIR}/disk_loss_rounds.py)
 caucus_e2e_test(disk_loss_rounds TIMEOUT 300 COMMAND ${disk_loss_rounds} --seconds 10 --groups 24 --seed 1)

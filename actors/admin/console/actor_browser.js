@@ -36,6 +36,20 @@ function show_choices(section, rows, choices, chosen) {
   }
 }
 
+/** Turns the answer of /v1/kinds/KIND/inspect into lines of text. */
+function actor_facts(actor) {
+  const due = x => x.due_ms === null ? "never due" : `due at ${new Date(x.due_ms).toLocaleString("en-GB")}`;
+  return [
+    `${format_bytes(actor.state_bytes)}, ${count(actor.timer_count, "timer")}, ${count(actor.parked, "parked message")}, `
+      + `${count(actor.dead_letter_count, "dead letter")} in ${actor.group}`,
+    ...actor.is_complete ? [] : ["Not everything could be counted, so these numbers may be too low."],
+    ...actor.is_paused ? [`Paused, because ${actor.pause_reason}.`] : [],
+    ...actor.undelivered.map(x => `${count(x.count, "message")} waiting for ${x.to}`),
+    ...actor.timers.map(x => `Timer ${x.id}: ${x.message}, ${due(x)}`),
+    ...actor.dead_letters.map(x => `Dead letter ${x.id}: ${x.message} from ${x.from} to ${x.to}: ${x.reason}`),
+  ];
+}
+
 class actor_browser {
   #kinds_section = by_id("kinds");
   #names_section = by_id("names");
@@ -51,6 +65,7 @@ class actor_browser {
     addEventListener("hashchange", () => this.#choose());
     poll(5000, () => this.#refresh_kinds());
     poll(1000, () => this.#refresh_state());
+    poll(1000, () => this.#refresh_facts());
     // A list of names takes a query to every shard, so it is refreshed less often.
     const refresh_names = poll(5000, () => this.#refresh_names());
     this.#pager = new pager(this.#names_section, actors_per_page, refresh_names);
@@ -71,7 +86,8 @@ class actor_browser {
       part(this.#names_section, "search").hidden = kind === undefined;
       fill(this.#names_section, {notice: kind === undefined ? "Choose a kind." : "Loading\u2026"});
     }
-    this.#chosen = {kind, name, next_read_ms: 0};
+    this.#chosen = {kind, name, next_read_ms: 0, next_inspection_ms: 0};
+    set_list(part(this.#actor_section, "facts"), []);
     part(this.#actor_section, "state").hidden = true;
     fill(this.#actor_section, {
       title: name === undefined ? "State" : `${kind}/${name}`,
@@ -123,6 +139,19 @@ class actor_browser {
     else
       this.#pager.hide();
     this.#show_lists();
+  }
+
+  async #refresh_facts() {
+    const chosen = this.#chosen;
+    const began_ms = performance.now();
+    if (chosen.name === undefined || began_ms < chosen.next_inspection_ms)
+      return;
+    const {body, problem} = await try_fetch_json(
+      `${kind_path(chosen.kind)}/inspect?name=${encodeURIComponent(chosen.name)}`, actor_request_timeout_ms);
+    // Counting delays the group's commands, so it gets a twentieth of the time at most.
+    chosen.next_inspection_ms = body ? began_ms + 20 * (performance.now() - began_ms) : 0;
+    if (chosen === this.#chosen)
+      set_list(part(this.#actor_section, "facts"), body ? actor_facts(body) : [`Its timers and messages are unknown. ${problem}`]);
   }
 
   async #refresh_state() {

@@ -141,6 +141,11 @@ function verdict_of(status, unready, overview) {
   const counts = (...verdicts) => faults_of_health(status.health, ...verdicts).map(as_fault);
   const warnings = (status.warnings ?? []).slice(0, named_max).map(x => as_fault(`${capitalized(x)}.`));
   const faults = [...counts("lost", "unavailable"), ...groups, ...nodes, ...counts("degraded"), ...warnings];
+  // The status warns only of this node's replicas, and the totals cover the whole cluster.
+  if (faults.length === 0)
+    for (const [field, noun] of [["dead_letters", "dead letter"], ["paused_actors", "paused actor"]])
+      if (overview?.totals[field] > 0)
+        faults.push(as_fault(`The cluster has ${count(overview.totals[field], noun)}.`));
   const is_good = faults.length === 0;
   if (is_good) {
     const size = `${count(status.nodes.length, "node")}, ${group_total_of(status, overview)}.`;

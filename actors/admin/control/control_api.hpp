@@ -18,6 +18,7 @@ class service;
 ///     POST /v1/groups/NAME/transfer, step-down, snapshot, members
 ///     POST /v1/groups/NAME/retry-dead-letters, discard-dead-letters; GET …/dead-letters
 ///     POST /v1/groups/NAME/hold-messages, renew-hold, release-messages
+///     POST /v1/groups/NAME/pause-actor, resume-actor, erase-actor, discard-state
 ///     POST /v1/groups/NAME/begin, configure, close, delete, hold, release
 ///     POST /v1/groups/NAME/recover, upload, restore; GET /v1/groups/NAME/recover
 ///     POST /v1/nodes/ID/drain, leave, remove, keep, cancel-stop
@@ -68,6 +69,8 @@ private:
   bool serve_cluster(const http::exchange_ptr& exchange) const;
   bool serve_recovery(const http::exchange_ptr& exchange) const;
   bool serve_messages(const http::exchange_ptr& exchange) const;
+  bool serve_actor_orders(const http::exchange_ptr& exchange) const;
+  bool serve_discard(const http::exchange_ptr& exchange) const;
   bool serve_stops(const http::exchange_ptr& exchange) const;
   void show_cluster(const http::exchange_ptr& exchange) const;
   void change_level(const http::exchange_ptr& exchange) const;

@@ -4,6 +4,7 @@
 #include "actors/admin/http/admin_request.hpp"
 #include "actors/admin/http/route_support.hpp"
 #include "actors/message_state/formats.hpp"
+#include "actors/replicated/machine/dead_letter_json.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
 #include "base/feature_level.hpp"
 #include "base/hex.hpp"
@@ -27,27 +28,11 @@ constexpr auto message_verbs = std::to_array<std::pair<std::string_view, message
    {"release-messages", message_verb::release}});
 
 constexpr size_t message_body_bytes_max = 1024;
-constexpr size_t shown_argument_bytes = 256;
-
-std::string actor_path(const std::string& kind, const std::string& name) {
-  return kind.empty() ? name : kind + "/" + name;
-}
 
 std::string describe_dead_letters(std::string_view reply) {
   auto letters = nlohmann::json::array();
-  for (const auto& letter : messaging::decode<std::vector<messaging::dead_letter>>(reply)) {
-    const auto& message = letter.content.message;
-    const std::string_view arguments{message.content.arguments};
-    letters.push_back({{"id", letter.id},
-                       {"from", actor_path(letter.content.sender_kind, letter.content.sender_name)},
-                       {"to", actor_path(message.kind, message.name)},
-                       {"message", message.content.name},
-                       {"arguments_hex", to_hex(arguments.substr(0, shown_argument_bytes))},
-                       {"argument_bytes", arguments.size()},
-                       {"reason", letter.reason},
-                       {"is_in_doubt", letter.is_in_doubt},
-                       {"since_ms", letter.since_ns / 1'000'000}});
-  }
+  for (const auto& letter : messaging::decode<std::vector<messaging::dead_letter>>(reply))
+    letters.push_back(describe_dead_letter(letter));
   return nlohmann::json{{"dead_letters", std::move(letters)}}.dump(
            -1, ' ', false, nlohmann::json::error_handler_t::replace)
          + "\n";

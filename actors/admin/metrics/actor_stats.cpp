@@ -14,10 +14,28 @@ bool is_led_here(const node_view& node, const std::string& group) {
   return replica && replica->leader == node.options.id.value();
 }
 
+void write_comparison_stats(metrics_writer& out, const node_view& node) {
+  uint64_t compared = 0;
+  uint64_t disputed = 0;
+  for (const auto& [group, trace] : node.reports.traces->all()) {
+    compared += trace->is_comparable ? 1 : 0;
+    disputed += trace->is_disputed ? 1 : 0;
+  }
+  out.write("caucus_replicas_not_compared", metrics_writer::kind::gauge,
+            "Replicas here whose states aren't being compared with those of other nodes.",
+            std::max<uint64_t>(node.reports.board.size(), compared) - compared);
+  out.write("caucus_replicas_disputed", metrics_writer::kind::gauge,
+            "Replicas here that differ from others while no state has a majority.", disputed);
+  out.write("caucus_replaced_states_total", metrics_writer::kind::counter,
+            "States that were replaced because they differed from those of other replicas.",
+            node.context.metrics->replaced_states.load());
+}
+
 struct kind_totals {
   uint64_t actors = 0;
   uint64_t memory_bytes = 0;
   uint64_t file_bytes = 0;
+  uint64_t large_actors = 0;
 };
 
 } // namespace
@@ -37,7 +55,11 @@ std::string actor_stats_json(const node_view& node) {
                       {"file_bytes", stats->file_bytes.load()},
                       {"undelivered", stats->undelivered.load()},
                       {"oldest_undelivered_ms", stats->oldest_age_ns(wall_ns) / 1'000'000},
-                      {"dead_letters", stats->dead_letters.load()}});
+                      {"dead_letters", stats->dead_letters.load()},
+                      {"timers", stats->timers.load()},
+                      {"paused_actors", stats->paused_actors.load()},
+                      {"paused", stats->paused_names()},
+                      {"large_actors", stats->large_actors.load()}});
   const nlohmann::json page{{"node", node.options.id.value()},
                             {"feature_level", node.peers.gate->level()},
                             {"groups", std::move(groups)}};
@@ -50,6 +72,8 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
   std::map<std::string, kind_totals> kinds;
   uint64_t undelivered = 0;
   uint64_t dead_letters = 0;
+  uint64_t timers = 0;
+  uint64_t paused = 0;
   int64_t oldest_ns = 0;
   for (const auto& stats : node.reports.actors->all()) {
     // Only leaders count, so that a sum over all nodes counts each group once.
@@ -57,6 +81,7 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
     if (stats->is_shard) {
       auto& kind = kinds[kind_of(stats->group)];
       kind.actors += is_led ? stats->actors.load() : 0;
+      kind.large_actors += is_led ? stats->large_actors.load() : 0;
       kind.memory_bytes += stats->memory_bytes;
       kind.file_bytes += stats->file_bytes;
     }
@@ -64,6 +89,8 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
       continue;
     undelivered += stats->undelivered;
     dead_letters += stats->dead_letters;
+    timers += stats->timers;
+    paused += stats->paused_actors;
     oldest_ns = std::max(oldest_ns, stats->oldest_age_ns(wall_ns));
   }
   const auto by_kind = [&](const char* name, const char* help, uint64_t kind_totals::*value) {
@@ -82,6 +109,12 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
   out.begin("caucus_oldest_undelivered_message_seconds", gauge, "The age of the oldest of these.");
   out.add_seconds({}, static_cast<double>(oldest_ns) / 1e9);
   out.write("caucus_dead_letters", gauge, "Dead letters of the groups led here.", dead_letters);
+  by_kind("caucus_large_actors",
+          "Named actors above half of the limit for a state, in the shards that this node leads.",
+          &kind_totals::large_actors);
+  out.write("caucus_timers", gauge, "Pending timers of the groups led here.", timers);
+  out.write("caucus_paused_actors", gauge, "Paused actors of the groups led here.", paused);
+  write_comparison_stats(out, node);
 }
 
 } // namespace caucus

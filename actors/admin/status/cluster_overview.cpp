@@ -90,6 +90,7 @@ node_summary::group_figures sum_group_figures(const cluster_overview::round& sum
     sum.actors += summary->groups.actors;
     sum.undelivered += summary->groups.undelivered;
     sum.dead_letters += summary->groups.dead_letters;
+    sum.paused_actors += summary->groups.paused_actors;
     for (const auto& [follower, entries] : summary->groups.lags)
       sum.lags[follower] = std::max(sum.lags[follower], entries);
   }
@@ -137,6 +138,7 @@ std::string cluster_overview::to_json() const {
     {"actors", sum.actors},
     {"undelivered", sum.undelivered},
     {"dead_letters", sum.dead_letters},
+    {"paused_actors", sum.paused_actors},
     {"lag_entries", sum.leaders == 0 && sum.replicas > 0 ? ordered_json{} : ordered_json(lag)}};
   describe_activity(totals, all_activity);
   const ordered_json body{{"time_ms", time_ms},

@@ -227,8 +227,10 @@ std::string cluster_report::versions(const cluster::kind_reports& all) {
   for (const auto& report : all.kinds) {
     auto programs = ordered_json::array();
     for (const auto& program : report.programs)
-      programs.push_back(
-        {{"node", program.node}, {"version", program.version}, {"state", program.state}});
+      programs.push_back({{"node", program.node},
+                          {"version", program.version},
+                          {"state", program.state},
+                          {"is_kind_unchanged", program.is_kind_unchanged}});
     kinds.push_back({{"kind", report.key},
                      {"version", report.version},
                      {"programs", std::move(programs)},

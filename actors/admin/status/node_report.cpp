@@ -61,6 +61,20 @@ void warn_of_second_cluster(const node_view& node, std::vector<std::string>& war
                        + refusals.at(unlisted.front()));
 }
 
+void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
+  const auto gauges = node.reports.actors->all();
+  const auto add = [&](std::atomic<uint64_t> actor_gauge::*count, const char* text) {
+    if (std::ranges::any_of(gauges, [&](const auto& x) { return (*x).*count != 0; }))
+      warnings.emplace_back(text);
+  };
+  add(&actor_gauge::paused_actors, "actors are paused (see caucus actors)");
+  add(&actor_gauge::large_actors, "actors are near the limit for a state (see caucus actors)");
+  add(&actor_gauge::dead_letters, "there are dead letters (see caucus dead-letters)");
+  if (node.context.metrics->replaced_states != 0)
+    warnings.push_back("since its start, node " + std::to_string(node.options.id.value())
+                       + " has replaced a state that differed (see state_differs in its log)");
+}
+
 void warn_of_clocks(const node_view& node, std::vector<std::string>& warnings) {
   const auto errors = measure_clock_errors(node.peers);
   for (const auto& [id, error_ns] : errors) {
@@ -99,6 +113,7 @@ node_report node_report::of(const node_view& node, const node_checks& checks, in
                      .executed = node.reports.board.executed()};
   warn_of_second_cluster(node, report.warnings);
   warn_of_clocks(node, report.warnings);
+  warn_of_actors(node, report.warnings);
   if (node.health)
     report.verdicts = node.health->summarize();
   report.nodes.emplace(report.node, peer{report.address, true, started_ms, report.health});

@@ -50,6 +50,7 @@ node_summary::group_figures node_summary::group_figures::of(const node_view& nod
     figures.actors += stats->actors;
     figures.undelivered += stats->undelivered;
     figures.dead_letters += stats->dead_letters;
+    figures.paused_actors += stats->paused_actors;
   }
   return figures;
 }
@@ -76,6 +77,7 @@ result<node_summary> node_summary::read(std::string_view json) {
     from.at("actors").get_to(summary.groups.actors);
     from.at("undelivered").get_to(summary.groups.undelivered);
     from.at("dead_letters").get_to(summary.groups.dead_letters);
+    summary.groups.paused_actors = from.value("paused_actors", uint64_t{0}); // Not in release 0.2.
     for (const auto& lag : from.at("lags"))
       summary.groups.lags.emplace(lag.at("node").get<uint64_t>(),
                                   lag.at("entries").get<uint64_t>());
@@ -100,6 +102,7 @@ std::string node_summary::to_json() const {
                                     {"actors", groups.actors},
                                     {"undelivered", groups.undelivered},
                                     {"dead_letters", groups.dead_letters},
+                                    {"paused_actors", groups.paused_actors},
                                     {"lags", std::move(lags)}};
   return body.dump() + "\n";
 }

@@ -21,6 +21,7 @@ struct node_summary {
     uint64_t actors = 0;
     uint64_t undelivered = 0;
     uint64_t dead_letters = 0;
+    uint64_t paused_actors = 0;
     /// By follower, the most entries that it lacks in a group in which it is the slowest member.
     std::map<node_id, uint64_t> lags{};
 

@@ -28,6 +28,14 @@ void shorten(result<call_answer>& answer, uint64_t bytes_max) {
 template <class T, class... Ts>
 constexpr bool is_any_of = (std::is_same_v<T, Ts> || ...);
 
+trace_answer read_traces(const trace_board& board, const trace_query& x) {
+  trace_answer answer;
+  for (const auto group : x.groups)
+    if (const auto trace = board.find(group))
+      answer.samples.emplace(group, trace->samples());
+  return answer;
+}
+
 log_summary summary_of(const group_gauge& x) {
   log_summary summary{x.last_term, x.last, x.committed, !x.is_newcomer, x.leader != 0};
   if (const auto members = x.members()) {
@@ -144,6 +152,11 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
     return on_done(call_answer{health_answer{
       encode_health_page(read_own_health(context_, {health->epoch, health->version}))}});
   }
+  if (const auto* traces = std::get_if<trace_query>(&x.what)) {
+    if (context_.peers.gate->note_use(feature_level::containment))
+      send(context_.node.supervisor, node_level_heard{});
+    return on_done(call_answer{read_traces(*context_.reports.traces, *traces)});
+  }
   const auto replica = context_.host.find_replica(x.group, x.generation);
   const auto not_open = [this] {
     return error{errc::no_such_group, "the group isn't open on " + node_name(context_.self())};
@@ -169,7 +182,7 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
         on_done(gauge && !gauge->has_failed && !is_out ? result<call_answer>{summary_of(*gauge)}
                                                        : not_open());
       } else if constexpr (!is_any_of<T, discovery_request, load_query, upgrades::program_query,
-                                      health_query>) {
+                                      health_query, trace_query>) {
         ask_replica<outcome>(replica.group, caf::make_message(std::move(what)), on_done);
       }
     },

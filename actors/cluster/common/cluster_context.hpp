@@ -58,6 +58,7 @@ struct cluster_context {
   upgrade_actor upgrade{};
   health_actor health{};
   stop_actor stops{};
+  comparer_actor comparer{};
 
   [[nodiscard]] uint64_t self() const { return node.options.id.value(); }
   [[nodiscard]] own_directory own() const { return {*peers.past, storage.wal, node.supervisor}; }

@@ -33,8 +33,9 @@ struct balance_report {
 struct kind_report {
   struct program {
     uint64_t node = 0;
-    uint32_t version = 0;   ///< 0: unknown.
-    std::string_view state; ///< current, new, outdated, silent or not_offered
+    uint32_t version = 0;           ///< 0: unknown.
+    std::string_view state;         ///< current, new, outdated, silent or not_offered
+    bool is_kind_unchanged = false; ///< At most the messages that the program sends are others.
   };
 
   std::string key;

@@ -222,6 +222,10 @@ struct messages_waiting {
 
 using relay_actor = one_way_actor<messages_waiting, cluster_tick, wake_up>;
 
+// -- replica_comparer ---------------------------------------------------------------------------
+
+using comparer_actor = one_way_actor<wake_up>;
+
 // -- placement_controller -----------------------------------------------------------------------
 
 using controller_actor = one_way_actor<cluster_tick, catalog_changed, wake_up>;

@@ -37,6 +37,8 @@ public:
                                              uint64_t generation) const = 0;
   /// The groups whose state machines are running, each with the number of the current call.
   [[nodiscard]] virtual std::map<std::string, uint64_t> busy_machines() const = 0;
+  /// The index of the entry that the group's machine is executing, or 0.
+  [[nodiscard]] virtual uint64_t running_entry(const std::string& group) const = 0;
 };
 
 } // namespace caucus::cluster

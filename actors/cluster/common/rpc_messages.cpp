@@ -57,6 +57,16 @@ template <class F>
 auto inspect(F& f, health_answer& x) {
   return spelling::each(f, x.page);
 }
+
+template <class F>
+auto inspect(F& f, trace_query& x) {
+  return spelling::each(f, x.groups);
+}
+
+template <class F>
+auto inspect(F& f, trace_answer& x) {
+  return spelling::each(f, x.samples);
+}
 template <class F>
 auto inspect(F& f, entry_request& x) {
   return versioned<1>(f, "entry_request", field("cluster", x.cluster), field("address", x.address),

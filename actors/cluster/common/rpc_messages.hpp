@@ -4,6 +4,7 @@
 #include "actors/cluster/rules/balance_survey.hpp"
 #include "actors/cluster/rules/recovery_choice.hpp"
 #include "actors/replicated/machine/handler_kinds.hpp"
+#include "actors/reports/trace_board.hpp"
 #include "actors/upgrades/program_registry.hpp"
 #include "base/result.hpp"
 #include "caucus/messages.hpp"
@@ -50,13 +51,21 @@ struct health_answer {
   std::string page{}; ///< An encoded `health_page`.
 };
 
+/// Answered with `trace_answer`. Only sent from feature level 12 on.
+struct trace_query {
+  std::vector<uint64_t> groups{}; ///< Their ids.
+};
+struct trace_answer {
+  std::map<uint64_t, trace_samples> samples{}; ///< By the group's id.
+};
+
 using call_request =
   std::variant<command_batch, query_batch, open_session, close_session, handlers_request,
                members_request, inspection, change_members, transfer_leadership, discovery_request,
-               log_inspection, load_query, upgrades::program_query, health_query>;
-using call_answer =
-  std::variant<std::vector<outcome>, outcome, handler_kinds, group_members, committed_members,
-               discovery_answer, log_summary, node_load, upgrades::program_page, health_answer>;
+               log_inspection, load_query, upgrades::program_query, health_query, trace_query>;
+using call_answer = std::variant<std::vector<outcome>, outcome, handler_kinds, group_members,
+                                 committed_members, discovery_answer, log_summary, node_load,
+                                 upgrades::program_page, health_answer, trace_answer>;
 
 struct call {
   std::string group{};

@@ -237,7 +237,8 @@ availability by_standing(const group_facts& facts) {
               .next_step = "If its node has restarted since, restore it again."};
     case group_standing::not_offered:
       return {.explanation = "No node's program offers the group's kind.",
-              .next_step = "Start a program that offers it, or delete the group."};
+              .next_step =
+                "Start a program that offers it, or delete the kind with 'caucus delete-kind'."};
     case group_standing::lost:
       return {.explanation = as_sentence(facts.standing_reason),
               .next_step = ways_out_of_loss(facts)};

@@ -109,6 +109,8 @@ voter_problem member_reader::problem_of_open(node_id node, const replica_facts& 
     return handler_stuck;
   if (replica.is_replaying)
     return replaying;
+  if (replica.is_differing())
+    return state_differs;
   if (host.facts.is_stopping)
     return stopping;
   return host.facts.has_room_for_files ? none : no_room;
@@ -140,6 +142,8 @@ voter_state member_reader::state_of(node_id node, const group_facts& facts) cons
   if (!replica->is_open)
     return {.problem = facts.should_run() ? group_not_open : none};
   voter_state state{.problem = problem_of_open(node, *replica, facts.leader)};
+  if (state.problem == state_differs || state.problem == lost_state)
+    state.reason = replica->get_troubles().fault.text;
   if (state.problem == handler_stuck)
     state.since_ms = facts.now_ms - host.stuck.at(name);
   // Until the catalog has heard of the repair, the loss of another disk would make the group lost.

@@ -70,7 +70,11 @@ std::string describe_affected(const problem_nodes& affected) {
     case voter_problem::repairing:
       return with_verb("is getting its", "are getting their") + " data again, and can't vote yet";
     case voter_problem::behind: return with_verb("is", "are") + " catching up";
-    case voter_problem::lost_state: return with_verb("has", "have") + " no readable snapshot";
+    case voter_problem::lost_state:
+      return affected.detail.empty()
+               ? with_verb("has", "have") + " no readable snapshot"
+               : with_verb("waits", "wait") + " for a snapshot, because " + affected.detail;
+    case voter_problem::state_differs: return "on " + subject + ", " + affected.detail;
     case voter_problem::replaying: return with_verb("is", "are") + " still loading the state";
     case voter_problem::handler_stuck:
       return "the state machine on " + subject + " has been busy for " + affected.detail;
@@ -125,6 +129,9 @@ std::string_view remedy_for(const voter_state& state) {
       return "wait until another member has sent a snapshot to $ (if none has one, see "
              "docs/how-to/repair-a-group.md)";
     case voter_problem::handler_stuck: return "find out what the handler on $ waits for";
+    case voter_problem::state_differs:
+      return "correct the handler, and choose between the states of $ with 'caucus keep-state' "
+             "(see docs/how-to/repair-a-group.md)";
     case voter_problem::group_not_open: return "start a program on $ that opens the group";
     case voter_problem::replica_missing:
       return "check in 'caucus status' that $ can reach a majority of the catalog's voters";
@@ -154,7 +161,7 @@ bool voter_state::acknowledges() const {
 
 bool voter_state::executes() const {
   using enum voter_problem;
-  return is_any_problem(problem, {none, unseen, no_room, replaying, stopping});
+  return is_any_problem(problem, {none, unseen, no_room, replaying, state_differs, stopping});
 }
 
 bool voter_state::has_log() const {
@@ -193,6 +200,7 @@ std::string_view voter_state::code() const {
     case lost_state: return "state_missing";
     case replaying: return "loading_state";
     case handler_stuck: return "handler_stuck";
+    case state_differs: return "state_differs";
     case group_not_open: return "not_open";
     case replica_missing: return "replica_missing";
     case refused: return "node_refused";

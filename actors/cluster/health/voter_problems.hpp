@@ -30,6 +30,7 @@ enum class voter_problem : uint8_t {
   lost_state,          ///< The voter's snapshots are damaged. It votes, but can't execute commands.
   replaying,           ///< It is loading a snapshot, or executing its log again.
   handler_stuck,       ///< One of its handlers doesn't return.
+  state_differs,       ///< It executes commands, but no majority shares its state; see `reason`.
   group_not_open,      ///< The voter's program hasn't opened the group.
   replica_missing,     ///< The voter hasn't created its replica of a placed group.
   refused,             ///< The handshake with the local node was refused, for `reason`.

@@ -57,7 +57,7 @@ void health_monitor::on_timer() {
 void health_monitor::begin_round() {
   auto& node = context_.node;
   ++round_;
-  context_.reports.replicas.set_stuck(stuck_.sample(context_.host.busy_machines(), now_ns()));
+  look_for_stuck_handlers();
   auto peers = context_.peers.known.all();
   peers.erase(node.options.id);
   std::set<node_id> known{node.options.id};
@@ -68,6 +68,18 @@ void health_monitor::begin_round() {
   evidence_.keep_only(known);
   std::erase_if(polls_, [&](const auto& x) { return !known.contains(x.first); });
   answer_waiters();
+}
+
+void health_monitor::look_for_stuck_handlers() {
+  constexpr int64_t logged_after_ms = 10'000;
+  auto before = context_.reports.replicas.stuck();
+  auto stuck = stuck_.sample(context_.host.busy_machines(), now_ns());
+  for (const auto& [group, running_ms] : stuck)
+    if (running_ms >= logged_after_ms && before[group] < logged_after_ms)
+      context_.node.log().warning("group=" + group + " event=handler_stuck entry="
+                                  + std::to_string(context_.host.running_entry(group))
+                                  + " running_ms=" + std::to_string(running_ms));
+  context_.reports.replicas.set_stuck(std::move(stuck));
 }
 
 void health_monitor::update_link(node_id peer, const known_peers::peer& link) {

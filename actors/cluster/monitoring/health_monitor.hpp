@@ -42,6 +42,7 @@ private:
   template <class T, class Answer>
   replies<T> answer_after_round(Answer answer);
   void begin_round();
+  void look_for_stuck_handlers();
   void update_link(node_id peer, const known_peers::peer& link);
   void poll(node_id peer);
   void on_page(node_id peer, uint64_t round, const result<health_answer>& answer);

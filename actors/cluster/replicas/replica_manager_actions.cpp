@@ -3,6 +3,7 @@
 #include "actors/cluster/replicas/replica_manager.hpp"
 #include "actors/cluster/rules/group_settings.hpp"
 #include "actors/cluster/rules/next_step.hpp"
+#include "actors/storage/progress_file.hpp"
 
 namespace caucus::cluster {
 
@@ -183,6 +184,7 @@ void replica_manager::on_stored(replica_stored& x) {
         && !members->is_joint() && members->voters == to_node_ids(group->voters()))
       dropped_as_voter_.insert(described.name);
     deleted_.insert(described.group);
+    context_.storage.progress->forget(described.group.value());
     retries_.erase(described.name);
     context_.reports.replicas.erase(described.name);
   } else {

@@ -13,6 +13,8 @@ constexpr int64_t idle_round_timeouts = 5;
 constexpr int64_t waiting_round_ticks = 3;
 /// After a start, commands wait so long for the nodes whose answers could allow the switch.
 constexpr int64_t deciding_timeouts = 3;
+/// A group without a leader delays a switch only so long, because it may be lost.
+constexpr int64_t leaderless_timeouts = 10;
 
 } // namespace
 
@@ -141,9 +143,14 @@ int64_t upgrade_coordinator::deciding_time_ns(const key_status& x) const {
   return std::min(context_.timeouts_ns(is_first ? 1 : deciding_timeouts), patience_ns / 3);
 }
 
-void upgrade_coordinator::decide(const key_status& x) {
+void upgrade_coordinator::decide(key_status x) {
   const auto since_ns = notes_.try_emplace(x.key, key_notes{now_ns(), {}}).first->second.since_ns;
   const bool is_recent = now_ns() - since_ns < deciding_time_ns(x);
+  const bool is_new =
+    x.agreed->record.serial != 0 && upgrades::why_older(*x.program, x.agreed->record).empty();
+  const bool awaits_leaders = now_ns() - since_ns < context_.timeouts_ns(leaderless_timeouts);
+  x.unproven = is_new ? why_unproven(x, awaits_leaders) : "";
+  context_.programs->set_unproven(x.key, x.unproven);
   const auto verdict = judge(x, false);
   has_waiting_commands_ = has_waiting_commands_ || (is_recent && !verdict.is_certain);
   // Version 1 acts the same without a record, so its commands don't wait for the feature level.
@@ -206,6 +213,8 @@ std::string upgrade_coordinator::why_node_cannot_decide(const key_status& x) con
   for (const auto& [id, peer] : peers_)
     if (!peer.has_answered) // It may know of a later decision.
       return node_name(id) + " doesn't answer";
+  if (!x.unproven.empty())
+    return x.unproven;
   if (!upgrades::is_own_actor_key(x.key))
     return context_.copy->status()->is_fresh() ? "" : "this node hasn't read the cluster's catalog";
   const auto members = context_.reports.board.members_of(x.key.substr(2));
@@ -258,10 +267,10 @@ std::vector<upgrades::node_program> upgrade_coordinator::programs_on(const node_
 }
 
 void upgrade_coordinator::refuse_if_outdated(const key_status& x) {
-  const auto why = upgrades::why_older(*x.program, x.agreed->record);
-  if (why.empty() || !notes_.at(x.key).logged.insert(why).second)
+  const auto refusal =
+    upgrades::program_registry::describe_refusal(x.key, *x.own, x.agreed->record);
+  if (refusal.empty() || !notes_.at(x.key).logged.insert(refusal).second)
     return;
-  const auto refusal = upgrades::program_registry::describe_refusal(x.key, why);
   context_.node.log().error("event=program_outdated reason=\"" + refusal + "\"");
   context_.reports.unready.set_outdated(refusal);
   if (!upgrades::is_own_actor_key(x.key))

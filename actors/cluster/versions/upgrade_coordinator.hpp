@@ -56,7 +56,7 @@ private:
   void end_round();
   /// How long after a start commands wait for nodes that haven't answered.
   [[nodiscard]] int64_t deciding_time_ns(const key_status& x) const;
-  void decide(const key_status& x);
+  void decide(key_status x);
   [[nodiscard]] upgrades::upgrade_verdict judge(const key_status& x, bool is_requested) const;
   /// Whether any node of the cluster has the option `defer-upgrades`, or had it when it last ran.
   [[nodiscard]] bool is_deferred() const;
@@ -73,6 +73,11 @@ private:
   void collect_lagging();
   void switch_led_groups();
   void switch_group(const std::string& group);
+  /// Why a replica of the key on this node may be unable to run the node's new program; or empty.
+  /// `awaits_leaders`: a replica that can't finish its replay without a leader counts, too.
+  [[nodiscard]] std::string why_unproven(const key_status& x, bool awaits_leaders);
+  /// A replica loads its snapshot only when it has something to do.
+  void wake_machine(const std::string& group);
 
   // upgrade_coordinator_reports.cpp
   [[nodiscard]] result<uint64_t> finish(const std::string& key);

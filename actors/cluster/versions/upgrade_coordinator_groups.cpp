@@ -10,11 +10,20 @@ namespace {
 /// A group whose commands are waiting for its switch may exceed this limit.
 constexpr size_t switches_at_a_time = 256;
 
+bool needs_entry(const upgrades::group_version& x) { return x.is_behind() || x.lacks_layout(); }
+
+/// Faults of the disk or of the log say nothing about the program.
+bool is_fault_of_program(errc code) {
+  return code == errc::machine_failed || code == errc::version_mismatch || code == errc::malformed;
+}
+
 } // namespace
 
 void upgrade_coordinator::collect_lagging() {
+  if (context_.peers.gate->level() >= feature_level::containment)
+    context_.programs->begin_recording_layouts();
   for (const auto& changed : context_.programs->take_changed_groups())
-    if (const auto version = changed.lock(); version && version->is_behind())
+    if (const auto version = changed.lock(); version && needs_entry(*version))
       lagging_[version->group()].version = version;
 }
 
@@ -25,13 +34,13 @@ void upgrade_coordinator::switch_led_groups() {
     const auto& [group, x] = *next;
     const auto version = x.version.lock();
     const bool is_demanded = version && version->take_demand();
-    if (!x.is_busy && (!version || !version->is_behind())) {
+    if (!x.is_busy && (!version || !needs_entry(*version))) {
       next = lagging_.erase(next);
       continue;
     }
     const auto gauge = context_.reports.board.find(group);
     if (const auto members = gauge ? gauge->members() : nullptr;
-        version && members && members->is_member(context_.node.options.id))
+        version && version->is_behind() && members && members->is_member(context_.node.options.id))
       ++counts[version->key()];
     const bool leads = gauge && gauge->role == raft::role::leader && !gauge->has_failed;
     if (is_demanded || (leads && switches_under_way_ < switches_at_a_time))
@@ -60,10 +69,14 @@ void upgrade_coordinator::switch_group(const std::string& group) {
     version->set_stalled(x.kind != outcome_kind::committed);
     if (x.reason != errc::proposal_too_large)
       return;
-    version->give_up();
+    const bool tries_without_layout =
+      context_.programs->records_layouts() && version->omit_layout();
+    if (!tries_without_layout)
+      version->give_up();
     context_.node.log().warning(
       "group=" + version->group()
-      + " event=version_not_recorded action=\"raise proposal-bytes-max\"");
+      + (tries_without_layout ? " event=layout_not_recorded" : " event=version_not_recorded")
+      + " action=\"raise proposal-bytes-max\"");
   };
   const auto timeout_ms = context_.node.options.election_ticks * context_.node.options.tick_ms;
   // The log may have the switch already. A linearizable query waits until the log is replayed.
@@ -73,12 +86,60 @@ void upgrade_coordinator::switch_group(const std::string& group) {
     .then(
       [=, this, to = *replica](const outcome& read) {
         version->set_stalled(read.kind != outcome_kind::committed);
-        if (version->is_stalled() || !version->is_behind())
+        if (version->is_stalled() || !needs_entry(*version))
           return end();
-        const auto entry = encode_own(own_command::switch_version, version->agreed()->record);
+        auto layout =
+          version->layout_to_record(); // Read first, so that it isn't newer than the record.
+        const auto agreed = version->agreed();
+        const auto entry =
+          context_.programs->records_layouts()
+            ? encode_own(own_command::record_layout, std::pair{agreed->record, std::move(layout)})
+            : encode_own(own_command::switch_version, agreed->record);
         request(to, caf::infinite, caucus::command{.payload = entry}).then(on_switch, on_error);
       },
       on_error);
+}
+
+void upgrade_coordinator::wake_machine(const std::string& group) {
+  if (const auto replica = context_.host.find_group(group))
+    request(*replica, caf::infinite,
+            query{.how = freshness::stale,
+                  .payload = encode_own(own_command::group_version, std::tuple{})})
+      .then([](const outcome&) {}, [](const caf::error&) {});
+}
+
+std::string upgrade_coordinator::why_unproven(const key_status& x, bool awaits_leaders) {
+  const auto& key = x.key;
+  std::vector<std::string> groups;
+  if (upgrades::is_own_actor_key(key))
+    groups.push_back(key.substr(2));
+  else if (!context_.copy->status()->is_loaded)
+    return "this node hasn't read the cluster's catalog";
+  else
+    context_.copy->for_each(key + "/", [&](const std::string& group, const group_record& record) {
+      if (is_placed(record.generation) && record.runs() && record.on(context_.self()) != nullptr)
+        groups.push_back(group);
+    });
+  const bool restarts_traces = x.program->types != x.agreed->record.program.types;
+  std::string waiting;
+  for (const auto& group : groups) {
+    const auto facts = context_.reports.replicas.find(group);
+    if (facts && is_fault_of_program(facts->get_troubles().fault.code))
+      return "the new program can't run '" + group + "' on " + node_name(context_.self())
+             + " (see caucus why); the old program can still be started";
+    if (facts && facts->has_failed())
+      continue;
+    if (facts && facts->is_differing() && restarts_traces) // The switch would hide the difference.
+      return "the replicas of '" + group + "' differ (see caucus why)";
+    if (const auto gauge = context_.reports.board.find(group); gauge && gauge->has_replayed)
+      continue;
+    if (facts && !facts->is_replaying && facts->has_state)
+      wake_machine(group);
+    if (awaits_leaders
+        || (facts && (facts->is_replaying || !facts->is_open || facts->leader != node_id{})))
+      waiting = node_name(context_.self()) + " is still replaying the log of '" + group + "'";
+  }
+  return waiting;
 }
 
 } // namespace caucus::cluster

@@ -45,6 +45,11 @@ std::vector<std::string> upgrade_coordinator::warnings_of(const key_status& x) {
   if (x.has_dropped)
     found.emplace_back("a handler has sent a new message or set a new timer before the switch, and "
                        "it was dropped: check context.version() first");
+  if (x.has_discarded)
+    found.push_back("a handler has written to a new field before the switch, and the value was "
+                    "discarded (new fields: "
+                    + upgrades::list_new_fields(x.own->layout, x.agreed->scope.limits)
+                    + "): check context.version() first");
   if (x.unreadable_version != 0)
     found.push_back("groups with data of version " + std::to_string(x.unreadable_version)
                     + " are out of service, because this program is too old: start the newer one");
@@ -61,7 +66,9 @@ kind_report upgrade_coordinator::report(const key_status& x) const {
   for (const auto& one :
        programs_on(has_asked_peers ? nodes_of(x.key) : node_set{context_.self()}, x))
     made.programs.push_back(
-      {one.node, one.program != nullptr ? one.program->version : 0, state_of_program(one, agreed)});
+      {one.node, one.program != nullptr ? one.program->version : 0, state_of_program(one, agreed),
+       one.program != nullptr && x.own
+         && upgrades::differ_only_elsewhere(*one.program, agreed.program, x.own->used_types)});
   const auto count_in = [&](const std::map<std::string, uint64_t>& counts) {
     return counts.contains(x.key) ? counts.at(x.key) : 0;
   };

@@ -83,7 +83,10 @@ machine_factory local_groups::replicated_factory(const std::string& name,
      .on_digest = [link](const auto& found) { link->tell(found); },
      .compare_entries = &link->compare_entries,
      .services = machine_services_,
-     .version = version},
+     .version = version,
+     .on_agenda = [link](int64_t due_ns) { link->tell(machine_news{.due_ns = due_ns}); },
+     .on_warning =
+       [link](std::string line) { link->tell(machine_news{.warning = std::move(line)}); }},
     name);
 }
 

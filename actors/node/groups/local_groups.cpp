@@ -2,6 +2,7 @@
 
 #include "actors/cluster/service.hpp"
 #include "actors/group/group_handle.hpp"
+#include "actors/node/groups/final_snapshots.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/replicated/machine/machine_services.hpp"
 #include "actors/shards/shard_names.hpp"
@@ -36,7 +37,8 @@ void local_groups::start(cluster::service* cluster) {
   cluster_ = cluster;
   machine_services_ = std::make_shared<const machine_services>(machine_services{
     std::make_shared<scratch_space>(stored_.directory, parts_.node->options.actor_memory_bytes),
-    parts_.reports->actors, cluster != nullptr ? cluster->line_to_relay() : nullptr});
+    parts_.reports->actors, cluster != nullptr ? cluster->line_to_relay() : nullptr,
+    parts_.node->environment->probe});
 }
 
 result<new_machine> local_groups::run_factory(const std::string& name,
@@ -339,6 +341,9 @@ void local_groups::drain(const stop_deadline& until) {
     caf::anon_send_exit(opened.runner, caf::exit_reason::user_shutdown);
   }
   typed_.clear();
+  const bool is_orderly = parts_.reports->led.has_begun(); // A simulated crash stops a node, too.
+  if (is_orderly && parts_.storage->room.is_there())
+    make_final_snapshots(*parts_.node, parts_.routing->routes, *parts_.reports, until);
   for (auto& [name, group] : groups_)
     caf::anon_send(group.replica, group_fault{{errc::node_stopped, "the node is stopping"}});
 }

@@ -42,6 +42,9 @@ public:
   [[nodiscard]] std::map<std::string, uint64_t> busy_machines() const override {
     return spawner_.machines().at_work();
   }
+  [[nodiscard]] uint64_t running_entry(const std::string& group) const override {
+    return spawner_.machines().running_entry(group);
+  }
 
   // For clients and HTTP requests.
   /// One of the program's own actors. `not_member`: it is stored or being opened. `node_stopped`:
@@ -61,7 +64,7 @@ public:
 
   // The steps of a stop, in this order. After the first, nobody else touches the groups.
   void begin_stop();
-  /// Waits for the accepted commands, and ends the replicas.
+  /// Waits for the accepted commands, makes snapshots, and ends the replicas.
   void drain(const stop_deadline& until);
   /// Call this after all actors have ended.
   void close_handles();

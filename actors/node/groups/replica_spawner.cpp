@@ -84,18 +84,26 @@ replica_spawner::prepare_machine(const group_parts& from,
     parts_.node->log().warning(
       "group=" + name + " event=skips_command index=" + std::to_string(entry.index.value())
       + " term=" + std::to_string(entry.term.value()) + " reason=\"skipped by an operator\"");
-  return
-    [home = from.machine_home, &system = threads_.system(), all = machines_, machine = from.machine,
-     name = name, skipped, metrics](const replica_actor& replica, index_t replay_until) {
-      caf::actor_config config{home};
-      auto place = all->enter(name);
-      auto who = system.spawn_class<machine_host, caf::no_spawn_options>(
-        config, home,
-        machine_host::setup{name, std::move(*machine), replica, replay_until, skipped, place,
-                            metrics});
-      who->attach_functor([place] { place->has_left.store(true, std::memory_order_release); });
-      return who;
-    };
+  execution_monitor::setup monitoring;
+  if (!is_catalog(from.stored.descriptor.generation))
+    monitoring = {
+      .group_id = group.value(),
+      .traces = parts_.reports->traces,
+      .progress = parts_.storage->progress,
+      .marks_replay = parts_.peers->gate->level() >= feature_level::containment,
+      .log_error = [lines = parts_.node->lines](const std::string& line) { lines->error(line); }};
+  return [home = from.machine_home, &system = threads_.system(), all = machines_,
+          machine = from.machine, name = name, skipped, metrics,
+          monitoring](const replica_actor& replica, index_t replay_until) {
+    caf::actor_config config{home};
+    auto place = all->enter(name);
+    auto who = system.spawn_class<machine_host, caf::no_spawn_options>(
+      config, home,
+      machine_host::setup{name, std::move(*machine), replica, replay_until, skipped, place, metrics,
+                          monitoring});
+    who->attach_functor([place] { place->has_left.store(true, std::memory_order_release); });
+    return who;
+  };
 }
 
 open_group replica_spawner::spawn(group_parts from) {

@@ -119,6 +119,8 @@ config::config() {
     .add(accept_directory_, name("accept-directory"),
          "accept a new data directory of the node with this id; for one start only")
     .add(begin_anew_, name("begin-anew"), "forget a damaged group, NAME@N as the error says")
+    .add(accept_change_, name("accept-change"),
+         "accept changes of the program that were refused: CODE,CODE as the errors say")
     .add(
       restore_, name("restore"),
       "begin a new cluster from this backup, or these (FILE,FILE), in an empty directory; for one "
@@ -310,6 +312,8 @@ result<node_options> config::node() const {
         return done.reason();
   if (!begin_anew_.empty())
     x.begin_anew.insert(begin_anew_);
+  if (const auto set = set_option(x, "accept-change", accept_change_); !set)
+    return set.reason();
   if (accept_directory_ != 0)
     x.accept_directories.insert(node_id{accept_directory_});
   if (auto done = add_lone_member(x, content.find("id") != content.end()); !done)

@@ -97,7 +97,7 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 11},
+   &o::feature_level, 0, 12},
   {"moves-per-second", "replicas that begin to move each second; balancing uses a fifth of it",
    &o::moves_per_second, 1, 10000},
   {"join-groups", "with --join-at: the node adds itself to the groups that its program opens",
@@ -118,7 +118,7 @@ constexpr auto table = std::to_array<option_description>({
    &o::defer_upgrades, 0, 1},
 });
 
-static_assert(feature_level::newest == 11, "so says the table");
+static_assert(feature_level::newest == 12, "so says the table");
 
 /// No numbers, and given as `data` is.
 constexpr auto file_options =
@@ -269,6 +269,21 @@ result<void> check_mode(const node_options& options) {
   return {};
 }
 
+result<void> add_accepted_changes(node_options& options, std::string_view list) {
+  while (!list.empty()) {
+    const auto code = list.substr(0, list.find(','));
+    const auto number = code.substr(code.find('@') + 1);
+    if ((!code.starts_with("layout@") && !code.starts_with("replay@")) || number.empty()
+        || number.find_first_not_of("0123456789") != number.npos)
+      return error{errc::invalid_option,
+                   "--accept-change: '" + std::string{code}
+                     + "' isn't a code from a refusal, such as layout@123 or replay@4"};
+    options.accepted_changes.emplace(code);
+    list.remove_prefix(std::min(code.size() + 1, list.size()));
+  }
+  return {};
+}
+
 } // namespace
 
 std::span<const option_description> option_table() { return table; }
@@ -320,6 +335,8 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
       options.*member = text;
       return {};
     }
+  if (name == "accept-change")
+    return add_accepted_changes(options, text);
   if (name == tls_optional.name)
     return set_switch(options, tls_optional, &o::tls_optional, text);
   if (name == "join-at" || name == "advertise")

@@ -2,11 +2,27 @@
 
 #include "actors/replicated/machine/own_commands.hpp"
 #include "base/generation.hpp"
+#include "persistence/records/compressed_command.hpp"
 #include "raft/newcomer.hpp"
 
 #include <algorithm>
 
 namespace caucus {
+
+namespace {
+
+/// A node proposes some commands by itself, even if nobody ever uses the group.
+bool may_have_caller(const raft::command& x) {
+  if (!raft::is_command(x.kind))
+    return false;
+  const auto payload = persistence::original_payload(x);
+  return !payload
+         || !(is_own(*payload, own_command::switch_version)
+              || is_own(*payload, own_command::record_layout)
+              || is_own(*payload, own_command::expire_keys));
+}
+
+} // namespace
 
 bool has_founded_group(const persistence::wal_recovery& found, node_id self) {
   const auto has_demoted = [self](const auto& x) { return !x.members->is_voter(self); };
@@ -24,10 +40,8 @@ bool may_have_acknowledged(const persistence::wal_recovery& found) {
     // The snapshot that a backup becomes has a configuration with the number of its last entry.
     const bool has_compacted = first && x.begins_after.members.id != first;
     return x.damaged || has_compacted || x.tail.size() != x.last - first
-           || std::any_of(x.tail.begin(), x.tail.end(), [](const auto& entry) {
-                return raft::is_command(entry->body.kind)
-                       && !is_own(entry->body.payload, own_command::switch_version);
-              });
+           || std::any_of(x.tail.begin(), x.tail.end(),
+                          [](const auto& entry) { return may_have_caller(entry->body); });
   });
 }
 

@@ -1,5 +1,6 @@
 #include "actors/replicated/effects/effect_runner.hpp"
 
+#include "actors/replicated/machine/outbox.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
 #include "caucus/node_connector.hpp"
 #include "caucus/outcome_error.hpp"
@@ -32,12 +33,13 @@ runner_actor::behavior_type effect_runner::make_behavior() {
       on_cancelled(x.cancelled);
       fetch();
     },
+    [this](const machine_news& x) { on_news(x); },
     [this](const state_digest& x) { vote(x); },
     [this](const effect_due& x) {
       if (x.reign != reign_)
         return;
       for (const auto id : timers_.take_due(x.at, log_time()))
-        tell_due(id);
+        id == agenda_timer ? read_agenda() : tell_due(id);
       wait_for_timers();
     },
     [this](runner_tick) {
@@ -81,13 +83,15 @@ void effect_runner::on_leader(const leader_changed& now) {
   timers_ = {};
   arrived_.clear();
   again_.clear();
-  is_fetching_ = is_telling_ = false;
+  is_fetching_ = is_telling_ = is_working_on_agenda_ = has_caught_up_ = false;
+  agenda_due_ns_ = messaging::never_ns;
   fetch();
 }
 
 void effect_runner::on_cancelled(const std::vector<uint64_t>& ids) {
   for (const auto id : ids) {
-    timers_.cancel(id);
+    if (id != agenda_timer)
+      timers_.cancel(id);
     for (auto& [to, link] : links_) {
       link.watchers.erase(id);
       std::erase_if(link.waiting, [id](const effect& x) { return x.id == id; });
@@ -113,6 +117,8 @@ void effect_runner::fetch() {
           arm_timer();
           return;
         }
+        if (!std::exchange(has_caught_up_, true))
+          read_agenda();
         auto found = read_effects(told.reply);
         for (auto& x : found)
           begin(std::move(x));
@@ -137,8 +143,7 @@ void effect_runner::forget_idle(const std::string& next) {
 void effect_runner::begin(effect x) {
   begun_ = x.id;
   if (x.kind == effect::kind::after) {
-    const auto due = std::chrono::duration_cast<std::chrono::nanoseconds>(x.due.time_since_epoch());
-    timers_.add(x.id, due);
+    timers_.add(x.id, effect_timers::time{due_ns_of(x)});
     wait_for_timers();
     return;
   }
@@ -271,24 +276,32 @@ void effect_runner::send_waiting(const std::string& to, receiver_link& link) {
   if (read == nullptr || read(next.arguments, message)) {
     how_.node->log().error("group=" + how_.name + " event=effect_dropped id=" + std::to_string(id)
                            + " reason=\"this program can't send " + next.message + "\"");
-    on_answer(to, id, true);
+    on_answer(to, id, true, "this program can't send the message");
     return;
   }
-  const auto answered = [this, to, id, reign = reign_](bool is_taken) {
-    if (reign == reign_)
-      on_answer(to, id, is_taken);
-  };
   request(link.who, caf::infinite, std::move(message))
-    .then([answered] { answered(true); },
-          [this, answered, to, name = next.message](const caf::error& x) {
-            if (x == caf::sec::unexpected_message)
-              how_.node->log().warning("group=" + how_.name + " event=effect_not_understood to="
-                                       + to + " message=\"" + name + "\"");
-            // Also an answer: an error, or a value, which nobody here expects. But a replicated
-            // actor may refuse for now, or not know.
-            if (x != caf::sec::request_receiver_down)
-              answered(!is_refused_for_now(x) || is_stuck(to, x));
-          });
+    .then(
+      [this, to, id, reign = reign_] {
+        if (reign == reign_)
+          on_answer(to, id, true);
+      },
+      [this, to, id, reign = reign_, name = next.message](const caf::error& x) {
+        if (reign == reign_ && x != caf::sec::request_receiver_down)
+          on_error(to, id, name, x);
+      });
+}
+
+void effect_runner::on_error(const std::string& to, uint64_t id, const std::string& message,
+                             const caf::error& x) {
+  if (x == caf::sec::unexpected_message) {
+    how_.node->log().warning("group=" + how_.name + " event=effect_not_understood to=" + to
+                             + " message=\"" + message + "\"");
+    on_answer(to, id, true, "the receiver has no handler for the message");
+  } else if (is_refused_for_now(x)) {
+    on_answer(to, id, is_stuck(to, x), "the receiver has been busy for too long");
+  } else { // The receiver's own error is an answer, and so is a value, which nobody here expects.
+    on_answer(to, id, true, is_not_executed(x) ? "the receiver has refused the message" : nullptr);
+  }
 }
 
 bool effect_runner::is_stuck(const std::string& to, const caf::error& x) {
@@ -302,13 +315,14 @@ bool effect_runner::is_stuck(const std::string& to, const caf::error& x) {
   return true;
 }
 
-void effect_runner::on_answer(const std::string& to, uint64_t id, bool is_taken) {
+void effect_runner::on_answer(const std::string& to, uint64_t id, bool is_done,
+                              const char* failure) {
   const auto found = links_.find(to);
   if (found == links_.end() || found->second.asked != id)
     return;
   auto& link = found->second;
   link.asked = 0;
-  if (!is_taken) {
+  if (!is_done) {
     arm_timer();
     return;
   }
@@ -316,7 +330,7 @@ void effect_runner::on_answer(const std::string& to, uint64_t id, bool is_taken)
     link.waiting.pop_front();
   link.lost_since.reset();
   link.busy_since.reset();
-  arrived_.push_back(id);
+  arrived_.emplace_back(id, failure);
   tell_arrived();
   if (link.who)
     send_waiting(to, link);
@@ -333,7 +347,7 @@ void effect_runner::give_up(const std::string& to, receiver_link& link) {
                            + " count=" + std::to_string(link.waiting.size())
                            + " reason=\"it can't be reached\"");
   for (const auto& x : std::exchange(link.waiting, {}))
-    arrived_.push_back(x.id);
+    arrived_.emplace_back(x.id, "the receiver can't be reached");
   tell_arrived();
 }
 
@@ -361,10 +375,15 @@ void effect_runner::tell_arrived() {
   // As many as fit into a command; twice their size is room enough for what is around them.
   const auto fit =
     std::max<size_t>(how_.node->options.proposal_bytes_max / (2 * sizeof(uint64_t)), 1);
-  const auto end = arrived_.begin() + static_cast<ptrdiff_t>(std::min(arrived_.size(), fit));
-  const std::vector<uint64_t> told(arrived_.begin(), end);
-  arrived_.erase(arrived_.begin(), end);
-  propose(encode_arrived(told), [this] {
+  const auto* failure = arrived_.front().second;
+  std::vector<uint64_t> ids;
+  while (ids.size() < std::min(arrived_.size(), fit) && arrived_[ids.size()].second == failure)
+    ids.push_back(arrived_[ids.size()].first);
+  arrived_.erase(arrived_.begin(), arrived_.begin() + std::ssize(ids));
+  auto entry = failure != nullptr && keeps_dead_letters_
+                 ? encode_own(own_command::abandon, abandoned_effects{ids, failure})
+                 : encode_arrived(ids);
+  propose(std::move(entry), [this] {
     is_telling_ = false;
     tell_arrived();
   });

@@ -3,6 +3,7 @@
 #include "actors/context/node_context.hpp"
 #include "actors/replicated/effects/effect_timers.hpp"
 #include "actors/replicated/effects/receiver_link.hpp"
+#include "actors/replicated/machine/containment_commands.hpp"
 #include "actors/reports/group_time.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "caucus/detail/handler_table.hpp"
@@ -17,6 +18,11 @@ namespace caucus {
 struct effects_changed {
   std::vector<uint64_t> cancelled;
 };
+/// The machine has a new item on its agenda, or a line for the log.
+struct machine_news {
+  int64_t due_ns = messaging::never_ns;
+  std::string warning{};
+};
 /// INTERNAL: the time of some effects has come.
 struct effect_due {
   effect_timers::time at{};
@@ -25,8 +31,8 @@ struct effect_due {
 /// INTERNAL: tries again what could not be done.
 struct runner_tick {};
 
-using runner_actor =
-  with_one_way<leader_listener, effects_changed, state_digest, effect_due, runner_tick>;
+using runner_actor = with_one_way<leader_listener, effects_changed, machine_news, state_digest,
+                                  effect_due, runner_tick>;
 
 /// Makes a replicated actor's effects happen while its group's leader is on this node, and has the
 /// group remember what is done: whoever leads next goes on from there. One per replica.
@@ -66,8 +72,10 @@ private:
   void on_down(const caf::down_msg& who);
   void send_waiting(const std::string& to, receiver_link& link);
   [[nodiscard]] bool is_stuck(const std::string& to, const caf::error& x);
-  /// `is_taken`: else it is to be sent again.
-  void on_answer(const std::string& to, uint64_t id, bool is_taken);
+  void on_error(const std::string& to, uint64_t id, const std::string& message,
+                const caf::error& x);
+  /// `is_done`: else it is to be sent again. `failure`: why it is given up, if it is.
+  void on_answer(const std::string& to, uint64_t id, bool is_done, const char* failure = nullptr);
   /// Of a link that doesn't stand: what it has waited for long enough.
   void give_up(const std::string& to, receiver_link& link);
   /// Its vote, in the log.
@@ -78,6 +86,15 @@ private:
   void propose(shared_bytes command, std::function<void()> then);
   void arm_timer();
 
+  // effect_runner_agenda.cpp
+  /// No effect has this id. In `timers_`, it stands for the next item of the machine's agenda.
+  static constexpr uint64_t agenda_timer = 0;
+  void on_news(const machine_news& x);
+  void plan_agenda(int64_t due_ns);
+  void read_agenda();
+  void propose_agenda(const agenda& due);
+  void retry_agenda();
+
   setup how_;
   bool is_leading_ = false;
   uint64_t reign_ = 0; ///< Answers to what an earlier one asked are void.
@@ -86,7 +103,13 @@ private:
   bool has_more_ = false; ///< There may be newer ones.
   std::map<std::string, receiver_link> links_;
   effect_timers timers_;
-  std::vector<uint64_t> arrived_; ///< Messages that the group isn't told of yet.
+  /// Finished messages that the group isn't told of yet, each with its failure or null.
+  std::vector<std::pair<uint64_t, const char*>> arrived_;
+  int64_t agenda_due_ns_ = messaging::never_ns;
+  size_t agenda_batch_size_ = agenda::commands_max;
+  bool is_working_on_agenda_ = false;
+  bool has_caught_up_ = false;      ///< The machine has executed what earlier leaders committed.
+  bool keeps_dead_letters_ = false; ///< The group takes the command `abandon`.
   bool is_telling_ = false;
   std::vector<std::function<void()>> again_; ///< What was refused for now.
   bool has_timer_ = false;
@@ -101,4 +124,5 @@ CAUCUS_LOCAL_MESSAGE(caucus_effects, caucus::effects_changed)
 CAUCUS_LOCAL_MESSAGE(caucus_effects, caucus::state_digest)
 CAUCUS_LOCAL_MESSAGE(caucus_effects, caucus::effect_due)
 CAUCUS_LOCAL_MESSAGE(caucus_effects, caucus::runner_tick)
+CAUCUS_LOCAL_MESSAGE(caucus_effects, caucus::machine_news)
 CAUCUS_END_LOCAL_MESSAGES(caucus_effects)

@@ -1,6 +1,5 @@
 #include "actors/replicated/machine/actor_machine.hpp"
 
-#include "actors/json/text_sink.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/hashing_sink.hpp"
 #include "actors/replicated/machine/machine_services.hpp"
@@ -8,7 +7,6 @@
 #include "actors/replicated/machine/written_error.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "actors/workers/thrown.hpp"
-#include "actors/workers/worker.hpp"
 
 #include <cstring>
 #include <new>
@@ -68,6 +66,8 @@ actor_machine::invocation actor_machine::read_request(std::string_view bytes) co
 apply_result actor_machine::execute_request(const invocation& x) {
   if (auto refused = refusal_of_new(x.message, {}))
     return *std::move(refused);
+  if (auto refused = refusal_of_paused(x.actor))
+    return *std::move(refused);
   require_command(x.row);
   const auto reply = run_in_version(x);
   return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
@@ -101,8 +101,10 @@ void actor_machine::check_own_messages(effects& asked) const {
     for (const auto* answer : {&x.on_result, &x.on_error})
       if (!answer->name.empty())
         check(answer->name);
-  if (terms_)
-    drop_new_messages(asked);
+  if (!terms_)
+    return;
+  drop_new_messages(asked);
+  use_recorded_spellings(asked);
 }
 
 std::string actor_machine::result_of_thrown(const handler_row& row) {
@@ -122,10 +124,10 @@ std::string actor_machine::result_of_thrown(const handler_row& row) {
   }
 }
 
-result<void> actor_machine::admit_messages(effects& asked) const {
+result<void> actor_machine::admit_messages(effects& asked, std::string_view sender) const {
   if (messages_)
     for (const auto& x : asked.messages())
-      if (const auto full = messages_->outgoing().full_queue_for(x))
+      if (const auto full = messages_->outgoing().full_queue_for(x, sender))
         return error{errc::machine_busy, "too many messages are waiting for '" + *full
                                            + "'; try again later (see caucus actors)"};
   return {};
@@ -160,17 +162,18 @@ apply_result actor_machine::apply_keyed(std::string_view command) {
                                              hash_of_bytes(keyed->request), keyed->timeout_ms};
   messaging::idempotency_keys keys{messages().table()};
   auto earlier = keys.find(last_, use);
-  if (earlier && earlier->front() == static_cast<char>(messaging::key_verdict::other_request))
-    if (const auto older = as_before_switch(keyed->request))
-      earlier =
-        keys.find(last_, {use.actor, use.key, hash_of_bytes(older->view()), use.timeout_ms});
+  for (const auto rewrite : {&actor_machine::as_before_switch, &actor_machine::in_other_spelling})
+    if (earlier && earlier->front() == static_cast<char>(messaging::key_verdict::other_request))
+      if (const auto older = (this->*rewrite)(keyed->request))
+        earlier =
+          keys.find(last_, {use.actor, use.key, hash_of_bytes(older->view()), use.timeout_ms});
   was_repetition_ = earlier.has_value();
   if (earlier)
     return shared_bytes::copy_of(*earlier);
   auto reply = apply_request(keyed->request);
   if (!reply) // Nothing was executed, so a retry may be.
     return reply;
-  keys.add(last_, use, reply->view());
+  announce(keys.add(last_, use, reply->view()));
   return shared_bytes::copy_of(static_cast<char>(messaging::key_verdict::executed)
                                + std::string{reply->view()});
 }
@@ -198,31 +201,11 @@ apply_result actor_machine::apply_own(std::string_view command) {
     }
     case own_command::switch_version:
       return apply_switch(read_own<upgrades::version_record>(command));
-    default: return apply_messaging(kind, command);
+    case own_command::record_layout: return apply_layout(command);
+    default:
+      return kind > own_command::record_layout ? apply_containment(kind, command)
+                                               : apply_messaging(kind, command);
   }
-}
-
-apply_result actor_machine::apply_due(uint64_t id) {
-  due_ = effects_.remove(id);
-  if (!due_)
-    return shared_bytes{};
-  const auto actor = forget_effect(id);
-  const auto* row = table_.find_command(due_->message);
-  const auto removed = refusal_of_new(handlers::hash_of(due_->message), due_->message);
-  if (!removed)
-    require_command(row);
-  const auto reply = removed ? result<std::string>{*removed}
-                             : execute({.row = row, .arguments = due_->arguments, .actor = actor});
-  if (table_.is_sharded && (!reply || reply->front() != 0)) { // Nobody else would hear of it.
-    const auto kind = kind_of(group_);
-    messages().add_dead_letter(
-      last_, {{kind, actor, {due_->message, due_->arguments}}, kind, actor},
-      reply ? read_written_error(std::string_view{*reply}.substr(1)).text : reply.reason().what,
-      false);
-  }
-  if (removed)
-    due_.reset();
-  return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
 }
 
 apply_result actor_machine::apply_messaging(own_command kind, std::string_view command) {
@@ -252,7 +235,8 @@ apply_result actor_machine::apply_messaging(own_command kind, std::string_view c
       return reply_with(messages().change_hold(last_, read_own<messaging::hold>(command)));
     case own_command::dead_letters:
       return reply_with(
-        messages().change_dead_letters(last_, read_own<messaging::dead_letter_order>(command)));
+        messages().change_dead_letters(last_, read_own<messaging::dead_letter_order>(command),
+                                       [this](const messaging::envelope& x) { return resend(x); }));
     default: throw unreadable_command{"this program is older than a command in the log"};
   }
 }
@@ -266,7 +250,7 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
     return {.error = "the receiver's program has no handler that can read " + content.name};
   const invocation call{.row = table_.find(handlers::hash_of(content.name)),
                         .arguments = content.arguments,
-                        .actor = x.message.name,
+                        .actor = table_.is_sharded ? x.message.name : std::string_view{},
                         .position = position};
   if (const auto refused = refusal_of_new(handlers::hash_of(content.name), content.name))
     return {.error = refused->what};
@@ -314,8 +298,13 @@ void actor_machine::skip(const shared_bytes& command) {
     };
     static_cast<void>(messages().deliver(
       last_, read_own<messaging::delivery>(command.view().substr(own_prefix.size())), left_out));
-    publish();
+  } else if (is_own(command, own_command::fire_timer) && messages_) {
+    messages_->timers().remove(
+      read_own<messaging::timer_id>(command.view().substr(own_prefix.size())));
+  } else if (is_own(command, own_command::unpark) && messages_) {
+    unpark(read_own<std::string>(command.view().substr(own_prefix.size())), true);
   }
+  publish();
 }
 
 apply_result actor_machine::query(const shared_bytes& question) const {
@@ -344,25 +333,14 @@ apply_result actor_machine::query(const shared_bytes& question) const {
     case own_command::program_types:
       return reply_with(version() != nullptr ? version()->program().types : type_versions{});
     case own_command::convert_result: return convert_result(own);
+    case own_command::agenda: return reply_with(read_agenda(read_own<agenda_query>(own)));
+    case own_command::inspect_actor:
+      return shared_bytes::copy_of(
+        inspect_actor(table_.is_sharded ? read_own<std::string>(own) : ""));
     default:
       return error{errc::rejected_by_machine,
                    "this program doesn't know the query; start its newest version on this node"};
   }
-}
-
-std::string actor_machine::show_state(std::string_view actor) const {
-  constexpr size_t shown_bytes_max = size_t{1} << 20;
-  const auto state = find_state(actor);
-  if (!state)
-    return R"({"exists":false,"is_truncated":false,"state":null})";
-  if (!table_.is_sharded)
-    worker::step_aside(); // Its `inspect` may go through a large state.
-  json_codec::text_sink json{shown_bytes_max};
-  if (const auto failed = table_.state.write_json(state.get(), json);
-      failed && !json.is_truncated())
-    throw std::runtime_error{"the state can't be written: " + to_string(failed)};
-  return std::string{R"({"exists":true,"is_truncated":)"} + (json.is_truncated() ? "true" : "false")
-         + R"(,"state":)" + json.take() + "}";
 }
 
 messaging::message_state& actor_machine::messages() {
@@ -379,8 +357,11 @@ void actor_machine::publish() {
     gauge_.reset();
     return;
   }
-  if (!gauge_)
+  if (!gauge_) {
     gauge_ = tells_.services->board->add(group_, table_.is_sharded);
+    gauge_->next_due_ns = announced_ns_;
+  }
+  report_dead_letter();
   constexpr auto relaxed = std::memory_order_relaxed;
   const auto& outgoing = messages_->outgoing();
   gauge_->memory_bytes.store(messages_->table().memory_bytes(), relaxed);
@@ -388,11 +369,24 @@ void actor_machine::publish() {
   gauge_->undelivered.store(outgoing.size(), relaxed);
   gauge_->oldest_sent_ns.store(outgoing.oldest_sent_ns(), relaxed);
   gauge_->dead_letters.store(messages_->dead_letters(), relaxed);
+  gauge_->timers.store(messages_->timers().size(), relaxed);
+  if (std::exchange(have_pauses_changed_, false))
+    gauge_->set_paused(list_paused());
   gauge_->is_held.store(messages_->is_held(last_), relaxed);
   gauge_->has_level.store(table_.is_sharded || messages_->has_level(), relaxed);
   if (std::exchange(has_news_for_relay_, false) && outgoing.size() != 0
       && tells_.services->on_messages && !gauge_->is_relay_told.exchange(true))
     tells_.services->on_messages(gauge_);
+}
+
+void actor_machine::finish_restore() {
+  votes_ = {};
+  depends_on_program_ = false;
+  have_pauses_changed_ = true;
+  if (tells_.on_effects)
+    tells_.on_effects({});
+  announce(0);
+  publish();
 }
 
 uint64_t actor_machine::state_format() const {

@@ -1,7 +1,9 @@
 #pragma once
 
+#include "actors/interfaces/traced_machine.hpp"
 #include "actors/message_state/message_state.hpp"
 #include "actors/replicated/machine/change_log.hpp"
+#include "actors/replicated/machine/containment_commands.hpp"
 #include "actors/replicated/machine/outbox.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
 #include "actors/reports/actor_board.hpp"
@@ -16,7 +18,7 @@ namespace caucus {
 ///
 /// A reply is a result as `handlers::read_result` reads it, also if that is the handler's error: it
 /// is the same on every replica.
-class actor_machine : public state_machine {
+class actor_machine : public traced_machine {
 public:
   apply_result apply(const apply_context& context, const shared_bytes& command) final;
   void skip(const shared_bytes& command) final;
@@ -25,6 +27,11 @@ public:
     changes_.reset();
   }
   [[nodiscard]] apply_result query(const shared_bytes& question) const final;
+  [[nodiscard]] const machine_trace* trace() const noexcept final {
+    return layout_ ? &trace_ : nullptr;
+  }
+  [[nodiscard]] bool wants_final_snapshot() const noexcept final;
+  [[nodiscard]] std::string describe_command(const shared_bytes& command) const final;
 
 protected:
   /// One call of a handler.
@@ -50,8 +57,18 @@ protected:
   [[nodiscard]] virtual std::string evaluate(const invocation& x) const = 0;
   /// The state of an actor, for operators. Null: a named actor has none.
   [[nodiscard]] virtual state_operations::pointer find_state(std::string_view actor) const = 0;
+  /// An actor's state as it is stored. Nothing if it has none, or is too large to write quickly.
+  [[nodiscard]] virtual std::optional<std::string> stored_state(std::string_view actor) const = 0;
+  /// Nothing if the actor has no state.
+  [[nodiscard]] virtual std::optional<uint64_t> state_bytes(std::string_view actor) const = 0;
+  /// Whether an operator's order for this name belongs to this group.
+  [[nodiscard]] virtual bool has_name(std::string_view /*actor*/) const { return true; }
+  /// Removes the state, timers and watches of a named actor.
+  virtual result<void> erase_actor(const std::string& actor) = 0;
   /// Whether the receiver of a message is an actor of this group.
   [[nodiscard]] virtual bool is_receiver(const handlers::addressed_message& x) const = 0;
+  /// Notes whose the new effects are, and cancels only those of this actor.
+  virtual void assign_effects(effects& /*asked*/, const std::string& /*actor*/) {}
   /// An effect is done. @returns the named actor that has asked for it.
   virtual std::string forget_effect(uint64_t /*id*/) { return {}; }
   /// Only the digests of replicas that agree in this number can be compared.
@@ -77,6 +94,22 @@ protected:
   }
   /// Before a snapshot's state is read. Fails if this program is too old for it.
   result<void> restore_version(const upgrades::version_record& record);
+  /// The layout and the trace, for a snapshot. Empty if the group has recorded no layout.
+  [[nodiscard]] std::string save_layout() const;
+  /// Call this after `restore_version`. Fails if this program would misread the snapshot.
+  result<void> restore_layout(std::string_view saved);
+  /// Call this when a snapshot has been loaded.
+  void finish_restore();
+  /// Reports once if `state` has values in new fields, which `stored` lacks.
+  void look_for_discarded_write(const void* state, std::string_view stored) const;
+  /// Adds a state or result, and the requested effects, to the trace.
+  void add_to_trace(std::string_view produced, effects& asked);
+  /// Moves the new timers of a handler into the table, and removes those that it has cancelled.
+  void take_timers(effects& asked, const invocation& x);
+  /// Pauses an actor that answers a message with several although it has a huge backlog.
+  void pause_if_flooding(effects& asked, const invocation& x);
+  /// The leader logs this line, unless the entry is being replayed.
+  void warn(std::string line) const;
   /// Throws `unreadable_command` unless this is a command's row.
   static void require_command(const handler_row* row);
   /// Throws if the handler wants to be sent something that isn't a command of its interface. Drops
@@ -86,7 +119,7 @@ protected:
   /// replica alone are thrown on.
   static std::string result_of_thrown(const handler_row& row);
   /// The refusal of a command from outside that would add to a full queue.
-  [[nodiscard]] result<void> admit_messages(effects& asked) const;
+  [[nodiscard]] result<void> admit_messages(effects& asked, std::string_view sender) const;
   /// Adds what a handler has asked for to the replicated state.
   void take_effects(effects& asked, std::string_view sender_kind, std::string_view sender_name);
 
@@ -104,6 +137,12 @@ protected:
   machine_listener tells_;
   std::string group_;
   upgrades::terms_ptr terms_; ///< Null until the group has recorded a version.
+  /// Null until the group has recorded a layout. From that entry on, timers are in the table,
+  /// floods are contained, and the trace is kept (ADR 0056).
+  upgrades::layout_ptr layout_;
+  machine_trace trace_;
+  /// How many commands of a plain group pass before its state is added to the trace again.
+  uint32_t untraced_commands_ = 0;
   outbox effects_;
   std::unique_ptr<messaging::message_state> messages_;
   actor_board::gauge_ptr gauge_; ///< Null without `messages_`, or without a node.
@@ -116,30 +155,75 @@ protected:
 private:
   apply_result apply_own(std::string_view command);
   apply_result apply_keyed(std::string_view command);
-  [[nodiscard]] std::string show_state(std::string_view actor) const;
-  apply_result apply_due(uint64_t id);
   apply_result apply_messaging(own_command kind, std::string_view command);
   messaging::execution execute_message(const messaging::envelope& x, uint64_t position);
   /// Once there have been so many entries.
   void compare_if_due(index_t before);
 
+  // actor_machine_timers.cpp
+  [[nodiscard]] agenda read_agenda(const agenda_query& x) const;
+  /// Tells the leader's runner of an item on the agenda, unless it knows an earlier one.
+  void announce(int64_t due_ns);
+  void add_timer(std::string_view actor, effect x);
+  void move_timers_into_table();
+  apply_result apply_due(uint64_t id);
+  apply_result apply_timer(const messaging::timer_id& id);
+  apply_result run_timer(const messaging::timer_id& id);
+  /// Executes the message of `due_`.
+  apply_result run_due(const std::string& actor);
+
+  // actor_machine_containment.cpp
+  apply_result apply_containment(own_command kind, std::string_view command);
+  apply_result apply_order(actor_order x);
+  /// `is_skipped`: an operator has left out the entry, so no handler runs.
+  void unpark(const std::string& actor, bool is_skipped);
+  [[nodiscard]] std::optional<error> refusal_of_paused(std::string_view actor) const;
+  bool pause(std::string_view actor, messaging::pause_cause cause);
+  void abandon(const abandoned_effects& x);
+  bool resend(messaging::envelope x);
+  void report_dead_letter();
+  /// A message that an actor of this group sends to itself.
+  [[nodiscard]] messaging::envelope to_itself(std::string_view actor,
+                                              handlers::encoded_message content) const;
+
+  // actor_machine_trace.cpp
+  /// `execute`, under the eyes of a test's probe if there is one.
+  result<std::string> execute_probed(const invocation& x);
+
+  // actor_machine_reports.cpp
+  /// KIND/NAME, or the name of a plain group.
+  [[nodiscard]] std::string path_of(std::string_view actor) const;
+  [[nodiscard]] std::string show_state(std::string_view actor) const;
+  [[nodiscard]] std::vector<std::string> list_paused() const;
+  [[nodiscard]] std::string inspect_actor(std::string_view actor) const;
+
   // actor_machine_versions.cpp
   /// Null: the state keeps itself. A machine without a node makes it at its first use.
   [[nodiscard]] upgrades::group_version* version() const;
   apply_result apply_switch(const upgrades::version_record& next);
-  /// Nothing if the group's version has the message. `name` may be empty.
+  apply_result apply_layout(std::string_view command);
+  /// Nothing if the group's version has the message. `name` is empty for a request.
   [[nodiscard]] std::optional<error> refusal_of_new(uint32_t message, std::string_view name) const;
   [[nodiscard]] std::optional<error> refusal_of_arguments(const invocation& x) const;
   /// Runs a handler for an entry of the log, unless its arguments are newer than the group.
   result<std::string> run_in_version(const invocation& x);
   void drop_new_messages(effects& asked) const;
+  /// So that replicas with different versions of CAF store the same names.
+  void use_recorded_spellings(effects& asked) const;
+  /// The bytes that a node with the other version of CAF would have made of this request.
+  [[nodiscard]] std::optional<shared_bytes> in_other_spelling(std::string_view request) const;
   /// The bytes that this request would have had before the last switch, if they differ.
   [[nodiscard]] std::optional<shared_bytes> as_before_switch(std::string_view request) const;
   [[nodiscard]] apply_result convert_result(std::string_view query) const;
 
   mutable std::shared_ptr<upgrades::group_version> version_ = tells_.version;
   digest_votes votes_;
+  mutable int64_t announced_ns_ = messaging::never_ns; ///< Since the agenda was last read.
+  int64_t next_dead_letter_line_ns_ = 0;
+  uint64_t probed_effects_ = 0; ///< A hash of the last handler's effects, if there is a probe.
   bool has_news_for_relay_ = false;
+  bool have_pauses_changed_ = false;
+  bool depends_on_program_ = false; ///< An entry since the loaded snapshot needs this program.
 };
 
 } // namespace caucus

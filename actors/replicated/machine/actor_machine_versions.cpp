@@ -3,6 +3,7 @@
 #include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/replicated/machine/request_parts.hpp"
 #include "actors/shards/shard_names.hpp"
+#include "actors/upgrades/atom_spellings.hpp"
 
 namespace caucus {
 
@@ -35,9 +36,68 @@ apply_result actor_machine::apply_switch(const upgrades::version_record& next) {
   const auto before = terms_ ? terms_ : *terms;
   if (before->limits_state)
     reset_new_fields(before->scope.limits, !terms_);
+  if (before->record.program.types != next.program.types) { // All replicas are comparable again.
+    trace_ = {};
+    untraced_commands_ = 0;
+  }
   terms_ = *std::move(terms);
   on_version_change();
   return shared_bytes{};
+}
+
+apply_result actor_machine::apply_layout(std::string_view command) {
+  auto [record, layout] = read_own<std::pair<upgrades::version_record, std::string>>(command);
+  if (auto switched = apply_switch(record); !switched)
+    return switched;
+  if (layout.empty() || record != terms_->record)
+    layout = layout_ ? *layout_ : "";
+  auto accepted = version_->accept_layout(std::move(layout));
+  if (!accepted)
+    throw outdated_program{accepted.reason().what};
+  depends_on_program_ = depends_on_program_ || layout_; // The old layout may be refused.
+  if (!std::exchange(layout_, *std::move(accepted))) {
+    move_timers_into_table();
+    if (table_.is_sharded)
+      messages().set_opens_lanes(true);
+    announce(0);
+  }
+  return shared_bytes{};
+}
+
+std::string actor_machine::save_layout() const {
+  return layout_
+           ? messaging::encode(*layout_, trace_.hash, trace_.is_comparable, untraced_commands_)
+           : "";
+}
+
+result<void> actor_machine::restore_layout(std::string_view saved) {
+  layout_.reset();
+  trace_ = {};
+  untraced_commands_ = 0;
+  if (table_.is_sharded)
+    messages().set_opens_lanes(!saved.empty());
+  if (saved.empty())
+    return {};
+  std::string layout;
+  if (!terms_
+      || archive_reader{saved}(layout, trace_.hash, trace_.is_comparable, untraced_commands_))
+    return error{errc::malformed, "its layout doesn't decode"};
+  auto accepted = version_->accept_layout(std::move(layout));
+  if (!accepted)
+    return accepted.reason();
+  layout_ = *std::move(accepted);
+  return {};
+}
+
+void actor_machine::look_for_discarded_write(const void* state, std::string_view stored) const {
+  // A replayed command was executed by the old program, which has no such field to lose.
+  if (!terms_ || !terms_->limits_state || last_.is_replay || version_->has_discarded_write())
+    return;
+  std::string written;
+  conversion kept;
+  if (!table_.state.save(state, written, nullptr, nullptr) && !table_.state.convert(stored, kept)
+      && written != kept.bytes)
+    version_->note_discarded_write();
 }
 
 result<void> actor_machine::restore_version(const upgrades::version_record& record) {
@@ -56,6 +116,9 @@ result<void> actor_machine::restore_version(const upgrades::version_record& reco
 std::optional<error> actor_machine::refusal_of_new(uint32_t message, std::string_view name) const {
   if (!terms_ || terms_->takes(message))
     return std::nullopt;
+  // Before feature level 12, a message in the other spelling was refused, and so is its replay.
+  if (terms_->respelled.contains(message) && layout_)
+    return std::nullopt;
   const auto* row = table_.find(message);
   return refusal_until_switch(!name.empty()    ? std::string{name}
                               : row != nullptr ? row->name
@@ -73,12 +136,40 @@ result<std::string> actor_machine::run_in_version(const invocation& x) {
     if (auto refused = refusal_of_arguments(x))
       return *std::move(refused);
   try {
-    return x.row->is_command ? execute(x) : evaluate(x);
+    return x.row->is_command ? execute_probed(x) : evaluate(x);
   } catch (const unreadable_command&) { // No handler has run. Newer programs have refused it above.
     if (auto refused = refusal_of_arguments(x))
       return *std::move(refused);
     throw;
   }
+}
+
+void actor_machine::use_recorded_spellings(effects& asked) const {
+  if (terms_->respelled.empty() && terms_->respelled_sent.empty())
+    return;
+  const auto respell = [](std::string& name, const std::set<uint32_t>& ids) {
+    if (ids.contains(handlers::hash_of(name)))
+      name = upgrades::other_spelling(name);
+  };
+  for (auto& x : asked.asked())
+    respell(x.message, x.kind == effect::kind::send ? terms_->respelled_sent : terms_->respelled);
+  for (auto& x : asked.messages()) {
+    respell(x.content.name, terms_->respelled_sent);
+    respell(x.on_result.name, terms_->respelled);
+    respell(x.on_error.name, terms_->respelled);
+  }
+}
+
+std::optional<shared_bytes> actor_machine::in_other_spelling(std::string_view request) const {
+  const auto parts = layout_ ? request_parts::of(request) : std::nullopt;
+  const auto* row = parts ? table_.find(parts->message) : nullptr;
+  if (row == nullptr)
+    return std::nullopt;
+  const auto other = parts->message == row->id ? upgrades::other_id(row->name) : row->id;
+  if (table_.find(other) != row)
+    return std::nullopt;
+  return shared_bytes::copy_of(std::string{request}.replace(
+    parts->head.size() - sizeof other, sizeof other, messaging::encode(other)));
 }
 
 void actor_machine::drop_new_messages(effects& asked) const {

@@ -1,6 +1,7 @@
 #include "caucus/detail/handler_table.hpp"
 
 #include "actors/replicated/machine/request_parts.hpp"
+#include "actors/upgrades/atom_spellings.hpp"
 #include "caucus/detail/handler_values.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
 #include "caucus/detail/spelling/error_category.hpp"
@@ -20,10 +21,10 @@ const handler_row* handler_table::find(const spelling::content& asked) const {
 const handler_row* handler_table::find(uint32_t id) const { return find_row(rows, id); }
 
 const handler_row* handler_table::find_command(const std::string& name) const {
-  const auto found = std::find_if(rows.begin(), rows.end(), [&](const handler_row& row) {
-    return row.is_command && row.name == name;
-  });
-  return found == rows.end() ? nullptr : &*found;
+  auto found = std::ranges::find(rows, name, &handler_row::name);
+  if (found == rows.end())
+    found = std::ranges::find(rows, upgrades::other_spelling(name), &handler_row::name);
+  return found == rows.end() || !found->is_command ? nullptr : &*found;
 }
 
 namespace handlers {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/replicated/machine/handler_probe.hpp"
 #include "actors/reports/actor_board.hpp"
 #include "actors/tables/scratch_space.hpp"
 
@@ -14,6 +15,7 @@ struct machine_services {
   std::shared_ptr<actor_board> board;
   /// Tells the relay that a group has messages to deliver. Called on the machine's thread.
   std::function<void(const actor_board::gauge_ptr&)> on_messages;
+  std::shared_ptr<handler_probe> probe{}; ///< Null outside tests.
 };
 
 } // namespace caucus

@@ -11,9 +11,23 @@ size_t size_of(const effect& x) {
 
 } // namespace
 
+int64_t due_ns_of(const effect& x) {
+  const auto due_ns = std::chrono::nanoseconds{x.due.time_since_epoch()}.count();
+  // In release 0.2, a delay of centuries overflowed into the far past.
+  return due_ns < INT64_MIN / 2 ? INT64_MAX : std::max<int64_t>(due_ns, 0);
+}
+
+std::vector<uint64_t> outbox::timer_ids() const {
+  std::vector<uint64_t> ids;
+  for (const auto& [id, x] : left_)
+    if (x.kind == effect::kind::after)
+      ids.push_back(id);
+  return ids;
+}
+
 void outbox::take(effects& asked) {
+  next_id_ = asked.next_id();
   for (auto& x : asked.asked()) {
-    next_id_ = x.id + 1;
     if (x.kind == effect::kind::send) {
       ++waiting_;
       waiting_bytes_ += size_of(x);

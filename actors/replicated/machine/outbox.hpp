@@ -6,6 +6,9 @@
 
 namespace caucus {
 
+/// When a timer is due, in nanoseconds of log time. Never negative.
+int64_t due_ns_of(const effect& x);
+
 /// The effects of a replicated actor that were asked for and aren't done yet: the same on every
 /// replica, so that whoever leads next knows what is left to do.
 class outbox {
@@ -20,6 +23,7 @@ public:
     return waiting_ >= waiting_max || waiting_bytes_ >= waiting_bytes_max;
   }
   [[nodiscard]] std::string first_receiver() const;
+  [[nodiscard]] std::vector<uint64_t> timer_ids() const;
   /// Adds what was asked for, then removes what was taken back.
   void take(effects& asked);
   /// What had this id, if it is there; it is done, or taken back.

@@ -2,6 +2,8 @@
 
 #include "caucus/detail/handler_values.hpp"
 
+#include "actors/upgrades/atom_spellings.hpp"
+
 #include <map>
 #include <mutex>
 
@@ -31,7 +33,9 @@ bool register_outgoing(const std::string& name, message_reader read) {
 message_reader find_outgoing(const std::string& name) {
   auto& all = kinds();
   const std::lock_guard guard{all.mutex};
-  const auto found = all.readers.find(name);
+  auto found = all.readers.find(name);
+  if (found == all.readers.end())
+    found = all.readers.find(upgrades::other_spelling(name));
   return found == all.readers.end() ? nullptr : found->second;
 }
 

@@ -38,6 +38,15 @@ enum class own_command : char {
   group_version = 19,  ///< A query. The answer is the serial of the record in force.
   program_types = 20,  ///< A query. The answer is the `type_versions` of the replica's program.
   convert_result = 21, ///< A query: `result_conversion`
+  // From feature level 12 on.
+  record_layout = 22, ///< `upgrades::version_record`, and an encoded `upgrades::program_layout`
+  agenda = 23,        ///< A query: `agenda_query`. The answer is `agenda`.
+  fire_timer = 24,    ///< `messaging::timer_id`
+  expire_keys = 25,
+  unpark = 26,        ///< The name of an actor
+  abandon = 27,       ///< `abandoned_effects`
+  control_actor = 28, ///< `actor_order`
+  inspect_actor = 29, ///< A query: the name of an actor, or nothing. The answer is JSON.
 };
 
 /// Which actor an effect that watches means.

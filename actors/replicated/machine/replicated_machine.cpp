@@ -59,8 +59,22 @@ public:
   caf::error take(std::string_view) override { return caf::make_error(caf::sec::runtime_error); }
 };
 
-/// Resetting new fields costs a copy of the state for each command, also when the log is replayed.
-constexpr size_t reset_state_bytes_max = size_t{16} << 10;
+class counting_sink final : public archive_sink {
+public:
+  caf::error take(std::string_view bytes) override {
+    count += bytes.size();
+    return {};
+  }
+
+  uint64_t count = 0;
+};
+
+/// A larger state isn't written after commands, neither to reset its new fields nor for the trace.
+constexpr size_t small_state_bytes_max = size_t{16} << 10;
+/// On average, the trace costs each command the writing of so many bytes.
+constexpr size_t traced_bytes_per_command = 64;
+/// In `untraced_commands_`: the state has been too large, so results are traced in its place.
+constexpr uint32_t traces_results = UINT32_MAX;
 
 result<void> write_all(const state_operations& of, const void* state, const type_versions* limits,
                        archive_sink& into) {
@@ -72,6 +86,21 @@ result<void> write_all(const state_operations& of, const void* state, const type
   return {};
 }
 
+std::optional<std::string> write_if_small(const state_operations& of, const void* state,
+                                          const type_versions* limits) {
+  std::string bytes;
+  refusing_sink limit;
+  try {
+    if (of.save(state, bytes, &limit, limits) || bytes.size() > small_state_bytes_max)
+      return std::nullopt;
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (...) { // The application's `inspect`. That fails a snapshot, but no command.
+    return std::nullopt;
+  }
+  return bytes;
+}
+
 /// What stands before the state: what the last command's handler knew, and how many bytes of
 /// effects follow.
 using snapshot_head = std::array<uint64_t, 4>;
@@ -79,6 +108,8 @@ using snapshot_head = std::array<uint64_t, 4>;
 constexpr uint64_t has_messages_flag = uint64_t{1} << 63;
 /// Set in the same if a section with the program's version stands right behind the effects.
 constexpr uint64_t has_version_flag = uint64_t{1} << 62;
+/// Set in the same if a section with the layout and the trace follows that.
+constexpr uint64_t has_layout_flag = uint64_t{1} << 61;
 
 std::string bytes_of(const outbox& x) {
   std::string bytes;
@@ -92,13 +123,14 @@ class state_view final : public snapshot_view {
 public:
   state_view(const state_operations& of, const void* state, const apply_context& last,
              const outbox& left, const messaging::message_state* messages,
-             upgrades::terms_ptr terms)
+             upgrades::terms_ptr terms, std::string layout)
     : of_{of},
       terms_{std::move(terms)},
+      layout_{std::move(layout)},
       effects_{bytes_of(left)},
       head_{last.index.value(), last.term.value(), static_cast<uint64_t>(last.wall_ns),
             effects_.size() | (messages != nullptr ? has_messages_flag : 0)
-              | (terms_ ? has_version_flag : 0)},
+              | (terms_ ? has_version_flag : 0) | (layout_.empty() ? 0 : has_layout_flag)},
       messages_{messages != nullptr ? messages->take_view() : nullptr} {
     if (of.copy != nullptr)
       copy_ = of.copy(state);
@@ -113,6 +145,9 @@ public:
       return done;
     if (terms_)
       if (auto done = messaging::write_section(into, messaging::encode(terms_->record)); !done)
+        return done;
+    if (!layout_.empty())
+      if (auto done = messaging::write_section(into, layout_); !done)
         return done;
     if (auto done = messages_ ? messages_->write(into) : result<void>{}; !done)
       return done;
@@ -129,6 +164,7 @@ private:
 
   state_operations of_;
   upgrades::terms_ptr terms_;
+  std::string layout_;
   std::string effects_;
   snapshot_head head_;
   std::unique_ptr<snapshot_view> messages_;
@@ -206,15 +242,47 @@ void replicated_machine::reset_new_fields(const type_versions& limits, bool /*is
   load_state(table_.state, state_.get(), bytes);
 }
 
+std::optional<std::string> replicated_machine::stored_state(std::string_view) const {
+  if (untraced_commands_ == traces_results)
+    return std::nullopt;
+  return write_if_small(table_.state, state_.get(), type_limits());
+}
+
+std::optional<uint64_t> replicated_machine::state_bytes(std::string_view) const {
+  counting_sink bytes;
+  if (auto done = write_all(table_.state, state_.get(), type_limits(), bytes); !done)
+    throw std::runtime_error{done.reason().what};
+  return bytes.count;
+}
+
 void replicated_machine::reset_after_command() {
-  std::string bytes;
-  refusing_sink limit;
-  resets_after_commands_ = !table_.state.save(state_.get(), bytes, &limit, type_limits())
-                           && bytes.size() <= reset_state_bytes_max;
-  if (!resets_after_commands_)
+  const auto bytes = write_if_small(table_.state, state_.get(), type_limits());
+  resets_after_commands_ = bytes.has_value();
+  if (!bytes)
     return;
+  look_for_discarded_write(state_.get(), *bytes);
   state_ = table_.state.make(group_);
-  load_state(table_.state, state_.get(), bytes);
+  load_state(table_.state, state_.get(), *bytes);
+}
+
+void replicated_machine::trace_command(std::string_view result, effects& asked) {
+  std::optional<std::string> state;
+  if (layout_ && untraced_commands_ == 0) {
+    state = stored_state({});
+    untraced_commands_ =
+      state ? static_cast<uint32_t>(state->size() / traced_bytes_per_command) : traces_results;
+  } else if (layout_ && untraced_commands_ != traces_results) {
+    --untraced_commands_;
+  }
+  const bool is_large = untraced_commands_ == traces_results;
+  // A new program doesn't hide its new fields in a large state.
+  if (layout_
+      && (is_large ? !terms_->scope.limits.empty()
+                   : terms_->limits_state && !resets_after_commands_))
+    trace_.is_comparable = false;
+  // The bytes of an error depend on the version of CAF.
+  const bool has_traced_result = is_large && result.front() == 0 && !asked.has_read_replay();
+  add_to_trace(state ? *state : has_traced_result ? result : std::string_view{}, asked);
 }
 
 uint64_t replicated_machine::digest_format() const {
@@ -259,13 +327,16 @@ result<std::string> replicated_machine::execute(const invocation& x) {
     return result;
   }
   if (may_be_refused)
-    if (auto admitted = admit_messages(asked); !admitted) {
+    if (auto admitted = admit_messages(asked, {}); !admitted) {
       state_ = std::move(before);
       return admitted.reason();
     }
   if (resets_after_commands_)
     reset_after_command();
   note_change({});
+  trace_command(result, asked);
+  take_timers(asked, x);
+  pause_if_flooding(asked, x);
   take_effects(asked, {}, group_);
   return result;
 }
@@ -318,19 +389,24 @@ std::optional<index_t> replicated_machine::applied_index() const {
 
 std::unique_ptr<snapshot_view> replicated_machine::take_view() const {
   return std::make_unique<state_view>(table_.state, state_.get(), last_, effects_, messages_.get(),
-                                      terms_);
+                                      terms_, save_layout());
 }
 
 result<void> replicated_machine::restore(snapshot_source& from) {
   snapshot_head head{};
   if (auto done = read_exactly(from, std::as_writable_bytes(std::span{head})); !done)
     return done;
-  auto left = read_outbox(from, head[3] & ~(has_messages_flag | has_version_flag));
+  auto left =
+    read_outbox(from, head[3] & ~(has_messages_flag | has_version_flag | has_layout_flag));
   if (!left)
     return left.reason();
   const auto version =
     (head[3] & has_version_flag) != 0 ? read_version(from) : upgrades::version_record{};
   if (auto done = version ? restore_version(*version) : version.reason(); !done)
+    return done;
+  const auto layout =
+    (head[3] & has_layout_flag) != 0 ? messaging::read_section(from) : std::string{};
+  if (auto done = layout ? restore_layout(*layout) : layout.reason(); !done)
     return done;
   messages_.reset();
   changes_.reset();
@@ -346,9 +422,7 @@ result<void> replicated_machine::restore(snapshot_source& from) {
   state_ = std::move(fresh);
   effects_ = *std::move(left);
   last_ = {index_t{head[0]}, term_t{head[1]}, static_cast<int64_t>(head[2])};
-  if (tells_.on_effects)
-    tells_.on_effects({});
-  publish();
+  finish_restore();
   return {};
 }
 

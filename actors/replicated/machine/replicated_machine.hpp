@@ -37,6 +37,11 @@ private:
   [[nodiscard]] state_operations::pointer find_state(std::string_view) const override {
     return state_;
   }
+  [[nodiscard]] std::optional<std::string> stored_state(std::string_view) const override;
+  [[nodiscard]] std::optional<uint64_t> state_bytes(std::string_view) const override;
+  result<void> erase_actor(const std::string&) override {
+    return error{errc::rejected_by_machine, "only a named actor can be erased"};
+  }
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const override {
     return x.kind.empty();
   }
@@ -45,6 +50,8 @@ private:
   void on_version_change() override;
   /// The same after a command, unless the state is too large for that.
   void reset_after_command();
+  /// Adds a small state to the trace, or else the command's result.
+  void trace_command(std::string_view result, effects& asked);
   [[nodiscard]] state_operations::pointer copy_state() const;
 
   state_operations::pointer state_;

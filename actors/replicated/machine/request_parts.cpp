@@ -1,6 +1,7 @@
 #include "actors/replicated/machine/request_parts.hpp"
 
 #include "actors/replicated/machine/own_commands.hpp"
+#include "actors/upgrades/atom_spellings.hpp"
 
 #include <cstring>
 
@@ -32,7 +33,10 @@ std::optional<request_parts> request_parts::of(std::string_view request) {
 }
 
 const handler_row* find_row(std::span<const handler_row> rows, uint32_t id) {
-  const auto found = std::ranges::find(rows, id, &handler_row::id);
+  auto found = std::ranges::find(rows, id, &handler_row::id);
+  if (found == rows.end())
+    found =
+      std::ranges::find(rows, id, [](const handler_row& x) { return upgrades::other_id(x.name); });
   return found == rows.end() ? nullptr : &*found;
 }
 

@@ -20,7 +20,7 @@ struct request_parts {
 /// The id of a message, and its arguments. Nothing if the bytes are too short.
 std::optional<std::pair<uint32_t, std::string_view>> split_message(std::string_view bytes);
 
-/// Null if the rows don't have this message.
+/// Null if the rows don't have this message, in the spelling of either CAF.
 const handler_row* find_row(std::span<const handler_row> rows, uint32_t id);
 
 /// The request with its arguments in the versions of `limits`. Nothing if it has no newer ones, or

@@ -25,9 +25,9 @@ struct actor_address {
     return "/v1/actors/" + to_percent(kind) + "/" + to_percent(name) + "/" + to_percent(message);
   }
 
-  [[nodiscard]] std::string state_path() const {
+  [[nodiscard]] std::string page_path(const std::string& page) const {
     using caucus::http::to_percent;
-    return "/v1/kinds/" + to_percent(kind) + "/state?name=" + to_percent(name);
+    return "/v1/kinds/" + to_percent(kind) + "/" + page + "?name=" + to_percent(name);
   }
 };
 

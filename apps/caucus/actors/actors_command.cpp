@@ -94,6 +94,30 @@ json summarize_messages(const actor_stats& stats) {
           {"oldest_senders", senders}};
 }
 
+void add_totals(json& summary, const actor_stats& stats) {
+  for (const auto* field : {"timers", "paused_actors", "large_actors"}) {
+    int64_t total = 0;
+    for (const auto& [name, group] : stats.groups)
+      total += int_field(group, field);
+    summary[field] = total;
+  }
+  summary["paused"] = json::array();
+  for (const auto& [name, group] : stats.groups)
+    for (const auto& actor : array_field(group, "paused"))
+      summary["paused"].push_back(actor);
+}
+
+void print_totals(const json& summary) {
+  if (summary["timers"] != 0)
+    std::cout << "pending timers: " << summary["timers"] << '\n';
+  if (summary["large_actors"] != 0)
+    std::cout << "actors above half of the limit for a state: " << summary["large_actors"]
+              << " (see actor_large in the logs)\n";
+  if (summary["paused_actors"] != 0)
+    std::cout << "paused actors: " << summary["paused_actors"] << " ("
+              << printable(join_with_commas(summary["paused"])) << ")\n";
+}
+
 void print_actors(const json& summary, const group_coverage& coverage) {
   const auto number = [](const json& object, const char* field) {
     return std::to_string(int_field(object, field));
@@ -126,6 +150,7 @@ void print_actors(const json& summary, const group_coverage& coverage) {
   std::cout << "\nundelivered messages: " << number(summary, "undelivered")
             << ", dead letters: " << number(summary, "dead_letters")
             << (summary["dead_letters"] != 0 ? " (see caucus dead-letters)\n" : "\n");
+  print_totals(summary);
   if (summary["held_senders"] != 0)
     std::cout << "a backup holds the messages of " << number(summary, "held_senders")
               << " groups; if its tool has ended, that expires by itself\n";
@@ -149,6 +174,7 @@ int run_actors(const cluster_options& options) {
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
   const auto now = actor_stats::gather(client);
   auto summary = summarize_messages(now);
+  add_totals(summary, now);
   const auto coverage = group_coverage::gather(client);
   summary["kinds"] = summarize_kinds(now, coverage);
   summary["unavailable_groups"] = coverage.unavailable;

@@ -104,7 +104,7 @@ int run_call(const cluster_options& options) {
 }
 
 int run_show_state(const cluster_options& options) {
-  const auto path = actor_address::parse(options.actor).state_path();
+  const auto path = actor_address::parse(options.actor).page_path("state");
   const auto response = value_or_throw(options.make_client().get(path));
   if (options.as_json) {
     print_json(response.text);

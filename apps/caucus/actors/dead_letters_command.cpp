@@ -95,7 +95,7 @@ void list_dead_letters(const cluster_options& options, cluster_client& client) {
                string_field(letter, "to"), string_field(letter, "message")});
     table.add_note(string_field(letter, "reason"));
     if (bool_field(letter, "is_in_doubt"))
-      table.add_note("in doubt: the receiver may have executed it before it lost its state");
+      table.add_note("in doubt: the receiver may have executed it");
   }
   std::cout << (table.is_empty() ? "no dead letters\n" : table.text())
             << (has_more ? "there are more: retry or discard these, or name a group\n" : "");

@@ -49,6 +49,7 @@ struct cluster_options {
   bool pauses = false;
   bool resumes = false;
   bool is_anywhere = false;
+  bool deletes_offered = false;
   std::string zone;
   std::vector<std::string> unset; ///< The names of the settings to reset.
 

@@ -5,6 +5,9 @@
 
 namespace caucus_tool {
 
+/// Leaves time for the node's own error, which comes within 10 seconds.
+inline constexpr uint64_t catalog_timeout_ms = 15'000;
+
 using command_function = std::function<int(const cluster_options&)>;
 
 /// Adds subcommands to the parser. `add` starts a subcommand, and the other functions apply to the

@@ -1,5 +1,6 @@
 #include "apps/caucus/cluster/command_line.hpp"
 
+#include "apps/caucus/cluster/actor_command_line.hpp"
 #include "apps/caucus/cluster/command_builder.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/serving/number_option.hpp"
@@ -11,9 +12,6 @@ using serving::whole_number;
 namespace {
 
 constexpr uint64_t copy_timeout_ms = 600'000; ///< Copying a large state takes minutes.
-
-/// Leaves time for the node's own error, which comes within 10 seconds.
-constexpr uint64_t catalog_timeout_ms = 15'000;
 
 void add_may_stop_command(command_builder& builder) {
   auto* may_stop = builder.add(
@@ -222,53 +220,6 @@ void add_version_commands(command_builder& builder) {
   builder.add_json_flag();
 }
 
-void add_actor_commands(command_builder& builder) {
-  builder.add("actors",
-              "show the kinds of named actors, their busiest shards and undelivered messages",
-              run_actors);
-  builder.add_connection_options();
-  builder.add_json_flag();
-  auto* letters = builder.add("dead-letters",
-                              "list, retry or discard the messages between actors that have failed",
-                              run_dead_letters);
-  letters->add_option("GROUP", builder.options().group, "only those that this group keeps");
-  auto* id = letters->add_option("ID", builder.options().dead_letter_id, "only this one")
-               ->transform(whole_number<uint64_t>(1));
-  auto* retry =
-    letters->add_flag("--retry", builder.options().retries, "send them again, as new messages");
-  letters->add_flag("--discard", builder.options().discards, "forget them for good")
-    ->excludes(retry);
-  letters->add_flag("--all", builder.options().selects_all, "retry or discard without an ID")
-    ->excludes(id);
-  builder.add_connection_options(catalog_timeout_ms);
-  builder.add_json_flag();
-}
-
-void add_call_commands(command_builder& builder) {
-  constexpr auto actor_help = "KIND/NAME, or _/NAME for an actor that the program opens itself";
-  auto* call =
-    builder.add("call", "send an exposed message to an actor, and print the result", run_call);
-  call->add_option("ACTOR", builder.options().actor, actor_help)->required();
-  call->add_option("MESSAGE", builder.options().message, "the message's name")->required();
-  call->add_option("JSON", builder.options().arguments,
-                   "its arguments; - reads them from standard input");
-  auto* key = call
-                ->add_option("--idempotency-key", builder.options().idempotency_key,
-                             "calls with the same key are executed once [default: a random one]")
-                ->type_name("KEY");
-  call
-    ->add_flag("--watch", builder.options().watches,
-               "print a query's result now and after each change, a line each; until Ctrl-C")
-    ->excludes(key);
-  builder.add_connection_options(catalog_timeout_ms);
-  builder.add_json_flag();
-  builder.add("show", "print an actor's state as JSON", run_show_state)
-    ->add_option("ACTOR", builder.options().actor, actor_help)
-    ->required();
-  builder.add_connection_options();
-  builder.add_json_flag();
-}
-
 void add_backup_commands(command_builder& builder) {
   builder.add("snapshot", "make a snapshot of a group now, on its leader's node", run_snapshot);
   builder.add_group_argument();
@@ -336,6 +287,16 @@ void add_init_command(command_builder& builder) {
   builder.add_json_flag();
 }
 
+void add_keep_state_command(command_builder& builder) {
+  auto* keep = builder.add(
+    "keep-state", "if a group's replicas differ and none has a majority, give all the state of one",
+    run_keep_state);
+  builder.add_group_argument();
+  builder.add_node_argument("the node whose state is kept")->required();
+  keep->add_flag("--yes", builder.options().is_confirmed, "without this nothing is replaced");
+  builder.add_connection_options(60'000);
+}
+
 void add_recover_command(command_builder& builder) {
   auto* recover =
     builder.add("recover",
@@ -377,9 +338,9 @@ void add_cluster_commands(CLI::App& app, command& selected) {
   add_placement_commands(builder);
   add_version_commands(builder);
   add_actor_commands(builder);
-  add_call_commands(builder);
   add_backup_commands(builder);
   add_recover_command(builder);
+  add_keep_state_command(builder);
 }
 
 } // namespace caucus_tool

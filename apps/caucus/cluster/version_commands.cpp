@@ -25,6 +25,8 @@ std::string format_programs(const json& kind) {
     auto program = "version " + std::to_string(int_field(entry, "version"));
     if (state == "silent" || state == "not_offered")
       program = state == "silent" ? "silent" : "not offered";
+    else if (state == "new" && bool_field(entry, "is_kind_unchanged"))
+      program += " (unchanged, in another program)";
     else if (state != "current")
       program.append(" (").append(state).append(")");
     by_program[program].push_back(int_field(entry, "node"));

@@ -5,6 +5,7 @@
 // be believed before it is checked. Layout: docs/reference/typed-values.md.
 
 #include "caucus/detail/archive_traits.hpp"
+#include "caucus/detail/layout_sink.hpp"
 #include "caucus/detail/type_versions.hpp"
 
 #include <caf/error.hpp>
@@ -63,6 +64,19 @@ public:
     static_cast<void>(writer(T{}));
     return search.leading_version;
   }
+
+  /// Describes the fields of such a value, and of everything that it can contain.
+  template <class T>
+  static caf::error describe_layout(layout_sink& into) {
+    std::string unused;
+    archive_writer writer{unused};
+    writer.samples_ = 1;
+    writer.layout_ = &into;
+    return writer(T{});
+  }
+
+  /// Null unless this writer describes a layout.
+  [[nodiscard]] layout_sink* layout() const noexcept { return layout_; }
 
   // For `caucus::versioned`.
   [[nodiscard]] uint32_t version_limit(const char* name, uint32_t newest) const {
@@ -129,27 +143,33 @@ private:
     } else if constexpr (std::is_arithmetic_v<T>) {
       static_assert(!std::is_same_v<T, long double>,
                     "caucus: long double has a different format on other machines; use double");
+      if (layout_ != nullptr) [[unlikely]]
+        layout_->scalar(family_of_number<T>, std::is_same_v<T, bool> ? 0 : 8 * sizeof(T));
       raw(x);
       return {};
     } else if constexpr (is_text<T>) {
+      if (layout_ != nullptr) [[unlikely]]
+        layout_->scalar("text", 0);
       small_number(x.size());
-      out_.append(x.data(), x.size());
+      out_.append(reinterpret_cast<const char*>(x.data()), x.size());
       return spill();
     } else if constexpr (is_duration<T>) {
+      if (layout_ != nullptr) [[unlikely]]
+        layout_->unit(T::period::num, T::period::den);
       return put(x.count());
     } else if constexpr (is_time_point<T>) {
       return put(x.time_since_epoch());
     } else if constexpr (is_optional<T>) {
       if (samples_ > 0)
-        return put_sample<std::decay_t<decltype(*x)>>();
+        return put_sample<std::decay_t<decltype(*x)>>("optional", 0);
       const bool has_value = static_cast<bool>(x);
       raw(has_value);
       return has_value ? put(*x) : caf::error{};
     } else if constexpr (is_tuple<T>) {
       return std::apply([this](const auto&... each) { return (*this)(each...); }, x);
     } else if constexpr (is_container<T, archive_writer>) {
-      if (samples_ > 0 && !is_fixed_range<T>)
-        return put_sample<element_of<T>>();
+      if (samples_ > 0 && (!is_fixed_range<T> || layout_ != nullptr))
+        return put_sample<element_of<T>>("list", is_fixed_range<T> ? x.size() : 0);
       if constexpr (is_unordered<T>)
         return put_sorted(x);
       else
@@ -161,7 +181,14 @@ private:
   }
 
   template <class T>
-  caf::error put_sample() {
+  caf::error put_sample(const char* container, size_t size) {
+    if (layout_ != nullptr) {
+      if (!layout_->begin_element(container, size, typeid(T)))
+        return {};
+      auto failed = put(T{});
+      layout_->end();
+      return failed;
+    }
     raw(true);
     if (search_ != nullptr)
       return search_->visited.emplace(typeid(T)).second ? put(T{}) : caf::error{};
@@ -204,6 +231,7 @@ private:
   archive_sink* sink_;
   const type_versions* limits_;
   type_search* search_ = nullptr;
+  layout_sink* layout_ = nullptr;
   unsigned samples_ = 0; ///< More than 0: of each container one element, so many levels deep.
 };
 

@@ -34,6 +34,14 @@ inline constexpr bool is_tuple = is_made_by<T, std::tuple> || is_made_by<T, std:
 template <class T, class... Others>
 inline constexpr bool is_one_of = std::disjunction_v<std::is_same<T, Others>...>;
 
+/// `char` counts as signed on every platform.
+template <class T>
+inline constexpr const char* family_of_number = std::is_same_v<T, bool>       ? "bool"
+                                                : std::is_floating_point_v<T> ? "float"
+                                                : (std::is_signed_v<T> || std::is_same_v<T, char>)
+                                                  ? "int"
+                                                  : "uint";
+
 /// Bytes that follow each other in memory, copied as a whole.
 template <class T>
 inline constexpr bool is_text =

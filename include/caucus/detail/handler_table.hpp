@@ -55,6 +55,7 @@ struct handler_row {
   std::string result{}; ///< Its type's name, `int64`; empty: it has none.
   versioned_value versioned_arguments{};
   versioned_value versioned_result{};
+  caf::error (*describe_layout)(layout_sink& into) = nullptr; ///< Of the arguments.
 };
 
 /// A message that callers reach over HTTP, as JSON.
@@ -92,6 +93,7 @@ struct state_operations {
   std::string (*describe)(const void* state) = nullptr;   ///< Null: it has no such function.
   uint64_t (*applied_index)(const void* state) = nullptr; ///< Null: it doesn't keep itself.
   caf::error (*write_json)(const void* state, json_codec::sink& to) = nullptr;
+  caf::error (*describe_layout)(layout_sink& into) = nullptr; ///< Null: the state keeps itself.
 };
 
 /// What becomes of a command whose handler throws.
@@ -140,6 +142,10 @@ struct machine_listener {
   const std::atomic<uint64_t>* compare_entries = nullptr; ///< Has to outlive the machine.
   std::shared_ptr<const machine_services> services{}; ///< Null: the machine runs without a node.
   std::shared_ptr<upgrades::group_version> version{}; ///< Null: the machine makes its own.
+  /// The machine's agenda has an item that is due at this log time.
+  std::function<void(int64_t due_ns)> on_agenda{};
+  /// A log line, beginning with `event=`, which the leader writes.
+  std::function<void(std::string line)> on_warning{};
 };
 
 /// Runs a table's handlers as a state machine. `actor`: its name, for a state that keeps itself.

@@ -350,7 +350,8 @@ handler_row row_of() {
           read_result<typename Bound::signature::result>,
           name_of_result<typename Bound::signature::result>(),
           versions_in<typename calls::argument_tuple>(),
-          versions_in<typename calls::result>()};
+          versions_in<typename calls::result>(),
+          archive_writer::describe_layout<typename calls::argument_tuple>};
 }
 
 template <class State>
@@ -394,6 +395,7 @@ state_operations operations_of() {
     x.outline = archive_writer::outline<State>;
     x.list_types = archive_writer::list_types<State>;
     x.convert = convert_value<State>;
+    x.describe_layout = archive_writer::describe_layout<State>;
   }
   if constexpr (requires(const State& state) { std::string{state.describe()}; })
     x.describe = [](const void* state) -> std::string {

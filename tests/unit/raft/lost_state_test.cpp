@@ -55,6 +55,25 @@ TEST_SUITE("raft/core: lost state") {
     CHECK(again == 2);
   }
 
+  TEST_CASE(
+    "a replica that has discarded its state executes nothing until it has a later snapshot") {
+    auto sound = without_state();
+    sound.lacks_state = false;
+    lone_core x{sound};
+    x.receive(2, heartbeat{term_t{2}, index_t{7}});
+    x.step(discard_state{});
+    CHECK(x.receive(2, append(2, at(8, 2), {make_entry(9, 2)}, 9)).committed.empty());
+    CHECK(x.sync().committed.empty());
+    const auto asked = sent<request_snapshot>(x.tick());
+    REQUIRE(asked.size() == 1);
+    CHECK(asked[0].second.at_least == index_t{8});
+    CHECK_FALSE(x.step(snapshot(7)).restore);
+    const auto healed = x.step(snapshot(8));
+    CHECK(healed.restore == at(8, 2));
+    REQUIRE(healed.committed.size() == 1);
+    CHECK(healed.committed[0]->id == at(9, 2));
+  }
+
   TEST_CASE("E-11 who has lost its state executes nothing, and reads wait for it") {
     lone_core x{without_state()};
     const auto first = x.receive(2, append(2, at(8, 2), {make_entry(9, 2)}, 9));

@@ -2,6 +2,7 @@
 
 // Chooses the definitions behind caucus/compat.hpp.
 
+#include "caucus/detail/layout_sink.hpp"
 #include "caucus/detail/spelling/caf_version.hpp"
 
 #include <string_view>
@@ -21,10 +22,28 @@ struct signature {
 template <class F>
 concept wants_field_names = F::has_field_names;
 
+/// Whether an inspector can describe the layout of a type, as `archive_writer` can.
+template <class F>
+concept describes_layouts = requires(F& f) {
+  f.layout()->end();
+};
+
+/// Describes a field that the versions [first, end) have. Precondition: `f` has a layout.
+template <describes_layouts F, class T>
+auto describe_field(F& f, std::string_view name, T& value, uint32_t first = 1,
+                    uint32_t end = layout_sink::no_end) {
+  f.layout()->begin_field(name, first, end);
+  auto failed = f(value);
+  f.layout()->end();
+  return failed;
+}
+
 template <class F, class T>
 auto inspect_field(F& f, std::string_view name, T& value) {
   if constexpr (wants_field_names<F>)
     return f.named(name, value, true);
+  else if constexpr (describes_layouts<F>)
+    return f.layout() != nullptr ? describe_field(f, name, value) : f(value);
   else
     return f(value);
 }

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "actors/gateway/event_stream.hpp"
+
+#include <mutex>
+
+namespace caucus::gateway {
+
+/// The node's event streams, so that a stop can end them in order. Thread-safe.
+class open_streams {
+public:
+  /// Returns false, and ends the stream, if the node is stopping.
+  bool add(const std::shared_ptr<event_stream>& stream, const http::exchange_ptr& exchange);
+  void end_all();
+  /// Whether the server has sent the end of each stream, or has lost its connection.
+  [[nodiscard]] bool have_ended();
+
+private:
+  struct entry {
+    std::weak_ptr<event_stream> stream;
+    std::weak_ptr<http::exchange> exchange;
+  };
+
+  void forget_ended();
+
+  std::mutex mutex_;
+  std::vector<entry> all_;
+  bool is_stopping_ = false;
+};
+
+} // namespace caucus::gateway

@@ -1,0 +1,112 @@
+#include "actors/group/execution_monitor.hpp"
+
+#include "base/rng.hpp"
+
+namespace caucus {
+
+namespace {
+
+/// A mark costs a write, so it covers this many entries unless one of them is suspected.
+constexpr uint64_t entries_per_mark = 256;
+/// One crash may have had another cause, such as a kill or another group's handler.
+constexpr uint32_t crashes_max = 2;
+
+trace_sample sample_of(index_t index, int64_t wall_ns, const machine_trace& trace) {
+  return {index.value(), static_cast<uint32_t>(rng::mix(static_cast<uint64_t>(wall_ns))),
+          static_cast<uint32_t>(trace.hash)};
+}
+
+} // namespace
+
+execution_monitor::execution_monitor(setup how, const std::string& group,
+                                     const state_machine& machine, index_t replay_until)
+  : machine_{dynamic_cast<const traced_machine*>(&machine)},
+    replay_until_{replay_until},
+    how_{std::move(how)},
+    group_{group},
+    before_{how_.progress ? how_.progress->find(how_.group_id) : machine_progress{}} {
+  if (before_.finished_index > replay_until.value()) // The log was replaced.
+    before_.finished_index = 0;
+  awaits_check_ = before_.finished_index != 0;
+}
+
+void execution_monitor::mark(uint64_t index, const shared_bytes& command) {
+  const bool is_suspected =
+    index == before_.fatal_index
+    || (index >= before_.running_first && index <= before_.running_last)
+    || (index > before_.finished_index && index + entries_per_mark > replay_until_.value());
+  if (!is_suspected && index <= marked_until_)
+    return;
+  if (index == before_.fatal_index && before_.crashes != 0)
+    report_crashes(index, command);
+  marked_until_ = is_suspected ? index : index + entries_per_mark;
+  how_.progress->update(how_.group_id, [&](machine_progress& x) {
+    x.running_first = index;
+    x.running_last = marked_until_;
+  });
+}
+
+void execution_monitor::report_crashes(uint64_t index, const shared_bytes& command) const {
+  auto entry = "entry " + std::to_string(index);
+  if (const auto content = machine_ != nullptr ? machine_->describe_command(command) : "";
+      !content.empty())
+    entry += " (" + content + ")";
+  if (before_.crashes >= crashes_max)
+    throw replay_refused{"the process has repeatedly ended while it executed " + entry
+                         + "; start a corrected program, or try again with --accept-change="
+                         + how_.progress->acceptance_code()
+                         + " (see docs/how-to/repair-a-group.md)"};
+  how_.log_error(
+    "group=" + group_ + " event=ended_in_handler reason=\"the last process ended while it executed "
+    + entry + R"(" action="none: if that happens again, the node starts without this group")");
+}
+
+void execution_monitor::after_entry(index_t index, int64_t wall_ns) {
+  if (marked_until_ != 0 && index.value() == before_.fatal_index)
+    how_.progress->update(how_.group_id,
+                          [](machine_progress& x) { x.fatal_index = x.crashes = 0; });
+  if (index == replay_until_) // Later entries aren't marked.
+    after_batch();
+  if (awaits_check_ && index.value() < before_.finished_index)
+    return;
+  const bool is_checked = std::exchange(awaits_check_, false);
+  const auto* trace = current_trace();
+  if (trace == nullptr)
+    return;
+  const auto sample = sample_of(index, wall_ns, *trace);
+  if (is_checked && trace->is_comparable && sample.stamp == before_.finished_stamp
+      && sample.hash != before_.finished_hash)
+    throw replay_refused{
+      "the replay up to entry " + std::to_string(sample.index)
+      + " ends in another state than before, because a handler has changed or isn't deterministic; "
+        "start the previous program, or accept the new state with --accept-change="
+      + how_.progress->acceptance_code()};
+  if (!published_)
+    published_ = how_.traces->add(group_, how_.group_id);
+  published_->needs_snapshot.store(machine_->wants_final_snapshot(), std::memory_order_relaxed);
+  published_->is_comparable.store(trace->is_comparable, std::memory_order_relaxed);
+  if (!trace->is_comparable)
+    return;
+  published_->add(sample);
+  how_.traces->note_change(published_);
+}
+
+void execution_monitor::after_batch() {
+  if (std::exchange(marked_until_, 0) != 0)
+    how_.progress->update(how_.group_id,
+                          [](machine_progress& x) { x.running_first = x.running_last = 0; });
+}
+
+void execution_monitor::after_restore(index_t index, int64_t wall_ns) {
+  awaits_check_ = awaits_check_ && index.value() < before_.finished_index;
+  if (published_)
+    published_->clear();
+  after_entry(index, wall_ns);
+}
+
+void execution_monitor::close() {
+  if (published_)
+    how_.traces->remove(published_);
+}
+
+} // namespace caucus

@@ -1,0 +1,159 @@
+// Another part of actor_machine: timers, and the agenda from which the leader learns of them.
+
+#include "actors/message_state/idempotency_keys.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
+#include "actors/replicated/machine/written_error.hpp"
+
+namespace caucus {
+
+namespace {
+
+/// An actor with so many timers is paused if a timer of its own starts several more.
+constexpr uint64_t flood_timers = 1'000'000;
+/// Counting takes a scan, so it is done only for each timer whose number is a multiple of this.
+constexpr uint64_t timers_between_counts = 65'536;
+
+} // namespace
+
+agenda actor_machine::read_agenda(const agenda_query& x) const {
+  constexpr size_t unparks_max = 64;
+  announced_ns_ = messaging::never_ns;
+  agenda found{.has_layout = layout_ != nullptr};
+  if (!layout_ || !messages_)
+    return found;
+  const auto room = std::min<size_t>(x.commands_max, agenda::commands_max);
+  const auto add = [&](own_command kind, const auto& body) {
+    found.commands.emplace_back(encode_own(kind, body).view());
+  };
+  const auto sweep_ns = messaging::idempotency_keys{messages_->table()}.next_sweep_ns();
+  if (sweep_ns <= x.now_ns)
+    add(own_command::expire_keys, std::tuple{});
+  const auto& queues = messages_->paused().all();
+  const auto working = static_cast<size_t>(
+    std::ranges::count_if(queues, [](const auto& one) { return one.second.has_work(); }));
+  for (const auto& [actor, queue] : queues) {
+    // A command may execute only one timer. Half of the room is left for due timers.
+    const auto share =
+      queue.has_work() ? std::min<uint64_t>(queue.end - queue.first, 1 + unparks_max / working) : 0;
+    for (size_t i = 0; i < share && 2 * found.commands.size() < room; ++i)
+      add(own_command::unpark, actor);
+  }
+  const auto timers =
+    messages_->timers().find_due(x.now_ns, room - std::min(room, found.commands.size()));
+  for (const auto& id : timers.ids)
+    add(own_command::fire_timer, id);
+  found.next_ns = std::min(sweep_ns, timers.next_ns);
+  if (gauge_)
+    gauge_->next_due_ns = found.commands.empty() ? found.next_ns : x.now_ns;
+  return found;
+}
+
+void actor_machine::announce(int64_t due_ns) {
+  if (!layout_ || due_ns >= announced_ns_)
+    return;
+  announced_ns_ = due_ns;
+  if (gauge_)
+    gauge_->next_due_ns = std::min(gauge_->next_due_ns.load(), due_ns);
+  if (tells_.on_agenda)
+    tells_.on_agenda(due_ns);
+}
+
+void actor_machine::add_timer(std::string_view actor, effect x) {
+  const auto due_ns = due_ns_of(x);
+  messages().timers().add({std::string{actor}, x.id},
+                          {due_ns, {std::move(x.message), std::move(x.arguments)}});
+  announce(due_ns);
+}
+
+void actor_machine::take_timers(effects& asked, const invocation& x) {
+  if (!layout_ || (asked.asked().empty() && asked.cancelled().empty() && !asked.is_erased()))
+    return;
+  size_t added = 0;
+  bool is_count_due = false;
+  for (auto& one : std::exchange(asked.asked(), {})) {
+    if (one.kind != effect::kind::after) {
+      asked.asked().push_back(std::move(one));
+      continue;
+    }
+    ++added;
+    is_count_due = is_count_due || one.id % timers_between_counts == 0;
+    add_timer(x.actor, std::move(one));
+  }
+  if (!messages_)
+    return;
+  auto& timers = messages_->timers();
+  const std::string actor{x.actor};
+  std::erase_if(asked.cancelled(), [&](uint64_t id) {
+    return timers.remove({actor, id}).has_value();
+  });
+  if (asked.is_erased())
+    timers.remove_all_of(actor);
+  const bool is_timer_handler = due_.has_value();
+  if (is_timer_handler && added > 1 && is_count_due && timers.size() >= flood_timers
+      && timers.count_of(actor, flood_timers) == flood_timers)
+    pause(actor, messaging::pause_cause::timer_flood);
+}
+
+void actor_machine::move_timers_into_table() {
+  const auto ids = effects_.timer_ids();
+  for (const auto id : ids)
+    if (auto timer = effects_.remove(id))
+      add_timer(forget_effect(id), *std::move(timer));
+  if (!ids.empty() && tells_.on_effects)
+    tells_.on_effects(ids);
+}
+
+apply_result actor_machine::apply_due(uint64_t id) {
+  auto due = effects_.remove(id);
+  if (!due)
+    return shared_bytes{};
+  const auto actor = forget_effect(id);
+  if (messages_ && messages_->paused().find(actor) != nullptr) { // A watch is parked as a timer.
+    add_timer(actor, *std::move(due));
+    return apply_timer({actor, id});
+  }
+  due_ = std::move(due);
+  return run_due(actor);
+}
+
+apply_result actor_machine::apply_timer(const messaging::timer_id& id) {
+  if (messages().paused().find(id.actor) == nullptr)
+    return run_timer(id);
+  // The timer stays in the table, so that an earlier parked message can still cancel it.
+  if (auto timer = messages().timers().remove(id)) {
+    if (!std::exchange(timer->is_parked, true))
+      messages().paused().park(id.actor, {.timer = id.number});
+    messages().timers().add(id, *timer);
+  }
+  return shared_bytes{};
+}
+
+apply_result actor_machine::run_timer(const messaging::timer_id& id) {
+  auto timer = messages().timers().remove(id);
+  if (!timer)
+    return shared_bytes{};
+  due_.emplace().message = std::move(timer->content.name);
+  due_->arguments = std::move(timer->content.arguments);
+  return run_due(id.actor);
+}
+
+apply_result actor_machine::run_due(const std::string& actor) {
+  const auto* row = table_.find_command(due_->message);
+  const auto removed = refusal_of_new(handlers::hash_of(due_->message), due_->message);
+  if (!removed)
+    require_command(row);
+  const auto reply = removed
+                       ? result<std::string>{*removed}
+                       : execute_probed({.row = row, .arguments = due_->arguments, .actor = actor});
+  if ((table_.is_sharded || layout_)
+      && (!reply || reply->front() != 0)) // Nobody else would hear of it.
+    messages().add_dead_letter(last_, to_itself(actor, {due_->message, due_->arguments}),
+                               reply ? read_written_error(std::string_view{*reply}.substr(1)).text
+                                     : reply.reason().what,
+                               false);
+  if (removed)
+    due_.reset();
+  return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
+}
+
+} // namespace caucus

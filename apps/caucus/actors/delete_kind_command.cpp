@@ -1,0 +1,90 @@
+// `caucus delete-kind`: deletes all shards or placed groups of a kind.
+
+#include "apps/caucus/cluster/actor_stats.hpp"
+#include "apps/caucus/cluster/commands.hpp"
+#include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/text/printable.hpp"
+#include "apps/caucus/text/terminal_table.hpp"
+#include "transport/http/percent.hpp"
+
+#include <iostream>
+
+namespace caucus_tool {
+
+namespace {
+
+std::vector<std::string> groups_of_kind(cluster_client& client, const std::string& kind) {
+  std::vector<std::string> names;
+  for (const auto& group : list_current_groups(client))
+    if (auto name = string_field(group, "group");
+        bool_field(group, "is_placed") && name.starts_with(kind + "/"))
+      names.push_back(std::move(name));
+  return names;
+}
+
+json nodes_that_offer(cluster_client& client, const std::string& kind) {
+  auto ids = json::array();
+  const auto cluster = value_or_throw(client.get("/v1/cluster"));
+  for (const auto& node : array_field(cluster.fields, "nodes"))
+    if (const auto& kinds = array_field(node, "kinds");
+        std::find(kinds.begin(), kinds.end(), kind) != kinds.end())
+      ids.push_back(int_field(node, "node"));
+  return ids;
+}
+
+/// A group that isn't open, or has neither named actors nor messages, has no figures.
+void print_contents(cluster_client& client, const std::vector<std::string>& groups) {
+  const auto stats = actor_stats::gather(client);
+  terminal_table table{{"GROUP", "ACTORS", "TIMERS", "UNDELIVERED", "DEAD LETTERS"}};
+  for (const auto& name : groups) {
+    const auto found = stats.groups.find(name);
+    terminal_table::row cells{name};
+    for (const auto* field : {"actors", "timers", "undelivered", "dead_letters"})
+      cells.push_back(
+        found == stats.groups.end() ? "unknown" : std::to_string(int_field(found->second, field)));
+    table.add(std::move(cells));
+  }
+  std::cout << table.text() << '\n';
+}
+
+} // namespace
+
+int run_delete_kind(const cluster_options& options) {
+  const auto& kind = options.group;
+  if (kind.find('/') != kind.npos)
+    throw failure{
+      2, "a kind has no slash; caucus delete removes one group, and caucus erase one actor"};
+  if (!options.is_confirmed && !options.is_dry_run)
+    throw failure{
+      2, "this deletes all actors of the kind on all nodes, for good: add --yes, or see --dry-run"};
+  auto client = options.make_client();
+  const auto groups = groups_of_kind(client, kind);
+  if (groups.empty())
+    throw failure{1, "the cluster has no groups of the kind '" + printable(kind)
+                       + "' (see caucus groups --all)"};
+  const auto offering = nodes_that_offer(client, kind);
+  if (options.is_dry_run && !options.as_json)
+    print_contents(client, groups);
+  if (!offering.empty() && !options.deletes_offered)
+    throw failure{1,
+                  "the programs of these nodes still offer the kind: " + join_with_commas(offering)
+                    + "; deploy a program without it, or add --force"};
+  for (size_t done = 0; done < groups.size() && !options.is_dry_run; ++done)
+    if (const auto deleted = client.post(
+          "/v1/groups/" + caucus::http::to_percent(groups[done]) + "/delete", json::object());
+        !deleted)
+      throw failure_of({deleted.reason().code, std::to_string(done) + " of "
+                                                 + std::to_string(groups.size())
+                                                 + " groups are deleted; run this again. '"
+                                                 + groups[done] + "': " + deleted.reason().what});
+  if (options.as_json)
+    std::cout << printable_json(
+      json{{"groups", groups}, {"is_deleted", !options.is_dry_run}}.dump())
+              << '\n';
+  else
+    std::cout << (options.is_dry_run ? "would delete" : "deleted") << " the kind "
+              << printable(kind) << ", groups: " << groups.size() << '\n';
+  return 0;
+}
+
+} // namespace caucus_tool

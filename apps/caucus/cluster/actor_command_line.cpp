@@ -1,0 +1,106 @@
+#include "apps/caucus/cluster/actor_command_line.hpp"
+
+#include "apps/caucus/cluster/commands.hpp"
+#include "apps/serving/number_option.hpp"
+
+namespace caucus_tool {
+
+using serving::whole_number;
+
+namespace {
+
+constexpr auto actor_help = "KIND/NAME, or _/NAME for an actor that the program opens itself";
+
+void add_message_commands(command_builder& builder) {
+  builder.add("actors",
+              "show the kinds of named actors, their busiest shards and undelivered messages",
+              run_actors);
+  builder.add_connection_options();
+  builder.add_json_flag();
+  auto* letters = builder.add("dead-letters",
+                              "list, retry or discard the messages between actors that have failed",
+                              run_dead_letters);
+  letters->add_option("GROUP", builder.options().group, "only those that this group keeps");
+  auto* id = letters->add_option("ID", builder.options().dead_letter_id, "only this one")
+               ->transform(whole_number<uint64_t>(1));
+  auto* retry =
+    letters->add_flag("--retry", builder.options().retries, "send them again, as new messages");
+  letters->add_flag("--discard", builder.options().discards, "forget them for good")
+    ->excludes(retry);
+  letters->add_flag("--all", builder.options().selects_all, "retry or discard without an ID")
+    ->excludes(id);
+  builder.add_connection_options(catalog_timeout_ms);
+  builder.add_json_flag();
+}
+
+void add_call_commands(command_builder& builder) {
+  auto* call =
+    builder.add("call", "send an exposed message to an actor, and print the result", run_call);
+  call->add_option("ACTOR", builder.options().actor, actor_help)->required();
+  call->add_option("MESSAGE", builder.options().message, "the message's name")->required();
+  call->add_option("JSON", builder.options().arguments,
+                   "its arguments; - reads them from standard input");
+  auto* key = call
+                ->add_option("--idempotency-key", builder.options().idempotency_key,
+                             "calls with the same key are executed once [default: a random one]")
+                ->type_name("KEY");
+  call
+    ->add_flag("--watch", builder.options().watches,
+               "print a query's result now and after each change, a line each; until Ctrl-C")
+    ->excludes(key);
+  builder.add_connection_options(catalog_timeout_ms);
+  builder.add_json_flag();
+  builder.add("show", "print an actor's state as JSON", run_show_state)
+    ->add_option("ACTOR", builder.options().actor, actor_help)
+    ->required();
+  builder.add_connection_options();
+  builder.add_json_flag();
+}
+
+void add_control_commands(command_builder& builder) {
+  const auto add = [&](const char* name, const char* help, const command_function& run) {
+    auto* subcommand = builder.add(name, help, run);
+    subcommand->add_option("ACTOR", builder.options().actor, actor_help)->required();
+    builder.add_connection_options(catalog_timeout_ms);
+    builder.add_json_flag();
+    return subcommand;
+  };
+  const auto add_order = [&](const char* verb, const char* help) {
+    auto* subcommand = add(verb, help, [verb](const cluster_options& options) {
+      return run_actor_order(options, verb);
+    });
+    subcommand->add_flag("--dry-run", builder.options().is_dry_run, "only show the actor");
+    return subcommand;
+  };
+  add("inspect", "show an actor's size, timers, waiting messages and dead letters", run_inspect);
+  add_order("pause", "refuse an actor's commands, and park its messages and timers");
+  add_order("resume", "end an actor's pause; it then executes what was parked, in order");
+  add_order("erase", "erase a named actor's state, timers and parked messages")
+    ->add_flag("--yes", builder.options().is_confirmed, "without this nothing is erased")
+    ->excludes("--dry-run");
+}
+
+void add_delete_kind_command(command_builder& builder) {
+  auto* subcommand = builder.add(
+    "delete-kind", "delete all actors or groups of a kind on all nodes", run_delete_kind);
+  auto& options = builder.options();
+  subcommand->add_option("KIND", options.group, "the kind's name")->required();
+  subcommand->add_flag("--dry-run", options.is_dry_run, "only list the groups and their contents");
+  subcommand->add_flag("--yes", options.is_confirmed, "without this nothing is deleted")
+    ->excludes("--dry-run");
+  subcommand->add_flag("--force", options.deletes_offered,
+                       "also if a node's program still offers the kind");
+  builder.add_connection_options(catalog_timeout_ms);
+  builder.add_json_flag();
+}
+
+} // namespace
+
+void add_actor_commands(command_builder& builder) {
+  add_message_commands(builder);
+  add_call_commands(builder);
+  add_control_commands(builder);
+  add_delete_kind_command(builder);
+}
+
+} // namespace caucus_tool
