@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/admin/control/control_actor.hpp"
+#include "actors/admin/node_view.hpp"
 #include "actors/cluster/records/commands.hpp"
 
 #include <functional>
