@@ -109,6 +109,7 @@ class Console(PageCase):
         post("cheque", to="</pre><b>bob", cents=1, seconds=3600)
         self.wait_for_state(lambda x: x["cents"] == "99" and "</pre><b>bob" in json.dumps(x))
         self.wait_for("/deposit", "#actor")
+        self.assertRegex(self.wait_for("1 timer, 0 parked messages, 0 dead letters", "#actor"), r"expire\(.*due at")
         self.assert_no_markup_was_run()
         self.browser.save_picture(BUILD / "console_actor.png")
 
@@ -120,6 +121,13 @@ class Console(PageCase):
             return self.tiles()["Latency, p99"].endswith("s")
         wait_until("a latency", is_measured, 60)
         self.assertTrue(all(self.each("#graphs [data-is=line0]", "x.getAttribute('d')")))
+
+    def test_a_dead_letter_on_another_node_is_not_called_well(self) -> None:
+        cluster = ImaginedCluster(["orders"])
+        self.browser.open(self.serve(cluster).url)
+        self.wait_for("All is well", "#verdict")
+        cluster.dead_letters = 1
+        self.assertNotIn("All is well", self.wait_for("The cluster has 1 dead letter.", "#verdict"))
 
     def test_figures_of_an_old_node_are_unknown_and_the_totals_say_so(self) -> None:
         cluster = ImaginedCluster(["orders"])

@@ -148,12 +148,13 @@ class Mistakes(ProcessTest):
 
     def test_one_command_deletes_a_kind_that_no_program_offers(self):
         node, = self.found(1)
-        self.assertIn("still offer the kind", self.x.tool("delete-kind", "wallet", "--yes", status=1))
+        for command in ("delete-kind", "delete"):
+            self.assertIn("still offer the kind", self.x.tool(command, "wallet", "--yes", status=1))
         node.stop()
         node.start("--build=without_wallets")
         self.await_output("would delete the kind wallet", "delete-kind", "wallet", "--dry-run")
         self.assertIn(SHARD, self.x.groups())
-        self.x.tool("delete-kind", "wallet", "--yes")
+        self.x.tool("delete", "wallet", "--yes")
         wait_until("the deletion", lambda: SHARD not in self.x.groups(), 60, poll=0.1)
         self.x.tool("backup-cluster", self.directory / "backup")
 

@@ -61,6 +61,7 @@ class ImaginedCluster:
         self.actors: dict[str, dict[str, Any]] = {}  # States, by kind and name.
         self.truncated: set[str] = set()    # Actors whose state is too large to be given in full.
         self.missing: set[str] = set()      # Paths that node 1 doesn't have.
+        self.dead_letters = 0
         self.asked: list[str] = []          # Paths, as they came.
 
     def node(self, node: int) -> dict[str, Any]:
@@ -143,7 +144,7 @@ class ImaginedCluster:
                   **(dict.fromkeys(figures) if self.problem_of(x) else figures)} for x in self.nodes]
         totals = {**figures, "nodes": len(nodes), "nodes_answering": answering, "nodes_measured": answering,
                   "groups": groups, "leaders": groups - len(self.problems), "replicas": answering * len(self.groups),
-                  "actors": sum(map(len, self.actors.values())), "undelivered": 0, "dead_letters": 0,
+                  "actors": sum(map(len, self.actors.values())), "undelivered": 0, "dead_letters": self.dead_letters,
                   "replicas_unready": answering * len(self.problems),
                   "commands_per_second": 1000 * answering}
         return {"time_ms": now_ms(), "has_catalog": True, "totals": totals, "nodes": nodes}

@@ -87,6 +87,8 @@ inline void act(int32_t& cents, caucus::effects& out, const std::string& deed,
     ++cents;
     out.after(std::chrono::days{30}, act_atom_v, deed, other);
   }
+  for (int i = 0; i < 4096 && deed == "sprout"; ++i)
+    out.after(std::chrono::days{i}, act_atom_v, deed, other);
   for (int i = 0; i < 4 && deed == "flood"; ++i)
     out.tell(receiver, act_atom_v, deed, std::string{out.name()});
   cents += read_from(deed);

@@ -13,18 +13,9 @@ namespace caucus_tool {
 
 namespace {
 
-std::vector<std::string> groups_of_kind(cluster_client& client, const std::string& kind) {
-  std::vector<std::string> names;
-  for (const auto& group : list_current_groups(client))
-    if (auto name = string_field(group, "group");
-        bool_field(group, "is_placed") && name.starts_with(kind + "/"))
-      names.push_back(std::move(name));
-  return names;
-}
-
 json nodes_that_offer(cluster_client& client, const std::string& kind) {
   auto ids = json::array();
-  const auto cluster = value_or_throw(client.get("/v1/cluster"));
+  const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
   for (const auto& node : array_field(cluster.fields, "nodes"))
     if (const auto& kinds = array_field(node, "kinds");
         std::find(kinds.begin(), kinds.end(), kind) != kinds.end())
@@ -58,7 +49,7 @@ int run_delete_kind(const cluster_options& options) {
     throw failure{
       2, "this deletes all actors of the kind on all nodes, for good: add --yes, or see --dry-run"};
   auto client = options.make_client();
-  const auto groups = groups_of_kind(client, kind);
+  const auto groups = list_groups_of_kind(client, kind);
   if (groups.empty())
     throw failure{1, "the cluster has no groups of the kind '" + printable(kind)
                        + "' (see caucus groups --all)"};
@@ -68,7 +59,7 @@ int run_delete_kind(const cluster_options& options) {
   if (!offering.empty() && !options.deletes_offered)
     throw failure{1,
                   "the programs of these nodes still offer the kind: " + join_with_commas(offering)
-                    + "; deploy a program without it, or add --force"};
+                    + "; deploy a program without it, or use caucus delete-kind with --force"};
   for (size_t done = 0; done < groups.size() && !options.is_dry_run; ++done)
     if (const auto deleted = client.post(
           "/v1/groups/" + caucus::http::to_percent(groups[done]) + "/delete", json::object());

@@ -241,14 +241,20 @@ int run_node_operation(const cluster_options& options, const std::string& verb) 
 
 int run_group_operation(const cluster_options& options, const std::string& verb) {
   if (verb == "delete" && !options.is_confirmed)
-    throw failure{2, "this deletes the group's state on all nodes, for good: add --yes"};
+    throw failure{2,
+                  "this deletes the state of the group or kind on all nodes, for good: add --yes"};
   if (verb == "configure" && (options.replicas == 1 || options.replicas == 2)
       && !options.is_confirmed)
     throw failure{
       2, "with fewer than three replicas a group doesn't outlast the loss of a node: add --yes"};
   const auto body = group_request_body(options, verb);
   auto client = options.make_client();
-  const auto response = value_or_throw(client.post(options.group_path() + "/" + verb, body));
+  auto posted = client.post(options.group_path() + "/" + verb, body);
+  if (verb == "delete" && !posted && posted.reason().code == caucus::errc::no_such_group
+      && options.group.find('/') == std::string::npos
+      && !list_groups_of_kind(client, options.group).empty())
+    return run_delete_kind(options);
+  const auto response = value_or_throw(std::move(posted));
   if (options.as_json)
     std::cout << printable_json(response.text) << '\n';
   else if (verb == "configure")

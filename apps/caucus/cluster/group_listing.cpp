@@ -69,6 +69,15 @@ json list_current_groups(cluster_client& client) {
   return array_field(value_or_throw(list_catalog_groups(client, cluster.from)).fields, "groups");
 }
 
+std::vector<std::string> list_groups_of_kind(cluster_client& client, const std::string& kind) {
+  std::vector<std::string> names;
+  for (const auto& group : list_current_groups(client))
+    if (auto name = string_field(group, "group");
+        bool_field(group, "is_placed") && name.starts_with(kind + "/"))
+      names.push_back(std::move(name));
+  return names;
+}
+
 std::set<std::string> find_missing_shards(const json& groups) {
   std::set<std::string> present;
   for (const auto& group : groups)

@@ -21,6 +21,9 @@ caucus::result<node_response> list_catalog_groups(cluster_client& client,
 /// The array of all groups, from a node whose catalog is up to date. Throws `failure`.
 json list_current_groups(cluster_client& client);
 
+/// The names of a kind's shards or placed groups. Throws `failure`.
+std::vector<std::string> list_groups_of_kind(cluster_client& client, const std::string& kind);
+
 /// The shards that a list of the catalog's groups lacks, or is deleting, although it has others of
 /// their kind.
 std::set<std::string> find_missing_shards(const json& groups);

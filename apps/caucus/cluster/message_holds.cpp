@@ -108,7 +108,8 @@ bool message_holds::request_hold(const std::string& encoded, const std::string& 
         return false;
     }
     if (clock::now() >= deadline)
-      throw failure{1, incomplete + "its messages can't be held: " + response.reason().what};
+      throw failure{1, incomplete + "its messages can't be held: " + response.reason().what
+                         + "; 'caucus why' says what the group needs"};
   }
 }
 

@@ -1,5 +1,6 @@
 // Timers, pauses and floods in one machine.
 
+#include "tests/support/faulty_wallet.hpp"
 #include "tests/unit/containment/contained_machine.hpp"
 #include "tests/unit/named/golden_file.hpp"
 
@@ -88,6 +89,19 @@ TEST_CASE("an actor that multiplies messages is paused beyond two million, and l
   CHECK(x.gauge().paused_names() == std::vector<string>{"book/ann"});
   CHECK(x.gauge().undelivered == 2'002'503);
   CHECK(x.inspection("ann").c_str() == Contains{R"("parked":1)"});
+}
+
+TEST_CASE("an actor whose timers multiply is paused at about a million") {
+  const auto table = wallets::make_wallet().table();
+  contained_machine x{only_shard, uint64_t{1} << 31, table};
+  REQUIRE(x.apply(contained_machine::layout_command(table)).ok());
+  x.receive("book:ann", wallets::act_atom_v, string{"sprout"}, string{});
+  for (int round = 0; round < 300; ++round)
+    for (const auto& command : x.read_agenda().commands)
+      REQUIRE(x.apply(shared_bytes::copy_of(command)).ok());
+  CHECK(x.gauge().paused_names() == std::vector<string>{"book/ann"});
+  CHECK(x.gauge().timers > 1'000'000);
+  CHECK(x.gauge().timers < 1'100'000);
 }
 
 TEST_CASE("a paused actor gets its messages and timers in order once it is resumed") {
