@@ -111,7 +111,7 @@ private:
   [[nodiscard]] bool receive_in_storage(sim_node& n, snapshot_file& file);
   void die_of_storage(sim_node& n);
   void bring_back_states();
-  [[nodiscard]] bool loses_state(const sim_node& n, const log_mirror& log);
+  [[nodiscard]] bool may_lose_state(const sim_node& n, const log_mirror& log) const;
   void regain_in_storage(sim_node& n, raft::entry_id last);
   static void heal_storage(sim_node& n);
 

@@ -104,6 +104,8 @@ void world::strike(int64_t options::*chosen, sim_node& n, int64_t until_us) {
     wipe(n);
   } else if (chosen == &options::slow_machine) {
     n.machine_slow_until_us = until_us;
+    if (is_awake && may_lose_state(n, n.log)) // Its state is also found to differ.
+      step(n, raft::discard_state{});
   } else if (chosen == &options::wall_jump) {
     n.wall_offset_us += luck_.between(-86'400'000'000, 86'400'000'000);
   } else if (chosen == &options::campaign && is_awake) {

@@ -49,7 +49,8 @@ void world::start(sim_node& n) {
   if (!n.machine || (n.disk.production() != nullptr && is_ahead))
     n.machine = std::make_unique<machine>();
   if (const auto& file = n.disk.snapshot();
-      file && n.machine->applied() < file->index() && !loses_state(n, found.log)) {
+      file && n.machine->applied() < file->index()
+      && !(may_lose_state(n, found.log) && disks_.permille(options_.lost_state_permille))) {
     *n.machine = machine::load(*file->bytes);
     if (is_checked_)
       executed_.on_restore(n.id(), n.machine->applied(), n.machine->hash());
@@ -79,11 +80,10 @@ void world::start(sim_node& n) {
   }
 }
 
-/// No snapshot can be read: never where nobody else has what was in it. Disks of the production
-/// storage lose them by themselves.
-bool world::loses_state(const sim_node& n, const log_mirror& log) {
-  if (options_.lost_state_permille == 0 || n.disk.production() != nullptr || is_healed_
-      || !disks_.permille(options_.lost_state_permille))
+/// Never where nobody else has the state. Disks of the production storage lose their snapshots by
+/// themselves.
+bool world::may_lose_state(const sim_node& n, const log_mirror& log) const {
+  if (options_.lost_state_permille == 0 || n.disk.production() != nullptr || is_healed_)
     return false;
   const auto lacks = [](const sim_node& x) { return x.is_up() && x.core->lacks_state(); };
   const auto has_all = [&](const sim_node& x) {
