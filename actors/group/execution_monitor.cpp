@@ -25,6 +25,11 @@ execution_monitor::execution_monitor(setup how, const std::string& group,
     how_{std::move(how)},
     group_{group},
     before_{how_.progress ? how_.progress->find(how_.group_id) : machine_progress{}} {
+  if (const auto accepted =
+        how_.progress ? how_.progress->take_accepted(how_.group_id) : std::nullopt) {
+    before_ = *accepted;
+    is_difference_accepted_ = true;
+  }
   if (before_.finished_index > replay_until.value()) // The log was replaced.
     before_.finished_index = 0;
   awaits_check_ = before_.finished_index != 0;
@@ -53,12 +58,27 @@ void execution_monitor::report_crashes(uint64_t index, const shared_bytes& comma
     entry += " (" + content + ")";
   if (before_.crashes >= crashes_max)
     throw replay_refused{"the process has repeatedly ended while it executed " + entry
+                         + (was_executed(index_t{index})
+                              ? "; an earlier process has finished that entry, so don't skip it"
+                              : "")
                          + "; start a corrected program, or try again with --accept-change="
-                         + how_.progress->acceptance_code()
-                         + " (see docs/how-to/repair-a-group.md)"};
+                         + how_.progress->retry_code() + " (see docs/how-to/repair-a-group.md)"};
   how_.log_error(
     "group=" + group_ + " event=ended_in_handler reason=\"the last process ended while it executed "
     + entry + R"(" action="none: if that happens again, the node starts without this group")");
+}
+
+void execution_monitor::report_difference(uint64_t index) const {
+  const auto reason =
+    "the replay up to entry " + std::to_string(index) + " ends in another state than before";
+  if (!is_difference_accepted_)
+    throw replay_refused{reason
+                         + "; if a handler has changed, start the previous program; if one isn't "
+                           "deterministic, restore a backup, or accept the new states of all "
+                           "groups on this node at the next start with --accept-change="
+                         + how_.progress->replay_code()};
+  how_.log_error("group=" + group_ + " event=change_accepted reason=\"" + reason
+                 + R"(" action="none: --accept-change allows it")");
 }
 
 void execution_monitor::after_entry(index_t index, int64_t wall_ns) {
@@ -76,11 +96,7 @@ void execution_monitor::after_entry(index_t index, int64_t wall_ns) {
   const auto sample = sample_of(index, wall_ns, *trace);
   if (is_checked && trace->is_comparable && sample.stamp == before_.finished_stamp
       && sample.hash != before_.finished_hash)
-    throw replay_refused{
-      "the replay up to entry " + std::to_string(sample.index)
-      + " ends in another state than before, because a handler has changed or isn't deterministic; "
-        "start the previous program, or accept the new state with --accept-change="
-      + how_.progress->acceptance_code()};
+    report_difference(sample.index);
   if (!published_)
     published_ = how_.traces->add(group_, how_.group_id);
   published_->needs_snapshot.store(machine_->wants_final_snapshot(), std::memory_order_relaxed);

@@ -52,6 +52,7 @@ public:
 private:
   void mark(uint64_t index, const shared_bytes& command);
   void report_crashes(uint64_t index, const shared_bytes& command) const;
+  void report_difference(uint64_t index) const;
   [[nodiscard]] const machine_trace* current_trace() const noexcept {
     return machine_ != nullptr && how_.traces ? machine_->trace() : nullptr;
   }
@@ -61,6 +62,7 @@ private:
   index_t replay_until_;
   uint64_t marked_until_ = 0;
   bool awaits_check_ = false;
+  bool is_difference_accepted_ = false;
   setup how_;
   const std::string& group_;
   machine_progress before_; ///< What earlier processes have recorded.

@@ -370,7 +370,6 @@ void machine_host::take_view() {
   } catch (...) {
     view.image = error{errc::machine_failed, "taking a view threw: " + describe_thrown()};
   }
-
   send(how_.replica, std::move(view));
 }
 

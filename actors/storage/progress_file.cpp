@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::string_view progress_file_name = "progress";
 constexpr std::string_view replay_code_prefix = "replay@";
+constexpr std::string_view retry_code_prefix = "retry@";
 constexpr uint64_t progress_bytes_max = uint64_t{64} << 20;
 
 static_assert(sizeof(machine_progress) == 64
@@ -24,12 +25,12 @@ uint32_t checksum_of_slot(const machine_progress& x) {
 }
 
 /// A code from the future is ignored, because it would switch the checks off for good.
-uint32_t last_accepted_boot(const progress_file::setup& how) {
+uint32_t last_accepted_boot(const progress_file::setup& how, std::string_view prefix) {
   uint32_t last = 0;
   for (const auto& code : how.accepted_changes) {
     uint32_t boot = 0;
-    if (code.starts_with(replay_code_prefix))
-      std::from_chars(code.data() + replay_code_prefix.size(), code.data() + code.size(), boot);
+    if (code.starts_with(prefix))
+      std::from_chars(code.data() + prefix.size(), code.data() + code.size(), boot);
     if (boot < how.boot)
       last = std::max(last, boot);
   }
@@ -54,8 +55,12 @@ uint32_t progress_file::identify_program() {
   return crc32c(std::as_bytes(std::span{facts}));
 }
 
-std::string progress_file::acceptance_code() const {
+std::string progress_file::replay_code() const {
   return std::string{replay_code_prefix} + std::to_string(boot_);
+}
+
+std::string progress_file::retry_code() const {
+  return std::string{retry_code_prefix} + std::to_string(boot_);
 }
 
 void progress_file::load(const setup& how) {
@@ -67,11 +72,11 @@ void progress_file::load(const setup& how) {
   slots_.resize(*size / sizeof(machine_progress));
   static_cast<void>(
     file_->read_at(0, std::as_writable_bytes(std::span{slots_}))); // Each slot has a checksum.
-  const auto accepted_boot = last_accepted_boot(how);
+  const auto accepted_boot = last_accepted_boot(how, replay_code_prefix);
+  const auto retried_boot = last_accepted_boot(how, retry_code_prefix);
   for (size_t position = 0; position < slots_.size(); ++position) {
     auto& slot = slots_[position];
-    if (slot.checksum != checksum_of_slot(slot) || slot.boot <= accepted_boot
-        || !how.stored_groups.contains(slot.group)
+    if (slot.checksum != checksum_of_slot(slot) || !how.stored_groups.contains(slot.group)
         || !positions_.emplace(slot.group, position).second) {
       if (std::exchange(slot, {}).group != 0)
         write_slot(position);
@@ -83,8 +88,12 @@ void progress_file::load(const setup& how) {
       slot.fatal_index = std::exchange(slot.running_first, 0);
       slot.running_last = 0;
     }
-    if (slot.program != program_)
+    if (slot.program != program_ || slot.boot <= retried_boot)
       slot.crashes = 0;
+    if (slot.boot <= accepted_boot) {
+      accepted_.emplace(slot.group, slot);
+      slot.finished_index = 0;
+    }
   }
 }
 
@@ -92,6 +101,12 @@ machine_progress progress_file::find(uint64_t group) const {
   const std::lock_guard guard{mutex_};
   const auto found = positions_.find(group);
   return found == positions_.end() ? machine_progress{} : slots_[found->second];
+}
+
+std::optional<machine_progress> progress_file::take_accepted(uint64_t group) {
+  const std::lock_guard guard{mutex_};
+  const auto found = accepted_.extract(group);
+  return found ? std::optional{found.mapped()} : std::nullopt;
 }
 
 void progress_file::update(uint64_t group, const std::function<void(machine_progress&)>& change) {

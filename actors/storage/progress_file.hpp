@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <set>
 
 namespace caucus {
@@ -46,10 +47,14 @@ public:
   /// Changes when the running executable is replaced, and when the machine restarts: after a power
   /// failure, a mark may be left of an entry that was finished.
   static uint32_t identify_program();
-  /// With this in `accepted_changes`, later starts ignore all that has been recorded so far.
-  [[nodiscard]] std::string acceptance_code() const;
+  /// With this in `accepted_changes`, later replays may differ from what has been recorded so far.
+  [[nodiscard]] std::string replay_code() const;
+  /// With this in `accepted_changes`, later starts ignore the crashes so far.
+  [[nodiscard]] std::string retry_code() const;
 
   [[nodiscard]] machine_progress find(uint64_t group) const;
+  /// The slot as it was before a `replay_code` voided its trace. Returns it only once.
+  std::optional<machine_progress> take_accepted(uint64_t group);
   /// Creates the file if necessary.
   void update(uint64_t group, const std::function<void(machine_progress&)>& change);
   /// Frees the slot. Its bytes stay until it is used again, or until the next start.
@@ -69,6 +74,7 @@ private:
   std::vector<machine_progress> slots_;
   std::map<uint64_t, size_t> positions_;
   std::vector<size_t> free_;
+  std::map<uint64_t, machine_progress> accepted_;
 };
 
 } // namespace caucus

@@ -54,14 +54,16 @@ class Mistakes(ProcessTest):
         wait_until(pattern, lambda: re.search(pattern, node.log.read_text()), 60, poll=0.1)
         return re.search(pattern, node.log.read_text())
 
-    def test_swapped_fields_are_refused_and_a_changed_fee_rewrites_nothing(self):
-        node, = self.found(1)
-
+    def await_traces(self, node):
         def traced_groups():
             slots = struct.iter_unpack("<20xI40x", (node.data / "progress").read_bytes())
             return sum(trace != 0 for trace, in slots)
         self.call("other/bob", "pay", 1)  # The first payment may have preceded the trace.
         wait_until("the progress", lambda: (node.data / "progress").exists() and traced_groups() == 3, 60)
+
+    def test_swapped_fields_are_refused_and_a_changed_fee_rewrites_nothing(self):
+        node, = self.found(1)
+        self.await_traces(node)
         node.kill()
         with self.assertRaisesRegex(Refused, "type 'wallet', the field 'points' stands where the field 'cents'"):
             node.start("--build=swapped_fields")
@@ -73,6 +75,20 @@ class Mistakes(ProcessTest):
             node.stop()
             node.start(*options)
             self.assertEqual([self.call(x, "cents") for x in ("wallet/ann", "_/own")], [99, 99])
+
+    def test_only_its_own_code_accepts_a_changed_replay_and_that_is_logged(self):
+        node, = self.found(1)
+        self.await_traces(node)
+        node.kill()
+        node.start("--build=higher_fee")
+        start = int(self.await_line(node, r"--accept-change=replay@(\d+)")[1])
+        node.kill()
+        node.start("--build=higher_fee", f"--accept-change=retry@{start}")
+        self.await_line(node, f"group={SHARD} .*--accept-change=replay@{start + 1}")
+        node.kill()
+        node.start("--build=higher_fee", f"--accept-change=replay@{start + 1}")
+        self.assertEqual(self.call("wallet/ann", "cents"), 98)
+        self.await_line(node, f"group={SHARD} event=change_accepted")
 
     def test_a_handler_that_ends_the_process_costs_only_its_group(self):
         node, = self.found(1)

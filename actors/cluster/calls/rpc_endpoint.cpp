@@ -28,11 +28,13 @@ void shorten(result<call_answer>& answer, uint64_t bytes_max) {
 template <class T, class... Ts>
 constexpr bool is_any_of = (std::is_same_v<T, Ts> || ...);
 
-trace_answer read_traces(const trace_board& board, const trace_query& x) {
+/// A replica that waits for another state has no vote: its own has been found wrong.
+trace_answer read_traces(const report_context& reports, const trace_query& x) {
   trace_answer answer;
   for (const auto group : x.groups)
-    if (const auto trace = board.find(group))
-      answer.samples.emplace(group, trace->samples());
+    if (const auto trace = reports.traces->find(group))
+      if (const auto gauge = reports.board.find(trace->group); gauge && !gauge->lacks_state)
+        answer.samples.emplace(group, trace->samples());
   return answer;
 }
 
@@ -155,7 +157,7 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
   if (const auto* traces = std::get_if<trace_query>(&x.what)) {
     if (context_.peers.gate->note_use(feature_level::containment))
       send(context_.node.supervisor, node_level_heard{});
-    return on_done(call_answer{read_traces(*context_.reports.traces, *traces)});
+    return on_done(call_answer{read_traces(context_.reports, *traces)});
   }
   const auto replica = context_.host.find_replica(x.group, x.generation);
   const auto not_open = [this] {

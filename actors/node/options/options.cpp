@@ -273,8 +273,9 @@ result<void> add_accepted_changes(node_options& options, std::string_view list) 
   while (!list.empty()) {
     const auto code = list.substr(0, list.find(','));
     const auto number = code.substr(code.find('@') + 1);
-    if ((!code.starts_with("layout@") && !code.starts_with("replay@")) || number.empty()
-        || number.find_first_not_of("0123456789") != number.npos)
+    if ((!code.starts_with("layout@") && !code.starts_with("replay@")
+         && !code.starts_with("retry@"))
+        || number.empty() || number.find_first_not_of("0123456789") != number.npos)
       return error{errc::invalid_option,
                    "--accept-change: '" + std::string{code}
                      + "' isn't a code from a refusal, such as layout@123 or replay@4"};

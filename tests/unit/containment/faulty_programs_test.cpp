@@ -178,6 +178,25 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("a replica that waits to be healed doesn't help to outvote the last correct one") {
+  for (uint64_t seed = 1; seed <= 4; ++seed) {
+    CAPTURE(seed);
+    wallet_cluster x{3, seed};
+    for (const auto* group : {"own", "wallet/@0-of-1"})
+      x.nodes.ask(*x.nodes.node(1).group(group), caucus::transfer_leadership{1});
+    x.deploy<build::higher_fee>();
+    for (const uint64_t node : {3, 2}) {
+      x.nodes.crash(node);
+      x.nodes.wipe(node);
+      x.nodes.start(node);
+      REQUIRE(x.both_log("event=state_differs"));
+    }
+    x.nodes.advance(30s);
+    for (const uint64_t node : {1, 2, 3})
+      x.check_cents(node, 99);
+  }
+}
+
 TEST_CASE("if all replicas differ, none is overwritten, and the groups go on") {
   wallet_cluster x{3};
   for (const auto& actor : x.both(1))

@@ -53,13 +53,13 @@ TEST_CASE("an entry that keeps ending the process is named, until the program or
       for (int i = 0; i < crashes; ++i)
         CHECK(node.replay(fatal) == "crashed");
       const auto text = "entry " + std::to_string(fatal) + " (note(text) for book/ann)";
-      node.how.accepted_changes = {"replay@99"};
+      node.how.accepted_changes = {"retry@99", "replay@" + std::to_string(node.how.boot)};
       for (int i = 0; i < 2; ++i)
         CHECK(node.replay(fatal).c_str() == doctest::Contains{text.c_str()});
       if (is_corrected)
         ++node.how.program;
       else
-        node.how.accepted_changes = {"replay@" + std::to_string(node.how.boot)};
+        node.how.accepted_changes = {"retry@" + std::to_string(node.how.boot)};
       CHECK(node.replay(0) == "finished");
     }
 }
