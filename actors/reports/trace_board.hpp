@@ -40,7 +40,7 @@ public:
   /// sample in common even if one of them is thousands of entries behind.
   void add(const trace_sample& x) {
     const std::lock_guard guard{mutex_};
-    samples_.at(std::min<size_t>(std::countr_zero(x.index), samples_.size() - 1)) = x;
+    samples_.at(std::min(static_cast<size_t>(std::countr_zero(x.index)), samples_.size() - 1)) = x;
   }
   void clear() {
     const std::lock_guard guard{mutex_};

@@ -131,7 +131,7 @@ TEST_CASE("a node with an empty disk and swapped fields stops these groups, and 
 TEST_CASE("after an orderly stop, a changed handler doesn't execute old commands") {
   wallet_cluster x{3};
   x.deploy<build::higher_fee>();
-  for (const uint64_t node : {1, 2, 3}) {
+  for (const uint64_t node : {1U, 2U, 3U}) {
     x.nodes.stop(node);
     x.nodes.start(node);
     x.check_cents(node, 99);
@@ -185,14 +185,14 @@ TEST_CASE("a replica that waits to be healed doesn't help to outvote the last co
     for (const auto* group : {"own", "wallet/@0-of-1"})
       x.nodes.ask(*x.nodes.node(1).group(group), caucus::transfer_leadership{1});
     x.deploy<build::higher_fee>();
-    for (const uint64_t node : {3, 2}) {
+    for (const uint64_t node : {3U, 2U}) {
       x.nodes.crash(node);
       x.nodes.wipe(node);
       x.nodes.start(node);
       REQUIRE(x.both_log("event=state_differs"));
     }
     x.nodes.advance(30s);
-    for (const uint64_t node : {1, 2, 3})
+    for (const uint64_t node : {1U, 2U, 3U})
       x.check_cents(node, 99);
   }
 }
@@ -209,7 +209,7 @@ TEST_CASE("if all replicas differ, none is overwritten, and the groups go on") {
 }
 
 TEST_CASE("a kind doesn't switch to a program that can't replay its log") {
-  for (const uint64_t count : {1, 3}) {
+  for (const uint64_t count : {1U, 3U}) {
     CAPTURE(count);
     wallet_cluster x{count};
     const auto restart_all = [&](auto end) {
@@ -263,7 +263,7 @@ TEST_CASE("a message that is sent to a mistyped name becomes a dead letter, whic
 }
 
 TEST_CASE("a timer that never comes holds up no other, also below feature level 12") {
-  for (const uint64_t level : {11, 12}) {
+  for (const uint64_t level : {11U, 12U}) {
     caucus::testing::cluster nodes{{.adjust = [level](auto& x) { x.feature_level = level; }}};
     const auto actor = nodes.spawn_replicated("own", make_wallet())[1];
     for (const auto* deed : {"never", "soon"})

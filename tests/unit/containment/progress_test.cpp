@@ -66,7 +66,7 @@ TEST_CASE("an entry that keeps ending the process is named, until the program or
 
 TEST_CASE("kills at different entries, or with a finished replay between them, stop no group") {
   restarting_node node;
-  for (const uint64_t fatal : {990, 991, 992, 0, 992, 0, 992, 0})
+  for (const uint64_t fatal : {990U, 991U, 992U, 0U, 992U, 0U, 992U, 0U})
     CHECK(node.replay(fatal) == (fatal == 0 ? "finished" : "crashed"));
 }
 

@@ -50,7 +50,7 @@ TEST_CASE("however far the replicas are apart, one of the majority is never outv
   for (int round = 0; round < 300; ++round) {
     const auto from = 1 + random.below(200);
     std::vector<trace_samples> voters;
-    for (const uint32_t side : {1, 1, 0, 0, 0})
+    for (const uint32_t side : {1U, 1U, 0U, 0U, 0U})
       voters.push_back(replica_at(100 + random.below(200), side, from));
     for (size_t i = 2; i < voters.size(); ++i)
       REQUIRE(judge_state(voters[i], voters).standing != state_standing::outvoted);
