@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/admin/http/admin_request.hpp"
+#include "actors/admin/node_view.hpp"
 #include "actors/admin/peers/peer_poll.hpp"
 #include "actors/cluster/health/health_board.hpp"
 

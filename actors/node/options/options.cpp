@@ -241,10 +241,10 @@ result<void> check_sizes(const node_options& x) {
 
 result<void> check_accepted(const node_options& options) {
   for (auto peer : options.accept_directories) {
-    auto who = std::to_string(peer.value());
     if (peer == options.id)
-      return error{errc::invalid_option, "--accept-directory " + who
-                                           + " is for the nodes that refuse node " + who
+      return error{errc::invalid_option, "--accept-directory " + std::to_string(peer.value())
+                                           + " is for the nodes that refuse node "
+                                           + std::to_string(peer.value())
                                            + ": restart them with it, and this one without"};
     if (peer == node_id{}) // Any other may be one that joined later.
       return error{errc::invalid_option, "--accept-directory 0 names no node: ids start at 1"};
