@@ -3,9 +3,10 @@
 import json
 import re
 import shutil
+import subprocess
 import unittest
 
-from e2e import PROGRAM, ProcessTest, QUICK, Node, TransferTest, free_ports, wait_until
+from e2e import BUILD, PROGRAM, ProcessTest, QUICK, Node, TransferTest, free_ports, wait_until
 
 
 class Members(ProcessTest):
@@ -331,7 +332,11 @@ class Members(ProcessTest):
         before = shell.status()["last"]
         for _ in range(20):
             self.assertEqual(shell.ask("get linearizable"), "ok 3")
-        self.assertEqual(shell.status()["last"], before)
+        after = shell.status()["last"]
+        leader = cluster.leader()
+        cluster.kill_all()
+        export = [BUILD / "bin/caucus", "log", "export", leader.directory, "--group", "counter"]
+        self.assertEqual(after, before, subprocess.run(export, capture_output=True, text=True).stdout)
 
 
 class Transfers(TransferTest):
