@@ -298,6 +298,17 @@ class Cluster:
             node.start()
         wait_until_all_vote({node.id: node.log for node in self.nodes})
 
+    def start_together(self):
+        """Starts three new nodes, for a test that counts log entries. If the third is slow to start, the other two
+        would found the group alone, and then add it with changes of the configuration."""
+        first, *others = self.nodes
+        first.start()
+        first.pause()
+        for node in others:
+            node.start()
+        first.resume()
+        wait_until_all_vote({node.id: node.log for node in self.nodes})
+
     def kill_all(self):
         """SIGKILL to all at once: no node notices the death of another."""
         for node in self.nodes:
