@@ -299,6 +299,13 @@ class Commands(StoreTest):
         self.command(None, "watch", "a", "--timeout", "5000", nodes=",".join([*closed, last.address]))
         self.assertIn("/v3/watch", dict(last.asked))
 
+    def test_watch_of_a_user_pauses_only_after_it_has_tried_all_nodes(self):
+        first, last = self.proxy(502, b""), self.proxy(404, b"")
+        first.answers["/v3/auth/authenticate"] = (200, {"token": "t"})
+        nodes = [first.address, *(f"127.0.0.1:{port}" for port in free_ports(60)), last.address]
+        self.command(None, "watch", "a", "--user", "u:p", "--timeout", "5000", nodes=",".join(nodes))
+        self.assertIn("/v3/watch", dict(last.asked))
+
     def test_a_put_above_the_limit_for_proposals_is_too_large(self):
         cluster = self.cluster(1, [*OPTIONS, "--proposal-bytes-max", "4096"])
         self.assertIn("request is too large", self.command(cluster, "put", "a", "x" * 4096).stderr)

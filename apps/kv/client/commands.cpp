@@ -261,6 +261,8 @@ int run_delete(const client_options& options, const std::string& key) {
 }
 
 int run_watch(const client_options& options, const std::string& key, int64_t revision) {
+  // A failed stream pauses by itself once it has tried all nodes, but a failed login doesn't.
+  constexpr std::chrono::milliseconds login_pause{200};
   auto create_request = range_fields(key, options.is_prefix);
   // Keeps the revision recent enough to resume, even if the key never changes.
   create_request["progress_notify"] = true;
@@ -284,11 +286,12 @@ int run_watch(const client_options& options, const std::string& key, int64_t rev
     } catch (const request_failed& error) { // Resumes on the next node.
       if (std::exchange(printer.has_received, false))
         disconnected_at = std::chrono::steady_clock::now();
+      const auto retry_at = std::chrono::steady_clock::now()
+                            + (client.needs_login() ? login_pause : std::chrono::milliseconds{0});
       if (error.outcome == request_failed::kind::refused
-          || std::chrono::steady_clock::now() - disconnected_at > options.target.timeout)
+          || retry_at - disconnected_at > options.target.timeout)
         return fail(error.what());
-      if (!options.target.user.empty()) // A refused login doesn't pause by itself.
-        std::this_thread::sleep_for(std::chrono::milliseconds{100});
+      std::this_thread::sleep_until(retry_at);
     }
   }
 }

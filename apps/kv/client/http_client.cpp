@@ -97,7 +97,7 @@ bool http_client::forget_token_after(std::string_view error) {
 void http_client::stay_with_node() { rotation_.restart({node_.address}); }
 
 void http_client::log_in_if_needed() {
-  if (target_.user.empty() || token_)
+  if (!needs_login())
     return;
   const auto response =
     ask_nodes("POST", "/v3/auth/authenticate",

@@ -50,6 +50,7 @@ public:
   void stream_lines(const std::string& path, const std::string& body,
                     std::chrono::steady_clock::time_point probe_deadline,
                     const std::function<bool(std::string_view)>& on_line);
+  [[nodiscard]] bool needs_login() const { return !target_.user.empty() && !token_; }
   /// Whether a new login may help against this error message. If so, the next request logs in.
   bool forget_token_after(std::string_view error);
   /// Sends all further requests to the node that responded last.
