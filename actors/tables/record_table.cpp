@@ -19,8 +19,6 @@ constexpr size_t read_bytes_max = size_t{8} << 20;
 /// So much may a table keep before it takes a share of the memory budget.
 constexpr uint64_t small_table_bytes = 4096;
 
-bool is_ordered(std::string_view key) { return key >= first_ordered_key; }
-
 uint64_t memory_of(std::string_view key, const record_table::value& x) {
   return change_overhead_bytes + key.size() + (x ? x->size() : 0);
 }
@@ -39,7 +37,7 @@ result<void> read_chunk(snapshot_source& from, std::string& records) {
   uint32_t size = 0;
   if (auto done = read_exactly(from, std::as_writable_bytes(std::span{&size, 1})); !done)
     return done;
-  for (records.clear(); records.size() < size;) { // In pieces, because the size may be a lie.
+  for (records.clear(); records.size() < size;) { // In pieces, because the size may be damaged.
     const auto before = records.size();
     records.resize(std::min<size_t>(size, before + read_bytes_max));
     if (auto done = read_exactly(from, std::as_writable_bytes(std::span{records}).subspan(before));
@@ -134,15 +132,16 @@ record_table::value record_table::find(std::string_view key) const {
   }
   const auto checksum = checksum_of(key);
   for (auto i = content_.runs.size(); i > 0; --i)
-    if (const auto& run = *content_.runs[i - 1]; run.may_contain(checksum))
+    if (const auto& run = *content_.runs[i - 1]; run.may_contain(key, checksum))
       if (const auto found = run.find(key, buffer_))
         return found->value ? value{*found->value} : std::nullopt;
   return std::nullopt;
 }
 
 bool record_table::may_be_in_runs(std::string_view key) const {
-  return std::any_of(content_.runs.begin(), content_.runs.end(),
-                     [checksum = checksum_of(key)](auto& x) { return x->may_contain(checksum); });
+  return std::any_of(
+    content_.runs.begin(), content_.runs.end(),
+    [key, checksum = checksum_of(key)](auto& x) { return x->may_contain(key, checksum); });
 }
 
 void record_table::replace(std::string_view key, const value& before, value after) {

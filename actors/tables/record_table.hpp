@@ -14,9 +14,6 @@ struct key_hash : std::hash<std::string_view> {
   using is_transparent = void;
 };
 
-/// Changes of keys from this one on are kept in order, for key spaces that are scanned often.
-inline constexpr std::string_view first_ordered_key = "p";
-
 /// What a table has at one moment. A copy shares the runs, and stays as it is.
 struct table_content {
   /// The newest changes. No value: the key is erased. Not sorted, because a tree costs each command

@@ -5,6 +5,9 @@ namespace caucus::tables {
 namespace {
 
 constexpr uint64_t run_block_bytes = 2048;
+/// A run's further ordered keys stay out of the filter, and get larger blocks.
+constexpr size_t filtered_ordered_keys_max = 65'536;
+constexpr uint64_t unfiltered_block_bytes = 8192;
 constexpr size_t run_blocks_read_max = 64;
 constexpr uint64_t run_write_bytes = uint64_t{256} << 10;
 
@@ -67,8 +70,11 @@ result<void> sorted_run::builder::add(const record& x) {
   const auto before = run_.unwritten_.size();
   append_record(run_.unwritten_, x);
   run_.bytes_ += run_.unwritten_.size() - before;
-  keys_.push_back(checksum_of(x.key));
-  if (run_.bytes_ - run_.blocks_.back().offset < run_block_bytes)
+  run_.has_unfiltered_keys_ = is_ordered(x.key) && ++ordered_keys_ > filtered_ordered_keys_max;
+  if (!run_.has_unfiltered_keys_)
+    keys_.push_back(checksum_of(x.key));
+  if (run_.bytes_ - run_.blocks_.back().offset
+      < (run_.has_unfiltered_keys_ ? unfiltered_block_bytes : run_block_bytes))
     return {};
   end_block();
   const bool is_due =

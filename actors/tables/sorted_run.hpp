@@ -9,6 +9,14 @@
 
 namespace caucus::tables {
 
+/// The key spaces from this key on are mostly scanned. Their changes are kept in order, and their
+/// index takes less memory.
+inline constexpr std::string_view first_ordered_key = "p";
+
+inline bool is_ordered(std::string_view key) {
+  return !key.empty() && static_cast<uint8_t>(key.front()) >= first_ordered_key.front();
+}
+
 /// Records in the order of their keys, in a scratch file with a sparse index, or in memory if they
 /// are few. Immutable, and so thread-safe. Reading throws `disk_failure`.
 class sorted_run {
@@ -16,8 +24,10 @@ public:
   class builder;
   class cursor;
 
-  /// False if the run certainly has no record with a key of this checksum.
-  [[nodiscard]] bool may_contain(uint32_t key) const { return filter_.may_contain(key); }
+  /// False if the run certainly has no record with this key.
+  [[nodiscard]] bool may_contain(std::string_view key, uint32_t checksum) const {
+    return (has_unfiltered_keys_ && is_ordered(key)) || filter_.may_contain(checksum);
+  }
   /// The record points into `buffer`, or into the run.
   [[nodiscard]] std::optional<record> find(std::string_view key, std::string& buffer) const;
 
@@ -59,6 +69,7 @@ private:
   /// Of the first keys. A search goes through these, which saves most of its cache misses.
   std::vector<uint64_t> abbreviations_;
   key_filter filter_;
+  bool has_unfiltered_keys_ = false;
 };
 
 using run_ptr = std::shared_ptr<const sorted_run>;
@@ -79,6 +90,7 @@ private:
   scratch_space* space_;
   sorted_run run_;
   std::vector<uint32_t> keys_;
+  size_t ordered_keys_ = 0;
   bool is_block_open_ = false;
 };
 

@@ -45,6 +45,19 @@ void compare_scan(const record_table& table, const std::map<std::string, std::st
   REQUIRE((is_equal && expected == model.end()));
 }
 
+TEST_CASE("a table finds and erases ordered keys that its filter doesn't have") {
+  constexpr int count = 150'000;
+  const auto key = [](int i) { return "t" + std::to_string(1'000'000 + i); };
+  table_on_disk x{1 << 20};
+  for (int i = 0; i < count; ++i)
+    x.table.replace(key(i), {}, "a");
+  for (int i = 0; i < count; i += 97) {
+    REQUIRE(x.table.find(key(i)) == "a");
+    x.set(key(i), {});
+    REQUIRE_FALSE(x.table.find(key(i)));
+  }
+}
+
 TEST_CASE("a table is a sorted map, whatever its memory") {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     CAPTURE(seed);
