@@ -43,7 +43,7 @@ ALLOWED = {
 }
 
 # What the actors of a node share, and the messages between them.
-SHARED = {"context", "peers", "routing", "reports", "interfaces", "shards", "workers"}
+SHARED = {"context", "peers", "routing", "reports", "interfaces", "shards", "skips", "workers"}
 BELOW_REPLICATED = {"upgrades", "json", "message_state", "tables", *SHARED}
 
 # The rooms of a folder: which others of it each may use, directly or not.
@@ -57,6 +57,7 @@ ROOMS = {
     "actors": {
         "workers": set(),
         "shards": set(),
+        "skips": set(),
         "reports": set(),
         "json": set(),
         "tables": {"workers"},

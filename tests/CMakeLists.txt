@@ -187,7 +187,7 @@ caucus_unit_tests(gateway LINK caucus_virtual_cluster LABELS actors UNITS "json_
 caucus_unit_tests(upgrades LINK caucus::testing LABELS actors)
 target_compile_definitions(test_upgrades PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
-caucus_unit_tests(containment LINK caucus::testing LABELS actors UNITS "faulty_programs_test|determinism_test")
+caucus_unit_tests(containment LINK caucus::testing LABELS actors UNITS "faulty_programs_test|determinism_test" types_test)
 target_compile_definitions(test_containment PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 add_subdirectory(cluster_sim)

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/calls/handle_factory.hpp"
 #include "actors/cluster/common/cluster_context.hpp"
+#include "actors/skips/skip_rule.hpp"
 #include "caucus/named_actors.hpp"
 
 #include <caf/actor_system.hpp>
@@ -84,6 +85,11 @@ public:
   [[nodiscard]] std::function<void(const actor_board::gauge_ptr&)> line_to_relay() const;
   /// What another program talks to; null if the name isn't the cluster's business.
   caf::strong_actor_ptr proxy_for_visitor(const std::string& name);
+
+  [[nodiscard]] skips::replica_report report_execution(const std::string& group) const;
+  /// Waits for the disk. After a decision or release, a stopped placed group is opened again.
+  [[nodiscard]] result<void> take_skip_step(const std::string& group, skips::skip_step asked,
+                                            const skips::handler_call& call) const;
 
   [[nodiscard]] const catalog_copy& copy() const noexcept { return *context_.copy; }
   [[nodiscard]] const health_board& verdicts() const noexcept { return *context_.verdicts; }

@@ -18,9 +18,9 @@ trace_sample sample_of(index_t index, int64_t wall_ns, const machine_trace& trac
 
 } // namespace
 
-execution_monitor::execution_monitor(setup how, const std::string& group,
-                                     const state_machine& machine, index_t replay_until)
-  : machine_{dynamic_cast<const traced_machine*>(&machine)},
+execution_monitor::execution_monitor(setup how, const std::string& group, state_machine& machine,
+                                     index_t replay_until)
+  : machine_{dynamic_cast<traced_machine*>(&machine)},
     replay_until_{replay_until},
     how_{std::move(how)},
     group_{group},
@@ -33,6 +33,38 @@ execution_monitor::execution_monitor(setup how, const std::string& group,
   if (before_.finished_index > replay_until.value()) // The log was replaced.
     before_.finished_index = 0;
   awaits_check_ = before_.finished_index != 0;
+  if (machine_ != nullptr && how_.record)
+    machine_->set_guard(this);
+}
+
+void execution_monitor::before_command(index_t index, int64_t wall_ns,
+                                       const shared_bytes& command) {
+  call_ = {index.value(), wall_ns};
+  if (how_.record && how_.record->has_skips())
+    skips_ = how_.record->skips_of(call_.index, wall_ns);
+  for (const auto& [call, step] : skips_)
+    if (step == skips::skip_step::promise)
+      throw replay_refused{"an operator has begun to skip entry " + std::to_string(call.index)
+                           + "; run caucus skip again"};
+  if (index <= replay_until_ && how_.marks_replay)
+    mark(index.value(), command);
+}
+
+bool execution_monitor::begin_call(uint64_t position) {
+  call_.position = position;
+  if (skips_.contains(call_)) {
+    how_.record->forget_call();
+    return false;
+  }
+  how_.record->begin_call(call_);
+  return true;
+}
+
+void execution_monitor::after_command() {
+  if (how_.record && !how_.record->finish_entry(call_.index, call_.time_ns, skips_))
+    throw replay_refused{"an operator has begun to skip entry " + std::to_string(call_.index)
+                         + " while it was being executed; run caucus skip again"};
+  skips_.clear();
 }
 
 void execution_monitor::mark(uint64_t index, const shared_bytes& command) {
@@ -52,8 +84,13 @@ void execution_monitor::mark(uint64_t index, const shared_bytes& command) {
 }
 
 void execution_monitor::report_crashes(uint64_t index, const shared_bytes& command) const {
+  const auto fatal = how_.record ? how_.record->unfinished_call() : skips::handler_call{};
+  if (skips_.contains(fatal))
+    return;
   auto entry = "entry " + std::to_string(index);
-  if (const auto content = machine_ != nullptr ? machine_->describe_command(command) : "";
+  if (const auto content = machine_ != nullptr ? machine_->describe_call(
+                             command, fatal.index == index ? fatal.position : 0)
+                                               : "";
       !content.empty())
     entry += " (" + content + ")";
   if (before_.crashes >= crashes_max)
@@ -66,6 +103,8 @@ void execution_monitor::report_crashes(uint64_t index, const shared_bytes& comma
   how_.log_error(
     "group=" + group_ + " event=ended_in_handler reason=\"the last process ended while it executed "
     + entry + R"(" action="none: if that happens again, the node starts without this group")");
+  if (how_.pause) // Another thread writes the line, and the process is likely to end now.
+    how_.pause(std::chrono::milliseconds{200});
 }
 
 void execution_monitor::report_difference(uint64_t index) const {
@@ -97,8 +136,11 @@ void execution_monitor::after_entry(index_t index, int64_t wall_ns) {
   if (is_checked && trace->is_comparable && sample.stamp == before_.finished_stamp
       && sample.hash != before_.finished_hash)
     report_difference(sample.index);
-  if (!published_)
+  if (!published_) {
     published_ = how_.traces->add(group_, how_.group_id);
+    if (how_.record)
+      how_.record->persist();
+  }
   published_->needs_snapshot.store(machine_->wants_final_snapshot(), std::memory_order_relaxed);
   published_->is_comparable.store(trace->is_comparable, std::memory_order_relaxed);
   if (!trace->is_comparable)
@@ -117,6 +159,8 @@ void execution_monitor::after_restore(index_t index, int64_t wall_ns) {
   awaits_check_ = awaits_check_ && index.value() < before_.finished_index;
   if (published_)
     published_->clear();
+  if (how_.record)
+    how_.record->note_snapshot(index.value());
   after_entry(index, wall_ns);
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/interfaces/traced_machine.hpp"
 #include "actors/reports/trace_board.hpp"
+#include "actors/skips/execution_record.hpp"
 #include "actors/storage/progress_file.hpp"
 #include "raft/entry.hpp"
 
@@ -14,7 +15,8 @@ struct replay_refused : std::runtime_error {
 
 /// Follows the entries that one machine executes. It publishes the machine's trace, checks that a
 /// replay ends in the same state as before, and finds an entry that ends the process (ADR 0058).
-class execution_monitor {
+/// It also holds the machine to the promises and decisions of `caucus skip` (ADR 0059).
+class execution_monitor final : private call_guard {
 public:
   struct setup {
     uint64_t group_id = 0;
@@ -22,17 +24,22 @@ public:
     std::shared_ptr<progress_file> progress{};
     bool marks_replay = false; ///< The feature level allows writing to `progress`.
     std::function<void(const std::string&)> log_error{};
+    std::shared_ptr<skips::execution_record> record{};     ///< Null: no call can be skipped.
+    std::function<void(std::chrono::nanoseconds)> pause{}; ///< May be null.
   };
 
   /// `group` and `machine` must outlive the calls.
-  execution_monitor(setup how, const std::string& group, const state_machine& machine,
+  execution_monitor(setup how, const std::string& group, state_machine& machine,
                     index_t replay_until);
+  execution_monitor(const execution_monitor&) = delete;
+  execution_monitor& operator=(const execution_monitor&) = delete;
 
-  /// Throws `replay_refused` if the process has repeatedly ended in this entry.
-  void before_command(index_t index, const shared_bytes& command) {
-    if (index <= replay_until_ && how_.marks_replay)
-      mark(index.value(), command);
-  }
+  /// Throws `replay_refused` if the process has repeatedly ended in this entry, or the replica has
+  /// promised not to execute it.
+  void before_command(index_t index, int64_t wall_ns, const shared_bytes& command);
+  /// Call this before anybody sees the outcome. Throws `replay_refused` if a promise was made
+  /// meanwhile.
+  void after_command();
   /// Throws `replay_refused` if the entry has had another outcome in an earlier process.
   void after_entry(index_t index, int64_t wall_ns);
   void after_batch();
@@ -46,10 +53,12 @@ public:
   [[nodiscard]] bool awaits_check() const noexcept { return awaits_check_; }
   /// Whether an earlier process is known to have finished this entry.
   [[nodiscard]] bool was_executed(index_t index) const noexcept {
-    return index.value() <= before_.finished_index;
+    return index.value() <= before_.finished_index
+           || (how_.record && index.value() <= how_.record->finished());
   }
 
 private:
+  bool begin_call(uint64_t position) override;
   void mark(uint64_t index, const shared_bytes& command);
   void report_crashes(uint64_t index, const shared_bytes& command) const;
   void report_difference(uint64_t index) const;
@@ -57,10 +66,12 @@ private:
     return machine_ != nullptr && how_.traces ? machine_->trace() : nullptr;
   }
 
-  const traced_machine* machine_; ///< Null for a user's own machine.
+  traced_machine* machine_; ///< Null for a user's own machine.
   trace_board::trace_ptr published_;
   index_t replay_until_;
   uint64_t marked_until_ = 0;
+  skips::handler_call call_; ///< Of the current command.
+  skips::skip_map skips_;    ///< Of the current command, as they were when it began.
   bool awaits_check_ = false;
   bool is_difference_accepted_ = false;
   setup how_;

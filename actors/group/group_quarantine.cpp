@@ -24,7 +24,8 @@ void group_replica::quarantine(error reason, bool is_of_command) {
     reports_->replicas.set_fault(how_.descriptor.name, replica_fault::of(reason, is_of_command),
                                  how_.descriptor.generation);
   if (is_of_command)
-    reason.what += " (to leave out a faulty command, use caucus-wal skip)";
+    reason.what +=
+      " (to leave out a faulty command, use caucus skip, or caucus-wal skip on stopped nodes)";
   fault_ = std::move(reason);
   gauge_->term = how_.core.describe().term.value(); // That of the leader whose log differs.
   gauge_->has_failed = true;

@@ -13,6 +13,7 @@
 #include "actors/reports/group_time.hpp"
 #include "actors/reports/report_context.hpp"
 #include "actors/routing/routing_context.hpp"
+#include "actors/skips/execution_record.hpp"
 #include "actors/storage/storage_context.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/thrown.hpp"
@@ -49,7 +50,8 @@ public:
     machine_starter spawn_machine;
     /// The node's counters. The catalog's replica gets separate ones, which no page shows.
     std::shared_ptr<node_metrics> metrics;
-    replica_observer* observer = nullptr; ///< May be null. Outlives the replica.
+    replica_observer* observer = nullptr;                  ///< May be null. Outlives the replica.
+    std::shared_ptr<const skips::execution_record> record; ///< May be null.
   };
 
   /// What only the constructor reads.
@@ -180,6 +182,9 @@ private:
   void on_snapshot_sent(const group_snapshot_sent& x);
   void on_read_snapshot(const read_snapshot& asked);
   void make_snapshot_if_due();
+  /// A peer that lacks an entry with a skipped call gets a snapshot, because it may not know of the
+  /// skip (ADR 0059).
+  void withhold_skipped_entries(std::vector<raft::envelope>& messages);
   void make_snapshot();
   void answer_if_full();
   void on_view(const group_view& x);

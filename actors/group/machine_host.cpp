@@ -280,8 +280,9 @@ outcome machine_host::execute(const raft::entry& next) {
   executing_ = next.id.index;
   if (!payload) // To go on without it would leave this replica behind those that can read it.
     throw broken_payload{payload.reason().what};
-  monitor_.before_command(next.id.index, *payload);
+  monitor_.before_command(next.id.index, next.wall_ns, *payload);
   auto replied = how_.machine->apply(context, *payload);
+  monitor_.after_command();
   executing_.reset();
   if (replied) {
     if (!listeners_.is_empty())

@@ -42,6 +42,7 @@ struct replica_snapshots {
   std::vector<caller> late_callers;
   std::shared_ptr<void> stop_ticket; ///< See `group_final_snapshot`.
   bool is_stop_late = false;         ///< The stop came during a snapshot, so another is due.
+  int64_t withholds_until_ns = 0;    ///< For a skipped entry that isn't known to be committed.
 
   [[nodiscard]] raft::entry_id newest() const {
     return kept.empty() ? raft::entry_id{} : kept.front().at.last;

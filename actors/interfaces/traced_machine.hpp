@@ -11,6 +11,17 @@ struct machine_trace {
   bool is_comparable = true;
 };
 
+/// Is asked before each call of a handler for an entry of the log.
+class call_guard {
+public:
+  /// `position` is that of the message in a delivery, or 0. False: an operator has skipped the
+  /// call.
+  virtual bool begin_call(uint64_t position) = 0;
+
+protected:
+  ~call_guard() = default;
+};
+
 /// The machine of a replicated actor or a shard, which can say more than a user's own machine.
 class traced_machine : public state_machine {
 public:
@@ -20,7 +31,10 @@ public:
   /// False if a snapshot would harm the way back to the old program.
   [[nodiscard]] virtual bool wants_final_snapshot() const noexcept = 0;
   /// Names the message and the actor, without running any of the program's code.
-  [[nodiscard]] virtual std::string describe_command(const shared_bytes& command) const = 0;
+  [[nodiscard]] virtual std::string describe_call(const shared_bytes& command,
+                                                  uint64_t position) const = 0;
+  [[nodiscard]] virtual bool is_self_persisting() const noexcept = 0;
+  virtual void set_guard(call_guard* guard) noexcept = 0;
 };
 
 } // namespace caucus

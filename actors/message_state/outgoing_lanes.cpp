@@ -71,6 +71,13 @@ bool outgoing_queues::is_flooded_by(const handlers::addressed_message& x,
   return backlog.end - backlog.first >= flood_messages || backlog.bytes >= flood_bytes;
 }
 
+std::string_view outgoing_queues::find_backlogged_sender() const {
+  for (const auto& [id, own] : lanes_)
+    if (const auto& backlog = queues_.at(id); backlog.end - backlog.first >= messages_max)
+      return own.sender;
+  return {};
+}
+
 bool outgoing_queues::count_of(std::string_view sender,
                                std::map<std::string, uint64_t>& into) const {
   bool is_complete = true;

@@ -60,6 +60,8 @@ public:
 
   /// All but the messages.
   [[nodiscard]] std::string save() const;
+  /// A named actor whose lane is full. Empty if there is none.
+  [[nodiscard]] std::string_view find_backlogged_sender() const;
   /// Empty if no queue is congested, and there is no lane.
   [[nodiscard]] std::string save_lanes() const;
   /// False if the bytes aren't those of these two functions.

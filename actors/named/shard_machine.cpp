@@ -161,11 +161,9 @@ void shard_machine::count_large_actors(size_t bytes_before, size_t bytes_after) 
 }
 
 void shard_machine::note_large_actor(std::string_view actor, size_t bytes) {
-  constexpr int64_t line_interval_ns = 10'000'000'000;
-  if (last_.wall_ns < next_large_actor_line_ns_)
+  if (!take_turn_to_warn(next_large_actor_line_ns_))
     return;
-  next_large_actor_line_ns_ = last_.wall_ns + line_interval_ns;
-  warn("event=actor_large actor=" + json_codec::quoted(kind_ + "/" + std::string{actor})
+  warn("event=actor_large actor=" + json_codec::quoted(path_of(actor))
        + " bytes=" + std::to_string(bytes) + " limit=" + std::to_string(actor_state_bytes_max));
 }
 

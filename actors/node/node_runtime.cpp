@@ -9,6 +9,7 @@
 #include "actors/node/peer_seeker.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/required_state.hpp"
+#include "actors/skips/skip_registry.hpp"
 #include "actors/storage/gc.hpp"
 #include "actors/storage/log_fetcher.hpp"
 #include "actors/storage/progress_file.hpp"
@@ -69,6 +70,8 @@ result<void> node_runtime::open_all() {
     joins ? cluster_joiner{*parts_.node, *parts_.peers, ports_, stored_}.join() : ports_.bind();
   if (opened && !joins)
     opened = stored_.open(*from);
+  if (opened)
+    opened = open_execution_files();
   return opened ? start_actors() : opened;
 }
 
@@ -173,7 +176,7 @@ void node_runtime::spawn_services() {
   spawner_.spawn_dispatchers();
   storage->store = std::make_shared<const snapshot_store>(*stored_.directory, stored_.reader,
                                                           hash_cluster_name(node->options.cluster));
-  storage->progress = open_progress();
+
   collector_ = threads_.spawn_blocking<gc>(disk_hangs, threads_.start_thread("caucus.gc"),
                                            stored_.reader, node, storage, routing);
   // Constructed, not assigned: CAF 1.1 can't assign a handle with one message (typed_actor.hpp).
@@ -195,17 +198,23 @@ void node_runtime::spawn_services() {
   watch(pulse_, "pulse");
 }
 
-std::shared_ptr<progress_file> node_runtime::open_progress() const {
+result<void> node_runtime::open_execution_files() {
+  const bool is_simulated = parts_.node->environment->is_cooperative;
   progress_file::setup how{.directory = stored_.directory,
                            .boot = static_cast<uint32_t>(stored_.recovery.boot.value()),
                            .program = progress_file::identify_program(),
                            .accepted_changes = parts_.node->options.accepted_changes};
-  if (parts_.node->environment->is_cooperative) // Each simulated crash is a power failure.
+  if (is_simulated) // Each simulated crash is a power failure.
     how.program = how.boot;
   for (const auto* groups : {&stored_.recovery.groups, &stored_.managed})
     for (const auto& x : *groups)
       how.stored_groups.insert(x.descriptor.group.value());
-  return std::make_shared<progress_file>(how);
+  parts_.storage->progress = std::make_shared<progress_file>(how);
+  parts_.storage->skips = std::make_shared<skips::skip_registry>(
+    stored_.directory,
+    skips::execution_file::setup{is_simulated ? "" : stored_.directory->path(),
+                                 stored_.recovery.directory.value(), how.boot, how.stored_groups});
+  return parts_.storage->skips->load(how.stored_groups);
 }
 
 void node_runtime::spawn_cluster() {

@@ -37,7 +37,7 @@ private:
   void remember_peers(const peer_places& peers);
   void spawn_supervisor(const peer_places& peers);
   void spawn_services();
-  [[nodiscard]] std::shared_ptr<progress_file> open_progress() const;
+  result<void> open_execution_files();
   void spawn_cluster();
   /// The death of this actor fails the node.
   template <class Handle>

@@ -50,10 +50,20 @@ struct actor_gauge {
     const std::lock_guard guard{mutex_};
     return paused_names_;
   }
+  /// The actor, or else the group, whose queue of messages is full. Empty if none is.
+  void set_backlogged(std::string name) {
+    const std::lock_guard guard{mutex_};
+    backlogged_ = std::move(name);
+  }
+  [[nodiscard]] std::string backlogged() const {
+    const std::lock_guard guard{mutex_};
+    return backlogged_;
+  }
 
 private:
   mutable std::mutex mutex_;
   std::vector<std::string> paused_names_;
+  std::string backlogged_;
 };
 
 /// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.

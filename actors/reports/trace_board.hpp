@@ -57,11 +57,13 @@ public:
 
   const std::string group;
   const uint64_t id;                  ///< Of the group.
-  std::atomic<bool> is_listed{false}; ///< As changed, on the board.
+  std::atomic<bool> is_listed{false}; ///< In the board's list of changed traces.
   std::atomic<bool> is_comparable{true};
   std::atomic<bool> needs_snapshot{false}; ///< At an orderly stop.
   std::atomic<bool> is_disputed{false};    ///< The replicas differ, and none has a majority.
   std::atomic<bool> is_overruled{false};   ///< An operator has chosen the leader's state.
+  /// Up to here a majority has agreed, or there is nobody to compare with.
+  std::atomic<uint64_t> settled_index{0};
 
 private:
   mutable std::mutex mutex_;

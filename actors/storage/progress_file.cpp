@@ -1,11 +1,12 @@
 #include "actors/storage/progress_file.hpp"
 
+#include "actors/skips/execution_file.hpp"
+#include "base/change_code.hpp"
 #include "base/crc32c.hpp"
 
 #include <array>
 #include <charconv>
 #include <cstddef>
-#include <fstream>
 #include <sys/stat.h>
 
 namespace caucus {
@@ -13,8 +14,6 @@ namespace caucus {
 namespace {
 
 constexpr std::string_view progress_file_name = "progress";
-constexpr std::string_view replay_code_prefix = "replay@";
-constexpr std::string_view retry_code_prefix = "retry@";
 constexpr uint64_t progress_bytes_max = uint64_t{64} << 20;
 
 static_assert(sizeof(machine_progress) == 64
@@ -48,19 +47,18 @@ uint32_t progress_file::identify_program() {
   struct stat file {};
   if (::stat("/proc/self/exe", &file) != 0)
     return 0;
-  std::string kernel_boot;
-  std::ifstream{"/proc/sys/kernel/random/boot_id"} >> kernel_boot;
+  const auto kernel_boot = skips::kernel_boot_id();
   const std::array<int64_t, 4> facts{file.st_size, file.st_mtim.tv_sec, file.st_mtim.tv_nsec,
                                      crc32c(std::as_bytes(std::span{kernel_boot}))};
   return crc32c(std::as_bytes(std::span{facts}));
 }
 
 std::string progress_file::replay_code() const {
-  return std::string{replay_code_prefix} + std::to_string(boot_);
+  return std::string{change_code::replay} + std::to_string(boot_);
 }
 
 std::string progress_file::retry_code() const {
-  return std::string{retry_code_prefix} + std::to_string(boot_);
+  return std::string{change_code::retry} + std::to_string(boot_);
 }
 
 void progress_file::load(const setup& how) {
@@ -70,10 +68,10 @@ void progress_file::load(const setup& how) {
     return;
   file_ = *std::move(opened);
   slots_.resize(*size / sizeof(machine_progress));
-  static_cast<void>(
-    file_->read_at(0, std::as_writable_bytes(std::span{slots_}))); // Each slot has a checksum.
-  const auto accepted_boot = last_accepted_boot(how, replay_code_prefix);
-  const auto retried_boot = last_accepted_boot(how, retry_code_prefix);
+  // A failed read shows in the checksums.
+  static_cast<void>(file_->read_at(0, std::as_writable_bytes(std::span{slots_})));
+  const auto accepted_boot = last_accepted_boot(how, change_code::replay);
+  const auto retried_boot = last_accepted_boot(how, change_code::retry);
   for (size_t position = 0; position < slots_.size(); ++position) {
     auto& slot = slots_[position];
     if (slot.checksum != checksum_of_slot(slot) || !how.stored_groups.contains(slot.group)

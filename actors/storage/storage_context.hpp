@@ -8,6 +8,9 @@ namespace caucus {
 
 class progress_file;
 class snapshot_store;
+namespace skips {
+class skip_registry;
+}
 
 /// The actors that use the node's disk, and what they report about it.
 struct storage_context {
@@ -16,6 +19,7 @@ struct storage_context {
   snapshotter_actor snapshots;
   std::shared_ptr<const snapshot_store> store;
   std::shared_ptr<progress_file> progress;
+  std::shared_ptr<caucus::skips::skip_registry> skips;
   storage_room room;
   snapshot_transfers transfers;
 };

@@ -15,7 +15,7 @@ public:
 
   [[nodiscard]] const std::string& key() const noexcept { return entry_->key; }
   [[nodiscard]] const std::string& group() const noexcept { return group_; }
-  [[nodiscard]] const program_schema& program() const noexcept { return *entry_->program; }
+  [[nodiscard]] const program_schema& program() const noexcept { return *entry_->own->schema; }
 
   /// The machine has executed a switch, or loaded a snapshot with this record. Refused if this
   /// program is too old for it.

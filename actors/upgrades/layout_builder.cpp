@@ -38,8 +38,8 @@ public:
     field.name.append(field.name.empty() || name.empty() ? "" : ".").append(name);
     field.first_version = std::max(field.first_version, first);
     field.end_version = std::min(field.end_version, end);
-    if (field.end_version
-        != no_end) // A removed field has no name, so its members have no full names.
+    // A removed field has no name, so its members have no full names.
+    if (field.end_version != no_end)
       field.name.clear();
     open_.push_back(std::move(inner));
   }

@@ -58,14 +58,22 @@ bool is_later(const version_record& a, const version_record& b) {
   return a.serial != b.serial ? a.serial > b.serial : fingerprint(a) > fingerprint(b);
 }
 
+void note_row_types(const handler_table& table, type_versions& found) {
+  for (const auto& row : table.rows)
+    for (const auto* value : {&row.versioned_arguments, &row.versioned_result})
+      for (const auto& [name, version] : value->types)
+        note_version(found, name, version);
+}
+
 } // namespace
 
 program_schema schema_of(const handler_table& table) {
-  program_schema found{.types = types_used_by(table)};
+  program_schema found;
   found.version =
     std::max({uint32_t{1}, table.version, table.state.list_types(found.types, nullptr)});
   for (const auto& row : table.rows)
     found.handlers.insert(row.id);
+  note_row_types(table, found.types);
   add_sent_messages(found);
   return found;
 }
@@ -73,10 +81,7 @@ program_schema schema_of(const handler_table& table) {
 type_versions types_used_by(const handler_table& table) {
   type_versions found;
   table.state.list_types(found, nullptr);
-  for (const auto& row : table.rows)
-    for (const auto* value : {&row.versioned_arguments, &row.versioned_result})
-      for (const auto& [name, version] : value->types)
-        note_version(found, name, version);
+  note_row_types(table, found);
   return found;
 }
 

@@ -63,7 +63,7 @@ result<void> program_registry::enter(const std::string& key, const handler_table
     return error{errc::machine_failed, "its state can't be made or written: " + describe_thrown()};
   }
   auto& x = entry_of(key);
-  if (x.program) // Whoever opens a name again with another type is refused elsewhere.
+  if (x.own) // Whoever opens a name again with another type is refused elsewhere.
     return {};
   const auto& record = x.agreed->record;
   if (auto refusal = describe_refusal(key, *own, record); !refusal.empty())
@@ -72,7 +72,6 @@ result<void> program_registry::enter(const std::string& key, const handler_table
     if (auto checked = check_layout(key, *own, *x.recorded_layout); !checked)
       return checked;
   x.own = own;
-  x.program = own->schema;
   if (how_.on_demand && record.serial != 0)
     x.unproven = "this node is starting";
   x.table = table;
@@ -85,7 +84,7 @@ std::shared_ptr<group_version> program_registry::open(const std::string& key,
                                                       const std::string& group) {
   const std::lock_guard guard{mutex_};
   const auto found = entries_.find(key);
-  if (found == entries_.end() || !found->second.program)
+  if (found == entries_.end() || !found->second.own)
     return nullptr;
   auto made = std::make_shared<group_version>(shared_from_this(), group);
   made->entry_ = &found->second;
@@ -115,10 +114,10 @@ program_registry::entry& program_registry::entry_of(const std::string& key) {
 
 void program_registry::set_agreed(entry& x, version_record record) {
   const auto id = fingerprint(record);
-  const bool is_limited = x.program && (record.serial == 0 || *x.program != record.program);
+  const bool is_limited = x.own && (record.serial == 0 || *x.own->schema != record.program);
   x.agreed = std::make_shared<const version_terms>(
-    x.program ? version_terms::of(std::move(record), *x.program, x.table)
-              : version_terms{.record = std::move(record), .id = id});
+    x.own ? version_terms::of(std::move(record), *x.own->schema, x.table)
+          : version_terms{.record = std::move(record), .id = id});
   x.agreed_id = id;
   x.is_limited = is_limited;
   if (!is_limited) {
@@ -209,7 +208,7 @@ program_page program_registry::answer(const program_query& x) const {
   for (; next != by_revision_.end() && page.reports.size() < reports_in_page_max; ++next) {
     const auto& one = *next->second;
     page.reports.push_back(
-      {one.key, one.program && one.unproven.empty() ? std::optional{*one.program} : std::nullopt,
+      {one.key, one.own && one.unproven.empty() ? std::optional{*one.own->schema} : std::nullopt,
        one.agreed->record});
   }
   page.has_more = next != by_revision_.end();
@@ -219,8 +218,15 @@ program_page program_registry::answer(const program_query& x) const {
 }
 
 program_registry::status program_registry::status_of(const entry& x) {
-  return {x.key, x.program,         x.agreed,        x.has_dropped, x.unreadable_version,
-          x.own, x.recorded_layout, x.has_discarded, x.unproven};
+  return {x.key,
+          x.own ? x.own->schema : nullptr,
+          x.agreed,
+          x.has_dropped,
+          x.unreadable_version,
+          x.own,
+          x.recorded_layout,
+          x.has_discarded,
+          x.unproven};
 }
 
 std::optional<program_registry::status> program_registry::find(const std::string& key) const {

@@ -139,8 +139,7 @@ private:
 
   struct entry {
     std::string key;
-    schema_ptr program;
-    own_program_ptr own;
+    own_program_ptr own; ///< Null until this node's program has entered the key.
     layout_ptr recorded_layout;
     std::string unproven;
     handler_table table;

@@ -1,46 +1,26 @@
 #include "actors/upgrades/version_file.hpp"
 
 #include "actors/message_state/formats.hpp"
-#include "base/crc32c.hpp"
-#include "persistence/disk/replace_file.hpp"
+#include "persistence/disk/checked_file.hpp"
 
 namespace caucus::upgrades {
 
 namespace {
 
 constexpr uint32_t version_file_format = 1;
-constexpr uint64_t version_file_bytes_max = uint64_t{64} << 20;
 
 /// Each value, with the keys that have it.
 template <class Value>
 using keys_by_value = std::vector<std::pair<Value, std::vector<std::string>>>;
 
-uint32_t checksum_of(std::string_view bytes) { return crc32c(std::as_bytes(std::span{bytes})); }
-
-result<std::string> read_checked(persistence::file& from) {
-  const auto size = from.size();
-  if (!size)
-    return size.reason();
-  const error damaged{errc::malformed, "it is damaged"};
-  if (*size < sizeof(uint32_t) || *size > version_file_bytes_max)
-    return damaged;
-  std::string bytes(*size, '\0');
-  if (const auto read = from.read_at(0, std::as_writable_bytes(std::span{bytes})); !read)
-    return read.reason();
-  const auto stored = messaging::decode<uint32_t>(bytes.substr(bytes.size() - sizeof(uint32_t)));
-  bytes.resize(bytes.size() - sizeof(uint32_t));
-  return stored == checksum_of(bytes) ? result{std::move(bytes)} : damaged;
-}
-
 template <class Value>
 result<keys_by_value<Value>> load_list(persistence::directory& from, std::string_view name,
                                        uint64_t founding) {
-  const auto file = from.open(name);
-  if (!file && file.reason().code == errc::not_found)
+  const auto bytes = persistence::read_checked_file(from, name);
+  if (!bytes && bytes.reason().code == errc::not_found)
     return keys_by_value<Value>{};
-  const auto bytes = file ? read_checked(**file) : file.reason();
   if (!bytes)
-    return error{bytes.reason().code, std::string{name} + ": " + bytes.reason().what};
+    return bytes.reason();
   auto content =
     messaging::try_decode<std::tuple<uint32_t, uint64_t, keys_by_value<Value>>>(*bytes);
   if (!content || std::get<0>(*content) != version_file_format)
@@ -52,9 +32,8 @@ result<keys_by_value<Value>> load_list(persistence::directory& from, std::string
 template <class List>
 result<void> save_list(persistence::directory& into, std::string_view name, uint64_t founding,
                        const List& list) {
-  auto bytes = messaging::encode(version_file_format, founding, list);
-  bytes += messaging::encode(checksum_of(bytes));
-  return persistence::replace_file(into, name, std::string{name} + ".tmp", bytes);
+  return persistence::write_checked_file(into, name,
+                                         messaging::encode(version_file_format, founding, list));
 }
 
 } // namespace

@@ -10,6 +10,7 @@ add_library(caucus_tool STATIC ${sources} command_line.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/startup/lone_survivor.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/options/json_part.cpp
                                ${PROJECT_SOURCE_DIR}/actors/node/startup/backup_index.cpp
+                               ${PROJECT_SOURCE_DIR}/actors/skips/skip_rule.cpp
                                ${PROJECT_SOURCE_DIR}/actors/storage/backup.cpp)
 caucus_unit(caucus_tool all)
 target_compile_options(caucus_tool PRIVATE -Og) # Compiles faster; the tool mostly waits for the network.

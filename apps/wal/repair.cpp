@@ -1,8 +1,10 @@
+#include "actors/skips/skip_registry.hpp"
 #include "apps/wal/commands.hpp"
 #include "apps/wal/opened_log.hpp"
 #include "apps/wal/own_name.hpp"
 #include "apps/wal/snapshot_files.hpp"
 #include "apps/wal/text_table.hpp"
+#include "persistence/disk/checked_file.hpp"
 #include "persistence/log/log_rescue.hpp"
 #include "persistence/log/log_survey.hpp"
 #include "persistence/log/skipped_commands.hpp"
@@ -178,6 +180,9 @@ int run_repair(const settings& x) {
   const auto skipped = read_skipped_commands(*dir); // Forgotten, they would be executed after all.
   if (!skipped)
     return fail(skipped.reason());
+  const auto skipped_calls = read_checked_file(*dir, skips::skip_file_name);
+  if (!skipped_calls && skipped_calls.reason().code != errc::not_found)
+    return fail(skipped_calls.reason());
   auto made = open_new(x.into);
   if (!made)
     return fail(made.reason());
@@ -193,6 +198,9 @@ int run_repair(const settings& x) {
     return fail(done.reason());
   if (!skipped->empty())
     if (auto done = write_skipped_commands(**made, *skipped); !done)
+      return fail(done.reason());
+  if (skipped_calls)
+    if (auto done = write_checked_file(**made, skips::skip_file_name, *skipped_calls); !done)
       return fail(done.reason());
   const bool has_all = copy_snapshots(counted, *dir, **made);
   std::cout << x.into << " has the repaired log; " << x.directory << " is unchanged\n";

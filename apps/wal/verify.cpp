@@ -1,9 +1,11 @@
+#include "actors/skips/skip_registry.hpp"
 #include "apps/wal/commands.hpp"
 #include "apps/wal/live_bytes.hpp"
 #include "apps/wal/opened_log.hpp"
 #include "apps/wal/own_name.hpp"
 #include "apps/wal/record_json.hpp"
 #include "apps/wal/snapshot_files.hpp"
+#include "persistence/disk/checked_file.hpp"
 #include "persistence/log/log_survey.hpp"
 #include "persistence/log/skipped_commands.hpp"
 
@@ -67,14 +69,21 @@ int run_verify(const settings& x) {
   const auto recovered = recover(*dir, std::make_shared<log_index>());
   const auto snapshots =
     recovered ? check_snapshots(*dir, recovered->recovery) : checked_snapshots{};
-  const auto malformed = check_skipped_commands(*dir);
+  auto malformed = check_skipped_commands(*dir);
+  auto skipped = read_skipped_commands(*dir);
+  if (const auto calls = read_checked_file(*dir, skips::skip_file_name);
+      !calls && calls.reason().code != errc::not_found) {
+    malformed.push_back(
+      {std::string{skips::skip_file_name}, 0, "skipped calls", calls.reason().what});
+    skipped = calls.reason();
+  }
   size_t damages = 0;
-  for (const auto* problems : {&counted.problems(), &snapshots.problems, &malformed})
+  for (const auto* problems : {&counted.problems(), &snapshots.problems, &std::as_const(malformed)})
     for (const auto& problem : *problems) {
       damages += problem.is_damage ? 1 : 0;
       show(problem, x.as_json);
     }
-  auto verdict = verdict_of(recovered, read_skipped_commands(*dir), snapshots);
+  auto verdict = verdict_of(recovered, skipped, snapshots);
   uint64_t batches = 0;
   uint64_t bytes = 0;
   for (const auto& segment : counted.segments()) {

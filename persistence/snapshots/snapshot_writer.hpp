@@ -16,6 +16,8 @@ public:
 
   /// The content goes on with `content`: any size, also none.
   result<void> write(std::span<const std::byte> content);
+  /// For a file that isn't one of the group's snapshots.
+  void set_final_name(std::string name) { target_.set_final_name(std::move(name)); }
   /// Writes the trailer, syncs and publishes. Precondition: once.
   result<snapshot_offer> finish();
 

@@ -22,6 +22,7 @@ public:
   /// Once this returns well, the snapshot is there under its name after any crash. If the last step
   /// fails, it may be there or not after the next one.
   result<void> publish();
+  void set_final_name(std::string name) { final_name_ = std::move(name); }
   void abandon() noexcept;
 
   [[nodiscard]] const std::optional<error>& failure() const noexcept { return failure_; }

@@ -93,6 +93,12 @@ void machines::power_off(uint64_t key) {
   crash(key);
 }
 
+void machines::shut_down(uint64_t key) {
+  tell(key, "stops in order");
+  running_.erase(key);
+  stop(key);
+}
+
 void machines::wipe(uint64_t key) {
   tell(key, "loses its disk");
   disk(key).roll_back({});

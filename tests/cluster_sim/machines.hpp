@@ -33,6 +33,7 @@ public:
   /// False if the node doesn't start, as when nobody answers it.
   bool try_start(uint64_t key, uint64_t via);
   void power_off(uint64_t key);
+  void shut_down(uint64_t key);
   /// Which release the machine runs from its next start on.
   void install(uint64_t key, bool is_upgraded);
   [[nodiscard]] bool is_upgraded(uint64_t key) const { return upgraded_.contains(key); }

@@ -1,6 +1,7 @@
 // Whole nodes with the real catalog, from a seed, in virtual time (docs/contributing/testing.md).
 
 #include "apps/sim/planted.hpp"
+#include "tests/cluster_sim/mistake_scenario.hpp"
 #include "tests/cluster_sim/operator_scenario.hpp"
 #include "tests/cluster_sim/scenario.hpp"
 #include "tests/cluster_sim/transfer_scenario.hpp"
@@ -33,6 +34,7 @@ int main(int argc, char** argv) {
   uint64_t seeds = 1;
   bool shows_log = false;
   bool has_operator = false;
+  bool has_mistakes = false;
   transfer_scenario::size transfers{.accounts = 0};
   std::map<std::string, caucus::sim::plant> plants;
   for (const auto& x : caucus::sim::plant_table)
@@ -45,6 +47,7 @@ int main(int argc, char** argv) {
   app.add_option("--seconds", transfers.seconds, "with --accounts: of accidents, in virtual time");
   app.add_flag("--operator", has_operator,
                "instead: an operator trusts may-i-stop and readiness, while clocks and disks fail");
+  app.add_flag("--mistakes", has_mistakes, "instead: faulty programs are deployed");
   app.add_flag("--log", shows_log, "print what the nodes log");
   app.add_option("--plant", caucus::sim::planted, "a known bug; exit status 1 if no seed finds it")
     ->transform(CLI::CheckedTransformer(plants));
@@ -54,6 +57,8 @@ int main(int argc, char** argv) {
   tally counts;
   uint64_t failures = 0;
   const auto run = [&](uint64_t seed) {
+    if (has_mistakes)
+      return run_seed(mistake_scenario{seed, counts}, shows_log);
     if (has_operator)
       return run_seed(operator_scenario{seed, counts}, shows_log);
     return transfers.accounts != 0 ? run_seed(transfer_scenario{seed, transfers, counts}, shows_log)

@@ -141,8 +141,9 @@ caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store
 caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds}
                 --caucus.moves-per-second=40) # At the default rate, nine nodes need more than two cores.
 caucus_e2e_test(cluster_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py)
+caucus_e2e_test(timers_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/timers_scale.py)
 caucus_e2e_test(balance_scale TIMEOUT 2400 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/balance_scale.py)
-caucus_judge_speed("e2e: balance_scale" "e2e: cluster_rounds_30_minutes" "e2e: cluster_scale")
+caucus_judge_speed("e2e: balance_scale" "e2e: cluster_rounds_30_minutes" "e2e: cluster_scale" "e2e: timers_scale")
 caucus_e2e_test(packages TIMEOUT 3600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.py)
 caucus_e2e_test(etcdctl_check_perf TIMEOUT 300 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/etcdctl_test.py CheckPerf)
 caucus_e2e_test(patroni TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/patroni_test.py)

@@ -99,6 +99,7 @@ class Mistakes(ProcessTest):
             node.launch()
         node.await_start()
         index = self.await_line(node, r"repeatedly ended .* entry (\d+) \(act\(text, text\) for wallet/ann\)")[1]
+        self.await_line(node, f"event=ended_in_handler .*entry {index} ")
         self.await_output(SHARD, "status")
         self.assertEqual(self.call("other/bob", "pay", 2), 8)
         node.stop()
@@ -106,11 +107,58 @@ class Mistakes(ProcessTest):
         node.start()
         self.assertEqual(self.call("wallet/ann", "cents"), 99)
 
-    def test_a_handler_that_never_returns_is_logged_with_its_entry(self):
+    def test_one_command_skips_only_the_fatal_message_of_a_delivery(self):
+        nodes = self.found(3)
+        if not (nodes[0].data / "executed").exists():
+            self.skipTest("the file system doesn't overwrite in place")
+        self.assertIn("no replica", self.x.tool("skip", SHARD, "--yes", status=1))
+        self.request(nodes[0], "POST", "/v1/actors/other/eve/act", '["relay abort", "ann"]')
+
+        def supervised(condition):
+            for node in nodes:
+                if node.process.poll() is not None:
+                    node.kill()
+                    node.launch()
+            return condition()
+        named = "act(text, text) for wallet/ann from other/eve"
+        wait_until("the crashes", lambda: supervised(
+            lambda: sum("repeatedly ended" in x.log.read_text() for x in nodes) >= 2), 120, poll=0.1)
+        wait_until("the dry run", lambda: supervised(lambda: re.search(
+            re.escape(named) + ".*would skip message 2 ",
+            self.x.tool("skip", SHARD, "--dry-run", "--timeout", 2000, status=None), re.DOTALL)), 120, poll=0.1)
+        wait_until("the skip", lambda: supervised(
+            lambda: "skipped message 2 " in self.x.tool("skip", SHARD, "--yes", status=None)), 120, poll=0.1)
+        wait_until("the payments", lambda: supervised(lambda: self.call("wallet/ann", "cents") == 113), 60, poll=0.1)
+        self.assertIn("skipped by an operator", self.inspect("wallet/ann")["dead_letters"][0]["reason"])
+        nodes[2].wipe()  # Its new replica doesn't know of the skip.
+        nodes[2].start()
+        wait_until("the new replica", lambda: self.request(nodes[2], "GET", "/readyz").getresponse().status == 200, 60,
+                   poll=0.2)
+        self.await_output("all replicas have a snapshot", "snapshot-kind", "wallet")
+
+    def test_snapshots_of_a_kind_keep_a_changed_handler_from_old_commands(self):
+        nodes = self.found(3)
+        self.call("wallet/ann", "act", ["never", ""])
+        self.assertIn("no groups of the kind", self.x.tool("snapshot-kind", "own", status=1))
+        self.assertIn(f"{SHARD} still has timers: 1", self.x.tool("snapshot-kind", "wallet"))
+        self.x.tool("snapshot-kind", "_/own")
+        nodes[2].kill()
+        self.await_output(f"{SHARD} on node {nodes[2].id}: ", "snapshot-kind", "wallet", "--timeout", 3000)
+        for node in nodes:
+            node.kill()
+        for node in nodes:
+            node.start("--build=higher_fee")
+        self.assertEqual([self.call(x, "cents") for x in ("wallet/ann", "_/own")], [99, 99])
+
+    def test_a_handler_that_never_returns_is_logged_with_its_entry_and_can_be_skipped(self):
         node, = self.found(1)
         self.request(node, "POST", "/v1/actors/wallet/ann/act", '["loop", ""]')
         self.await_line(node, rf"group={SHARD} event=handler_stuck entry=[1-9]")
         self.assertEqual(self.call("other/bob", "pay", 2), 8)
+        self.assertIn("only after a restart: 1.", self.x.tool("skip", SHARD, "--yes"))
+        node.kill()
+        node.start()
+        self.assertEqual(self.call("wallet/ann", "cents"), 99)
 
     def test_an_operator_chooses_between_replicas_that_all_differ(self):
         nodes = self.found(3)
@@ -119,6 +167,8 @@ class Mistakes(ProcessTest):
         for node in nodes:
             self.await_line(node, "group=own event=state_differs")
         self.await_output("state_differs", "status")
+        for command in (["backup", "own", self.directory / "file"], ["backup-cluster", self.directory / "folder"]):
+            self.assertRegex(self.x.run_tool(*command).stderr, "the replicas differ in .*'own'")
 
         def cents():
             return [self.request(x, "GET", "/v1/actors/_/own/cents").getresponse().read() for x in nodes]

@@ -18,7 +18,14 @@ CAUCUS_END_LOCAL_MESSAGES(wallets)
 
 namespace wallets {
 
-enum class build : uint8_t { correct, swapped_fields, higher_fee, without_bonus, with_visits };
+enum class build : uint8_t {
+  correct,
+  swapped_fields,
+  higher_fee,
+  without_bonus,
+  without_payments,
+  with_visits
+};
 
 using wallet_actor =
   caucus::interface<caf::result<int32_t>(pay_atom, int32_t), caf::result<int32_t>(cents_atom),
@@ -63,6 +70,29 @@ inline int32_t read_from(const std::string& source) {
   return source == "global" ? ++calls : 0;
 }
 
+/// The deeds with many messages or timers.
+inline void multiply(caucus::effects& out, const std::string& deed, const std::string& other) {
+  const std::string own_name{out.name()};
+  for (int i = 0; i < 4096 && deed == "sprout"; ++i)
+    out.after(std::chrono::days{i}, act_atom_v, deed, other);
+  for (int i = 0; i < 4 && deed == "flood"; ++i)
+    out.tell(caucus::named<wallet_actor>("wallet", other), act_atom_v, deed, own_name);
+  for (int i = 0; i < 1000 && deed == "make timers"; ++i)
+    out.after(std::chrono::days{1 + i}, pay_atom_v, int32_t{2});
+  for (int i = 0; i < 1000 && deed == "make actors"; ++i)
+    out.tell(caucus::named<wallet_actor>("wallet", own_name + "-" + std::to_string(i)), pay_atom_v,
+             2);
+}
+
+/// Sends a deed between two payments, to another named actor or else to the group "own".
+inline void relay(caucus::effects& out, const std::string& deed, const std::string& other) {
+  const auto receiver = other.empty() ? caucus::group_named<wallet_actor>("own")
+                                      : caucus::named<wallet_actor>("wallet", other);
+  out.tell(receiver, pay_atom_v, 8);
+  out.tell(receiver, act_atom_v, deed, "");
+  out.tell(receiver, pay_atom_v, 8);
+}
+
 /// `other` names another actor, for the deeds that need one.
 inline void act(int32_t& cents, caucus::effects& out, const std::string& deed,
                 const std::string& other) {
@@ -87,10 +117,9 @@ inline void act(int32_t& cents, caucus::effects& out, const std::string& deed,
     ++cents;
     out.after(std::chrono::days{30}, act_atom_v, deed, other);
   }
-  for (int i = 0; i < 4096 && deed == "sprout"; ++i)
-    out.after(std::chrono::days{i}, act_atom_v, deed, other);
-  for (int i = 0; i < 4 && deed == "flood"; ++i)
-    out.tell(receiver, act_atom_v, deed, std::string{out.name()});
+  if (deed.starts_with("relay "))
+    relay(out, deed.substr(deed.find(' ') + 1), other);
+  multiply(out, deed, other);
   cents += read_from(deed);
 }
 
@@ -102,6 +131,8 @@ auto make_wallet() {
   const auto common =
     caucus::replicated<std::conditional_t<has_bonus, bonus_wallet_actor, wallet_actor>, state>()
       .command([](state& x, pay_atom, int32_t cents) {
+        if (Build == build::without_payments)
+          throw std::runtime_error{"no payments"};
         ++x.points;
         ++x.visits;
         return x.cents += cents - (Build == build::higher_fee ? 2 : 1);

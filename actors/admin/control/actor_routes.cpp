@@ -19,18 +19,9 @@ constexpr auto actor_verbs =
                                                             {"resume-actor", actor_action::resume},
                                                             {"erase-actor", actor_action::erase}});
 
-/// Null unless the body is a small JSON object with this field.
-nlohmann::json field_of_body(const http::exchange& exchange, const char* name) {
-  constexpr size_t body_bytes_max = 4096;
-  const auto& body = exchange.asked().body;
-  const auto fields =
-    body.size() <= body_bytes_max ? nlohmann::json::parse(body, nullptr, false) : nlohmann::json{};
-  return fields.is_object() && fields.contains(name) ? fields[name] : nlohmann::json{};
-}
-
 } // namespace
 
-bool control_api::serve_actor_orders(const http::exchange_ptr& exchange) const {
+bool control_api::serve_actor_control(const http::exchange_ptr& exchange) const {
   const auto matched = match_verb(exchange->asked().path, "/v1/groups/", actor_verbs);
   if (!matched)
     return false;
@@ -53,7 +44,7 @@ bool control_api::serve_actor_orders(const http::exchange_ptr& exchange) const {
                            "this needs " + feature_level::describe(feature_level::containment)}));
   } else {
     const auto entry = encode_own(own_command::control_actor,
-                                  actor_order{matched->second, actor.get<std::string>()});
+                                  actor_control{matched->second, actor.get<std::string>()});
     caf::anon_send(setup_.actor, control_call{exchange, *group, command{.payload = entry},
                                               [](auto) { return std::string{"{}\n"}; }});
   }
@@ -61,13 +52,12 @@ bool control_api::serve_actor_orders(const http::exchange_ptr& exchange) const {
 }
 
 bool control_api::serve_discard(const http::exchange_ptr& exchange) const {
-  const auto matched = match_verb(exchange->asked().path, "/v1/groups/",
-                                  std::array{std::pair{std::string_view{"discard-state"}, true}});
+  const auto matched = match_group_verb(exchange->asked().path, "discard-state");
   if (!matched)
     return false;
   if (reject_if_invalid(exchange, "POST"))
     return true;
-  const auto name = http::from_percent(matched->first).value_or("");
+  const auto& name = *matched;
   const auto gauge = setup_.node.reports.board.find(name);
   const auto leader = field_of_body(*exchange, "leader");
   if (!leader.is_number_unsigned()) {

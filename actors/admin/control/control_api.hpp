@@ -20,6 +20,7 @@ class service;
 ///     POST /v1/groups/NAME/retry-dead-letters, discard-dead-letters; GET …/dead-letters
 ///     POST /v1/groups/NAME/hold-messages, renew-hold, release-messages
 ///     POST /v1/groups/NAME/pause-actor, resume-actor, erase-actor, discard-state
+///     POST /v1/groups/NAME/promise-skip, decide-skip, release-skip; GET …/execution
 ///     POST /v1/groups/NAME/begin, configure, close, delete, hold, release
 ///     POST /v1/groups/NAME/recover, upload, restore; GET /v1/groups/NAME/recover
 ///     POST /v1/nodes/ID/drain, leave, remove, keep, cancel-stop
@@ -70,8 +71,9 @@ private:
   bool serve_cluster(const http::exchange_ptr& exchange) const;
   bool serve_recovery(const http::exchange_ptr& exchange) const;
   bool serve_messages(const http::exchange_ptr& exchange) const;
-  bool serve_actor_orders(const http::exchange_ptr& exchange) const;
+  bool serve_actor_control(const http::exchange_ptr& exchange) const;
   bool serve_discard(const http::exchange_ptr& exchange) const;
+  bool serve_skips(const http::exchange_ptr& exchange) const;
   bool serve_stops(const http::exchange_ptr& exchange) const;
   void show_cluster(const http::exchange_ptr& exchange) const;
   void change_level(const http::exchange_ptr& exchange) const;

@@ -4,9 +4,11 @@
 
 #include "actors/admin/http/json_responses.hpp"
 #include "actors/cluster/common/interfaces.hpp"
+#include "transport/http/percent.hpp"
 
 #include <array>
 #include <charconv>
+#include <nlohmann/json.hpp>
 
 namespace caucus {
 
@@ -21,6 +23,21 @@ match_verb(std::string_view path, std::string_view root,
     if (path.starts_with(root) && slash != std::string_view::npos && path.substr(slash + 1) == word)
       return std::pair{path.substr(root.size(), slash - root.size()), verb};
   return std::nullopt;
+}
+
+/// Matches `/v1/groups/NAME/VERB`, and returns the decoded NAME, which is empty if it is malformed.
+inline std::optional<std::string> match_group_verb(std::string_view path, std::string_view verb) {
+  const auto matched = match_verb(path, "/v1/groups/", std::array{std::pair{verb, true}});
+  return matched ? std::optional{http::from_percent(matched->first).value_or("")} : std::nullopt;
+}
+
+/// Null unless the body is a small JSON object with this field.
+inline nlohmann::json field_of_body(const http::exchange& exchange, const char* name) {
+  constexpr size_t body_bytes_max = 4096;
+  const auto& body = exchange.asked().body;
+  const auto fields =
+    body.size() <= body_bytes_max ? nlohmann::json::parse(body, nullptr, false) : nlohmann::json{};
+  return fields.is_object() && fields.contains(name) ? fields[name] : nlohmann::json{};
 }
 
 /// Returns 0 unless the whole text is a decimal number.

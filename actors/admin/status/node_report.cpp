@@ -70,6 +70,12 @@ void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
   add(&actor_gauge::paused_actors, "actors are paused (see caucus actors)");
   add(&actor_gauge::large_actors, "actors are near the limit for a state (see caucus actors)");
   add(&actor_gauge::dead_letters, "there are dead letters (see caucus dead-letters)");
+  for (const auto& gauge : gauges)
+    if (const auto sender = gauge->backlogged(); !sender.empty()) {
+      warnings.push_back("too many messages of " + on_one_line(sender)
+                         + " are waiting (see caucus actors)");
+      break;
+    }
   if (node.context.metrics->replaced_states != 0)
     warnings.push_back("since its start, node " + std::to_string(node.options.id.value())
                        + " has replaced a state that differed (see state_differs in its log)");

@@ -32,7 +32,7 @@ constexpr bool is_any_of = (std::is_same_v<T, Ts> || ...);
 trace_answer read_traces(const report_context& reports, const trace_query& x) {
   trace_answer answer;
   for (const auto group : x.groups)
-    if (const auto trace = reports.traces->find(group))
+    if (const auto trace = reports.traces->find(group); trace && trace->is_comparable)
       if (const auto gauge = reports.board.find(trace->group); gauge && !gauge->lacks_state)
         answer.samples.emplace(group, trace->samples());
   return answer;

@@ -35,7 +35,7 @@ struct kind_report {
     uint64_t node = 0;
     uint32_t version = 0;           ///< 0: unknown.
     std::string_view state;         ///< current, new, outdated, silent or not_offered
-    bool is_kind_unchanged = false; ///< At most the messages that the program sends are others.
+    bool is_kind_unchanged = false; ///< The program differs only in the messages that it sends.
   };
 
   std::string key;

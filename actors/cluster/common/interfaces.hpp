@@ -173,6 +173,7 @@ struct replica_elected {
 /// A replica on this node has stopped for a fault.
 struct replica_failed {
   std::string name;
+  bool is_cause_removed = false; ///< By `caucus skip`, so one more attempt is due.
 };
 /// The catalog has recorded a generation that begins with this file of the data directory.
 struct replica_import {

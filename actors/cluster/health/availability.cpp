@@ -205,7 +205,10 @@ availability with_busy_leader(const group_facts& facts) {
   return {.explanation =
             as_sentence(format_nodes({facts.leader})
                         + " leads, but its state machine doesn't answer: a command takes too long"),
-          .next_step = "Find out what the handler waits for. Until then, let another node lead."};
+          .next_step =
+            std::string{"Find out what the handler waits for. "}
+            + (facts.members.voters.size() > 1 ? "Until then, let another node lead. " : "")
+            + "If it never returns, see 'caucus skip'."};
 }
 
 availability with_loading_leader(const group_facts& facts) {

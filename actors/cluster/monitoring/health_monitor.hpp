@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/common/cluster_actor.hpp"
+#include "actors/cluster/health/comparison_wait.hpp"
 #include "actors/cluster/health/readiness.hpp"
 #include "actors/cluster/health/stuck_watch.hpp"
 
@@ -69,6 +70,7 @@ private:
 
   health_evidence::changes changed_records_;
   premises premises_;
+  comparison_wait comparisons_;
   std::set<std::string> exempt_from_readiness_;
   bool is_repaired_ = false; ///< It has all that the catalog gives it, or has never lacked it.
 };

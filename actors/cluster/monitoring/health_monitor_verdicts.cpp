@@ -78,6 +78,10 @@ void health_monitor::update_readiness() {
     lack = readiness_rule{node.options.id, context_.peers.past->own().value(), *context_.copy,
                           context_.reports.replicas, now}
              .find_lack();
+    if (lack.empty())
+      lack = comparisons_.find_lack(context_.reports);
+    else
+      comparisons_ = {};
     is_repaired_ = lack.empty();
   }
   context_.reports.unready.set_repair_reason(std::move(lack));

@@ -26,7 +26,8 @@ void replica_comparer::on_wake_up() {
   record_progress();
   if (answers_missing_ == 0 && now_ns() >= next_round_ns_
       && context_.peers.gate->level() >= feature_level::containment) {
-    next_round_ns_ = now_ns() + comparing_period_ns;
+    const bool is_awaited = !context_.reports.unready.repair_reason().empty();
+    next_round_ns_ = now_ns() + (is_awaited ? 0 : comparing_period_ns);
     compare_page(0);
   }
   delayed_send(this, recording_period, wake_up{});
@@ -37,7 +38,7 @@ void replica_comparer::record_progress() {
     const auto samples = trace->samples();
     if (samples.empty())
       continue;
-    pending_[trace->id].unknown_rounds = 0;
+    pending_.try_emplace(trace->id);
     context_.storage.progress->update(trace->id, [&newest = samples.front()](machine_progress& x) {
       x.finished_index = newest.index;
       x.finished_stamp = newest.stamp;
@@ -50,6 +51,8 @@ std::optional<replica_comparer::comparison> replica_comparer::prepare(uint64_t g
   const auto trace = context_.reports.traces->find(group);
   const auto members = trace ? context_.reports.board.members_of(trace->group) : nullptr;
   if (!members || compares_in_log(trace->group)) {
+    if (trace)
+      trace->settled_index = UINT64_MAX;
     pending_.erase(group);
     return std::nullopt;
   }
@@ -58,6 +61,7 @@ std::optional<replica_comparer::comparison> replica_comparer::prepare(uint64_t g
     return std::nullopt;
   for (const auto id : members->voters)
     made.voters.emplace(id, id == context_.node.options.id ? made.own : trace_samples{});
+  made.answers = made.voters.count(context_.node.options.id);
   return made;
 }
 
@@ -89,11 +93,11 @@ void replica_comparer::compare_page(uint64_t first_group) {
 }
 
 void replica_comparer::on_answer(node_id peer, result<trace_answer> answer) {
-  if (answer)
-    for (auto& [group, samples] : answer->samples)
-      if (const auto asked = page_.find(group);
-          asked != page_.end() && asked->second.voters.contains(peer))
-        asked->second.voters[peer] = std::move(samples);
+  for (auto& [group, asked] : page_)
+    if (answer && asked.voters.contains(peer)) {
+      asked.voters[peer] = std::move(answer->samples[group]);
+      ++asked.answers;
+    }
   if (--answers_missing_ != 0)
     return;
   const auto page = std::exchange(page_, {});
@@ -118,6 +122,7 @@ void replica_comparer::judge(const comparison& x) {
     return;
   const index_t newest{x.own.front().index};
   pending.disputed_rounds = standing == disputed ? pending.disputed_rounds + 1 : 0;
+  pending.unknown_rounds = standing == unknown ? pending.unknown_rounds + 1 : 0;
   if (gauge->lacks_state || standing == confirmed || standing == supported)
     trace.is_overruled = false;
   const auto since = "since entry " + std::to_string(first) + " or earlier";
@@ -140,11 +145,14 @@ void replica_comparer::judge(const comparison& x) {
   } else if (standing == confirmed || standing == supported) {
     if (trace.is_disputed.exchange(false))
       send(replica, group_compared{newest});
+    trace.settled_index = agreed_index(x.own, voters);
     if (standing == confirmed && trace.samples() == x.own)
       pending_.erase(trace.id);
-  } else if (standing == unknown && !trace.is_disputed
-             && ++pending.unknown_rounds >= unknown_rounds_max) {
-    pending_.erase(trace.id);
+  } else if (!trace.is_disputed && pending.unknown_rounds >= unknown_rounds_max) {
+    if (x.answers * 2 > x.voters.size())
+      trace.settled_index = newest.value();
+    if (trace.settled_index >= newest.value() && trace.samples() == x.own)
+      pending_.erase(trace.id);
   }
 }
 

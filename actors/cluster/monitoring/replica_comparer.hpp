@@ -26,6 +26,7 @@ private:
     trace_board::trace_ptr trace;
     trace_samples own;
     std::map<node_id, trace_samples> voters;
+    size_t answers = 0; ///< Of voters, with or without samples.
   };
 
   void on_wake_up();

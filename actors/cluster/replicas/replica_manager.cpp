@@ -20,7 +20,11 @@ replica_manager::behavior_type replica_manager::make_behavior() {
             due_.insert(x.name);
             work();
           },
-          [this](const replica_failed& x) { watched_.insert(x.name); },
+          [this](const replica_failed& x) {
+            watched_.insert(x.name);
+            if (x.is_cause_removed)
+              granted_retries_.insert(x.name);
+          },
           [this](replica_stored& x) {
             on_stored(x);
             work();
@@ -153,6 +157,8 @@ bool replica_manager::take_retry(const std::string& group_name) {
   constexpr int64_t timeouts_max = 16;
   const auto reported = context_.reports.replicas.find(group_name);
   const auto code = reported ? reported->get_troubles().fault.code : errc::none;
+  if (code == errc::machine_failed && granted_retries_.erase(group_name) != 0)
+    return true;
   if (code != errc::no_space && code != errc::io_failed) {
     if (const auto known = retries_.find(group_name); known != retries_.end())
       known->second.due_ns = 0;

@@ -62,6 +62,7 @@ private:
   std::set<group_id> deleted_;                                ///< The log never takes them again.
   std::map<std::string, replica_import> imports_;
   std::map<std::string, retry> retries_;
+  std::set<std::string> granted_retries_; ///< See `replica_failed::is_cause_removed`.
 
   std::set<std::string> due_;
   /// Groups that are due at each tick, because their replicas change without a message.

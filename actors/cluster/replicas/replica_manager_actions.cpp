@@ -3,6 +3,7 @@
 #include "actors/cluster/replicas/replica_manager.hpp"
 #include "actors/cluster/rules/group_settings.hpp"
 #include "actors/cluster/rules/next_step.hpp"
+#include "actors/skips/skip_registry.hpp"
 #include "actors/storage/progress_file.hpp"
 
 namespace caucus::cluster {
@@ -185,6 +186,7 @@ void replica_manager::on_stored(replica_stored& x) {
       dropped_as_voter_.insert(described.name);
     deleted_.insert(described.group);
     context_.storage.progress->forget(described.group.value());
+    context_.storage.skips->forget(described.group.value());
     retries_.erase(described.name);
     context_.reports.replicas.erase(described.name);
   } else {

@@ -41,13 +41,22 @@ uint64_t first_difference(const trace_samples& a, const trace_samples& b) {
 
 } // namespace
 
+uint64_t agreed_index(const trace_samples& own, std::span<const trace_samples> voters) {
+  for (const auto& sample : own) {
+    const auto has_it = [&](const auto& x) { return std::ranges::count(x, sample) != 0; };
+    if (2 * std::ranges::count_if(voters, has_it) > std::ssize(voters))
+      return sample.index;
+  }
+  return 0;
+}
+
 state_verdict judge_state(const trace_samples& own, std::span<const trace_samples> voters) {
   const auto is_majority = [&](const auto& fits) {
     return 2 * std::ranges::count_if(voters, fits) > std::ssize(voters);
   };
   if (own.empty())
     return {};
-  if (is_majority([&](const auto& x) { return std::ranges::count(x, own.front()) != 0; }))
+  if (agreed_index(own, voters) == own.front().index)
     return {state_standing::confirmed};
   state_verdict verdict;
   if (is_majority([&](const auto& x) { return agree(own, x) == true; }))

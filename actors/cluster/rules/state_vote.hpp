@@ -23,5 +23,7 @@ struct state_verdict {
 /// are empty if it hasn't answered, and includes `own` if the replica votes. A voter with another
 /// log counts as silent. Pure.
 state_verdict judge_state(const trace_samples& own, std::span<const trace_samples> voters);
+/// The newest of the replica's samples that a majority has, or 0.
+uint64_t agreed_index(const trace_samples& own, std::span<const trace_samples> voters);
 
 } // namespace caucus::cluster

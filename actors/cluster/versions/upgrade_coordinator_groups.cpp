@@ -88,8 +88,8 @@ void upgrade_coordinator::switch_group(const std::string& group) {
         version->set_stalled(read.kind != outcome_kind::committed);
         if (version->is_stalled() || !needs_entry(*version))
           return end();
-        auto layout =
-          version->layout_to_record(); // Read first, so that it isn't newer than the record.
+        // Read first, so that it isn't newer than the record.
+        auto layout = version->layout_to_record();
         const auto agreed = version->agreed();
         const auto entry =
           context_.programs->records_layouts()

@@ -5,6 +5,7 @@
 #include "actors/group/group_replica.hpp"
 #include "actors/group/machine_host.hpp"
 #include "actors/node/startup/group_founding.hpp"
+#include "actors/skips/skip_registry.hpp"
 
 namespace caucus {
 
@@ -72,6 +73,18 @@ raft::core_options replica_spawner::options_of_core(const node_options& options,
   return made;
 }
 
+std::shared_ptr<skips::execution_record>
+replica_spawner::open_record(const group_parts& from) const {
+  // A state that keeps itself may have stored half of a command.
+  const auto* machine = dynamic_cast<const traced_machine*>(from.machine->get());
+  if (machine == nullptr || machine->is_self_persisting()
+      || is_catalog(from.stored.descriptor.generation))
+    return nullptr;
+  return parts_.storage->skips->open(from.stored.descriptor.group.value(),
+                                     from.stored.last_entry().index.value(),
+                                     parts_.node->environment->wall_clock_ns());
+}
+
 machine_starter
 replica_spawner::prepare_machine(const group_parts& from,
                                  const std::shared_ptr<node_metrics>& metrics) const {
@@ -91,7 +104,9 @@ replica_spawner::prepare_machine(const group_parts& from,
       .traces = parts_.reports->traces,
       .progress = parts_.storage->progress,
       .marks_replay = parts_.peers->gate->level() >= feature_level::containment,
-      .log_error = [lines = parts_.node->lines](const std::string& line) { lines->error(line); }};
+      .log_error = [lines = parts_.node->lines](const std::string& line) { lines->error(line); },
+      .record = open_record(from),
+      .pause = parts_.node->environment->pause};
   return [home = from.machine_home, &system = threads_.system(), all = machines_,
           machine = from.machine, name = name, skipped, metrics,
           monitoring](const replica_actor& replica, index_t replay_until) {
@@ -124,6 +139,7 @@ open_group replica_spawner::spawn(group_parts from) {
 
   auto group = from_disk.descriptor.group;
   auto spawn_machine = prepare_machine(from, metrics);
+  auto record = open_record(from);
   const auto last_entry = from_disk.last_entry(); // Its term moves into the core's state.
   auto state = core_state(from_disk);
   state.applied = begin.loaded ? begin.loaded->at.last.index : index_t{};
@@ -147,7 +163,8 @@ open_group replica_spawner::spawn(group_parts from) {
                            .damaged_end = begin.damaged_end,
                            .spawn_machine = std::move(spawn_machine),
                            .metrics = metrics,
-                           .observer = observer_};
+                           .observer = observer_,
+                           .record = std::move(record)};
   if (from.is_new)
     how.first_members = std::move(from_disk.descriptor.members);
   if (begin.loaded)

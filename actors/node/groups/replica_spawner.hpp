@@ -7,6 +7,7 @@
 #include "actors/node/startup/group_beginning.hpp"
 #include "actors/node/startup/stored_state.hpp"
 #include "actors/reports/group_time.hpp"
+#include "actors/skips/execution_record.hpp"
 #include "caucus/state_machine.hpp"
 
 namespace caucus {
@@ -59,6 +60,8 @@ public:
   [[nodiscard]] const machine_roster& machines() const noexcept { return *machines_; }
 
 private:
+  /// Null for a group whose calls can't be skipped.
+  [[nodiscard]] std::shared_ptr<skips::execution_record> open_record(const group_parts& from) const;
   /// The replica calls the result when it needs its machine.
   [[nodiscard]] machine_starter prepare_machine(const group_parts& from,
                                                 const std::shared_ptr<node_metrics>& metrics) const;

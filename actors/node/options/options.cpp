@@ -3,6 +3,7 @@
 #include "actors/node/options/access_options.hpp"
 #include "actors/node/options/join_options.hpp"
 #include "actors/node/options/member_address.hpp"
+#include "base/change_code.hpp"
 #include "base/feature_level.hpp"
 #include "caucus/options.hpp"
 #include "membership/configuration.hpp"
@@ -273,8 +274,7 @@ result<void> add_accepted_changes(node_options& options, std::string_view list) 
   while (!list.empty()) {
     const auto code = list.substr(0, list.find(','));
     const auto number = code.substr(code.find('@') + 1);
-    if ((!code.starts_with("layout@") && !code.starts_with("replay@")
-         && !code.starts_with("retry@"))
+    if (std::ranges::count(change_code::prefixes, code.substr(0, code.size() - number.size())) == 0
         || number.empty() || number.find_first_not_of("0123456789") != number.npos)
       return error{errc::invalid_option,
                    "--accept-change: '" + std::string{code}

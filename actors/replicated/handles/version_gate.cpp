@@ -17,7 +17,7 @@ bool version_gate::holds_delivery(const shared_bytes& command) const noexcept {
     return false;
   try { // The application's `inspect`.
     const auto terms = version_->in_force();
-    const auto delivery = read_own<messaging::delivery>(command.view().substr(own_prefix.size()));
+    const auto delivery = body_of<messaging::delivery>(command);
     return std::ranges::any_of(delivery.messages, [&](const messaging::envelope& x) {
       const auto& content = x.message.content;
       const auto* row = find_row(rows_, handlers::hash_of(content.name));

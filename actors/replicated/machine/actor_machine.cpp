@@ -154,7 +154,7 @@ apply_result actor_machine::apply_keyed(std::string_view command) {
   const auto keyed = split_keyed(command);
   if (!keyed)
     throw unreadable_command{"a command's idempotency key doesn't decode"};
-  if (table_.state.applied_index != nullptr) // It doesn't replay its log, so it would forget.
+  if (is_self_persisting()) // It doesn't replay its log, so it would forget.
     return error{errc::rejected_by_machine,
                  "an actor that keeps its own state (applied_index) takes no idempotency keys"};
   const auto named = split_named(keyed->request);
@@ -209,7 +209,7 @@ apply_result actor_machine::apply_own(std::string_view command) {
 }
 
 apply_result actor_machine::apply_messaging(own_command kind, std::string_view command) {
-  if (table_.state.applied_index != nullptr) { // It doesn't replay its log, so it would forget.
+  if (is_self_persisting()) { // It doesn't replay its log, so it would forget.
     if (kind == own_command::hold)
       return reply_with(true);
     if (kind == own_command::deliver || kind == own_command::dead_letters)
@@ -272,6 +272,16 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
   return {.result = written.substr(1)};
 }
 
+result<std::string> actor_machine::call_handler(const invocation& x) {
+  if (guard_ == nullptr || guard_->begin_call(x.position))
+    return x.row->is_command ? execute_probed(x) : evaluate(x);
+  depends_on_program_ = true;
+  std::string reply;
+  handlers::write_error(
+    caf::make_error(caf::sec::runtime_error, x.row->name + " was skipped by an operator"), reply);
+  return reply;
+}
+
 void actor_machine::compare_if_due(index_t before) {
   const auto every =
     tells_.compare_entries != nullptr ? tells_.compare_entries->load(std::memory_order_relaxed) : 0;
@@ -289,20 +299,18 @@ void actor_machine::compare_if_due(index_t before) {
 void actor_machine::skip(const shared_bytes& command) {
   // Else the next leader would have the timer, or the sender its messages, executed once more.
   if (is_own(command, own_command::due)) {
-    const auto id = read_own<uint64_t>(command.view().substr(own_prefix.size()));
+    const auto id = body_of<uint64_t>(command);
     if (effects_.remove(id))
       forget_effect(id);
-  } else if (is_own(command, own_command::deliver) && table_.state.applied_index == nullptr) {
+  } else if (is_own(command, own_command::deliver) && !is_self_persisting()) {
     const auto left_out = [](const auto&, uint64_t) {
       return messaging::execution{.error = "skipped by an operator"};
     };
-    static_cast<void>(messages().deliver(
-      last_, read_own<messaging::delivery>(command.view().substr(own_prefix.size())), left_out));
+    static_cast<void>(messages().deliver(last_, body_of<messaging::delivery>(command), left_out));
   } else if (is_own(command, own_command::fire_timer) && messages_) {
-    messages_->timers().remove(
-      read_own<messaging::timer_id>(command.view().substr(own_prefix.size())));
+    messages_->timers().remove(body_of<messaging::timer_id>(command));
   } else if (is_own(command, own_command::unpark) && messages_) {
-    unpark(read_own<std::string>(command.view().substr(own_prefix.size())), true);
+    unpark(body_of<std::string>(command), true);
   }
   publish();
 }
@@ -350,37 +358,9 @@ messaging::message_state& actor_machine::messages() {
   return *messages_;
 }
 
-void actor_machine::publish() {
-  if (messages_ && messages_->is_blank() && !table_.is_sharded)
-    messages_.reset(); // Its snapshots keep the format that older releases read.
-  if (!messages_ || !tells_.services) {
-    gauge_.reset();
-    return;
-  }
-  if (!gauge_) {
-    gauge_ = tells_.services->board->add(group_, table_.is_sharded);
-    gauge_->next_due_ns = announced_ns_;
-  }
-  report_dead_letter();
-  constexpr auto relaxed = std::memory_order_relaxed;
-  const auto& outgoing = messages_->outgoing();
-  gauge_->memory_bytes.store(messages_->table().memory_bytes(), relaxed);
-  gauge_->file_bytes.store(messages_->table().file_bytes(), relaxed);
-  gauge_->undelivered.store(outgoing.size(), relaxed);
-  gauge_->oldest_sent_ns.store(outgoing.oldest_sent_ns(), relaxed);
-  gauge_->dead_letters.store(messages_->dead_letters(), relaxed);
-  gauge_->timers.store(messages_->timers().size(), relaxed);
-  if (std::exchange(have_pauses_changed_, false))
-    gauge_->set_paused(list_paused());
-  gauge_->is_held.store(messages_->is_held(last_), relaxed);
-  gauge_->has_level.store(table_.is_sharded || messages_->has_level(), relaxed);
-  if (std::exchange(has_news_for_relay_, false) && outgoing.size() != 0
-      && tells_.services->on_messages && !gauge_->is_relay_told.exchange(true))
-    tells_.services->on_messages(gauge_);
-}
-
 void actor_machine::finish_restore() {
   votes_ = {};
+  has_news_for_relay_ = true;
   depends_on_program_ = false;
   have_pauses_changed_ = true;
   if (tells_.on_effects)

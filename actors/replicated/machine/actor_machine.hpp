@@ -31,7 +31,12 @@ public:
     return layout_ ? &trace_ : nullptr;
   }
   [[nodiscard]] bool wants_final_snapshot() const noexcept final;
-  [[nodiscard]] std::string describe_command(const shared_bytes& command) const final;
+  [[nodiscard]] std::string describe_call(const shared_bytes& command,
+                                          uint64_t position) const final;
+  [[nodiscard]] bool is_self_persisting() const noexcept final {
+    return table_.state.applied_index != nullptr;
+  }
+  void set_guard(call_guard* guard) noexcept final { guard_ = guard; }
 
 protected:
   /// One call of a handler.
@@ -61,7 +66,7 @@ protected:
   [[nodiscard]] virtual std::optional<std::string> stored_state(std::string_view actor) const = 0;
   /// Nothing if the actor has no state.
   [[nodiscard]] virtual std::optional<uint64_t> state_bytes(std::string_view actor) const = 0;
-  /// Whether an operator's order for this name belongs to this group.
+  /// Whether an operator's command for this name belongs to this group.
   [[nodiscard]] virtual bool has_name(std::string_view /*actor*/) const { return true; }
   /// Removes the state, timers and watches of a named actor.
   virtual result<void> erase_actor(const std::string& actor) = 0;
@@ -110,6 +115,10 @@ protected:
   void pause_if_flooding(effects& asked, const invocation& x);
   /// The leader logs this line, unless the entry is being replayed.
   void warn(std::string line) const;
+  /// Limits one sort of warning to one in ten seconds of the log's time.
+  bool take_turn_to_warn(int64_t& next_ns) const;
+  /// KIND/NAME, or the name of a plain group.
+  [[nodiscard]] std::string path_of(std::string_view actor) const;
   /// Throws `unreadable_command` unless this is a command's row.
   static void require_command(const handler_row* row);
   /// Throws if the handler wants to be sent something that isn't a command of its interface. Drops
@@ -142,6 +151,7 @@ protected:
   upgrades::layout_ptr layout_;
   machine_trace trace_;
   /// How many commands of a plain group pass before its state is added to the trace again.
+  /// The highest value means never, because the state has been too large. Part of a snapshot.
   uint32_t untraced_commands_ = 0;
   outbox effects_;
   std::unique_ptr<messaging::message_state> messages_;
@@ -157,6 +167,8 @@ private:
   apply_result apply_keyed(std::string_view command);
   apply_result apply_messaging(own_command kind, std::string_view command);
   messaging::execution execute_message(const messaging::envelope& x, uint64_t position);
+  /// Runs the handler of a command or query for an entry, unless an operator has skipped the call.
+  result<std::string> call_handler(const invocation& x);
   /// Once there have been so many entries.
   void compare_if_due(index_t before);
 
@@ -174,7 +186,7 @@ private:
 
   // actor_machine_containment.cpp
   apply_result apply_containment(own_command kind, std::string_view command);
-  apply_result apply_order(actor_order x);
+  apply_result apply_control(actor_control x);
   /// `is_skipped`: an operator has left out the entry, so no handler runs.
   void unpark(const std::string& actor, bool is_skipped);
   [[nodiscard]] std::optional<error> refusal_of_paused(std::string_view actor) const;
@@ -187,14 +199,13 @@ private:
                                               handlers::encoded_message content) const;
 
   // actor_machine_trace.cpp
-  /// `execute`, under the eyes of a test's probe if there is one.
+  /// Calls `execute`. In a test, it also reports the input and the outcome to the probe.
   result<std::string> execute_probed(const invocation& x);
 
   // actor_machine_reports.cpp
-  /// KIND/NAME, or the name of a plain group.
-  [[nodiscard]] std::string path_of(std::string_view actor) const;
   [[nodiscard]] std::string show_state(std::string_view actor) const;
   [[nodiscard]] std::vector<std::string> list_paused() const;
+  [[nodiscard]] std::string name_backlogged_sender() const;
   [[nodiscard]] std::string inspect_actor(std::string_view actor) const;
 
   // actor_machine_versions.cpp
@@ -218,6 +229,7 @@ private:
 
   mutable std::shared_ptr<upgrades::group_version> version_ = tells_.version;
   digest_votes votes_;
+  call_guard* guard_ = nullptr;
   mutable int64_t announced_ns_ = messaging::never_ns; ///< Since the agenda was last read.
   int64_t next_dead_letter_line_ns_ = 0;
   uint64_t probed_effects_ = 0; ///< A hash of the last handler's effects, if there is a probe.

@@ -12,7 +12,7 @@ apply_result actor_machine::apply_containment(own_command kind, std::string_view
     throw unreadable_command{"this program is older than a command in the log"};
   if (!layout_)
     return error{errc::rejected_by_machine,
-                 table_.state.applied_index != nullptr
+                 is_self_persisting()
                    ? "an actor that keeps its own state (applied_index) can't be paused or erased"
                    : "the group hasn't recorded its program yet (see caucus kinds)"};
   switch (kind) {
@@ -22,13 +22,13 @@ apply_result actor_machine::apply_containment(own_command kind, std::string_view
       break;
     case own_command::unpark: unpark(read_own<std::string>(command), false); break;
     case own_command::abandon: abandon(read_own<abandoned_effects>(command)); break;
-    case own_command::control_actor: return apply_order(read_own<actor_order>(command));
+    case own_command::control_actor: return apply_control(read_own<actor_control>(command));
     default: break;
   }
   return shared_bytes{};
 }
 
-apply_result actor_machine::apply_order(actor_order x) {
+apply_result actor_machine::apply_control(actor_control x) {
   if (!table_.is_sharded)
     x.actor.clear();
   else if (!check_actor_name(x.actor) || !has_name(x.actor))
@@ -86,8 +86,8 @@ std::optional<error> actor_machine::refusal_of_paused(std::string_view actor) co
   const auto* queue = messages_ ? messages_->paused().find(actor) : nullptr;
   if (queue == nullptr)
     return std::nullopt;
-  if (queue->cause
-      == messaging::pause_cause::resumed) // New work could keep its queue from ever ending.
+  // New work could keep its queue from ever ending.
+  if (queue->cause == messaging::pause_cause::resumed)
     return error{errc::machine_busy,
                  "the actor is executing what was parked during its pause; try again later"};
   return error{errc::rejected_by_machine, "the actor is paused, because "
@@ -130,8 +130,8 @@ void actor_machine::abandon(const abandoned_effects& x) {
       to_itself(forget_effect(id), {std::move(sent->message), std::move(sent->arguments)});
     letter.message.kind = messaging::ordinary_actor_kind;
     letter.message.name = std::move(sent->to);
-    messages().add_dead_letter(last_, std::move(letter), x.reason,
-                               true); // An earlier leader may have sent it.
+    constexpr bool is_in_doubt = true; // An earlier leader may have sent it.
+    messages().add_dead_letter(last_, std::move(letter), x.reason, is_in_doubt);
   }
 }
 
@@ -154,20 +154,27 @@ bool actor_machine::resend(messaging::envelope x) {
 }
 
 void actor_machine::report_dead_letter() {
-  constexpr int64_t line_interval_ns = 10'000'000'000;
+
   const auto id = messages_->take_new_dead_letter();
-  if (id == 0 || last_.is_replay || last_.wall_ns < next_dead_letter_line_ns_)
+  if (id == 0 || !take_turn_to_warn(next_dead_letter_line_ns_))
     return;
   const auto letter = messages_->find_dead_letter(id);
   if (!letter)
     return;
-  next_dead_letter_line_ns_ = last_.wall_ns + line_interval_ns;
   const auto& message = letter->content.message;
   warn("event=dead_letter id=" + std::to_string(id)
        + " to=" + json_codec::quoted(messaging::actor_path(message.kind, message.name))
        + " message=" + json_codec::quoted(message.content.name) + " reason="
        + json_codec::quoted(letter->reason) + " total=" + std::to_string(messages_->dead_letters())
        + R"( action="see caucus dead-letters")");
+}
+
+bool actor_machine::take_turn_to_warn(int64_t& next_ns) const {
+  constexpr int64_t interval_ns = 10'000'000'000;
+  if (last_.is_replay || last_.wall_ns < next_ns)
+    return false;
+  next_ns = last_.wall_ns + interval_ns;
+  return true;
 }
 
 void actor_machine::warn(std::string line) const {

@@ -3,6 +3,7 @@
 #include "actors/json/text_sink.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/replicated/machine/dead_letter_json.hpp"
+#include "actors/replicated/machine/machine_services.hpp"
 #include "actors/replicated/machine/request_parts.hpp"
 #include "actors/workers/worker.hpp"
 
@@ -54,18 +55,57 @@ void add_dead_letters(nlohmann::json& page, const messaging::message_state& stat
 
 } // namespace
 
-std::string actor_machine::path_of(std::string_view actor) const {
-  return table_.is_sharded ? kind_of(group_).append("/").append(actor) : group_;
+void actor_machine::publish() {
+  if (messages_ && messages_->is_blank() && !table_.is_sharded)
+    messages_.reset(); // Its snapshots keep the format that older releases read.
+  if (!messages_ || !tells_.services) {
+    gauge_.reset();
+    return;
+  }
+  if (!gauge_) {
+    gauge_ = tells_.services->board->add(group_, table_.is_sharded);
+    gauge_->next_due_ns = announced_ns_;
+  }
+  report_dead_letter();
+  constexpr auto relaxed = std::memory_order_relaxed;
+  const auto& outgoing = messages_->outgoing();
+  gauge_->memory_bytes.store(messages_->table().memory_bytes(), relaxed);
+  gauge_->file_bytes.store(messages_->table().file_bytes(), relaxed);
+  gauge_->undelivered.store(outgoing.size(), relaxed);
+  gauge_->oldest_sent_ns.store(outgoing.oldest_sent_ns(), relaxed);
+  gauge_->dead_letters.store(messages_->dead_letters(), relaxed);
+  gauge_->timers.store(messages_->timers().size(), relaxed);
+  if (std::exchange(have_pauses_changed_, false))
+    gauge_->set_paused(list_paused());
+  if (has_news_for_relay_)
+    gauge_->set_backlogged(outgoing.has_full_queue() ? name_backlogged_sender() : "");
+  gauge_->is_held.store(messages_->is_held(last_), relaxed);
+  gauge_->has_level.store(table_.is_sharded || messages_->has_level(), relaxed);
+  if (std::exchange(has_news_for_relay_, false) && outgoing.size() != 0
+      && tells_.services->on_messages && !gauge_->is_relay_told.exchange(true))
+    tells_.services->on_messages(gauge_);
 }
 
-std::string actor_machine::describe_command(const shared_bytes& command) const {
-  if (is_own(command, own_command::deliver) || is_own(command, own_command::unpark))
-    return "messages from other actors";
+std::string actor_machine::path_of(std::string_view actor) const {
+  const auto own = to_itself(actor, {}).message;
+  return messaging::actor_path(own.kind, own.name);
+}
+
+std::string actor_machine::describe_call(const shared_bytes& command, uint64_t position) const {
+  if (is_own(command, own_command::deliver)) {
+    const auto delivery = body_of<messaging::delivery>(command);
+    if (position == 0 || position > delivery.messages.size())
+      return "messages from other actors";
+    const auto& x = delivery.messages[position - 1];
+    return x.message.content.name + " for " + path_of(x.message.name) + " from "
+           + messaging::actor_path(x.sender_kind, x.sender_name);
+  }
+  if (is_own(command, own_command::unpark))
+    return "what was parked for " + path_of(body_of<std::string>(command));
   if (is_own(command, own_command::due))
     return "a timer or watch";
   if (is_own(command, own_command::fire_timer))
-    return "a timer of "
-           + path_of(read_own<messaging::timer_id>(command.view().substr(own_prefix.size())).actor);
+    return "a timer of " + path_of(body_of<messaging::timer_id>(command).actor);
   const auto parts = request_parts::of(command.view());
   const auto* row = parts ? table_.find(parts->message) : nullptr;
   const auto keyed = split_keyed(command.view());
@@ -92,8 +132,13 @@ std::vector<std::string> actor_machine::list_paused() const {
   std::vector<std::string> names;
   for (const auto& [actor, queue] : messages_->paused().all())
     if (queue.cause != messaging::pause_cause::resumed)
-      names.push_back(path_of(actor));
+      names.push_back(table_.is_sharded ? path_of(actor) : upgrades::own_actor_key(group_));
   return names;
+}
+
+std::string actor_machine::name_backlogged_sender() const {
+  const auto actor = messages_->outgoing().find_backlogged_sender();
+  return actor.empty() ? group_ : path_of(actor);
 }
 
 std::string actor_machine::inspect_actor(std::string_view actor) const {

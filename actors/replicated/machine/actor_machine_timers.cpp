@@ -144,9 +144,9 @@ apply_result actor_machine::run_due(const std::string& actor) {
     require_command(row);
   const auto reply = removed
                        ? result<std::string>{*removed}
-                       : execute_probed({.row = row, .arguments = due_->arguments, .actor = actor});
-  if ((table_.is_sharded || layout_)
-      && (!reply || reply->front() != 0)) // Nobody else would hear of it.
+                       : call_handler({.row = row, .arguments = due_->arguments, .actor = actor});
+  // A timer has no caller who could get the error.
+  if ((table_.is_sharded || layout_) && (!reply || reply->front() != 0))
     messages().add_dead_letter(last_, to_itself(actor, {due_->message, due_->arguments}),
                                reply ? read_written_error(std::string_view{*reply}.substr(1)).text
                                      : reply.reason().what,

@@ -136,7 +136,7 @@ result<std::string> actor_machine::run_in_version(const invocation& x) {
     if (auto refused = refusal_of_arguments(x))
       return *std::move(refused);
   try {
-    return x.row->is_command ? execute_probed(x) : evaluate(x);
+    return call_handler(x);
   } catch (const unreadable_command&) { // No handler has run. Newer programs have refused it above.
     if (auto refused = refusal_of_arguments(x))
       return *std::move(refused);

@@ -44,13 +44,13 @@ auto inspect(F& f, abandoned_effects& x) {
 enum class actor_action : uint8_t { pause, resume, erase };
 
 /// A command of an operator.
-struct actor_order {
+struct actor_control {
   actor_action action = actor_action::pause;
   std::string actor{}; ///< Ignored in a plain group.
 };
 
 template <class F>
-auto inspect(F& f, actor_order& x) {
+auto inspect(F& f, actor_control& x) {
   return f(x.action, x.actor);
 }
 

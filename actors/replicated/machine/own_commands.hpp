@@ -45,7 +45,7 @@ enum class own_command : char {
   expire_keys = 25,
   unpark = 26,        ///< The name of an actor
   abandon = 27,       ///< `abandoned_effects`
-  control_actor = 28, ///< `actor_order`
+  control_actor = 28, ///< `actor_control`
   inspect_actor = 29, ///< A query: the name of an actor, or nothing. The answer is JSON.
 };
 
@@ -111,6 +111,12 @@ T read_own(std::string_view bytes) {
   if (from(value) || !from.at_end())
     throw unreadable_command{"one of Caucus's own commands doesn't decode"};
   return value;
+}
+
+/// The same for a whole command, with its prefix.
+template <class T>
+T body_of(const shared_bytes& command) {
+  return read_own<T>(command.view().substr(own_prefix.size()));
 }
 
 } // namespace caucus

@@ -74,7 +74,7 @@ int run_inspect(const cluster_options& options) {
   return 0;
 }
 
-int run_actor_order(const cluster_options& options, const std::string& verb) {
+int run_actor_control(const cluster_options& options, const std::string& verb) {
   const auto actor = actor_address::parse(options.actor);
   if (verb == "erase" && !options.is_confirmed && !options.is_dry_run)
     throw failure{2, "this erases the actor's state, timers and parked messages for good: add "

@@ -51,8 +51,7 @@ int run_delete_kind(const cluster_options& options) {
   auto client = options.make_client();
   const auto groups = list_groups_of_kind(client, kind);
   if (groups.empty())
-    throw failure{1, "the cluster has no groups of the kind '" + printable(kind)
-                       + "' (see caucus groups --all)"};
+    throw no_such_kind(kind);
   const auto offering = nodes_that_offer(client, kind);
   if (options.is_dry_run && !options.as_json)
     print_contents(client, groups);

@@ -67,7 +67,7 @@ void add_control_commands(command_builder& builder) {
   };
   const auto add_order = [&](const char* verb, const char* help) {
     auto* subcommand = add(verb, help, [verb](const cluster_options& options) {
-      return run_actor_order(options, verb);
+      return run_actor_control(options, verb);
     });
     subcommand->add_flag("--dry-run", builder.options().is_dry_run, "only show the actor");
     return subcommand;
@@ -94,6 +94,28 @@ void add_delete_kind_command(command_builder& builder) {
   builder.add_json_flag();
 }
 
+void add_snapshot_kind_command(command_builder& builder) {
+  builder
+    .add("snapshot-kind",
+         "make snapshots on all replicas of a kind, so that none executes old commands again",
+         run_snapshot_kind)
+    ->add_option("KIND", builder.options().group,
+                 "the kind's name, or _/NAME for a program's own actor")
+    ->required();
+  builder.add_connection_options(60'000);
+}
+
+void add_skip_command(command_builder& builder) {
+  auto* subcommand = builder.add(
+    "skip", "let the message that has stopped a group fail, unless a replica may have executed it",
+    run_skip);
+  builder.add_group_argument();
+  subcommand->add_flag("--dry-run", builder.options().is_dry_run, "only ask the replicas");
+  subcommand->add_flag("--yes", builder.options().is_confirmed, "without this nothing is skipped")
+    ->excludes("--dry-run");
+  builder.add_connection_options();
+}
+
 } // namespace
 
 void add_actor_commands(command_builder& builder) {
@@ -101,6 +123,8 @@ void add_actor_commands(command_builder& builder) {
   add_call_commands(builder);
   add_control_commands(builder);
   add_delete_kind_command(builder);
+  add_snapshot_kind_command(builder);
+  add_skip_command(builder);
 }
 
 } // namespace caucus_tool

@@ -2,6 +2,7 @@
 
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/cluster/node_addresses.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
 
 namespace caucus_tool {
@@ -9,18 +10,14 @@ namespace caucus_tool {
 actor_stats actor_stats::gather(cluster_client& client) {
   constexpr std::chrono::seconds node_timeout{5};
   actor_stats stats;
-  auto cluster = value_or_throw(client.get("/v1/cluster"));
-  if (array_field(cluster.fields, "nodes").empty()) // That node hasn't read the catalog.
-    cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
+  const auto cluster = read_node_list(client);
   for (const auto& node : array_field(cluster.fields, "nodes")) {
     const auto id = static_cast<uint64_t>(int_field(node, "node"));
     if (!bool_field(node, "is_connected")) {
       stats.unresponsive_nodes.push_back(id);
       continue;
     }
-    const auto address = int_field(node, "node") == int_field(cluster.fields, "node")
-                           ? cluster.from
-                           : caucus::parse_endpoint(string_field(node, "address"));
+    const auto address = address_in_list(cluster, node);
     const auto response = require_from_node(
       id, address ? client.get_from(*address, "/v1/actor-stats", node_timeout) : address.reason());
     if (!response) {

@@ -108,6 +108,10 @@ int run_backup(const cluster_options& options) {
   auto table = make_backup_table();
   add_backup_row(table, file, *written);
   std::cout << table.text();
+  if (const auto verdict =
+        client.get(options.group_path() + "/why", cluster_client::diagnosis_timeout);
+      verdict && has_differing_replicas(verdict->fields))
+    warn_of_differing_replicas({options.group});
   return 0;
 }
 

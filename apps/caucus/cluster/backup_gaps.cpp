@@ -2,6 +2,7 @@
 
 #include "apps/caucus/cluster/group_listing.hpp"
 
+#include <iostream>
 #include <thread>
 
 namespace caucus_tool {
@@ -19,6 +20,17 @@ bool is_unavailable_for_backup(const json& group) {
 }
 
 } // namespace
+
+bool has_differing_replicas(const json& verdict) {
+  const auto& reasons = array_field(verdict, "reasons");
+  return std::find(reasons.begin(), reasons.end(), "state_differs") != reasons.end();
+}
+
+void warn_of_differing_replicas(const std::set<std::string>& groups) {
+  if (!groups.empty())
+    std::cerr << "caucus: warning: the replicas differ in " << format_group_names(groups)
+              << ". The backup has the state of only one of them (see caucus why).\n";
+}
 
 std::set<std::string> find_groups_to_leave_out(const cluster_options& options,
                                                cluster_client& client) {

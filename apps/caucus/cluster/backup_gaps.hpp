@@ -13,4 +13,9 @@ namespace caucus_tool {
 std::set<std::string> find_groups_to_leave_out(const cluster_options& options,
                                                cluster_client& client);
 
+/// `verdict` is any object with a group's `reasons`.
+bool has_differing_replicas(const json& verdict);
+/// Prints nothing if there are no groups.
+void warn_of_differing_replicas(const std::set<std::string>& groups);
+
 } // namespace caucus_tool

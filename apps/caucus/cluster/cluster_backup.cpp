@@ -141,6 +141,11 @@ int run_cluster_backup(const cluster_options& options) {
   const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
   const auto left_out = find_groups_to_leave_out(options, client);
   refuse_gaps_unless_accepted(options, left_out);
+  std::set<std::string> differing;
+  for (const auto& group : list_current_groups(client))
+    if (has_differing_replicas(group))
+      differing.insert(string_field(group, "group"));
+  warn_of_differing_replicas(differing);
   const auto folder = value_or_throw(caucus::persistence::open_posix_directory(path));
   check_backup_step(folder->remove("lock")); // The lock on the folder itself remains.
   std::vector<backed_up_group> groups;

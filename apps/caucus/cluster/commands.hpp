@@ -66,8 +66,10 @@ int run_watch(const cluster_options& options);
 /// Prints an actor's size, timers, waiting messages and dead letters.
 int run_inspect(const cluster_options& options);
 /// Runs the command `verb`, which is pause, resume or erase.
-int run_actor_order(const cluster_options& options, const std::string& verb);
+int run_actor_control(const cluster_options& options, const std::string& verb);
 int run_delete_kind(const cluster_options& options);
 int run_keep_state(const cluster_options& options);
+int run_skip(const cluster_options& options);
+int run_snapshot_kind(const cluster_options& options);
 
 } // namespace caucus_tool

@@ -78,6 +78,11 @@ std::vector<std::string> list_groups_of_kind(cluster_client& client, const std::
   return names;
 }
 
+failure no_such_kind(const std::string& kind) {
+  return failure{1, "the cluster has no groups of the kind '" + printable(kind)
+                      + "' (see caucus groups --all)"};
+}
+
 std::set<std::string> find_missing_shards(const json& groups) {
   std::set<std::string> present;
   for (const auto& group : groups)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "apps/caucus/command.hpp"
 #include "apps/caucus/nodes/cluster_client.hpp"
 
 #include <set>
@@ -23,6 +24,9 @@ json list_current_groups(cluster_client& client);
 
 /// The names of a kind's shards or placed groups. Throws `failure`.
 std::vector<std::string> list_groups_of_kind(cluster_client& client, const std::string& kind);
+
+/// For a kind that has no groups.
+failure no_such_kind(const std::string& kind);
 
 /// The shards that a list of the catalog's groups lacks, or is deleting, although it has others of
 /// their kind.

@@ -32,7 +32,7 @@ public:
           REQUIRE(apply(shared_bytes::copy_of(bytes)).ok());
   }
   apply_result order(actor_action action, const string& actor) {
-    return apply(encode_own(own_command::control_actor, actor_order{action, actor}));
+    return apply(encode_own(own_command::control_actor, actor_control{action, actor}));
   }
   [[nodiscard]] string inspection(const string& actor) const {
     return string{machine->query(encode_own(own_command::inspect_actor, actor))->view()};

@@ -1,6 +1,7 @@
 // Which changes of a type are refused.
 
 #include "actors/upgrades/layout.hpp"
+#include "actors/upgrades/program.hpp"
 #include "caucus/versioned.hpp"
 
 #include <doctest/doctest.h>
@@ -97,6 +98,18 @@ TEST_CASE("an operator's code accepts one change of a layout, and no other") {
   CHECK(objection(a_and_b, b_and_a, {code}).empty());
   CHECK_FALSE(objection(b_and_a, a_and_b, {code}).empty());
   CHECK_FALSE(objection(a_and_b, only_a, {code}).empty());
+}
+
+TEST_CASE("a kind is unchanged if a new program differs only in what other kinds use") {
+  const caucus::upgrades::program_schema before{
+    .handlers = {1}, .sent = {2}, .types = {{"cart", 1}, {"order", 1}}};
+  auto after = before;
+  after.sent.insert(3);
+  after.types["order"] = 2;
+  CHECK(differ_only_elsewhere(before, after, {{"cart", 1}}));
+  CHECK_FALSE(differ_only_elsewhere(before, after, {{"order", 2}}));
+  after.handlers.insert(3);
+  CHECK_FALSE(differ_only_elsewhere(before, after, {{"cart", 1}}));
 }
 
 } // namespace layouts

@@ -210,7 +210,7 @@ TEST_CASE("the commands and snapshots of feature level 12 keep their bytes") {
           x.request("ann", later_atom_v, uint32_t{0}, string{"a"}),
           x.request("ann", later_atom_v, uint32_t{60}, string{"b"}),
           x.request("ann", tell_atom_v, string{"book:bob"}, string{"c"}),
-          encode_own(own_command::control_actor, actor_order{actor_action::pause, ann}),
+          encode_own(own_command::control_actor, actor_control{actor_action::pause, ann}),
           encode_own(own_command::fire_timer, messaging::timer_id{ann, 1}),
           encode_own(own_command::unpark, ann),
           encode_own(own_command::abandon, abandoned_effects{{9}, "gone"}),

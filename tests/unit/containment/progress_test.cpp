@@ -22,7 +22,7 @@ struct restarting_node {
       index_t{1000}};
     try {
       for (index_t index{1}; index.value() <= 1000; index = index + 1) {
-        monitor.before_command(index, command);
+        monitor.before_command(index, 0, command);
         if (index.value() == fatal)
           return "crashed";
         monitor.after_entry(index, 0);
