@@ -33,8 +33,10 @@ execution_monitor::execution_monitor(setup how, const std::string& group, state_
   if (before_.finished_index > replay_until.value()) // The log was replaced.
     before_.finished_index = 0;
   awaits_check_ = before_.finished_index != 0;
-  if (machine_ != nullptr && how_.record)
-    machine_->set_guard(this);
+  if (machine_ == nullptr || !how_.record)
+    return;
+  machine_->set_guard(this);
+  how_.record->note_finished(before_.finished_index);
 }
 
 void execution_monitor::before_command(index_t index, int64_t wall_ns,
@@ -52,10 +54,8 @@ void execution_monitor::before_command(index_t index, int64_t wall_ns,
 
 bool execution_monitor::begin_call(uint64_t position) {
   call_.position = position;
-  if (skips_.contains(call_)) {
-    how_.record->forget_call();
+  if (skips_.contains(call_))
     return false;
-  }
   how_.record->begin_call(call_);
   return true;
 }
@@ -85,21 +85,23 @@ void execution_monitor::mark(uint64_t index, const shared_bytes& command) {
 
 void execution_monitor::report_crashes(uint64_t index, const shared_bytes& command) const {
   const auto fatal = how_.record ? how_.record->unfinished_call() : skips::handler_call{};
-  if (skips_.contains(fatal))
-    return;
+
   auto entry = "entry " + std::to_string(index);
   if (const auto content = machine_ != nullptr ? machine_->describe_call(
                              command, fatal.index == index ? fatal.position : 0)
                                                : "";
       !content.empty())
     entry += " (" + content + ")";
-  if (before_.crashes >= crashes_max)
+  if (before_.crashes >= crashes_max + skips_.size()) // Each skip earns one more attempt.
     throw replay_refused{"the process has repeatedly ended while it executed " + entry
                          + (was_executed(index_t{index})
-                              ? "; an earlier process has finished that entry, so don't skip it"
-                              : "")
-                         + "; start a corrected program, or try again with --accept-change="
+                              ? "; an earlier process has finished that entry, so don't skip it; "
+                            : how_.record ? "; run caucus skip, "
+                                          : "; ")
+                         + "start a corrected program, or try again with --accept-change="
                          + how_.progress->retry_code() + " (see docs/how-to/repair-a-group.md)"};
+  if (!skips_.empty())
+    return;
   how_.log_error(
     "group=" + group_ + " event=ended_in_handler reason=\"the last process ended while it executed "
     + entry + R"(" action="none: if that happens again, the node starts without this group")");
@@ -160,7 +162,7 @@ void execution_monitor::after_restore(index_t index, int64_t wall_ns) {
   if (published_)
     published_->clear();
   if (how_.record)
-    how_.record->note_snapshot(index.value());
+    how_.record->note_finished(index.value());
   after_entry(index, wall_ns);
 }
 

@@ -86,8 +86,8 @@ void group_replica::execute(raft::ready& todo) {
       {group, *std::move(todo.persist), replica_actor{this}, std::move(installed)});
     make_snapshot_if_due();
   }
-  if (soft_.role == raft::role::leader && how_.record && how_.record->has_skips())
-    withhold_skipped_entries(todo.messages);
+  if (soft_.role == raft::role::leader && how_.record && !todo.messages.empty())
+    withhold_entries(todo.messages);
   how_.outbox->send(group, todo);
   for (auto& read : todo.reads)
     send(storage_->reader, log_read_request{group, read, replica_actor{this}});

@@ -182,6 +182,9 @@ private:
   void on_snapshot_sent(const group_snapshot_sent& x);
   void on_read_snapshot(const read_snapshot& asked);
   void make_snapshot_if_due();
+  /// A new replica gets a snapshot if there is one, because its program may have changed.
+  void withhold_entries(std::vector<raft::envelope>& messages);
+  void compact_to_newest_snapshot();
   /// A peer that lacks an entry with a skipped call gets a snapshot, because it may not know of the
   /// skip (ADR 0059).
   void withhold_skipped_entries(std::vector<raft::envelope>& messages);

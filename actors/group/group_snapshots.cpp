@@ -222,33 +222,6 @@ void group_replica::end_snapshot(const outcome& told) {
 
 // -- sending, receiving ---------------------------------------------------------
 
-void group_replica::withhold_skipped_entries(std::vector<raft::envelope>& messages) {
-  constexpr int64_t commit_wait_ns = 10'000'000'000;
-  index_t skipped;
-  std::erase_if(messages, [&](const raft::envelope& x) {
-    const auto* append = std::get_if<raft::append_entries>(&x.body);
-    if (append == nullptr)
-      return false;
-    const auto found = std::ranges::find_if(append->entries, [this](const auto& entry) {
-      return !how_.record->skips_of(entry->id.index.value(), entry->wall_ns).empty();
-    });
-    if (found == append->entries.end())
-      return false;
-    if ((*found)->id.index <= handed_out_) {
-      skipped = std::max(skipped, (*found)->id.index);
-      return true;
-    }
-    // A new leader may need this peer to commit the entry, and has no snapshot before that.
-    if (snapshots_.withholds_until_ns == 0)
-      snapshots_.withholds_until_ns = waited_ns_ + commit_wait_ns;
-    return waited_ns_ < snapshots_.withholds_until_ns;
-  });
-  if (skipped > snapshots_.newest().index)
-    make_snapshot();
-  else if (skipped != index_t{})
-    step(raft::compact{snapshots_.newest().index, snapshots_.kept.front().wall_ns});
-}
-
 void group_replica::send_snapshot(const raft::snapshot_wanted& wanted) {
   if (healing_ != healing::none) // Its snapshots may have the wrong state.
     return;

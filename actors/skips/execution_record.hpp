@@ -40,10 +40,10 @@ public:
     to.call_time_ns.store(x.time_ns, std::memory_order_relaxed);
     to.call_index.store(x.index, std::memory_order_release);
   }
-  void forget_call() noexcept { slot().call_index = 0; }
   /// False if the entry's skips are no longer `obeyed`. Then nobody must see its outcome.
   [[nodiscard]] bool finish_entry(uint64_t index, int64_t time_ns, const skip_map& obeyed);
-  void note_snapshot(uint64_t index) noexcept { slot().finished = std::max(finished(), index); }
+  /// For what a snapshot, or another file, shows to be finished.
+  void note_finished(uint64_t index) noexcept { slot().finished = std::max(finished(), index); }
 
   // For `skip_registry`.
   /// False if the entry is finished, or another call is promised.

@@ -6,12 +6,22 @@ namespace caucus::skips {
 
 namespace {
 
+/// A replica with a new or copied directory may not know the call in which it has stopped.
+bool may_have_stopped_in(const replica_report& x, const handler_call& call) {
+  return x.stopped_in ? x.stopped_in == call
+                      : !x.problem.empty() && x.finished < call.index && !x.decided.contains(call);
+}
+
 std::set<handler_call> calls_in_question(const replica_reports& reports) {
   std::set<handler_call> calls;
   for (const auto& [node, x] : reports) {
     calls.insert(x.promised.begin(), x.promised.end());
     if (x.stopped_in)
       calls.insert(x.stopped_in);
+    for (const auto& call : x.decided)
+      if (std::ranges::any_of(
+            reports, [&](const auto& other) { return may_have_stopped_in(other.second, call); }))
+        calls.insert(call);
   }
   return calls;
 }
@@ -21,7 +31,7 @@ std::vector<skip_plan::request> spread_decision(const replica_reports& reports,
                                                 const handler_call& call) {
   std::vector<skip_plan::request> requests;
   for (const auto& [node, x] : reports)
-    if (!x.decided.contains(call) && (x.promised.contains(call) || x.stopped_in == call))
+    if (!x.decided.contains(call) && (x.promised.contains(call) || may_have_stopped_in(x, call)))
       requests.push_back({node, skip_step::decide, call});
   return requests;
 }
@@ -37,7 +47,7 @@ std::string find_doubt(const replica_reports& reports, const replica_report& new
     if (const auto& x = reports.at(node);
         !x.promised.contains(call) && (x.unknown_until >= call.index || x.since_ns >= call.time_ns))
       return "node " + std::to_string(node) + " can't know whether it has executed " + entry
-             + " (as after a restart of its machine, or with a new disk)";
+             + " (as after an upgrade or a restart of its machine, or with a new disk)";
   if (newest.configuration > call.index || newest.members.empty())
     return "the members have changed since " + entry;
   return {};
@@ -69,7 +79,8 @@ skip_plan plan_skip(const replica_reports& reports) {
                        })->second;
   for (const auto node : newest.members)
     if (!reports.contains(node)) // It may know of a decision, so the promises stay.
-      return {call, "node " + std::to_string(node) + " doesn't answer, and may have executed entry "
+      return {call, "node " + std::to_string(node)
+                      + " hasn't reported, and may have executed entry "
                       + std::to_string(call.index)};
   if (const auto doubt = find_doubt(reports, newest, call); !doubt.empty())
     return refuse_and_release(

@@ -230,18 +230,21 @@ result<void> record_table::restore(snapshot_source& from, const record_visitor& 
       return done;
     if (records.size() > small_table_bytes)
       take_share();
+    std::string_view previous{last_key};
     for (std::string_view rest{records}; !rest.empty();) {
+      const auto* begin = rest.data();
       const auto next = take_record(rest);
-      if (!next || !next->value || next->key <= last_key)
+      if (!next || !next->value || next->key <= previous)
         return error{errc::malformed, "its records don't decode, or aren't in order"};
-      if (auto added = builder.add(*next); !added)
+      if (auto added = builder.add(*next, {begin, rest.data()}); !added)
         return added;
       if (visit)
         visit(*next);
-      last_key.assign(next->key);
+      previous = next->key;
       ++size_;
       digest_ += digest_of(next->key, *next->value);
     }
+    last_key = std::string{previous};
   } while (!records.empty());
   auto run = builder.finish();
   if (!run)

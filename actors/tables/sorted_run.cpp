@@ -61,14 +61,17 @@ std::optional<record> sorted_run::find(std::string_view key, std::string& buffer
   return std::nullopt;
 }
 
-result<void> sorted_run::builder::add(const record& x) {
+result<void> sorted_run::builder::add(const record& x, std::string_view encoded) {
   if (!std::exchange(is_block_open_, true)) {
     run_.blocks_.push_back(
       {run_.bytes_, run_.first_keys_.size(), static_cast<uint32_t>(x.key.size())});
     run_.first_keys_.append(x.key);
   }
   const auto before = run_.unwritten_.size();
-  append_record(run_.unwritten_, x);
+  if (encoded.empty())
+    append_record(run_.unwritten_, x);
+  else
+    run_.unwritten_.append(encoded);
   run_.bytes_ += run_.unwritten_.size() - before;
   run_.has_unfiltered_keys_ = is_ordered(x.key) && ++ordered_keys_ > filtered_ordered_keys_max;
   if (!run_.has_unfiltered_keys_)

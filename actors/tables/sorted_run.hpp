@@ -79,8 +79,8 @@ public:
   /// Without a scratch space the run stays in memory.
   explicit builder(scratch_space* space) : space_{space} {}
 
-  /// Keys must ascend.
-  result<void> add(const record& x);
+  /// Keys must ascend. `encoded` saves work if the caller has the record's bytes.
+  result<void> add(const record& x, std::string_view encoded = {});
   result<run_ptr> finish();
 
 private:

@@ -107,33 +107,42 @@ class Mistakes(ProcessTest):
         node.start()
         self.assertEqual(self.call("wallet/ann", "cents"), 99)
 
+    def skip_fatal_message(self, sender):
+        """Has `sender` end the nodes, restarts them until the shard has stopped, and skips the message."""
+        def await_supervised(what, condition):
+            def restart_and_check():
+                for node in self.x.nodes:
+                    if node.process.poll() is not None:
+                        node.kill()
+                        node.launch()
+                return condition()
+            wait_until(what, restart_and_check, 120, poll=0.1)
+
+        def skip(flag):
+            return self.x.tool("skip", SHARD, flag, "--timeout", 2000, status=None)
+        self.request(self.x.nodes[0], "POST", f"/v1/actors/{sender}/act", '["relay abort", "ann"]')
+        stopped = rf"repeatedly ended .*act\(text, text\) for wallet/ann from {sender}"
+        await_supervised("the crashes", lambda: sum(bool(re.search(stopped, x.log.read_text()))
+                                                    for x in self.x.nodes) >= 2)
+        await_supervised("the dry run", lambda: "would skip message 2 " in skip("--dry-run"))
+        await_supervised("the skip", lambda: "skipped message 2 " in skip("--yes"))
+        await_supervised("all replicas", lambda: "all voters are well" in self.x.tool("why", SHARD, status=None))
+
+    def replace_disk(self, node, *options):
+        node.wipe()
+        node.start(*options)
+        wait_until("readiness", lambda: self.request(node, "GET", "/readyz").getresponse().status == 200, 60, poll=0.2)
+
     def test_one_command_skips_only_the_fatal_message_of_a_delivery(self):
         nodes = self.found(3)
         if not (nodes[0].data / "executed").exists():
             self.skipTest("the file system doesn't overwrite in place")
         self.assertIn("no replica", self.x.tool("skip", SHARD, "--yes", status=1))
-        self.request(nodes[0], "POST", "/v1/actors/other/eve/act", '["relay abort", "ann"]')
-
-        def supervised(condition):
-            for node in nodes:
-                if node.process.poll() is not None:
-                    node.kill()
-                    node.launch()
-            return condition()
-        named = "act(text, text) for wallet/ann from other/eve"
-        wait_until("the crashes", lambda: supervised(
-            lambda: sum("repeatedly ended" in x.log.read_text() for x in nodes) >= 2), 120, poll=0.1)
-        wait_until("the dry run", lambda: supervised(lambda: re.search(
-            re.escape(named) + ".*would skip message 2 ",
-            self.x.tool("skip", SHARD, "--dry-run", "--timeout", 2000, status=None), re.DOTALL)), 120, poll=0.1)
-        wait_until("the skip", lambda: supervised(
-            lambda: "skipped message 2 " in self.x.tool("skip", SHARD, "--yes", status=None)), 120, poll=0.1)
-        wait_until("the payments", lambda: supervised(lambda: self.call("wallet/ann", "cents") == 113), 60, poll=0.1)
+        for sender, cents in (("other/eve", 113), ("other/ivy", 127)):
+            self.skip_fatal_message(sender)
+            self.assertEqual(self.call("wallet/ann", "cents"), cents)
         self.assertIn("skipped by an operator", self.inspect("wallet/ann")["dead_letters"][0]["reason"])
-        nodes[2].wipe()  # Its new replica doesn't know of the skip.
-        nodes[2].start()
-        wait_until("the new replica", lambda: self.request(nodes[2], "GET", "/readyz").getresponse().status == 200, 60,
-                   poll=0.2)
+        self.replace_disk(nodes[2])  # Its new replica doesn't know of the skips.
         self.await_output("all replicas have a snapshot", "snapshot-kind", "wallet")
 
     def test_snapshots_of_a_kind_keep_a_changed_handler_from_old_commands(self):
@@ -142,6 +151,8 @@ class Mistakes(ProcessTest):
         self.assertIn("no groups of the kind", self.x.tool("snapshot-kind", "own", status=1))
         self.assertIn(f"{SHARD} still has timers: 1", self.x.tool("snapshot-kind", "wallet"))
         self.x.tool("snapshot-kind", "_/own")
+        self.replace_disk(nodes[2], "--build=higher_fee")
+        self.assertNotIn("state_differs", nodes[2].log.read_text())
         nodes[2].kill()
         self.await_output(f"{SHARD} on node {nodes[2].id}: ", "snapshot-kind", "wallet", "--timeout", 3000)
         for node in nodes:

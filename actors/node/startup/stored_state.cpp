@@ -4,6 +4,7 @@
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/node/startup/cluster_restore.hpp"
 #include "actors/node/startup/disowned_directory.hpp"
+#include "actors/node/startup/group_beginning.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/required_state.hpp"
 #include "actors/peers/disowning.hpp"

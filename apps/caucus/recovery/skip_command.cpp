@@ -63,7 +63,7 @@ int run_skip(const cluster_options& options) {
   const auto reports = read_execution_reports(client, options, nodes);
   if (std::ranges::all_of(reports, [](const auto& x) { return x.second.members.empty(); }))
     throw failure{1, "no node that answers has opened a group '" + printable(options.group)
-                       + "' with typed actors (see caucus status)"};
+                       + "' with typed actors (see caucus groups --all)"};
   for (const auto& [id, report] : reports)
     if (!report.problem.empty())
       std::cout << "node " << id << ": " << printable(report.problem) << '\n';
@@ -71,7 +71,8 @@ int run_skip(const cluster_options& options) {
   if (!options.is_dry_run)
     send_skip_requests(client, options, nodes, plan);
   if (!plan.refusal.empty())
-    throw failure{1, "nothing is skipped: " + plan.refusal};
+    throw failure{1, "nothing is skipped: " + plan.refusal
+                       + "; docs/how-to/repair-a-group.md has the other remedies"};
   std::cout << (plan.requests.empty() ? "already skipped "
                 : options.is_dry_run  ? "would skip "
                                       : "skipped ")

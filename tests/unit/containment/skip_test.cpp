@@ -69,6 +69,9 @@ TEST_CASE("a call is skipped after all members have promised, and an interrupted
   x[1].finished = 12;
   x.erase(2);
   CHECK(outline(x) == "decide 3, ");
+  x[1].stopped_in = {};
+  x[3] = {.problem = "it has stopped in a copied directory"};
+  CHECK(outline(x) == "decide 3, ");
 }
 
 TEST_CASE("a call isn't skipped if anybody may have seen its outcome") {
@@ -78,7 +81,7 @@ TEST_CASE("a call isn't skipped if anybody may have seen its outcome") {
     change(x);
     return outline(x);
   };
-  CHECK(after([](auto& x) { x.erase(3); }).starts_with("node 3 doesn't answer"));
+  CHECK(after([](auto& x) { x.erase(3); }).starts_with("node 3 hasn't reported"));
   CHECK(after([](auto& x) { x[3].finished = 9; }).starts_with("release 1, node 3 has executed"));
   CHECK(after([](auto& x) { x[4].finished = 9; }).starts_with("release 1, node 4 has executed"));
   CHECK(after([](auto& x) { x[3] = {}; }).starts_with("release 1, node 3 can't know"));
