@@ -290,8 +290,8 @@ void virtual_nodes::jump(std::chrono::milliseconds time) {
   using namespace std::chrono_literals;
   using std::chrono::nanoseconds;
   constexpr auto settling_time = 5s; // For elections, and for messages that are under way.
-  constexpr auto lead_time =
-    effect_timers::nap_max + 100ms; // A runner notices a jump after its nap.
+  // A runner notices a jump after its nap.
+  constexpr auto lead_time = effect_timers::nap_max + 100ms;
   constexpr std::chrono::years latest{290};
   if (time > latest - std::chrono::ceil<std::chrono::seconds>(nanoseconds{now_ns()}))
     throw std::invalid_argument{"a cluster's time ends after 290 years"};

@@ -85,19 +85,16 @@ void execution_monitor::mark(uint64_t index, const shared_bytes& command) {
 
 void execution_monitor::report_crashes(uint64_t index, const shared_bytes& command) const {
   const auto fatal = how_.record ? how_.record->unfinished_call() : skips::handler_call{};
-
-  auto entry = "entry " + std::to_string(index);
-  if (const auto content = machine_ != nullptr ? machine_->describe_call(
-                             command, fatal.index == index ? fatal.position : 0)
-                                               : "";
-      !content.empty())
-    entry += " (" + content + ")";
+  const auto position = fatal.index == index ? fatal.position : 0;
+  const auto content = machine_ != nullptr ? machine_->describe_call(command, position) : "";
+  const auto entry =
+    "entry " + std::to_string(index) + (content.empty() ? "" : " (" + content + ")");
+  const auto* skip_advice = how_.record ? "run caucus skip, " : "";
+  if (was_executed(index_t{index}))
+    skip_advice = "an earlier process has finished that entry, so don't skip it; ";
   if (before_.crashes >= crashes_max + skips_.size()) // Each skip earns one more attempt.
-    throw replay_refused{"the process has repeatedly ended while it executed " + entry
-                         + (was_executed(index_t{index})
-                              ? "; an earlier process has finished that entry, so don't skip it; "
-                            : how_.record ? "; run caucus skip, "
-                                          : "; ")
+    throw replay_refused{"the process has repeatedly ended while it executed " + entry + "; "
+                         + skip_advice
                          + "start a corrected program, or try again with --accept-change="
                          + how_.progress->retry_code() + " (see docs/how-to/repair-a-group.md)"};
   if (!skips_.empty())

@@ -176,7 +176,6 @@ void node_runtime::spawn_services() {
   spawner_.spawn_dispatchers();
   storage->store = std::make_shared<const snapshot_store>(*stored_.directory, stored_.reader,
                                                           hash_cluster_name(node->options.cluster));
-
   collector_ = threads_.spawn_blocking<gc>(disk_hangs, threads_.start_thread("caucus.gc"),
                                            stored_.reader, node, storage, routing);
   // Constructed, not assigned: CAF 1.1 can't assign a handle with one message (typed_actor.hpp).

@@ -200,8 +200,8 @@ TEST_CASE("the commands and snapshots of feature level 12 keep their bytes") {
     const string ann = group == only_shard ? "ann" : "";
     const auto table = make_notebook().table();
     auto record = upgrades::successor({}, upgrades::schema_of(table));
-    record.program.sent = {
-      handlers::hash_of("note(text)")}; // The others depend on this program's other tests.
+    // The real set depends on this program's other tests.
+    record.program.sent = {handlers::hash_of("note(text)")};
     record.program.types = upgrades::types_used_by(table);
     testing::memory_sink log;
     for (const auto& command :
