@@ -30,6 +30,7 @@ class ProcessTest(unittest.TestCase):
 
     def setUp(self):
         self.directory = Path(tempfile.mkdtemp(prefix="caucus-e2e-", dir=self.parent_directory))
+        self.addCleanup(shutil.rmtree, self.directory)  # Runs last, after other cleanups have ended their processes.
         self.clusters = []
 
     def tearDown(self):
@@ -37,7 +38,6 @@ class ProcessTest(unittest.TestCase):
             cluster.end()
         logs = "".join(path.read_text(errors="replace")  # The segments' names end like that, too.
                        for path in self.directory.rglob("node-*.log"))
-        shutil.rmtree(self.directory)
         # Under sanitizers a report ends a node, which a test that kills nodes might not notice.
         for report in ("ERROR: AddressSanitizer", "ERROR: LeakSanitizer", "runtime error: "):
             self.assertNotIn(report, logs)
