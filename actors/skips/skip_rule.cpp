@@ -67,8 +67,8 @@ skip_plan refuse_and_release(const replica_reports& reports, const handler_call&
 skip_plan plan_skip(const replica_reports& reports) {
   const auto calls = calls_in_question(reports);
   if (calls.empty())
-    return {.refusal = "no replica that answers has stopped in a handler of an entry that it has "
-                       "never finished (see caucus why)"};
+    return {.refusal = "no replica has stopped in a handler, or the entry was executed before and "
+                       "may have been acknowledged"};
   for (const auto& call : calls)
     if (std::ranges::any_of(reports,
                             [&](const auto& x) { return x.second.decided.contains(call); }))
