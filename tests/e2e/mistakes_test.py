@@ -125,8 +125,9 @@ class Mistakes(ProcessTest):
         await_supervised("the crashes", lambda: sum(bool(re.search(stopped, x.log.read_text()))
                                                     for x in self.x.nodes) >= 2)
         await_supervised("the dry run", lambda: "would skip message 2 " in skip("--dry-run"))
-        await_supervised("the skip", lambda: "skipped message 2 " in skip("--yes"))
-        await_supervised("all replicas", lambda: "all voters are well" in self.x.tool("why", SHARD, status=None))
+        # The third node may still end during the skip, which then has to be repeated.
+        await_supervised("the skip", lambda: "skipped: no replica" in skip("--yes")
+                         and "all 3 voters are well" in self.x.tool("why", SHARD, status=None))
 
     def replace_disk(self, node, *options):
         node.wipe()
