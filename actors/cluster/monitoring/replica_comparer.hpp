@@ -12,6 +12,9 @@ class replica_comparer final : public cluster_actor<comparer_actor> {
 public:
   using cluster_actor::cluster_actor;
 
+  // For an actor with one message, CAF 1.1 has another type here than in the handle.
+  using behavior_type = comparer_actor::base::behavior_type;
+
   behavior_type make_behavior() override;
   const char* name() const override { return "replica_comparer"; }
   void on_exit() override;
