@@ -40,6 +40,11 @@ public:
   /// Call this before anybody sees the outcome. Throws `replay_refused` if a promise was made
   /// meanwhile.
   void after_command();
+  /// False if `after_entry` would only add a sample that a later entry of the batch replaces.
+  [[nodiscard]] bool needs_entry(index_t index, index_t last_in_batch) const noexcept {
+    const auto replaced_at = index + (uint64_t{2} << std::countr_zero(index.value()));
+    return replaced_at > last_in_batch || index <= replay_until_ || !published_;
+  }
   /// Throws `replay_refused` if the entry has had another outcome in an earlier process.
   void after_entry(index_t index, int64_t wall_ns);
   void after_batch();

@@ -201,7 +201,8 @@ void machine_host::apply_all(machine_work& batch) {
     how_.place->count_call();
     how_.place->entry.store(next->id.index.value(), std::memory_order_relaxed);
     auto result = apply(*next);
-    monitor_.after_entry(next->id.index, next->wall_ns);
+    if (monitor_.needs_entry(next->id.index, batch.entries.back()->id.index))
+      monitor_.after_entry(next->id.index, next->wall_ns);
     applied_ = next->id.index;
     wall_ns_ = next->wall_ns;
     while (waiting != batch.callers.end() && waiting->index <= applied_) {

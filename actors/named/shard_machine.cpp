@@ -148,9 +148,13 @@ void shard_machine::commit(const invocation& x, const std::string& key,
     note_large_actor(x.actor, after->size());
   store(key, before, std::move(after));
   note_change(x.actor);
+  const bool changes_effects =
+    !asked.asked().empty() || !asked.cancelled().empty() || asked.is_erased();
+  if (!changes_effects && asked.messages().empty())
+    return;
   take_timers(asked, x);
   pause_if_flooding(asked, x);
-  if (!asked.asked().empty() || !asked.cancelled().empty() || asked.is_erased())
+  if (changes_effects)
     assign_effects(asked, std::string{x.actor});
   take_effects(asked, kind_, x.actor);
 }

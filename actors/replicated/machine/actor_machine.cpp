@@ -101,7 +101,7 @@ void actor_machine::check_own_messages(effects& asked) const {
     for (const auto* answer : {&x.on_result, &x.on_error})
       if (!answer->name.empty())
         check(answer->name);
-  if (!terms_)
+  if (!terms_ || (asked.asked().empty() && asked.messages().empty() && !asked.has_dropped()))
     return;
   drop_new_messages(asked);
   use_recorded_spellings(asked);
