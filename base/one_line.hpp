@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/hex.hpp"
+#include "base/printable.hpp"
 
 #include <string>
 #include <string_view>
@@ -11,16 +12,7 @@ constexpr bool is_control_character(char x) noexcept {
   return static_cast<unsigned char>(x) < ' ' || x == '\x7f';
 }
 
-/// Writes control characters as `\x0a`, so that a user's text can't begin a line of its own.
-inline std::string on_one_line(std::string_view text) {
-  std::string line;
-  for (const char x : text) {
-    if (is_control_character(x))
-      append_hex(line.append("\\x"), static_cast<unsigned char>(x));
-    else
-      line += x;
-  }
-  return line;
-}
+/// Escapes a user's text for a log line, so that it can't begin a line of its own or reorder one.
+inline std::string on_one_line(std::string_view text) { return printable(text); }
 
 } // namespace caucus

@@ -135,6 +135,8 @@ void client_lines::on_frame(const connection_ptr& from, const frame_header& head
                                + " came out of turn"});
     return;
   }
+  if (const auto admitted = tls::admit_frames(own_.get(), from->encrypted()); !admitted)
+    return refuse(from, admitted.reason());
   const auto listener = lines_.at(from).listener;
   if (listener && !listener->on_body(body, memory))
     refuse(from, {errc::malformed, "a message doesn't decode: run the same release on both"});
@@ -146,6 +148,8 @@ void client_lines::on_hello(const connection_ptr& from, std::span<const std::byt
                    : result<void>{x.reason()};
   if (verdict)
     verdict = tls::admit_client(own_.get(), from->encrypted());
+  if (verdict)
+    verdict = tls::admit_frames(own_.get(), from->encrypted());
   if (verdict && lines_.size() > lines_max)
     verdict = error{errc::unreachable, name(self_) + " serves " + std::to_string(lines_max)
                                          + " programs, and takes no more"};

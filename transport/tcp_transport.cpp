@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "transport/bulk_codec.hpp"
 #include "transport/message_encoder.hpp"
+#include "transport/tls/admission.hpp"
 
 #include <boost/asio/post.hpp>
 
@@ -343,7 +344,12 @@ void tcp_transport::sweep() {
       if (way->link)
         links.push_back(way->link);
   for (const auto& link : links) {
-    if (link->role() == peer_role::bulk)
+    const auto admitted = link->who_dialled() == connection::direction::accepted
+                            ? tls::admit_frames(own_.get(), link->encrypted())
+                            : result<void>{};
+    if (!admitted)
+      link->close(admitted.reason());
+    else if (link->role() == peer_role::bulk)
       close_if_idle(link, now);
     else if (link->silent_in(now) > limits_.idle_timeout)
       link->close({errc::timeout, "node " + std::to_string(link->peer().node.value())

@@ -43,6 +43,8 @@ void tcp_transport::on_hello(const connection_ptr& from, std::span<const std::by
   auto verdict = check_hello(*x, self_);
   if (verdict)
     verdict = tls::admit_node(own_.get(), from->encrypted(), x->from.node);
+  if (verdict)
+    verdict = tls::admit_frames(own_.get(), from->encrypted());
   const bool is_bulk = x->role == peer_role::bulk;
   if (verdict)
     verdict = is_bulk ? judge_second_bulk(*x) : judge_second(*x);

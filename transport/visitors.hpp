@@ -51,6 +51,7 @@ struct visitors {
   /// Called when a program without a node has said hello. The returned listener gets its messages.
   std::function<client_listener_ptr(client_link_ptr)> on_client;
   http::request_handler on_http;
+  http::refusal_formatter format_http_refusal{};
 };
 
 } // namespace caucus::transport

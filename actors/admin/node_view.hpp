@@ -22,6 +22,14 @@ struct node_view {
   const node_options& options = context.options;
   const cluster::catalog_copy* catalog = nullptr; ///< Null below feature level 3.
   const cluster::health_board* health = nullptr;  ///< Likewise.
+
+  /// The state of the node's certificate, if it has one, with the problems of all security files.
+  [[nodiscard]] tls::certificate_state security_state() const {
+    auto state = (peers.links ? peers.links->certificate_state() : std::nullopt)
+                   .value_or(tls::certificate_state{});
+    reports.security_files.append_to(state.files_problem);
+    return state;
+  }
 };
 
 } // namespace caucus

@@ -75,13 +75,22 @@ result<client_answer> send_single_request(const transport::destination& destinat
 
 } // namespace
 
+tls::identity_files tls_files_of(const node_options& options) {
+  return {options.tls_cert,
+          options.tls_key,
+          options.tls_ca,
+          options.tls_requires_role,
+          options.tls_revocation_lists,
+          options.tls_allowed_names,
+          options.tls_allowed_hosts};
+}
+
 result<peer_client> peer_client::open(const node_options& options,
                                       std::chrono::milliseconds timeout) {
   transport::destination any{.where = {}, .timeout = timeout, .by = options.peer_transport};
   if (!options.tls_cert.empty()) {
-    auto own = tls::credentials::open(
-      {options.tls_cert, options.tls_key, options.tls_ca, options.tls_requires_role},
-      options.tls_optional, [](const auto&) {}); // The node reports its certificate's problems.
+    auto own = tls::credentials::open(tls_files_of(options), options.tls_optional, [](const auto&) {
+    }); // The node reports its certificate's problems.
     if (!own)
       return std::move(own).reason();
     any.own = *std::move(own);
@@ -117,6 +126,15 @@ result<std::string> peer_client::cluster_name_at(const endpoint& address) const 
   if (!status.is_object() || !status.contains("cluster") || !status["cluster"].is_string())
     return error{errc::malformed, "its status doesn't name its cluster"};
   return status["cluster"].get<std::string>();
+}
+
+result<bool> peer_client::is_restricted_at(const endpoint& address) const {
+  const auto page =
+    ask<page_response>(address, encode({1, {}}, page_request{.target = "/v1/status?local"}));
+  if (!page)
+    return page.reason();
+  const auto status = nlohmann::json::parse(page->body.view(), nullptr, false);
+  return status.contains("is_restricted") && status["is_restricted"] == true;
 }
 
 result<outcome> peer_client::send_command(const endpoint& address, std::string_view group,

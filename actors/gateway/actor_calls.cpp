@@ -2,9 +2,9 @@
 
 #include "actors/gateway/arguments.hpp"
 #include "actors/gateway/event_stream.hpp"
+#include "actors/gateway/subscriptions.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
-#include "actors/upgrades/atom_spellings.hpp"
 #include "transport/http/media_type.hpp"
 
 namespace caucus::gateway {
@@ -12,59 +12,12 @@ namespace caucus::gateway {
 namespace {
 
 /// A request that has passed all checks.
-struct actor_call {
+struct actor_call : addressed_message {
   http::exchange_ptr exchange;
-  addressed_actor actor{};
-  const exposed_message* message = nullptr; ///< The actor's table owns it.
-  const handler_row* row = nullptr;
-  std::string arguments{};
-  std::string key_prefix{};                ///< Empty without an idempotency key.
-  std::shared_ptr<open_streams> streams{}; ///< Null unless the call is a subscription.
+  std::string key_prefix{}; ///< Empty without an idempotency key.
 };
 
 using check = std::optional<failure>;
-
-/// KIND, NAME and MESSAGE, decoded.
-std::optional<std::array<std::string, 3>> split_path(std::string_view path) {
-  std::array<std::string, 3> parts;
-  path.remove_prefix(actors_root.size());
-  if (std::ranges::count(path, '/') != 2)
-    return std::nullopt;
-  for (auto& part : parts) {
-    const auto end = std::min(path.find('/'), path.size());
-    auto decoded = http::from_percent(path.substr(0, end));
-    if (!decoded)
-      return std::nullopt;
-    part = *std::move(decoded);
-    path.remove_prefix(std::min(end + 1, path.size()));
-  }
-  return parts;
-}
-
-check find_message(actor_call& call, const actor_finder& finder) {
-  auto parts = split_path(call.exchange->asked().path);
-  if (!parts)
-    return failure{404, "not_found",
-                   "the path is /v1/actors/KIND/NAME/MESSAGE, and each part is percent-encoded"};
-  auto& [kind, name, wanted] = *parts;
-  auto actor = finder.identify(std::move(kind), std::move(name));
-  if (!actor)
-    return failure_of(actor.reason());
-  call.actor = *std::move(actor);
-  if (!call.actor.table)
-    return failure_of(error{errc::not_member, "this node's program doesn't offer the kind '"
-                                                + call.actor.kind + "'; ask another node"});
-  const auto exposed = call.actor.table->exposed_messages();
-  auto found = std::ranges::find(exposed, wanted, &exposed_message::name);
-  if (found == exposed.end())
-    found = std::ranges::find(exposed, upgrades::other_spelling(wanted), &exposed_message::name);
-  if (found == exposed.end())
-    return failure{404, "not_found",
-                   "this actor exposes no such message; /v1/openapi.json lists those that it does"};
-  call.message = &*found;
-  call.row = call.actor.table->find(found->id);
-  return std::nullopt;
-}
 
 check read_call_arguments(actor_call& call) {
   const auto& request = call.exchange->asked();
@@ -132,15 +85,6 @@ void send_call(const std::shared_ptr<actor_call>& call, const result<actor_targe
   });
 }
 
-void subscribe_to_call(const std::shared_ptr<actor_call>& call,
-                       const result<actor_target>& target) {
-  if (!target)
-    return event_stream::refuse(*call->exchange, failure_of(target.reason()));
-  const auto stream = event_stream::open(call->exchange, call->actor.table, *call->message);
-  if (call->streams->add(stream, call->exchange))
-    target->subscribe(stream, call->row->id, call->arguments);
-}
-
 } // namespace
 
 void refuse_call(http::exchange& exchange, const failure& why) {
@@ -153,10 +97,9 @@ void refuse_call(http::exchange& exchange, const failure& why) {
 void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
                 const peer_context& peers) {
   const auto& method = exchange->asked().method;
-  const auto call = std::make_shared<actor_call>(actor_call{exchange});
-  if (is_subscription(*exchange))
-    call->streams = finder.streams();
-  auto failed = find_message(*call, finder);
+  const auto call = std::make_shared<actor_call>(actor_call{{}, exchange});
+  auto failed = find_message(
+    *call, std::string_view{exchange->asked().path}.substr(actors_root.size()), finder);
   if (!failed && method != "POST") {
     if (call->row->is_command)
       return exchange->answer(method_not_allowed(
@@ -170,10 +113,10 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
     failed = read_idempotency_key(*call, peers);
   if (failed)
     refuse_call(*exchange, *failed);
+  else if (is_subscription(*exchange))
+    subscribe_to_one(exchange, *call, finder);
   else
-    finder.reach(call->actor, [call](const result<actor_target>& target) {
-      (call->streams ? subscribe_to_call : send_call)(call, target);
-    });
+    finder.reach(call->actor, std::bind_front(send_call, call));
 }
 
 } // namespace caucus::gateway

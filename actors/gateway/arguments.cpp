@@ -62,6 +62,8 @@ read_arguments arguments_from_query(const exposed_message& message, std::string_
     return wrong_field("", "has a query that isn't percent-encoded");
   auto parameters = http::parameters_of(query);
   const auto& names = message.argument_names;
+  if (std::ranges::find(names, last_event_parameter) == names.end())
+    std::erase_if(parameters, [](const auto& x) { return x.first == last_event_parameter; });
   if (parameters.size() == 1 && parameters.front().first == "arguments"
       && std::ranges::find(names, "arguments") == names.end())
     return arguments_from_body(message, parameters.front().second);

@@ -4,6 +4,7 @@
 #include "actors/gateway/actor_calls.hpp"
 #include "actors/gateway/openapi.hpp"
 #include "actors/gateway/responses.hpp"
+#include "actors/gateway/subscriptions.hpp"
 
 namespace caucus::gateway {
 
@@ -19,6 +20,8 @@ bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const peer_
   const auto& request = exchange->asked();
   if (request.path.starts_with(actors_root))
     call_actor(exchange, finder, peers);
+  else if (request.path == subscriptions_path)
+    subscribe_to_many(exchange, finder);
   else if (is_about_kinds(request.path))
     browse_actors(exchange, finder);
   else if (request.path != openapi_path)
@@ -32,7 +35,7 @@ bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const peer_
 
 bool refuse_while_starting(const http::exchange_ptr& exchange, const std::string& reason) {
   const auto& path = exchange->asked().path;
-  if (!path.starts_with(actors_root) && !is_about_kinds(path) && path != openapi_path)
+  if (!is_for_callers(path) && !is_about_kinds(path))
     return false;
   refuse_call(*exchange, failure_of(error{errc::no_leader, reason}));
   return true;

@@ -1,23 +1,35 @@
 #include "actors/gateway/open_streams.hpp"
 
+#include "actors/gateway/event_stream.hpp"
+
 namespace caucus::gateway {
 
 namespace {
 
-void end_for_stop(subscriber& stream) {
-  stream.on_end({errc::stopping, "the node is stopping; ask another one"});
+constexpr size_t node_subscriptions_max = 200'000;
+
+void end_for_stop(event_stream& stream) {
+  stream.end(failure_of(error{errc::stopping, "the node is stopping; ask another one"}));
 }
 
 } // namespace
 
 bool open_streams::add(const std::shared_ptr<event_stream>& stream,
-                       const http::exchange_ptr& exchange) {
+                       const http::exchange_ptr& exchange, size_t subscriptions) {
   std::unique_lock guard{mutex_};
-  if (all_.size() == all_.capacity()) {
+  const auto is_full = [&] { return subscriptions_ + subscriptions > node_subscriptions_max; };
+  if (all_.size() == all_.capacity() || is_full()) {
     forget_ended();
     all_.reserve(2 * all_.size());
   }
-  all_.push_back({stream, exchange});
+  if (is_full()) {
+    guard.unlock();
+    stream->end(failure_of(
+      error{errc::proposal_dropped, "this node has too many subscriptions; ask another one"}));
+    return false;
+  }
+  subscriptions_ += subscriptions;
+  all_.push_back({stream, exchange, subscriptions});
   if (!is_stopping_)
     return true;
   guard.unlock();
@@ -42,9 +54,11 @@ bool open_streams::have_ended() {
 }
 
 void open_streams::forget_ended() {
-  std::erase_if(all_, [](const entry& x) {
+  std::erase_if(all_, [this](const entry& x) {
     const auto exchange = x.exchange.lock();
-    return !exchange || exchange->is_over();
+    const bool has_ended = !exchange || exchange->is_over();
+    subscriptions_ -= has_ended ? x.subscriptions : 0;
+    return has_ended;
   });
 }
 

@@ -19,12 +19,32 @@ bool read_all(std::string_view digits, T& x) {
   return failure == std::errc{} && rest == end;
 }
 
-/// `100.0` is an integer, too: that is how Python writes the float.
-std::string_view without_zero_fraction(std::string_view digits) {
-  const auto point = digits.find('.');
-  const bool has_only_zeros = point != std::string_view::npos
-                              && digits.find_first_not_of('0', point + 1) == std::string_view::npos;
-  return has_only_zeros ? digits.substr(0, point) : digits;
+/// Rewrites an integer such as `100.0` or `1.0E7`, as Python and Java write their floats, in plain
+/// digits. It doesn't round. Any other text is returned as it is.
+std::string as_plain_integer(const std::string& number) {
+  constexpr int64_t digits_max = 20;
+  const auto exponent_at = std::min(number.find_first_of("eE"), number.size());
+  const auto point = std::min(number.find('.'), exponent_at);
+  const size_t sign_size = number.starts_with('-') ? 1 : 0;
+  if (point == number.size() || point == sign_size)
+    return number;
+  int32_t exponent = 0;
+  if (exponent_at < number.size()) {
+    const auto text = std::string_view{number}.substr(exponent_at + 1);
+    if (!read_all(text.substr(text.starts_with('+') ? 1 : 0), exponent))
+      return number;
+  }
+  const auto fraction =
+    point < exponent_at ? number.substr(point + 1, exponent_at - point - 1) : "";
+  auto digits = number.substr(sign_size, point - sign_size) + fraction;
+  auto zeros = exponent - std::ssize(fraction);
+  for (; digits.ends_with('0'); ++zeros)
+    digits.pop_back();
+  if (digits.empty())
+    return "0";
+  if (zeros < 0 || zeros > digits_max)
+    return number;
+  return number.substr(0, sign_size) + digits.append(static_cast<size_t>(zeros), '0');
 }
 
 std::string join_path(std::string path, std::string_view key) {
@@ -82,7 +102,7 @@ bool cursor::boolean(bool& x) {
 
 bool cursor::integer(uint64_t& x, integer_type type) {
   const auto* next = take();
-  const auto digits = next != nullptr && is_numeric(*next) ? without_zero_fraction(next->text) : "";
+  const auto digits = next != nullptr && is_numeric(*next) ? as_plain_integer(next->text) : "";
   const auto max = UINT64_MAX >> (64 - std::min(type.bits, 64U) + (type.is_signed ? 1 : 0));
   const auto min = type.is_signed ? -static_cast<int64_t>(max) - 1 : 0;
   if (int64_t negative = 0; digits.starts_with('-') && read_all(digits, negative)) {

@@ -52,7 +52,11 @@ void schema_sink::integer(uint64_t /*x*/, integer_type type) {
 }
 
 void schema_sink::floating(double /*x*/, unsigned bits) {
-  add({{"type", "number"}, {"format", bits == 32 ? "float" : "double"}});
+  schema number{{"type", "number"}, {"format", bits == 32 ? "float" : "double"}};
+  if (is_request_)
+    return add(std::move(number));
+  const schema not_finite{{"type", "string"}, {"enum", {"NaN", "Infinity", "-Infinity"}}};
+  add({{"oneOf", schema::array({number, not_finite})}});
 }
 
 void schema_sink::text(std::string_view /*x*/) { add({{"type", "string"}}); }

@@ -75,6 +75,14 @@ void node::set_not_ready(std::string reason) {
   runtime_->parts().reports->unready.set_program_reason(std::move(reason));
 }
 
+void node::set_security_file_problem(std::string problem) {
+  runtime_->parts().reports->security_files.set(file_problems::source::program, std::move(problem));
+}
+
+std::string node::security_file_problems() const {
+  return runtime_->parts().view().security_state().files_problem;
+}
+
 uint16_t node::feature_level() const { return runtime_->parts().peers->gate->level(); }
 
 cluster_origin node::origin() const {

@@ -26,7 +26,10 @@ node_ports::node_ports(caf::actor_system& system, const node_parts& parts, local
            [&groups](const std::string& name) { return groups.find_group(name); }} {}
 
 result<void> node_ports::open_access() {
-  auto gate = access_gate::open(parts_.node->options, parts_.node->lines);
+  auto gate = access_gate::open(
+    parts_.node->options, parts_.node->lines, [reports = parts_.reports](std::string problem) {
+      reports->security_files.set(file_problems::source::tokens, std::move(problem));
+    });
   if (!gate)
     return std::move(gate).reason();
   access_ = *std::move(gate);
@@ -62,7 +65,7 @@ result<void> node_ports::open_admin_port() {
                .body = "the node is starting\n",
                .headers = {{"Cache-Control", "no-store"}}});
   };
-  auto opened = http::lone_port::open(*where, access_->guard(serve));
+  auto opened = http::lone_port::open(*where, access_->guard(serve), access_->refusal_formatter());
   if (!opened)
     return error{opened.reason().code, "--admin: " + opened.reason().what};
   admin_port_ = *std::move(opened);
@@ -110,7 +113,8 @@ transport::visitors node_ports::serve(std::shared_ptr<cluster::service> cluster,
             [how](transport::client_link_ptr link) {
               return std::make_shared<client_connection>(how, std::move(link));
             },
-          .on_http = access_->guard([this](const http::exchange_ptr& x) { pages_.serve(x); })};
+          .on_http = access_->guard([this](const http::exchange_ptr& x) { pages_.serve(x); }),
+          .format_http_refusal = access_->refusal_formatter()};
 }
 
 result<caf::strong_actor_ptr> node_ports::find_for_client(const std::string& name) const {

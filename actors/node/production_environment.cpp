@@ -7,6 +7,8 @@
 #include "actors/workers/boot_clock.hpp"
 #include "caucus/node_connector.hpp"
 #include "caucus/node_environment.hpp"
+#include "caucus/peer_client.hpp"
+#include "caucus/port_policy.hpp"
 #include "persistence/records/segment_header.hpp"
 
 #include <algorithm>
@@ -30,12 +32,11 @@ result<tls::credentials_ptr> open_credentials(const node_options& options,
                                               std::shared_ptr<logger> log) {
   if (options.tls_cert.empty())
     return tls::credentials_ptr{};
-  return tls::credentials::open(
-    {options.tls_cert, options.tls_key, options.tls_ca, options.tls_requires_role},
-    options.tls_optional, [log = std::move(log)](const auto& x) {
-      const auto line = "event=tls reason=\"" + x.what + "\"";
-      x.is_warning ? log->warning(line) : log->info(line);
-    });
+  return tls::credentials::open(tls_files_of(options), options.tls_optional,
+                                [log = std::move(log)](const auto& x) {
+                                  const auto line = "event=tls reason=\"" + x.what + "\"";
+                                  x.is_warning ? log->warning(line) : log->info(line);
+                                });
 }
 
 result<std::unique_ptr<transport::transport>> make_transport(const node_options& options,
@@ -46,6 +47,8 @@ result<std::unique_ptr<transport::transport>> make_transport(const node_options&
   auto own = open_credentials(options, log);
   if (!own)
     return std::move(own).reason();
+  if (*own && options.port_policy)
+    (*own)->set_frames_check(std::bind_front(&port_policy::admit_frames, options.port_policy));
   transport::transport_limits limits;
   limits.frame_bytes_max = static_cast<uint32_t>(options.frame_bytes_max);
   limits.queue_bytes_max = options.link_queue_bytes_max;

@@ -2,6 +2,7 @@
 
 #include "actors/reports/actor_board.hpp"
 #include "actors/reports/clock_check.hpp"
+#include "actors/reports/file_problems.hpp"
 #include "actors/reports/group_board.hpp"
 #include "actors/reports/leader_lines.hpp"
 #include "actors/reports/led_groups.hpp"
@@ -23,6 +24,7 @@ struct report_context {
   shared_configurations configurations; ///< The members in these reports.
   unready_groups unready;
   member_news news;
+  file_problems security_files;
   led_groups led; ///< Filled when the node stops.
   // These two limit the log lines of all replicas together.
   leader_lines on_leaders;

@@ -2,9 +2,9 @@
 
 #include "apps/caucus/cert/cert_commands.hpp"
 #include "apps/caucus/cluster/command_line.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/wal/command_line.hpp"
 #include "apps/wal/own_name.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 
@@ -74,7 +74,7 @@ int run_command_line(int argc, char** argv, const std::string& version) {
     return parse_and_run(argc, argv, version);
   } catch (const failure& command_failure) {
     std::cout.flush();
-    std::cerr << "caucus: " << printable_lines(command_failure.what()) << '\n';
+    std::cerr << "caucus: " << caucus::printable_lines(command_failure.what()) << '\n';
     return command_failure.status();
   } catch (const std::exception& exception) {
     std::cerr << "caucus: " << exception.what() << '\n';

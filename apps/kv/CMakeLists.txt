@@ -10,8 +10,8 @@ add_library(caucus_kv STATIC ${sources})
 target_link_libraries(caucus_kv PUBLIC caucus_serving caucus_kv_wire nlohmann_json::nlohmann_json OpenSSL::SSL
                       PRIVATE PkgConfig::CAUCUS_KV_LIBRARIES caucus_warnings)
 caucus_unit(caucus_kv port MATCHING "^apps/kv/port/") # Includes neither CAF nor protobuf.
-caucus_unit(caucus_kv etcd_snapshot MATCHING "^apps/kv/etcd_snapshot/")
-caucus_unit(caucus_kv server MATCHING "^apps/kv/(access|etcd/|grpc|locks|members|metrics|server|store|watch)")
+caucus_unit(caucus_kv etcd_snapshot MATCHING "^apps/kv/(dry_run|etcd_snapshot)/")
+caucus_unit(caucus_kv server MATCHING "^apps/kv/(access|etcd/|grpc|locks|members|metrics|peer_port|server|store|watch)")
 caucus_unit(caucus_kv commands COLD)
 
 add_executable(caucus-kv main.cpp)

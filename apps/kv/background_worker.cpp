@@ -4,8 +4,8 @@
 
 namespace kv {
 
-background_worker::background_worker(const char* name, size_t waiting_max)
-  : waiting_max_{waiting_max}, thread_{[this, name] {
+background_worker::background_worker(const char* name, size_t waiting_max, order taken)
+  : waiting_max_{waiting_max}, order_{taken}, thread_{[this, name] {
       pthread_setname_np(pthread_self(), name);
       run();
     }} {}
@@ -14,7 +14,8 @@ bool background_worker::submit(std::function<void()> task) {
   const std::lock_guard guard{mutex_};
   if (is_stopped_ || waiting_.size() >= waiting_max_)
     return false;
-  waiting_.push_back(std::move(task));
+  waiting_.insert(order_ == order::newest_first ? waiting_.begin() : waiting_.end(),
+                  std::move(task));
   changed_.notify_one();
   return true;
 }

@@ -11,8 +11,11 @@ namespace kv {
 /// A thread with a bounded queue, for tasks that would hold up other clients. Thread-safe.
 class background_worker {
 public:
+  /// Under overload, the oldest tasks are those whose clients are about to give up.
+  enum class order { oldest_first, newest_first };
+
   /// `name` is the thread's name, of at most 15 characters.
-  background_worker(const char* name, size_t waiting_max);
+  background_worker(const char* name, size_t waiting_max, order taken = order::oldest_first);
   ~background_worker() { stop(); }
   background_worker(const background_worker&) = delete;
   background_worker& operator=(const background_worker&) = delete;
@@ -27,6 +30,7 @@ private:
   void run();
 
   const size_t waiting_max_;
+  const order order_;
   std::mutex mutex_; ///< Guards `waiting_` and `is_stopped_`.
   std::condition_variable changed_;
   std::deque<std::function<void()>> waiting_;

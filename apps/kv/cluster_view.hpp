@@ -35,6 +35,7 @@ public:
   /// Whether this node knows that the store uses version 2 of the rules.
   [[nodiscard]] virtual bool has_rules_2() const { return false; }
   [[nodiscard]] virtual bool has_rules_3() const { return false; }
+  [[nodiscard]] virtual bool is_stopping() const { return false; }
 };
 
 } // namespace kv

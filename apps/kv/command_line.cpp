@@ -1,6 +1,7 @@
 #include "apps/kv/command_line.hpp"
 
 #include "apps/kv/client/commands.hpp"
+#include "apps/kv/dry_run/dry_run.hpp"
 #include "apps/kv/etcd_flags/flag_table.hpp"
 #include "apps/kv/etcd_flags/invocation.hpp"
 #include "apps/kv/etcd_flags/to_store_options.hpp"
@@ -35,6 +36,7 @@ Then use the store:
 A node also starts with the flags, ETCD_* variables or --config-file of an etcd member:
   caucus-kv --name a --data-dir a.data
   caucus-kv --name a --help
+  caucus-kv restore etcd.snapshot --dry-run --config-file etcd.yaml
 )";
 
 /// The options of a client's command as they were written.
@@ -88,6 +90,8 @@ int run_with_etcd_flags(const etcd_flags::invocation& call, const char* version)
     std::cout << "caucus-kv " << version << '\n';
     return 0;
   }
+  if (flags.is_on("dry-run"))
+    return run_dry_run(std::move(flags));
   auto options = etcd_flags::to_store_options(flags);
   for (const auto& warning : flags.warnings())
     std::cerr << "caucus-kv: " << warning << '\n';

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/printable.hpp"
 #include "persistence/disk/journal.hpp"
 
 #include <iostream>
@@ -9,9 +10,14 @@ namespace kv {
 
 /// Prints an error message. @returns the exit status for a failed command.
 inline int fail(const std::string& message) {
-  std::cerr << caucus::journal_prefix(caucus::log_level::error) << "caucus-kv: " << message
-            << std::endl;
+  std::cerr << caucus::journal_prefix(caucus::log_level::error)
+            << "caucus-kv: " << caucus::printable_lines(message) << std::endl;
   return 1;
+}
+
+inline void warn(const std::string& message) {
+  std::cerr << std::string{caucus::journal_prefix(caucus::log_level::warning)}
+                 + "caucus-kv: " + caucus::printable(message) + '\n';
 }
 
 } // namespace kv

@@ -10,6 +10,13 @@ struct store_limits {
   uint64_t bytes_max = uint64_t{2} << 30;          ///< For the current keys and values.
   uint64_t history_bytes_max = uint64_t{64} << 20; ///< For replaced and deleted records.
   int64_t history_ms = 300'000;
+
+  friend bool operator==(const store_limits&, const store_limits&) = default;
 };
+
+/// Whether a store of this size leaves a fifth of the quota free.
+constexpr bool has_room_within(uint64_t bytes, uint64_t quota) {
+  return bytes <= quota - quota / 5;
+}
 
 } // namespace kv

@@ -213,6 +213,11 @@ public:
 
   /// While `reason` isn't empty, `/readyz` fails with it: the program can't serve its clients yet.
   void set_not_ready(std::string reason);
+  /// Reports that one of the program's own security files can't be loaded again, or with an empty
+  /// text that all can. The status and the metrics show it, and `caucus may-i-stop` says no.
+  void set_security_file_problem(std::string problem);
+  /// That text, and the problems of the node's TLS files and tokens. Empty if there are none.
+  [[nodiscard]] std::string security_file_problems() const;
 
   [[nodiscard]] node_health health() const;
   /// The feature level in force: all nodes speak it (docs/reference/feature-levels.md).

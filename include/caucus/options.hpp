@@ -6,6 +6,7 @@
 #include "caucus/types.hpp"
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -15,6 +16,8 @@
 #include <vector>
 
 namespace caucus {
+
+class port_policy;
 
 /// What `node_options::proposal_bytes_max` can be at most.
 inline constexpr uint64_t proposal_bytes_limit = uint64_t{4} << 20;
@@ -140,6 +143,14 @@ struct node_options {
   /// Changes of the program that this node would otherwise refuse. Each refusal names its code,
   /// such as `layout@N` or `replay@N`. A code never accepts a later change.
   std::set<std::string> accepted_changes{};
+  /// A file with revocation lists besides those in `tls_ca`, as PEM or DER.
+  std::string tls_revocation_lists{};
+  /// If these aren't empty, every certificate on the node's port must have one of the common names,
+  /// or be valid for one of the hosts.
+  std::vector<std::string> tls_allowed_names{};
+  std::vector<std::string> tls_allowed_hosts{};
+  /// May be null. See `caucus/port_policy.hpp`.
+  std::shared_ptr<caucus::port_policy> port_policy{};
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.

@@ -6,6 +6,9 @@
 
 namespace caucus {
 
+/// The TLS files that a node with these options uses.
+tls::identity_files tls_files_of(const node_options& options);
+
 /// Asks other nodes at their peer addresses, with the certificate and the transport of a node's
 /// options. It needs no actor system, so a program can use it before it starts its node. Each call
 /// opens a connection, and blocks for at most the timeout. Thread-safe.
@@ -18,6 +21,8 @@ public:
   [[nodiscard]] result<group_members> members_at(const endpoint& address,
                                                  std::string_view group) const;
   [[nodiscard]] result<std::string> cluster_name_at(const endpoint& address) const;
+  /// Whether that node's `port_policy` is in force.
+  [[nodiscard]] result<bool> is_restricted_at(const endpoint& address) const;
   /// Sends one command without a session, and returns its outcome. If the call fails, the command
   /// may still have been executed.
   [[nodiscard]] result<outcome> send_command(const endpoint& address, std::string_view group,

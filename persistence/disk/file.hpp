@@ -68,4 +68,7 @@ result<std::unique_ptr<directory>> open_posix_directory(const std::string& path)
 /// made. `in_use` while a node runs on it; several readers may look at once.
 result<std::unique_ptr<directory>> open_posix_directory_to_read(const std::string& path);
 
+/// Makes a directory if it is absent, and syncs its parent, which must exist.
+result<void> make_durable_directory(const std::string& path);
+
 } // namespace caucus::persistence

@@ -289,4 +289,9 @@ result<void> replace_file(const std::string& path, std::string_view name, std::s
   return replace_file(into, name, std::string{name} + ".tmp", text);
 }
 
+result<void> make_durable_directory(const std::string& path) {
+  const auto is_new = make_directory(path);
+  return is_new ? sync_parent(path, *is_new) : is_new.reason();
+}
+
 } // namespace caucus::persistence

@@ -37,6 +37,11 @@ std::string basic_password(std::string_view authorization) {
   return colon == both.npos ? std::string{} : both.substr(colon + 1);
 }
 
+std::string basic_user(std::string_view authorization) {
+  const auto both = from_base64(after_scheme(authorization, "Basic")).value_or("");
+  return both.substr(0, both.find(':'));
+}
+
 std::string cookie_value(std::string_view cookies, const char* name) {
   while (!cookies.empty()) {
     const auto cookie = cookies.substr(0, cookies.find(';'));

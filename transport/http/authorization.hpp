@@ -14,6 +14,9 @@ std::string_view bearer_token(std::string_view authorization);
 /// The password in the value of `Authorization: Basic …` (RFC 7617). The user name is ignored.
 std::string basic_password(std::string_view authorization);
 
+/// The user name in the same header.
+std::string basic_user(std::string_view authorization);
+
 /// The first cookie of this name in the value of `Cookie`, without quotes and percent-encoding.
 std::string cookie_value(std::string_view cookies, const char* name);
 

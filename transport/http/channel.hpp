@@ -2,6 +2,10 @@
 
 #include "transport/http/exchange.hpp"
 
+namespace caucus::tls {
+class peer_certificate;
+}
+
 namespace caucus::http {
 
 /// What the connection of a request proves. `request::refusal` says whether it has a client's
@@ -14,6 +18,13 @@ public:
   [[nodiscard]] virtual channel arrived_by() const noexcept = 0;
   /// The user that the connection's certificate names, or an empty string.
   [[nodiscard]] virtual std::string_view certified_user() const noexcept = 0;
+  /// The certificate that was shown on a node's port, valid or not. Null without TLS.
+  [[nodiscard]] virtual const tls::peer_certificate* certificate() const noexcept {
+    return nullptr;
+  }
+  /// Continues the handling of the request on the server's thread, unless the exchange is over by
+  /// then.
+  virtual void resume(const std::function<void()>& handle) { handle(); }
 };
 
 /// An exchange of another origin than `server` counts as plain.

@@ -28,6 +28,17 @@ std::string on_one_line(std::string text) {
   return text;
 }
 
+refused_request describe_refused(const request_reader::header_type& header,
+                                 const beast::flat_buffer& unparsed) {
+  std::string_view target{header.target().data(), header.target().size()};
+  if (target.empty()) { // The request line itself is too long.
+    target = {static_cast<const char*>(unparsed.data().data()), unparsed.size()};
+    target.remove_prefix(target.find(' ') + 1); // npos + 1 is 0.
+  }
+  const auto origin = header[beast::http::field::origin];
+  return {target.substr(0, target.find_first_of("? ")), {origin.data(), origin.size()}};
+}
+
 std::string head_of(const response& x, const std::string& framing, bool ends_after) {
   std::string text =
     "HTTP/1.1 " + std::to_string(x.status) + " "
@@ -55,6 +66,16 @@ public:
   [[nodiscard]] const request& asked() const noexcept override { return asked_; }
   [[nodiscard]] channel arrived_by() const noexcept override { return of_->channel_; }
   [[nodiscard]] std::string_view certified_user() const noexcept override { return of_->user_; }
+  [[nodiscard]] const tls::peer_certificate* certificate() const noexcept override {
+    return of_->client_.encrypted ? &of_->client_.encrypted->peer() : nullptr;
+  }
+  void resume(const std::function<void()>& handler) override {
+    if (!is_over_)
+      post([self = shared_from_this(), handler](connection&) {
+        if (!self->is_over_)
+          self->handle(handler);
+      });
+  }
   [[nodiscard]] std::string_view header(std::string_view name) const override {
     const auto value = headers_[{name.data(), name.size()}];
     return {value.data(), value.size()};
@@ -75,6 +96,8 @@ public:
       return 0;
     const auto waiting = waiting_ += text.size();
     post([self = shared_from_this(), text = std::move(text)](connection& to) mutable {
+      if (self->is_over_ || to.is_answered_)
+        return; // Another thread has ended the stream.
       self->enqueued_ += text.size();
       to.send_text(std::move(text), false);
     });
@@ -105,6 +128,14 @@ public:
   [[nodiscard]] bool is_over() const noexcept override { return is_over_; }
 
   // On the server's thread.
+  template <class Handler>
+  void handle(const Handler& handler) {
+    try {
+      handler();
+    } catch (const std::exception& failed) { // One request must not end the server.
+      answer({.status = 500, .type = "text/plain", .body = std::string{failed.what()} + "\n"});
+    }
+  }
   void note_sent() {
     waiting_ -= std::exchange(enqueued_, 0);
     progress();
@@ -160,11 +191,12 @@ void connection::close() {
     open->note_over();
 }
 
+void connection::reset_reader() {
+  reader_.emplace(request_reader::limits{limits_.header_bytes_max, limits_.body_bytes_max});
+}
+
 void connection::read_next() {
-  parser_.emplace();
-  parser_->eager(true);
-  parser_->header_limit(static_cast<uint32_t>(limits_.header_bytes_max));
-  parser_->body_limit(limits_.body_bytes_max);
+  reset_reader();
   if (buffer_.size() == 0 && buffer_.capacity() > read_bytes)
     buffer_.shrink_to_fit(); // It may be silent for long.
   hold(0, 0);
@@ -181,7 +213,7 @@ void connection::read_next() {
 
 void connection::read_more() {
   // Each read takes as much memory as the body has: who sends little has little.
-  const auto wanted = std::clamp(parser_->get().body().size(), read_bytes, body_read_bytes);
+  const auto wanted = std::clamp(reader_->body().size(), read_bytes, body_read_bytes);
   client_.async_read_some(buffer_.prepare(wanted),
                           [self = shared_from_this()](error_code failed, size_t size) {
                             if (failed)
@@ -192,21 +224,18 @@ void connection::read_more() {
 }
 
 void connection::advance() {
-  const bool is_first = !parser_->got_some();
-  error_code failed;
-  while (!parser_->is_done() && buffer_.size() > 0 && !failed)
-    buffer_.consume(parser_->put(buffer_.data(), failed));
-  if (failed && failed != beast::http::error::need_more)
+  const bool is_first = !reader_->has_begun();
+  if (const auto failed = reader_->read(buffer_))
     return refuse(failed);
-  if (parser_->is_done())
+  if (reader_->is_done())
     return on_request();
   if (is_first) // Whoever sends a byte now and then gets no more time.
     deadline_ = clock::now() + limits_.request_max;
-  const auto has = buffer_.capacity() + parser_->get().body().capacity();
-  if (!(parser_->is_header_done() ? hold(0, has) : hold(has, 0)))
+  const auto has = buffer_.capacity() + reader_->body().capacity();
+  if (!(reader_->has_header() ? hold(0, has) : hold(has, 0)))
     return refuse(beast::http::error::bad_alloc);
-  if (parser_->is_header_done() && !std::exchange(is_continued_, true)
-      && beast::iequals(parser_->get()[beast::http::field::expect], "100-continue"))
+  if (reader_->has_header() && !std::exchange(is_continued_, true)
+      && beast::iequals(reader_->header()[beast::http::field::expect], "100-continue"))
     enqueue("HTTP/1.1 100 Continue\r\n\r\n");
   read_more();
 }
@@ -224,8 +253,8 @@ bool connection::hold(size_t header, size_t body) {
 void connection::on_request() {
   deadline_ = clock::time_point::max();
   hold(0, 0);
-  auto from = parser_->release();
-  ends_after_answer_ = !from.keep_alive();
+  auto& from = reader_->header();
+  ends_after_answer_ = !reader_->keeps_alive();
   is_old_ = from.version() < 11;
   is_head_ = from.method() == beast::http::verb::head;
   request asked;
@@ -236,16 +265,12 @@ void connection::on_request() {
   if (of_->on_tunnel && asked.path == websocket::frames_path)
     return upgrade(asked.method, from);
   asked.query = target.substr(std::min(mark + 1, target.size()));
-  asked.body = std::move(from.body()).join();
+  asked.body = std::exchange(reader_->body(), {}).join();
   asked.refusal = refusal_;
   auto open =
-    std::make_shared<open_exchange>(shared_from_this(), std::move(asked), std::move(from.base()));
+    std::make_shared<open_exchange>(shared_from_this(), std::move(asked), std::move(from));
   current_ = open;
-  try {
-    of_->handler(open);
-  } catch (const std::exception& failed) { // One request must not end the server.
-    open->answer({.status = 500, .type = "text/plain", .body = std::string{failed.what()} + "\n"});
-  }
+  open->handle([&] { of_->handler(open); });
 }
 
 /// Needs no certificate: whoever speaks inside is asked for one.
@@ -294,12 +319,18 @@ void connection::refuse(error_code why) {
                           : why == error::header_limit ? 431
                                                        : 400;
   const auto text = is_full ? "too many requests are coming in at once: try again" : why.message();
+  response refusal{.status = status, .type = "text/plain", .body = text + "\n"};
+  if (is_full)
+    refusal.headers.emplace_back("Retry-After", "1");
+  if (of_->format_refusal)
+    of_->format_refusal(describe_refused(reader_->header(), buffer_), refusal);
+  is_head_ = reader_->header().method() == beast::http::verb::head;
   buffer_.clear(); // The client may take its time.
   buffer_.shrink_to_fit();
-  parser_.emplace();
+  reset_reader();
   hold(0, 0);
   ends_after_answer_ = true;
-  send({.status = status, .type = "text/plain", .body = text + "\n"});
+  send(refusal);
 }
 
 void connection::send(const response& x) {
@@ -368,7 +399,7 @@ void connection::on_sent() {
     client_.begin_tunnel();
     return of_->on_tunnel(std::move(client_));
   }
-  if (!parser_->is_done() && !ends_after_answer_)
+  if (!reader_->is_done() && !ends_after_answer_)
     return; // It was told to send the body.
   const auto open = current_.lock();
   if (!is_answered_) {

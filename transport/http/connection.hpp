@@ -1,7 +1,7 @@
 #pragma once
 
-#include "transport/http/body_blocks.hpp"
 #include "transport/http/channel.hpp"
+#include "transport/http/request_reader.hpp"
 #include "transport/http/server.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -21,6 +21,7 @@ struct server_context {
   request_handler handler;
   tunnel_handler on_tunnel;
   std::shared_ptr<boost::asio::io_context> io;
+  refusal_formatter format_refusal{};
   /// Bytes held for requests that come in parts.
   struct partial_requests {
     std::atomic<size_t> headers{0}; ///< Of which not even the header is whole.
@@ -50,8 +51,8 @@ private:
   class open_exchange;
   friend class open_exchange;
   using error_code = boost::beast::error_code;
-  using parser = boost::beast::http::request_parser<body_blocks>;
 
+  void reset_reader();
   void read_next();
   void read_more();
   /// Parses what has come.
@@ -79,7 +80,7 @@ private:
   const std::string user_;
   const server_limits& limits_;
   boost::beast::flat_buffer buffer_;
-  std::optional<parser> parser_;
+  std::optional<request_reader> reader_;
   std::weak_ptr<open_exchange> current_;
   std::optional<response> stream_head_;
   std::deque<std::string> sending_;                       ///< The first one is under way.

@@ -46,4 +46,12 @@ using exchange_ptr = std::shared_ptr<exchange>;
 /// On the server's thread: it mustn't wait for anything.
 using request_handler = std::function<void(exchange_ptr)>;
 
+/// What is known of a request that the server refuses itself. Both texts may be empty.
+struct refused_request {
+  std::string_view path;
+  std::string_view origin; ///< The header `Origin`.
+};
+/// Rewrites such a refusal, which is in plain text. Runs on the server's thread.
+using refusal_formatter = std::function<void(const refused_request&, response&)>;
+
 } // namespace caucus::http

@@ -4,8 +4,10 @@
 
 namespace caucus::http {
 
-result<lone_port> lone_port::open(const endpoint& where, request_handler handler) {
-  auto serves = std::make_unique<server>(server_limits{}, std::move(handler));
+result<lone_port> lone_port::open(const endpoint& where, request_handler handler,
+                                  refusal_formatter format_refusal) {
+  auto serves = std::make_unique<server>(server_limits{}, std::move(handler), nullptr,
+                                         std::move(format_refusal));
   auto bound = serves->listen(where);
   if (!bound)
     return std::move(bound).reason();

@@ -15,7 +15,8 @@ class server;
 class lone_port {
 public:
   /// `in_use` or `invalid_argument` names the address.
-  static result<lone_port> open(const endpoint& where, request_handler handler);
+  static result<lone_port> open(const endpoint& where, request_handler handler,
+                                refusal_formatter format_refusal = {});
   lone_port(lone_port&& other) noexcept;
   lone_port& operator=(lone_port&& other) noexcept;
   ~lone_port();

@@ -17,9 +17,11 @@ namespace asio = boost::asio;
 
 class server::impl {
 public:
-  impl(server_limits limits, request_handler handler, tunnel_handler on_tunnel)
-    : of_{std::make_shared<server_context>(
-      server_context{limits, std::move(handler), std::move(on_tunnel), thread_.io()})} {}
+  impl(server_limits limits, request_handler handler, tunnel_handler on_tunnel,
+       refusal_formatter format_refusal)
+    : of_{std::make_shared<server_context>(server_context{
+      limits, std::move(handler), std::move(on_tunnel), thread_.io(), std::move(format_refusal)})} {
+  }
 
   ~impl() {
     close();
@@ -135,8 +137,10 @@ private:
   bool is_closed_ = false;
 };
 
-server::server(server_limits limits, request_handler handler, tunnel_handler on_tunnel)
-  : impl_{std::make_unique<impl>(limits, std::move(handler), std::move(on_tunnel))} {}
+server::server(server_limits limits, request_handler handler, tunnel_handler on_tunnel,
+               refusal_formatter format_refusal)
+  : impl_{std::make_unique<impl>(limits, std::move(handler), std::move(on_tunnel),
+                                 std::move(format_refusal))} {}
 server::~server() = default;
 
 result<endpoint> server::listen(const endpoint& where) { return impl_->listen(where); }

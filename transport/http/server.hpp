@@ -30,7 +30,8 @@ using tunnel_handler = std::function<void(transport::stream)>;
 class server {
 public:
   /// Without `on_tunnel` there are no WebSockets.
-  server(server_limits limits, request_handler handler, tunnel_handler on_tunnel = {});
+  server(server_limits limits, request_handler handler, tunnel_handler on_tunnel = {},
+         refusal_formatter format_refusal = {});
   /// Closes all connections. Waits for a handler that runs.
   ~server();
   server(const server&) = delete;

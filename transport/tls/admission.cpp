@@ -22,4 +22,8 @@ result<void> admit_client(const credentials* own, const session* with) {
   return with != nullptr ? with->peer().allows_client() : admit_plain(own);
 }
 
+result<void> admit_frames(const credentials* own, const session* with) {
+  return own != nullptr && with != nullptr ? own->check_frames_of(with->peer()) : result<void>{};
+}
+
 } // namespace caucus::tls

@@ -11,4 +11,7 @@ result<void> admit_node(const credentials* own, const session* with, node_id who
 /// The same of programs without a node.
 result<void> admit_client(const credentials* own, const session* with);
 
+/// Whether an accepted connection may send frames. The verdict may change while it is open.
+result<void> admit_frames(const credentials* own, const session* with);
+
 } // namespace caucus::tls

@@ -18,24 +18,6 @@ constexpr size_t unsent_records_bytes_max = 2 * encrypted_batch_bytes;
 /// An idle connection keeps a buffer of at most this size.
 constexpr size_t kept_records_bytes = size_t{2} << 10;
 
-/// The last common name of the subject, as in Go, with any zero bytes that it contains.
-std::string common_name_in(const X509* certificate) {
-  const auto* subject = X509_get_subject_name(certificate);
-  int last = -1;
-  for (int at = -1; (at = X509_NAME_get_index_by_NID(subject, NID_commonName, at)) >= 0;)
-    last = at;
-  if (last < 0)
-    return {};
-  unsigned char* text = nullptr;
-  const int size =
-    ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, last)));
-  if (size < 0)
-    return {};
-  std::string name{reinterpret_cast<const char*>(text), static_cast<size_t>(size)};
-  OPENSSL_free(text);
-  return name;
-}
-
 } // namespace
 
 channel::channel(ssl_ptr ssl, transport::ground over, const options& how)

@@ -92,7 +92,8 @@ void credentials::look(time_point now) {
 credentials::traces credentials::look_at_files() const {
   traces all{};
   auto* into = all.data();
-  for (const auto* path : {&files_.certificate, &files_.key, &files_.authorities}) {
+  for (const auto* path :
+       {&files_.certificate, &files_.key, &files_.authorities, &files_.revocation_lists}) {
     struct stat x {};
     if (::stat(path->c_str(), &x) == 0)
       *into = {static_cast<int64_t>(x.st_ino),
@@ -136,8 +137,9 @@ void credentials::read(const traces& now) {
 
 void credentials::report_revocation_lists() const {
   if (const auto lists = current()->authorities().revocation_lists(); lists > 0)
-    report_(
-      {false, "revocation lists in tls-ca " + files_.authorities + ": " + std::to_string(lists)});
+    report_({false, "revocation lists in tls-ca " + files_.authorities
+                      + (files_.revocation_lists.empty() ? "" : " and " + files_.revocation_lists)
+                      + ": " + std::to_string(lists)});
 }
 
 void credentials::warn_of_end(time_point now) {

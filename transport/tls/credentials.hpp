@@ -1,6 +1,7 @@
 #pragma once
 
 #include "transport/tls/identity.hpp"
+#include "transport/tls/peer_certificate.hpp"
 
 #include <array>
 #include <functional>
@@ -48,6 +49,12 @@ public:
   /// used.
   void expect(expected_node self);
 
+  /// A further condition for those who have connected to send frames. Set it before the port opens.
+  using frames_check = std::function<result<void>(const peer_certificate&)>;
+  void set_frames_check(frames_check check) { frames_check_ = std::move(check); }
+  [[nodiscard]] result<void> check_frames_of(const peer_certificate& shown) const {
+    return frames_check_ ? frames_check_(shown) : result<void>{};
+  }
   /// Reports a warning to the operator.
   void warn(const std::string& what) const { report_({true, what}); }
 
@@ -58,7 +65,7 @@ public:
 private:
   /// Changes whenever the file is written or replaced. All 0 if the file is missing.
   using trace = std::array<int64_t, 6>;
-  using traces = std::array<trace, 3>;
+  using traces = std::array<trace, 4>;
 
   credentials(identity_files files, bool is_optional, reporter report)
     : files_{std::move(files)}, is_optional_{is_optional}, report_{std::move(report)} {}
@@ -71,6 +78,7 @@ private:
   const identity_files files_;
   const bool is_optional_;
   const reporter report_;
+  frames_check frames_check_;
 
   mutable std::mutex mutex_;
   identity_ptr current_;

@@ -38,6 +38,7 @@ context_ptr make_context() {
   // Other groups cost a server several times as much, and the client would choose.
   SSL_CTX_set1_groups_list(x.get(), "X25519:P-256");
   SSL_CTX_set_verify(x.get(), SSL_VERIFY_PEER, go_on);
+  SSL_CTX_set_purpose(x.get(), X509_PURPOSE_ANY); // `peer_certificate` checks the purpose.
   return x;
 }
 
@@ -73,19 +74,27 @@ system_clock::time_point end_of(const trust& authorities, const chain& shown, co
   }
 }
 
-result<std::shared_ptr<const trust>> read_trust(const std::string& path) {
-  const auto file = pem_file::read("tls-ca", path);
+result<std::shared_ptr<const trust>> read_trust(const identity_files& from) {
+  const auto file = pem_file::read("tls-ca", from.authorities, pem_file::list_bytes_max);
   if (!file)
     return file.reason();
   auto lists = file->revocation_lists();
   if (!lists)
     return lists.reason();
+  auto name = file->name();
+  if (!from.revocation_lists.empty()) {
+    auto more = pem_file::read_revocation_lists("peer-crl-file", from.revocation_lists);
+    if (!more)
+      return more.reason();
+    std::ranges::move(*more, std::back_inserter(*lists));
+    name += " or peer-crl-file " + from.revocation_lists;
+  }
   const auto trusted = file->certificates();
   if (!trusted)
     return trusted.reason();
   auto judge = std::make_shared<const trust>(*trusted, *std::move(lists));
   if (const auto& issuer = judge->issuer_of_unsound_list(); !issuer.empty())
-    return unfit(file->name() + " has a revocation list that its authority '" + issuer
+    return unfit(name + " has a revocation list that its authority '" + issuer
                  + "' hasn't signed: it is damaged, or of a former authority");
   return judge;
 }
@@ -104,7 +113,7 @@ result<identity_ptr> identity::read(const identity_files& from, const identity* 
   const std::shared_ptr<identity> x{new identity};
   x->files_ = from;
   x->context_ = make_context();
-  const auto judge = read_trust(from.authorities);
+  const auto judge = read_trust(from);
   if (!judge)
     return judge.reason();
   x->authorities_ = *judge;
@@ -148,8 +157,10 @@ result<identity_ptr> identity::read(const identity_files& from, const identity* 
 result<void> identity::check_replaces(const identity& old,
                                       const std::optional<expected_node>& node) const {
   const auto name = "tls-cert " + files_.certificate;
-  const peer_certificate before{old.own_chain().leaf(), name, files_.requires_role};
-  const peer_certificate now{own_chain().leaf(), name, files_.requires_role};
+  peer_certificate before{old.own_chain().leaf(), name, files_.requires_role};
+  peer_certificate now{own_chain().leaf(), name, files_.requires_role};
+  before.check_allowed(files_);
+  now.check_allowed(files_);
   const auto fits = [&node](const peer_certificate& x) {
     return node ? x.allows_node(node->id) : x.allows_client();
   };

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 struct ssl_ctx_st;
 
@@ -19,6 +20,11 @@ struct identity_files {
   std::string key;           ///< `tls-key`
   std::string authorities;   ///< `tls-ca`: the trusted authorities.
   bool requires_role = true; ///< If false, a certificate that names no role counts as a node's.
+  std::string revocation_lists{}; ///< A file with lists besides those in `authorities`.
+  /// If these aren't empty, the other side's certificate must have one of the common names, or be
+  /// valid for one of the hosts.
+  std::vector<std::string> allowed_names{};
+  std::vector<std::string> allowed_hosts{};
 
   friend bool operator==(const identity_files&, const identity_files&) = default;
 };

@@ -65,4 +65,38 @@ std::string address_in(const ASN1_STRING* x) {
   return text.data();
 }
 
+std::string common_name_in(const X509* certificate) {
+  const auto* subject = X509_get_subject_name(certificate);
+  int last = -1;
+  for (int at = -1; (at = X509_NAME_get_index_by_NID(subject, NID_commonName, at)) >= 0;)
+    last = at;
+  if (last < 0)
+    return {};
+  unsigned char* text = nullptr;
+  const int size =
+    ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, last)));
+  if (size < 0)
+    return {};
+  std::string name{reinterpret_cast<const char*>(text), static_cast<size_t>(size)};
+  OPENSSL_free(text);
+  return name;
+}
+
+bool is_certified_for_host(X509* certificate, const std::string& host) {
+  const auto has = [certificate](const std::string& name, unsigned flags) {
+    return X509_check_host(certificate, name.data(), name.size(),
+                           X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | flags, nullptr)
+           == 1;
+  };
+  // OpenSSL's wildcards match no name with an underscore, which containers often have.
+  const bool needs_own_wildcard =
+    host.find('_') != host.npos && std::ranges::count(host, '.') >= 2 && host.front() != '.';
+  const bool is_named =
+    X509_check_ip_asc(certificate, host.c_str(), 0) == 1
+    || has(host, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS)
+    || (needs_own_wildcard && has("*" + host.substr(host.find('.')), X509_CHECK_FLAG_NO_WILDCARDS));
+  ERR_clear_error();
+  return is_named;
+}
+
 } // namespace caucus::tls

@@ -44,6 +44,10 @@ std::chrono::system_clock::time_point to_time_point(const ASN1_TIME* x);
 /// `CN=node 1`.
 std::string subject_of(const X509* x);
 std::string issuer_of(const X509* x);
+/// The last common name of the subject, which is the one that Go takes. Empty if there is none.
+std::string common_name_in(const X509* certificate);
+/// Whether an alternative name matches this host name or IP address.
+bool is_certified_for_host(X509* certificate, const std::string& host);
 std::string to_string(const ASN1_TIME* x);
 /// An alternative name of type IP address.
 std::string address_in(const ASN1_STRING* x);

@@ -54,6 +54,12 @@ peer_certificate::peer_certificate(const ssl_st* of, const identity_files& files
     reject(static_cast<int>(code), files.authorities);
   else
     verified_ = std::make_shared<const chain>(chain::of(SSL_get0_verified_chain(of)));
+  if (verified_
+      && !verified_->serves(SSL_is_server(of) == 1 ? X509_PURPOSE_SSL_CLIENT
+                                                   : X509_PURPOSE_SSL_SERVER))
+    reject(X509_V_ERR_INVALID_PURPOSE, files.authorities);
+  if (verified_)
+    check_allowed(files);
   read_holders(files.requires_role);
 }
 
@@ -67,6 +73,20 @@ void peer_certificate::reject(int code, const std::string& authorities) {
   verified_ = nullptr;
 }
 
+void peer_certificate::check_allowed(const identity_files& files) {
+  const auto is_certified = [this](const std::string& host) {
+    return is_certified_for_host(shown_.get(), host);
+  };
+  if (!files.allowed_names.empty()
+      && std::ranges::count(files.allowed_names, common_name_in(shown_.get())) == 0)
+    fault_ = refused(name_ + " has a common name that isn't in peer-cert-allowed-cn");
+  else if (!files.allowed_hosts.empty() && std::ranges::none_of(files.allowed_hosts, is_certified))
+    fault_ =
+      refused(name_ + " is for " + list_hosts() + ", which isn't in peer-cert-allowed-hostname");
+  if (fault_.code != errc::none)
+    verified_ = nullptr;
+}
+
 error peer_certificate::refusal(int code, const std::string& authorities) const {
   return refused(name_ + " " + describe_fault(code, shown_.get(), authorities));
 }
@@ -77,6 +97,7 @@ void peer_certificate::read_holders(bool requires_role) {
     if (const auto* x = sk_GENERAL_NAME_value(names.get(), i); x->type == GEN_URI)
       if (const auto who = parse_holder(text_of(x->d.uniformResourceIdentifier)))
         holders_.push_back(*who);
+  has_own_role_ = !holders_.empty();
   if (holders_.empty() && !requires_role)
     holders_.push_back({holder::role::node, {}});
 }
@@ -116,24 +137,10 @@ result<void> peer_certificate::allows_host(std::string host) const {
     host.erase(zone);
   if (host.ends_with('.'))
     host.pop_back();
-  if (X509_check_ip_asc(shown_.get(), host.c_str(), 0) == 1 || names_host(host))
+  if (is_certified_for_host(shown_.get(), host))
     return {};
   return refused(name_ + " is for " + list_hosts() + ", not for " + host
                  + ", which was dialled: name that host in it as well");
-}
-
-bool peer_certificate::names_host(const std::string& host) const {
-  const auto has = [this](const std::string& name, unsigned flags) {
-    return X509_check_host(shown_.get(), name.data(), name.size(),
-                           X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | flags, nullptr)
-           == 1;
-  };
-  if (has(host, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
-    return true;
-  // OpenSSL's wildcards match no name with an underscore, which containers often have.
-  return host.find('_') != host.npos && std::count(host.begin(), host.end(), '.') >= 2
-         && host.front() != '.'
-         && has("*" + host.substr(host.find('.')), X509_CHECK_FLAG_NO_WILDCARDS);
 }
 
 std::string peer_certificate::list_hosts() const {

@@ -28,6 +28,8 @@ public:
   [[nodiscard]] const chain* verified() const noexcept { return verified_.get(); }
   /// Rejects the certificate for all purposes. `code` is OpenSSL's.
   void reject(int code, const std::string& authorities);
+  /// Rejects the certificate unless it has one of the allowed names or hosts, if there are any.
+  void check_allowed(const identity_files& files);
   /// The error for a certificate with this fault.
   [[nodiscard]] error refusal(int code, const std::string& authorities) const;
 
@@ -37,12 +39,16 @@ public:
   [[nodiscard]] result<void> allows_client() const;
   /// Whether it is valid, and gives the role `caller`: exposed messages over HTTP.
   [[nodiscard]] bool names_caller() const;
+  /// Whether it names a role itself, as the certificates of `caucus cert` do.
+  [[nodiscard]] bool has_own_role() const noexcept { return has_own_role_; }
+  /// What messages call it.
+  [[nodiscard]] const std::string& name() const noexcept { return name_; }
   /// Whether it names the host that was dialled, by name or address.
   [[nodiscard]] result<void> allows_host(std::string host) const;
 
 private:
   void read_holders(bool requires_role);
-  [[nodiscard]] bool names_host(const std::string& host) const;
+
   [[nodiscard]] std::string list_hosts() const;
 
   std::shared_ptr<x509_st> shown_;
@@ -50,6 +56,7 @@ private:
   error fault_; ///< Why the certificate is rejected.
   std::string name_;
   std::vector<holder> holders_;
+  bool has_own_role_ = false;
 };
 
 } // namespace caucus::tls

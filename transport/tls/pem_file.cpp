@@ -13,8 +13,8 @@ namespace caucus::tls {
 
 namespace {
 
-constexpr uintmax_t file_bytes_max = uintmax_t{1} << 20;
 constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
+constexpr char der_mark = '\x30';
 constexpr std::string_view begin_mark = "-----BEGIN ";
 constexpr std::string_view list_mark = "X509 CRL-----"; ///< In a list's first and last line.
 
@@ -34,14 +34,15 @@ std::string guess(const std::string& text) {
     return "is empty";
   if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
     return "is saved as UTF-16: save it as plain text (UTF-8)";
-  if (text.front() == '\x30')
+  if (text.front() == der_mark)
     return "is binary (DER or PKCS #12): convert it to PEM with openssl";
   return "has no line '-----BEGIN …': it must be a PEM file";
 }
 
 } // namespace
 
-result<pem_file> pem_file::read(std::string_view option, const std::string& path) {
+result<pem_file> pem_file::read_bytes(std::string_view option, const std::string& path,
+                                      size_t bytes_max) {
   pem_file x;
   x.name_ = std::string{option} + " " + path;
   std::error_code failed;
@@ -49,19 +50,49 @@ result<pem_file> pem_file::read(std::string_view option, const std::string& path
   if (!failed && !std::filesystem::is_regular_file(status))
     return error{errc::invalid_option, x.name_ + " is no regular file"};
   const auto size = failed ? 0 : std::filesystem::file_size(path, failed);
-  if (!failed && size > file_bytes_max)
-    return error{errc::invalid_option, x.name_ + " is larger than certificates or keys are"};
+  if (!failed && size > bytes_max)
+    return error{errc::invalid_option, x.name_ + " is larger than the limit of "
+                                         + std::to_string(bytes_max >> 20) + " MiB"};
   errno = 0;
   std::ifstream from{path, std::ios::binary};
   std::ostringstream all;
   if (!from || (size > 0 && !(all << from.rdbuf())))
     return error{errc::invalid_option, x.name_ + " can't be read: " + std::strerror(errno)};
-  x.text_ = all.str();
+  x.text_ = std::move(all).str();
   if (x.text_.starts_with(utf8_mark))
     x.text_.erase(0, utf8_mark.size());
-  if (x.text_.find(begin_mark) == std::string::npos)
-    return error{errc::invalid_option, x.name_ + " " + guess(x.text_)};
   return x;
+}
+
+result<pem_file> pem_file::read(std::string_view option, const std::string& path,
+                                size_t bytes_max) {
+  auto file = read_bytes(option, path, bytes_max);
+  if (file && file->text_.find(begin_mark) == std::string::npos)
+    return error{errc::invalid_option, file->name_ + " " + guess(file->text_)};
+  return file;
+}
+
+result<std::vector<crl_ptr>> pem_file::read_revocation_lists(std::string_view option,
+                                                             const std::string& path) {
+  const auto file = read_bytes(option, path, list_bytes_max);
+  if (!file)
+    return file.reason();
+  if (file->text_.find(begin_mark) != std::string::npos) {
+    auto lists = file->revocation_lists();
+    if (lists && lists->empty())
+      return error{errc::invalid_option, file->name_ + " has no revocation list"};
+    return lists;
+  }
+  if (!file->text_.starts_with(der_mark))
+    return error{errc::invalid_option, file->name_ + " " + guess(file->text_)};
+  std::vector<crl_ptr> lists;
+  const auto trailing_blanks = file->text_.size() - file->text_.find_last_not_of(" \r\n") - 1;
+  for (const auto from = file->open(); BIO_ctrl_pending(from.get()) > trailing_blanks;)
+    if (!lists.emplace_back(d2i_X509_CRL_bio(from.get(), nullptr)))
+      return error{errc::invalid_option, file->name_
+                                           + " has a damaged or unfinished revocation list ("
+                                           + take_openssl_error() + ")"};
+  return lists;
 }
 
 bio_ptr pem_file::open() const {

@@ -13,7 +13,15 @@ namespace caucus::tls {
 /// Windows' ends of lines, with text around the PEM blocks. Errors name option and file.
 class pem_file {
 public:
-  static result<pem_file> read(std::string_view option, const std::string& path);
+  static constexpr size_t certificate_bytes_max = size_t{1} << 20;
+  /// For files that may hold revocation lists. This is about five million entries.
+  static constexpr size_t list_bytes_max = size_t{256} << 20;
+
+  static result<pem_file> read(std::string_view option, const std::string& path,
+                               size_t bytes_max = certificate_bytes_max);
+  /// Reads a file with at least one revocation list, as PEM or in the binary form (DER).
+  static result<std::vector<crl_ptr>> read_revocation_lists(std::string_view option,
+                                                            const std::string& path);
 
   /// All certificates of the file. Fails if there is none.
   [[nodiscard]] result<std::vector<x509_ptr>> certificates() const;
@@ -25,6 +33,8 @@ public:
   [[nodiscard]] const std::string& name() const noexcept { return name_; }
 
 private:
+  static result<pem_file> read_bytes(std::string_view option, const std::string& path,
+                                     size_t bytes_max);
   [[nodiscard]] bio_ptr open() const;
 
   std::string name_;

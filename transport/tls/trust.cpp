@@ -42,6 +42,15 @@ std::chrono::system_clock::time_point chain::valid_until() const {
   return until;
 }
 
+bool chain::serves(int purpose) const {
+  const uint32_t wanted =
+    XKU_ANYEKU | (purpose == X509_PURPOSE_SSL_SERVER ? XKU_SSL_SERVER : XKU_SSL_CLIENT);
+  // A certificate without the extension has all bits.
+  return std::ranges::all_of(certificates, [wanted](const x509_ptr& x) {
+    return (X509_get_extended_key_usage(x.get()) & wanted) != 0;
+  });
+}
+
 trust::trust(const std::vector<x509_ptr>& authorities, std::vector<crl_ptr> revocation_lists)
   : store_{X509_STORE_new()}, revocation_lists_{std::move(revocation_lists)} {
   if (!store_)
@@ -80,8 +89,8 @@ trust::verification trust::verify(const chain& shown, std::optional<time_point> 
     X509_STORE_CTX_set_time(context.get(), 0, std::chrono::system_clock::to_time_t(*at));
   else
     X509_STORE_CTX_set_flags(context.get(), X509_V_FLAG_NO_CHECK_TIME);
-  if (purpose != 0)
-    X509_STORE_CTX_set_purpose(context.get(), purpose);
+  // A new context has no security level. Level 1 refuses MD5, SHA-1 and RSA below 1,024 bits.
+  X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(context.get()), 1);
   const bool is_sound = X509_verify_cert(context.get()) == 1;
   ERR_clear_error();
   if (!is_sound) {
@@ -89,6 +98,8 @@ trust::verification trust::verify(const chain& shown, std::optional<time_point> 
     return {code == X509_V_OK ? X509_V_ERR_UNSPECIFIED : code, {}};
   }
   auto used = chain::of(X509_STORE_CTX_get0_chain(context.get()));
+  if (purpose != 0 && !used.serves(purpose))
+    return {X509_V_ERR_INVALID_PURPOSE, {}};
   const auto code = has_revoked(used) ? X509_V_ERR_CERT_REVOKED : X509_V_OK;
   return {code, std::move(used)};
 }

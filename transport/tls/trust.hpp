@@ -15,6 +15,10 @@ struct chain {
   [[nodiscard]] X509* leaf() const { return certificates.front().get(); }
   /// When the first of them expires.
   [[nodiscard]] std::chrono::system_clock::time_point valid_until() const;
+  /// Whether the extended key usages allow `X509_PURPOSE_SSL_CLIENT` or `X509_PURPOSE_SSL_SERVER`.
+  /// Like Go and unlike OpenSSL, this counts `anyExtendedKeyUsage` and ignores the leaf's key
+  /// usage.
+  [[nodiscard]] bool serves(int purpose) const;
 };
 
 /// What `tls-ca` says: which authorities are trusted, and which certificates they have revoked.
@@ -39,7 +43,7 @@ public:
     int code = X509_V_OK; ///< OpenSSL's.
     chain used;           ///< If it is `X509_V_OK` or `X509_V_ERR_CERT_REVOKED`.
   };
-  /// Without `at`, periods of validity don't count. `purpose` is OpenSSL's; 0: any.
+  /// Without `at`, periods of validity don't count. `purpose` is that of `chain::serves`; 0: any.
   [[nodiscard]] verification verify(const chain& shown, std::optional<time_point> at,
                                     int purpose = 0) const;
   /// Unlike OpenSSL's own check, this needs no list from every authority, and a list that is

@@ -21,9 +21,11 @@ std::string describe_fault(int code, const X509* certificate, const std::string&
       return "was issued by '" + issuer_of(certificate) + "', which is no authority in tls-ca "
              + authorities;
     case X509_V_ERR_CERT_REVOKED:
-      return "or its authority is revoked, by a list in tls-ca " + authorities;
+      return "or its authority is revoked, by a list for tls-ca " + authorities;
     case X509_V_ERR_INVALID_PURPOSE:
       return "isn't for both servers and clients (extended key usage), as Caucus needs it";
+    case X509_V_ERR_CA_MD_TOO_WEAK:
+      return "or its chain is signed with MD5 or SHA-1: issue it again with SHA-256";
     default: return std::string{"isn't accepted: "} + X509_verify_cert_error_string(code);
   }
 }

@@ -48,9 +48,7 @@ std::string node_checks::fault_of_groups() const {
 /// A certificate problem never fails a check: the certificates of all nodes often expire together,
 /// and existing connections keep working.
 std::string node_checks::certificate_warning() const {
-  const auto certificate =
-    node_.peers.links ? node_.peers.links->certificate_state() : std::nullopt;
-  return certificate ? to_single_line(certificate->warning()) : "";
+  return to_single_line(node_.security_state().warning());
 }
 
 std::vector<node_checks::check> node_checks::run_checks(probe kind) const {

@@ -27,10 +27,9 @@ http::response to_response(const stop_request& request, const stop_advice& advic
 stop_request describe_stop(const node_view& node, const std::string& zone) {
   stop_request request{
     .node = node.options.id, .now_ms = node.context.wall_clock_ms(), .zone = zone};
-  if (const auto certificate = node.peers.links->certificate_state()) {
-    request.certificate_warning = certificate->warning();
-    request.has_usable_certificate = certificate->allows_restart();
-  }
+  const auto security = node.security_state();
+  request.certificate_warning = security.warning();
+  request.has_usable_certificate = security.allows_restart();
   return request;
 }
 

@@ -130,6 +130,9 @@ void metrics_page::write_node(metrics_writer& out, bool is_ready) const {
   out.add_seconds({}, unix_seconds(started_));
   out.write("caucus_node_ready", gauge, "1: the node can serve clients, as /readyz says.",
             is_ready ? 1 : 0);
+  out.write("caucus_security_files_usable", gauge,
+            "0: a file with certificates, keys, revocations or tokens can't be loaded again.",
+            node_.security_state().files_problem.empty() ? 1 : 0);
   if (const auto certificate = node_.peers.links->certificate_state()) {
     out.begin("caucus_certificate_expiry_timestamp_seconds", gauge,
               "When the node's certificate ends, since 1970.");

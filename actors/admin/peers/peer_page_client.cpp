@@ -1,6 +1,7 @@
 #include "actors/admin/peers/peer_page_client.hpp"
 
 #include "actors/admin/peers/peer_page_connection.hpp"
+#include "caucus/peer_client.hpp"
 
 #include <algorithm>
 
@@ -88,14 +89,14 @@ result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(no
   auto& places = known->places;
   const auto first = places.begin() + static_cast<ptrdiff_t>(skipped_[peer] % places.size());
   std::rotate(places.begin(), first, places.end());
-  link = std::make_shared<peer_page_connection>(peer_page_connection::setup{
-    .peer = peer,
-    .known = *std::move(known),
-    .dialler = dialler_,
-    .gate = gate_,
-    .certificate = {options.tls_cert, options.tls_key, options.tls_ca, options.tls_requires_role},
-    .is_tls_optional = options.tls_optional,
-    .protocol = options.peer_transport});
+  link = std::make_shared<peer_page_connection>(
+    peer_page_connection::setup{.peer = peer,
+                                .known = *std::move(known),
+                                .dialler = dialler_,
+                                .gate = gate_,
+                                .certificate = tls_files_of(options),
+                                .is_tls_optional = options.tls_optional,
+                                .protocol = options.peer_transport});
   return link;
 }
 

@@ -3,6 +3,7 @@
 #include "actors/admin/health/health_report.hpp"
 #include "actors/cluster/health/sentences.hpp"
 #include "actors/peers/clock_errors.hpp"
+#include "caucus/port_policy.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -120,6 +121,7 @@ node_report node_report::of(const node_view& node, const node_checks& checks, in
   warn_of_second_cluster(node, report.warnings);
   warn_of_clocks(node, report.warnings);
   warn_of_actors(node, report.warnings);
+  report.is_restricted = node.options.port_policy && node.options.port_policy->is_restricted();
   if (node.health)
     report.verdicts = node.health->summarize();
   report.nodes.emplace(report.node, peer{report.address, true, started_ms, report.health});
@@ -161,6 +163,7 @@ std::string node_report::to_json() const {
     {"state", health.state},
     {"problems", health.problems},
     {"warnings", warnings},
+    {"is_restricted", is_restricted},
     {"nodes", std::move(rows)},
     {"groups",
      {{"open", groups.open},

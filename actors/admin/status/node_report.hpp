@@ -42,6 +42,7 @@ struct node_report {
   condition health{};
   std::map<node_id, peer> nodes{};     ///< Includes this node.
   std::vector<std::string> warnings{}; ///< Dangers that don't keep any node from serving.
+  bool is_restricted = false;          ///< See `port_policy`.
   group_counts groups{};
   uint64_t disk_free_bytes = 0;
   uint64_t disk_size_bytes = 0;

@@ -5,6 +5,7 @@
 #include "actors/gateway/paths.hpp"
 #include "actors/gateway/responses.hpp"
 #include "actors/node/options/access_options.hpp"
+#include "caucus/port_policy.hpp"
 #include "transport/http/channel.hpp"
 #include "transport/http/media_type.hpp"
 
@@ -20,7 +21,7 @@ constexpr auto token_cookie = "caucus_token";
 access_role role_needed_for(std::string_view path) {
   if (path == "/livez" || path == "/readyz")
     return access_role::anonymous;
-  if (path.starts_with(gateway::actors_root) || path == gateway::openapi_path)
+  if (gateway::is_for_callers(path))
     return access_role::caller;
   return access_role::full;
 }
@@ -40,12 +41,27 @@ http::response access_refusal(unsigned status, const char* code, const std::stri
   return answer;
 }
 
+void allow_origin(std::string_view origin, admitted_exchange::header_list& headers) {
+  headers.emplace_back("Access-Control-Allow-Origin", origin);
+  if (origin != "*")
+    headers.emplace_back("Access-Control-Allow-Credentials", "true");
+  headers.emplace_back("Access-Control-Expose-Headers", "Idempotent-Replayed, Retry-After");
+}
+
+/// Explains why a browser may have sent no cookie with a subscription. Otherwise empty.
+std::string cookie_hint(const http::exchange& x) {
+  return gateway::is_subscription(x) && x.header("Sec-Fetch-Site") == "cross-site"
+           ? "; the cookie caucus_token needs a page and a node that share a parent domain"
+           : "";
+}
+
 http::response preflight_answer() {
-  return {.type = "",
-          .headers = {{"Access-Control-Allow-Methods", "GET, HEAD, POST"},
-                      {"Access-Control-Allow-Headers",
-                       "Authorization, Content-Type, Idempotency-Key, Last-Event-ID"},
-                      {"Access-Control-Max-Age", "600"}}};
+  return {
+    .type = "",
+    .headers = {{"Access-Control-Allow-Methods", "GET, HEAD, POST"},
+                {"Access-Control-Allow-Headers",
+                 "Authorization, Cache-Control, Content-Type, Idempotency-Key, Last-Event-ID"},
+                {"Access-Control-Max-Age", "600"}}};
 }
 
 } // namespace
@@ -62,13 +78,14 @@ struct access_gate::verdict {
 };
 
 result<std::shared_ptr<access_gate>> access_gate::open(const node_options& options,
-                                                       std::shared_ptr<logger> log) {
+                                                       std::shared_ptr<logger> log,
+                                                       token_store::problem_handler on_problem) {
   if (options.tokens_file.empty())
     return std::make_shared<access_gate>(options, nullptr);
   auto tokens = token_store::open(options.tokens_file, std::move(log));
   if (!tokens)
     return tokens.reason();
-  (*tokens)->watch();
+  (*tokens)->watch(std::move(on_problem));
   return std::make_shared<access_gate>(options, *std::move(tokens));
 }
 
@@ -81,9 +98,40 @@ access_gate::access_gate(node_options options, std::shared_ptr<token_store> toke
 
 http::request_handler access_gate::guard(http::request_handler serve) const {
   return [self = shared_from_this(), serve = std::move(serve)](const http::exchange_ptr& x) {
-    if (auto admitted = self->admit(x))
-      serve(std::move(admitted));
+    auto admitted = self->admit(x);
+    if (!admitted)
+      return;
+    const auto& policy = self->options_.port_policy;
+    if (!policy)
+      return serve(std::move(admitted));
+    const auto served = std::dynamic_pointer_cast<http::served_exchange>(x);
+    const std::function<void()> proceed = [serve, admitted] { serve(admitted); };
+    policy->admit_request(admitted, served ? served->certificate() : nullptr,
+                          [served, proceed] { served ? served->resume(proceed) : proceed(); });
   };
+}
+
+http::refusal_formatter access_gate::refusal_formatter() const {
+  return std::bind_front(&access_gate::format_refusal, shared_from_this());
+}
+
+void access_gate::format_refusal(const http::refused_request& request,
+                                 http::response& refusal) const {
+  if (!gateway::is_for_callers(request.path))
+    return;
+  const auto code = refusal.status == 503   ? errc::proposal_dropped
+                    : refusal.status == 400 ? errc::malformed
+                                            : errc::proposal_too_large;
+  refusal = gateway::to_response(gateway::failure{refusal.status, std::string{to_string(code)},
+                                                  refusal.body.substr(0, refusal.body.find('\n'))});
+  if (options_.allow_origins.empty())
+    return;
+  refusal.headers.emplace_back("Vary", "Origin");
+  if (lists(request.origin))
+    allow_origin(request.origin, refusal.headers);
+  // The origin may lie beyond the limit for headers, and the refusal tells a page no secret.
+  else if (request.origin.empty() || lists("*"))
+    allow_origin("*", refusal.headers);
 }
 
 void access_gate::stop() {
@@ -160,10 +208,7 @@ bool access_gate::check_origin(const http::exchange& x, verdict& into) const {
     return false;
   into.is_cross_origin = true;
   into.is_bearer_only = !is_listed;
-  headers.emplace_back("Access-Control-Allow-Origin", is_listed ? origin : "*");
-  if (is_listed)
-    headers.emplace_back("Access-Control-Allow-Credentials", "true");
-  headers.emplace_back("Access-Control-Expose-Headers", "Idempotent-Replayed, Retry-After");
+  allow_origin(is_listed ? origin : "*", headers);
   return true;
 }
 
@@ -175,9 +220,10 @@ bool access_gate::lists(std::string_view origin) const {
 http::response access_gate::refusal_for(const http::exchange& x, const verdict& found) const {
   const auto& request = x.asked();
   if (found.role == access_role::caller)
-    return access_refusal(403, "forbidden",
-                          "the role caller reaches only /v1/actors/ and /v1/openapi.json; this "
-                          "path needs a client's certificate or an operator's token");
+    return access_refusal(
+      403, "forbidden",
+      "the role caller reaches only /v1/actors/, /v1/subscriptions and /v1/openapi.json; this "
+      "path needs a client's certificate or an operator's token");
   const std::string only_bearer =
     "a page whose origin isn't listed by name in allow-origins needs a token in the header "
     "'Authorization: Bearer TOKEN'";
@@ -199,7 +245,8 @@ http::response access_gate::refusal_for(const http::exchange& x, const verdict& 
     : found.is_bearer_only
       ? only_bearer
       : "a token is needed, in the header 'Authorization: Bearer TOKEN'"
-          + (request.refusal.empty() ? "" : ", or a valid certificate (" + request.refusal + ")"));
+          + (request.refusal.empty() ? "" : ", or a valid certificate (" + request.refusal + ")")
+          + cookie_hint(x));
   answer.headers.emplace_back("WWW-Authenticate",
                               found.has_token ? R"(Bearer realm="caucus", error="invalid_token")"
                                               : R"(Bearer realm="caucus")");

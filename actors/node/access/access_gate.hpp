@@ -12,7 +12,8 @@ class access_gate : public std::enable_shared_from_this<access_gate> {
 public:
   /// Reads the tokens, and watches their file until `stop`. Precondition: the options are valid.
   static result<std::shared_ptr<access_gate>> open(const node_options& options,
-                                                   std::shared_ptr<logger> log);
+                                                   std::shared_ptr<logger> log,
+                                                   token_store::problem_handler on_problem);
   /// `tokens` null: none are configured.
   access_gate(node_options options, std::shared_ptr<token_store> tokens);
 
@@ -20,9 +21,12 @@ public:
   /// CORS preflight. Only requests for the health checks may still have a `refusal`.
   [[nodiscard]] http::exchange_ptr admit(const http::exchange_ptr& x) const;
 
-  /// A handler for a port that passes admitted requests to `serve`. It keeps the gate alive.
+  /// A handler for a port that passes requests to `serve` if the gate and the program's
+  /// `port_policy` admit them. It keeps the gate alive.
   [[nodiscard]] http::request_handler guard(http::request_handler serve) const;
 
+  /// Gives the HTTP server's own refusals of callers the gateway's form. It keeps the gate alive.
+  [[nodiscard]] http::refusal_formatter refusal_formatter() const;
   void stop();
 
 private:
@@ -32,6 +36,7 @@ private:
   void authenticate(const http::exchange& x, verdict& into) const;
   /// For the routes of callers. False: a page of an origin that isn't allowed has sent the request.
   bool check_origin(const http::exchange& x, verdict& into) const;
+  void format_refusal(const http::refused_request& request, http::response& refusal) const;
   [[nodiscard]] bool lists(std::string_view origin) const;
   [[nodiscard]] http::response refusal_for(const http::exchange& x, const verdict& found) const;
 

@@ -32,7 +32,8 @@ access_role token_store::role_of(const http::token_digest& token) const {
   return found != roles_.end() ? found->second : access_role::anonymous;
 }
 
-void token_store::watch() {
+void token_store::watch(problem_handler on_problem) {
+  on_problem_ = std::move(on_problem);
   thread_ = std::thread{[this] {
     std::unique_lock guard{mutex_};
     while (!was_stopped_.wait_for(guard, token_reload_interval, [this] { return is_stopped_; })) {
@@ -63,7 +64,13 @@ void token_store::reload() {
   const auto fingerprint = fingerprint_of(file);
   if (std::exchange(seen_, fingerprint) != fingerprint || fingerprint == processed_)
     return;
-  if (const auto used = use(file); !used)
+  const auto used = use(file);
+  if (on_problem_)
+    on_problem_(used
+                  ? ""
+                  : "tokens-file " + path_ + " can't be used, and the previous tokens stay valid: "
+                      + used.reason().what);
+  if (!used)
     log_->warning("event=tokens_refused path=" + on_one_line(path_) + " reason=\""
                   + used.reason().what
                   + "\" action=\"correct the file; the previous tokens stay valid until then, and "

@@ -4,6 +4,7 @@
 #include "base/log.hpp"
 
 #include <condition_variable>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <thread>
@@ -23,8 +24,10 @@ public:
   /// `anonymous` if the file doesn't have this token. Never waits for the disk.
   [[nodiscard]] access_role role_of(const http::token_digest& token) const;
 
-  /// Starts a thread that calls `reload` twice a second, until `stop`.
-  void watch();
+  /// Starts a thread that calls `reload` twice a second, until `stop`. `on_problem` gets the reason
+  /// why the file can't be used, or an empty text once it can.
+  using problem_handler = std::function<void(std::string)>;
+  void watch(problem_handler on_problem);
   void stop();
   /// Reads the file. New content is used once two calls in a row have seen it, because the file may
   /// be half written. One thread at a time.
@@ -40,6 +43,7 @@ private:
   const std::shared_ptr<logger> log_;
   http::token_digest seen_{};      ///< Of the content, or the read error, at the last `reload`.
   http::token_digest processed_{}; ///< The same of the last file that was used or refused.
+  problem_handler on_problem_;
   std::thread thread_;
 
   mutable std::mutex mutex_; ///< Guards what follows.

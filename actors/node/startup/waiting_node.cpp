@@ -103,12 +103,12 @@ result<void> waiting_node::open_port() {
         system_, [this](std::string_view request, const auto& done) { done(answer(request)); });
     },
     .frame_bytes_max = node_.options.frame_bytes_max};
-  peers_.links->serve(
-    {.on_client =
-       [how](transport::client_link_ptr link) {
-         return std::make_shared<client_connection>(how, std::move(link));
-       },
-     .on_http = access_.guard([this](const http::exchange_ptr& x) { serve(x); })});
+  peers_.links->serve({.on_client =
+                         [how](transport::client_link_ptr link) {
+                           return std::make_shared<client_connection>(how, std::move(link));
+                         },
+                       .on_http = access_.guard([this](const http::exchange_ptr& x) { serve(x); }),
+                       .format_http_refusal = access_.refusal_formatter()});
   return peers_.links->start({.cluster = hash_cluster_name(node_.options.cluster)}, *this);
 }
 

@@ -3,9 +3,9 @@
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/actors/actor_address.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/caucus/text/time_format.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 
@@ -22,13 +22,13 @@ void print_summary(const json& actor) {
   int64_t undelivered = 0;
   for (const auto& queue : array_field(actor, "undelivered"))
     undelivered += int_field(queue, "count");
-  std::cout << "group: " << printable(string_field(actor, "group")) << "\nstate: "
+  std::cout << "group: " << caucus::printable(string_field(actor, "group")) << "\nstate: "
             << (bool_field(actor, "exists")
                   ? std::to_string(int_field(actor, "state_bytes")) + " bytes"
                   : "none")
             << "\npaused: "
             << (bool_field(actor, "is_paused")
-                  ? "yes, because " + printable(string_field(actor, "pause_reason"))
+                  ? "yes, because " + caucus::printable(string_field(actor, "pause_reason"))
                   : "no")
             << "\ntimers: " << int_field(actor, "timer_count")
             << "\nparked for it: " << int_field(actor, "parked")
@@ -66,7 +66,7 @@ int run_inspect(const cluster_options& options) {
   auto client = options.make_client();
   const auto response = fetch_inspection(client, actor);
   if (options.as_json) {
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
     return 0;
   }
   print_summary(response.fields);
@@ -89,13 +89,13 @@ int run_actor_control(const cluster_options& options, const std::string& verb) {
       client.post("/v1/groups/" + caucus::http::to_percent(group) + "/" + verb + "-actor",
                   {{"name", actor.name}}));
   if (options.as_json) {
-    std::cout << printable_json(options.is_dry_run ? before.text
-                                                   : fetch_inspection(client, actor).text)
+    std::cout << caucus::printable_json(options.is_dry_run ? before.text
+                                                           : fetch_inspection(client, actor).text)
               << '\n';
     return 0;
   }
   std::cout << (options.is_dry_run ? "would " + verb : verb + "d") << ' '
-            << printable(options.actor)
+            << caucus::printable(options.actor)
             << (bool_field(before.fields, "exists") ? "\n" : ", which had no state\n");
   if (options.is_dry_run)
     print_summary(before.fields);

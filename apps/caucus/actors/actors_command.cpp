@@ -3,9 +3,9 @@
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/actor_stats.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/caucus/text/time_format.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 #include <thread>
@@ -115,7 +115,7 @@ void print_totals(const json& summary) {
               << " (see actor_large in the logs)\n";
   if (summary["paused_actors"] != 0)
     std::cout << "paused actors: " << summary["paused_actors"] << " ("
-              << printable(join_with_commas(summary["paused"])) << ")\n";
+              << caucus::printable(join_with_commas(summary["paused"])) << ")\n";
 }
 
 void print_actors(const json& summary, const group_coverage& coverage) {
@@ -182,7 +182,7 @@ int run_actors(const cluster_options& options) {
   summary["busiest_shards"] = find_busiest_shards(before, now, elapsed.count());
   summary["silent_nodes"] = now.unresponsive_nodes;
   if (options.as_json)
-    std::cout << printable_json(summary.dump()) << '\n';
+    std::cout << caucus::printable_json(summary.dump()) << '\n';
   else
     print_actors(summary, coverage);
   return 0;

@@ -3,7 +3,7 @@
 #include "apps/caucus/actors/actor_address.hpp"
 #include "apps/caucus/actors/message_caller.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 #include <iostream>
@@ -73,13 +73,13 @@ nlohmann::ordered_json parse_for_printing(const std::string& text) {
 }
 
 void print_json(std::string_view text) {
-  std::cout << printable_json(text.substr(0, text.find_last_not_of("\r\n") + 1)) << '\n';
+  std::cout << caucus::printable_json(text.substr(0, text.find_last_not_of("\r\n") + 1)) << '\n';
 }
 
 void print_event(const event_reader::event& event) {
   if (event.type == "failure") {
     const auto message = string_field(json::parse(event.data, nullptr, false), "message");
-    std::cerr << "caucus: " << printable(message.empty() ? event.data : message) << '\n';
+    std::cerr << "caucus: " << caucus::printable(message.empty() ? event.data : message) << '\n';
   } else if (json::accept(event.data)) {
     print_json(event.data);
     if (!std::cout.flush())

@@ -2,9 +2,9 @@
 
 #include "apps/caucus/cluster/actor_stats.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/caucus/text/time_format.hpp"
+#include "base/printable.hpp"
 #include "transport/http/percent.hpp"
 
 #include <iostream>
@@ -25,11 +25,11 @@ node_response response_or_throw(const std::string& group, caucus::result<node_re
     return *std::move(response);
   auto reason = response.reason();
   reason.what = reason.code == caucus::errc::no_such_group
-                  ? "no node has the group '" + printable(group)
+                  ? "no node has the group '" + caucus::printable(group)
                       + "' open; caucus groups --all lists the groups"
                 : reason.code == caucus::errc::not_found
                   ? "the nodes run an older release, which has no dead letters"
-                  : "group '" + printable(group) + "': " + reason.what;
+                  : "group '" + caucus::printable(group) + "': " + reason.what;
   return value_or_throw(caucus::result<node_response>{reason});
 }
 
@@ -62,7 +62,7 @@ void for_each_dead_letter(cluster_client& client, const std::string& group, uint
 }
 
 failure no_such_letter(const cluster_options& options) {
-  return {1, "group '" + printable(options.group) + "' has no dead letter "
+  return {1, "group '" + caucus::printable(options.group) + "' has no dead letter "
                + std::to_string(options.dead_letter_id)};
 }
 
@@ -84,7 +84,8 @@ void list_dead_letters(const cluster_options& options, cluster_client& client) {
   if (has_more)
     listed.erase(dead_letters_shown);
   if (options.as_json) {
-    std::cout << printable_json(json{{"dead_letters", listed}, {"has_more", has_more}}.dump())
+    std::cout << caucus::printable_json(
+      json{{"dead_letters", listed}, {"has_more", has_more}}.dump())
               << '\n';
     return;
   }

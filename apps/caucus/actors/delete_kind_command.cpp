@@ -3,8 +3,8 @@
 #include "apps/caucus/cluster/actor_stats.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
+#include "base/printable.hpp"
 #include "transport/http/percent.hpp"
 
 #include <iostream>
@@ -68,12 +68,12 @@ int run_delete_kind(const cluster_options& options) {
                                                  + " groups are deleted; run this again. '"
                                                  + groups[done] + "': " + deleted.reason().what});
   if (options.as_json)
-    std::cout << printable_json(
+    std::cout << caucus::printable_json(
       json{{"groups", groups}, {"is_deleted", !options.is_dry_run}}.dump())
               << '\n';
   else
     std::cout << (options.is_dry_run ? "would delete" : "deleted") << " the kind "
-              << printable(kind) << ", groups: " << groups.size() << '\n';
+              << caucus::printable(kind) << ", groups: " << groups.size() << '\n';
   return 0;
 }
 

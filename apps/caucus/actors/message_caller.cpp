@@ -1,8 +1,8 @@
 #include "apps/caucus/actors/message_caller.hpp"
 
 #include "apps/caucus/command.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/shell_quote.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 
@@ -93,7 +93,7 @@ void message_caller::watch(const std::string& path,
         throw failure{1, to_string(*node) + ": " + events.reason().what};
       for (const auto& event : *events) {
         if (!event.id.empty())
-          last_id = printable(event.id);
+          last_id = caucus::printable(event.id);
         // Each new connection repeats the current result, or the reason why there is none.
         if (std::exchange(last_data, event.data) != event.data)
           on_event(event);
@@ -125,13 +125,13 @@ message_caller::attempt message_caller::read_error(blocking_request& connection,
   using enum attempt::outcome_kind;
   const auto body = connection.read_all(deadline);
   const auto fields = body ? json::parse(*body, nullptr, false) : json{};
-  attempt failed_attempt{.text = printable(string_field(fields, "message")),
+  attempt failed_attempt{.text = caucus::printable(string_field(fields, "message")),
                          .code = string_field(fields, "error")};
   if (failed_attempt.text.empty())
     failed_attempt.text =
       "the answer has status " + std::to_string(status)
       + (body && !body->empty()
-           ? ": " + printable(body->substr(0, std::min(body->find('\n'), size_t{300})))
+           ? ": " + caucus::printable(body->substr(0, std::min(body->find('\n'), size_t{300})))
            : "");
   if (status == 404 && is_unknown_path_error(fields))
     failed_attempt.text = "this node runs an older release, which doesn't serve actors over HTTP";

@@ -4,7 +4,7 @@
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/node_addresses.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 #include "transport/http/percent.hpp"
 
 #include <iostream>
@@ -66,10 +66,11 @@ void print_pending_work(cluster_client& client, const std::set<std::string>& gro
     const auto timers = int_field(stats, "timers");
     const auto paused = int_field(stats, "paused_actors");
     if (groups.contains(name) && timers + paused != 0)
-      std::cout << printable(name) << " still has timers: " << timers
+      std::cout << caucus::printable(name) << " still has timers: " << timers
                 << ", paused actors: " << paused << '\n';
     if (const auto undelivered = int_field(stats, "undelivered"); undelivered != 0)
-      std::cout << printable(name) << " still has undelivered messages: " << undelivered << '\n';
+      std::cout << caucus::printable(name) << " still has undelivered messages: " << undelivered
+                << '\n';
   }
 }
 
@@ -87,7 +88,8 @@ int run_snapshot_kind(const cluster_options& options) {
       continue;
     groups.insert(name);
     for (const auto& [node, problem] : snapshot_all_replicas(client, nodes, group)) {
-      std::cout << printable(name) << " on node " << node << ": " << printable(problem) << '\n';
+      std::cout << caucus::printable(name) << " on node " << node << ": "
+                << caucus::printable(problem) << '\n';
       ++failures;
     }
   }

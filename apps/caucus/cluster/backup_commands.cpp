@@ -4,11 +4,11 @@
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/nodes/member_address.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/shell_quote.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/serving/remove_at_signal.hpp"
 #include "apps/wal/opened_log.hpp"
+#include "base/printable.hpp"
 #include "persistence/snapshots/backup_file.hpp"
 
 #include <caucus/backup.hpp>
@@ -82,7 +82,7 @@ int run_snapshot(const cluster_options& options) {
     response = client.post_to(group.from, path, json::object());
   const auto snapshot = value_or_throw(std::move(response));
   if (options.as_json) {
-    std::cout << printable_json(snapshot.text) << '\n';
+    std::cout << caucus::printable_json(snapshot.text) << '\n';
     return 0;
   }
   terminal_table table{{"INDEX", "SIZE", "NODE"}};
@@ -133,7 +133,7 @@ int run_restore(const cluster_options& options) {
               << " whole; groups: " << summary.groups
               << ".\nStart your program once for each node, with an empty directory and the same "
                  "folder:\n\n"
-              << printable_lines(commands)
+              << caucus::printable_lines(commands)
               << "\nFrom then on start it without --restore. For other nodes or addresses, "
                  "add\n--members 1=HOST:PORT,... to this command. If your nodes have --join-at, "
                  "start them\nas ever, and run 'caucus init --restore FOLDER' instead.\n";
@@ -160,7 +160,7 @@ int run_restore(const cluster_options& options) {
        "For a new cluster, start your program once for each node, with an empty directory and the "
        "same files:"
        "\n\n"
-    << printable_lines(restore_commands(members, files))
+    << caucus::printable_lines(restore_commands(members, files))
     << "\nFrom then on start it without --restore. For other nodes or addresses, add\n"
        "--members 1=HOST:PORT,... to this command. caucus-counter and caucus-kv need 'serve' "
        "and --client, too.\n";

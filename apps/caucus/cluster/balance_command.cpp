@@ -1,6 +1,6 @@
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 
@@ -67,7 +67,7 @@ void print_other_obstacle(cluster_client& client) {
   if (!response || bool_field(response->fields, "is_paused"))
     return;
   if (const auto obstacle = string_field(response->fields, "obstacle"); !obstacle.empty())
-    std::cout << "But " << printable(obstacle) << ".\n";
+    std::cout << "But " << caucus::printable(obstacle) << ".\n";
 }
 
 } // namespace
@@ -77,7 +77,7 @@ int run_balance(const cluster_options& options) {
   if (options.pauses || options.resumes) {
     const auto response = value_or_throw(
       client.post(options.pauses ? "/v1/balance/pause" : "/v1/balance/resume", json::object()));
-    std::cout << (options.as_json ? printable_json(response.text)
+    std::cout << (options.as_json ? caucus::printable_json(response.text)
                   : options.pauses
                     ? "Balancing is paused. Moves that have begun, drains and repairs go on."
                     : "Balancing isn't paused any more.")
@@ -88,7 +88,7 @@ int run_balance(const cluster_options& options) {
   }
   const auto response = value_or_throw(client.get("/v1/balance", balance_timeout));
   if (options.as_json) {
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
     return 0;
   }
   std::cout << load_table(response.fields).text();
@@ -97,7 +97,7 @@ int run_balance(const cluster_options& options) {
   std::cout << '\n' << balance_summary(response.fields) << '\n';
   for (const auto* field : {"obstacle", "zone_risk"})
     if (const auto message = string_field(response.fields, field); !message.empty())
-      std::cout << printable(message) << '\n';
+      std::cout << caucus::printable(message) << '\n';
   return 0;
 }
 

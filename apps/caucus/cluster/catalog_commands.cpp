@@ -2,8 +2,8 @@
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 #include <thread>
@@ -69,7 +69,7 @@ std::string format_configuration(const json& configuration) {
       settings != configuration.end() && settings->is_object())
     for (const auto& [name, value] : settings->items())
       text += "\n" + name + ": " + value.dump();
-  return printable_lines(text) + '\n';
+  return caucus::printable_lines(text) + '\n';
 }
 
 json group_request_body(const cluster_options& options, const std::string& verb) {
@@ -79,13 +79,13 @@ json group_request_body(const cluster_options& options, const std::string& verb)
   if (verb == "begin" || options.is_anywhere || !options.replica_nodes.empty())
     body["nodes"] = options.replica_nodes;
   for (const auto& name : options.unset)
-    body["unset"].push_back(printable(name));
+    body["unset"].push_back(caucus::printable(name));
   for (const auto& setting : options.settings) {
     const auto equals = setting.find('=');
     if (equals == std::string::npos || equals + 1 == setting.size()
         || setting.find_first_not_of("0123456789", equals + 1) != std::string::npos)
       throw failure{2, "--set " + setting + ": expected NAME=NUMBER"};
-    body["settings"][printable(setting.substr(0, equals))] = setting.substr(equals + 1);
+    body["settings"][caucus::printable(setting.substr(0, equals))] = setting.substr(equals + 1);
   }
   return body;
 }
@@ -143,7 +143,7 @@ node_progress read_progress(const json& cluster, uint64_t id, const std::string&
       return {message, verb == "drain" ? 0 : 1};
     for (const auto* field : {"obstacle", "problem"})
       if (const auto reason = string_field(cluster, field); !reason.empty())
-        message += "\n  waits: " + printable(reason);
+        message += "\n  waits: " + caucus::printable(reason);
     return {message};
   }
   // Absence from the list doesn't prove removal: a node that hasn't read the catalog lists no
@@ -163,7 +163,7 @@ int run_nodes(const cluster_options& options) {
   auto client = options.make_client();
   const auto response = fetch_cluster_info(client);
   if (options.as_json) {
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
     return 0;
   }
   const auto& cluster = response.fields;
@@ -195,12 +195,11 @@ int run_nodes(const cluster_options& options) {
   }
   if (!table.is_empty())
     std::cout << table.text() << "\ngroups: " << int_field(cluster, "groups")
-              << ", moving: " << int_field(cluster, "moving")
-              << ", removed nodes: " << printable(join_with_commas(array_field(cluster, "removed")))
-              << '\n';
+              << ", moving: " << int_field(cluster, "moving") << ", removed nodes: "
+              << caucus::printable(join_with_commas(array_field(cluster, "removed"))) << '\n';
   for (const auto* field : {"obstacle", "problem", "unreachable", "zone_risk"})
     if (const auto reason = string_field(cluster, field); !reason.empty())
-      std::cout << printable(reason) << '\n';
+      std::cout << caucus::printable(reason) << '\n';
   return 0;
 }
 
@@ -210,7 +209,7 @@ int run_all_groups(const cluster_options& options) {
   if (array_field(cluster.fields, "nodes").empty())
     throw failure{1, string_field(cluster.fields, "problem")};
   const auto response = value_or_throw(list_catalog_groups(client, cluster.from));
-  std::cout << (options.as_json ? printable_json(response.fields.dump()) + '\n'
+  std::cout << (options.as_json ? caucus::printable_json(response.fields.dump()) + '\n'
                                 : all_groups_table(array_field(response.fields, "groups")).text());
   return 0;
 }
@@ -226,8 +225,8 @@ int run_node_operation(const cluster_options& options, const std::string& verb) 
   for (auto pause = 100ms;; pause = std::min(pause + 50ms, 2000ms)) {
     const auto progress = read_progress(response.fields, options.node, verb);
     if (std::exchange(last_printed, progress.message) != progress.message)
-      std::cout << (options.as_json ? printable_json(response.text)
-                                    : printable_lines(progress.message))
+      std::cout << (options.as_json ? caucus::printable_json(response.text)
+                                    : caucus::printable_lines(progress.message))
                 << std::endl;
     if (progress.status || options.no_wait)
       return progress.status.value_or(0);
@@ -256,14 +255,14 @@ int run_group_operation(const cluster_options& options, const std::string& verb)
     return run_delete_kind(options);
   const auto response = value_or_throw(std::move(posted));
   if (options.as_json)
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
   else if (verb == "configure")
     std::cout << format_configuration(response.fields);
   else if (string_field(response.fields, "state") == "forgotten")
     std::cout << "The catalog forgets the group, unless a node has it open. Nothing is deleted: "
                  "programs open this group themselves.\n";
   else
-    std::cout << (verb == "delete" ? "deleted " + printable(options.group) + '\n'
+    std::cout << (verb == "delete" ? "deleted " + caucus::printable(options.group) + '\n'
                                    : placement_table(json::array({response.fields})).text());
   if (verb == "begin" && string_field(response.fields, "state") == "lost")
     throw failure{1, "the group exists, and is lost (see caucus why)"};

@@ -5,7 +5,7 @@
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/message_holds.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 #include "persistence/disk/file.hpp"
 #include "persistence/disk/replace_file.hpp"
 #include "transport/http/percent.hpp"
@@ -74,7 +74,8 @@ std::optional<backup_info> fetch_group(const cluster_options& options, cluster_c
   if (is_held) // If the release fails, the group merely stays in memory.
     static_cast<void>(client.post(path + "/release", json::object()));
   if (!written)
-    throw failure{1, "the backup is incomplete: group '" + printable(string_field(group, "group"))
+    throw failure{1, "the backup is incomplete: group '"
+                       + caucus::printable(string_field(group, "group"))
                        + "': " + written.reason().what + "; it must run on a majority of the nodes "
                        + array_field(group, "nodes").dump() + ", or be deleted"
                        + (bool_field(group, "is_placed") && !options.accepts_partial
@@ -188,7 +189,7 @@ int run_cluster_backup(const cluster_options& options) {
   refuse_gaps_unless_accepted(options, gaps); // They may have been lost or deleted meanwhile.
   write_index(*folder, groups);
   std::cout << "groups: " << std::ranges::count(groups, false, &backed_up_group::is_missing)
-            << ", bytes: " << bytes << ", folder: " << printable(path) << '\n';
+            << ", bytes: " << bytes << ", folder: " << caucus::printable(path) << '\n';
   if (!gaps.empty())
     std::cout << "The backup is partial. It lacks " << format_group_names(gaps) << ".\n";
   return 0;

@@ -1,8 +1,8 @@
 #include "apps/caucus/cluster/cluster_health.hpp"
 
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/shell_quote.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
+#include "base/printable.hpp"
 
 namespace caucus_tool {
 
@@ -60,16 +60,18 @@ std::string cluster_health::describe() const {
   const auto problem = string_field(fields, "problem");
   std::string text;
   if (const auto health = of_catalog(); health == "unavailable" || health == "lost")
-    text = printable(problem.empty()
-                       ? "the catalog is " + health + ": " + explain_trouble(fields.at("catalog"))
-                       : problem)
+    text = caucus::printable(problem.empty() ? "the catalog is " + health + ": "
+                                                 + explain_trouble(fields.at("catalog"))
+                                             : problem)
            + '\n';
   else if (health == "degraded" && in_trouble == 0)
-    text = printable("the catalog is degraded: " + explain_trouble(fields.at("catalog"))) + '\n';
+    text =
+      caucus::printable("the catalog is degraded: " + explain_trouble(fields.at("catalog"))) + '\n';
   if (all == 0 && !problem.empty())
-    return (text.empty() ? printable(problem) + '\n' : text) + "this node knows of no group\n";
+    return (text.empty() ? caucus::printable(problem) + '\n' : text)
+           + "this node knows of no group\n";
   for (const auto& node : array_field(fields, "reserved_stops"))
-    text += "node " + printable(node.dump()) + " has reserved a stop\n";
+    text += "node " + caucus::printable(node.dump()) + " has reserved a stop\n";
   if (in_trouble == 0)
     return text + format_group_count(all) + ", none in trouble\n";
   text += std::to_string(in_trouble) + " of " + format_group_count(all) + " in trouble";
@@ -82,8 +84,8 @@ std::string cluster_health::describe() const {
   if (const auto more = in_trouble - std::ssize(groups); more > 0)
     text += "and " + std::to_string(more) + " more: caucus groups --trouble\n";
   if (!groups.empty())
-    text +=
-      "\nmore: caucus why " + shell_quote(printable(string_field(groups.front(), "group"))) + '\n';
+    text += "\nmore: caucus why "
+            + shell_quote(caucus::printable(string_field(groups.front(), "group"))) + '\n';
   return text;
 }
 

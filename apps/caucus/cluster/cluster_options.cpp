@@ -1,5 +1,6 @@
 #include "apps/caucus/cluster/cluster_options.hpp"
 
+#include "apps/serving/user_option.hpp"
 #include "transport/http/percent.hpp"
 
 namespace caucus_tool {
@@ -8,8 +9,14 @@ cluster_client cluster_options::make_client() const {
   auto addresses = cluster_access::parse_nodes(nodes);
   if (!addresses)
     throw failure{2, "--nodes: " + addresses.reason().what};
-  auto access = cluster_access::merge(
-    {.nodes = *std::move(addresses), .tls = tls, .token_file = token_file}, config);
+  const auto login = serving::complete_login(user);
+  if (!login && !user.empty())
+    throw failure{2, serving::user_option_usage};
+  auto access = cluster_access::merge({.nodes = *std::move(addresses),
+                                       .tls = tls,
+                                       .token_file = token_file,
+                                       .login = login.value_or("")},
+                                      config);
   if (!access)
     throw failure{2, access.reason().what};
   auto client = cluster_client::open(*std::move(access), std::chrono::milliseconds{timeout_ms});

@@ -12,6 +12,7 @@ struct cluster_options {
   std::string config;
   caucus::tls::identity_files tls;
   std::string token_file;
+  std::string user;
   uint64_t timeout_ms = 10'000;
   bool as_json = false;
 

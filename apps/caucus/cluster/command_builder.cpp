@@ -44,6 +44,11 @@ void add_connection_options_to(CLI::App& subcommand, cluster_options& options) {
                 "file with your token, in place of a certificate; with TLS it needs --tls-ca")
     ->type_name("FILE");
   subcommand
+    .add_option("--user", options.user,
+                "for caucus-kv with authentication: a user with the role root; the password may be "
+                "in CAUCUS_KV_PASSWORD instead")
+    ->type_name("NAME:PASSWORD");
+  subcommand
     .add_option("--timeout", options.timeout_ms,
                 "milliseconds until the command gives up [default "
                   + std::to_string(options.timeout_ms) + "]")

@@ -3,7 +3,7 @@
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/cluster_options.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 #include "transport/http/percent.hpp"
 
 #include <algorithm>
@@ -79,7 +79,7 @@ std::vector<std::string> list_groups_of_kind(cluster_client& client, const std::
 }
 
 failure no_such_kind(const std::string& kind) {
-  return failure{1, "the cluster has no groups of the kind '" + printable(kind)
+  return failure{1, "the cluster has no groups of the kind '" + caucus::printable(kind)
                       + "' (see caucus groups --all)"};
 }
 
@@ -98,7 +98,7 @@ std::string format_group_names(const std::set<std::string>& groups) {
   for (const auto& name : groups) {
     if (named == named_max)
       return text + " and others";
-    text += (named++ == 0 ? ": '" : ", '") + printable(name) + "'";
+    text += (named++ == 0 ? ": '" : ", '") + caucus::printable(name) + "'";
   }
   return text;
 }

@@ -1,6 +1,6 @@
 #include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -22,7 +22,7 @@ void report_missing_groups(cluster_client& client, const caucus::endpoint& node)
   const auto health = cluster_health::fetch(client, node);
   if (!health && !cluster_health::is_unsupported(health.reason()))
     std::cerr << "caucus: the backup may lack groups (see caucus status): "
-              << printable(health.reason().what) << '\n';
+              << caucus::printable(health.reason().what) << '\n';
   if (!health || health->count("lost") == 0)
     return;
   std::cerr << "caucus: the backup lacks " << format_group_count(health->count("lost"))
@@ -30,7 +30,7 @@ void report_missing_groups(cluster_client& client, const caucus::endpoint& node)
   auto unnamed = health->count("lost");
   for (const auto& group : array_field(health->fields, "groups"))
     if (string_field(group, "health") == "lost") {
-      std::cerr << "  " << printable(string_field(group, "group")) << '\n';
+      std::cerr << "  " << caucus::printable(string_field(group, "group")) << '\n';
       --unnamed;
     }
   if (unnamed > 0)
@@ -54,7 +54,7 @@ int run_init(const cluster_options& options) {
   for (;; std::this_thread::sleep_for(100ms)) {
     const auto cluster = client.get("/v1/cluster");
     if (cluster && count_active_nodes(cluster->fields) >= founders) {
-      std::cout << (options.as_json ? printable_json(cluster->text)
+      std::cout << (options.as_json ? caucus::printable_json(cluster->text)
                                     : "The cluster is founded; nodes: " + std::to_string(founders))
                 << '\n';
       if (!paths.empty())

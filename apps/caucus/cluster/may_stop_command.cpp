@@ -1,6 +1,6 @@
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 #include "transport/http/percent.hpp"
 
 #include <iostream>
@@ -36,7 +36,11 @@ result<node_response> query_node_may_stop(const cluster_options& options, cluste
   if (options.reserves) {
     auto response = client.post_without_probe(
       "/v1/may-stop/reserve", {{"milliseconds", options.reserved_seconds * 1000}}, {node});
-    if (response || response.reason().code != errc::not_found) // Otherwise its release is older.
+    // An older release has no reservations, and a store with authentication gives them only to
+    // root.
+    if (response
+        || (response.reason().code != errc::not_found
+            && (response.reason().code != errc::identity_mismatch || !options.user.empty())))
       return response;
   }
   return client.get_from(node, "/v1/may-stop", cluster_client::diagnosis_timeout);
@@ -65,8 +69,8 @@ std::optional<int> final_status(const cluster_options& options, const json& answ
 
 std::string describe_answer(const cluster_options& options, const node_response& response) {
   if (options.as_json)
-    return printable_json(response.text);
-  auto text = printable(string_field(response.fields, "why"));
+    return caucus::printable_json(response.text);
+  auto text = caucus::printable(string_field(response.fields, "why"));
   const auto status = final_status(options, response.fields);
   if (status == no_wait_helps_status)
     text += " No wait helps.";
@@ -74,9 +78,8 @@ std::string describe_answer(const cluster_options& options, const node_response&
     text += "\nThe stop is reserved for " + std::to_string(reserved_ms / 1000)
             + " s. If the node still runs then, ask again.";
   else if (status == not_reserved_status)
-    text +=
-      "\nThe stop isn't reserved: that needs feature level 11, and a catalog that outlasts the "
-      "stop. See to it that no other node stops.";
+    text += "\nThe stop isn't reserved: that needs feature level 11, a catalog that outlasts the "
+            "stop, and --user for a store with authentication. See to it that no other node stops.";
   return text;
 }
 
@@ -90,7 +93,7 @@ int cancel_reservation(const cluster_options& options) {
       "node"));
   const auto response = value_or_throw(
     client.post("/v1/nodes/" + std::to_string(node) + "/cancel-stop", json::object()));
-  std::cout << (options.as_json ? printable_json(response.text)
+  std::cout << (options.as_json ? caucus::printable_json(response.text)
                                 : "node " + std::to_string(node) + " has no reservation now")
             << '\n';
   return 0;
@@ -118,7 +121,7 @@ int run_may_stop(const cluster_options& options) {
     if (response && (status || round % rounds_per_line == 0))
       std::cout << describe_answer(options, *response) << std::endl;
     else if (round % rounds_per_line == 0)
-      std::cerr << "caucus: " << printable(response.reason().what) << '\n';
+      std::cerr << "caucus: " << caucus::printable(response.reason().what) << '\n';
     if (status || !options.waits)
       return status.value_or(1);
     std::this_thread::sleep_for(std::chrono::seconds{1});

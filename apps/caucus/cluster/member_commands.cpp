@@ -1,8 +1,8 @@
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/nodes/member_address.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/serving/patient_change.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 #include <iostream>
@@ -81,8 +81,8 @@ int run_members(const cluster_options& options) {
           from_leader && is_from_leader(from_leader->fields))
         response = *std::move(from_leader);
   if (!is_from_leader(response.fields))
-    std::cerr << "caucus: " << printable(stale_members_warning(response.fields)) << '\n';
-  std::cout << (options.as_json ? printable_json(response.text) + "\n"
+    std::cerr << "caucus: " << caucus::printable(stale_members_warning(response.fields)) << '\n';
+  std::cout << (options.as_json ? caucus::printable_json(response.text) + "\n"
                                 : format_members(response.fields));
   return 0;
 }
@@ -103,7 +103,7 @@ int run_membership_change(const cluster_options& options, const char* kind) {
       outcome = std::move(group);
   const auto response = value_or_throw(std::move(outcome));
   if (options.as_json)
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
   else
     std::cout << "configuration " << int_field(response.fields, "configuration") << '\n';
   return 0;
@@ -114,7 +114,7 @@ int run_transfer(const cluster_options& options) {
   const auto response =
     value_or_throw(client.post(options.group_path() + "/transfer", {{"to", options.node}}));
   if (options.as_json)
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
   else
     std::cout << "leader " << int_field(response.fields, "leader") << " term "
               << int_field(response.fields, "term") << '\n';
@@ -126,7 +126,7 @@ int run_step_down(const cluster_options& options) {
   const auto response =
     value_or_throw(client.post(options.group_path() + "/step-down", json::object()));
   if (options.as_json)
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
   else
     std::cout << "stepped down in term " << int_field(response.fields, "term") << '\n';
   return 0;

@@ -3,8 +3,8 @@
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/actor_stats.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "base/feature_level.hpp"
+#include "base/printable.hpp"
 
 #include <random>
 #include <thread>
@@ -89,7 +89,7 @@ json message_holds::hold_all() {
 
 bool message_holds::request_hold(const std::string& encoded, const std::string& name,
                                  const char* verb) {
-  const auto incomplete = "the backup is incomplete: group '" + printable(name) + "': ";
+  const auto incomplete = "the backup is incomplete: group '" + caucus::printable(name) + "': ";
   for (const auto deadline = clock::now() + timeout_;;
        std::this_thread::sleep_for(hold_retry_pause)) {
     const auto response = client_.post("/v1/groups/" + encoded + "/" + verb,
@@ -125,7 +125,7 @@ void message_holds::release(const json& group) {
   if (held == held_.end())
     return;
   if (!request_hold(held->first, held->second, "renew-hold"))
-    throw failure{1, "the backup is incomplete: group '" + printable(held->second)
+    throw failure{1, "the backup is incomplete: group '" + caucus::printable(held->second)
                        + "' was closed or deleted while it was copied; try again"};
   release_hold(held->first);
 }
@@ -146,7 +146,8 @@ void message_holds::check_closed(const json& listed) {
       closed.insert(string_field(group, "encoded"));
   for (const auto& group : list_current_groups(client_))
     if (closed.contains(string_field(group, "encoded")) && needs_hold(group))
-      throw failure{1, "the backup is incomplete: group '" + printable(string_field(group, "group"))
+      throw failure{1, "the backup is incomplete: group '"
+                         + caucus::printable(string_field(group, "group"))
                          + "' was opened meanwhile; try again"};
 }
 

@@ -1,7 +1,7 @@
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 
@@ -12,12 +12,12 @@ int run_why(const cluster_options& options) {
   const auto response =
     value_or_throw(client.get(options.group_path() + "/why", cluster_client::diagnosis_timeout));
   if (options.as_json) {
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
     return 0;
   }
-  std::cout << printable(string_field(response.fields, "why")) << '\n';
+  std::cout << caucus::printable(string_field(response.fields, "why")) << '\n';
   if (const auto next = string_field(response.fields, "next_step"); !next.empty())
-    std::cout << printable(next) << '\n';
+    std::cout << caucus::printable(next) << '\n';
   return 0;
 }
 
@@ -31,10 +31,11 @@ int run_log_level(const cluster_options& options) {
         node.id, client.post_to(*node.address, "/v1/log-level", {{"level", options.level}}))
                    : caucus::result<node_response>{node.address.reason()};
     if (!response) {
-      std::cerr << "caucus: node " << node.id << ": " << printable(response.reason().what) << '\n';
+      std::cerr << "caucus: node " << node.id << ": " << caucus::printable(response.reason().what)
+                << '\n';
       status = std::max(status, cluster_client::may_be_executed(response.reason().code) ? 3 : 1);
     } else if (options.as_json) {
-      std::cout << printable_json(response->text) << '\n';
+      std::cout << caucus::printable_json(response->text) << '\n';
     } else {
       table.add({std::to_string(node.id), string_field(response->fields, "level"),
                  string_field(response->fields, "was")});

@@ -1,11 +1,11 @@
 #include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/shell_quote.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/caucus/text/time_format.hpp"
 #include "apps/wal/opened_log.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 #include <iostream>
@@ -53,7 +53,7 @@ std::string status_headline(const node_response& response) {
     text += "; its disk has "
             + caucus::wal_tool::to_size(static_cast<uint64_t>(int_field(*disk, "free_bytes")))
             + " free";
-  return printable(text);
+  return caucus::printable(text);
 }
 
 terminal_table nodes_table(const json& status) {
@@ -81,9 +81,9 @@ void print_groups_of_node(cluster_client& client, const node_response& response)
     if (int_field(cluster->fields, "groups") > int_field(unhealthy.fields, "open"))
       open_groups += " on this node";
     if (const auto unreachable = string_field(cluster->fields, "unreachable"); !unreachable.empty())
-      std::cout << printable(unreachable) << '\n';
+      std::cout << caucus::printable(unreachable) << '\n';
     if (bool_field(cluster->fields, "lacks_majority"))
-      std::cout << printable(string_field(cluster->fields, "problem")) << '\n';
+      std::cout << caucus::printable(string_field(cluster->fields, "problem")) << '\n';
   }
   if (groups.empty()) {
     std::cout << open_groups << ", none in trouble\n";
@@ -97,7 +97,7 @@ void print_groups_of_node(cluster_client& client, const node_response& response)
   std::cout << (has_more ? "more than " : "") << groups.size() << " of " << open_groups
             << " in trouble:\n"
             << groups_table(groups).text() << "\nmore: caucus why "
-            << shell_quote(printable(string_field(groups.front(), "group"))) << '\n';
+            << shell_quote(caucus::printable(string_field(groups.front(), "group"))) << '\n';
 }
 
 /// Why a list of groups in trouble may be incomplete. Empty if it is complete.
@@ -107,8 +107,8 @@ std::string describe_missing_reports(const caucus::result<cluster_health>& healt
   if (health || cluster_health::is_unsupported(health.reason()))
     return "Not all nodes report their replicas, so this may miss trouble. 'caucus why GROUP' "
            "asks them.\n";
-  return "The node gave no verdicts, so this may miss trouble:\n" + printable(health.reason().what)
-         + '\n';
+  return "The node gave no verdicts, so this may miss trouble:\n"
+         + caucus::printable(health.reason().what) + '\n';
 }
 
 } // namespace
@@ -117,13 +117,13 @@ int run_status(const cluster_options& options) {
   auto client = options.make_client();
   const auto response = value_or_throw(client.get("/v1/status"));
   if (options.as_json) {
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
     return 0;
   }
   std::cout << status_headline(response) << "\n\n" << nodes_table(response.fields).text() << '\n';
   for (const auto& warning : array_field(response.fields, "warnings"))
     if (warning.is_string())
-      std::cout << "Warning: " << printable(warning.get<std::string>()) << ".\n\n";
+      std::cout << "Warning: " << caucus::printable(warning.get<std::string>()) << ".\n\n";
   const auto health = cluster_health::fetch(client, response.from);
   if (health && health->is_complete()) {
     std::cout << health->describe();
@@ -138,7 +138,7 @@ int run_groups(const cluster_options& options) {
   auto client = options.make_client();
   const auto response = value_or_throw(list_node_groups(client, options.only_unhealthy, SIZE_MAX));
   if (options.as_json)
-    std::cout << printable_json(response.fields.dump()) << '\n';
+    std::cout << caucus::printable_json(response.fields.dump()) << '\n';
   else if (const auto table = groups_table(array_field(response.fields, "groups"));
            !table.is_empty())
     std::cout << table.text();

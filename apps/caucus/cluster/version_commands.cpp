@@ -1,6 +1,6 @@
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
+#include "base/printable.hpp"
 #include "transport/http/percent.hpp"
 
 #include <iostream>
@@ -52,7 +52,7 @@ int run_kinds(const cluster_options& options) {
   auto client = options.make_client();
   const auto response = fetch_versions(client);
   if (options.as_json) {
-    std::cout << printable_json(response.text) << '\n';
+    std::cout << caucus::printable_json(response.text) << '\n';
     return 0;
   }
   terminal_table table{{"KIND", "IN FORCE", "NODES AND THEIR PROGRAMS"}};
@@ -95,8 +95,8 @@ int run_upgrade(const cluster_options& options) {
     const auto response = value_or_throw(
       client.post("/v1/versions/" + caucus::http::to_percent(kind) + "/upgrade", json::object()));
     std::cout << (options.as_json
-                    ? printable_json(response.text)
-                    : printable(kind) + ": version "
+                    ? caucus::printable_json(response.text)
+                    : caucus::printable(kind) + ": version "
                         + std::to_string(int_field(response.fields, "version")) + " is in force")
               << '\n';
   }

@@ -1,8 +1,8 @@
 #include "apps/caucus/cluster/change_tracker.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/time_format.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 #include <iostream>
@@ -22,7 +22,7 @@ void print_timestamped(const std::string& text) {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   const auto ms = std::chrono::duration_cast<milliseconds>(now).count();
   std::cout << format_clock_time(ms) << '.' << std::to_string(1000 + ms % 1000).substr(1) << "  "
-            << printable_lines(text) << std::endl;
+            << caucus::printable_lines(text) << std::endl;
 }
 
 void print_changes(const std::vector<std::string>& changes) {

@@ -14,6 +14,7 @@ struct cluster_access {
   caucus::tls::identity_files tls{}; ///< If all paths are empty, TLS isn't used.
   bool uses_default_address = false; ///< The user has configured no address.
   std::string token_file{};          ///< If empty, no token is sent.
+  std::string login{}; ///< `NAME:PASSWORD` of a user of caucus-kv. It replaces the token.
 
   /// Parses addresses that are separated by commas or white space. Also accepts the format of
   /// `--members`, `1=HOST:PORT,…`. The default port is 7101.

@@ -1,7 +1,8 @@
 #include "apps/caucus/nodes/cluster_client.hpp"
 
 #include "actors/node/access/token_file.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/base64.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 
@@ -79,6 +80,11 @@ result<std::unique_ptr<blocking_request>> cluster_client::connect(const endpoint
           || std::find(configured_nodes_.begin(), configured_nodes_.end(), node)
                != configured_nodes_.end()))
     connection->authorize("Bearer " + token_);
+  if (!login_.empty()) {
+    std::string basic = "Basic ";
+    caucus::append_base64(basic, login_);
+    connection->authorize(std::move(basic));
+  }
   return connection;
 }
 
@@ -260,8 +266,10 @@ cluster_client::attempt cluster_client::read_refusal(blocking_request& connectio
   const auto fields = text ? json::parse(*text, nullptr, false) : json{};
   const auto name = string_field(fields, "error");
   auto code = caucus::parse_errc(name).value_or(errc::invalid_argument); // Such as `bad_request`.
+  if (status == 401)
+    code = errc::identity_mismatch;
   // The message may quote a name that contains a line break.
-  auto message = printable(string_field(fields, "message"));
+  auto message = caucus::printable(string_field(fields, "message"));
   if (message.empty())
     message = explain(code);
   if (is_unknown_path_error(fields))

@@ -100,7 +100,8 @@ private:
       uses_default_address_{access.uses_default_address},
       timeout_{timeout},
       identity_{std::move(identity)},
-      token_{std::move(token)} {}
+      token_{std::move(token)},
+      login_{std::move(access.login)} {}
 
   /// Sends the request and parses the response's body.
   caucus::result<node_response> fetch_json(const request_plan& plan);
@@ -125,6 +126,7 @@ private:
   milliseconds timeout_;
   caucus::tls::identity_ptr identity_;
   std::string token_;
+  std::string login_;
   bool has_discovered_ = false;
 };
 

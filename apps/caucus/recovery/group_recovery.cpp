@@ -1,7 +1,7 @@
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "base/generation.hpp"
+#include "base/printable.hpp"
 #include "transport/http/percent.hpp"
 
 #include <iostream>
@@ -60,9 +60,9 @@ int run_group_recovery(const cluster_options& options) {
   if (options.is_confirmed && !bool_field(plan.fields, "is_done"))
     throw failure{1, "the nodes disagree on who has the newest log; try again"};
   if (options.as_json)
-    std::cout << printable_json(plan.text) << '\n';
+    std::cout << caucus::printable_json(plan.text) << '\n';
   else
-    std::cout << printable_lines(describe_plan(plan.fields))
+    std::cout << caucus::printable_lines(describe_plan(plan.fields))
               << (options.is_confirmed
                     ? "It goes on from that node, and gets new replicas.\n"
                     : "Nothing was changed. To go on from that node, add --yes.\n");

@@ -1,6 +1,6 @@
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 #include "caucus/backup.hpp"
 #include "transport/http/percent.hpp"
 
@@ -45,7 +45,7 @@ caucus::endpoint choose_receiver(cluster_client& client, const std::string& grou
     receiver = value_or_throw(caucus::parse_endpoint(string_field(node, "address")));
   }
   if (!receiver || kind == group)
-    throw failure{1, "no node offers the kind of the group '" + printable(group)
+    throw failure{1, "no node offers the kind of the group '" + caucus::printable(group)
                        + "'. A group that programs open themselves can only be restored into a new "
                          "cluster"};
   return *receiver;
@@ -54,7 +54,7 @@ caucus::endpoint choose_receiver(cluster_client& client, const std::string& grou
 /// Describes what the restore would do. Throws `failure` if the group exists and must not be
 /// replaced.
 std::string describe_effect(const json& record, const caucus::backup_info& backup) {
-  const auto group = "group '" + printable(backup.group_name) + "'";
+  const auto group = "group '" + caucus::printable(backup.group_name) + "'";
   const auto state = string_field(record, "state");
   const auto source = "the backup, which ends at entry " + std::to_string(backup.index.value());
   if (record.is_null() || state == "deleting")
@@ -105,7 +105,7 @@ void restore_group(const cluster_options& options, cluster_client& client,
       throw failure{3, "the group isn't restored yet; see 'caucus why'"};
     std::this_thread::sleep_for(100ms);
   }
-  std::cout << "restored " << printable(group) << '\n';
+  std::cout << "restored " << caucus::printable(group) << '\n';
 }
 
 } // namespace

@@ -1,7 +1,7 @@
 // `caucus keep-state`: chooses between replicas that differ while no state has a majority.
 
 #include "apps/caucus/cluster/commands.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 #include <thread>
@@ -43,7 +43,7 @@ int run_keep_state(const cluster_options& options) {
                              : address.reason();
         !asked)
       std::cerr << "caucus: node " << id
-                << " keeps its state for now: " << printable(asked.reason().what) << '\n';
+                << " keeps its state for now: " << caucus::printable(asked.reason().what) << '\n';
   }
   const auto deadline =
     std::chrono::steady_clock::now() + std::chrono::milliseconds{options.timeout_ms};

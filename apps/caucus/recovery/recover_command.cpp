@@ -3,9 +3,9 @@
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
 #include "apps/caucus/recovery/stopped_nodes.hpp"
-#include "apps/caucus/text/printable.hpp"
 #include "apps/caucus/text/shell_quote.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 #include <set>
@@ -211,7 +211,7 @@ std::string describe_missing_shards(const recovery_plan& plan) {
 std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan) {
   std::string text;
   for (const auto& [node, reason] : remaining.unresponsive)
-    text += printable(node_label(node) + " doesn't answer: " + reason) + '\n';
+    text += caucus::printable(node_label(node) + " doesn't answer: " + reason) + '\n';
   if (!remaining.unresponsive.empty())
     text += "If enough of them can be started again, do that: then nothing is lost.\n\n";
   terminal_table nodes_summary{{"NODE", "WHERE", "GROUPS", "BEHIND IN", "COMMITTED ENTRIES LOST"}};
@@ -290,12 +290,12 @@ int run_recover(const cluster_options& options) {
   const auto& best = remaining.survivors[plan.best];
   const bool can_restart = remaining.survivors.size() > 1 && plan.has_all_majorities();
   if (options.as_json)
-    std::cout << printable_json(
+    std::cout << caucus::printable_json(
       to_json(remaining, plan).dump(-1, ' ', false, json::error_handler_t::replace))
               << '\n';
   else if (!options.is_confirmed)
     std::cout << to_text(remaining, plan)
-              << (can_restart ? "" : printable_lines(next_steps(options, remaining, best)));
+              << (can_restart ? "" : caucus::printable_lines(next_steps(options, remaining, best)));
   if (can_restart)
     throw failure{1, "these nodes are a majority of the members of every group: start them, and "
                      "nothing is lost. Only if they refuse each other, or groups stay lost, go on "

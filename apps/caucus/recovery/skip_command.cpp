@@ -3,7 +3,7 @@
 #include "actors/skips/skip_json.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/node_addresses.hpp"
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 
 #include <iostream>
 
@@ -24,7 +24,8 @@ skips::replica_reports read_execution_reports(cluster_client& client,
     if (response)
       reports.emplace(id, response->fields.get<skips::replica_report>());
     else
-      std::cerr << "caucus: node " << id << ": " << printable(response.reason().what) << '\n';
+      std::cerr << "caucus: node " << id << ": " << caucus::printable(response.reason().what)
+                << '\n';
   }
   return reports;
 }
@@ -62,11 +63,11 @@ int run_skip(const cluster_options& options) {
   const auto nodes = list_connected_nodes(client);
   const auto reports = read_execution_reports(client, options, nodes);
   if (std::ranges::all_of(reports, [](const auto& x) { return x.second.members.empty(); }))
-    throw failure{1, "no node that answers has opened a group '" + printable(options.group)
+    throw failure{1, "no node that answers has opened a group '" + caucus::printable(options.group)
                        + "' with typed actors (see caucus groups --all)"};
   for (const auto& [id, report] : reports)
     if (!report.problem.empty())
-      std::cout << "node " << id << ": " << printable(report.problem) << '\n';
+      std::cout << "node " << id << ": " << caucus::printable(report.problem) << '\n';
   const auto plan = skips::plan_skip(reports);
   if (!options.is_dry_run)
     send_skip_requests(client, options, nodes, plan);

@@ -1,6 +1,6 @@
 #include "apps/caucus/text/terminal_table.hpp"
 
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 
@@ -21,7 +21,7 @@ std::string word_wrap(std::string_view text, size_t indent) {
   while (!text.empty()) {
     const auto word = text.substr(0, text.find(' '));
     text.remove_prefix(std::min(word.size() + 1, text.size()));
-    const auto needed = indent + display_width(line) + 1 + display_width(word);
+    const auto needed = indent + caucus::display_width(line) + 1 + caucus::display_width(word);
     if (!line.empty() && needed > terminal_table::columns_max) {
       wrapped += margin + line + '\n';
       line.clear();
@@ -35,19 +35,19 @@ std::string word_wrap(std::string_view text, size_t indent) {
 
 void terminal_table::add(row cells) {
   for (auto& cell : cells)
-    cell = printable(cell);
+    cell = caucus::printable(cell);
   rows_.push_back({std::move(cells), {}});
 }
 
 void terminal_table::add_note(const std::string& text) {
-  rows_.back().notes.push_back(printable(text));
+  rows_.back().notes.push_back(caucus::printable(text));
 }
 
 std::string terminal_table::text() const {
   std::vector<size_t> widths(rows_.front().cells.size());
   for (const auto& entry : rows_)
     for (size_t i = 0; i < entry.cells.size(); ++i)
-      if (const auto columns = display_width(entry.cells[i]); columns <= cell_columns_max)
+      if (const auto columns = caucus::display_width(entry.cells[i]); columns <= cell_columns_max)
         widths[i] = std::max(widths[i], columns);
   const auto indent = std::min(widths.front() + column_gap, note_indent_max);
   std::string text;
@@ -64,7 +64,7 @@ std::string terminal_table::text() const {
         cursor = 0;
       }
       text.append(cell_start - cursor, ' ').append(entry.cells[i]);
-      cursor = cell_start + display_width(entry.cells[i]);
+      cursor = cell_start + caucus::display_width(entry.cells[i]);
       cell_start += widths[i] + column_gap;
     }
     text += '\n';

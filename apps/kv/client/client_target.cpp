@@ -1,6 +1,7 @@
 #include "apps/kv/client/client_target.hpp"
 
 #include "apps/kv/http_address.hpp"
+#include "apps/serving/user_option.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -26,13 +27,11 @@ void set_nodes(client_target& target, std::string_view list) {
 }
 
 void set_user(client_target& target, const std::string& text) {
-  const auto colon = text.find(':');
-  const char* const from_variable = std::getenv("CAUCUS_KV_PASSWORD");
-  target.user = text.substr(0, colon);
-  if (target.user.empty() || (colon == text.npos && from_variable == nullptr))
-    throw std::invalid_argument{
-      "--user needs NAME:PASSWORD, or NAME with the password in the variable CAUCUS_KV_PASSWORD"};
-  target.password = colon == text.npos ? from_variable : text.substr(colon + 1);
+  const auto login = serving::complete_login(text);
+  if (!login)
+    throw std::invalid_argument{serving::user_option_usage};
+  target.user = login->substr(0, login->find(':'));
+  target.password = login->substr(target.user.size() + 1);
 }
 
 } // namespace kv

@@ -7,7 +7,7 @@
 #include "apps/serving/remove_at_signal.hpp"
 #include "apps/serving/text_table.hpp"
 #include "base/base64.hpp"
-#include "base/one_line.hpp"
+#include "base/printable.hpp"
 #include "persistence/snapshots/backup_file.hpp"
 
 #include <caucus/backup.hpp>
@@ -180,11 +180,11 @@ struct watch_printer {
     if (as_json) {
       auto line = record_to_json(record);
       line["deleted"] = is_deleted;
-      std::cout << line.dump() << std::endl;
+      std::cout << caucus::printable_json(line.dump()) << std::endl;
     } else {
       std::cout << number_field(record, "mod_revision") << (is_deleted ? " deleted " : " put ")
-                << caucus::on_one_line(bytes_field(record, "key"))
-                << (is_deleted ? "" : " " + caucus::on_one_line(bytes_field(record, "value")))
+                << caucus::printable(bytes_field(record, "key"))
+                << (is_deleted ? "" : " " + caucus::printable(bytes_field(record, "value")))
                 << std::endl;
     }
   }
@@ -236,11 +236,11 @@ int run_get(const client_options& options, const std::string& key) {
       serving::table rows{{"REVISION", "VERSION", "KEY", "VALUE"}};
       for (const auto& record : response["kvs"])
         if (options.as_json)
-          std::cout << record_to_json(record).dump() << '\n';
+          std::cout << caucus::printable_json(record_to_json(record).dump()) << '\n';
         else
           rows.push_back({number_field(record, "mod_revision"), number_field(record, "version"),
-                          caucus::on_one_line(bytes_field(record, "key")),
-                          caucus::on_one_line(bytes_field(record, "value"))});
+                          caucus::printable(bytes_field(record, "key")),
+                          caucus::printable(bytes_field(record, "value"))});
       if (!options.as_json)
         std::cout << serving::aligned(rows);
       return 0;
@@ -322,7 +322,7 @@ int run_status(const client_options& options) {
       rows.push_back({to_string(node.address), "?", error.what()});
     }
     if (options.as_json)
-      std::cout << to_json_text(line) << '\n';
+      std::cout << caucus::printable_json(to_json_text(line)) << '\n';
   }
   if (!options.as_json)
     std::cout << serving::aligned(rows);

@@ -30,6 +30,13 @@ inline uint64_t database_bytes(const store_about& about) {
                   std::min(about.bytes + about.history_bytes + 1, about.limits.bytes_max - 1));
 }
 
+/// Converts an error of the store's handle. A node that stops doesn't claim that there is no
+/// leader.
+inline api_error to_api_error(const caf::error& error, const cluster_view& cluster) {
+  const auto converted = to_api_error(error);
+  return converted.text == no_leader.text && cluster.is_stopping() ? stopping : converted;
+}
+
 class member_service;
 
 /// What the requests of all clients of a node share, other than the store.
@@ -39,7 +46,7 @@ struct api_services {
 
   const api_settings settings;
   token_renewals renewals;
-  background_worker passwords{"kv.passwords", 256};
+  background_worker passwords{"kv.passwords", 256, background_worker::order::newest_first};
   background_worker maintenance{"kv.maintenance", 16}; ///< Reads copies of the whole state.
   std::shared_ptr<member_service> members;             ///< Set before the node serves clients.
 };
@@ -68,6 +75,9 @@ public:
 
   /// Calls `proceed` if authentication is off or the caller has the role `root`.
   void require_root(const std::function<void()>& proceed, const error_callback& on_error) const;
+  /// Keeps the caller's token from expiring.
+  void report_token_use() const;
+
   /// Passes the next request of a watch stream to the hub, with the name of the caller.
   void send_to_hub(const watch_sink_ptr& sink, std::optional<watch_request> request) const;
 
@@ -88,7 +98,9 @@ protected:
             return on_error(to_api_error(result.error));
         on_answer(cluster->origin(), result);
       },
-      [on_error](const caf::error& error) { on_error(to_api_error(error)); },
+      [on_error, cluster = cluster_](const caf::error& error) {
+        on_error(to_api_error(error, *cluster));
+      },
       std::move(request)...);
   }
 
@@ -114,7 +126,9 @@ protected:
             if (pending->accept(result.error))
               on_answer(cluster->origin(), result);
           },
-          [pending](const caf::error& error) { pending->refuse(to_api_error(error)); },
+          [pending, cluster](const caf::error& error) {
+            pending->refuse(to_api_error(error, *cluster));
+          },
           within_atom_v, bytes, request...);
       };
     std::make_shared<bounded_request>(std::move(client), limits_, store_, attempt)->start();
@@ -145,7 +159,6 @@ protected:
 private:
   /// Empty before version 3 of the rules, because older nodes don't know commands with credentials.
   [[nodiscard]] const credentials& credentials_to_send() const;
-  void report_token_use() const;
 
   credentials caller_;
 };

@@ -3,10 +3,12 @@
 #include "apps/kv/etcd_flags/flag_table.hpp"
 #include "persistence/disk/saved_text.hpp"
 
+#include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
 #include <set>
+#include <sstream>
 #include <stdexcept>
 
 namespace kv::etcd_flags {
@@ -32,7 +34,7 @@ constexpr security_key security_keys[] = {
   {"client-cert-auth", "client-cert-auth", "peer-client-cert-auth"},
   {"trusted-ca-file", "trusted-ca-file", "peer-trusted-ca-file"},
   {"auto-tls", "auto-tls", "peer-auto-tls"},
-  {"allowed-cn", "", "peer-cert-allowed-cn"},
+  {"allowed-cn", client_allowed_names_key, "peer-cert-allowed-cn"},
   {"allowed-hostname", "client-cert-allowed-hostname", "peer-cert-allowed-hostname"},
   {"skip-client-san-verification", "peer-skip-client-san-verification",
    "peer-skip-client-san-verification"}};
@@ -62,12 +64,44 @@ std::string likely_cause_in(const std::string& text) {
   return {};
 }
 
+/// Throws if a document begins where the one before it did. At a stray comma, yaml-cpp 0.7 would
+/// otherwise make empty documents without end.
+class stall_detector final : public YAML::EventHandler {
+public:
+  static void check(const std::string& text) {
+    std::istringstream input{text};
+    YAML::Parser parser{input};
+    for (stall_detector detector; parser.HandleNextDocument(detector);) {
+    }
+  }
+
+private:
+  void OnDocumentStart(const YAML::Mark& mark) override {
+    if (std::exchange(position_, mark.pos) == mark.pos)
+      throw YAML::ParserException{mark, "a comma or another sign is out of place"};
+  }
+  void OnDocumentEnd() override {}
+  void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t,
+                const std::string&) override {}
+  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
+                       YAML::EmitterStyle::value) override {}
+  void OnSequenceEnd() override {}
+  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
+                  YAML::EmitterStyle::value) override {}
+  void OnMapEnd() override {}
+
+  int position_ = -1;
+};
+
 class config_reader {
 public:
   config_reader(std::string path, given_flags& flags) : path_{std::move(path)}, flags_{flags} {}
 
   void read(const std::string& text) {
     try {
+      stall_detector::check(text);
       const auto documents = YAML::LoadAll(text);
       for (size_t i = 1; i < documents.size(); ++i)
         if (!documents[i].IsNull())
@@ -129,12 +163,7 @@ private:
     for (const auto& known : security_keys) {
       if (known.key != setting.key)
         continue;
-      const auto name = section == peer_section ? known.peer_flag : known.client_flag;
-      if (!name.empty())
-        take(name, setting);
-      else if (!text_of(setting).empty())
-        throw std::invalid_argument{setting.origin
-                                    + " isn't supported for clients: use allowed-hostname"};
+      take(section == peer_section ? known.peer_flag : known.client_flag, setting);
       return;
     }
     flags_.warn(setting.origin + " is unknown below " + std::string{section} + " and is ignored");

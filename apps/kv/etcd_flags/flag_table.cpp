@@ -25,7 +25,8 @@ constexpr flag_group flag_groups[] = {
      "peer-key-file peer-trusted-ca-file heartbeat-interval election-timeout quota-backend-bytes "
      "auto-compaction-mode auto-compaction-retention watch-progress-notify-interval "
      "experimental-watch-progress-notify-interval max-txn-ops max-request-bytes auth-token-ttl "
-     "bcrypt-cost max-learners experimental-max-learners log-level",
+     "bcrypt-cost max-learners experimental-max-learners log-level peer-crl-file "
+     "peer-cert-allowed-cn peer-cert-allowed-hostname auth-token",
    .switches = "client-cert-auth peer-client-cert-auth force-new-cluster debug version"},
 
   {.how = treatment::ignored,
@@ -105,6 +106,16 @@ constexpr flag_group flag_groups[] = {
                  "proxy-refresh-interval proxy-write-timeout",
    .reason = "there is no v2 API and no proxy"},
 
+  {.how = treatment::ignored,
+   .with_value = "experimental-enable-v2v3",
+   .switches = "enable-v2",
+   .reason = "there is no v2 API; move its clients to v3",
+   .harmless_value = "false"},
+  {.how = treatment::ignored,
+   .switches = "enable-grpc-gateway",
+   .reason = "the JSON gateway is always on, with the same permissions as gRPC",
+   .harmless_value = "true"},
+
   {.how = treatment::refused,
    .with_value = "wal-dir",
    .reason = "the log is always in the data directory; put --data-dir on that disk instead"},
@@ -116,10 +127,6 @@ constexpr flag_group flag_groups[] = {
    .reason = "a node makes no certificates; give it files with a certificate and a key",
    .harmless_value = "false"},
   {.how = treatment::refused,
-   .with_value = "peer-crl-file peer-cert-allowed-cn peer-cert-allowed-hostname",
-   .reason = "every certificate of --peer-trusted-ca-file is accepted; use an authority that "
-             "certifies only the members"},
-  {.how = treatment::refused,
    .with_value = "peer-client-cert-file peer-client-key-file",
    .reason = "a node has one peer certificate; give --peer-cert-file one that is valid for both "
              "servers and clients"},
@@ -127,19 +134,6 @@ constexpr flag_group flag_groups[] = {
    .with_value = "host-whitelist",
    .reason = "the Host header isn't checked; use TLS to keep other sites out",
    .harmless_value = "*"},
-  {.how = treatment::refused,
-   .with_value = "auth-token",
-   .reason = "there are only simple tokens, which are valid on all members; leave it out",
-   .harmless_value = "simple"},
-  {.how = treatment::refused,
-   .switches = "enable-grpc-gateway",
-   .reason = "the JSON gateway can't be turned off; leave it out",
-   .harmless_value = "true"},
-  {.how = treatment::refused,
-   .with_value = "experimental-enable-v2v3",
-   .switches = "enable-v2",
-   .reason = "there is no v2 API; move its clients to v3",
-   .harmless_value = "false"},
   {.how = treatment::refused,
    .with_value = "proxy",
    .reason = "there is no proxy; let the clients connect to the members",
@@ -194,6 +188,7 @@ std::string help_text() {
          "Usage: caucus-kv [serve] FLAG...\n"
          "       caucus-kv restore FILE [--offline] [--skip-hash-check]\n"
          "                 [--bump-revision N --mark-compacted] FLAG...\n"
+         "       caucus-kv restore FILE --dry-run [--client-certs FILE,...] FLAG...\n"
          "--caucus-NAME=VALUE sets an option of the Caucus node, such as feature-level or admin.\n"
          "The manual has the details, in docs/reference/etcd-flags.md.\n"
          "\nUsed:\n"

@@ -8,7 +8,7 @@ namespace kv::etcd_flags {
 
 enum class treatment {
   used,
-  ignored, ///< With a warning.
+  ignored, ///< With a warning, unless the value is `flag::harmless_value`.
   refused, ///< Unless the value is empty or `flag::harmless_value`.
 };
 

@@ -88,11 +88,21 @@ std::vector<url> given_flags::urls(std::string_view name, std::string_view fallb
 }
 
 void given_flags::refuse(std::string_view name, const std::string& problem) const {
-  throw std::invalid_argument{origin_of(name) + ' ' + problem};
+  throw flag_refusal{name, origin_of(name) + ' ' + problem};
 }
 
 void given_flags::refuse_value(std::string_view name, const std::string& expected) const {
   refuse(name, "is '" + text(name) + "'; expected " + expected);
+}
+
+void given_flags::cap(std::string_view name, int64_t max) {
+  const auto given = number(name, 1, INT64_MAX);
+  if (!given || *given <= max)
+    return;
+  const auto used = std::to_string(max);
+  warn_about(name,
+             "is " + text(name) + ", which is beyond the store's limit: " + used + " is used");
+  set(name, {used, origin_of(name)});
 }
 
 void given_flags::warn_about(std::string_view name, const std::string& problem) {

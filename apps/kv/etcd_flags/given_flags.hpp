@@ -3,6 +3,7 @@
 #include "apps/kv/etcd_flags/value_syntax.hpp"
 
 #include <map>
+#include <stdexcept>
 
 namespace kv::etcd_flags {
 
@@ -13,8 +14,16 @@ struct given_value {
   bool is_from_file = false; ///< YAML has more ways to write numbers and booleans.
 };
 
+/// The refusal of one flag.
+struct flag_refusal : std::invalid_argument {
+  flag_refusal(std::string_view name, const std::string& message)
+    : std::invalid_argument{message}, flag{name} {}
+
+  std::string flag;
+};
+
 /// The flags that a node was given, by their names without dashes, and the warnings about them.
-/// An empty value counts as not given. An invalid one throws `std::invalid_argument`.
+/// An empty value counts as not given. An invalid one throws `flag_refusal`.
 class given_flags {
 public:
   using value_map = std::map<std::string, given_value, std::less<>>;
@@ -35,6 +44,8 @@ public:
   [[noreturn]] void refuse(std::string_view name, const std::string& problem) const;
   /// Refuses the flag's value, and says what is `expected` instead.
   [[noreturn]] void refuse_value(std::string_view name, const std::string& expected) const;
+  /// Lowers a positive number to `max` if it is higher, with a warning.
+  void cap(std::string_view name, int64_t max);
   void warn_about(std::string_view name, const std::string& problem);
   void warn(std::string warning) { warnings_.push_back(std::move(warning)); }
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }

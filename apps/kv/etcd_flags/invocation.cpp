@@ -27,7 +27,7 @@ bool is_setting(std::string_view name) {
 
 bool is_restore_flag(std::string_view name) {
   return name == "offline" || name == "skip-hash-check" || name == "mark-compacted"
-         || name == "bump-revision";
+         || name == "bump-revision" || name == "dry-run" || name == "client-certs";
 }
 
 bool is_only_ours(const invocation& call, const std::string& word) {
@@ -105,7 +105,8 @@ given_flags read_words(const invocation& call) {
     if (known == nullptr && !is_setting(name) && !(restores && is_restore_flag(name)))
       refuse_unknown_flag(call, name);
     const bool is_switch =
-      known != nullptr ? known->is_switch : is_restore_flag(name) && name != "bump-revision";
+      known != nullptr ? known->is_switch
+                       : is_restore_flag(name) && name != "bump-revision" && name != "client-certs";
     if (const auto sign = word.find('='); sign != word.npos)
       flags.set(name, {word.substr(sign + 1), "--" + name});
     else if (is_switch)
@@ -115,6 +116,8 @@ given_flags read_words(const invocation& call) {
     else
       throw std::invalid_argument{"--" + name + " needs a value"};
   }
+  if (flags.has("client-certs") && !flags.is_on("dry-run"))
+    flags.refuse("client-certs", "needs --dry-run");
   if (restores && !flags.has("restore") && !flags.has("help"))
     throw std::invalid_argument{"restore needs a FILE: a backup, or a snapshot of etcd"};
   return flags;
@@ -170,7 +173,12 @@ bool uses_etcd_flags(const invocation& call) {
     return std::any_of(words.begin(), words.end(),
                        [&](const std::string& word) { return predicate(call, word); });
   };
-  return call.is_called_etcd() || (has_word(is_only_etcds) && !has_word(is_only_ours));
+  // Some of Caucus's command lines ignore unknown options, and would then restore for real.
+  const auto is_dry_run = [](const invocation&, const std::string& word) {
+    return flag_name_in(word) == "dry-run";
+  };
+  return call.is_called_etcd() || (words.front() == "restore" && has_word(is_dry_run))
+         || (has_word(is_only_etcds) && !has_word(is_only_ours));
 }
 
 std::string unread_variables_warning(const invocation& call) {

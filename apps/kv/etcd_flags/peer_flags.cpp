@@ -1,5 +1,7 @@
 #include "apps/kv/etcd_flags/peer_flags.hpp"
 
+#include "apps/kv/members/member_file.hpp"
+#include "caucus/peer_client.hpp"
 #include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
@@ -77,26 +79,64 @@ url choose_peer_url(given_flags& flags, const url& advertised) {
   return urls.front();
 }
 
-void apply_peer_tls(given_flags& flags, const url& listening, caucus::node_options& node) {
-  const auto files = {"peer-cert-file", "peer-key-file", "peer-trusted-ca-file"};
-  const bool asks_for_certificates = flags.is_on("peer-client-cert-auth");
-  if (!listening.is_https) {
-    const auto* given = std::find_if(files.begin(), files.end(),
-                                     [&flags](const char* name) { return flags.has(name); });
-    if (given != files.end() || asks_for_certificates)
-      flags.warn_about(given != files.end() ? *given : "peer-client-cert-auth",
-                       "has no effect: the peer URL begins with http://, so peers are neither "
-                       "encrypted nor authenticated");
-    return;
-  }
-  for (const auto* name : files)
-    if (!flags.has(name))
-      flags.refuse("listen-peer-urls", "has " + listening.text + ", which needs --" + name
-                                         + ": peers always verify each other's certificates");
+/// A member that has data needs no `--initial-*` flags, so its stored address stands in for them.
+url reached_url(const given_flags& flags, url advertised, const std::string& directory) {
+  const auto file = read_member_file(directory);
+  if (flags.has("initial-advertise-peer-urls") || !file || !*file)
+    return advertised;
+  url stored{.text = to_string((*file)->address), .address = (*file)->address};
+  stored.is_https = std::ranges::any_of(flags.urls("listen-peer-urls"), [&](const url& given) {
+    return given.is_https && given.address.port == stored.address.port;
+  });
+  return stored;
+}
+
+void set_peer_files(const given_flags& flags, caucus::node_options& node) {
+  if (flags.has("peer-cert-allowed-cn") && flags.has("peer-cert-allowed-hostname"))
+    flags.refuse("peer-cert-allowed-hostname", "can't be combined with --peer-cert-allowed-cn");
   node.tls_cert = flags.text("peer-cert-file");
   node.tls_key = flags.text("peer-key-file");
   node.tls_ca = flags.text("peer-trusted-ca-file");
   node.tls_requires_role = false;
+  node.tls_revocation_lists = flags.text("peer-crl-file");
+  for (auto [name, list] : {std::pair{"peer-cert-allowed-cn", &node.tls_allowed_names},
+                            std::pair{"peer-cert-allowed-hostname", &node.tls_allowed_hosts}}) {
+    *list = split_list(flags.text(name));
+    if (flags.has(name) && list->empty())
+      flags.refuse_value(name, "names with commas between them");
+  }
+}
+
+/// With usable certificates, a member with an http URL also speaks TLS. So the members can change
+/// to https one at a time.
+void apply_plain_peer_url(given_flags& flags, caucus::node_options& node) {
+  const auto names = {"peer-cert-file", "peer-key-file",        "peer-trusted-ca-file",
+                      "peer-crl-file",  "peer-cert-allowed-cn", "peer-cert-allowed-hostname"};
+  const auto* given =
+    std::ranges::find_if(names, [&flags](const char* name) { return flags.has(name); });
+  if (given == names.end() && !flags.is_on("peer-client-cert-auth"))
+    return;
+  auto with_tls = node;
+  set_peer_files(flags, with_tls);
+  if (with_tls.tls_cert.empty() || !caucus::tls::identity::read(tls_files_of(with_tls)))
+    return flags.warn_about(given != names.end() ? *given : "peer-client-cert-auth",
+                            "has no effect: the peer URL begins with http://, so peers are neither "
+                            "encrypted nor authenticated");
+  node = std::move(with_tls);
+  node.tls_optional = true;
+  flags.warn_about(
+    "peer-cert-file",
+    "keeps nobody out: the peer URL begins with http://, so peers without TLS are accepted, too");
+}
+
+void apply_peer_tls(given_flags& flags, const url& listening, caucus::node_options& node) {
+  if (!listening.is_https)
+    return apply_plain_peer_url(flags, node);
+  for (const auto* name : {"peer-cert-file", "peer-key-file", "peer-trusted-ca-file"})
+    if (!flags.has(name))
+      flags.refuse("listen-peer-urls", "has " + listening.text + ", which needs --" + name
+                                         + ": peers always verify each other's certificates");
+  set_peer_files(flags, node);
   for (const auto* name : {"cipher-suites", "tls-max-version", "tls-min-version"})
     if (flags.has(name) && flags.text(name) != "TLS1.3") {
       flags.warn_about(name, "applies only to clients: the peer port always uses TLS 1.3");
@@ -109,7 +149,8 @@ void apply_peer_tls(given_flags& flags, const url& listening, caucus::node_optio
 void apply_peer_flags(given_flags& flags, store_options& options) {
   const auto advertised = flags.urls("initial-advertise-peer-urls", default_peer_url);
   options.etcd = read_membership(flags, advertised);
-  const auto listening = choose_peer_url(flags, advertised.front());
+  const auto listening =
+    choose_peer_url(flags, reached_url(flags, advertised.front(), options.node.data_directory));
   if (flags.has("initial-advertise-peer-urls") && listening.is_https != advertised.front().is_https)
     flags.refuse("initial-advertise-peer-urls",
                  "has " + advertised.front().text + ", but the node listens for peers on "

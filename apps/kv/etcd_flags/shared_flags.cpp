@@ -23,7 +23,7 @@ std::string stable_or_experimental(const given_flags& flags, const std::string& 
 void apply_request_size(const given_flags& flags, store_options& options) {
   constexpr auto headroom = api_settings::request_headroom_bytes;
   constexpr uint64_t frame_overhead = uint64_t{64} << 10;
-  const auto bytes = flags.number("max-request-bytes", 1, caucus::proposal_bytes_limit - headroom);
+  const auto bytes = flags.number("max-request-bytes", 1, request_bytes_limit);
   if (!bytes)
     return;
   options.api.request_bytes_max = static_cast<size_t>(*bytes);
@@ -129,7 +129,7 @@ void apply_request_flags(const given_flags& flags, store_options& options) {
     options.advertise_client_urls.push_back(advertised.text);
   }
   auto& api = options.api;
-  if (const auto count = flags.number("max-txn-ops", 1, 65536))
+  if (const auto count = flags.number("max-txn-ops", 1, transaction_operations_limit))
     api.transaction_operations_max = static_cast<size_t>(*count);
   apply_request_size(flags, options);
   if (const auto seconds = flags.number("auth-token-ttl", 0, INT32_MAX); seconds && *seconds > 0)

@@ -7,6 +7,10 @@
 /// `std::invalid_argument`.
 namespace kv::etcd_flags {
 
+inline constexpr int64_t request_bytes_limit =
+  caucus::proposal_bytes_limit - api_settings::request_headroom_bytes;
+inline constexpr int64_t transaction_operations_limit = 65536;
+
 /// The node options in which the store differs from other programs.
 caucus::node_options store_node_defaults();
 

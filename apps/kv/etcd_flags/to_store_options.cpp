@@ -1,5 +1,6 @@
 #include "apps/kv/etcd_flags/to_store_options.hpp"
 
+#include "apps/kv/etcd_flags/config_file.hpp"
 #include "apps/kv/etcd_flags/flag_table.hpp"
 #include "apps/kv/etcd_flags/peer_flags.hpp"
 #include "apps/kv/etcd_flags/shared_flags.hpp"
@@ -15,16 +16,16 @@ constexpr std::string_view default_client_url = "http://localhost:2379";
 constexpr std::chrono::milliseconds hundred_years = std::chrono::hours{100 * 365 * 24};
 
 void check_unused_flags(given_flags& flags) {
+  if (flags.has(client_allowed_names_key))
+    flags.refuse(client_allowed_names_key, "isn't supported for clients: use allowed-hostname");
   for (const auto& [name, value] : flags.all()) {
     const auto* known = find_flag(name);
     if (known == nullptr || known->how == treatment::used)
       continue;
     const auto text = !known->is_switch ? value.text : flags.is_on(name) ? "true" : "false";
-    if (known->how == treatment::refused && text == known->harmless_value)
+    if (text == known->harmless_value)
       continue;
-    // The sample file of etcd 3.4 and 3.5 has `enable-v2: true`, so many files have it unused.
-    const bool is_from_sample = name == "enable-v2" && value.is_from_file;
-    if (known->how == treatment::refused && !is_from_sample)
+    if (known->how == treatment::refused)
       flags.refuse(name, "isn't supported: " + std::string{known->reason});
     flags.warn_about(name, "is ignored: " + std::string{known->reason});
   }
@@ -106,13 +107,40 @@ caucus::log_level read_log_level(const given_flags& flags) {
   return flags.is_on("debug") ? caucus::log_level::debug : *level;
 }
 
-void apply_node_option(const given_flags& flags, const std::string& name,
-                       caucus::node_options& node) {
+/// Clients treat a token as opaque, so the store's own tokens can stand in for JWT.
+void apply_token_kind(given_flags& flags, api_settings& api) {
+  const auto parts = split_list(flags.text("auth-token", "simple"));
+  if (parts.empty() || (parts.front() != "simple" && parts.front() != "jwt"))
+    flags.refuse("auth-token", "must begin with simple or jwt");
+  if (parts.front() == "simple")
+    return;
+  flags.warn_about("auth-token",
+                   "asks for JWT, but the store issues its own tokens, which are valid on all "
+                   "members; tokens that others have signed are refused");
+  constexpr std::string_view ttl_key = "ttl=";
+  for (const std::string_view part : parts) {
+    if (!part.starts_with(ttl_key))
+      continue;
+    const auto ttl = parse_duration(part.substr(ttl_key.size()));
+    if (!ttl)
+      flags.refuse("auth-token", "has a ttl that isn't a duration such as 10m");
+    if (ttl->count() > 0)
+      api.token_idle_time = std::chrono::ceil<std::chrono::seconds>(*ttl);
+  }
+}
+
+void apply_caucus_option(const given_flags& flags, const std::string& name,
+                         store_options& options) {
+  auto& node = options.node;
   const auto option = name.substr(node_option_prefix.size());
   for (const auto* derived : {"join-at", "advertise", "tls-cert", "tls-key", "tls-ca"})
     if (option == derived)
       flags.refuse(name, "can't be set: etcd's flags for peers decide on it");
-  if (option == "begin-anew")
+  if (option == "answer-mib")
+    options.answer_bytes_max = static_cast<uint64_t>(flags.number(name, 2, 2047).value_or(0)) << 20;
+  else if (option == "open-renewals")
+    options.api.has_open_renewals = flags.is_on(name);
+  else if (option == "begin-anew")
     node.begin_anew.insert(flags.text(name));
   else if (option == "force-again")
     node.force_again = static_cast<uint64_t>(flags.number(name, 1, INT64_MAX).value_or(0));
@@ -137,11 +165,15 @@ store_options to_store_options(given_flags& flags) {
   apply_client_ports(flags, options);
   apply_timing(flags, node);
   apply_space_and_history(flags, options);
+  options.api.has_open_renewals = true;
   for (const auto& [name, value] : flags.all())
     if (name.starts_with(node_option_prefix))
-      apply_node_option(flags, name, node);
+      apply_caucus_option(flags, name, options);
   options.progress_period = std::chrono::minutes{10};
+  flags.cap("max-request-bytes", request_bytes_limit);
+  flags.cap("max-txn-ops", transaction_operations_limit);
   apply_request_flags(flags, options);
+  apply_token_kind(flags, options.api);
   return options;
 }
 

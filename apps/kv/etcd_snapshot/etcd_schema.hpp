@@ -14,6 +14,8 @@ inline constexpr std::string_view meta_bucket = "meta";
 inline constexpr std::string_view auth_bucket = "auth";
 inline constexpr std::string_view user_bucket = "authUsers";
 inline constexpr std::string_view role_bucket = "authRoles";
+inline constexpr std::string_view member_bucket = "members";
+inline constexpr std::string_view alarm_bucket = "alarm";
 
 // Keys in the bucket `meta`.
 inline constexpr std::string_view scheduled_compaction = "scheduledCompactRev";

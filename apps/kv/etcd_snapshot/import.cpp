@@ -50,20 +50,6 @@ caucus::result<void> refuse_etcd_directory(const store_options& options) {
       "--offline --data-dir NEW', and start with the directory NEW");
 }
 
-caucus::result<import_file> open_import_file(const std::string& path) {
-  const int descriptor =
-    caucus::persistence::above_standard(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (descriptor < 0)
-    return caucus::persistence::posix_error("cannot open", path, errno);
-  import_file file = std::make_unique<caucus::persistence::posix_file>(descriptor, path);
-  // A running etcd has an exclusive lock on its database, and overwrites pages at any time.
-  if (::flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-    return import_refusal("cannot import " + path
-                          + ": another process has locked it. If that is etcd, make a snapshot "
-                            "with 'etcdctl snapshot save'");
-  return file;
-}
-
 /// The content of `import_source_file`.
 std::string describe_import_source(std::string_view digest, const import_options& settings) {
   return "sha256=" + caucus::to_hex(digest)
@@ -194,6 +180,20 @@ caucus::result<void> use_prepared_backup(store_options& options) {
 }
 
 } // namespace
+
+caucus::result<import_file> open_import_file(const std::string& path) {
+  const int descriptor =
+    caucus::persistence::above_standard(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (descriptor < 0)
+    return caucus::persistence::posix_error("cannot open", path, errno);
+  import_file file = std::make_unique<caucus::persistence::posix_file>(descriptor, path);
+  // A running etcd has an exclusive lock on its database, and overwrites pages at any time.
+  if (::flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+    return import_refusal("cannot import " + path
+                          + ": another process has locked it. If that is etcd, make a snapshot "
+                            "with 'etcdctl snapshot save'");
+  return file;
+}
 
 caucus::result<void> prepare_import(store_options& options) {
   if (auto usable = refuse_etcd_directory(options); !usable)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/kv/store_options.hpp"
+#include "persistence/disk/file.hpp"
 
 namespace kv {
 
@@ -9,6 +10,10 @@ namespace kv {
 /// directory. Sets `node.restore_file` to a prepared backup, also to one from an earlier run, or
 /// clears it if the node has begun with that snapshot before.
 caucus::result<void> prepare_import(store_options& options);
+/// Opens a snapshot or backup for reading. Refuses the database of a running etcd.
+caucus::result<std::unique_ptr<caucus::persistence::file>>
+open_import_file(const std::string& path);
+
 /// Runs once the node has opened the store. Removes what the import no longer needs.
 void finish_import(const store_options& options);
 

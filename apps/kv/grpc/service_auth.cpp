@@ -11,6 +11,7 @@ namespace {
 using access_change_kind = enum access_change::kind;
 using access_query_kind = enum access_query::kind;
 
+constexpr api_error login_unavailable{14, "caucus-kv: no leader has recorded the login; try again"};
 constexpr api_error hash_given{3, "caucus-kv: send the password itself, not hashedPassword"};
 constexpr api_error zero_in_password{3, "caucus-kv: a password can't contain a zero byte"};
 constexpr api_error no_randomness{13, "caucus-kv: the system gives no random numbers"};
@@ -30,6 +31,15 @@ auto respond_with_roles(const rpc::call_ptr& call) {
   return respond_with<wire::RolesResponse>(call, [](auto& response, const access_answer& answer) {
     response.mutable_roles()->Add(answer.names.begin(), answer.names.end());
   });
+}
+
+/// etcd's Go client logs in whenever it reopens a watch, and gives the watch up for good at any of
+/// etcd's own texts. So a login that may be repeated gets another text.
+api_backend::error_callback login_error_callback(const rpc::call_ptr& call) {
+  return [call](const api_error& error) {
+    const bool may_repeat = error.text == no_leader.text || error.text == timed_out.text;
+    finish_with_error(call, may_repeat ? login_unavailable : error);
+  };
 }
 
 /// Runs a task that hashes a password, unless its client has gone in the meantime.
@@ -65,20 +75,21 @@ void etcd_service::authenticate(grpc_call call, const std::string& message) cons
   // Clients go on without a token if authentication is off, which must also work without a leader.
   self.ask_access(cluster_->is_leaderless() ? store_->local : store_->linearizable,
                   {access_query_kind::password_hash, request.name()}, check_password,
-                  error_callback_for(call));
+                  login_error_callback(call));
 }
 
 void etcd_service::log_in(grpc_call call, const std::string& user,
                           const std::string& password_hash) const {
   const auto token = make_token();
-  forward<change_answer>(
-    store_->linearizable, call,
-    [token](const answer_origin& origin, const change_answer& answer) {
+  ask<change_answer>(
+    store_->linearizable,
+    [call, token](const answer_origin& origin, const change_answer& answer) {
       wire::AuthenticateResponse response;
       fill_header(*response.mutable_header(), origin, answer.revision);
       response.set_token(token);
-      return response.SerializeAsString();
+      call->answer(response.SerializeAsString());
     },
+    login_error_callback(call),
     login_request{user, password_hash, digest_of_token(token),
                   services_->renewals.lifetime().count()});
 }

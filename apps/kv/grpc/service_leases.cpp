@@ -21,8 +21,9 @@ wire::LeaseResponse lease_message(const answer_origin& origin, const lease_answe
 class keep_alive_stream : public std::enable_shared_from_this<keep_alive_stream>,
                           private api_backend {
 public:
-  keep_alive_stream(const api_backend& backend, rpc::call_ptr call)
-    : api_backend{backend}, call_{std::move(call)} {}
+  /// The renewals are made in the name of `user`, and count as uses of the token of `client`.
+  keep_alive_stream(const api_backend& client, credentials user, rpc::call_ptr call)
+    : api_backend{client.acting_for(std::move(user))}, client_{client}, call_{std::move(call)} {}
 
   void read_next() {
     call_->read([self = shared_from_this()](const std::optional<std::string>& message) {
@@ -40,6 +41,7 @@ private:
     std::unique_lock guard{mutex_};
     const bool has_room = ++in_flight_ < in_flight_max;
     guard.unlock();
+    client_.report_token_use();
     ask<lease_answer>(
       store_->linearizable,
       [self = shared_from_this()](const answer_origin& origin, lease_answer& answer) {
@@ -73,6 +75,7 @@ private:
       call_->finish(0, {});
   }
 
+  const api_backend client_;
   const rpc::call_ptr call_;
   std::mutex mutex_; ///< Guards the members below.
   size_t in_flight_ = 0;
@@ -97,7 +100,19 @@ void etcd_service::revoke(grpc_call call, const std::string& message) const {
 }
 
 void etcd_service::keep_alive(grpc_call call) const {
-  std::make_shared<keep_alive_stream>(*this, call)->read_next();
+  const auto open = [self = *this, call](std::string user) {
+    std::make_shared<keep_alive_stream>(self, credentials{.user = std::move(user)}, call)
+      ->read_next();
+  };
+  if (settings().has_open_renewals)
+    return open(std::string{root_name}); // This user exists while authentication is on.
+  if (caller().token_digest.empty())
+    return open(caller().user);
+  // The stream keeps its user when the token expires.
+  ask_access(
+    store_->linearizable, {access_query::kind::any_user},
+    [open](const answer_origin&, const access_answer& answer) { open(answer.caller); },
+    error_callback_for(call));
 }
 
 void etcd_service::time_to_live(grpc_call call, const std::string& message) const {

@@ -16,7 +16,7 @@ uint64_t cluster_tracker::leader() const {
 
 bool cluster_tracker::is_leaderless() const {
   const std::lock_guard guard{mutex_};
-  return status_.leader == 0 && clock::now() - leader_seen_at_ > election_grace_;
+  return !is_stopping_ && status_.leader == 0 && clock::now() - leader_seen_at_ > election_grace_;
 }
 
 uint64_t cluster_tracker::commit() const {

@@ -27,6 +27,8 @@ public:
   [[nodiscard]] std::vector<member> members() const override;
   [[nodiscard]] bool has_rules_2() const override { return has_rules_2_; }
   [[nodiscard]] bool has_rules_3() const override { return has_rules_3_; }
+  [[nodiscard]] bool is_stopping() const override { return is_stopping_; }
+  void note_stop() { is_stopping_ = true; }
   /// False if this node has been removed or hasn't been added yet, or if its replica has failed.
   [[nodiscard]] bool is_member() const;
 
@@ -49,6 +51,7 @@ private:
   std::atomic<uint64_t> cluster_;
   std::atomic<bool> has_rules_2_{false};
   std::atomic<bool> has_rules_3_{false};
+  std::atomic<bool> is_stopping_{false};
   const uint64_t node_;
   const std::chrono::milliseconds election_grace_;
   mutable std::mutex mutex_;

@@ -20,6 +20,10 @@ uint64_t random_member_id() {
   return member_id_from(std::uniform_int_distribution<uint64_t>{}(source));
 }
 
+bool requires_tls(const url_list& urls) {
+  return std::ranges::all_of(urls, [](const std::string& url) { return url.starts_with("https"); });
+}
+
 bool is_committed_change(const caucus::outcome& outcome) {
   return outcome.kind == caucus::outcome_kind::committed;
 }
@@ -154,6 +158,8 @@ member_changer::attempt_result member_changer::try_update(uint64_t id, const url
   if (!about_.has_rules_3)
     return refused_member_change(to_api_error(store_error::needs_rules_3));
   auto record = find_member(members(), id)->record;
+  if (requires_tls(urls) && !requires_tls(record.peer_urls) && !do_others_accept_tls(id))
+    return refused_member_change(peers_lack_tls);
   record.peer_urls = urls;
   auto& member = *std::ranges::find(group_.members, id, &caucus::member_info::node);
   if (const auto address = to_string(*peer_address_of(urls)); address != member.address) {
@@ -166,6 +172,19 @@ member_changer::attempt_result member_changer::try_update(uint64_t id, const url
     return std::nullopt;
   about_.members[id] = std::move(record);
   return member_answer{.members = members()};
+}
+
+bool member_changer::do_others_accept_tls(uint64_t id) const {
+  auto strict = deps_.options;
+  strict.tls_optional = false;
+  const auto client = caucus::peer_client::open(strict, peer_timeout);
+  return std::ranges::all_of(members(), [&](const listed_member& other) {
+    if (other.record.id == id || !other.has_started() || requires_tls(other.record.peer_urls))
+      return true;
+    const auto address = peer_address_of(other.record.peer_urls);
+    return !strict.tls_cert.empty() && client && address
+           && client->members_at(*address, group_name).ok();
+  });
 }
 
 bool member_changer::read_state() {

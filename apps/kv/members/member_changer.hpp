@@ -53,6 +53,8 @@ private:
 
   /// These return false if they fail.
   bool read_state();
+  /// Whether a member that requires TLS could talk to all others that have a URL with http.
+  [[nodiscard]] bool do_others_accept_tls(uint64_t id) const;
   bool read_local_members();
   bool read_leaders_members();
   bool write_record(const member_record& record);

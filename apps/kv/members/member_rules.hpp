@@ -25,6 +25,10 @@ inline constexpr api_error too_few_started{
 inline constexpr api_error unhealthy_cluster{14, "etcdserver: unhealthy cluster"};
 inline constexpr api_error member_not_leader{9, "etcdserver: not leader"};
 inline constexpr api_error bad_leader_transferee{9, "etcdserver: bad leader transferee"};
+inline constexpr api_error peers_lack_tls{
+  9, "caucus-kv: a member with https would be cut off, because not all others answer with TLS: "
+     "first restart them with --peer-cert-file, --peer-key-file and --peer-trusted-ca-file beside "
+     "their http URLs"};
 inline constexpr api_error too_many_members{9, "caucus-kv: a cluster has at most 128 members"};
 
 /// What a node assumes about members of which the store has no record.
@@ -37,7 +41,7 @@ struct member_defaults {
 struct listed_member {
   member_record record{};
   std::string grpc_url{}; ///< Set if the node has a separate port for gRPC.
-  /// False until the node has recorded its URLs, because older releases serve only HTTP there.
+  /// False while the node may run an older release, which serves only HTTP there.
   bool serves_grpc_at_client_urls = false;
   /// False also for a member that will vote as soon as it has caught up.
   bool is_learner = false;

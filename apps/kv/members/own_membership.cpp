@@ -1,5 +1,6 @@
 #include "apps/kv/members/own_membership.hpp"
 
+#include "apps/kv/fail.hpp"
 #include "apps/kv/members/await_answer.hpp"
 #include "apps/kv/members/catalog_role.hpp"
 #include "persistence/disk/journal.hpp"
@@ -18,38 +19,21 @@ constexpr std::chrono::milliseconds own_membership_period{250};
 constexpr std::chrono::seconds removed_member_grace{4};
 constexpr std::chrono::seconds catalog_handover_max{30};
 
-void warn_about_membership(const std::string& message) {
-  std::cerr << std::string{caucus::journal_prefix(caucus::log_level::warning)}
-                 + "caucus-kv: " + message + '\n';
-}
-
 } // namespace
 
 own_membership::own_membership(dependencies deps)
   : deps_{std::move(deps)},
     was_member_{deps_.file && deps_.file->progress == member_file::stage::settled},
-    thread_{[this] { run(); }} {}
+    task_{own_membership_period, [this] { follow(); }} {}
 
-own_membership::~own_membership() {
-  {
-    const std::lock_guard guard{mutex_};
-    is_stopped_ = true;
-  }
-  stopped_.notify_one();
-  thread_.join();
-}
-
-void own_membership::run() {
-  for (;;) {
-    if (std::unique_lock guard{mutex_};
-        stopped_.wait_for(guard, own_membership_period, [this] { return is_stopped_; }))
-      return;
-    if (deps_.tracker->is_member()) {
-      follow_as_member();
-    } else if (was_member_ && follow_as_outsider()) {
-      ::kill(::getpid(), SIGTERM); // The main thread waits for it, and stops the node.
-      return;
-    }
+void own_membership::follow() {
+  if (has_ended_node_)
+    return;
+  if (deps_.tracker->is_member()) {
+    follow_as_member();
+  } else if (was_member_ && follow_as_outsider()) {
+    has_ended_node_ = true;
+    ::kill(::getpid(), SIGTERM); // The main thread waits for it, and stops the node.
   }
 }
 
@@ -74,7 +58,7 @@ void own_membership::follow_as_member() {
   if (const auto written = write_member_file(deps_.data_directory, current))
     deps_.file = std::move(current);
   else if (!std::exchange(has_reported_write_failure_, true))
-    warn_about_membership(written.reason().what);
+    warn(written.reason().what);
 }
 
 bool own_membership::follow_as_outsider() {
@@ -87,8 +71,8 @@ bool own_membership::follow_as_outsider() {
     outside_since_ = clock::now();
   }
   if (!std::exchange(has_reported_removal_, true))
-    warn_about_membership("this member has been removed from its cluster, and no longer serves "
-                          "clients. To bring it back, empty its data directory and add it again");
+    warn("this member has been removed from its cluster, and no longer serves "
+         "clients. To bring it back, empty its data directory and add it again");
   const auto outside_for = clock::now() - *outside_since_;
   return deps_.file && outside_for >= removed_member_grace
          && (outside_for >= catalog_handover_max

@@ -3,11 +3,9 @@
 #include "apps/kv/members/client_gate.hpp"
 #include "apps/kv/members/cluster_tracker.hpp"
 #include "apps/kv/members/member_file.hpp"
+#include "apps/kv/periodic_task.hpp"
 
 #include <caucus/node.hpp>
-
-#include <condition_variable>
-#include <thread>
 
 namespace kv {
 
@@ -26,14 +24,11 @@ public:
   };
 
   explicit own_membership(dependencies deps);
-  ~own_membership();
-  own_membership(const own_membership&) = delete;
-  own_membership& operator=(const own_membership&) = delete;
 
 private:
   using clock = std::chrono::steady_clock;
 
-  void run();
+  void follow();
   void follow_as_member();
   /// Returns true once the process should end.
   bool follow_as_outsider();
@@ -44,10 +39,8 @@ private:
   bool has_reported_write_failure_ = false;
   std::optional<clock::time_point> outside_since_;
 
-  std::mutex mutex_; ///< Guards `is_stopped_`.
-  std::condition_variable stopped_;
-  bool is_stopped_ = false;
-  std::thread thread_;
+  bool has_ended_node_ = false;
+  periodic_task task_;
 };
 
 } // namespace kv

@@ -118,17 +118,17 @@ void call_metrics::write(caucus::metrics_writer& out) const {
             "gRPC calls that have ended, by status.");
   for (const auto& counts : methods_)
     for (size_t code = 0; code < status_codes; ++code)
-      if (code == 0 || counts.handled.at(code) != 0)
-        out.add({{"grpc_code", status_names.at(code)},
-                 {"grpc_method", counts.method},
-                 {"grpc_service", counts.service},
-                 {"grpc_type", counts.type}},
-                counts.handled.at(code));
+
+      out.add({{"grpc_code", status_names.at(code)},
+               {"grpc_method", counts.method},
+               {"grpc_service", counts.service},
+               {"grpc_type", counts.type}},
+              counts.handled.at(code));
   out.begin("grpc_server_handling_seconds", metric_kind::histogram,
             "The time from a call's start to its end.");
   for (const auto& counts : methods_)
-    if (counts.started != 0)
-      add(counts, counts.duration.read());
+
+    add(counts, counts.duration.read());
 }
 
 } // namespace kv

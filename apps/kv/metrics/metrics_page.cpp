@@ -50,6 +50,11 @@ void metrics_page::close() {
   node_.reset();
 }
 
+std::string metrics_page::security_file_problems() {
+  const std::lock_guard guard{mutex_};
+  return node_ ? node_->security_file_problems() : "";
+}
+
 void metrics_page::serve(const caucus::http::exchange_ptr& exchange) {
   if (const auto& method = exchange->asked().method; method != "GET" && method != "HEAD")
     return exchange->answer({.status = 405, .type = "", .headers = {{"Allow", "GET"}}});

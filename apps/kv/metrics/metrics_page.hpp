@@ -17,6 +17,8 @@ public:
 
   [[nodiscard]] call_metrics& calls() const noexcept { return *calls_; }
   void serve(const caucus::http::exchange_ptr& exchange);
+  /// As `node::security_file_problems`, but safe after `close`.
+  std::string security_file_problems();
   /// Call this before the node stops. Later requests are refused.
   void close();
 

@@ -13,6 +13,7 @@ constexpr int grpc_deadline_exceeded = 4;
 constexpr int grpc_resource_exhausted = 8;
 constexpr int grpc_unimplemented = 12;
 constexpr int grpc_internal = 13;
+constexpr std::string_view deadline_text = "context deadline exceeded";
 
 /// A flag for compression, and the message's size.
 constexpr size_t message_prefix_bytes = 5;
@@ -34,7 +35,7 @@ std::string encode_status_text(std::string_view text) {
 }
 
 /// Reads the header `grpc-timeout`: up to eight digits and a unit.
-std::optional<std::chrono::milliseconds> parse_grpc_timeout(std::string_view text) {
+std::optional<std::chrono::nanoseconds> parse_grpc_timeout(std::string_view text) {
   if (text.size() < 2 || text.size() > 9)
     return std::nullopt;
   uint32_t digits = 0;
@@ -47,8 +48,8 @@ std::optional<std::chrono::milliseconds> parse_grpc_timeout(std::string_view tex
     case 'M': return std::chrono::minutes{count};
     case 'S': return std::chrono::seconds{count};
     case 'm': return std::chrono::milliseconds{count};
-    case 'u': return std::chrono::milliseconds{count / 1'000 + 1};
-    case 'n': return std::chrono::milliseconds{count / 1'000'000 + 1};
+    case 'u': return std::chrono::microseconds{count};
+    case 'n': return std::chrono::nanoseconds{count};
     default: return std::nullopt;
   }
 }
@@ -98,7 +99,7 @@ void grpc_stream::check_deadline(clock::time_point now) {
   if (is_waiting_for_client)
     reset();
   else
-    finish(grpc_deadline_exceeded, "context deadline exceeded");
+    finish(grpc_deadline_exceeded, deadline_text);
 }
 
 void grpc_stream::start() {
@@ -116,6 +117,12 @@ void grpc_stream::deliver() {
   if (!reader_ || is_finished_ || unsent_bytes_ > unsent_bytes_max)
     return;
   guard.unlock();
+  if (deadline_ != clock::time_point::max() && clock::now() >= deadline_)
+    return refuse_input(grpc_deadline_exceeded, deadline_text);
+  // Only the end of the request shows whether it has its stated length.
+  if (has_stated_length() && !has_all_input_
+      && input_.size() <= message_prefix_bytes + context().limits.message_bytes_max)
+    return open_window(0);
   auto message = take_message();
   if (ignores_input_)
     return;

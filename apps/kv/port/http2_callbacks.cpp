@@ -37,19 +37,32 @@ struct http2_connection::callbacks {
                               void* connection) {
     auto& self = *static_cast<http2_connection*>(connection);
     self.headers_.clear();
+    self.framing_ = {};
     self.has_too_many_headers_ = false;
     return 0;
+  }
+
+  static bool has_room_for_header(http2_connection& self, size_t bytes) {
+    const bool has_room = self.headers_.bytes() + bytes <= self.context_.limits.header_bytes_max;
+    self.has_too_many_headers_ = self.has_too_many_headers_ || !has_room;
+    return has_room;
   }
 
   static int on_header(nghttp2_session* /*session*/, const nghttp2_frame* frame,
                        const uint8_t* name, size_t name_size, const uint8_t* value,
                        size_t value_size, uint8_t /*flags*/, void* connection) {
+    // One compressed byte can stand for 4 KiB, so what isn't kept must not be scanned either.
+    if (!is_request(*frame)
+        || !has_room_for_header(*static_cast<http2_connection*>(connection),
+                                name_size + value_size))
+      return 0;
     if (nghttp2_check_header_name(name, name_size) == 0
         || nghttp2_check_header_value(value, value_size) == 0)
       return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE; // Resets the stream.
     return guarded(connection, [&](http2_connection& self) {
-      if (is_request(*frame))
-        self.add_header(as_text(name, name_size), as_text(value, value_size));
+      const auto field = as_text(name, name_size);
+      self.framing_.add_header(field, as_text(value, value_size));
+      self.headers_.add(field == ":authority" ? "host" : field, as_text(value, value_size));
     });
   }
 
@@ -57,6 +70,9 @@ struct http2_connection::callbacks {
     return guarded(connection, [frame](http2_connection& self) {
       if (is_request(*frame))
         self.open_stream(frame->hd.stream_id);
+      else if (auto* open =
+                 frame->hd.type == NGHTTP2_HEADERS ? self.touch(frame->hd.stream_id) : nullptr)
+        open->receive_later_headers(ends_stream(*frame));
       if (auto* stream = ends_stream(*frame) ? self.touch(frame->hd.stream_id) : nullptr)
         stream->end_input();
     });
@@ -143,13 +159,6 @@ http2_stream* http2_connection::find(int32_t id) const {
   return found == streams_.end() ? nullptr : found->second.get();
 }
 
-void http2_connection::add_header(std::string_view name, std::string_view value) {
-  if (headers_.bytes() + name.size() + value.size() > context_.limits.header_bytes_max)
-    has_too_many_headers_ = true;
-  else
-    headers_.add(name == ":authority" ? "host" : name, value);
-}
-
 void http2_connection::open_stream(int32_t id) {
   const bool is_grpc = is_grpc_request(headers_);
   auto& count = is_status_only_ ? context_.status_requests
@@ -158,7 +167,7 @@ void http2_connection::open_stream(int32_t id) {
   // A request beyond the limit takes memory until it is refused, which needs a client that reads.
   if (count.open >= count.max && is_waiting_for_room_)
     throw std::length_error{"too many requests"}; // Closes the connection.
-  const http2_stream::origin from{*this, id, headers_, has_too_many_headers_, count};
+  const http2_stream::origin from{*this, id, headers_, has_too_many_headers_, count, framing_};
   std::shared_ptr<http2_stream> stream;
   if (is_grpc)
     stream = std::make_shared<grpc_stream>(from);

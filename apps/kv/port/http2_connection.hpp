@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/kv/port/http2_stream.hpp"
+#include "apps/kv/port/request_framing.hpp"
 #include "transport/stream.hpp"
 
 #include <unordered_map>
@@ -62,7 +63,7 @@ private:
 
   // For nghttp2's callbacks.
   [[nodiscard]] http2_stream* find(int32_t id) const;
-  void add_header(std::string_view name, std::string_view value);
+
   void open_stream(int32_t id);
   /// Returns the stream, which will be updated when nghttp2 has returned, or null.
   http2_stream* touch(int32_t id);
@@ -75,7 +76,8 @@ private:
   const session_ptr session_;
   stream_queue::streams touched_;
   stream_queue::streams ended_;
-  header_list headers_; ///< Of the request whose headers are arriving.
+  header_list headers_;     ///< Of the request whose headers are arriving.
+  request_framing framing_; ///< Likewise.
   bool has_too_many_headers_ = false;
   std::string blocked_output_; ///< Frames for which the socket had no room.
   size_t read_while_blocked_ = 0;

@@ -49,7 +49,8 @@ http2_stream::http2_stream(const origin& from)
     id_{from.id},
     has_too_many_headers_{from.has_too_many_headers},
     connection_{&from.connection},
-    count_{from.count} {
+    count_{from.count},
+    framing_{from.framing} {
   ++count_.open;
 }
 
@@ -100,6 +101,7 @@ void http2_stream::schedule() {
 }
 
 void http2_stream::receive(std::string_view bytes) {
+  framing_.add_data(bytes.size());
   if (ignores_input_)
     return;
   input_.append(bytes);
@@ -113,7 +115,15 @@ void http2_stream::open_window(size_t kept) {
   unacknowledged_bytes_ = kept;
 }
 
+void http2_stream::end_with_reset(uint32_t code) {
+  nghttp2_submit_rst_stream(session(), NGHTTP2_FLAG_NONE, id_, code);
+  // The handler's memory is freed now, even if the client never reads the frame.
+  connection_->release(id_);
+}
+
 void http2_stream::update() {
+  if (!has_too_many_headers_ && !ignores_input_ && framing_.is_malformed(has_all_input_))
+    return end_with_reset(NGHTTP2_PROTOCOL_ERROR);
   try {
     serve_input();
   } catch (const std::exception& failure) { // One request must not end the server.
@@ -121,11 +131,8 @@ void http2_stream::update() {
     refuse(refusal::handler_failed, failure.what());
   }
   account_for_input();
-  if (!submit_output()) {
-    nghttp2_submit_rst_stream(session(), NGHTTP2_FLAG_NONE, id_, NGHTTP2_CANCEL);
-    // The handler's memory is freed now, even if the client never reads the frame.
-    return connection_->release(id_);
-  }
+  if (!submit_output())
+    return end_with_reset(NGHTTP2_CANCEL);
   if (!std::exchange(has_drained_, false))
     return;
   std::unique_lock guard{mutex_};

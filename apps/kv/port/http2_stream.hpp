@@ -2,6 +2,7 @@
 
 #include "apps/kv/port/header_list.hpp"
 #include "apps/kv/port/http2_context.hpp"
+#include "apps/kv/port/request_framing.hpp"
 
 #include <nghttp2/nghttp2.h>
 
@@ -25,6 +26,7 @@ public:
     const header_list& headers;
     bool has_too_many_headers;
     stream_count& count;
+    const request_framing& framing;
   };
 
   explicit http2_stream(const origin& from);
@@ -46,6 +48,7 @@ public:
 
   // For the HTTP/2 thread, inside nghttp2's callbacks. These call no handler.
   void receive(std::string_view bytes);
+  void receive_later_headers(bool ends_request) { framing_.add_later_headers(ends_request); }
   void end_input() noexcept { has_all_input_ = true; }
   /// Moves queued bytes into a DATA frame, as nghttp2's `read_callback` does.
   ssize_t fill(std::span<uint8_t> frame, uint32_t& flags);
@@ -84,6 +87,7 @@ protected:
 
   /// Lets the client send more: all input except the last `kept` bytes has been dealt with.
   void open_window(size_t kept);
+  [[nodiscard]] bool has_stated_length() const { return framing_.has_stated_length(); }
   [[nodiscard]] nghttp2_session* session() const;
   [[nodiscard]] http2_context& context() const;
 
@@ -104,6 +108,7 @@ protected:
   bool is_over_ = false;
 
 private:
+  void end_with_reset(uint32_t code);
   void serve_input();
   void account_for_input();
   /// Returns false if the stream was reset.
@@ -122,6 +127,7 @@ private:
   // Only the HTTP/2 thread uses these.
   http2_connection* connection_;
   stream_count& count_;
+  request_framing framing_;
   size_t front_offset_ = 0; ///< The sent bytes of the first unsent part, including its prefix.
   size_t unacknowledged_bytes_ = 0;
   size_t held_bytes_ = 0;

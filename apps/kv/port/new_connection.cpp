@@ -1,6 +1,7 @@
 #include "apps/kv/port/new_connection.hpp"
 
 #include <array>
+#include <netinet/tcp.h>
 
 namespace kv::port {
 
@@ -12,6 +13,8 @@ using layer_status = transport::layer::status;
 /// HTTP/2's preface begins with this method, which is reserved for it.
 constexpr std::string_view preface_method = "PRI";
 constexpr std::chrono::seconds alert_linger_time{2};
+/// As in etcd. The kernel's default is two hours, and load balancers forget a connection sooner.
+constexpr int keep_alive_seconds = 30;
 
 } // namespace
 
@@ -25,6 +28,9 @@ void new_connection::start() {
   auto& socket = client_.socket;
   socket.set_option(transport::tcp::no_delay{true}, ignored);
   socket.set_option(transport::tcp::socket::keep_alive{true}, ignored);
+  for (const int option : {TCP_KEEPIDLE, TCP_KEEPINTVL})
+    ::setsockopt(socket.native_handle(), IPPROTO_TCP, option, &keep_alive_seconds,
+                 sizeof keep_alive_seconds);
   socket.non_blocking(true, ignored);
   if (listener_.tls != nullptr)
     peer_ = socket.remote_endpoint(ignored);

@@ -35,7 +35,8 @@ caucus::http::server_limits status_limits_for(const port_limits& limits) {
 
 class port_server::impl {
 public:
-  impl(const port_limits& limits, const client_tls_options& tls, const port_handlers& handlers)
+  impl(const port_limits& limits, const std::shared_ptr<tls_server>& tls,
+       const port_handlers& handlers)
     : limits_{limits},
       tls_{tls},
       http1_{http1_limits_for(limits), handlers.on_request},
@@ -54,9 +55,6 @@ public:
   }
 
   caucus::result<caucus::endpoint> listen(const listener_options& options) {
-    if (options.is_encrypted && !std::exchange(is_tls_loaded_, true))
-      if (auto loaded = tls_.load(); !loaded)
-        return std::move(loaded).reason();
     auto hand_over = [this, is_status_only = options.is_status_only](transport::stream client,
                                                                      http_version version) {
       if (version == http_version::http2)
@@ -65,8 +63,8 @@ public:
         (is_status_only ? status_http1_ : http1_).adopt(std::move(client));
     };
     auto& port = ports_.emplace_back(
-      *thread_.io(), new_connection::listener{limits_, options.is_encrypted ? &tls_ : nullptr, log_,
-                                              std::move(hand_over)});
+      *thread_.io(), new_connection::listener{limits_, options.is_encrypted ? tls_.get() : nullptr,
+                                              log_, std::move(hand_over)});
     if (auto opened = port.acceptor.open(options.address); !opened)
       return std::move(opened).reason();
     return port.acceptor.local();
@@ -121,7 +119,7 @@ private:
   }
 
   const port_limits limits_;
-  tls_server tls_;
+  const std::shared_ptr<tls_server> tls_;
   handshake_log log_;
   caucus::http::server http1_;
   caucus::http::server status_http1_;
@@ -130,11 +128,11 @@ private:
   transport::asio::steady_timer timer_{*thread_.io()};
   std::list<open_port> ports_;
   std::vector<std::shared_ptr<new_connection>> new_connections_;
-  bool is_tls_loaded_ = false;
+
   bool is_checking_deadlines_ = false;
 };
 
-port_server::port_server(const port_limits& limits, const client_tls_options& tls,
+port_server::port_server(const port_limits& limits, const std::shared_ptr<tls_server>& tls,
                          const port_handlers& handlers)
   : impl_{std::make_unique<impl>(limits, tls, handlers)} {}
 port_server::~port_server() = default;

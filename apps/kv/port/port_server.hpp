@@ -7,12 +7,15 @@
 
 namespace kv::port {
 
+class tls_server;
+
 /// All client ports of a node. Each serves gRPC, and pages over HTTP/1.1 and HTTP/2. One thread
 /// accepts connections and makes the TLS handshakes, so that these don't delay any request. It
 /// passes each connection to the thread for its version of HTTP.
 class port_server {
 public:
-  port_server(const port_limits& limits, const client_tls_options& tls,
+  /// `tls` has loaded its files. It may be null if no port is encrypted.
+  port_server(const port_limits& limits, const std::shared_ptr<tls_server>& tls,
               const port_handlers& handlers);
   /// Gives active calls a short time to finish, and then closes all connections. Waits for running
   /// handlers to return.

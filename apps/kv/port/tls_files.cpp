@@ -112,27 +112,6 @@ int choose_application_protocol(SSL* /*ssl*/, const unsigned char** chosen,
   return SSL_TLSEXT_ERR_OK;
 }
 
-/// etcd reads its list in the binary form (DER), so that is accepted besides PEM.
-caucus::result<std::vector<tls::crl_ptr>> read_revocation_lists(const std::string& path) {
-  std::vector<tls::crl_ptr> lists;
-  if (path.empty())
-    return lists;
-  const auto file = tls::pem_file::read("--client-crl-file", path);
-  if (file) {
-    auto found = file->revocation_lists();
-    if (found && found->empty())
-      return bad_tls_option(file->name() + " has no revocation list");
-    return found;
-  }
-  const tls::bio_ptr binary{BIO_new_file(path.c_str(), "rb")};
-  while (tls::crl_ptr list{binary ? d2i_X509_CRL_bio(binary.get(), nullptr) : nullptr})
-    lists.push_back(std::move(list));
-  ERR_clear_error();
-  if (lists.empty())
-    return file.reason();
-  return lists;
-}
-
 /// Returns the first option that has no effect without trusted authorities, or null.
 const char* option_that_needs_authorities(const client_tls_options& options) {
   if (options.client_cert_auth)
@@ -171,13 +150,17 @@ load_client_authorities(const client_tls_options& options) {
       return bad_tls_option(std::string{option} + " needs --trusted-ca-file");
     return std::shared_ptr<const client_authorities>{};
   }
-  const auto file = tls::pem_file::read("--trusted-ca-file", options.trusted_ca_file);
+  const auto file = tls::pem_file::read("--trusted-ca-file", options.trusted_ca_file,
+                                        tls::pem_file::list_bytes_max);
   if (!file)
     return file.reason();
   auto certificates = file->certificates();
   if (!certificates)
     return certificates.reason();
-  auto lists = read_revocation_lists(options.client_crl_file);
+  auto lists =
+    options.client_crl_file.empty()
+      ? std::vector<tls::crl_ptr>{}
+      : tls::pem_file::read_revocation_lists("--client-crl-file", options.client_crl_file);
   if (!lists)
     return lists.reason();
   tls::trust trust{*certificates, *std::move(lists)};

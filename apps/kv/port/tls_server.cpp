@@ -1,5 +1,7 @@
 #include "apps/kv/port/tls_server.hpp"
 
+#include "apps/kv/fail.hpp"
+
 #include <openssl/err.h>
 
 #include <algorithm>
@@ -22,31 +24,22 @@ std::string version_of_file(const std::string& path) {
          + std::to_string(file.st_ctim.tv_sec) + "," + std::to_string(file.st_ctim.tv_nsec) + ";";
 }
 
-bool is_certified_for_host(X509* certificate, const std::string& host) {
-  const bool is_named =
-    X509_check_ip_asc(certificate, host.c_str(), 0) == 1
-    || X509_check_host(certificate, host.data(), host.size(),
-                       X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS,
-                       nullptr)
-         == 1;
-  ERR_clear_error();
-  return is_named;
-}
-
 } // namespace
 
 caucus::result<void> tls_server::load() {
+  if (options_.cert_file.empty() && options_.key_file.empty())
+    return {};
   // The versions are taken first, so that a change during the reading is noticed later.
-  context_files_.loaded = context_version();
-  authority_files_.loaded = authorities_version();
+  context_files_.version = context_version();
+  authority_files_.version = authorities_version();
   if (auto loaded = load_context(); !loaded)
     return loaded;
   return load_authorities();
 }
 
 std::shared_ptr<caucus::tls::channel> tls_server::accept(int socket) {
-  reload(context_files_, context_version(), &tls_server::load_context);
-  reload(authority_files_, authorities_version(), &tls_server::load_authorities);
+  const std::lock_guard guard{mutex_};
+  reload_changed();
   caucus::tls::channel::ssl_ptr ssl{SSL_new(context_.get())};
   if (!ssl)
     throw std::bad_alloc{};
@@ -78,14 +71,35 @@ caucus::result<void> tls_server::load_authorities() {
   return {};
 }
 
+std::string tls_server::check_files() {
+  constexpr unsigned checks_between_retries = 10;
+  if (options_.cert_file.empty())
+    return {};
+  const std::lock_guard guard{mutex_};
+  // The cause may pass while the files stay the same, as a lack of descriptors does.
+  for (auto* files : {&context_files_, &authority_files_})
+    if (!files->problem.empty() && failed_checks_ % checks_between_retries == 0)
+      files->version.clear();
+  reload_changed();
+  const auto& problem =
+    (authority_files_.problem.empty() ? context_files_ : authority_files_).problem;
+  failed_checks_ = problem.empty() ? 0 : failed_checks_ + 1;
+  return failed_checks_ > 1 ? problem : "";
+}
+
+void tls_server::reload_changed() {
+  reload(context_files_, context_version(), &tls_server::load_context);
+  reload(authority_files_, authorities_version(), &tls_server::load_authorities);
+}
+
 void tls_server::reload(file_pair& files, const std::string& version,
                         caucus::result<void> (tls_server::*load_files)()) {
-  if (version == files.loaded)
+  if (std::exchange(files.version, version) == version)
     return;
-  if (const auto loaded = (this->*load_files)())
-    files.loaded = version;
-  else if (std::exchange(files.reported, version) != version)
-    std::cerr << "caucus-kv: " + loaded.reason().what + "; the earlier files stay in use\n";
+  const auto loaded = (this->*load_files)();
+  const auto problem = loaded ? "" : loaded.reason().what + "; the earlier files stay in use";
+  if (std::exchange(files.problem, problem) != problem && !loaded)
+    warn(problem);
 }
 
 std::string tls_server::context_version() const {
@@ -99,7 +113,10 @@ std::string tls_server::authorities_version() const {
 int tls_server::verify_client(X509_STORE_CTX* shown, void* server) {
   int code = X509_V_OK;
   try {
-    code = static_cast<const tls_server*>(server)->judge(shown);
+    auto chain = caucus::tls::chain::of(X509_STORE_CTX_get0_untrusted(shown));
+    chain.certificates.insert(chain.certificates.begin(),
+                              caucus::tls::share(X509_STORE_CTX_get0_cert(shown)));
+    code = static_cast<const tls_server*>(server)->judge(chain);
   } catch (const std::exception&) { // It must not pass through OpenSSL.
     code = X509_V_ERR_OUT_OF_MEM;
   }
@@ -107,17 +124,26 @@ int tls_server::verify_client(X509_STORE_CTX* shown, void* server) {
   return code == X509_V_OK ? 1 : 0;
 }
 
-int tls_server::judge(X509_STORE_CTX* shown) const {
-  auto* const leaf = X509_STORE_CTX_get0_cert(shown);
-  auto chain = caucus::tls::chain::of(X509_STORE_CTX_get0_untrusted(shown));
-  chain.certificates.insert(chain.certificates.begin(), caucus::tls::share(leaf));
+std::string tls_server::user_of(const caucus::tls::chain& shown) const {
+  return options_.client_cert_auth && judge(shown) == X509_V_OK
+           ? caucus::tls::common_name_in(shown.leaf())
+           : "";
+}
+
+int tls_server::judge(const caucus::tls::chain& shown) const {
+  std::unique_lock guard{mutex_};
+  const auto authorities = authorities_;
+  guard.unlock();
+  if (!authorities)
+    return X509_V_OK;
+  auto* const leaf = shown.leaf();
   const auto now = std::chrono::system_clock::now();
-  const auto code = authorities_->trust.verify(chain, now, X509_PURPOSE_SSL_CLIENT).code;
+  const auto code = authorities->trust.verify(shown, now, X509_PURPOSE_SSL_CLIENT).code;
   const auto& hosts = options_.client_cert_allowed_hostnames;
   if (code != X509_V_OK || hosts.empty())
     return code;
   const bool is_allowed = std::any_of(hosts.begin(), hosts.end(), [leaf](const std::string& host) {
-    return is_certified_for_host(leaf, host);
+    return caucus::tls::is_certified_for_host(leaf, host);
   });
   return is_allowed ? X509_V_OK : X509_V_ERR_HOSTNAME_MISMATCH;
 }

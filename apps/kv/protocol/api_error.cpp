@@ -73,7 +73,8 @@ api_error to_api_error(store_error error) {
     case store_error::ttl_too_long: return {11, "etcdserver: too large lease TTL"};
     case store_error::no_space: return {8, "etcdserver: mvcc: database space exceeded"};
     case store_error::answer_too_large:
-      return {8, "caucus-kv: the answer is larger than --answer-mib: ask for fewer keys at a time"};
+      return {8, "caucus-kv: the answer is larger than --answer-mib: ask for fewer keys at a time, "
+                 "or raise that (beside etcd's flags: --caucus-answer-mib)"};
     case store_error::corrupt: return {15, "etcdserver: corrupt cluster"};
     case store_error::too_many_alarms:
       return {8, "caucus-kv: too many alarms are raised: disarm some"};
@@ -92,9 +93,11 @@ api_error to_api_error(const caf::error& error) {
 }
 
 caucus::http::response error_response(const api_error& error) {
-  return {.status = error.http_status(),
-          .body =
-            to_json_text({{"error", error.text}, {"message", error.text}, {"code", error.code}})};
+  json body{{"error", error.text}, {"message", error.text}, {"code", error.code}};
+  if (error.text
+      == stopping.text) // The client `caucus-kv` tries another node if it finds "no leader".
+    body["hint"] = "no leader can be reached through this node";
+  return {.status = error.http_status(), .body = to_json_text(body)};
 }
 
 std::string error_stream_line(const api_error& error) {

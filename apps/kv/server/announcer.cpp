@@ -12,7 +12,7 @@ namespace {
 /// What a node tells the store about itself.
 struct announcement {
   std::optional<store_limits> limits;
-  std::optional<int64_t> history_revisions;
+
   std::string grpc_address{}; ///< Empty unless the node has a separate port for gRPC.
   std::string client_address{};
   member_record record{};
@@ -20,7 +20,7 @@ struct announcement {
 
 announcement announcement_for(const store_options& options, std::vector<std::string> peer_urls) {
   const auto id = options.node.id.value();
-  announcement own{.limits = options.limits, .history_revisions = options.history_revisions};
+  announcement own{.limits = options.etcd ? std::nullopt : options.limits};
   own.record = {.id = id,
                 .name = options.etcd ? options.etcd->name : "node-" + std::to_string(id),
                 .peer_urls = std::move(peer_urls),
@@ -74,8 +74,6 @@ private:
   void check_record(const store_about& local) {
     if (!local.has_rules_3) // Older nodes can't read the commands below.
       wait(std::chrono::milliseconds{250});
-    else if (own_.history_revisions)
-      command([this] { own_.history_revisions.reset(); }, retain_atom_v, *own_.history_revisions);
     else if (!missing_record(local))
       wait(std::chrono::seconds{2});
     else // Outdated peer URLs must not be written back.

@@ -18,12 +18,13 @@ port::port_limits port_limits_for(const api_settings& settings) {
 
 } // namespace
 
-caucus::result<std::shared_ptr<void>> open_client_ports(store_options& options,
-                                                        const client_router& router) {
+caucus::result<std::shared_ptr<void>>
+open_client_ports(store_options& options, const client_router& router,
+                  const std::shared_ptr<port::tls_server>& tls) {
   const auto serve = [&router](const auto& request) { router.serve(request); };
   const auto serve_status = [&router](const auto& request) { router.serve_status(request); };
   const auto server = std::make_shared<port::port_server>(
-    port_limits_for(options.api), options.tls,
+    port_limits_for(options.api), tls,
     port::port_handlers{.on_call = serve, .on_request = serve, .on_status_request = serve_status});
   for (auto& listener : options.listeners) {
     const auto bound = server->listen(listener);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "apps/kv/port/tls_server.hpp"
 #include "apps/kv/server/client_router.hpp"
 #include "apps/kv/store_options.hpp"
 
@@ -7,7 +8,8 @@ namespace kv {
 
 /// Opens all client ports, and replaces each port 0 in `options` by the port that was chosen. The
 /// ports close with the last copy of the result, which the router must outlive.
-caucus::result<std::shared_ptr<void>> open_client_ports(store_options& options,
-                                                        const client_router& router);
+caucus::result<std::shared_ptr<void>>
+open_client_ports(store_options& options, const client_router& router,
+                  const std::shared_ptr<port::tls_server>& tls);
 
 } // namespace kv

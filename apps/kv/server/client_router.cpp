@@ -19,6 +19,8 @@ credentials credentials_in(const caucus::http::exchange& exchange) {
 } // namespace
 
 void client_router::serve(const rpc::call_ptr& uncounted) const {
+  if (grpc_health_->serve(uncounted))
+    return;
   const auto call = metrics_->calls().count(uncounted);
   const etcd_service service{backend_.acting_for(credentials_of(*call))};
   if (gate_->is_open() || call->method() == "/etcdserverpb.Maintenance/Status")

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "apps/kv/grpc/health_service.hpp"
 #include "apps/kv/metrics/metrics_page.hpp"
 #include "apps/kv/protocol/call.hpp"
 #include "apps/kv/server/health_pages.hpp"
@@ -12,9 +13,10 @@ namespace kv {
 class client_router {
 public:
   client_router(const api_backend& backend, std::shared_ptr<const snapshot_api> snapshots,
-                const std::shared_ptr<client_gate>& gate, std::shared_ptr<metrics_page> metrics)
+                const std::shared_ptr<client_gate>& gate, std::shared_ptr<metrics_page> metrics,
+                health_pages::problem_source file_problems)
     : backend_{backend},
-      health_{backend, gate},
+      health_{backend, gate, std::move(file_problems)},
       snapshots_{std::move(snapshots)},
       gate_{gate},
       metrics_{std::move(metrics)} {}
@@ -24,6 +26,8 @@ public:
   /// Serves only the health pages and the metrics.
   void serve_status(const caucus::http::exchange_ptr& exchange) const;
 
+  [[nodiscard]] health_service& grpc_health() const { return *grpc_health_; }
+
 private:
   bool try_status(const caucus::http::exchange_ptr& exchange) const;
   void serve_data(const api_backend& backend, const caucus::http::exchange_ptr& exchange) const;
@@ -31,6 +35,7 @@ private:
 
   const api_backend backend_;
   const health_pages health_;
+  const std::shared_ptr<health_service> grpc_health_ = std::make_shared<health_service>();
   const std::shared_ptr<const snapshot_api> snapshots_;
   const std::shared_ptr<client_gate> gate_;
   const std::shared_ptr<metrics_page> metrics_;

@@ -39,7 +39,7 @@ caucus::result<bool> read_parameters(const std::string& query) {
 
 std::function<void(const api_error&)> data_api::error_callback_for(const exchange_ptr& exchange) {
   return [exchange](const api_error& error) {
-    if (error.text == no_leader.text)
+    if (error.text == no_leader.text || error.text == stopping.text)
       refuse(exchange, 503, "no leader: nothing has happened, try again");
     else if (error.text == timed_out.text)
       refuse(exchange, 503, "no answer in time: it may have happened, or may still happen");

@@ -29,6 +29,7 @@ constexpr etcd_named_option etcd_named_serve_options[] = {
   {"max-request-bytes", "N", "size limit of a request [1..3670016, default 1572864]"},
   {"auth-token-ttl", "SECONDS", "an unused token expires after this time [default 300]"},
   {"bcrypt-cost", "N", "cost of hashing a password [4..31, default 10]"},
+  {"open-renewals", nullptr, "renewing a lease needs no user, as 'etcd grpc-proxy' expects"},
   {"max-learners", "N", "how many learners 'etcdctl member add' allows [default 1]"},
   {"watch-progress-notify-interval", "DURATION",
    "time between progress notifications, such as 5s [default: a quarter of --history-seconds]"}};
@@ -81,6 +82,7 @@ void apply_etcd_named_options(const CLI::App& app, store_options& options) {
     listener.is_encrypted = !options.tls.cert_file.empty();
   etcd_flags::add_listeners(flags, "listen-metrics-urls", options);
   etcd_flags::apply_request_flags(flags, options);
+  options.api.has_open_renewals = flags.is_on("open-renewals");
 }
 
 } // namespace kv

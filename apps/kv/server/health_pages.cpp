@@ -36,7 +36,9 @@ std::vector<std::string_view> checks_of(std::string_view path) {
 }
 
 /// Why each check that has failed has done so.
-using probe_failures = std::map<std::string_view, std::string_view>;
+using probe_failures = std::map<std::string_view, std::string>;
+/// Only a warning in a probe: the files of all nodes often break together.
+constexpr std::string_view security_files_check = "security_files";
 
 void answer_probe(const caucus::http::exchange_ptr& exchange,
                   const std::vector<std::string_view>& checks, const probe_failures& failures) {
@@ -47,8 +49,10 @@ void answer_probe(const caucus::http::exchange_ptr& exchange,
     is_ok = is_ok && failure == failures.end();
     details += failure == failures.end()
                  ? "[+]" + std::string{check} + " ok\n"
-                 : "[-]" + std::string{check} + " failed: " + std::string{failure->second} + "\n";
+                 : "[-]" + std::string{check} + " failed: " + failure->second + "\n";
   }
+  if (const auto files = failures.find(security_files_check); files != failures.end())
+    details += "[+]" + std::string{files->first} + " warning: " + files->second + "\n";
   if (is_ok)
     details = (has_parameter(*exchange, "verbose") ? details : "") + "ok\n";
   exchange->answer(
@@ -87,14 +91,20 @@ void health_pages::serve_health(const caucus::http::exchange_ptr& exchange) cons
     return fail(not_caught_up);
   if (cluster_->leader() == 0 && !has_parameter(*exchange, "serializable", "true"))
     return fail("no leader");
+  // Liveness probes ask with `serializable`. They must pass, because the node couldn't start again.
+  const auto problems = file_problems_();
+  const auto warning = problems.empty() ? "" : "SECURITY_FILES: " + problems;
+  if (!warning.empty() && !has_parameter(*exchange, "serializable", "true")
+      && !has_parameter(*exchange, "exclude", "SECURITY_FILES"))
+    return fail(warning);
   ask<store_about>(
     store_->local,
-    [exchange, fail](const answer_origin& origin, const store_about& about) {
+    [exchange, fail, warning](const answer_origin& origin, const store_about& about) {
       for (const auto& alarm : about.active_alarms(origin.member))
         if (const std::string name = alarm.type == alarm_type::corrupt ? "CORRUPT" : "NOSPACE";
             !has_parameter(*exchange, "exclude", name))
           return fail("ALARM " + name);
-      exchange->answer({.body = R"({"health":"true","reason":""})"});
+      exchange->answer({.body = R"({"health":"true","reason":)" + to_json_text(warning) + "}"});
     },
     [fail](const api_error& error) { fail(error.text); }, about_atom_v);
 }
@@ -103,6 +113,8 @@ void health_pages::serve_health(const caucus::http::exchange_ptr& exchange) cons
 void health_pages::serve_probe(const caucus::http::exchange_ptr& exchange,
                                const std::vector<std::string_view>& checks) const {
   const auto on_local_read = [self = *this, exchange, checks](probe_failures failures) {
+    if (auto problems = self.file_problems_(); !problems.empty())
+      failures[security_files_check] = std::move(problems);
     if (self.cluster_->is_learner())
       failures["non_learner"] = "not supported for learner";
     if (!self.gate_->is_open())

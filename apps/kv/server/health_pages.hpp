@@ -10,8 +10,14 @@ namespace kv {
 /// Thread-safe.
 class health_pages : private api_backend {
 public:
-  health_pages(api_backend backend, std::shared_ptr<const client_gate> gate)
-    : api_backend{std::move(backend)}, gate_{std::move(gate)} {}
+  /// Says why security files can't be loaded again, or returns an empty string.
+  using problem_source = std::function<std::string()>;
+
+  health_pages(api_backend backend, std::shared_ptr<const client_gate> gate,
+               problem_source file_problems)
+    : api_backend{std::move(backend)},
+      gate_{std::move(gate)},
+      file_problems_{std::move(file_problems)} {}
 
   /// @returns false, without touching the exchange, for any other path.
   bool serve(const caucus::http::exchange_ptr& exchange) const;
@@ -22,6 +28,7 @@ private:
                    const std::vector<std::string_view>& checks) const;
 
   std::shared_ptr<const client_gate> gate_;
+  problem_source file_problems_;
 };
 
 } // namespace kv

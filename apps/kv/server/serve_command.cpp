@@ -6,13 +6,16 @@
 #include "apps/kv/members/cluster_tracker.hpp"
 #include "apps/kv/members/member_service.hpp"
 #include "apps/kv/members/own_membership.hpp"
-#include "apps/kv/port/check_tls.hpp"
+#include "apps/kv/peer_port/peer_guard.hpp"
 #include "apps/kv/server/announcer.hpp"
 #include "apps/kv/server/client_ports.hpp"
+#include "apps/kv/server/etcd_directory.hpp"
 #include "apps/kv/server/kubernetes_pod.hpp"
+#include "apps/kv/server/limit_keeper.hpp"
 #include "apps/kv/server/store_opener.hpp"
 #include "apps/kv/watch/watch_hub.hpp"
 #include "apps/serving/daemon.hpp"
+#include "base/feature_level.hpp"
 #include "base/rng.hpp"
 
 #include <caf/event_based_actor.hpp>
@@ -83,9 +86,18 @@ void print_addresses(const caucus::node& node, const store_options& options) {
 /// What a node with etcd's flags has in its data directory. Empty for other nodes.
 using etcd_member = std::optional<member_file>;
 
+/// What is ready before the node starts.
+struct preparations {
+  etcd_member member;
+  std::vector<serving::client_port> reserved_ports;
+  std::shared_ptr<port::tls_server> client_tls;
+  std::shared_ptr<peer_guard> guard;
+};
+
 member_defaults member_defaults_for(const store_options& options, const etcd_member& member) {
   return {.founders = member ? member->founders : std::vector<member_record>{},
-          .are_peers_encrypted = !options.node.tls_cert.empty(),
+          .are_peers_encrypted =
+            !options.node.tls_cert.empty() && !(member && options.node.tls_optional),
           .are_clients_encrypted = options.listeners.front().is_encrypted};
 }
 
@@ -99,12 +111,14 @@ std::vector<std::string> first_peer_urls_of(const etcd_member& member) {
 /// Serves clients until the node ends, and then stops it. Returns why it has failed, if it has.
 std::string serve_clients(caf::actor_system& system, caucus::node& node, const store_actor& store,
                           const caucus::group_actor& group, store_options& options,
-                          const etcd_member& member, std::vector<serving::client_port> reserved) {
+                          preparations& prepared) {
+  const auto& member = prepared.member;
   const std::chrono::milliseconds election_timeout{options.node.tick_ms
                                                    * options.node.election_ticks};
   const auto tracker = std::make_shared<cluster_tracker>(
     cluster_id_for(options.node.cluster), options.node.id.value(), 2 * election_timeout);
   const auto follower = follow_group(system, group, tracker);
+  prepared.guard->attach(store, tracker);
   const caf::actor watches =
     system.spawn<watch_hub>(caucus::reading(store, caucus::consistency::local), group, tracker,
                             watch_limits{.progress_period = options.progress_period});
@@ -121,20 +135,27 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
                                std::chrono::milliseconds{options.node.proposal_timeout_ms}});
   const auto metrics = std::make_shared<metrics_page>(backend, system, node, group);
   const client_router router{backend, std::make_shared<const snapshot_api>(system, group), gate,
-                             metrics};
-  reserved.clear();
+                             metrics, [metrics] { return metrics->security_file_problems(); }};
+  prepared.reserved_ports.clear();
   std::vector<caf::actor> helpers{watches, caf::actor_cast<caf::actor>(follower)};
   std::string problem;
-  auto ports = open_client_ports(options, router);
+  auto ports = open_client_ports(options, router, prepared.client_tls);
   if (ports) {
     helpers.push_back(spawn_announcer(system, store, options, first_peer_urls_of(member)));
     const own_membership own{{node, group, tracker, gate, options.node.data_directory, member}};
+    const auto limits = member ? std::make_unique<limit_keeper>(options, store, tracker) : nullptr;
+    const periodic_task file_check{
+      std::chrono::seconds{1},
+      [&] { node.set_security_file_problem(prepared.client_tls->check_files()); }};
     print_addresses(node, options);
     if (const auto health = serving::wait_for_end(node); !health.healthy)
       problem = "the node has failed: " + health.reason;
   } else {
     problem = ports.reason().what;
   }
+  tracker->note_stop();
+  router.grpc_health().stop();
+  prepared.guard->stop_following();
   metrics->close();
   caf::anon_send(watches, watch_close{stopping}); // Their clients go to other nodes at once.
   serving::stop(node, options.node);              // Answers the requests that are in progress.
@@ -145,6 +166,7 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
   services->passwords.stop();
   services->maintenance.stop();
   services->members->stop();
+  prepared.guard->detach();
   for (const auto& actor : helpers)
     caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
   return problem;
@@ -160,8 +182,7 @@ caucus::result<caucus::node> start_node(caf::actor_system& system, store_options
   return serving::start(system, options.node);
 }
 
-int serve(caf::actor_system& system, store_options options, const etcd_member& member,
-          std::vector<serving::client_port> reserved) {
+int serve(caf::actor_system& system, store_options options, preparations& prepared) {
   auto node = start_node(system, options);
   if (!node)
     return node.reason().code == caucus::errc::stopping ? 0 : fail(node.reason().what);
@@ -170,7 +191,7 @@ int serve(caf::actor_system& system, store_options options, const etcd_member& m
   options.node.members.emplace(options.node.id, node->address());
   const store_actor store = node->spawn_replicated(group_name, make_store());
   const auto group = node->group(group_name);
-  if (!group || (!member && is_alone_by_mistake(system, *group, options.node))) {
+  if (!group || (!prepared.member && is_alone_by_mistake(system, *group, options.node))) {
     node->stop();
     return fail(!group ? group.reason().what
                        : options.node.data_directory
@@ -178,32 +199,55 @@ int serve(caf::actor_system& system, store_options options, const etcd_member& m
                              "node, or back it up and restore that into empty directories");
   }
   finish_import(options);
-  const auto problem =
-    serve_clients(system, *node, store, *group, options, member, std::move(reserved));
+  const auto problem = serve_clients(system, *node, store, *group, options, prepared);
   return problem.empty() ? 0 : fail(problem);
+}
+
+/// Imports a snapshot, and finds the place of a node with etcd's flags in its cluster.
+caucus::result<void> prepare_directory(store_options& options, etcd_member& member) {
+  if (!options.etcd)
+    return prepare_import(options);
+  const auto& node = options.node;
+  if (!node.require_state && !node.force_new_cluster)
+    if (auto made = make_parent_folders(node.data_directory); !made)
+      return made;
+  if (has_restored_membership(node.data_directory))
+    options.etcd->joins_existing_cluster = false; // The restore's flags count, not this start's.
+  if (auto imported = prepare_import(options); !imported)
+    return imported;
+  if (options.import.is_offline) {
+    if (auto recorded = record_restored_membership(options); !recorded)
+      return recorded;
+  } else {
+    auto chosen = choose_membership(options);
+    if (!chosen)
+      return std::move(chosen).reason();
+    member = *std::move(chosen);
+  }
+  return keep_etcd_out(node.data_directory);
+}
+
+/// `--defer-upgrades` promises a way back to release 0.2.0, which higher feature levels would end.
+void keep_way_back_open(caucus::node_options& node) {
+  if (!node.defer_upgrades || node.feature_level != 0)
+    return;
+  node.feature_level = caucus::feature_level::store_users;
+  warn("--defer-upgrades limits the feature level to 10; remove it once you need no way back");
 }
 
 } // namespace
 
 int run_serve(store_options options) {
+  preparations prepared;
+  prepared.client_tls = std::make_shared<port::tls_server>(options.tls);
   if (!options.import.is_offline)
-    if (const auto checked = check_client_tls(options.tls); !checked)
-      return fail(checked.reason().what);
-  if (options.etcd && has_restored_membership(options.node.data_directory))
-    options.etcd->joins_existing_cluster = false; // The restore's flags count, not this start's.
-  if (const auto imported = prepare_import(options); !imported)
-    return fail(imported.reason().what);
-  if (options.import.is_offline) {
-    const auto recorded = record_restored_membership(options);
-    return recorded ? 0 : fail(recorded.reason().what);
-  }
-  etcd_member member;
-  if (options.etcd) {
-    auto chosen = choose_membership(options);
-    if (!chosen)
-      return fail(chosen.reason().what);
-    member = *std::move(chosen);
-  }
+    if (const auto loaded = prepared.client_tls->load(); !loaded)
+      return fail(loaded.reason().what);
+  if (const auto ready = prepare_directory(options, prepared.member); !ready)
+    return fail(ready.reason().what);
+  if (options.import.is_offline)
+    return 0;
+  keep_way_back_open(options.node);
   auto reserved = serving::prepare(options.node, options.for_clients());
   if (!reserved)
     return fail(reserved.reason().what);
@@ -214,9 +258,12 @@ int run_serve(store_options options) {
     if (*discarded)
       std::cerr << "caucus-kv: this pod has left its cluster earlier, so it joins as a new node\n";
   }
+  prepared.reserved_ports = *std::move(reserved);
+  prepared.guard = std::make_shared<peer_guard>(options.node, prepared.client_tls);
+  options.node.port_policy = prepared.guard;
   node_system_config config;
   caf::actor_system system{config};
-  return serve(system, std::move(options), member, *std::move(reserved));
+  return serve(system, std::move(options), prepared);
 }
 
 } // namespace kv

@@ -1,11 +1,11 @@
-#include "apps/caucus/text/printable.hpp"
+#include "base/printable.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cstdio>
 #include <utility>
 
-namespace caucus_tool {
+namespace caucus {
 
 namespace {
 
@@ -120,4 +120,4 @@ size_t display_width(std::string_view text) {
   return columns;
 }
 
-} // namespace caucus_tool
+} // namespace caucus

@@ -3,10 +3,9 @@
 #include <string>
 #include <string_view>
 
-namespace caucus_tool {
+namespace caucus {
 
-// Responses of nodes contain names that users chose. These functions keep such names from sending
-// control sequences to the operator's terminal.
+// These functions keep users' texts from sending control sequences to an operator's terminal.
 
 /// Escapes control characters (also those beyond ASCII), bidirectional marks and bytes that aren't
 /// valid UTF-8, in the forms `\x1b` and `\u202e`.
@@ -21,4 +20,4 @@ std::string printable_json(std::string_view text);
 /// The number of terminal columns that `text` occupies. `text` must already be printable.
 size_t display_width(std::string_view text);
 
-} // namespace caucus_tool
+} // namespace caucus

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "actors/gateway/actor_finder.hpp"
+#include "actors/gateway/responses.hpp"
+
+#include <optional>
+
+namespace caucus::gateway {
+
+/// An exposed message to one actor.
+struct addressed_message {
+  addressed_actor actor{};
+  const exposed_message* message = nullptr; ///< The actor's table owns it.
+  const handler_row* row = nullptr;
+  std::string arguments{}; ///< As the log has them.
+};
+
+/// Sets all but the arguments of `call`, from a percent-encoded path below `actors_root`.
+std::optional<failure> find_message(addressed_message& call, std::string_view path,
+                                    const actor_finder& finder);
+
+} // namespace caucus::gateway

@@ -1,0 +1,158 @@
+#include "apps/kv/peer_port/peer_guard.hpp"
+
+#include "apps/kv/etcd/api_backend.hpp"
+#include "apps/kv/fail.hpp"
+#include "apps/kv/protocol/json_text.hpp"
+#include "transport/http/authorization.hpp"
+
+namespace kv {
+
+namespace {
+
+constexpr std::chrono::milliseconds guard_period{250};
+constexpr std::chrono::minutes refusal_warning_period{1};
+
+/// These pages show no keys and change nothing. `caucus may-i-stop NODE` needs the status.
+bool is_open_page(std::string_view path) {
+  return path == "/livez" || path == "/readyz" || path == "/metrics" || path == "/v1/may-stop"
+         || path == "/v1/status";
+}
+
+caucus::http::response guard_refusal(unsigned status, std::string_view code,
+                                     const std::string& message) {
+  return {.status = status,
+          .body = to_json_text({{"error", code}, {"message", message}, {"outcome", "not_executed"}})
+                  + '\n',
+          .headers = {{"Cache-Control", "no-store"}}};
+}
+
+/// The tool `caucus` tries another node after this code.
+caucus::http::response refusal_for_now(const std::string& message) {
+  return guard_refusal(503, to_string(caucus::errc::not_member), message);
+}
+
+caucus::http::response root_needed(bool has_credentials) {
+  auto response = guard_refusal(
+    401, "unauthenticated",
+    has_credentials ? "the password or token is wrong, or its user doesn't have the role root"
+                    : "the store's authentication is on, so this needs a user with the role root "
+                      "(--user root:PASSWORD), or a member's certificate");
+  response.headers.emplace_back("WWW-Authenticate", R"(Basic realm="caucus-kv", charset="UTF-8")");
+  return response;
+}
+
+} // namespace
+
+peer_guard::peer_guard(const caucus::node_options& options,
+                       std::shared_ptr<const port::tls_server> client_tls)
+  : client_tls_{std::move(client_tls)},
+    accepts_plain_frames_{options.tls_cert.empty() || options.tls_optional},
+    roots_{options.data_directory},
+    members_{options} {}
+
+void peer_guard::attach(const store_actor& store, std::shared_ptr<const cluster_view> cluster) {
+  roots_.attach(store);
+  follow(*cluster);
+  follower_.emplace(guard_period, [this, cluster = std::move(cluster)] { follow(*cluster); });
+}
+
+void peer_guard::stop_following() {
+  follower_.reset();
+  roots_.read_local();
+  roots_.save();
+}
+
+void peer_guard::detach() {
+  checker_.stop();
+  roots_.attach(store_actor{});
+}
+
+void peer_guard::follow(const cluster_view& cluster) {
+  has_leader_ = cluster.leader() != 0;
+  has_read_current_ = has_leader_ && (has_read_current_ || roots_.read_current());
+  roots_.read_local();
+  roots_.save();
+  if (const bool is_enabled = roots_.is_enabled();
+      !std::exchange(was_enabled_, is_enabled) && is_enabled && accepts_plain_frames_)
+    warn("authentication is on, but the peer port takes connections without TLS: whoever reaches "
+         "it can pose as a member, and read and change all keys. Give the peers certificates, or "
+         "close that port with a firewall");
+  std::vector<std::string> addresses;
+  for (auto& member : cluster.members())
+    addresses.push_back(std::move(member.peer));
+  members_.update(addresses, known_members::clock::now());
+  // The refused node may be a leader that has joined while this node was away.
+  if (has_refused_frames_.exchange(false))
+    members_.ask_for_members();
+}
+
+caucus::result<void> peer_guard::admit_frames(const caucus::tls::peer_certificate& shown) {
+  if (members_.is_member(shown))
+    return {};
+  if (!roots_.is_enabled())
+    roots_.read_local();
+  if (!roots_.is_enabled() && roots_.has_data())
+    return {};
+  has_refused_frames_ = true;
+  if (!roots_.is_enabled() || roots_.is_opening())
+    return caucus::error{caucus::errc::unreachable,
+                         "the node doesn't know its store's members and users yet"};
+  return caucus::error{caucus::errc::identity_mismatch,
+                       "the store's authentication is on, and " + shown.name()
+                         + " isn't that of a known member: add the member first, or name the "
+                           "members' certificates with --peer-cert-allowed-cn"};
+}
+
+void peer_guard::admit_request(const caucus::http::exchange_ptr& exchange,
+                               const caucus::tls::peer_certificate* shown,
+                               std::function<void()> serve) {
+  if (is_open_page(exchange->asked().path) || (shown != nullptr && members_.is_member(*shown)))
+    return serve();
+  const bool is_queued = checker_.submit([this, exchange, shown, serve = std::move(serve)] {
+    if (auto refusal = judge(*exchange, shown))
+      exchange->answer(*std::move(refusal));
+    else
+      serve();
+  });
+  if (!is_queued)
+    exchange->answer(refusal_for_now("too many requests wait for a check of their user"));
+}
+
+std::optional<caucus::http::response>
+peer_guard::judge(const caucus::http::exchange& exchange,
+                  const caucus::tls::peer_certificate* shown) {
+  const bool is_current = has_leader_ && roots_.read_current();
+  if (!is_current)
+    roots_.read_local();
+  if (roots_.is_enabled()) {
+    if (is_from_root(exchange, shown))
+      return std::nullopt;
+    if (const auto now = std::chrono::steady_clock::now(); now >= next_refusal_warning_) {
+      next_refusal_warning_ = now + refusal_warning_period;
+      warn(
+        "refused " + exchange.asked().path.substr(0, 100)
+        + " on the peer port, because it needs root; further refusals aren't logged for a minute");
+    }
+    return root_needed(!exchange.header("Authorization").empty());
+  }
+  if (roots_.is_opening())
+    return refusal_for_now("the node is starting");
+  // This node may have lost its disk or be behind, and the others would carry out its requests.
+  if (!is_current && members_.is_any_restricted())
+    return refusal_for_now("the store's authentication is on, and this node doesn't have its "
+                           "users: ask a node that has the data");
+  return std::nullopt;
+}
+
+bool peer_guard::is_from_root(const caucus::http::exchange& exchange,
+                              const caucus::tls::peer_certificate* shown) {
+  const auto authorization = exchange.header("Authorization");
+  if (const auto user = caucus::http::basic_user(authorization); !user.empty())
+    return roots_.is_root_password(user, caucus::http::basic_password(authorization));
+  if (!authorization.empty())
+    return roots_.is_root_token(make_credentials(authorization, {}).token_digest);
+  return shown != nullptr && shown->verified() != nullptr
+         && roots_.is_root(client_tls_->user_of(*shown->verified()));
+}
+
+} // namespace kv

@@ -1,0 +1,51 @@
+#pragma once
+
+#include "apps/kv/peer_port/root_users.hpp"
+#include "apps/kv/store_actor.hpp"
+
+#include <mutex>
+
+namespace kv {
+
+/// What this node knows about authentication and about root, from its own replica and from the file
+/// of `root_users`. The functions that read the replica block briefly. Thread-safe.
+class root_cache {
+public:
+  explicit root_cache(std::string directory);
+
+  /// A null handle makes it let go of the replica.
+  void attach(const store_actor& store);
+
+  /// Takes over the local replica's users if they are newer. A replay passes through older ones.
+  void read_local();
+  /// Takes over the users from a linearizable read. Returns false if that has failed.
+  bool read_current();
+  /// Writes the file if it is outdated. One thread at a time.
+  void save();
+
+  [[nodiscard]] bool is_enabled() const;
+  /// Whether this node has the store's data, so that `is_enabled` says something.
+  [[nodiscard]] bool has_data() const;
+  /// Whether the node has data from an earlier run, and hasn't opened the store yet.
+  [[nodiscard]] bool is_opening() const;
+  [[nodiscard]] bool is_root(const std::string& user) const;
+  [[nodiscard]] bool is_root_token(const std::string& digest) const;
+  /// Takes as long as a login, unless it repeats the last successful check.
+  bool is_root_password(const std::string& user, std::string_view password);
+
+private:
+  const std::string directory_;
+  const bool had_log_;
+  root_users saved_;
+  bool has_failed_to_save_ = false;
+
+  mutable std::mutex mutex_; ///< Guards the members below.
+  root_users known_;
+  store_actor store_;
+  store_actor local_store_;
+  std::optional<bool> has_data_; ///< Set once the replica has answered.
+  bool has_rules_3_ = false;
+  std::string last_login_digest_;
+};
+
+} // namespace kv
