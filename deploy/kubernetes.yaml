@@ -106,6 +106,9 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            - name: CAUCUS_KV_PASSWORD # For preStop, once the store's authentication is on.
+              valueFrom:
+                secretKeyRef: {name: caucus-kv-root, key: password, optional: true}
           args:
             - serve
             - --join-mode=k8s
@@ -140,7 +143,7 @@ spec:
                   - sh
                   - -c
                   - |
-                    node="--nodes localhost:7101"
+                    node="--nodes localhost:7101 ${CAUCUS_KV_PASSWORD:+--user root}"
                     account=/var/run/secrets/kubernetes.io/serviceaccount
                     api=https://kubernetes.default.svc:$KUBERNETES_SERVICE_PORT/apis/apps/v1
                     # Stays empty if Kubernetes doesn't answer.

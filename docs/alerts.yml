@@ -327,12 +327,12 @@ groups:
             both files over the old ones. The node uses them without a restart.
 
       - alert: CaucusCertificateFilesUnusable
-        expr: caucus_certificate_files_usable == 0
+        expr: caucus_security_files_usable == 0 or caucus_certificate_files_usable == 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The TLS files of {{ $labels.instance }} have changed and can't be used"
+          summary: "The TLS files or tokens of {{ $labels.instance }} have changed and can't be used"
           description: >-
             The node goes on with the old ones. Don't restart it. `caucus status` says what is wrong with the files.
 

@@ -38,7 +38,8 @@ caucus_e2e_test(datadriven_published TIMEOUT 60 COMMAND
 
 caucus_e2e_test(etcdctl TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/etcdctl_test.py Etcdctl)
 caucus_e2e_test(grpc SYSTEM_PYTHON TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/grpc_test.py)
-foreach(name store_ports store_users store_locks store_metrics etcd_flags etcd_snapshot kubeadm_pod)
+foreach(name store_ports store_users store_locks store_metrics etcd_flags etcd_snapshot kubeadm_pod
+             store_peer_port store_certificates etcd_move etcd_clients http_framing)
   caucus_e2e_test(${name} SYSTEM_PYTHON TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 foreach(part Sequences Changes Starts)
@@ -58,6 +59,7 @@ endforeach()
 set(retry_rounds ${CMAKE_CURRENT_SOURCE_DIR}/retry_rounds.py)
 caucus_e2e_test(retry_rounds TIMEOUT 600 COMMAND ${retry_rounds} --transfers 1500 --rounds 3 --accounts 50 --seed 1)
 caucus_e2e_test(retry_rounds_20000_transfers TIMEOUT 1800 LABELS slow COMMAND ${retry_rounds})
+caucus_e2e_test(gateway_web TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/gateway_web_test.py)
 caucus_e2e_test(event_source TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/event_source_test.py)
 caucus_e2e_test(openapi TIMEOUT 1200 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/openapi_test.py)
 caucus_e2e_test(demo_accounts TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/demo_accounts_test.py)

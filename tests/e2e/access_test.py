@@ -42,7 +42,7 @@ def routes_in_source():
 
 
 def is_for_callers(path):
-    return path.startswith("/v1/actors/") or path in ("/v1/openapi.json", "/livez", "/readyz")
+    return path.startswith("/v1/actors/") or path in ("/v1/subscriptions", "/v1/openapi.json", "/livez", "/readyz")
 
 
 class AccessTest(ProcessTest):
@@ -222,7 +222,7 @@ class Tokens(AccessTest):
             self.assertFalse((self.directory / "node-1").exists())
 
     def test_a_token_counts_only_where_it_is_expected(self):
-        self.start(*self.secured)
+        self.start(*self.secured, f"--allow-origins={SHOP}")
         link = self.https()
         missing, wrong = self.ask(link, BALANCE), self.ask(link, BALANCE, bearer(CALLER[:-1]))
         self.check_refused(wrong, 401, "unauthenticated")
@@ -235,6 +235,9 @@ class Tokens(AccessTest):
         cookie = {"Cookie": f"theme=dark; caucus_token={OPERATOR}"}
         stream = {**cookie, "Accept": "text/event-stream"}
         self.assertTrue(self.is_admitted(link, "/v1/actors/account/alice/nonsense", stream))
+        link.request("GET", BALANCE, headers={"Accept": "text/event-stream", "Sec-Fetch-Site": "cross-site",
+                                              "Origin": SHOP})
+        self.assertIn(b"share a parent domain", link.getresponse().read())
         for request in ((BALANCE, cookie), (BALANCE, stream, "POST"), ("/v1/status", stream)):
             self.assertEqual(self.ask(link, *request).status, 401, request)
 
@@ -251,6 +254,10 @@ class Tokens(AccessTest):
         wait_until("the refusal", lambda: re.search("event=tokens_refused .*line 2: expected a role", self.log()), 60)
         self.assertTrue(self.is_admitted(link, BALANCE, bearer(CALLER)))
         self.assertFalse(self.is_admitted(link, BALANCE, bearer(other)))
+        for path, text in (("/metrics", "caucus_security_files_usable 0"), ("/v1/may-stop", "might not come back"),
+                           ("/readyz?verbose", "tokens-file")):
+            link.request("GET", path, headers=bearer(OPERATOR))
+            self.assertIn(text, link.getresponse().read().decode())
         self.replace_tokens(f"# The shop\r\ncaller\t{other}  # since Monday\r\n".encode("utf-16"))
         wait_until("the new token", lambda: self.is_admitted(link, BALANCE, bearer(other)), 60, poll=0.1)
         self.assertFalse(self.is_admitted(link, BALANCE, bearer(CALLER)))

@@ -37,7 +37,7 @@ class CertificateTest(ProcessTest):
     def openssl(self, *words):
         subprocess.run(["openssl", *words], cwd=self.directory, check=True, capture_output=True)
 
-    def sign(self, name, issuer, extensions, begin=-3600, end=365 * DAY, subject=None):
+    def sign(self, name, issuer, extensions, begin=-3600, end=365 * DAY, subject=None, digest="sha256"):
         """`begin` and `end` are seconds from now. A key that exists is kept."""
         if not (self.directory / f"{name}-key.pem").exists():
             self.openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256",
@@ -47,7 +47,7 @@ class CertificateTest(ProcessTest):
         begin, end = (time.strftime("%y%m%d%H%M%SZ", time.gmtime(time.time() + x)) for x in (begin, end))
         self.openssl("ca", "-batch", "-notext", "-config", "signer.conf", "-keyfile", f"{issuer}-key.pem",
                      *(["-selfsign"] if name == issuer else ["-cert", f"{issuer}.pem"]), "-in", "request",
-                     "-extfile", "extensions", "-out", f"{name}.pem", "-startdate", begin, "-enddate", end)
+                     "-extfile", "extensions", "-out", f"{name}.pem", "-startdate", begin, "-enddate", end, "-md", digest)
 
     def authority(self, name, issuer=None, **more):
         self.sign(name, issuer or name, ["basicConstraints=critical,CA:TRUE", "keyUsage=keyCertSign,cRLSign"],
@@ -55,6 +55,13 @@ class CertificateTest(ProcessTest):
 
     def certify(self, name, issuer="ca", names="URI:caucus:node,IP:127.0.0.1", usage="serverAuth,clientAuth", **more):
         self.sign(name, issuer, [f"subjectAltName={names}", f"extendedKeyUsage={usage}"], **more)
+
+    def revoke(self, *names: str) -> None:
+        """Writes the list crl.pem."""
+        signer = ["ca", "-config", "signer.conf", "-keyfile", "ca-key.pem", "-cert", "ca.pem"]
+        for name in names:
+            self.openssl(*signer, "-revoke", f"{name}.pem")
+        self.openssl(*signer, "-gencrl", "-out", "crl.pem")
 
     def join(self, into, *names):
         (self.directory / f"{into}.pem").write_text("".join((self.directory / f"{x}.pem").read_text() for x in names))

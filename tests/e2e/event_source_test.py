@@ -34,7 +34,7 @@ NGINX = """upstream caucus {
 }
 server {
   listen 127.0.0.1:8080;
-  location /v1/actors/ {
+  location ~ ^/v1/(actors/|subscriptions$) {
     proxy_pass http://caucus;
     proxy_http_version 1.1;
     proxy_set_header Host $http_host;

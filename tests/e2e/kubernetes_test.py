@@ -137,11 +137,11 @@ class Pods(ManifestTest):
     def await_value(self, pod):
         wait_until("the value", lambda: ask(pod.http, "GET", "/v1/data/a?raw").body == b"1", 60)
 
-    def run_pre_stop(self, pod):
+    def run_pre_stop(self, pod, **variables):
         *shell, script = self.container.lifecycle.pre_stop._exec.command
         script = re.sub(r"(?m)^sleep \d+", "true", script).replace(ACCOUNT, str(self.directory / "account"))
         return pod.execute([*shell, script],
-                           {"POD_NAME": pod.name, "KUBERNETES_SERVICE_PORT": str(self.api.server_port)})
+                           {"POD_NAME": pod.name, "KUBERNETES_SERVICE_PORT": str(self.api.server_port), **variables})
 
     def scale(self, replicas):
         self.api.replicas = replicas
@@ -220,6 +220,15 @@ class Pods(ManifestTest):
             self.scale(replicas)
             self.await_voters()
             self.assertIn("No wait helps", self.run_pre_stop(self.pods[0]).communicate(timeout=120)[0])
+
+    def test_with_authentication_the_hook_reserves_a_stop_only_with_the_password(self):
+        self.await_voters()
+        pod = self.pods[0]
+        for path, fields in (("user/add", {"name": "root", "password": "a b"}),
+                             ("user/grant", {"user": "root", "role": "root"}), ("enable", {})):
+            wait_until(path, lambda: ask(pod.http, "POST", f"/v3/auth/{path}", fields).status == 200, 60)
+        self.assertIn("isn't reserved", self.run_pre_stop(pod).communicate(timeout=200)[0])
+        self.assertIn("is reserved", self.run_pre_stop(pod, CAUCUS_KV_PASSWORD="a b").communicate(timeout=200)[0])
 
     def test_a_leader_hands_over_at_its_stop(self):
         def leads(pod):

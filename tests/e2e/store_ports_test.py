@@ -17,6 +17,7 @@ from typing import Any, Callable
 from certificates import CertificateTest
 from e2e import free_ports, skips
 from grpc_cluster import STORE
+from http2_frames import DATA, HEADERS, PING, PREFACE, SETTINGS, WINDOW_UPDATE, frame, grpc_call, read_to_end
 from store_cluster import StoreCluster, b64
 
 try:
@@ -28,30 +29,6 @@ except ImportError:
 
 ENVIRONMENT = {name: value for name, value in os.environ.items()
                if not name.startswith("ETCD") and not name.lower().endswith("_proxy")}
-PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
-
-
-def frame(kind: int, flags: int, stream: int, payload: bytes) -> bytes:
-    return len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + payload
-
-
-def grpc_call(stream: int, method: str, message: bytes) -> bytes:
-    """The frames of a call with one short message."""
-    fields = {":method": "POST", ":scheme": "http", ":path": method, "content-type": "application/grpc"}
-    block = b"".join(bytes([0, len(name)]) + name.encode() + bytes([len(value)]) + value.encode()
-                     for name, value in fields.items())
-    return frame(HEADERS, 4, stream, block) + frame(DATA, 1, stream, b"\0" + len(message).to_bytes(4, "big") + message)
-
-
-def read_to_end(link: socket.socket) -> bytes:
-    received = b""
-    try:
-        while more := link.recv(65536):
-            received += more
-    except (ConnectionError, ssl.SSLError):
-        pass
-    return received
 
 
 class Ports(CertificateTest):
@@ -75,13 +52,6 @@ class Ports(CertificateTest):
 
     def client(self, name: str, names: str = "DNS:client.example", **more: Any) -> None:
         self.certify(name, names=names, **{"usage": "clientAuth", **more})
-
-    def revoke(self, *names: str) -> None:
-        """Writes the list crl.pem."""
-        signer = ["ca", "-config", "signer.conf", "-keyfile", "ca-key.pem", "-cert", "ca.pem"]
-        for name in names:
-            self.openssl(*signer, "-revoke", f"{name}.pem")
-        self.openssl(*signer, "-gencrl", "-out", "crl.pem")
 
     def serve(self, *options: str) -> None:
         cluster = StoreCluster(STORE, self.directory, 1, ["--tick-ms", "20", "--election-ticks", "100", *options])

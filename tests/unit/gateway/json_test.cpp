@@ -172,6 +172,9 @@ TEST_CASE("a schema follows from the type") {
            R"("format":"uint64","pattern":"^[0-9]+$"},"parts":{"type":"array","items":{)"
            R"("description":"The same type as a value that contains this one."}}},)"
            R"("required":["name","price"]})");
+  CHECK(schema_of(0.0, schema_sink::direction::response).dump()
+        == R"({"oneOf":[{"type":"number","format":"double"},)"
+           R"({"type":"string","enum":["NaN","Infinity","-Infinity"]}]})");
   const auto all = schema_of(order{}, schema_sink::direction::request);
   CHECK(all["required"].dump() == R"(["id"])");
   CHECK(all["properties"]["note"].dump() == R"({"anyOf":[{"type":"string"},{"type":"null"}]})");

@@ -1,7 +1,7 @@
 #include "apps/kv/port/port_server.hpp"
 
-#include "apps/kv/port/check_tls.hpp"
 #include "apps/kv/port/handshake_log.hpp"
+#include "apps/kv/port/tls_server.hpp"
 #include "tests/unit/kv/http2_client.hpp"
 
 #include <doctest/doctest.h>
@@ -38,8 +38,7 @@ public:
       const std::lock_guard guard{mutex_};
       exchanges_.push_back(exchange);
     };
-    server_.emplace(limits, kv::client_tls_options{},
-                    kv::port::port_handlers{on_call, on_request, on_request});
+    server_.emplace(limits, nullptr, kv::port::port_handlers{on_call, on_request, on_request});
     port_ = server_->listen({"--client", {"127.0.0.1", 0}})->port;
     server_->start();
   }
@@ -319,8 +318,9 @@ TEST_CASE("silent and stalled clients are disconnected, but not an idle gRPC cli
 }
 
 TEST_CASE("the files for client TLS can be checked without opening a port") {
-  CHECK(kv::check_client_tls({}));
-  const auto checked = kv::check_client_tls({.cert_file = "/no/cert", .key_file = "/no/key"});
+  CHECK(kv::port::tls_server{{}}.load());
+  const auto checked =
+    kv::port::tls_server{{.cert_file = "/no/cert", .key_file = "/no/key"}}.load();
   REQUIRE_FALSE(checked);
   CHECK(checked.reason().what.starts_with("--cert-file /no/cert can't be read"));
 }

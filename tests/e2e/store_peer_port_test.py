@@ -1,0 +1,188 @@
+#!/usr/bin/env python3
+"""With authentication on, the store's peer port admits only members and root."""
+from __future__ import annotations
+
+import base64
+import contextlib
+import itertools
+import shutil
+
+import frames
+from access_test import METHODS, routes_in_source
+from drop_in_case import DropInTest, Member
+from e2e import BUILD, free_ports, skips, wait_until
+from etcd_members import run
+from store_cluster import Answer, b64
+
+BACKUP = "/v1/groups/kv/backup"
+OPEN = {"/livez", "/readyz", "/metrics", "/v1/status", "/v1/may-stop"}
+
+
+def basic(user: str, password: str) -> str:
+    return "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
+
+
+class PeerPort(DropInTest):
+    def walk_routes(self, url: str, name: str = "shop", token: str = "") -> None:
+        literal, continued = routes_in_source()
+        self.assertIn("/v1/groups/1/backup", continued)
+        disguised = [f"{x}/..{BACKUP}" for x in OPEN] + [f"{BACKUP}?/metrics"]
+        requests = [*itertools.product(METHODS, literal + disguised), *itertools.product(("GET", "POST"), continued)]
+        with contextlib.closing(self.link(url, name)) as link:
+            for method, path in requests:
+                link.request(method, path.replace("/groups/1/", "/groups/kv/"), b"{}" if method == "POST" else None,
+                             {"Content-Type": "application/json", **({"Authorization": token} if token else {})})
+                answer = Answer(link.getresponse())
+                if path in OPEN:
+                    self.assertIn(answer.status, (200, 503) if method in ("GET", "HEAD") else (405,), path)
+                elif path != "/v1/frames":
+                    self.assertEqual(answer.status, 401, f"{method} {path}")
+                self.assertNotRegex(answer.body, rb"payroll|only-for-root|\$2b\$")
+
+    def open_frames(self, member: Member, name: str, is_tunneled: bool = False) -> frames.Encrypted:
+        plain = frames.Plain(int(member.peer.split(":")[1]))
+        self.addCleanup(plain.socket.close)
+        return frames.Encrypted(frames.Tunnel(plain, "") if is_tunneled else plain, self.context(name))
+
+    def test_a_client_of_the_same_authority_gets_no_route(self) -> None:
+        one, = self.plan(1, "https", "https")
+        self.certify("web", names="DNS:web.example")
+        self.revoke()
+        self.launch_all("--client-crl-file=crl.pem")
+        self.assertEqual(self.ask(one.peer_url, BACKUP, name="shop").status, 200)
+        self.enable_users(one)
+        self.walk_routes(one.peer_url)
+        for name, token, status in (("web", "", 401), ("root", "", 200), ("m1", "", 200),
+                                    ("shop", basic("root", "root"), 200)):
+            answer = self.ask(one.peer_url, BACKUP, name=name, token=token)
+            self.assertEqual((answer.status, b"only-for-root" in answer.body), (status, status == 200), name)
+        self.revoke("root")
+        wait_until("the revocation", lambda: self.ask(one.peer_url, BACKUP).status == 401, 60, 0.1)
+
+    def test_a_client_of_the_same_authority_gets_no_frame_through(self) -> None:
+        one, = self.plan(1, "https", "https")
+        self.certify("web", names="DNS:web.example")
+        self.certify("local", names="IP:127.0.0.1", usage="clientAuth")
+        self.launch_all()
+        early = self.open_frames(one, "shop")
+        early.send(frames.hello(frames.ROLES["client"]))
+        is_accepted, _, cluster, _ = frames.parse_reply(early.read(17))
+        self.assertTrue(is_accepted)
+        node = self.ask(one.peer_url, "/v1/status").json()["node"]
+        self.enable_users(one)
+        early.send(frames.frame(frames.KINDS["client_request"], b"\x90"))
+        self.assertIn(b"known member", early.read(1 << 20))
+        for name, role, is_tunneled in itertools.product(("shop", "web", "local"), frames.ROLES.values(), (0, 1)):
+            for kind in frames.KINDS.values():
+                link = self.open_frames(one, name, bool(is_tunneled))
+                link.send(frames.hello(role, cluster, 7, node) + frames.frame(kind, b"\x90"))
+                is_accepted, reason, _, rest = frames.parse_reply(link.read(17))
+                self.assertEqual((is_accepted, rest), (False, b""))
+                self.assertIn("known member", reason)
+        own = self.open_frames(one, "m1")
+        own.send(frames.hello(frames.ROLES["client"]))
+        self.assertTrue(frames.parse_reply(own.read(17))[0])
+
+    def test_without_tls_the_routes_need_root_and_the_node_warns(self) -> None:
+        one, = self.plan(1)
+        admin = f"127.0.0.1:{free_ports(1)[0]}"
+        self.launch_all(f"--caucus-admin={admin}")
+        self.enable_users(one)
+        one.await_log("can pose as a member")
+        self.walk_routes(one.peer_url, token=self.log_in(one, "shop"))
+        self.walk_routes(f"http://{admin}")
+        root = self.log_in(one, "root")
+        for token, status in ((basic("root", "root"), 200), (basic("root", "wrong"), 401), (basic("root", ""), 401),
+                              (basic("shop", "shop"), 401), (f"Bearer {root}", 200), ("Bearer ", 401)):
+            self.assertEqual(self.ask(one.peer_url, BACKUP, token=token).status, status, token)
+        self.assertIn("only voter", run(BUILD / "bin/caucus", "may-i-stop", "--nodes", one.peer, check=False).stdout)
+        self.call(one, "auth/user/changepw", root, name="root", password="new")
+        for token in (basic("root", "root"), root):
+            self.assertEqual(self.ask(one.peer_url, BACKUP, token=token).status, 401)
+        self.call(one, "auth/disable", self.call(one, "auth/authenticate", name="root", password="new")["token"])
+        self.assertEqual(self.ask(one.peer_url, BACKUP).status, 200)
+
+    def test_root_needs_no_majority_and_an_empty_node_is_no_way_around(self) -> None:
+        one, two, three = self.plan(3)
+        self.launch_all()
+        self.enable_users(one)
+        for member in self.members:
+            member.server.stop()
+        shutil.rmtree(two.data)
+        shutil.rmtree(three.data)
+        for member, status in ((one, 401), (two, 503)):
+            member.server.start()
+            member.server.wait_for("the port", lambda: self.ask(member.peer_url, "/livez"))
+            self.assertEqual(self.ask(member.peer_url, "/v1/log-level", {"level": "info"}).status, status)
+        recover = [BUILD / "bin/caucus", "recover", "--nodes", one.peer]
+        self.assertIn("--user root", run(*recover, check=False).stderr)
+        one.server.wait_for("the comparison", lambda: run(*recover, "--user", "root:root", check=False).returncode == 0)
+        two.server.end()
+        one.server.stop()
+        self.launch(one, "--force-new-cluster")
+        self.assertIn("kvs", self.call(one, "kv/range", self.log_in(one, "root"), key=b64("payroll")))
+
+    def test_a_damaged_file_of_root_users_keeps_the_port_closed_and_is_written_again(self) -> None:
+        one, = self.plan(1)
+        self.launch_all()
+        self.enable_users(one)
+        one.server.stop()
+        file = one.data / "root-users.json"
+        sound = file.read_text()
+        file.write_text(sound[:20])
+        one.server.start()
+        one.server.wait_for("the port", lambda: self.ask(one.peer_url, "/livez"))
+        self.assertEqual(self.ask(one.peer_url, BACKUP).status, 401)
+        one.server.wait_for("the file", lambda: file.read_text() == sound)
+
+    def test_a_node_joins_only_once_root_has_added_it(self) -> None:
+        one, = self.plan(1, "https", "https")
+        self.launch_all()
+        self.enable_users(one)
+        two, = self.plan(1, "https", "https")
+        self.launch(two, "--initial-cluster-state=existing")
+        two.await_log("isn't that of a known member")
+        self.call(one, "cluster/member/add", peerURLs=[two.peer_url])
+        self.put(two)
+
+    def test_a_node_that_was_away_learns_of_a_leader_on_a_new_host(self) -> None:
+        one, two, three = self.plan(3, "https", "https")
+        self.launch_all()
+        self.enable_users(one)
+        self.put(three)
+        three.server.stop()
+        moved = self.call(two, "maintenance/status")["header"]["member_id"]
+        two.peer_url = two.peer_url.replace(two.host, "127.0.0.9")
+        self.call(one, "cluster/member/update", ID=moved, peerURLs=[two.peer_url])
+        two.server.stop()
+        self.certify("m2", names="IP:127.0.0.9")
+        self.launch(two)
+        self.put(two)
+        if self.call(one, "maintenance/status")["leader"] != moved:
+            self.call(one, "maintenance/transfer-leadership", targetID=moved)
+        three.server.start()
+        self.put(three)
+
+    def test_allowed_names_and_hosts_keep_other_certificates_out(self) -> None:
+        one, two = self.plan(2, "https")
+        for flag in ("--peer-cert-allowed-cn=m1,m2", "--peer-cert-allowed-hostname=127.0.0.1,127.0.0.2"):
+            self.launch_all(flag)
+            self.assertEqual(self.ask(one.peer_url, BACKUP, name="m2").status, 200)
+            self.assertIn(flag[2:].split("=")[0], self.ask(one.peer_url, BACKUP).json()["message"])
+            link = self.open_frames(one, "root")
+            link.send(frames.hello(frames.ROLES["client"]))
+            self.assertFalse(frames.parse_reply(link.read(17))[0])
+            for member in self.members:
+                member.server.end()
+
+    def test_a_revoked_peer_is_disconnected(self) -> None:
+        one, two = self.plan(2, "https")
+        self.revoke()
+        self.launch_all("--peer-crl-file=crl.pem")
+        self.revoke("m2")
+        self.await_page(one.peer_url, "/v1/status", "revoked")
+        one.server.wait_for("its own refusal", lambda: self.ask(one.peer_url, BACKUP, name="m2").status == 403)
+
+
+if __name__ == "__main__":
+    skips.main(verbosity=2)
