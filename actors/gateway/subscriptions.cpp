@@ -12,6 +12,8 @@ namespace {
 /// `url` is that of a single subscription, below `actors_root`.
 std::optional<failure> read_listed_query(addressed_message& query, std::string_view url,
                                          const actor_finder& finder) {
+  if (url.starts_with('/'))
+    return failure{400, "invalid_argument", "a query begins with its kind: KIND/NAME/MESSAGE"};
   const auto mark = std::min(url.find('?'), url.size());
   if (auto failed = find_message(query, url.substr(0, mark), finder))
     return failed;
@@ -36,7 +38,8 @@ std::optional<failure> read_listed_queries(std::vector<addressed_message>& queri
     if (name == last_event_parameter)
       continue;
     if (name != "query")
-      return usage;
+      return failure{400, usage.code,
+                     "'" + name.substr(0, 100) + "' isn't a known parameter; " + usage.message};
     if (auto failed = read_listed_query(queries.emplace_back(), url, finder)) {
       failed->more_fields += R"(,"index":)" + std::to_string(queries.size() - 1);
       return failed;

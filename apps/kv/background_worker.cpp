@@ -10,18 +10,21 @@ background_worker::background_worker(const char* name, size_t waiting_max, order
       run();
     }} {}
 
-bool background_worker::submit(std::function<void()> task) {
+bool background_worker::submit(std::function<void()> task, std::function<bool()> is_abandoned) {
   const std::lock_guard guard{mutex_};
+  if (waiting_.size() >= waiting_max_)
+    std::erase_if(waiting_,
+                  [](const waiting_task& x) { return x.is_abandoned && x.is_abandoned(); });
   if (is_stopped_ || waiting_.size() >= waiting_max_)
     return false;
   waiting_.insert(order_ == order::newest_first ? waiting_.begin() : waiting_.end(),
-                  std::move(task));
+                  {std::move(task), std::move(is_abandoned)});
   changed_.notify_one();
   return true;
 }
 
 void background_worker::stop() {
-  std::deque<std::function<void()>> dropped;
+  std::deque<waiting_task> dropped;
   {
     const std::lock_guard guard{mutex_};
     is_stopped_ = true;
@@ -41,7 +44,7 @@ void background_worker::run() {
     const auto task = std::move(waiting_.front());
     waiting_.pop_front();
     guard.unlock();
-    task();
+    task.run();
   }
 }
 

@@ -21,19 +21,25 @@ public:
   background_worker& operator=(const background_worker&) = delete;
 
   /// The task must not throw. @returns false if the queue is full or the worker has stopped.
-  bool submit(std::function<void()> task);
+  /// A full queue first drops the tasks for which `is_abandoned` is true.
+  bool submit(std::function<void()> task, std::function<bool()> is_abandoned = {});
   /// Waits for the running task and drops the others. Tasks may own the worker, so its creator must
   /// call this before it lets go of it.
   void stop();
 
 private:
+  struct waiting_task {
+    std::function<void()> run;
+    std::function<bool()> is_abandoned;
+  };
+
   void run();
 
   const size_t waiting_max_;
   const order order_;
   std::mutex mutex_; ///< Guards `waiting_` and `is_stopped_`.
   std::condition_variable changed_;
-  std::deque<std::function<void()>> waiting_;
+  std::deque<waiting_task> waiting_;
   bool is_stopped_ = false;
   std::thread thread_;
 };

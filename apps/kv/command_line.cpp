@@ -217,6 +217,10 @@ int run_command_line(int argc, char** argv, const char* version) {
   restore->add_option("FILE", for_restore.node.restore, "the backup or snapshot")->required();
   describe_import_options(*restore);
   describe_serve(*restore, for_restore);
+  restore->footer("With etcd's flags or --config-file, --dry-run only lists what the move would "
+                  "refuse or change.\n"
+                  "--client-certs FILE,... also checks these certificates of clients.\n\n"
+                  + restore->get_footer());
   client_commands client{app, for_client};
   try {
     const auto call = describe_invocation(argc, argv, *restore);

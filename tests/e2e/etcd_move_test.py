@@ -44,6 +44,8 @@ class Move(DropInTest):
                      "not for 127.0.0.2", f"lacks etcd's member at {one.peer_url}", "lists 'm3'"):
             self.assertIn(text, refused)
         self.assertNotIn("root.pem", refused)
+        rest = self.dry_run(*others[0].flags(others), "--client-certs=root.pem,m1.pem,m3.pem")[2]
+        self.assertEqual([f"{x}.pem would count as a member" in rest for x in ("root", "m1", "m3")], [0, 0, 1])
         snapshot = self.directory / "etcd.db"
         snapshot.write_bytes(snapshot.read_bytes()[:-100])
         self.assertIn("truncated", self.dry_run(*one.flags([one]))[1])

@@ -34,6 +34,7 @@ NGINX = """upstream caucus {
 }
 server {
   listen 127.0.0.1:8080;
+  large_client_header_buffers 4 16k;
   location ~ ^/v1/(actors/|subscriptions$) {
     proxy_pass http://caucus;
     proxy_http_version 1.1;

@@ -32,7 +32,10 @@ class Web(GatewayTest):
 
     def type_of(self, path: str, accept: str) -> str | None:
         with contextlib.closing(connect(self.nodes[0].address)) as link:
-            link.request("GET", path, headers={"Accept": accept})
+            link.putrequest("GET", path)
+            for line in accept.splitlines():
+                link.putheader("Accept", line)
+            link.endheaders()
             with link.getresponse() as response:
                 return response.getheader("Content-Type")
 
@@ -67,7 +70,7 @@ class Web(GatewayTest):
         for accept, wanted in ((f"{plain}, {stream};q=0", plain), (f"{plain}, {stream}", plain),
                                (f"{stream}; Q=0.0", plain), (f"{stream};q=0.5, */*", plain),
                                (f"{plain};q=0.9, {stream}", stream), (f"{stream}, {plain}", stream),
-                               (f"*/*, {stream}", stream)):
+                               (f"*/*, {stream}", stream), (f"text/html\n{stream}", stream)):
             self.assertEqual(self.type_of(BALANCE, accept), wanted, accept)
         for path in (f"{BALANCE}?lastEventId=5", "/v1/subscriptions?query=account/alice/balance&lastEventId=5"):
             self.assertEqual(self.type_of(path, stream), stream)

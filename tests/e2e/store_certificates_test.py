@@ -15,6 +15,10 @@ class Certificates(DropInTest):
         except OSError:
             return False
 
+    def to_https(self, member: Member) -> dict[str, object]:
+        return {"ID": self.call(member, "maintenance/status")["header"]["member_id"],
+                "peerURLs": [f"https://{member.peer}"]}
+
     def test_usages_and_signatures_count_as_in_etcd(self) -> None:
         for name in ("ca", "m1"):
             self.openssl("genrsa", "-out", f"{name}-key.pem", "2048")
@@ -66,21 +70,33 @@ class Certificates(DropInTest):
             file.write_bytes(sound)
             self.await_page(one.client_url, "/health", '"true"')
 
+    def test_an_expired_certificate_replaces_no_valid_one_and_is_reported(self) -> None:
+        one, = self.plan(1, clients="https")
+        self.launch_all()
+        self.certify("m1", begin=-7200, end=-3600)
+        self.await_page(one.client_url, "/health", "the earlier files stay in use")
+        one.server.stop()
+        self.launch_all()
+        self.await_page(one.client_url, "/health", "has expired")
+
+    def test_a_url_with_https_is_no_proof_that_its_member_has_certificates(self) -> None:
+        one, two = self.plan(2)
+        self.launch(one, *one.peer_files())
+        self.launch(two)
+        self.call(one, "cluster/member/update", **self.to_https(two))
+        self.assertIn(b"cut off", self.ask(one.client_url, "/v3/cluster/member/update", self.to_https(one)).body)
+
     def test_the_peers_change_to_https_one_at_a_time(self) -> None:
         one, two = self.plan(2)
         self.launch_all()
-
-        def to_https(member: Member) -> dict[str, object]:
-            return {"ID": self.call(member, "maintenance/status")["header"]["member_id"],
-                    "peerURLs": [f"https://{member.peer}"]}
         for member in self.members:
             wait_until("the refusal", lambda: b"would be cut off" in self.ask(
-                one.client_url, "/v3/cluster/member/update", to_https(one)).body, 60, 0.1)
+                one.client_url, "/v3/cluster/member/update", self.to_https(one)).body, 60, 0.1)
             member.server.stop()
             self.launch(member, *member.peer_files())
             self.put(member)
         for member in self.members:
-            self.call(one, "cluster/member/update", **to_https(member))
+            self.call(one, "cluster/member/update", **self.to_https(member))
             member.server.stop()
             member.peer_url = f"https://{member.peer}"
             self.launch(member)

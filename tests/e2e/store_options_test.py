@@ -2,6 +2,7 @@
 """caucus-kv with the command line of another store, or with addresses that have no host."""
 import json
 import shutil
+import shutil
 import subprocess
 
 from e2e import ProcessTest, free_ports, skips, wait_until
@@ -102,6 +103,7 @@ class WholeCommandLines(ProcessTest):
             subprocess.run([PROGRAM, "snapshot", f"--nodes=:{client}"], check=True, capture_output=True)
         oldest, _, _ = wait_until("three files", lambda: (
             len(files := sorted(self.directory.glob("first/snap-*"))) == 3 and files), 60)
+        oldest = shutil.copy(oldest, self.directory)  # The snapshot at the stop may replace it.
         node.terminate()
         node.wait()
         self.assertRegex(self.start(*options, "--data=second", f"--restore={oldest}").stdout.readline(), "^node ")

@@ -117,8 +117,11 @@ class PeerPort(DropInTest):
         recover = [BUILD / "bin/caucus", "recover", "--nodes", one.peer]
         self.assertIn("--user root", run(*recover, check=False).stderr)
         one.server.wait_for("the comparison", lambda: run(*recover, "--user", "root:root", check=False).returncode == 0)
-        two.server.end()
+        one.server.wait_for("the empty node in the comparison", lambda: "doesn't have its users" not in run(
+            *recover, "--user", "root:root").stdout)
         one.server.stop()
+        self.assertEqual(self.ask(two.peer_url, "/v1/log-level", {"level": "info"}).status, 503)
+        two.server.end()
         self.launch(one, "--force-new-cluster")
         self.assertIn("kvs", self.call(one, "kv/range", self.log_in(one, "root"), key=b64("payroll")))
 
@@ -153,7 +156,15 @@ class PeerPort(DropInTest):
         three.server.stop()
         moved = self.call(two, "maintenance/status")["header"]["member_id"]
         two.peer_url = two.peer_url.replace(two.host, "127.0.0.9")
-        self.call(one, "cluster/member/update", ID=moved, peerURLs=[two.peer_url])
+        self.put(one)
+        one.server.wait_for("the leader to miss m3", lambda: any(
+            x["role"] == "leader" and not all(member["is_active"] for member in x["members"])
+            for x in (self.ask(f"https://{y.peer}", "/v1/groups/kv?local").json() for y in (one, two))))
+        update = self.ask(one.client_url, "/v3/cluster/member/update", {"ID": moved, "peerURLs": [two.peer_url]})
+        self.assertIn(b"another member is away", update.body)
+        run("env", "-C", self.directory, BUILD / "bin/caucus", "move-member", "kv", f"{moved}={two.peer_url[8:]}",
+            f"--nodes={one.peer}", "--tls-cert=root.pem", "--tls-key=root-key.pem", "--tls-ca=ca.pem",
+            "--tls-without-roles")
         two.server.stop()
         self.certify("m2", names="IP:127.0.0.9")
         self.launch(two)

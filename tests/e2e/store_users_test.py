@@ -398,7 +398,7 @@ class OpenCalls(UsersTest):
                 self.add_user(user, [("READWRITE", SPAN["key"], SPAN["range_end"])])
                 token_status = BAD_TOKEN if method == "UserDelete" else DENIED
                 self.check_calls_end(self.log_in(user), lambda: self.as_root(method, **request_for(user)), DENIED,
-                                     token_status, OK if method == "RoleGrantPermission" else token_status)
+                                     token_status, OK if method == "RoleGrantPermission" else DENIED)
 
 
 class Tokens(UsersTest):

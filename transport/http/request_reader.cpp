@@ -13,9 +13,20 @@ constexpr size_t plain_chunk_line_bytes = 2 + 16 + 2;
 /// The last chunk and the empty line. Beast 1.74 asserts that it is given at least this much.
 constexpr size_t chunked_bytes_min = 5;
 
+/// A list may be spread over several lines (RFC 9110, section 5.3), but handlers see only the
+/// first.
+void join_lines(request_reader::header_type& header, boost::beast::http::field name) {
+  if (header.count(name) < 2)
+    return;
+  std::string list;
+  for (auto [line, end] = header.equal_range(name); line != end; ++line)
+    list.append(list.empty() ? "" : ", ").append(line->value().data(), line->value().size());
+  header.set(name, list);
+}
+
 } // namespace
 
-request_reader::request_reader(limits given) : extras_bytes_max_{given.header_bytes_max} {
+request_reader::request_reader(limits given) : header_bytes_max_{given.header_bytes_max} {
   parser_.header_limit(static_cast<uint32_t>(given.header_bytes_max));
   parser_.body_limit(given.body_bytes_max);
 }
@@ -23,7 +34,12 @@ request_reader::request_reader(limits given) : extras_bytes_max_{given.header_by
 request_reader::error_code request_reader::read(boost::beast::flat_buffer& input) {
   error_code failed;
   if (!has_header_) {
-    input.consume(parser_.put(input.data(), failed));
+    const auto parsed = parser_.put(input.data(), failed);
+    input.consume(parsed);
+    // Beast applies its limit to the request line, and again to each part that it is given.
+    header_bytes_ += parsed;
+    if (header_bytes_ > 2 * header_bytes_max_)
+      return parse_error::header_limit;
     if (!failed)
       failed = take_header();
   }
@@ -39,6 +55,7 @@ request_reader::error_code request_reader::take_header() {
   keeps_alive_ = parser_.keep_alive();
   header_ = std::move(parser_.get().base());
   has_header_ = true;
+  join_lines(header_, field::accept);
   const auto codings = header_.count(field::transfer_encoding);
   const bool is_clear =
     codings == 0
@@ -49,7 +66,7 @@ request_reader::error_code request_reader::take_header() {
 
 request_reader::error_code request_reader::read_body(boost::beast::flat_buffer& input) {
   // The parser sees no more than the extras may take, because it throws at very long trailers.
-  const auto room = extras_bytes_max_ - extras_bytes_ + plain_chunk_line_bytes;
+  const auto room = header_bytes_max_ - extras_bytes_ + plain_chunk_line_bytes;
   const auto body_before = body().size();
   error_code failed;
   const auto parsed = parser_.put(boost::asio::buffer(input.data(), room), failed);

@@ -37,9 +37,10 @@ private:
   error_code take_header();
   error_code read_body(boost::beast::flat_buffer& input);
 
-  const size_t extras_bytes_max_;
+  const size_t header_bytes_max_;
   boost::beast::http::request_parser<body_blocks> parser_;
   header_type header_;
+  size_t header_bytes_ = 0;
   size_t extras_bytes_ = 0; ///< Of chunk extensions and trailers.
   bool has_header_ = false;
   bool keeps_alive_ = false;

@@ -84,7 +84,8 @@ result<std::vector<crl_ptr>> pem_file::read_revocation_lists(std::string_view op
     return lists;
   }
   if (!file->text_.starts_with(der_mark))
-    return error{errc::invalid_option, file->name_ + " " + guess(file->text_)};
+    return error{errc::invalid_option,
+                 file->name_ + " " + guess(file->text_) + " (revocation lists may also be DER)"};
   std::vector<crl_ptr> lists;
   const auto trailing_blanks = file->text_.size() - file->text_.find_last_not_of(" \r\n") - 1;
   for (const auto from = file->open(); BIO_ctrl_pending(from.get()) > trailing_blanks;)

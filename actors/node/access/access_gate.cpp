@@ -56,12 +56,11 @@ std::string cookie_hint(const http::exchange& x) {
 }
 
 http::response preflight_answer() {
-  return {
-    .type = "",
-    .headers = {{"Access-Control-Allow-Methods", "GET, HEAD, POST"},
-                {"Access-Control-Allow-Headers",
-                 "Authorization, Cache-Control, Content-Type, Idempotency-Key, Last-Event-ID"},
-                {"Access-Control-Max-Age", "600"}}};
+  return {.type = "",
+          .headers = {{"Access-Control-Allow-Methods", "GET, HEAD, POST"},
+                      {"Access-Control-Allow-Headers",
+                       "Authorization, Content-Type, Idempotency-Key, Last-Event-ID"},
+                      {"Access-Control-Max-Age", "600"}}};
 }
 
 } // namespace

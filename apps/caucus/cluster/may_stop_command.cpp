@@ -38,9 +38,8 @@ result<node_response> query_node_may_stop(const cluster_options& options, cluste
       "/v1/may-stop/reserve", {{"milliseconds", options.reserved_seconds * 1000}}, {node});
     // An older release has no reservations, and a store with authentication gives them only to
     // root.
-    if (response
-        || (response.reason().code != errc::not_found
-            && (response.reason().code != errc::identity_mismatch || !options.user.empty())))
+    const bool lacks_user = options.user.empty() && !client.login_refusal().empty();
+    if (response || (response.reason().code != errc::not_found && !lacks_user))
       return response;
   }
   return client.get_from(node, "/v1/may-stop", cluster_client::diagnosis_timeout);

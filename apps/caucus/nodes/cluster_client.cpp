@@ -266,8 +266,7 @@ cluster_client::attempt cluster_client::read_refusal(blocking_request& connectio
   const auto fields = text ? json::parse(*text, nullptr, false) : json{};
   const auto name = string_field(fields, "error");
   auto code = caucus::parse_errc(name).value_or(errc::invalid_argument); // Such as `bad_request`.
-  if (status == 401)
-    code = errc::identity_mismatch;
+
   // The message may quote a name that contains a line break.
   auto message = caucus::printable(string_field(fields, "message"));
   if (message.empty())
@@ -286,6 +285,8 @@ cluster_client::attempt cluster_client::read_refusal(blocking_request& connectio
   } else if (message.empty()) {
     message = name;
   }
+  if (status == 401)
+    login_refusal_ = message;
   // A server error leaves the outcome of a change unknown, unless its code says otherwise.
   if (request.body && status >= 500 && !is_not_executed(code) && !may_be_executed(code))
     code = errc::timeout;

@@ -63,6 +63,9 @@ public:
   /// Adds the nodes that the configured nodes know, unless that was done before. Finds none with
   /// the role `caller`, which may not read the status.
   void discover_nodes();
+  /// The message of the last response with status 401. Empty if there was none.
+  [[nodiscard]] const std::string& login_refusal() const { return login_refusal_; }
+
   /// Opens a connection for one request, with the client's certificate and token.
   [[nodiscard]] caucus::result<std::unique_ptr<blocking_request>>
   connect(const caucus::endpoint& node, blocking_request::time_point deadline) const;
@@ -127,6 +130,7 @@ private:
   caucus::tls::identity_ptr identity_;
   std::string token_;
   std::string login_;
+  std::string login_refusal_;
   bool has_discovered_ = false;
 };
 

@@ -134,6 +134,8 @@ remaining_nodes query_running_nodes(const cluster_options& options) {
     else
       remaining.may_miss_losses = true;
   }
+  if (!client.login_refusal().empty()) // That node runs, and may have the newest data.
+    throw failure{1, client.login_refusal()};
   require_no_leader(leaders, remaining);
   // A node with a new disk has no placed group until it has read the catalog.
   const bool may_have_new_disk =

@@ -2,6 +2,7 @@
 
 #include "apps/kv/dry_run/findings.hpp"
 #include "apps/kv/members/peer_urls.hpp"
+#include "apps/kv/peer_port/known_members.hpp"
 #include "apps/kv/port/tls_server.hpp"
 #include "caucus/peer_client.hpp"
 #include "transport/tls/pem_file.hpp"
@@ -29,18 +30,40 @@ void check_peer_certificate(const store_options& options, findings& found) {
   if (const auto address = peer_address_of(membership.initial_advertise_peer_urls))
     if (const auto named = shown.allows_host(address->host); !named)
       problems.push_back(named.reason().what);
-  shown.check_allowed(files);
-  if (const auto allowed = shown.allows_node({}); !allowed)
-    problems.push_back(allowed.reason().what);
+  if (!files.allowed_names.empty() || !files.allowed_hosts.empty())
+    found.unchecked.emplace_back("whether the other members' certificates have allowed names");
 }
 
-void check_client_certificate(const port::tls_server& server, const std::string& path,
-                              findings& found) {
+/// Whether the peer port would take this client for a member.
+bool passes_for_member(const caucus::tls::chain& client, const store_options& options) {
+  const auto files = tls_files_of(options.node);
+  const auto identity = caucus::tls::identity::read(files);
+  if (!identity
+      || (*identity)->authorities().verify(client, std::nullopt, X509_PURPOSE_SSL_SERVER).code
+           != X509_V_OK)
+    return false;
+  caucus::tls::peer_certificate shown{client.leaf(), {}, false};
+  shown.check_allowed(files);
+  std::vector<caucus::endpoint> addresses;
+  for (const auto& [name, urls] : options.etcd.value_or(etcd_membership{}).initial_cluster)
+    if (const auto address = peer_address_of(urls))
+      addresses.push_back(*address);
+  return shown.allows_node({}) && names_member(shown, options.node, addresses);
+}
+
+void check_client_certificate(const port::tls_server& server, const store_options& options,
+                              const std::string& path, findings& found) {
   const auto file = caucus::tls::pem_file::read("the client's certificate", path);
   auto certificates = file ? file->certificates() : file.reason();
   if (!certificates)
     return found.obstacles.push_back(certificates.reason().what);
-  if (const auto code = server.judge({*std::move(certificates)}); code != X509_V_OK)
+  const caucus::tls::chain client{*std::move(certificates)};
+  if (passes_for_member(client, options))
+    found.differences.push_back(
+      file->name()
+      + " would count as a member's on the peer port, and could read all keys there: issue it for "
+        "clientAuth only, or keep it out with --peer-cert-allowed-cn");
+  if (const auto code = server.judge(client); code != X509_V_OK)
     found.obstacles.push_back(file->name()
                               + " would be locked out: " + X509_verify_cert_error_string(code));
 }
@@ -62,10 +85,12 @@ void check_certificates(const store_options& options, const std::vector<std::str
     found.unchecked.emplace_back("the clients' certificates: correct the node's TLS files first");
     return;
   }
+  if (auto problem = server.check_files(); !problem.empty())
+    found.obstacles.push_back(std::move(problem));
   if (client_files.empty() && !options.tls.trusted_ca_file.empty())
     found.unchecked.emplace_back("the clients' certificates: name them with --client-certs FILE,…");
   for (const auto& path : client_files)
-    check_client_certificate(server, path, found);
+    check_client_certificate(server, options, path, found);
 }
 
 } // namespace kv

@@ -12,6 +12,7 @@ using access_change_kind = enum access_change::kind;
 using access_query_kind = enum access_query::kind;
 
 constexpr api_error login_unavailable{14, "caucus-kv: no leader has recorded the login; try again"};
+constexpr api_error too_many_passwords{14, "caucus-kv: too many passwords are waiting; try again"};
 constexpr api_error hash_given{3, "caucus-kv: send the password itself, not hashedPassword"};
 constexpr api_error zero_in_password{3, "caucus-kv: a password can't contain a zero byte"};
 constexpr api_error no_randomness{13, "caucus-kv: the system gives no random numbers"};
@@ -44,16 +45,16 @@ api_backend::error_callback login_error_callback(const rpc::call_ptr& call) {
 
 /// Runs a task that hashes a password, unless its client has gone in the meantime.
 void run_slowly(background_worker& worker, const rpc::call_ptr& call, std::function<void()> task) {
-  const bool is_queued = worker.submit([call, task = std::move(task)] {
+  auto run = [call, task = std::move(task)] {
     try {
       if (!call->is_over())
         task();
     } catch (const std::runtime_error&) {
       finish_with_error(call, no_randomness);
     }
-  });
-  if (!is_queued)
-    finish_with_error(call, too_many_requests);
+  };
+  if (!worker.submit(std::move(run), [call] { return call->is_over(); }))
+    finish_with_error(call, too_many_passwords);
 }
 
 } // namespace

@@ -3,6 +3,7 @@
 #include "apps/kv/members/await_answer.hpp"
 #include "apps/kv/members/catalog_role.hpp"
 #include "apps/kv/members/founders.hpp"
+#include "caucus/port_policy.hpp"
 
 #include <algorithm>
 #include <random>
@@ -157,6 +158,12 @@ member_changer::attempt_result member_changer::try_update(uint64_t id, const url
     return refused_member_change(*error);
   if (!about_.has_rules_3)
     return refused_member_change(to_api_error(store_error::needs_rules_3));
+  if (are_members_known_by_host()) {
+    if (!read_leaders_members())
+      return std::nullopt;
+    if (const auto error = check_new_host(members(), id, urls))
+      return refused_member_change(*error);
+  }
   auto record = find_member(members(), id)->record;
   if (requires_tls(urls) && !requires_tls(record.peer_urls) && !do_others_accept_tls(id))
     return refused_member_change(peers_lack_tls);
@@ -175,16 +182,26 @@ member_changer::attempt_result member_changer::try_update(uint64_t id, const url
 }
 
 bool member_changer::do_others_accept_tls(uint64_t id) const {
-  auto strict = deps_.options;
-  strict.tls_optional = false;
-  const auto client = caucus::peer_client::open(strict, peer_timeout);
-  return std::ranges::all_of(members(), [&](const listed_member& other) {
-    if (other.record.id == id || !other.has_started() || requires_tls(other.record.peer_urls))
-      return true;
-    const auto address = peer_address_of(other.record.peer_urls);
-    return !strict.tls_cert.empty() && client && address
+  const auto answers = [this](const listed_member& member, bool may_be_plain) {
+    auto options = deps_.options;
+    options.tls_optional = may_be_plain;
+    const auto client = caucus::peer_client::open(options, peer_timeout);
+    const auto address = peer_address_of(member.record.peer_urls);
+    return (may_be_plain || !options.tls_cert.empty()) && client && address
            && client->members_at(*address, group_name).ok();
+  };
+  return std::ranges::all_of(members(), [&](const listed_member& other) {
+    // A member's URL may say https before it has been restarted with its files.
+    return other.record.id == id || !other.has_started() || answers(other, false)
+           || (requires_tls(other.record.peer_urls) && !answers(other, true));
   });
+}
+
+bool member_changer::are_members_known_by_host() const {
+  const auto& options = deps_.options;
+  return options.port_policy && options.port_policy->is_restricted() && !options.tls_requires_role
+         && !options.tls_optional && options.tls_allowed_names.empty()
+         && options.tls_allowed_hosts.empty();
 }
 
 bool member_changer::read_state() {

@@ -53,8 +53,10 @@ private:
 
   /// These return false if they fail.
   bool read_state();
-  /// Whether a member that requires TLS could talk to all others that have a URL with http.
+  /// Whether a member that requires TLS could talk to all others.
   [[nodiscard]] bool do_others_accept_tls(uint64_t id) const;
+  /// Whether the peer ports admit only certificates for the hosts of known members.
+  [[nodiscard]] bool are_members_known_by_host() const;
   bool read_local_members();
   bool read_leaders_members();
   bool write_record(const member_record& record);

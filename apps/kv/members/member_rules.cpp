@@ -137,4 +137,19 @@ std::optional<api_error> check_update(const member_list& members, uint64_t id,
   return std::nullopt;
 }
 
+std::optional<api_error> check_new_host(const member_list& members, uint64_t id,
+                                        const url_list& urls) {
+  const auto wanted = peer_address_of(urls);
+  const auto has_that_host = [&](const listed_member& member) {
+    const auto address = peer_address_of(member.record.peer_urls);
+    return wanted && address && address->host == wanted->host;
+  };
+  const auto is_away = [id](const listed_member& member) {
+    return member.record.id != id && !member.is_learner && !member.is_active;
+  };
+  if (std::ranges::none_of(members, has_that_host) && std::ranges::any_of(members, is_away))
+    return move_would_be_missed;
+  return std::nullopt;
+}
+
 } // namespace kv

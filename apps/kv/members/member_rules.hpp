@@ -29,6 +29,9 @@ inline constexpr api_error peers_lack_tls{
   9, "caucus-kv: a member with https would be cut off, because not all others answer with TLS: "
      "first restart them with --peer-cert-file, --peer-key-file and --peer-trusted-ca-file beside "
      "their http URLs"};
+inline constexpr api_error move_would_be_missed{
+  9, "caucus-kv: another member is away, and might refuse the certificate of the new host: start "
+     "or remove it first, or give all members --peer-cert-allowed-cn"};
 inline constexpr api_error too_many_members{9, "caucus-kv: a cluster has at most 128 members"};
 
 /// What a node assumes about members of which the store has no record.
@@ -71,5 +74,9 @@ std::optional<api_error> check_promote(const member_list& members, uint64_t id, 
 std::optional<api_error> check_remove(const member_list& members, uint64_t id);
 std::optional<api_error> check_update(const member_list& members, uint64_t id,
                                       const url_list& urls);
+
+/// Refuses a move to a new host that another voter would miss. Needs the list of the leader.
+std::optional<api_error> check_new_host(const member_list& members, uint64_t id,
+                                        const url_list& urls);
 
 } // namespace kv

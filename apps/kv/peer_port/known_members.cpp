@@ -14,6 +14,14 @@ constexpr std::chrono::milliseconds member_question_timeout{500};
 
 } // namespace
 
+bool names_member(const caucus::tls::peer_certificate& shown, const caucus::node_options& options,
+                  const std::vector<caucus::endpoint>& members) {
+  return !options.tls_allowed_names.empty() || !options.tls_allowed_hosts.empty()
+         || std::ranges::any_of(members, [&](const caucus::endpoint& address) {
+              return shown.allows_host(address.host).ok();
+            });
+}
+
 known_members::known_members(caucus::node_options options) : options_{std::move(options)} {
   for (const auto& [id, address] : options_.members)
     last_listed_[to_string(address)] = clock::now();
@@ -38,10 +46,7 @@ bool known_members::is_member(const caucus::tls::peer_certificate& shown) const 
     return true;
   if (!shown.verified()->serves(X509_PURPOSE_SSL_SERVER))
     return false;
-  return !options_.tls_allowed_names.empty() || !options_.tls_allowed_hosts.empty()
-         || std::ranges::any_of(addresses(), [&](const caucus::endpoint& address) {
-              return shown.allows_host(address.host).ok();
-            });
+  return names_member(shown, options_, addresses());
 }
 
 void known_members::ask_for_members() {

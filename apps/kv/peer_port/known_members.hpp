@@ -9,6 +9,11 @@
 
 namespace kv {
 
+/// Whether a certificate that the peer port accepts has an allowed name or, if there are none, the
+/// host of one of these members.
+bool names_member(const caucus::tls::peer_certificate& shown, const caucus::node_options& options,
+                  const std::vector<caucus::endpoint>& members);
+
 /// Tells the members' certificates from others of the same authority, and asks the members what
 /// this node can't know yet. Thread-safe.
 class known_members {

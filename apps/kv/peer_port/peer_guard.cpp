@@ -10,6 +10,7 @@ namespace kv {
 namespace {
 
 constexpr std::chrono::milliseconds guard_period{250};
+constexpr std::chrono::seconds empty_node_question_period{2};
 constexpr std::chrono::minutes refusal_warning_period{1};
 
 /// These pages show no keys and change nothing. `caucus may-i-stop NODE` needs the status.
@@ -52,6 +53,7 @@ peer_guard::peer_guard(const caucus::node_options& options,
 
 void peer_guard::attach(const store_actor& store, std::shared_ptr<const cluster_view> cluster) {
   roots_.attach(store);
+  next_question_ = std::chrono::steady_clock::now() + empty_node_question_period;
   follow(*cluster);
   follower_.emplace(guard_period, [this, cluster = std::move(cluster)] { follow(*cluster); });
 }
@@ -84,6 +86,20 @@ void peer_guard::follow(const cluster_view& cluster) {
   // The refused node may be a leader that has joined while this node was away.
   if (has_refused_frames_.exchange(false))
     members_.ask_for_members();
+  if (has_read_current_)
+    is_enabled_elsewhere_ = false;
+  // An empty node asks in good time, because a recovery stops the survivor.
+  if (const auto now = std::chrono::steady_clock::now();
+      !roots_.has_data() && now >= next_question_) {
+    next_question_ = now + empty_node_question_period;
+    is_enabled_elsewhere();
+  }
+}
+
+bool peer_guard::is_enabled_elsewhere() {
+  if (!is_enabled_elsewhere_ && members_.is_any_restricted())
+    is_enabled_elsewhere_ = true;
+  return is_enabled_elsewhere_;
 }
 
 caucus::result<void> peer_guard::admit_frames(const caucus::tls::peer_certificate& shown) {
@@ -137,8 +153,10 @@ peer_guard::judge(const caucus::http::exchange& exchange,
   }
   if (roots_.is_opening())
     return refusal_for_now("the node is starting");
+  if (!roots_.has_data() && exchange.asked().path == "/v1/groups")
+    return std::nullopt; // `caucus recover` must see that this node is empty.
   // This node may have lost its disk or be behind, and the others would carry out its requests.
-  if (!is_current && members_.is_any_restricted())
+  if (!is_current && is_enabled_elsewhere())
     return refusal_for_now("the store's authentication is on, and this node doesn't have its "
                            "users: ask a node that has the data");
   return std::nullopt;

@@ -33,6 +33,8 @@ public:
 
 private:
   void follow(const cluster_view& cluster);
+  /// Asks the other members, unless one has said yes before. Blocks.
+  bool is_enabled_elsewhere();
   /// Returns the refusal, if there is one. Blocks.
   std::optional<caucus::http::response> judge(const caucus::http::exchange& exchange,
                                               const caucus::tls::peer_certificate* shown);
@@ -45,7 +47,10 @@ private:
   known_members members_;
   std::atomic<bool> has_leader_{false};
   std::atomic<bool> has_refused_frames_{false};
-  // Only `follower_` uses these two.
+  /// A member has said that authentication is on, and no leader has answered since.
+  std::atomic<bool> is_enabled_elsewhere_{false};
+  // Only `follower_` uses these three.
+  std::chrono::steady_clock::time_point next_question_{};
   bool has_read_current_ = false;
   bool was_enabled_ = false;
   std::chrono::steady_clock::time_point next_refusal_warning_{}; ///< Only `checker_` uses this.

@@ -171,4 +171,12 @@ load_client_authorities(const client_tls_options& options) {
     client_authorities{*std::move(certificates), std::move(trust)});
 }
 
+caucus::result<void> check_expiry(const SSL_CTX* context, const client_tls_options& options) {
+  const auto* until = X509_get0_notAfter(SSL_CTX_get0_certificate(context));
+  if (X509_cmp_current_time(until) < 0)
+    return bad_tls_option("--cert-file " + options.cert_file + " has expired on "
+                          + tls::to_string(until));
+  return {};
+}
+
 } // namespace kv::port

@@ -17,6 +17,9 @@ struct client_authorities {
 /// Makes a server's context with the certificate, the key, the versions and the cipher suites.
 caucus::result<tls_context_ptr> load_tls_context(const client_tls_options& options);
 
+/// Fails if the context's certificate has expired.
+caucus::result<void> check_expiry(const SSL_CTX* context, const client_tls_options& options);
+
 /// Reads the trusted authorities and the revocation lists. Returns null if clients need no
 /// certificate.
 caucus::result<std::shared_ptr<const client_authorities>>

@@ -58,6 +58,9 @@ caucus::result<void> tls_server::load_context() {
   auto context = load_tls_context(options_);
   if (!context)
     return context.reason();
+  // A first certificate is taken anyway, because the node is still of use to its peers.
+  if (auto valid = check_expiry(context->get(), options_); !valid && context_)
+    return valid;
   context_ = *std::move(context);
   SSL_CTX_set_cert_verify_callback(context_.get(), verify_client, this);
   return {};
@@ -84,7 +87,10 @@ std::string tls_server::check_files() {
   const auto& problem =
     (authority_files_.problem.empty() ? context_files_ : authority_files_).problem;
   failed_checks_ = problem.empty() ? 0 : failed_checks_ + 1;
-  return failed_checks_ > 1 ? problem : "";
+  if (failed_checks_ > 1)
+    return problem;
+  const auto valid = check_expiry(context_.get(), options_);
+  return valid ? "" : valid.reason().what;
 }
 
 void tls_server::reload_changed() {

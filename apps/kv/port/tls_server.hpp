@@ -20,7 +20,8 @@ public:
   std::shared_ptr<caucus::tls::channel> accept(int socket);
 
   /// Reads the files that have changed or have failed. Returns why some can't be used, once two
-  /// calls in a row have found that: a renewal replaces one file after the other.
+  /// calls in a row have found that: a renewal replaces one file after the other. Also reports an
+  /// expired certificate.
   std::string check_files();
 
   /// Returns OpenSSL's code for the verdict on a client's certificate.

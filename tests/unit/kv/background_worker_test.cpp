@@ -28,4 +28,21 @@ TEST_CASE("of the logins that wait, the newest is checked first") {
   CHECK(order == std::vector{3, 2, 1});
 }
 
+TEST_CASE("abandoned tasks make room in a full queue") {
+  std::promise<void> started;
+  std::promise<void> finished;
+  kv::background_worker worker{"test", 1};
+  worker.submit([&] {
+    started.set_value();
+    finished.get_future().wait();
+  });
+  started.get_future().wait();
+  bool is_abandoned = false;
+  CHECK(worker.submit([] {}, [&] { return is_abandoned; }));
+  CHECK_FALSE(worker.submit([] {}));
+  is_abandoned = true;
+  CHECK(worker.submit([] {}));
+  finished.set_value();
+}
+
 TEST_SUITE_END();
