@@ -47,7 +47,8 @@ class CertificateTest(ProcessTest):
         begin, end = (time.strftime("%y%m%d%H%M%SZ", time.gmtime(time.time() + x)) for x in (begin, end))
         self.openssl("ca", "-batch", "-notext", "-config", "signer.conf", "-keyfile", f"{issuer}-key.pem",
                      *(["-selfsign"] if name == issuer else ["-cert", f"{issuer}.pem"]), "-in", "request",
-                     "-extfile", "extensions", "-out", f"{name}.pem", "-startdate", begin, "-enddate", end, "-md", digest)
+                     "-extfile", "extensions", "-out", f"{name}.pem", "-startdate", begin, "-enddate", end,
+                     "-md", digest)
 
     def authority(self, name, issuer=None, **more):
         self.sign(name, issuer or name, ["basicConstraints=critical,CA:TRUE", "keyUsage=keyCertSign,cRLSign"],

@@ -27,14 +27,17 @@ class Certificates(DropInTest):
         self.sign("m1", "ca", [f"subjectAltName=IP:{one.host}", *RECIPE])
         self.certify("m2", names=f"IP:{two.host}", usage="anyExtendedKeyUsage")
         self.sign("root", "ca", RECIPE)
+        self.certify("shop")
         self.certify("server", usage="serverAuth")
         for digest in ("md5", "sha1"):
             self.certify(digest, digest=digest)
         self.authority("weak", "ca", digest="sha1")
         self.certify("below", "weak")
         self.join("below", "below", "weak")
+        self.certify("forged", "shop")
+        self.join("forged", "forged", "shop")
         self.launch_all()
-        for name in ("root", "m2", "server", "md5", "sha1", "below"):
+        for name in ("root", "m2", "server", "md5", "sha1", "below", "forged"):
             is_sound = name in ("root", "m2")
             self.assertEqual(self.is_admitted(one, name), is_sound, name)
             self.assertEqual(self.ask(one.peer_url, "/v1/status", name=name).status, 200 if is_sound else 403, name)
@@ -49,7 +52,8 @@ class Certificates(DropInTest):
         self.revoke("shop")
         self.assertGreater((self.directory / "crl.pem").stat().st_size, 1 << 20)
         self.assertEqual([self.is_admitted(one, x) for x in ("shop", "root")], [False, True])
-        wait_until("the peer port", lambda: self.ask(one.peer_url, "/v1/status", name="shop").status == 403, 60, 0.1)
+        # A connection that is open when the list takes effect is closed.
+        one.server.wait_for("the peer port", lambda: self.ask(one.peer_url, "/v1/status", name="shop").status == 403)
 
     def test_a_file_that_cannot_be_loaded_again_is_reported(self) -> None:
         one, = self.plan(1, "https", "https")

@@ -2,7 +2,6 @@
 """caucus-kv with the command line of another store, or with addresses that have no host."""
 import json
 import shutil
-import shutil
 import subprocess
 
 from e2e import ProcessTest, free_ports, skips, wait_until

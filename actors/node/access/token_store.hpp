@@ -24,9 +24,9 @@ public:
   /// `anonymous` if the file doesn't have this token. Never waits for the disk.
   [[nodiscard]] access_role role_of(const http::token_digest& token) const;
 
-  /// Starts a thread that calls `reload` twice a second, until `stop`. `on_problem` gets the reason
-  /// why the file can't be used, or an empty text once it can.
+  /// Gets the reason why the file can't be used, or an empty text once it can.
   using problem_handler = std::function<void(std::string)>;
+  /// Starts a thread that calls `reload` twice a second, until `stop`.
   void watch(problem_handler on_problem);
   void stop();
   /// Reads the file. New content is used once two calls in a row have seen it, because the file may

@@ -182,18 +182,16 @@ member_changer::attempt_result member_changer::try_update(uint64_t id, const url
 }
 
 bool member_changer::do_others_accept_tls(uint64_t id) const {
-  const auto answers = [this](const listed_member& member, bool may_be_plain) {
-    auto options = deps_.options;
-    options.tls_optional = may_be_plain;
-    const auto client = caucus::peer_client::open(options, peer_timeout);
-    const auto address = peer_address_of(member.record.peer_urls);
-    return (may_be_plain || !options.tls_cert.empty()) && client && address
-           && client->members_at(*address, group_name).ok();
-  };
+  auto strict = deps_.options;
+  strict.tls_optional = false;
+  const auto client = caucus::peer_client::open(strict, peer_timeout);
+  // All are asked, because a member's URL may say https before it has been restarted with its
+  // files.
   return std::ranges::all_of(members(), [&](const listed_member& other) {
-    // A member's URL may say https before it has been restarted with its files.
-    return other.record.id == id || !other.has_started() || answers(other, false)
-           || (requires_tls(other.record.peer_urls) && !answers(other, true));
+    const auto address = peer_address_of(other.record.peer_urls);
+    return other.record.id == id || !other.has_started()
+           || (!strict.tls_cert.empty() && client && address
+               && client->members_at(*address, group_name).ok());
   });
 }
 

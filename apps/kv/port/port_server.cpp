@@ -35,10 +35,9 @@ caucus::http::server_limits status_limits_for(const port_limits& limits) {
 
 class port_server::impl {
 public:
-  impl(const port_limits& limits, const std::shared_ptr<tls_server>& tls,
-       const port_handlers& handlers)
+  impl(const port_limits& limits, std::shared_ptr<tls_server> tls, const port_handlers& handlers)
     : limits_{limits},
-      tls_{tls},
+      tls_{std::move(tls)},
       http1_{http1_limits_for(limits), handlers.on_request},
       status_http1_{status_limits_for(limits), handlers.on_status_request},
       http2_{limits, handlers} {}

@@ -94,8 +94,8 @@ api_error to_api_error(const caf::error& error) {
 
 caucus::http::response error_response(const api_error& error) {
   json body{{"error", error.text}, {"message", error.text}, {"code", error.code}};
-  if (error.text
-      == stopping.text) // The client `caucus-kv` tries another node if it finds "no leader".
+  // The client `caucus-kv` tries another node if it finds "no leader".
+  if (error.text == stopping.text)
     body["hint"] = "no leader can be reached through this node";
   return {.status = error.http_status(), .body = to_json_text(body)};
 }
