@@ -192,7 +192,7 @@ class PeerPort(DropInTest):
         self.launch_all("--peer-crl-file=crl.pem")
         self.revoke("m2")
         self.await_page(one.peer_url, "/v1/status", "revoked")
-        one.server.wait_for("its own refusal", lambda: self.ask(one.peer_url, BACKUP, name="m2").status == 403)
+        one.server.wait_for("its own refusal", lambda: self.ask(one.peer_url, "/v1/status", name="m2").status == 403)
 
 
 if __name__ == "__main__":
