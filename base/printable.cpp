@@ -1,8 +1,9 @@
 #include "base/printable.hpp"
 
+#include "base/hex.hpp"
+
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <utility>
 
 namespace caucus {
@@ -55,10 +56,14 @@ bool needs_escape(char32_t code) {
                           {0xFEFF, 0xFEFF}});
 }
 
-std::string escaped(const char* format, char32_t code) {
-  std::array<char, 16> text{};
-  std::snprintf(text.data(), text.size(), format, static_cast<unsigned>(code));
-  return text.data();
+std::string as_byte_escape(char32_t code) {
+  std::string text = "\\x";
+  return append_hex(text, static_cast<unsigned char>(code));
+}
+
+/// For characters up to U+FFFF.
+std::string as_unicode_escape(char32_t code) {
+  return "\\u" + to_hex(std::array{code >> 8U, code & 0xFFU});
 }
 
 } // namespace
@@ -70,7 +75,8 @@ std::string printable(std::string_view text) {
     if (decoded.is_valid && !needs_escape(decoded.code))
       output += text.substr(0, decoded.bytes);
     else
-      output += escaped(decoded.code < 0x100 ? "\\x%02x" : "\\u%04x", decoded.code);
+      output +=
+        decoded.code < 0x100 ? as_byte_escape(decoded.code) : as_unicode_escape(decoded.code);
     text.remove_prefix(decoded.bytes);
   }
   return output;
@@ -94,7 +100,7 @@ std::string printable_json(std::string_view text) {
     if (decoded.is_valid && (decoded.code < 0x7F || !needs_escape(decoded.code)))
       output += text.substr(0, decoded.bytes);
     else
-      output += escaped("\\u%04x", decoded.is_valid ? decoded.code : 0xFFFD);
+      output += as_unicode_escape(decoded.is_valid ? decoded.code : 0xFFFD);
     text.remove_prefix(decoded.bytes);
   }
   return output;

@@ -89,8 +89,8 @@ result<peer_client> peer_client::open(const node_options& options,
                                       std::chrono::milliseconds timeout) {
   transport::destination any{.where = {}, .timeout = timeout, .by = options.peer_transport};
   if (!options.tls_cert.empty()) {
-    auto own = tls::credentials::open(tls_files_of(options), options.tls_optional, [](const auto&) {
-    }); // The node reports its certificate's problems.
+    const auto ignore_problem = [](const auto&) {}; // The node reports them.
+    auto own = tls::credentials::open(tls_files_of(options), options.tls_optional, ignore_problem);
     if (!own)
       return std::move(own).reason();
     any.own = *std::move(own);

@@ -83,6 +83,26 @@ class PeerPort(DropInTest):
         own.send(frames.hello(frames.ROLES["client"]))
         self.assertTrue(frames.parse_reply(own.read(17))[0])
 
+    def test_a_node_that_has_missed_the_start_of_authentication_admits_no_client(self) -> None:
+        *others, late = self.plan(4, "https", "https")
+        self.launch_all()
+
+        def takes_frames() -> bool:
+            link = self.open_frames(late, "shop")
+            link.send(frames.hello(frames.ROLES["client"]))
+            return bool(frames.parse_reply(link.read(17))[0])
+        late.server.wait_for("frames to be taken", takes_frames)
+        late.server.stop()
+        self.enable_users(others[0])
+        for member in others:
+            member.server.stop()
+        for member in others[0], late:  # Two of four have no leader, so the second stays behind.
+            member.server.start()
+            member.server.wait_for("the port", lambda: self.ask(member.peer_url, "/livez"))
+        self.assertFalse(takes_frames())
+        self.await_page(late.peer_url, BACKUP, "doesn't have its users")
+        self.assertFalse(takes_frames())
+
     def test_without_tls_the_routes_need_root_and_the_node_warns(self) -> None:
         one, = self.plan(1)
         admin = f"127.0.0.1:{free_ports(1)[0]}"

@@ -1,6 +1,7 @@
 // The part of a dry run that checks certificates.
 
 #include "apps/kv/dry_run/findings.hpp"
+#include "apps/kv/members/allowed_peers.hpp"
 #include "apps/kv/members/peer_urls.hpp"
 #include "apps/kv/peer_port/known_members.hpp"
 #include "apps/kv/port/tls_server.hpp"
@@ -30,7 +31,7 @@ void check_peer_certificate(const store_options& options, findings& found) {
   if (const auto address = peer_address_of(membership.initial_advertise_peer_urls))
     if (const auto named = shown.allows_host(address->host); !named)
       problems.push_back(named.reason().what);
-  if (!files.allowed_names.empty() || !files.allowed_hosts.empty())
+  if (lists_allowed_peers(options.node))
     found.unchecked.emplace_back("whether the other members' certificates have allowed names");
 }
 
@@ -39,7 +40,7 @@ bool passes_for_member(const caucus::tls::chain& client, const store_options& op
   const auto files = tls_files_of(options.node);
   const auto identity = caucus::tls::identity::read(files);
   if (!identity
-      || (*identity)->authorities().verify(client, std::nullopt, X509_PURPOSE_SSL_SERVER).code
+      || (*identity)->authorities().verify(client, std::nullopt, X509_PURPOSE_SSL_CLIENT).code
            != X509_V_OK)
     return false;
   caucus::tls::peer_certificate shown{client.leaf(), {}, false};
@@ -48,7 +49,7 @@ bool passes_for_member(const caucus::tls::chain& client, const store_options& op
   for (const auto& [name, urls] : options.etcd.value_or(etcd_membership{}).initial_cluster)
     if (const auto address = peer_address_of(urls))
       addresses.push_back(*address);
-  return shown.allows_node({}) && names_member(shown, options.node, addresses);
+  return is_member_certificate(shown, client, options.node, addresses);
 }
 
 void check_client_certificate(const port::tls_server& server, const store_options& options,
@@ -77,7 +78,7 @@ void check_certificates(const store_options& options, const std::vector<std::str
   if (options.tls.cert_file.empty())
     return;
   port::tls_server server{options.tls};
-  if (!server.load()) { // It stops at the first of these two.
+  if (!server.load()) { // `load` reports only its first problem.
     if (const auto context = port::load_tls_context(options.tls); !context)
       found.obstacles.push_back(context.reason().what);
     if (const auto trusted = port::load_client_authorities(options.tls); !trusted)

@@ -13,7 +13,7 @@ namespace {
 
 /// Drops a refused flag, so that the others can be checked. A URL only loses its TLS at first,
 /// because other flags depend on its address.
-bool set_aside(etcd_flags::given_flags& flags, const std::string& name) {
+bool drop_refused_flag(etcd_flags::given_flags& flags, const std::string& name) {
   if (!flags.has(name))
     return false;
   const auto drop_tls = [&flags](const std::string& list) {
@@ -43,7 +43,7 @@ std::optional<store_options> read_past_refusals(etcd_flags::given_flags& flags, 
       return options;
     } catch (const etcd_flags::flag_refusal& refusal) {
       found.obstacles.emplace_back(refusal.what());
-      if (!set_aside(flags, refusal.flag))
+      if (!drop_refused_flag(flags, refusal.flag))
         return std::nullopt;
     }
   }

@@ -2,9 +2,11 @@
 
 #include "apps/kv/dry_run/findings.hpp"
 #include "apps/kv/etcd_snapshot/bolt_reader.hpp"
+#include "apps/kv/etcd_snapshot/conversion.hpp"
 #include "apps/kv/etcd_snapshot/etcd_schema.hpp"
 #include "apps/kv/etcd_snapshot/import.hpp"
 #include "apps/kv/etcd_snapshot/read_snapshot.hpp"
+#include "apps/kv/members/allowed_peers.hpp"
 #include "apps/kv/members/peer_urls.hpp"
 #include "apps/kv/protocol/json_text.hpp"
 
@@ -21,7 +23,7 @@ std::string in_mib(uint64_t bytes) {
 
 void check_sizes(const store& content, const store_options& options, findings& found) {
   const auto& keys = content.keys();
-  const auto bytes = keys.bytes() + content.leases().size() * record_overhead_bytes;
+  const auto bytes = imported_bytes(content);
   const auto limits = options.limits.value_or(store_limits{});
   found.differences.push_back("each key counts " + std::to_string(record_overhead_bytes)
                               + " bytes besides its name and value, so the keys take "
@@ -60,7 +62,7 @@ void check_access(const access_rules& rules, const store_options& options, findi
   if (node.tls_cert.empty() || node.tls_optional)
     found.differences.emplace_back(
       "the peers need no TLS, so whoever reaches the peer port can read and change all keys");
-  else if (!rules.is_enabled && node.tls_allowed_names.empty() && node.tls_allowed_hosts.empty())
+  else if (!rules.is_enabled && !lists_allowed_peers(node))
     found.differences.emplace_back(
       "authentication is off, so every certificate of --peer-trusted-ca-file can fetch a backup "
       "from the peer port, and change the members there");

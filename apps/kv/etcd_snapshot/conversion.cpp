@@ -21,8 +21,7 @@ constexpr caucus::raft::entry_id import_entry{.index = caucus::index_t{1},
 /// The defaults, or twice what is imported if that is more.
 store_limits limits_for_import(const store& content) {
   store_limits limits;
-  const auto lease_bytes = content.leases().size() * record_overhead_bytes;
-  limits.bytes_max = std::max(limits.bytes_max, 2 * (content.keys().bytes() + lease_bytes));
+  limits.bytes_max = std::max(limits.bytes_max, 2 * imported_bytes(content));
   limits.history_bytes_max = std::max(limits.history_bytes_max, 2 * content.keys().history_bytes());
   return limits;
 }
@@ -86,6 +85,10 @@ caucus::result<void> convert_to_backup(const conversion_source& source,
                              file_name(header.name()), std::string{name}})
       static_cast<void>(into.remove(left)); // At most one of them exists.
   return done;
+}
+
+uint64_t imported_bytes(const store& content) {
+  return content.keys().bytes() + content.leases().size() * record_overhead_bytes;
 }
 
 } // namespace kv

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "apps/kv/store/store.hpp"
 #include "persistence/disk/file.hpp"
 
 namespace kv {
@@ -19,5 +20,8 @@ struct conversion_source {
 /// store. Call this before any thread is started.
 caucus::result<void> convert_to_backup(const conversion_source& source,
                                        caucus::persistence::directory& into, std::string_view name);
+
+/// What these keys and leases will count towards the quota.
+uint64_t imported_bytes(const store& content);
 
 } // namespace kv

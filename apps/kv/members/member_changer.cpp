@@ -1,5 +1,6 @@
 #include "apps/kv/members/member_changer.hpp"
 
+#include "apps/kv/members/allowed_peers.hpp"
 #include "apps/kv/members/await_answer.hpp"
 #include "apps/kv/members/catalog_role.hpp"
 #include "apps/kv/members/founders.hpp"
@@ -198,8 +199,7 @@ bool member_changer::do_others_accept_tls(uint64_t id) const {
 bool member_changer::are_members_known_by_host() const {
   const auto& options = deps_.options;
   return options.port_policy && options.port_policy->is_restricted() && !options.tls_requires_role
-         && !options.tls_optional && options.tls_allowed_names.empty()
-         && options.tls_allowed_hosts.empty();
+         && !options.tls_optional && !lists_allowed_peers(options);
 }
 
 bool member_changer::read_state() {

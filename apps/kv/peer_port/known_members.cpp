@@ -1,5 +1,6 @@
 #include "apps/kv/peer_port/known_members.hpp"
 
+#include "apps/kv/members/allowed_peers.hpp"
 #include "apps/kv/store_options.hpp"
 #include "transport/tls/trust.hpp"
 
@@ -14,9 +15,16 @@ constexpr std::chrono::milliseconds member_question_timeout{500};
 
 } // namespace
 
-bool names_member(const caucus::tls::peer_certificate& shown, const caucus::node_options& options,
-                  const std::vector<caucus::endpoint>& members) {
-  return !options.tls_allowed_names.empty() || !options.tls_allowed_hosts.empty()
+bool is_member_certificate(const caucus::tls::peer_certificate& shown,
+                           const caucus::tls::chain& verified, const caucus::node_options& options,
+                           const std::vector<caucus::endpoint>& members) {
+  if (!shown.allows_node({}))
+    return false;
+  if (shown.has_own_role())
+    return true;
+  if (!verified.serves(X509_PURPOSE_SSL_SERVER))
+    return false;
+  return lists_allowed_peers(options)
          || std::ranges::any_of(members, [&](const caucus::endpoint& address) {
               return shown.allows_host(address.host).ok();
             });
@@ -40,13 +48,8 @@ void known_members::update(const std::vector<std::string>& addresses, clock::tim
 }
 
 bool known_members::is_member(const caucus::tls::peer_certificate& shown) const {
-  if (!shown.allows_node({}) || shown.verified() == nullptr)
-    return false;
-  if (shown.has_own_role())
-    return true;
-  if (!shown.verified()->serves(X509_PURPOSE_SSL_SERVER))
-    return false;
-  return names_member(shown, options_, addresses());
+  return shown.verified() != nullptr
+         && is_member_certificate(shown, *shown.verified(), options_, addresses());
 }
 
 void known_members::ask_for_members() {

@@ -9,10 +9,11 @@
 
 namespace kv {
 
-/// Whether a certificate that the peer port accepts has an allowed name or, if there are none, the
-/// host of one of these members.
-bool names_member(const caucus::tls::peer_certificate& shown, const caucus::node_options& options,
-                  const std::vector<caucus::endpoint>& members);
+/// A certificate without a role of its own is a member's if a node would accept it when it dials a
+/// member: for servers, and for that member's host. Allowed names replace the hosts.
+bool is_member_certificate(const caucus::tls::peer_certificate& shown,
+                           const caucus::tls::chain& verified, const caucus::node_options& options,
+                           const std::vector<caucus::endpoint>& members);
 
 /// Tells the members' certificates from others of the same authority, and asks the members what
 /// this node can't know yet. Thread-safe.
@@ -26,8 +27,6 @@ public:
   /// which it hands over its duties.
   void update(const std::vector<std::string>& addresses, clock::time_point now);
 
-  /// A certificate without a role of its own must be one that a node accepts when it dials a
-  /// member: for servers, and for that member's host. Allowed names replace the hosts.
   [[nodiscard]] bool is_member(const caucus::tls::peer_certificate& shown) const;
 
   // These two block while they ask all known members.

@@ -10,7 +10,7 @@ namespace kv {
 namespace {
 
 constexpr std::chrono::milliseconds guard_period{250};
-constexpr std::chrono::seconds empty_node_question_period{2};
+constexpr std::chrono::seconds member_question_period{1};
 constexpr std::chrono::minutes refusal_warning_period{1};
 
 /// These pages show no keys and change nothing. `caucus may-i-stop NODE` needs the status.
@@ -49,17 +49,20 @@ peer_guard::peer_guard(const caucus::node_options& options,
   : client_tls_{std::move(client_tls)},
     accepts_plain_frames_{options.tls_cert.empty() || options.tls_optional},
     roots_{options.data_directory},
-    members_{options} {}
+    members_{options} {
+  if (!options.tls_cert.empty() && roots_.has_data() && !roots_.is_enabled())
+    checker_.submit([this] { ask_whether_enabled(); });
+}
 
 void peer_guard::attach(const store_actor& store, std::shared_ptr<const cluster_view> cluster) {
   roots_.attach(store);
-  next_question_ = std::chrono::steady_clock::now() + empty_node_question_period;
-  follow(*cluster);
-  follower_.emplace(guard_period, [this, cluster = std::move(cluster)] { follow(*cluster); });
+  next_question_ = std::chrono::steady_clock::now() + member_question_period;
+  refresh(*cluster);
+  refresher_.emplace(guard_period, [this, cluster = std::move(cluster)] { refresh(*cluster); });
 }
 
-void peer_guard::stop_following() {
-  follower_.reset();
+void peer_guard::stop_refreshing() {
+  refresher_.reset();
   roots_.read_local();
   roots_.save();
 }
@@ -69,7 +72,7 @@ void peer_guard::detach() {
   roots_.attach(store_actor{});
 }
 
-void peer_guard::follow(const cluster_view& cluster) {
+void peer_guard::refresh(const cluster_view& cluster) {
   has_leader_ = cluster.leader() != 0;
   has_read_current_ = has_leader_ && (has_read_current_ || roots_.read_current());
   roots_.read_local();
@@ -83,23 +86,27 @@ void peer_guard::follow(const cluster_view& cluster) {
   for (auto& member : cluster.members())
     addresses.push_back(std::move(member.peer));
   members_.update(addresses, known_members::clock::now());
-  // The refused node may be a leader that has joined while this node was away.
-  if (has_refused_frames_.exchange(false))
-    members_.ask_for_members();
   if (has_read_current_)
-    is_enabled_elsewhere_ = false;
-  // An empty node asks in good time, because a recovery stops the survivor.
-  if (const auto now = std::chrono::steady_clock::now();
-      !roots_.has_data() && now >= next_question_) {
-    next_question_ = now + empty_node_question_period;
-    is_enabled_elsewhere();
+    others_ = others_say::nothing_new;
+  if (const auto now = std::chrono::steady_clock::now(); now >= next_question_) {
+    next_question_ = now + member_question_period;
+    // The refused node may be a leader that has joined while this node was away.
+    if (has_refused_frames_.exchange(false))
+      members_.ask_for_members();
+    // Ask in good time: frames can't wait for the answer, and a recovery stops the survivor.
+    if (!has_read_current_ && !roots_.is_enabled())
+      ask_whether_enabled();
   }
 }
 
-bool peer_guard::is_enabled_elsewhere() {
-  if (!is_enabled_elsewhere_ && members_.is_any_restricted())
-    is_enabled_elsewhere_ = true;
-  return is_enabled_elsewhere_;
+void peer_guard::ask_whether_enabled() {
+  if (others_ == others_say::enabled)
+    return;
+  auto expected = others_say::unasked;
+  if (members_.is_any_restricted())
+    others_ = others_say::enabled;
+  else
+    others_.compare_exchange_strong(expected, others_say::nothing_new);
 }
 
 caucus::result<void> peer_guard::admit_frames(const caucus::tls::peer_certificate& shown) {
@@ -107,7 +114,7 @@ caucus::result<void> peer_guard::admit_frames(const caucus::tls::peer_certificat
     return {};
   if (!roots_.is_enabled())
     roots_.read_local();
-  if (!roots_.is_enabled() && roots_.has_data())
+  if (!roots_.is_enabled() && roots_.has_data() && others_ == others_say::nothing_new)
     return {};
   has_refused_frames_ = true;
   if (!roots_.is_enabled() || roots_.is_opening())
@@ -155,8 +162,11 @@ peer_guard::judge(const caucus::http::exchange& exchange,
     return refusal_for_now("the node is starting");
   if (!roots_.has_data() && exchange.asked().path == "/v1/groups")
     return std::nullopt; // `caucus recover` must see that this node is empty.
+  if (is_current)
+    return std::nullopt;
   // This node may have lost its disk or be behind, and the others would carry out its requests.
-  if (!is_current && is_enabled_elsewhere())
+  ask_whether_enabled();
+  if (others_ == others_say::enabled)
     return refusal_for_now("the store's authentication is on, and this node doesn't have its "
                            "users: ask a node that has the data");
   return std::nullopt;

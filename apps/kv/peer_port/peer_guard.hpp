@@ -21,7 +21,7 @@ public:
   /// Call this once the node has opened the store.
   void attach(const store_actor& store, std::shared_ptr<const cluster_view> cluster);
   /// Ends the writes to the data directory. Call this before the node stops.
-  void stop_following();
+  void stop_refreshing();
   /// Call this after the node has stopped, and before the actor system ends.
   void detach();
 
@@ -32,9 +32,12 @@ public:
   [[nodiscard]] bool is_restricted() const override { return roots_.is_enabled(); }
 
 private:
-  void follow(const cluster_view& cluster);
+  /// What the other members say about authentication. A current read of the users supersedes it.
+  enum class others_say : uint8_t { unasked, nothing_new, enabled };
+
+  void refresh(const cluster_view& cluster);
   /// Asks the other members, unless one has said yes before. Blocks.
-  bool is_enabled_elsewhere();
+  void ask_whether_enabled();
   /// Returns the refusal, if there is one. Blocks.
   std::optional<caucus::http::response> judge(const caucus::http::exchange& exchange,
                                               const caucus::tls::peer_certificate* shown);
@@ -47,15 +50,14 @@ private:
   known_members members_;
   std::atomic<bool> has_leader_{false};
   std::atomic<bool> has_refused_frames_{false};
-  /// A member has said that authentication is on, and no leader has answered since.
-  std::atomic<bool> is_enabled_elsewhere_{false};
-  // Only `follower_` uses these three.
+  std::atomic<others_say> others_{others_say::unasked};
+  // Only `refresher_` uses these three.
   std::chrono::steady_clock::time_point next_question_{};
   bool has_read_current_ = false;
   bool was_enabled_ = false;
   std::chrono::steady_clock::time_point next_refusal_warning_{}; ///< Only `checker_` uses this.
   background_worker checker_{"kv.peer_port", 256, background_worker::order::newest_first};
-  std::optional<periodic_task> follower_;
+  std::optional<periodic_task> refresher_;
 };
 
 } // namespace kv

@@ -2,10 +2,8 @@
 
 #include "apps/kv/access/secrets.hpp"
 #include "apps/kv/fail.hpp"
+#include "apps/kv/has_log.hpp"
 #include "apps/kv/members/await_answer.hpp"
-#include "persistence/records/segment_header.hpp"
-
-#include <filesystem>
 
 namespace kv {
 
@@ -15,20 +13,11 @@ constexpr std::chrono::milliseconds replica_timeout{250};
 /// A query for the changes from this revision on returns only the users.
 constexpr int64_t no_revision = INT64_MAX;
 
-bool has_log_segment(const std::string& directory) {
-  std::error_code failed;
-  for (std::filesystem::directory_iterator entry{directory, failed}, end; !failed && entry != end;
-       entry.increment(failed))
-    if (caucus::persistence::parse_segment_name(entry->path().filename().string()))
-      return true;
-  return false;
-}
-
 } // namespace
 
 root_cache::root_cache(std::string directory)
   : directory_{std::move(directory)},
-    had_log_{has_log_segment(directory_)},
+    had_log_{has_log(directory_)},
     saved_{root_users::read(directory_)},
     known_{saved_} {}
 
@@ -71,7 +60,8 @@ bool root_cache::read_current() {
     return false;
   guard.lock();
   has_data_ = true;
-  // After a recovery the generation may be lower. Only a concurrent read can know better.
+  // A recovery may lower the generation, so the answer counts unless another thread has read newer
+  // users meanwhile.
   if (known_.generation == generation_before || answer->access.generation() > known_.generation)
     known_ = root_users::of(answer->access);
   return true;

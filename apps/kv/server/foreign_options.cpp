@@ -1,7 +1,7 @@
 #include "apps/kv/server/foreign_options.hpp"
 
+#include "apps/kv/has_log.hpp"
 #include "apps/serving/whole_number.hpp"
-#include "persistence/records/segment_header.hpp"
 
 #include <algorithm>
 #include <array>
@@ -23,15 +23,6 @@ constexpr std::array<path_option, 4> path_options{{{"--log-entry-path", false},
                                                    {"--snapshot-path", false},
                                                    {"--raft-state-path", true},
                                                    {"--log-metadata-path", true}}};
-
-bool has_log(const fs::path& directory) {
-  std::error_code failed;
-  for (fs::directory_iterator file{directory, failed}, end; !failed && file != end;
-       file.increment(failed))
-    if (caucus::persistence::parse_segment_name(file->path().filename().string()))
-      return true;
-  return false;
-}
 
 fs::path directory_of(const fs::path& path, bool may_be_file) {
   std::error_code ignored;

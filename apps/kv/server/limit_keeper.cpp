@@ -35,7 +35,8 @@ void limit_keeper::check() {
     warning_due_.reset();
     warn(difference_ + " (the store has " + std::to_string(local->bytes) + " bytes)");
   }
-  if (cluster_->leader() != cluster_->origin().member)
+  if (cluster_->leader() != cluster_->origin().member
+      || (applicable_to(*local) == local->limits && !has_other_retention(*local)))
     return;
   // A new leader's own replica may still be behind.
   if (const auto about = await_answer<store_about>(store_, limit_request_timeout, about_atom_v))
@@ -51,6 +52,10 @@ store_limits limit_keeper::applicable_to(const store_about& about) const {
   return kept;
 }
 
+bool limit_keeper::has_other_retention(const store_about& about) const {
+  return about.has_rules_3 && about.history_revisions != history_revisions_;
+}
+
 void limit_keeper::apply(const store_about& about) const {
   const caf::scoped_actor self{store_->home_system()};
   const auto send = [&](const auto&... command) { // The next check repeats one that has failed.
@@ -59,7 +64,7 @@ void limit_keeper::apply(const store_about& about) const {
   };
   if (const auto limits = applicable_to(about); limits != about.limits)
     send(limits);
-  if (about.has_rules_3 && about.history_revisions != history_revisions_)
+  if (has_other_retention(about))
     send(retain_atom_v, history_revisions_);
 }
 
@@ -71,8 +76,7 @@ std::string limit_keeper::describe_difference(const store_about& about) const {
     return quota + "the data would nearly fill it, or more. Raise it on all members";
   if (about.limits.bytes_max != limits_.bytes_max)
     return quota + advice;
-  if (about.limits != limits_
-      || (about.has_rules_3 && about.history_revisions != history_revisions_))
+  if (about.limits != limits_ || has_other_retention(about))
     return "--auto-compaction-retention isn't in force: " + advice;
   return {};
 }

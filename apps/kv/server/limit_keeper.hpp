@@ -20,6 +20,7 @@ private:
   void check();
   /// The limits of the flags, unless their quota is a lower one that the data would nearly fill.
   [[nodiscard]] store_limits applicable_to(const store_about& about) const;
+  [[nodiscard]] bool has_other_retention(const store_about& about) const;
   void apply(const store_about& about) const;
   [[nodiscard]] std::string describe_difference(const store_about& about) const;
 

@@ -155,7 +155,7 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
   }
   tracker->note_stop();
   router.grpc_health().stop();
-  prepared.guard->stop_following();
+  prepared.guard->stop_refreshing();
   metrics->close();
   caf::anon_send(watches, watch_close{stopping}); // Their clients go to other nodes at once.
   serving::stop(node, options.node);              // Answers the requests that are in progress.
