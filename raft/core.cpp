@@ -82,6 +82,8 @@ void core::step_in_place(input& in, instant now) {
   finish_change();
   note_departure();
   settle_newcomer();
+  if (succession_)
+    advance_succession();
   if (const auto now_soft = soft(); now_soft != told_soft_) {
     told_soft_ = now_soft;
     output().soft_changes.push_back(now_soft);
@@ -96,6 +98,7 @@ void core::on(const tick&) {
   tick_reads();
   tick_handover();
   tick_storage();
+  tick_succession();
   if (role() == role::leader)
     tick_leader();
   else

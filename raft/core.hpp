@@ -129,6 +129,7 @@ private:
   void on(log_read_done& x);
   void on(const peer_unreachable& x);
   void on(const peer_reachable& x);
+  void on(const peer_gone& x);
   void on(const campaign& x);
   void on(const read& x);
   void on(const transfer& x);
@@ -203,6 +204,14 @@ private:
   [[nodiscard]] bool is_elected() const;
   [[nodiscard]] bool is_leader_alive() const noexcept;
   [[nodiscard]] bool is_up_to_date(entry_id last) const noexcept;
+
+  // -- succession.cpp ----------------------------------------------------------
+
+  [[nodiscard]] std::vector<node_id> successors_of(node_id leader) const;
+  void note_pre_vote_request(node_id from, const request_vote& x);
+  void tick_succession();
+  /// After each step: campaigns if it is our turn, and ends a succession that is over.
+  void advance_succession();
 
   // -- timekeeping.cpp ---------------------------------------------------------
   [[nodiscard]] vote_reply with_clocks(vote_reply reply, const request_vote& asked) const;
@@ -342,6 +351,8 @@ private:
   void send_round();
   void on_echo(progress& peer, const heartbeat_reply& x);
   void confirm_reads();
+  /// Leader: whether this peer's question for a read index needs no round of heartbeats.
+  [[nodiscard]] bool is_confirmed_by_asker(node_id asker) const;
   /// The newest round that a majority has answered in such a way: 0 to `last_round`.
   [[nodiscard]] read_context round_of_quorum(read_context progress::*answered) const;
   [[nodiscard]] bool wants_to_ask() const noexcept;
@@ -472,6 +483,7 @@ private:
   index_t told_removed_by_;   ///< By a member; counts while it is newer than what our log says.
 
   boxed<handover> handover_; ///< Of our leadership, until its outcome is known.
+  boxed<succession> succession_;
   held_replies held_;
   std::vector<read_under_way> reads_; ///< At most one per target.
   std::vector<entry_ptr> read_to_apply_;

@@ -176,6 +176,7 @@ void core::on(node_id from, const request_vote& x) {
         && x.term == term_ + 1 && is_up_to_date(x.last))
       count_vote(options_.self, false);
     on_pre_vote(from, x);
+    note_pre_vote_request(from, x);
     return;
   }
   if (x.term > term_) {

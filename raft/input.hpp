@@ -59,6 +59,12 @@ struct peer_unreachable {
   node_id peer;
 };
 
+/// The peer's process seems to have ended: its connection was closed, and its port refuses new
+/// ones. Silence isn't enough. A wrong report can't break safety.
+struct peer_gone {
+  node_id peer;
+};
+
 /// The link to a peer that was unreachable works again.
 struct peer_reachable {
   node_id peer;
@@ -143,9 +149,10 @@ struct known_level {
   uint16_t level = 1;
 };
 
-using input = std::variant<tick, received, propose, propose_change, persisted, applied,
-                           log_read_done, peer_unreachable, campaign, read, transfer, step_down,
-                           compact, snapshot_sent, snapshot_installed, storage, peer_reachable,
-                           reached, original, known_level, retire, found_group, discard_state>;
+using input =
+  std::variant<tick, received, propose, propose_change, persisted, applied, log_read_done,
+               peer_unreachable, campaign, read, transfer, step_down, compact, snapshot_sent,
+               snapshot_installed, storage, peer_reachable, reached, original, known_level, retire,
+               found_group, discard_state, peer_gone>;
 
 } // namespace caucus::raft

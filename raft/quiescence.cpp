@@ -42,6 +42,8 @@ void core::wake_for(const input& x) {
     return;
   if (std::holds_alternative<retire>(x) && role() != role::leader)
     return;
+  if (const auto* link = std::get_if<peer_gone>(&x); link && link->peer != leader_)
+    return;
   // Late answers to our last heartbeats, where round trips take longer than a tick; but of who was
   // believed dead any word is news.
   const auto* arrived = std::get_if<received>(&x);

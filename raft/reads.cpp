@@ -143,6 +143,18 @@ void core::confirm_reads() {
         {x->asker, read_index_reply{.context = x->asked, .index = x->index}});
 }
 
+/// The asker drops its reads when its term changes, so its question shows what its answer to a
+/// heartbeat would: after those reads came, it was in no later term than ours. Older nodes also ask
+/// while they may have forgotten a later term.
+bool core::is_confirmed_by_asker(node_id asker) const {
+  const auto confirms = [&](node_id id) {
+    return id == asker || id == options_.self ? membership::vote::granted
+                                              : membership::vote::missing;
+  };
+  return level_ >= feature_level::containment && has_committed_in_term()
+         && membership::tally_votes(members(), confirms) == membership::vote_result::won;
+}
+
 void core::on(node_id from, const read_index& x) {
   auto* leading = as<leader_role>();
   if (!members().is_member(from)) {
@@ -153,6 +165,10 @@ void core::on(node_id from, const read_index& x) {
   } else if (waiting_reads() >= options_.reads_max) {
     output().messages.push_back(
       {from, read_index_reply{.context = x.context, .refused = errc::proposal_dropped}});
+  } else if (auto* peer = leading->peers.find(from); peer && is_confirmed_by_asker(from)) {
+    leading->idle_ticks = 0;
+    peer->commit_due = std::max(peer->commit_due, commit_);
+    output().messages.push_back({from, read_index_reply{.context = x.context, .index = commit_}});
   } else {
     leading->idle_ticks = 0;
     leading->reads.push({.asker = from, .asked = x.context, .came_tick = ticks_});
@@ -166,7 +182,8 @@ constexpr int boot_bits = 24;
 
 bool core::wants_to_ask() const noexcept {
   const auto* following = as<follower_role>();
-  return following != nullptr && (following->reads.has_new() || following->is_ask_due);
+  return following != nullptr && (following->reads.has_new() || following->is_ask_due)
+         && !is_mute();
 }
 
 /// One question for all reads that wait. A repeated one has a number of its own, which differs from

@@ -3,6 +3,7 @@
 #include "raft/forward_queue.hpp"
 #include "raft/lease.hpp"
 #include "raft/read_queue.hpp"
+#include "raft/succession.hpp"
 #include "raft/tracker.hpp"
 #include "raft/uncommitted.hpp"
 #include "raft/vote_box.hpp"
@@ -23,6 +24,7 @@ struct follower_role {
   bool is_ask_due = false;   ///< The question, or its answer, may be lost: ask again.
   bool awaits_match = false; ///< An answer came before our log was compared with the leader's.
   entry_stamp looked_up;     ///< Read from the disk for that comparison.
+  early_request early;       ///< The last one.
 };
 
 struct pre_candidate_role {

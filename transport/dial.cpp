@@ -91,6 +91,7 @@ void dial::on_connected(const std::shared_ptr<attempt>& x, const error_code& sta
     finish(reached{x->socket, x->to.place});
     return;
   }
+  refused_ += status == asio::error::connection_refused ? 1 : 0;
   auto why =
     x->is_late ? "no answer within " + std::to_string(timeout_.count()) + " ms" : status.message();
   const auto address = x->to.address.address().to_string();
@@ -99,6 +100,7 @@ void dial::on_connected(const std::shared_ptr<attempt>& x, const error_code& sta
 }
 
 void dial::note(const endpoint& place, const std::string& why) {
+  ++failed_;
   if (failures_.size() < failures_bytes_max)
     failures_ += (failures_.empty() ? "" : "; ") + to_string(place) + ": " + why;
 }

@@ -39,6 +39,8 @@ public:
   /// first.
   void start(std::chrono::milliseconds timeout, callback done);
   void cancel();
+  /// After a failure: whether each address has answered that nothing listens there.
+  [[nodiscard]] bool was_refused() const noexcept { return refused_ != 0 && refused_ == failed_; }
 
 private:
   struct candidate {
@@ -72,6 +74,8 @@ private:
   bool is_pacing_ = false;
   std::chrono::milliseconds timeout_{};
   std::string failures_;
+  size_t failed_ = 0; ///< Names and addresses.
+  size_t refused_ = 0;
   callback done_; ///< Empty once finished or cancelled.
 };
 

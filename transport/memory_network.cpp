@@ -226,6 +226,8 @@ void memory_network::deliver(event x) {
     case event::kind::down:
       if (receiver != nullptr)
         receiver->listener_->on_peer_down(x.from, x.reason);
+      if (receiver != nullptr && is_refusing_ && find(x.from) == nullptr)
+        receiver->listener_->on_peer_gone(x.from);
       return dial_all(x.to);
     case event::kind::bulk_dial: return connect_bulk(x.from, x.to);
     case event::kind::bulk: return deliver_bulk(std::move(x));

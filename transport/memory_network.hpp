@@ -39,6 +39,9 @@ public:
   /// Off: messages are handed over as they are, payloads shared. For speed only.
   void set_encoding(bool is_on) { is_encoding_ = is_on; }
 
+  /// On: when a node ends, its peers find its port closed, as if its machine kept running.
+  void set_refusing(bool is_on) { is_refusing_ = is_on; }
+
   /// The pair's link ends, both sides are told, and none is made until `heal`.
   void cut(node_id a, node_id b);
   void heal(node_id a, node_id b);
@@ -121,6 +124,7 @@ private:
   rng rng_;
   faults faults_;
   bool is_encoding_ = true;
+  bool is_refusing_ = false;
   uint64_t last_link_ = 0;
   std::map<node_id, memory_transport*> endpoints_;
   std::map<pair_of_nodes, uint64_t> links_;

@@ -301,13 +301,15 @@ void tcp_transport::on_link_closed(place where, const error& reason) {
   const auto [id, role] = where;
   auto& peer = peers_.at(id);
   auto& way = peer.of(role);
-  way.link.reset();
+  const auto boot = std::exchange(way.link, {})->peer().boot;
+  const bool is_new_process = std::exchange(way.last_boot, boot) != boot;
   {
     std::lock_guard guard{links_mutex_};
     links_.erase({id, role});
   }
-  // A link that dies young must not be dialled again in a tight loop (L-07).
-  if (steady_clock::now() - way.link_since >= limits_.backoff_max)
+  // A link that dies young must not be dialled again in a tight loop (L-07). Pauses that grew
+  // while the peer was down must not delay the news that it has ended again.
+  if (is_new_process || steady_clock::now() - way.link_since >= limits_.backoff_max)
     way.pauses.reset();
   if (role == peer_role::bulk) {
     tell_bulk_down(peer, id, reason);

@@ -63,6 +63,7 @@ private:
 
     connection_ptr link; ///< Established.
     time_point link_since;
+    boot_count last_boot;            ///< The peer's, on the last link that has ended.
     std::shared_ptr<dial> dialling;  ///< Connecting.
     connection_ptr greeting;         ///< Dialled by us: hello sent, answer awaited.
     std::optional<endpoint> reached; ///< The place where that is, or was until it failed.

@@ -60,9 +60,12 @@ void tcp_transport::dial_now(node_id id, peer_role role) {
 
 void tcp_transport::on_dialled(node_id id, peer_role role, result<dial::reached> outcome) {
   auto& way = peers_.at(id).of(role); // A dial is cancelled before its peer is forgotten.
-  way.dialling.reset();
+  const bool is_gone = std::exchange(way.dialling, {})->was_refused() && role == peer_role::member
+                       && !way.link && way.tried.empty();
   if (!outcome) {
     fail_dial(id, role, outcome.reason());
+    if (is_gone)
+      listener_->on_peer_gone(id);
     return;
   }
   listener_->on_reached(id);

@@ -73,6 +73,9 @@ public:
   /// every so often, of who was refused at our port: `peer` is whom it claimed to be (never one
   /// whose connection works), or 0 if what it said was no hello at all.
   virtual void on_peer_down(node_id peer, const error& reason) = 0;
+  /// Follows `on_peer_down` if all of the peer's addresses have refused a connection, so that its
+  /// process has probably ended. Comes again with every try.
+  virtual void on_peer_gone(node_id /*peer*/) {}
   /// A connection ends because of bytes that are no frame, and nothing of them was delivered
   /// (L-09): `peer` is who sent them, or 0 if it hadn't said its name.
   virtual void on_frame_error(node_id /*peer*/) {}

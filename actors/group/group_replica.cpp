@@ -283,6 +283,8 @@ void group_replica::on_peer_down(group_peer_down x) {
   step(raft::peer_unreachable{peer});
   if (!peers_->lost.contains(peer)) // Only its queue was full.
     step(raft::peer_reachable{peer});
+  else if (x.is_gone)
+    step(raft::peer_gone{peer});
   note_lack();
 }
 

@@ -53,6 +53,7 @@ struct group_log_read {
 /// What was sent to the peer may be lost: its connection ended, or its queue is full.
 struct group_peer_down {
   node_id peer;
+  bool is_gone = false; ///< See `raft::peer_gone`.
 };
 /// It is connected again.
 struct group_peer_up {
@@ -287,7 +288,10 @@ struct link_refused {
   error reason;
 };
 
-using peer_link_actor = one_way_actor<link_up, link_down, link_refused>;
+/// The peer's port refuses connections. Comes again with every try.
+struct link_gone {};
+
+using peer_link_actor = one_way_actor<link_up, link_down, link_gone, link_refused>;
 
 // -- to the node
 // ------------------------------------------------------------------------------------
@@ -384,6 +388,7 @@ CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::transport_flush)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::pulse_tick)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::link_up)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::link_down)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::link_gone)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::link_refused)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_wal_failed)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::node_watch)

@@ -219,6 +219,8 @@ void inbound::on_peer_down(node_id peer, const error& reason) {
   caf::anon_send(link_of(peer), link_down{peer, reason});
 }
 
+void inbound::on_peer_gone(node_id peer) { caf::anon_send(link_of(peer), link_gone{}); }
+
 void inbound::on_frame_error(node_id peer) {
   node_.metrics->frame_errors.count(peers_.registry->is_member(peer) ? peer : node_id{});
 }

@@ -47,6 +47,7 @@ public:
   result<void> on_hello(const transport::node_identity& peer) override;
   void on_peer_up(const transport::node_identity& peer) override;
   void on_peer_down(node_id peer, const error& reason) override;
+  void on_peer_gone(node_id peer) override;
   void on_frame_error(node_id peer) override;
   void on_messages(node_id from, std::vector<transport::routed_message> messages) override;
   void on_bulk(node_id from, transport::bulk_message message) override;

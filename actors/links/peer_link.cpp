@@ -13,6 +13,7 @@ peer_link::peer_link(caf::actor_config& cfg, spelling::run_queue* home, node_id 
 peer_link_actor::behavior_type peer_link::make_behavior() {
   return {
     [this](const link_up& x) {
+      was_running_ = peer_ != node_id{};
       notices_.clear();
       node_->log().info("event=peer_up peer=" + std::to_string(x.peer.node.value())
                         + " boot=" + std::to_string(x.peer.boot.value()));
@@ -26,6 +27,10 @@ peer_link_actor::behavior_type peer_link::make_behavior() {
       say(x.claimed, x.reason, "peer_down");
       if (is_news)
         tell_all(group_peer_down{peer_});
+    },
+    [this](link_gone) {
+      if (std::exchange(was_running_, false))
+        tell_all(group_peer_down{.peer = peer_, .is_gone = true});
     },
     [this](const link_refused& x) { say(x.claimed, x.reason, "peer_refused"); },
   };

@@ -29,6 +29,7 @@ private:
   peer_context_ptr peers_;
   routing_context_ptr routing_;
   peer_notices notices_;
+  bool was_running_ = false; ///< The peer has connected since it was last found gone.
 };
 
 } // namespace caucus

@@ -28,6 +28,7 @@ enum class event_kind : uint8_t {
   snapshot_stored,
   eager_change,
   replacement, ///< An operator sees to a damaged node.
+  evidence,    ///< `arg`: the peer that seems to have ended.
 };
 
 /// One entry of the queue; small, as they are moved about.

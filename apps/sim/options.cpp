@@ -104,6 +104,8 @@ constexpr std::array table{ROW(seed, 0, seed_max),
                            ROW(wall_jump, 0, 1000),
                            ROW(campaign, 0, 1000),
                            ROW(link_reset, 0, 1000),
+                           ROW(flap, 0, 1000),
+                           ROW(evidence_us, 0, hour_us),
                            ROW(transfer, 0, 1000),
                            ROW(step_down, 0, 1000),
                            ROW(change, 0, 1000),
@@ -244,6 +246,9 @@ options drawn_options(uint64_t seed) {
   draw_storage(x, dice{rng::mix(seed ^ 0x73746f72616765)});
   dice wipes{rng::mix(seed ^ 0x77697065)};
   x.wipe = sometimes(wipes, 300, 1, 3);
+  dice evidence{rng::mix(seed ^ 0x676f6e65)};
+  x.flap = sometimes(evidence, 200, 1, 4);
+  x.evidence_us = sometimes(evidence, 300, 10, 20'000);
   return x;
 }
 

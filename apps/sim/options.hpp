@@ -115,6 +115,8 @@ struct options {
   int64_t wall_jump = 0;
   int64_t campaign = 0;
   int64_t link_reset = 0;
+  int64_t flap = 0; ///< A link to the leader fails, and the follower takes the leader for dead.
+  int64_t evidence_us = 0; ///< Mean time until a node learns of another's crash; 0: never.
   int64_t transfer = 0;
   int64_t step_down = 0;
   int64_t change = 0;                ///< Somebody wants other members.

@@ -93,6 +93,7 @@ void world::dispatch(const event& x) {
       case event_kind::restart:
       case event_kind::snapshot_made:
       case event_kind::snapshot_stored:
+      case event_kind::evidence:
       case event_kind::eager_change:
       case event_kind::replacement: break;
     }
@@ -131,6 +132,7 @@ void world::on_node(const event& x, sim_node& n) {
         change_and_split(n);
       break;
     case event_kind::replacement: replace(n); break;
+    case event_kind::evidence: tell_gone(n, nodes_[x.arg]); break;
     case event_kind::deliver:
     case event_kind::client:
     case event_kind::snapshot_arrives:

@@ -76,6 +76,7 @@ private:
   [[nodiscard]] raft::reached everybody() const;
   void tell_links(sim_node& n);
   void tell_lost(sim_node& n, const sim_node& peer);
+  void tell_gone(sim_node& n, const sim_node& peer);
   void deliver(const event& x);
   void start_disk(sim_node& n);
   void finish_disk(sim_node& n);
@@ -146,6 +147,7 @@ private:
   void partition();
   void cut_one_way();
   void reset_link();
+  void flap_link(int64_t until_us);
   void strike(int64_t options::*chosen, sim_node& n, int64_t until_us);
   void ask_leader_to_go(bool is_transfer);
   void change_members(bool is_island);

@@ -29,7 +29,8 @@ constexpr std::array classes{&options::crash,
                              &options::transfer,
                              &options::step_down,
                              &options::change,
-                             &options::island};
+                             &options::island,
+                             &options::flap};
 
 } // namespace
 
@@ -112,6 +113,8 @@ void world::strike(int64_t options::*chosen, sim_node& n, int64_t until_us) {
     step(n, raft::campaign{});
   } else if (chosen == &options::link_reset) {
     reset_link();
+  } else if (chosen == &options::flap) {
+    flap_link(until_us);
   } else if (chosen == &options::transfer || chosen == &options::step_down) {
     ask_leader_to_go(chosen == &options::transfer);
   } else if (chosen == &options::change || chosen == &options::island) {
@@ -174,6 +177,32 @@ void world::reset_link() {
     tell_lost(a, b);
   if (b.is_up() && !b.is_paused(now_us_) && luck_.permille(500))
     tell_lost(b, a);
+}
+
+/// Cuts a link of the leader, in one direction or both, unless its followers would then lack a
+/// majority. So a run with no other fault must keep its first leader.
+void world::flap_link(int64_t until_us) {
+  auto* const leading = leader();
+  auto& victim = some_node();
+  if (leading == nullptr || leading == &victim || !victim.is_up() || victim.is_paused(now_us_))
+    return;
+  const auto lately_us =
+    now_us_ - 2 * options_.tick_us; // Their last messages have arrived by then.
+  const auto follows = [&](node_id id) {
+    const auto& x = nodes_[id.value()];
+    const bool is_cut = network_.is_cut(leading->number, x.number, lately_us)
+                        || network_.is_cut(x.number, leading->number, lately_us);
+    return &x != &victim && x.leader == leading->id() && !is_cut ? membership::vote::granted
+                                                                 : membership::vote::refused;
+  };
+  if (membership::tally_votes(*leading->log.members(), follows) != membership::vote_result::won)
+    return;
+  const auto shape = luck_.below(3);
+  if (shape != 0)
+    network_.cut(leading->number, victim.number, until_us);
+  if (shape != 1)
+    network_.cut(victim.number, leading->number, until_us);
+  tell_gone(victim, *leading);
 }
 
 } // namespace caucus::sim

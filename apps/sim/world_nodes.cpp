@@ -116,6 +116,9 @@ void world::crash(sim_node& n, bool comes_back) {
   n.paused_until_us = 0;
   n.ended_us.resize(n.life + 1, now_us_);
   ++n.life;
+  for (const auto& other : nodes_)
+    if (options_.evidence_us != 0 && other.is_up())
+      plan(event_kind::evidence, soon(options_.evidence_us), other, n.number);
   if (comes_back)
     plan(event_kind::restart, now_us_ + 1 + timing_.around(options_.down_us), n);
 }
@@ -164,6 +167,12 @@ void world::tell_links(sim_node& n) {
 void world::tell_lost(sim_node& n, const sim_node& peer) {
   n.told_lost |= uint32_t{1} << peer.number;
   step(n, raft::peer_unreachable{peer.id()});
+}
+
+void world::tell_gone(sim_node& n, const sim_node& peer) {
+  tell_lost(n, peer);
+  if (n.is_up())
+    step(n, raft::peer_gone{peer.id()});
 }
 
 void world::deliver(const event& x) {
