@@ -1,5 +1,5 @@
--- Requests for wrk, which scripts/bench_http.py runs. Arguments: SEED NAMES [VALUE_BYTES]. With VALUE_BYTES the
--- requests are puts for caucus-kv, and otherwise deposits for example-accounts. Prints one JSON object at the end.
+-- Requests for wrk, which scripts/bench_http.py runs. Arguments: SEED NAMES deposit|balance|VALUE_BYTES. With a
+-- number they are puts for caucus-kv, and otherwise calls of example-accounts. Prints one JSON object at the end.
 local names, before_name, after_name
 
 function init(args)
@@ -7,12 +7,15 @@ function init(args)
   names = tonumber(args[2])
   -- Digits are valid base64, so a name is also a key.
   local name = string.rep("0", 12)
-  local path, body = "/v1/actors/account/" .. name .. "/deposit", '{"cents":1}'
-  if args[3] then
+  local path, body = "/v1/actors/account/" .. name .. "/" .. args[3], '{"cents":1}'
+  if tonumber(args[3]) then
     local value = string.rep("v", math.ceil(tonumber(args[3]) / 3) * 4)
     path, body = "/v3/kv/put", '{"key":"' .. name .. '","value":"' .. value .. '"}'
   end
   local text = wrk.format("POST", path, {["Content-Type"] = "application/json"}, body)
+  if args[3] == "balance" then
+    text = wrk.format("GET", path)
+  end
   local first, last = text:find(name, 1, true)
   before_name, after_name = text:sub(1, first - 1), text:sub(last + 1)
 end

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import argparse
 import contextlib
+import itertools
 import json
 import math
 import os
@@ -20,6 +21,7 @@ from typing import Iterator, Sequence, TypeVar
 sys.path.insert(0, str(Path(__file__).resolve().parent))
 from bench_http_systems import System, install_restate, run_accounts, run_restate, run_store  # noqa: E402
 from bench_kv import cpu_seconds  # noqa: E402
+from bench_postgres import run_postgres  # noqa: E402
 
 SCRIPTS = Path(__file__).resolve().parent
 PARTS = ("rate", "node", "idle", "stalled")
@@ -66,7 +68,8 @@ def in_turns(sides: Sequence[T], round_number: int) -> Sequence[T]:
     return sides[::-1] if round_number % 2 else sides
 
 
-def run_wrk(system: System, connections: int, seconds: int, names: int, value_bytes: int | None = None) -> Point:
+def run_wrk(system: System, connections: int, seconds: int, names: int, value_bytes: int | None = None,
+            message: str = "deposit") -> Point:
     """One wrk for each node, with its share of the connections. The latencies are those of the slowest node."""
     cpu_before = cpu_seconds(system.pids)
     processes = []
@@ -76,7 +79,7 @@ def run_wrk(system: System, connections: int, seconds: int, names: int, value_by
         processes.append(subprocess.Popen(
             ["wrk", "--threads", "1", "--connections", str(share), "--duration", f"{seconds}s", "--timeout", "10s",
              "--script", str(SCRIPTS / "bench_http.lua"), f"http://{address}", "--", str(seed), str(names),
-             *([] if value_bytes is None else [str(value_bytes)])], stdout=subprocess.PIPE, text=True))
+             message if value_bytes is None else str(value_bytes)], stdout=subprocess.PIPE, text=True))
     outputs = [process.communicate()[0] for process in processes]
     if any(process.returncode != 0 for process in processes):
         raise RuntimeError("wrk has failed: " + "".join(outputs))
@@ -105,6 +108,28 @@ def measure_rate(options: argparse.Namespace) -> Table:
                 table.add(row, measure_with_wrk(options, system, names, value_bytes))
     table.compare("rate", spread, puts)
     table.compare("rate", single, puts)
+    return table
+
+
+def measure_beside_postgres(options: argparse.Namespace) -> Table:
+    table = Table(f"wrk at one node, and pgbench at a replicated PostgreSQL; {NAMES:,} accounts", {"rate": "calls/s"})
+    messages, counts = ("deposit", "balance"), (1, 32, 256)
+    with run_accounts(options.programs, options.data) as nodes, run_postgres(options.data, NAMES) as postgres:
+        def measure_caucus(message: str, callers: int, seconds: int) -> float:
+            point = run_wrk(System(nodes.addresses[:1], nodes.pids), callers, seconds, NAMES, message=message)
+            if point["failed"]:
+                raise RuntimeError(f"{point['failed']} calls of {message} have failed")
+            return point["rate"]
+        sides = [("Caucus", measure_caucus), ("PostgreSQL", postgres.measure)]
+        for _, measure in sides if options.warm_up else []:
+            measure("deposit", counts[-1], options.warm_up)
+        for number, message in itertools.product(range(options.rounds), messages):
+            for name, measure in in_turns(sides, number):
+                rates = [measure(message, callers, options.seconds) for callers in counts]
+                for label, rate in zip((*counts, "best"), (*rates, max(rates))):
+                    table.add(f"{name}, {message}, {label}", {"rate": rate})
+    for message, label in itertools.product(messages, (*counts, "best")):
+        table.compare("rate", f"Caucus, {message}, {label}", f"PostgreSQL, {message}, {label}")
     return table
 
 
@@ -246,6 +271,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--parts", default=",".join(PARTS),
                         help="rate: deposits beside the puts of caucus-kv; node: callers in Node.js; idle: the cost of "
                              "idle subscriptions; stalled: the cost of a subscriber that stops reading")
+    parser.add_argument("--postgres", action="store_true",
+                        help="in place of the parts, compare with PostgreSQL for 1, 32 and 256 callers")
     parser.add_argument("--restate", action="store_true",
                         help="in the part 'node', also measure one node of Restate, which npm installs below --data")
     parser.add_argument("--programs", type=Path, metavar="DIR", default=SCRIPTS.parent / "build/release/bin",
@@ -282,7 +309,7 @@ def main() -> None:
     options = parse()
     if options.check:
         return
-    if not options.isolated:
+    if not options.isolated and not options.postgres:  # A user namespace would make everybody root.
         if options.restate:
             install_restate(options.packages)
         isolate_network()
@@ -296,8 +323,8 @@ def main() -> None:
                              measure_stalled_subscriber)))
     tables = []
     try:
-        for name in options.parts:
-            tables.append(parts[name](options))
+        for measure in [measure_beside_postgres] if options.postgres else [parts[x] for x in options.parts]:
+            tables.append(measure(options))
     finally:
         for table in tables:
             table.show()

@@ -42,6 +42,7 @@ service::service(const setup& how)
   : system_{how.system},
     context_{how.context},
     plan_{how.plan},
+    client_homes_{how.client_homes},
     requests_{std::make_shared<budget>(waiting_requests_max)} {
   const auto coordinator = std::make_shared<caf::weak_actor_ptr>();
   open_programs(coordinator, context_.boot);
@@ -358,9 +359,13 @@ caf::strong_actor_ptr service::make_handle(const std::string& name, uint64_t inc
 }
 
 handle_factory service::handles() const {
-  return {&system_, context_.router, is_stopped_,
+  return {&system_,
+          context_.router,
+          is_stopped_,
           std::chrono::milliseconds{context_.node.options.proposal_timeout_ms},
-          context_.node.environment->boot_clock_ns};
+          context_.node.environment->boot_clock_ns,
+          context_.copy,
+          client_homes_};
 }
 
 std::shared_ptr<kind_client> service::reach_kind(const std::string& kind,

@@ -26,6 +26,7 @@ public:
     spelling::run_queue* comparer_thread = nullptr; ///< It waits for the disk.
     std::function<void(const caf::actor&)> on_spawn;
     founding_plan plan{};
+    std::vector<std::shared_ptr<guest_queue>> client_homes{}; ///< See `handle_factory::homes`.
   };
 
   using table_ptr = std::shared_ptr<const handler_table>;
@@ -119,6 +120,7 @@ private:
   caf::actor_system& system_;
   cluster_context context_;
   const founding_plan plan_;
+  const std::vector<std::shared_ptr<guest_queue>> client_homes_;
   std::vector<caf::actor> actors_;
   std::shared_ptr<budget> requests_;
   std::shared_ptr<std::atomic<bool>> is_stopped_ = std::make_shared<std::atomic<bool>>(false);

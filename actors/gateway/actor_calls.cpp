@@ -1,6 +1,7 @@
 #include "actors/gateway/actor_calls.hpp"
 
 #include "actors/gateway/arguments.hpp"
+#include "actors/gateway/call_list.hpp"
 #include "actors/gateway/event_stream.hpp"
 #include "actors/gateway/subscriptions.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
@@ -79,9 +80,11 @@ void send_call(const std::shared_ptr<actor_call>& call, const result<actor_targe
     return call->exchange->answer(to_response(failure_of(target.reason())));
   auto bytes = target->request(call->row->id, call->arguments);
   bytes.insert(0, call->key_prefix);
-  target->group().submit(*call->row, shared_bytes::copy_of(bytes), [call](const outcome& x) {
-    call->exchange->answer(
-      to_response(*call->message, x, call->row->is_command, !call->key_prefix.empty()));
+  submit_with_others([call, to = *target, request = shared_bytes::copy_of(bytes)] {
+    to.group().submit(*call->row, request, [call](const outcome& x) {
+      call->exchange->answer(
+        to_response(*call->message, x, call->row->is_command, !call->key_prefix.empty()));
+    });
   });
 }
 

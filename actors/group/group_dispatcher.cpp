@@ -3,6 +3,7 @@
 #include "actors/group/group_replica.hpp"
 #include "actors/routing/delivery_cost.hpp"
 #include "actors/routing/message_runs.hpp"
+#include "actors/workers/deferred_wakes.hpp"
 
 namespace caucus {
 
@@ -97,7 +98,10 @@ caf::resumable::resume_result group_dispatcher::resume(spelling::run_queue* host
 template <class F>
 void group_dispatcher::take_turn(F&& deliver_list) {
   const bool must_flush = outbox_->postpone_flush();
-  deliver_list();
+  {
+    const deferred_wakes until_all_are_queued; // Queries go straight to their machines.
+    deliver_list();
+  }
   if (mailbox().empty())
     outbox_->flush();
   else if (must_flush)

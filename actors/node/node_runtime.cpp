@@ -233,7 +233,8 @@ void node_runtime::spawn_cluster() {
     .health_thread = threads_.start_thread("caucus.health"),
     .comparer_thread = threads_.start_thread("caucus.compare"),
     .on_spawn = on_spawn,
-    .plan = stored_.plan});
+    .plan = stored_.plan,
+    .client_homes = threads_.guest_homes()});
   spawner_.set_observer(cluster_.get());
   inbound_.set_call_handler(std::bind_front(&cluster::service::on_call, cluster_.get()));
 }

@@ -14,8 +14,10 @@ void node_threads::start(uint64_t group_workers) {
                                                       worker::supervision{&watch_, group_looks}));
   machine_worker_ = std::make_unique<worker>(system_, "caucus.machine",
                                              worker::supervision{&watch_, machine_looks});
-  for (auto& thread : group_workers_)
+  for (auto& thread : group_workers_) {
     shared.push_back(thread.get());
+    guest_homes_.push_back(std::make_shared<guest_queue>(system_, *thread->home()));
+  }
   shared.push_back(machine_worker_.get());
   for (auto* thread : shared)
     thread->start();
@@ -23,6 +25,8 @@ void node_threads::start(uint64_t group_workers) {
 }
 
 void node_threads::stop() {
+  for (const auto& home : guest_homes_)
+    home->close();
   watch_.stop();
   for (auto& thread : group_workers_)
     thread->stop();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/node/actor_census.hpp"
+#include "actors/workers/guest_queue.hpp"
 #include "actors/workers/worker_watch.hpp"
 
 namespace caucus {
@@ -18,6 +19,8 @@ public:
   void stop();
 
   [[nodiscard]] spelling::run_queue* consensus_home(uint64_t shard) const;
+  /// One for each group worker.
+  [[nodiscard]] const auto& guest_homes() const noexcept { return guest_homes_; }
   /// The machines' common thread, or one of this machine alone.
   [[nodiscard]] spelling::run_queue* machine_home(bool is_own);
   /// The machine that had this thread for itself has been closed.
@@ -52,6 +55,7 @@ private:
   const bool is_cooperative_;
   worker_watch watch_; ///< Of the workers that actors share.
   std::vector<std::unique_ptr<worker>> group_workers_;
+  std::vector<std::shared_ptr<guest_queue>> guest_homes_;
   std::unique_ptr<worker> machine_worker_;
   std::vector<std::unique_ptr<worker>> own_threads_; ///< Of one actor that blocks, each.
   std::vector<spelling::run_queue*> spare_;

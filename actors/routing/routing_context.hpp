@@ -9,6 +9,11 @@ namespace caucus {
 /// In place of a group's id, which is odd: the message is a part of a call between two nodes.
 inline constexpr group_id calls_group{2};
 
+/// The number of the worker, and of the dispatcher, that runs a group. A group's id is odd.
+inline size_t worker_of(group_id group, size_t workers) {
+  return workers <= 1 ? 0 : group.value() / 2 % workers;
+}
+
 /// How messages and ticks reach the node's replicas, and how much memory those may take.
 struct routing_context {
   routing_table routes;
@@ -19,9 +24,8 @@ struct routing_context {
   /// How much of its log each group keeps in memory. The pulse sets it.
   std::atomic<uint64_t> tail_bytes_kept{tail_bytes_kept_of(0)};
 
-  /// The number of the worker, and of the dispatcher, that runs a group. A group's id is odd.
   [[nodiscard]] size_t worker_of(group_id group) const {
-    return dispatchers.size() <= 1 ? 0 : group.value() / 2 % dispatchers.size();
+    return caucus::worker_of(group, dispatchers.size());
   }
 };
 

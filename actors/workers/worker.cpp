@@ -102,7 +102,7 @@ bool worker::take(turn& now) {
     now.is_aside.store(false, std::memory_order_relaxed);
   }
   server_ = nullptr;
-  while (queue_.empty()) {
+  while (queue_.empty() && after_turn_.empty()) {
     if (stopping_) {
       is_unserved_ = true; // Whoever is aside still may have something for the queue.
       return false;
@@ -115,7 +115,7 @@ bool worker::take(turn& now) {
     lock.lock();
   }
   now.jobs.clear();
-  now.jobs.swap(queue_);
+  now.jobs.swap(after_turn_.empty() ? queue_ : after_turn_);
   now.next.store(1, std::memory_order_relaxed); // The first can't be taken away.
   ++turns_;
   server_ = &now;
@@ -146,6 +146,17 @@ wake_bundle* worker::answered() noexcept {
   return own_turn_ == nullptr ? nullptr : &own_turn_->of.answered_;
 }
 
+bool worker::run_after_turn(caf::resumable* job) {
+  if (own_turn_ == nullptr || own_turn_->of.watched_.by == nullptr)
+    return false;
+  auto& of = own_turn_->of;
+  const std::lock_guard guard{of.mutex_};
+  if (is_aside())
+    return false;
+  of.after_turn_.push_back(job);
+  return true;
+}
+
 bool worker::is_aside() noexcept {
   return own_turn_ != nullptr && own_turn_->is_aside.load(std::memory_order_relaxed);
 }
@@ -170,6 +181,8 @@ void worker::set_aside(turn& who, size_t next) {
   server_ = nullptr;
   is_unserved_ = true;
   answered_.hand_over();
+  for (auto* job : std::exchange(after_turn_, {}))
+    context_.exec_later(job);
 }
 
 void worker::replace_server(size_t threads) {

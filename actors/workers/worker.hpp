@@ -55,6 +55,11 @@ public:
   /// woken together when the turn ends or is taken away. Null on a thread that is no worker's.
   static wake_bundle* answered() noexcept;
 
+  /// Has this thread run the job when its turn ends, which wakes no other thread. If the turn is
+  /// taken away first, the application's scheduler gets the job. False, and nothing is queued,
+  /// unless this thread has the queue of a supervised worker.
+  [[nodiscard]] static bool run_after_turn(caf::resumable* job);
+
   /// Where actors that live here are queued. Any thread.
   spelling::run_queue* home() noexcept { return &home_; }
 
@@ -123,6 +128,7 @@ private:
   sem_t wake_;
   mutable std::mutex mutex_; ///< Guards what follows.
   std::vector<caf::resumable*> queue_;
+  std::vector<caf::resumable*> after_turn_; ///< These come first, in a turn of their own.
   bool stopping_ = false;
   bool idle_ = false;         ///< The thread that has the queue waits for `wake_`, or is about to.
   bool is_unserved_ = false;  ///< That thread is aside, and no other has the queue.

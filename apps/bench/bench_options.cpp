@@ -83,6 +83,8 @@ bool* find_flag(bench_options& of, std::string_view name) {
     return &of.json;
   if (name == "keep")
     return &of.keep;
+  if (name == "busy")
+    return &of.is_busy;
   return name == "named-groups" ? &of.has_named_groups : nullptr;
 }
 
@@ -218,7 +220,7 @@ std::string help_text() {
 
 usage: caucus-bench          --data DIR [--clients 1,64,256,1000] [--payload 256] [--seconds 10]
                              [--nodes 3] [--json] [--keep]
-       caucus-bench failover --data DIR [--rounds 20] [--nodes 3] [--json] [--keep]
+       caucus-bench failover --data DIR [--rounds 20] [--nodes 3] [--groups N [--busy]] [--json] [--keep]
        caucus-bench wal      --data DIR [--seconds 20] [--rounds 41] [--json] [--keep]
        caucus-bench recovery --data DIR [--bytes 1073741824] [--rounds 7] [--json] [--keep]
        caucus-bench restart  --data DIR [--groups 10000] [--bytes 1073741824] [--payload 8192]
@@ -246,7 +248,8 @@ Afterwards all processes are killed with SIGKILL and restarted. `verified` says 
 restarted nodes have all acknowledged commands.
 
   failover    kills the leader with SIGKILL in each round and measures the time to the next
-              acknowledged write. A client tries to write every 10 ms.
+              acknowledged write. A client tries to write every 10 ms. With --groups it kills a
+              node, and waits for a write to each group. They sleep before, unless --busy is given.
   wal         compares the log's writer with raw loops that write as many bytes with the same
               guarantees. They take turns.
   recovery    measures how fast a log is opened that is in the page cache.

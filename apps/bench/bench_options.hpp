@@ -40,6 +40,7 @@ struct bench_options {
   std::string state = "shared"; ///< What a snapshot is made of: `shared`, `map` or `sized`.
   std::string data;             ///< The runs make their own directories in it.
   bool json = false;
+  bool is_busy = false;          ///< All groups have a client while a node is killed.
   bool keep = false;             ///< Leaves directories and logs of the nodes behind.
   bool has_named_groups = false; ///< The nodes' groups are opened by name.
   std::vector<std::pair<std::string, std::string>> node; ///< `--NAME VALUE` for all nodes.

@@ -1,13 +1,15 @@
 #include "actors/cluster/calls/group_proxy.hpp"
 
+#include "actors/cluster/calls/local_shortcut.hpp"
 #include "actors/interfaces/caller.hpp"
 
 namespace caucus::cluster {
 
-caf::strong_actor_ptr group_proxy::make(caf::actor_system& system, server serve) {
+caf::strong_actor_ptr group_proxy::make(caf::actor_system& system, server serve,
+                                        caf::strong_actor_ptr shortcut) {
   caf::actor_config config;
-  return caf::make_actor<group_proxy, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
-                                                             &system, config, std::move(serve));
+  return caf::make_actor<group_proxy, caf::strong_actor_ptr>(
+    system.next_actor_id(), system.node(), &system, config, std::move(serve), std::move(shortcut));
 }
 
 caf::strong_actor_ptr group_proxy::make_handler(caf::actor_system& system, request_handler serve) {
@@ -49,6 +51,8 @@ void group_proxy::pass_on(caf::mailbox_element& asked, call_request&& what, size
 }
 
 void group_proxy::handle(caf::mailbox_element_ptr asked, spelling::run_queue*) {
+  if (shortcut_ && local_shortcut::of(shortcut_).try_send(asked, ctrl()))
+    return;
   const auto& content = asked->content();
   if (content.match_elements<command_batch>()) {
     const auto& batch = content.get_as<command_batch>(0);

@@ -13,11 +13,13 @@ public:
   /// Takes the payload of one command, and gives its reply.
   using request_handler = std::function<void(std::string_view, callback<shared_bytes>)>;
 
-  static caf::strong_actor_ptr make(caf::actor_system& system, server serve);
+  /// `serve` gets the requests that the `local_shortcut` doesn't take, if there is one.
+  static caf::strong_actor_ptr make(caf::actor_system& system, server serve,
+                                    caf::strong_actor_ptr shortcut = {});
   /// For requests of processes that aren't nodes yet.
   static caf::strong_actor_ptr make_handler(caf::actor_system& system, request_handler serve);
-  group_proxy(caf::actor_config& config, server serve)
-    : mailboxless_actor{config}, serve_{std::move(serve)} {}
+  group_proxy(caf::actor_config& config, server serve, caf::strong_actor_ptr shortcut)
+    : mailboxless_actor{config}, serve_{std::move(serve)}, shortcut_{std::move(shortcut)} {}
 
   const char* name() const override { return "group_proxy"; }
 
@@ -28,6 +30,7 @@ private:
   void pass_on(caf::mailbox_element& asked, call_request&& what, size_t outcomes = 0);
 
   const server serve_;
+  const caf::strong_actor_ptr shortcut_;
 };
 
 } // namespace caucus::cluster

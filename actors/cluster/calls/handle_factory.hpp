@@ -1,6 +1,8 @@
 #pragma once
 
 #include "actors/cluster/common/interfaces.hpp"
+#include "actors/cluster/records/catalog_copy.hpp"
+#include "actors/workers/guest_queue.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -15,6 +17,9 @@ struct handle_factory {
   std::shared_ptr<const std::atomic<bool>> is_stopped;
   std::chrono::milliseconds timeout{};
   std::function<int64_t()> boot_clock_ns;
+  std::shared_ptr<const catalog_copy> copy;
+  /// For the handles' clients: one for each group worker.
+  std::vector<std::shared_ptr<guest_queue>> homes;
 
   /// Looks like the group to a client. `messages`: see `route`.
   [[nodiscard]] caf::strong_actor_ptr make_proxy(const std::string& name, uint64_t incarnation,

@@ -1,7 +1,8 @@
 #include "actors/cluster/calls/request_router.hpp"
 
-#include "actors/cluster/replicas/replica_storage.hpp"
+#include "actors/cluster/calls/local_shortcut.hpp"
 #include "actors/cluster/rules/group_health.hpp"
+#include "actors/cluster/rules/route_rules.hpp"
 #include "actors/replicated/subscriptions/subscription_hub.hpp"
 
 namespace caucus::cluster {
@@ -12,28 +13,8 @@ namespace {
 constexpr size_t sessions_kept = 8;
 constexpr size_t held_requests_max = 65536;
 constexpr std::chrono::milliseconds failure_delay{20};
-
-/// What only one replica can't do mustn't end the client's attempts.
-/// @returns whether another replica should be asked.
-bool hide_local(errc& reason) {
-  const bool is_local = reason == errc::stopping || reason == errc::not_member
-                        || reason == errc::no_such_group || reason == errc::no_leader
-                        || reason == errc::not_leader;
-  if (is_local)
-    reason = errc::no_leader;
-  return is_local || reason == errc::storage_full;
-}
-
-/// No handle is told of a success on both sides of a recovery, which may have lost commands.
-void hide_recovered(route& by, outcome& x) {
-  if (x.kind != outcome_kind::committed || x.term == 0)
-    return;
-  by.epoch = by.epoch.value_or(epoch_of(x.term));
-  if (epoch_of(x.term) <= *by.epoch)
-    return;
-  by.has_seen_recovery = true;
-  x = {.kind = outcome_kind::unknown, .reason = errc::leadership_lost};
-}
+/// After this node's replica has been silent, a route avoids it for so many election timeouts.
+constexpr int64_t timeouts_until_return = 30;
 
 /// Notes in the route what the answer says, and makes the answer fit for the caller.
 /// @returns whether the replica has failed.
@@ -81,6 +62,12 @@ request_router::behavior_type request_router::make_behavior() {
             for (const auto session : std::exchange(x.by->sessions, {}))
               forward({x.by, close_session{session}}, [](const auto&) {});
           },
+          [this](shortcut_used& x) {
+            if (used_shortcuts_.empty())
+              send(this, cluster_tick{});
+            used_shortcuts_.push_back(std::move(x.shortcut));
+          },
+          [this](cluster_tick) { expire_shortcuts(); },
           [this](const catalog_changed& x) { release(x); },
           [this](const wake_up&) { on_wake_up(); }};
 }
@@ -88,10 +75,14 @@ request_router::behavior_type request_router::make_behavior() {
 void request_router::on_exit() {
   held_.clear();
   failures_.clear();
+  for (const auto& shortcut : std::exchange(used_shortcuts_, {}))
+    local_shortcut::of(shortcut).stop();
 }
 
 void request_router::forward(routed_request x, callback<call_answer> on_done) {
   auto& by = *x.by;
+  if (by.shortcut)
+    note_shortcut_failure(by);
   const auto group = context_.copy->find(by.name);
   const bool is_reachable =
     by.is_internal && group && group->incarnation() == by.incarnation && !group->places.empty();
@@ -114,13 +105,15 @@ void request_router::forward(routed_request x, callback<call_answer> on_done) {
   ask<call_answer>(
     context_.rpc,
     rpc_request{to, {by.name, group->generation, std::move(x.what)}, by.timeout_ns + wait_ns},
-    [this, kept = x.by, to, has_commands,
+    [this, kept = x.by, group, to, has_commands,
      on_done = std::move(on_done)](result<call_answer> answer) {
       if (auto* all =
             has_commands && answer ? std::get_if<std::vector<outcome>>(&*answer) : nullptr)
         for (auto& one : *all)
-          hide_recovered(*kept, one);
-      on_answer(*kept, to, std::move(answer), on_done);
+          kept->has_seen_recovery |= hide_recovered(kept->epoch, one);
+      if (kept->has_seen_recovery && kept->shortcut)
+        local_shortcut::of(kept->shortcut).stop();
+      on_answer(*kept, group, to, std::move(answer), on_done);
     });
 }
 
@@ -147,20 +140,75 @@ void request_router::release(const catalog_changed& x) {
     forward(std::move(held.request), std::move(held.on_done));
 }
 
-void request_router::on_answer(route& by, uint64_t from, result<call_answer> answer,
-                               const callback<call_answer>& on_done) {
-  if (!answer && answer.reason().code == errc::timeout && from == by.replica.current())
-    by.timeout_ns =
-      std::min(2 * by.timeout_ns,
-               static_cast<int64_t>(context_.node.options.proposal_timeout_ms) * 1'000'000);
+void request_router::on_answer(route& by, const catalog_copy::group_ptr& group, uint64_t from,
+                               result<call_answer> answer, const callback<call_answer>& on_done) {
+  if (!answer && answer.reason().code == errc::timeout)
+    note_timeout(by, from);
   if (!digest(by, answer)) {
     by.replica.on_success();
     by.timeout_ns -= by.timeout_ns / 8;
+    const auto* outcomes = std::get_if<std::vector<outcome>>(&*answer);
+    if (by.shortcut && outcomes != nullptr && !outcomes->empty() && from == by.replica.current()) {
+      if (from == context_.self())
+        open_shortcut(by, group);
+      else
+        consider_return(by, outcomes->back().index);
+    }
     return on_done(std::move(answer));
   }
   by.replica.on_failure(from);
+  if (from == context_.self() && !answer && answer.reason().code == errc::invalid_proposal)
+    by.return_ns = INT64_MAX; // This node's program doesn't know the route's messages.
   failures_.emplace_back(on_done, std::move(answer));
   arm();
+}
+
+void request_router::note_timeout(route& by, uint64_t of) {
+  if (of != by.replica.current())
+    return;
+  by.timeout_ns = std::min(
+    2 * by.timeout_ns, static_cast<int64_t>(context_.node.options.proposal_timeout_ms) * 1'000'000);
+  if (of == context_.self())
+    by.return_ns = std::max(by.return_ns, now_ns() + context_.timeouts_ns(timeouts_until_return));
+}
+
+void request_router::open_shortcut(route& by, const catalog_copy::group_ptr& group) {
+  by.return_index = 0;
+  if (by.has_seen_recovery || group->history.phase != group_phase::running)
+    return;
+  const auto replica = context_.host.find_replica(by.name, group->generation).typed;
+  local_shortcut::of(by.shortcut)
+    .open({caf::actor_cast<caf::weak_actor_ptr>(replica), group, by.epoch,
+           std::max(by.timeout_ns, context_.timeouts_ns(1))});
+}
+
+void request_router::note_shortcut_failure(route& by) {
+  using enum local_shortcut::failure;
+  const auto failure = local_shortcut::of(by.shortcut).take_failure();
+  by.has_seen_recovery |= failure == recovery;
+  if (failure == timeout)
+    note_timeout(by, context_.self());
+  if (failure != none)
+    by.replica.on_failure(context_.self());
+}
+
+void request_router::consider_return(route& by, uint64_t answered_index) {
+  const auto now = now_ns();
+  if (now < by.return_ns)
+    return;
+  by.return_ns = now + context_.timeouts_ns(1) / 2;
+  const auto due = std::exchange(by.return_index, answered_index);
+  const auto own = context_.reports.board.find(by.name);
+  if (due != 0 && own && own->applied >= due && !own->has_failed && !own->lacks_state
+      && is_alive(context_.peers, own->leader) && context_.storage.room.is_there())
+    by.replica = {};
+}
+
+void request_router::expire_shortcuts() {
+  std::erase_if(used_shortcuts_,
+                [now = now_ns()](const auto& x) { return !local_shortcut::of(x).expire(now); });
+  if (!used_shortcuts_.empty())
+    delayed_send(this, std::chrono::milliseconds{context_.node.options.tick_ms}, cluster_tick{});
 }
 
 void request_router::arm() {

@@ -25,8 +25,14 @@ private:
   void forward(routed_request x, callback<call_answer> on_done);
   void hold(routed_request x, callback<call_answer> on_done);
   void release(const catalog_changed& x);
-  void on_answer(route& by, uint64_t from, result<call_answer> answer,
-                 const callback<call_answer>& on_done);
+  void on_answer(route& by, const catalog_copy::group_ptr& group, uint64_t from,
+                 result<call_answer> answer, const callback<call_answer>& on_done);
+  void note_timeout(route& by, uint64_t of);
+  void open_shortcut(route& by, const catalog_copy::group_ptr& group);
+  void note_shortcut_failure(route& by);
+  /// Turns back to this node's replica, if that keeps up with the one that answers.
+  void consider_return(route& by, uint64_t answered_index);
+  void expire_shortcuts();
   void on_wake_up();
   void arm();
 
@@ -34,6 +40,7 @@ private:
   /// Failures are told a moment later, so that thousands of callers that wait for elections don't
   /// take the time that these need.
   std::vector<std::pair<callback<call_answer>, result<call_answer>>> failures_;
+  std::vector<caf::strong_actor_ptr> used_shortcuts_;
   bool is_armed_ = false;
 };
 

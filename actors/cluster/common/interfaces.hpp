@@ -76,6 +76,11 @@ struct route {
   /// the catalog doesn't.
   std::optional<uint64_t> epoch{};
   bool has_seen_recovery = false;
+  caf::strong_actor_ptr shortcut{}; ///< A `local_shortcut`; null for the cluster's own routes.
+  /// While another node's replica is asked: the route returns to this node's replica if that has
+  /// executed this index at this time.
+  uint64_t return_index = 0;
+  int64_t return_ns = 0;
 };
 struct routed_request {
   std::shared_ptr<route> by;
@@ -86,8 +91,14 @@ struct route_closed {
   std::shared_ptr<route> by;
 };
 
+/// A `local_shortcut` that was idle has requests, which need timeouts.
+struct shortcut_used {
+  caf::strong_actor_ptr shortcut;
+};
+
 using router_actor =
   interface<replies<call_answer>(routed_request), caf::result<void>(route_closed),
+            caf::result<void>(shortcut_used), caf::result<void>(cluster_tick),
             caf::result<void>(catalog_changed), caf::result<void>(wake_up)>;
 
 // -- catalog_replica ----------------------------------------------------------------------------
@@ -335,6 +346,7 @@ CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::replica_stored)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::rpc_request)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::routed_request)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::route_closed)
+CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::shortcut_used)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_start)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_found)
 CAUCUS_LOCAL_MESSAGE(caucus_cluster, caucus::cluster::catalog_command)

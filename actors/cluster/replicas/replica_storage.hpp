@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/common/cluster_context.hpp"
+#include "actors/cluster/rules/term_epoch.hpp"
 #include "persistence/snapshots/snapshot_reader.hpp"
 
 namespace caucus::cluster {
@@ -27,10 +28,6 @@ struct replica_storage {
   /// This node as the only voter.
   [[nodiscard]] membership::configuration alone() const;
 };
-
-/// A recovery makes the term jump to the next epoch, so that its entries can't be mistaken for
-/// those of the lost majority.
-constexpr uint64_t epoch_of(uint64_t term) { return term >> 32; }
 
 /// Whether the replica has failed on meeting the leader of a recovered group. Then its log has
 /// entries that the survivor lacked.

@@ -44,7 +44,9 @@ outcome to_outcome(session_queue::answer&& x) {
 } // namespace
 
 replicated_client::answering::answering(replicated_client& who)
-  : who_{who}, is_first_{!who.wakes_ && (who.home() != nullptr || who.how_.is_remote)} {
+  : who_{who},
+    is_first_{!who.wakes_ && (who.home() != nullptr || who.how_.is_remote)
+              && !(who.how_.guest_home && worker::answered() != nullptr)} {
   if (is_first_)
     who_.wakes_.emplace(who_.system());
 }

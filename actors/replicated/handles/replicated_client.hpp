@@ -7,6 +7,7 @@
 #include "actors/replicated/machine/handler_kinds.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/wake_bundle.hpp"
+#include "actors/workers/worker.hpp"
 #include "caucus/detail/handler_table.hpp"
 #include "caucus/local_messages.hpp"
 #include "caucus/messages.hpp"
@@ -54,6 +55,8 @@ public:
     /// As in `node_environment`: answers grow old while the machine is suspended.
     std::function<int64_t()> boot_clock_ns = {};
     version_gate gate{}; ///< Of a replica on this node.
+    std::shared_ptr<spelling::run_queue>
+      guest_home{}; ///< Owns the home, if that is a `guest_queue`.
   };
 
   replicated_client(caf::actor_config& cfg, spelling::run_queue* home, setup how);
@@ -107,7 +110,7 @@ private:
     replicated_client& who_;
     bool is_first_;
   };
-  [[nodiscard]] spelling::run_queue* waker() { return wakes_ ? &*wakes_ : nullptr; }
+  [[nodiscard]] spelling::run_queue* waker() { return wakes_ ? &*wakes_ : worker::answered(); }
 
   /// `has_learnt`: the nodes have told their messages since this request came.
   void take(typed_request& x, clock_time deadline, bool has_learnt = false);

@@ -29,7 +29,7 @@ caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
                                 std::make_shared<budget>(defaults.uncommitted_bytes_max));
   typed_handle::setup handle;
   handle.table.rows = messages;
-  handle.client = system.spawn<replicated_client>(nullptr, how);
+  handle.client = system.spawn<replicated_client>(how.guest_home.get(), how);
   handle.room = std::move(room);
   handle.request_bytes_max = proposal_bytes_limit;
   handle.subscribed_group = how.group;

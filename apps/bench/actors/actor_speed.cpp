@@ -16,12 +16,11 @@ result<double> measure_transfers(caf::actor_system& system, const named_actors<t
                                  const bench_options& options, std::chrono::nanoseconds duration) {
   using steady = std::chrono::steady_clock;
   const auto count = options.actors / 100;
-  const question transfer = [&](caf::event_based_actor* self,
-                                const std::function<void(bool)>& then) {
+  const question transfer = [&](caf::event_based_actor* self, const answer_handler& then) {
     self
       ->request(all[tally_name(random_below(count))], caf::infinite, caf::sub_atom{},
                 tally_name(random_below(count)))
-      .then([then](int64_t) { then(true); }, [then](const caf::error&) { then(false); });
+      .then([then](int64_t) { then({}); }, on_error(self, then));
   };
   const auto delivered_before = tally::deliveries.load();
   const auto began = steady::now();

@@ -11,15 +11,14 @@ namespace {
 struct asking_run {
   const question& ask;
   const std::function<bool()>& goes_on;
-  std::atomic<uint64_t> answered{0};
-  std::atomic<uint64_t> failed{0};
+  answer_count answers{};
 };
 
 void ask_next(caf::event_based_actor* self, asking_run* run) {
   if (!run->goes_on())
     return self->quit();
-  run->ask(self, [self, run](bool is_answered) {
-    ++(is_answered ? run->answered : run->failed);
+  run->ask(self, [self, run](const std::string& failure) {
+    run->answers.add(failure);
     ask_next(self, run);
   });
 }
@@ -32,11 +31,11 @@ uint64_t random_below(uint64_t count) {
 }
 
 question puts(const named_actors<tally_actor>& all, std::function<uint64_t()> choose) {
-  return [all, choose = std::move(choose)](caf::event_based_actor* self,
-                                           const std::function<void(bool)>& then) {
-    self->request(all[tally_name(choose())], caf::infinite, caf::put_atom{})
-      .then([then](int64_t) { then(true); }, [then](const caf::error&) { then(false); });
-  };
+  return
+    [all, choose = std::move(choose)](caf::event_based_actor* self, const answer_handler& then) {
+      self->request(all[tally_name(choose())], caf::infinite, caf::put_atom{})
+        .then([then](int64_t) { then({}); }, on_error(self, then));
+    };
 }
 
 result<uint64_t> ask_while(caf::actor_system& system, uint64_t clients, const question& ask,
@@ -47,9 +46,9 @@ result<uint64_t> ask_while(caf::actor_system& system, uint64_t clients, const qu
   for (uint64_t i = 0; i < clients; ++i)
     all.push_back(system.spawn(ask_next, &run));
   caf::scoped_actor { system } -> wait_for(all);
-  if (run.failed != 0)
-    return error{errc::unreachable, std::to_string(run.failed) + " requests failed"};
-  return run.answered.load();
+  if (const auto checked = run.answers.check(); !checked)
+    return checked.reason();
+  return run.answers.successes();
 }
 
 result<void> create_actors(caf::actor_system& system, const named_actors<tally_actor>& all,

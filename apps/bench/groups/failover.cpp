@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <iostream>
 #include <thread>
 
@@ -14,7 +15,8 @@ namespace {
 
 constexpr auto try_interval = std::chrono::milliseconds(10);
 constexpr auto round_limit = std::chrono::seconds(60);
-constexpr double ratio_max = 1.6;
+constexpr double ratio_max_of_one = 0.15;
+constexpr double ratio_max_of_many = 0.5;
 
 using clock = child_process::clock;
 
@@ -63,7 +65,6 @@ private:
 
 struct round_result {
   uint64_t killed = 0;
-  uint64_t term = 0;
   double ms = 0;
 };
 
@@ -74,9 +75,6 @@ result<round_result> run_round(cluster& nodes, persistent_writer& writer) {
   auto leader = nodes.wait_for_leader();
   if (!leader)
     return leader.reason();
-  auto told = nodes.ask(*leader);
-  if (!told)
-    return told.reason();
   if (!writer.first_write_ms(clock::now()))
     return error{errc::timeout, "no write was acknowledged with a healthy cluster"};
   auto killed_at = clock::now();
@@ -86,7 +84,38 @@ result<round_result> run_round(cluster& nodes, persistent_writer& writer) {
     return error{errc::timeout, "no write was acknowledged within 60 s of the leader's death"};
   if (auto restarted = nodes.start(); !restarted)
     return restarted.reason();
-  return round_result{*leader, told->term, *gap};
+  return round_result{*leader, *gap};
+}
+
+/// Kills node 1 of a new cluster, and times one write to each group through node 2.
+result<round_result> run_round_of_groups(const bench_options& options, const node_options& settings,
+                                         const std::string& path) {
+  std::error_code ignored; // The nodes report a missing directory.
+  std::filesystem::create_directory(path, ignored);
+  auto nodes = cluster::prepare(options, path);
+  if (!nodes)
+    return nodes.reason();
+  if (auto started = nodes->start(); !started)
+    return started.reason();
+  const auto order = [&](const std::string& what) {
+    return nodes->demand(2, what + ' ' + std::to_string(options.payload_bytes), "done",
+                         round_limit);
+  };
+  auto done = order("write 1");
+  if (done && options.is_busy)
+    done = order("load 1000000000");
+  if (!done)
+    return done.reason();
+  std::this_thread::sleep_for(std::chrono::milliseconds{
+    settings.tick_ms * (settings.quiesce_ticks + settings.election_ticks)});
+  const auto killed_at = clock::now();
+  nodes->at(1).kill();
+  done = order("write 1");
+  const std::chrono::duration<double, std::milli> gap = clock::now() - killed_at;
+  nodes->kill_all();
+  if (!done)
+    return done.reason();
+  return round_result{.killed = 1, .ms = gap.count()};
 }
 
 } // namespace
@@ -111,12 +140,15 @@ result<bool> measure_failover(const bench_options& options) {
   auto nodes = cluster::prepare(options, directory->path());
   if (!nodes)
     return nodes.reason();
-  if (auto started = nodes->start(); !started)
+  if (auto started = options.groups == 0 ? nodes->start() : result<void>{}; !started)
     return started.reason();
   persistent_writer writer{*nodes};
   std::vector<double> gaps;
   for (uint64_t round = 1; round <= options.rounds; ++round) {
-    auto done = run_round(*nodes, writer);
+    auto done =
+      options.groups == 0
+        ? run_round(*nodes, writer)
+        : run_round_of_groups(options, *settings, directory->path() + "/" + std::to_string(round));
     if (!done) {
       directory->keep();
       return error{done.reason().code, "round " + std::to_string(round) + ": " + done.reason().what
@@ -124,10 +156,9 @@ result<bool> measure_failover(const bench_options& options) {
     }
     gaps.push_back(done->ms);
     if (!options.json)
-      std::printf("round %2llu: killed node %llu (term %llu), written again after %.0f ms\n",
+      std::printf("round %2llu: killed node %llu, written again after %.0f ms\n",
                   static_cast<unsigned long long>(round),
-                  static_cast<unsigned long long>(done->killed),
-                  static_cast<unsigned long long>(done->term), done->ms);
+                  static_cast<unsigned long long>(done->killed), done->ms);
     std::fflush(stdout);
   }
   auto in_order = gaps;
@@ -135,6 +166,7 @@ result<bool> measure_failover(const bench_options& options) {
   auto half = in_order.size() / 2;
   auto median = in_order.size() % 2 ? in_order[half] : (in_order[half - 1] + in_order[half]) / 2;
   auto ratio = median / timeout_ms;
+  const auto ratio_max = options.groups == 0 ? ratio_max_of_one : ratio_max_of_many;
   if (options.json) {
     std::printf("{\"rounds\":%zu,\"gaps_ms\":[", gaps.size());
     for (size_t i = 0; i < gaps.size(); ++i)
@@ -144,7 +176,7 @@ result<bool> measure_failover(const bench_options& options) {
                 median, in_order.back(), timeout_ms, ratio);
   } else {
     std::printf("median %.0f ms, longest %.0f ms; median is %.2f x the election timeout of %.0f "
-                "ms (limit %.1f)\n",
+                "ms (limit %.2f)\n",
                 median, in_order.back(), ratio, timeout_ms, ratio_max);
   }
   return ratio <= ratio_max;

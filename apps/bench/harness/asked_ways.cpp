@@ -18,8 +18,7 @@ namespace {
 
 /// What the clients of one turn share.
 struct running_turn {
-  std::atomic<uint64_t> answered{0};
-  std::atomic<uint64_t> failed{0};
+  answer_count answers{};
   std::atomic<uint64_t> alive{0};
   std::atomic<bool> is_over{false};
 };
@@ -30,8 +29,8 @@ void ask_again(caf::event_based_actor* self, const question& ask, running_turn* 
     self->quit();
     return;
   }
-  ask(self, [=, &ask](bool is_answered) {
-    ++(is_answered ? in->answered : in->failed);
+  ask(self, [=, &ask](const std::string& failure) {
+    in->answers.add(failure);
     ask_again(self, ask, in);
   });
 }
@@ -46,36 +45,39 @@ result<double> measure(way& how, uint64_t clients, std::chrono::nanoseconds dura
     system.spawn([&](caf::event_based_actor* self, running_turn* in) { ask_again(self, ask, in); },
                  &now);
   std::this_thread::sleep_for(duration / 4); // To get going.
-  const auto before = now.answered.load();
+  const auto before = now.answers.successes();
   const auto begin = std::chrono::steady_clock::now();
   const std::array this_process{::getpid()};
   const auto cpu_us_before = read_usage(this_process).cpu_us;
   std::this_thread::sleep_for(duration);
-  const auto answered = now.answered.load() - before;
+  const auto answered = now.answers.successes() - before;
   how.cpu_us.push_back(static_cast<double>(read_usage(this_process).cpu_us - cpu_us_before)
                        / static_cast<double>(std::max<uint64_t>(answered, 1)));
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
   now.is_over = true;
   while (now.alive > 0)
     std::this_thread::yield();
-  if (now.failed > 0)
-    return error{errc::unreachable, std::to_string(now.failed) + " requests failed"};
+  if (const auto checked = now.answers.check(); !checked)
+    return checked.reason();
   return static_cast<double>(answered) / took.count();
 }
 
 } // namespace
 
 question commits(const group_actor& group, const shared_bytes& payload) {
-  return [group, payload](caf::event_based_actor* self, const std::function<void(bool)>& then) {
+  return [group, payload](caf::event_based_actor* self, const answer_handler& then) {
     self->request(group, caf::infinite, command{.payload = payload})
-      .then([then](const outcome& x) { then(x.kind == outcome_kind::committed); },
-            [then](const caf::error&) { then(false); });
+      .then(
+        [then](const outcome& x) {
+          then(x.kind == outcome_kind::committed ? "" : to_string(error{x.reason, x.detail}));
+        },
+        on_error(self, then));
   };
 }
 
 question in_turn(std::vector<question> all) {
   return [all = std::move(all), next = std::make_shared<std::atomic<size_t>>()](
-           caf::event_based_actor* self, std::function<void(bool)> then) {
+           caf::event_based_actor* self, answer_handler then) {
     all[next->fetch_add(1, std::memory_order_relaxed) % all.size()](self, std::move(then));
   };
 }

@@ -1,7 +1,9 @@
 #pragma once
 
 #include "apps/bench/bench_options.hpp"
+#include "apps/bench/harness/answer_count.hpp"
 #include "caucus/messages.hpp"
+#include "caucus/replicated.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
@@ -10,14 +12,19 @@
 
 namespace caucus::bench {
 
-/// Asks, and calls back with whether it was answered.
-using question = std::function<void(caf::event_based_actor*, std::function<void(bool)>)>;
+/// Gets the reason why a request has failed, or an empty text.
+using answer_handler = std::function<void(const std::string&)>;
+using question = std::function<void(caf::event_based_actor*, answer_handler)>;
+
+inline auto on_error(caf::event_based_actor* self, const answer_handler& then) {
+  return [self, then](const caf::error& why) { then(render(self->system(), why)); };
+}
 
 template <class Result, class Handle, class... Ts>
 question asks(const Handle& whom, Ts... xs) {
-  return [=](caf::event_based_actor* self, const std::function<void(bool)>& then) {
+  return [=](caf::event_based_actor* self, const answer_handler& then) {
     self->request(whom, caf::infinite, xs...)
-      .then([then](const Result&) { then(true); }, [then](const caf::error&) { then(false); });
+      .then([then](const Result&) { then({}); }, on_error(self, then));
   };
 }
 

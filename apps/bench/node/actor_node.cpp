@@ -50,11 +50,13 @@ private:
   result<std::string> query_absent(uint64_t count) {
     constexpr uint64_t clients = 1000;
     std::atomic<uint64_t> asked{0};
-    const question get = [&](caf::event_based_actor* self, const std::function<void(bool)>& then) {
+    const question get = [&](caf::event_based_actor* self, const answer_handler& then) {
       self
         ->request(all_["absent-" + std::to_string(random_below(UINT64_MAX))], caf::infinite,
                   caf::get_atom{})
-        .then([then](int64_t x) { then(x == 0); }, [then](const caf::error&) { then(false); });
+        .then(
+          [then](int64_t x) { then(x == 0 ? "" : "an actor that was never changed has a state"); },
+          on_error(self, then));
     };
     const auto done = ask_while(self_->system(), clients, get, [&] { return asked++ < count; });
     return done ? result<std::string>{"queried"} : done.reason();

@@ -14,6 +14,7 @@ namespace {
 /// Long: clients of thousands of groups that have no leader yet must not keep it from being
 /// elected.
 constexpr std::chrono::seconds retry_pause{2};
+constexpr std::chrono::milliseconds quick_retry_pause{10};
 constexpr std::chrono::milliseconds fill_poll_interval{1};
 
 class counting_machine final : public state_machine {
@@ -34,6 +35,7 @@ private:
 /// What the clients of one filling share.
 struct filling {
   shared_bytes payload;
+  std::chrono::milliseconds pause = retry_pause;
   std::atomic<uint64_t> repeated{0};
 };
 
@@ -43,7 +45,7 @@ caf::behavior fill_group(caf::event_based_actor* self, std::shared_ptr<filling> 
   auto ask = [=](uint64_t still_left) {
     const auto again = [=] {
       shared->repeated.fetch_add(1, std::memory_order_relaxed);
-      self->delayed_send(self, retry_pause, caf::tick_atom{}, still_left);
+      self->delayed_send(self, shared->pause, caf::tick_atom{}, still_left);
     };
     self->request(group, caf::infinite, command{.payload = shared->payload})
       .then(
@@ -61,6 +63,21 @@ caf::behavior fill_group(caf::event_based_actor* self, std::shared_ptr<filling> 
   return {[=](caf::tick_atom, uint64_t still_left) { ask(still_left); }};
 }
 
+std::shared_ptr<filling> make_filling(size_t payload_bytes) {
+  auto shared = std::make_shared<filling>();
+  shared->payload = shared_bytes::copy_of(std::string(payload_bytes, 'x'));
+  return shared;
+}
+
+std::vector<caf::actor> spawn_fillers(caf::actor_system& system,
+                                      const std::shared_ptr<filling>& shared,
+                                      const std::vector<group_actor>& groups, uint64_t count) {
+  std::vector<caf::actor> clients;
+  for (const auto& group : groups)
+    clients.push_back(system.spawn(fill_group, shared, group, count));
+  return clients;
+}
+
 } // namespace
 
 result<void> many_groups::open(node& owner) {
@@ -76,13 +93,9 @@ result<void> many_groups::open(node& owner) {
 }
 
 uint64_t many_groups::fill(caf::actor_system& system, uint64_t count, size_t payload_bytes) {
-  auto shared = std::make_shared<filling>();
-  shared->payload = shared_bytes::copy_of(std::string(payload_bytes, 'x'));
-  caf::scoped_actor self{system};
-  std::vector<caf::actor> clients;
-  for (const auto& group : handles_)
-    clients.push_back(system.spawn(fill_group, shared, group, count));
-  self->wait_for(clients);
+  const auto shared = make_filling(payload_bytes);
+  const caf::scoped_actor self{system};
+  self->wait_for(spawn_fillers(system, shared, handles_, count));
   return shared->repeated;
 }
 
@@ -90,6 +103,13 @@ void many_groups::wait_until_applied(uint64_t count) const {
   for (const auto& applied : applied_)
     while (applied.load(std::memory_order_relaxed) < count)
       std::this_thread::sleep_for(fill_poll_interval);
+}
+
+std::vector<caf::actor> many_groups::start_writers(caf::actor_system& system, uint64_t count,
+                                                   size_t payload_bytes) {
+  auto shared = make_filling(payload_bytes);
+  shared->pause = quick_retry_pause;
+  return spawn_fillers(system, shared, handles_, count);
 }
 
 } // namespace caucus::bench

@@ -21,6 +21,9 @@ public:
   /// Commands of `payload_bytes` to every group, one outstanding in each, until it has executed
   /// `count`. Blocks; returns how many attempts failed and were repeated.
   uint64_t fill(caf::actor_system& system, uint64_t count, size_t payload_bytes);
+  /// The same without waiting. These clients repeat a failed command after 10 ms.
+  std::vector<caf::actor> start_writers(caf::actor_system& system, uint64_t count,
+                                        size_t payload_bytes);
   /// Blocks until every group's machine has applied at least `count` commands.
   void wait_until_applied(uint64_t count) const;
 

@@ -138,6 +138,11 @@ void obey(caf::actor_system& system, many_groups& groups) {
     words >> verb >> count >> payload;
     if (verb == "fill" && count > 0 && payload > 0) {
       say("filled " + std::to_string(groups.fill(system, count, payload)));
+    } else if (verb == "write" || verb == "load") {
+      const auto writers = groups.start_writers(system, count, payload);
+      if (const caf::scoped_actor self{system}; verb == "write")
+        self->wait_for(writers);
+      say("done");
     } else if (verb == "applied") {
       groups.wait_until_applied(count);
       say("applied " + std::to_string(count));

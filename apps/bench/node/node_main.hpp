@@ -13,6 +13,8 @@ namespace caucus::bench {
 /// With `--groups N` it has so many groups, and knows other commands:
 ///
 ///     fill COUNT PAYLOAD                   filled REPEATED        (COUNT commands in each group)
+///     write COUNT PAYLOAD                  done                   (the same with quick retries)
+///     load COUNT PAYLOAD                   done                   (at once, while it writes)
 ///     applied COUNT                        applied COUNT          (once each machine has as many)
 ///
 /// `ready` comes first, `failed TEXT` instead of an answer that can't be given. Ends with stdin.

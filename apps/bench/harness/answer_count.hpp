@@ -1,0 +1,35 @@
+#pragma once
+
+#include "base/result.hpp"
+
+#include <atomic>
+#include <string>
+
+namespace caucus::bench {
+
+/// Counts the answers that clients get, and keeps the first failure. Thread-safe.
+class answer_count {
+public:
+  /// `failure` is empty for a success.
+  void add(const std::string& failure) {
+    if (failure.empty())
+      ++successes_;
+    else if (failures_++ == 0)
+      first_failure_ = failure;
+  }
+  [[nodiscard]] uint64_t successes() const noexcept { return successes_; }
+  /// Call this once all clients have ended.
+  [[nodiscard]] result<void> check() const {
+    if (failures_ == 0)
+      return {};
+    return error{errc::unreachable,
+                 std::to_string(failures_) + " requests failed, the first with: " + first_failure_};
+  }
+
+private:
+  std::atomic<uint64_t> successes_{0};
+  std::atomic<uint64_t> failures_{0};
+  std::string first_failure_;
+};
+
+} // namespace caucus::bench
