@@ -4,6 +4,7 @@
 #include "base/result.hpp"
 #include "transport/frame.hpp"
 #include "transport/http/exchange.hpp"
+#include "transport/http/server_threads.hpp"
 
 #include <functional>
 #include <memory>
@@ -52,6 +53,7 @@ struct visitors {
   std::function<client_listener_ptr(client_link_ptr)> on_client;
   http::request_handler on_http;
   http::refusal_formatter format_http_refusal{};
+  http::server_threads http_threads{};
 };
 
 } // namespace caucus::transport

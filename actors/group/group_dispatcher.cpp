@@ -11,7 +11,10 @@ namespace {
 
 constexpr size_t lists_per_turn = 16;
 /// A longer list is left to the worker's thread, so that the network and the log go on meanwhile.
-constexpr size_t direct_items_max = 256;
+/// With several workers, those two threads would otherwise do the work of all.
+size_t direct_items_max(const routing_context& routing) {
+  return routing.dispatchers.size() > 1 ? 4 : 256;
+}
 
 /// Routes, ticks and the appends of an outbox name no other kind of replica.
 group_replica& replica_behind(const replica_actor& handle) {
@@ -71,11 +74,11 @@ dispatcher_actor::behavior_type group_dispatcher::make_behavior() {
 }
 
 bool group_dispatcher::try_claim_for(const dispatch_received& frame) {
-  return frame.messages.size() <= direct_items_max && try_claim();
+  return frame.messages.size() <= direct_items_max(*routing_) && try_claim();
 }
 
 bool group_dispatcher::try_claim_for(const dispatch_persisted& synced) {
-  return synced.all.size() <= direct_items_max && try_claim();
+  return synced.all.size() <= direct_items_max(*routing_) && try_claim();
 }
 
 void group_dispatcher::handle_claimed(dispatch_received& frame) noexcept {

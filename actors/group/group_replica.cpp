@@ -256,6 +256,11 @@ void group_replica::on_received(node_id from, raft::message& body) {
   if (auto* append = std::get_if<raft::append_entries>(&body))
     for (auto& entry : append->entries)
       input_bytes_ += entry->cost();
+  // The level falls a moment after an older node has connected. Until then, the core would let that
+  // node's question confirm the leadership (ADR 0063). The node asks again.
+  if (std::holds_alternative<raft::read_index>(body) && knew_level_ >= feature_level::containment
+      && peers_->gate->spoken_by(from) < feature_level::containment)
+    return;
   bool is_change = false;
   if (auto* proposal = std::get_if<raft::forward_proposal>(&body)) {
     if (take_passed_on(from, *proposal))

@@ -4,9 +4,11 @@
 #include "actors/clients/client_connection.hpp"
 #include "actors/cluster/service.hpp"
 #include "actors/gateway/gateway.hpp"
+#include "actors/gateway/paths.hpp"
 #include "actors/node/access/access_gate.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/startup/waiting_node.hpp"
+#include "actors/node/thread_counts.hpp"
 
 namespace caucus {
 
@@ -114,7 +116,10 @@ transport::visitors node_ports::serve(std::shared_ptr<cluster::service> cluster,
               return std::make_shared<client_connection>(how, std::move(link));
             },
           .on_http = access_->guard([this](const http::exchange_ptr& x) { pages_.serve(x); }),
-          .format_http_refusal = access_->refusal_formatter()};
+          .format_http_refusal = access_->refusal_formatter(),
+          .http_threads = {
+            count_threads(parts_.node->options, parts_.node->environment->is_cooperative).http,
+            std::string{gateway::actors_root}}};
 }
 
 result<caf::strong_actor_ptr> node_ports::find_for_client(const std::string& name) const {

@@ -77,7 +77,7 @@ result<void> node_runtime::open_all() {
 
 result<void> node_runtime::start_actors() {
   const auto& options = parts_.node->options;
-  threads_.start(options.workers);
+  threads_.start(options);
   const auto peers = stored_.first_peers();
   remember_peers(peers);
   spawn_supervisor(peers);

@@ -2,23 +2,24 @@
 
 namespace caucus {
 
-void node_threads::start(uint64_t group_workers) {
+void node_threads::start(const node_options& options) {
+  counts_ = count_threads(options, is_cooperative_);
   if (is_cooperative_)
     return;
   // Consensus blocks nowhere by itself, but writes and reads values of the application's types.
   constexpr uint32_t group_looks = 10;
   constexpr uint32_t machine_looks = 2;
   std::vector<worker*> shared;
-  for (uint64_t i = 0; i < group_workers; ++i)
-    group_workers_.push_back(std::make_unique<worker>(system_, "caucus.group" + std::to_string(i),
-                                                      worker::supervision{&watch_, group_looks}));
-  machine_worker_ = std::make_unique<worker>(system_, "caucus.machine",
-                                             worker::supervision{&watch_, machine_looks});
-  for (auto& thread : group_workers_) {
-    shared.push_back(thread.get());
-    guest_homes_.push_back(std::make_shared<guest_queue>(system_, *thread->home()));
+  const auto add = [&](auto& to, const std::string& name, uint32_t looks) {
+    to.push_back(std::make_unique<worker>(system_, name, worker::supervision{&watch_, looks}));
+    shared.push_back(to.back().get());
+  };
+  for (uint64_t i = 0; i < counts_.consensus; ++i) {
+    add(group_workers_, "caucus.group" + std::to_string(i), group_looks);
+    guest_homes_.push_back(std::make_shared<guest_queue>(system_, *group_workers_.back()->home()));
   }
-  shared.push_back(machine_worker_.get());
+  for (uint64_t i = 0; i < counts_.machines; ++i)
+    add(machine_workers_, "caucus.machine", machine_looks);
   for (auto* thread : shared)
     thread->start();
   watch_.start(std::move(shared));
@@ -30,8 +31,8 @@ void node_threads::stop() {
   watch_.stop();
   for (auto& thread : group_workers_)
     thread->stop();
-  if (machine_worker_)
-    machine_worker_->stop();
+  for (auto& thread : machine_workers_)
+    thread->stop();
   for (auto& thread : own_threads_)
     thread->stop();
 }
@@ -41,10 +42,10 @@ spelling::run_queue* node_threads::consensus_home(uint64_t shard) const {
 }
 
 spelling::run_queue* node_threads::machine_home(bool is_own) {
-  if (!machine_worker_)
+  if (machine_workers_.empty())
     return nullptr;
   if (!is_own)
-    return machine_worker_->home();
+    return machine_workers_[machines_placed_++ % machine_workers_.size()]->home();
   if (spare_.empty())
     return start_thread("caucus.machine");
   auto* home = spare_.back();

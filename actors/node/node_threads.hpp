@@ -1,8 +1,10 @@
 #pragma once
 
 #include "actors/node/actor_census.hpp"
+#include "actors/node/thread_counts.hpp"
 #include "actors/workers/guest_queue.hpp"
 #include "actors/workers/worker_watch.hpp"
+#include <algorithm>
 
 namespace caucus {
 
@@ -14,14 +16,15 @@ public:
   node_threads(caf::actor_system& system, bool is_cooperative)
     : system_{system}, is_cooperative_{is_cooperative} {}
 
-  void start(uint64_t group_workers);
+  void start(const node_options& options);
+  [[nodiscard]] const thread_counts& counts() const noexcept { return counts_; }
   /// Call this after all actors have ended.
   void stop();
 
   [[nodiscard]] spelling::run_queue* consensus_home(uint64_t shard) const;
   /// One for each group worker.
   [[nodiscard]] const auto& guest_homes() const noexcept { return guest_homes_; }
-  /// The machines' common thread, or one of this machine alone.
+  /// The next of the workers that machines share, or one of this machine alone.
   [[nodiscard]] spelling::run_queue* machine_home(bool is_own);
   /// The machine that had this thread for itself has been closed.
   void give_back(spelling::run_queue* home) { spare_.push_back(home); }
@@ -47,16 +50,18 @@ public:
   [[nodiscard]] const actor_census& census() const noexcept { return census_; }
   /// Whether handlers that haven't returned keep other machines from getting a thread.
   [[nodiscard]] bool is_exhausted() const {
-    return machine_worker_ && machine_worker_->is_exhausted();
+    return std::ranges::any_of(machine_workers_, &worker::is_exhausted);
   }
 
 private:
   caf::actor_system& system_;
   const bool is_cooperative_;
+  thread_counts counts_;
   worker_watch watch_; ///< Of the workers that actors share.
   std::vector<std::unique_ptr<worker>> group_workers_;
   std::vector<std::shared_ptr<guest_queue>> guest_homes_;
-  std::unique_ptr<worker> machine_worker_;
+  std::vector<std::unique_ptr<worker>> machine_workers_;
+  size_t machines_placed_ = 0;
   std::vector<std::unique_ptr<worker>> own_threads_; ///< Of one actor that blocks, each.
   std::vector<spelling::run_queue*> spare_;
   actor_census census_;

@@ -103,7 +103,7 @@ struct node_options {
   uint64_t session_timeout_ms = 3600000;
   uint64_t sessions_max = 10000;
   uint64_t drain_timeout_ms = 10000;
-  uint64_t workers = 1;
+  uint64_t workers = 0;
   uint64_t compare_entries = 0;
   uint64_t feature_level = 0;
   uint64_t moves_per_second = 100;
@@ -151,6 +151,7 @@ struct node_options {
   std::vector<std::string> tls_allowed_hosts{};
   /// May be null. See `caucus/port_policy.hpp`.
   std::shared_ptr<caucus::port_policy> port_policy{};
+  uint64_t cores = 0;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.

@@ -47,6 +47,7 @@ machines::machines(uint64_t seed, uint64_t founders, bool uses_init, program wha
                    .has_directory = true}},
     uses_init_{uses_init},
     program_{std::move(what)} {
+  network().set_refusing(seed % 3 == 0);
   auto started = uses_init ? init() : result<void>{};
   for (uint64_t key = 1; key <= founders && started && !uses_init; ++key)
     started = start(key);

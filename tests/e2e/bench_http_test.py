@@ -22,6 +22,17 @@ class BenchHttp(ProcessTest):
         self.assertIn("resident KiB for each subscription", done.stdout)
         self.assertEqual(list(self.directory.iterdir()), [])
 
+    def test_postgres_is_measured_with_each_number_of_callers(self):
+        if not shutil.which("wrk") or not shutil.which("pg_ctlcluster"):
+            self.skipTest("there is no wrk or no PostgreSQL")
+        self.directory.chmod(0o755)
+        done = subprocess.run([sys.executable, ROOT / "scripts/bench_http.py", "--postgres", "--programs",
+                               BUILD / "bin", "--data", self.directory, "--rounds", "1", "--seconds", "2"],
+                              capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertEqual(len(re.findall(r"(?m)^ratio of .*PostgreSQL.*: \d+\.\d\d ", done.stdout)), 8, done.stdout)
+        self.assertEqual(list(self.directory.iterdir()), [])
+
 
 if __name__ == "__main__":
     skips.main(verbosity=2)

@@ -62,6 +62,11 @@ class Bench(unittest.TestCase):
         self.assertEqual(len(point["gaps_ms"]), 2)
         self.assertEqual(point["election_timeout_ms"], 800)
 
+    def test_writes_to_all_groups_go_on_after_a_node_was_killed(self):
+        done = self.run_bench("failover", "--groups", "20", "--busy", "--rounds", "1", "--tick-ms", "50", "--json")
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        self.assertEqual(len(json.loads(done.stdout)["gaps_ms"]), 1)
+
     def test_the_log_is_measured_beside_raw_loops(self):
         done = self.run_bench("wal", "--seconds", "1", "--rounds", "1", "--json")
         self.assertIn(done.returncode, (0, 1), done.stderr)  # 1: a target is missed, on a busy machine

@@ -158,7 +158,7 @@ def main():
     arguments = parser.parse_args()
     directory = Path(tempfile.mkdtemp(prefix="caucus-retries-"))
     print(f"seed {arguments.seed}; after a failure the logs stay in {directory}", flush=True)
-    cluster = AccountsCluster(directory, QUICK_CAF)
+    cluster = AccountsCluster(directory, [*QUICK_CAF, "--caucus.cores=16"])  # Several threads for each stage.
     try:
         run(cluster, arguments)
     finally:

@@ -120,7 +120,7 @@ public:
       return run();
     post([self = shared_from_this(), run = std::move(run)](connection& of) mutable {
       if (self->is_over_)
-        return run();
+        return self->handle(run);
       self->run_ = std::move(run);
       of.watch_for_end();
     });
@@ -131,6 +131,7 @@ public:
   template <class Handler>
   void handle(const Handler& handler) {
     try {
+      const auto lock = of_->of_->lock_for(asked_.path);
       handler();
     } catch (const std::exception& failed) { // One request must not end the server.
       answer({.status = 500, .type = "text/plain", .body = std::string{failed.what()} + "\n"});
@@ -153,8 +154,10 @@ private:
                [of = of_, run = std::move(run)]() mutable { run(*of); });
   }
   void progress() {
-    if (const auto run = run_)
+    if (const auto run = run_) {
+      const auto lock = of_->of_->lock_for(asked_.path);
       run();
+    }
   }
 
   const std::shared_ptr<connection> of_;

@@ -10,12 +10,13 @@
 
 #include <atomic>
 #include <deque>
+#include <mutex>
 #include <optional>
 
 namespace caucus::http {
 
-/// What all connections of a server share. An exchange that nobody has answered keeps it when the
-/// server has ended.
+/// What the connections of one thread share; each thread of a server has a copy. An exchange that
+/// nobody has answered keeps it when the server has ended.
 struct server_context {
   server_limits limits;
   request_handler handler;
@@ -28,6 +29,15 @@ struct server_context {
     std::atomic<size_t> bodies{0};
   };
   std::shared_ptr<partial_requests> partial = std::make_shared<partial_requests>();
+  std::shared_ptr<std::atomic<size_t>> connections = std::make_shared<std::atomic<size_t>>();
+  std::string parallel_prefix{}; ///< See `server_threads`.
+  std::shared_ptr<std::mutex> serial_handlers = std::make_shared<std::mutex>();
+
+  /// Locks `serial_handlers`, unless requests for this path may be handled in parallel.
+  [[nodiscard]] std::unique_lock<std::mutex> lock_for(std::string_view path) const {
+    return path.starts_with(parallel_prefix) ? std::unique_lock<std::mutex>{}
+                                             : std::unique_lock{*serial_handlers};
+  }
 };
 
 /// One client. Takes the next request when the last one is answered. Lives on the server's thread,

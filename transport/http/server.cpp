@@ -6,6 +6,7 @@
 #include "transport/last_descriptors.hpp"
 #include "transport/moved_socket.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <mutex>
 #include <system_error>
@@ -17,10 +18,8 @@ namespace asio = boost::asio;
 
 class server::impl {
 public:
-  impl(server_limits limits, request_handler handler, tunnel_handler on_tunnel,
-       refusal_formatter format_refusal)
-    : of_{std::make_shared<server_context>(server_context{
-      limits, std::move(handler), std::move(on_tunnel), thread_.io(), std::move(format_refusal)})} {
+  explicit impl(const server_context& shared) : of_{std::make_shared<server_context>(shared)} {
+    of_->io = thread_.io();
   }
 
   ~impl() {
@@ -95,12 +94,13 @@ private:
   }
 
   void serve(transport::stream from, std::string refusal) {
-    if (open_.size() >= of_->limits.connections_max)
+    if (*of_->connections >= of_->limits.connections_max)
       return; // The socket closes itself.
     transport::error_code ignored;
     from.socket.set_option(asio::ip::tcp::no_delay{true}, ignored);
     const auto made = std::make_shared<connection>(of_, std::move(from), std::move(refusal));
     open_.push_back(made);
+    ++*of_->connections;
     if (open_.size() == 1)
       look_at_all();
     made->start();
@@ -113,7 +113,7 @@ private:
       if (stopped || is_ending_)
         return;
       const auto now = connection::clock::now();
-      std::erase_if(open_, [now](const auto& one) {
+      *of_->connections -= std::erase_if(open_, [now](const auto& one) {
         const auto x = one.lock();
         if (x)
           x->close_if_late(now);
@@ -138,16 +138,27 @@ private:
 };
 
 server::server(server_limits limits, request_handler handler, tunnel_handler on_tunnel,
-               refusal_formatter format_refusal)
-  : impl_{std::make_unique<impl>(limits, std::move(handler), std::move(on_tunnel),
-                                 std::move(format_refusal))} {}
-server::~server() = default;
-
-result<endpoint> server::listen(const endpoint& where) { return impl_->listen(where); }
-void server::adopt(transport::stream from, std::string refusal) {
-  impl_->adopt(std::move(from), std::move(refusal));
+               refusal_formatter format_refusal, const server_threads& threads) {
+  server_context shared{limits, std::move(handler), std::move(on_tunnel), nullptr,
+                        std::move(format_refusal)};
+  shared.parallel_prefix = threads.parallel_prefix;
+  while (threads_.size() < std::max<size_t>(threads.count, 1))
+    threads_.push_back(std::make_unique<impl>(shared));
 }
-void server::close() { impl_->close(); }
-bool server::has_ended() const { return impl_->has_ended(); }
+
+server::~server() { close(); }
+
+result<endpoint> server::listen(const endpoint& where) { return threads_.front()->listen(where); }
+
+void server::adopt(transport::stream from, std::string refusal) {
+  threads_[adopted_++ % threads_.size()]->adopt(std::move(from), std::move(refusal));
+}
+
+void server::close() {
+  for (const auto& thread : threads_)
+    thread->close();
+}
+
+bool server::has_ended() const { return std::ranges::all_of(threads_, &impl::has_ended); }
 
 } // namespace caucus::http

@@ -3,9 +3,12 @@
 #include "base/endpoint.hpp"
 #include "base/result.hpp"
 #include "transport/http/exchange.hpp"
+#include "transport/http/server_threads.hpp"
 #include "transport/stream.hpp"
 
+#include <atomic>
 #include <chrono>
+#include <vector>
 
 namespace caucus::http {
 
@@ -26,18 +29,18 @@ struct server_limits {
 /// thread.
 using tunnel_handler = std::function<void(transport::stream)>;
 
-/// An HTTP/1.1 server with a thread of its own. It has no routes: one handler gets all requests.
+/// An HTTP/1.1 server with threads of its own. It has no routes: one handler gets all requests.
 class server {
 public:
   /// Without `on_tunnel` there are no WebSockets.
   server(server_limits limits, request_handler handler, tunnel_handler on_tunnel = {},
-         refusal_formatter format_refusal = {});
+         refusal_formatter format_refusal = {}, const server_threads& threads = {});
   /// Closes all connections. Waits for a handler that runs.
   ~server();
   server(const server&) = delete;
   server& operator=(const server&) = delete;
 
-  /// @returns the bound address. Port 0 binds any free port.
+  /// @returns the bound address. Port 0 binds any free port. The first thread serves it.
   result<endpoint> listen(const endpoint& where);
   /// Serves a connection that was accepted elsewhere. Its requests carry this refusal.
   void adopt(transport::stream from, std::string refusal = {});
@@ -48,7 +51,8 @@ public:
 
 private:
   class impl;
-  std::unique_ptr<impl> impl_;
+  std::vector<std::unique_ptr<impl>> threads_;
+  std::atomic<size_t> adopted_{0};
 };
 
 } // namespace caucus::http

@@ -12,9 +12,7 @@ namespace caucus::cluster {
 caf::strong_actor_ptr handle_factory::make_proxy(const std::string& name, uint64_t incarnation,
                                                  std::span<const handler_row> messages) const {
   const auto by = std::make_shared<route>(route{name, incarnation, messages});
-  caf::actor_config config;
-  by->shortcut = caf::make_actor<local_shortcut, caf::strong_actor_ptr>(
-    system->next_actor_id(), system->node(), system, config, name, copy, router);
+  by->shortcut = local_shortcut::make(*system, name, copy, router);
   const std::shared_ptr<void> closer{
     nullptr, [to = router, by](void*) { caf::anon_send(to, route_closed{by}); }};
   return group_proxy::make(

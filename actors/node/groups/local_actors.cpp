@@ -39,15 +39,14 @@ uint64_t local_groups::compare_entries(const node_options& options, const state_
 #endif
 }
 
-client_actor local_groups::spawn_client(const group_actor& group, const node_options& options,
-                                        const version_gate& gate) {
+client_actor local_groups::spawn_client(spelling::run_queue* home, const group_actor& group,
+                                        const node_options& options, const version_gate& gate) {
   const auto patience = std::chrono::milliseconds{options.proposal_timeout_ms};
   return threads_.spawn<replicated_client>(
-    threads_.consensus_home(group->id()),
-    replicated_client::setup{.group = group,
-                             .patience = patience,
-                             .boot_clock_ns = parts_.node->environment->boot_clock_ns,
-                             .gate = gate});
+    home, replicated_client::setup{.group = group,
+                                   .patience = patience,
+                                   .boot_clock_ns = parts_.node->environment->boot_clock_ns,
+                                   .gate = gate});
 }
 
 caf::strong_actor_ptr local_groups::make_typed_handle(typed_handle::setup how) {
@@ -93,6 +92,8 @@ machine_factory local_groups::replicated_factory(const std::string& name,
 void local_groups::add_typed(const std::string& name, const handler_table& table,
                              const node_options& options) {
   const auto& group = groups_.at(name);
+  auto* const home =
+    threads_.consensus_home(parts_.routing->worker_of(hash_group(name, group.generation)));
   auto& opened = typed_[name];
   opened.room = std::make_shared<admission>(options.waiting_commands_max,
                                             options.uncommitted_bytes_max, waiting_);
@@ -100,8 +101,8 @@ void local_groups::add_typed(const std::string& name, const handler_table& table
   const version_gate gate{table.rows, machine_links_.at(name)->version};
   opened.handle = make_typed_handle(
     {.table = table,
-     .client =
-       is_placed(group.generation) ? client_actor{} : spawn_client(group.handle, options, gate),
+     .client = is_placed(group.generation) ? client_actor{}
+                                           : spawn_client(home, group.handle, options, gate),
      .room = opened.room,
      .request_bytes_max = options.proposal_bytes_max,
      .group = group.handle,
@@ -109,8 +110,7 @@ void local_groups::add_typed(const std::string& name, const handler_table& table
      .timeout = std::chrono::milliseconds{options.proposal_timeout_ms},
      .gate = gate});
   opened.runner = threads_.spawn<effect_runner>(
-    threads_.consensus_home(group.handle->id()),
-    effect_runner::setup{group.handle, parts_.node, name, group.time});
+    home, effect_runner::setup{group.handle, parts_.node, name, group.time});
   machine_links_.at(name)->attach(opened.runner);
 }
 

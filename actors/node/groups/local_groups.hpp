@@ -97,8 +97,8 @@ private:
   /// Holding the lock. A placed group needs no client here: each of its handles has one.
   void add_typed(const std::string& name, const handler_table& table, const node_options& options);
   /// In front of a group's handle, for the senders of typed messages.
-  client_actor spawn_client(const group_actor& group, const node_options& options,
-                            const version_gate& gate);
+  client_actor spawn_client(spelling::run_queue* home, const group_actor& group,
+                            const node_options& options, const version_gate& gate);
   std::shared_ptr<machine_link> link_of_machine(const std::string& name);
   caf::strong_actor_ptr make_typed_handle(typed_handle::setup how);
 

@@ -53,7 +53,7 @@ raft::core_options core_options(const node_context& node, const node_options& fr
 void replica_spawner::spawn_dispatchers() {
   // Without threads, the test's scheduler decides what runs when.
   const bool has_threads = !parts_.node->environment->is_cooperative;
-  for (size_t i = 0; i < parts_.node->options.workers; ++i) {
+  for (size_t i = 0; i < threads_.counts().consensus; ++i) {
     const auto& outbox = outboxes_.emplace_back(std::make_shared<group_outbox>());
     const dispatcher_actor dispatcher = threads_.spawn<group_dispatcher>(
       threads_.consensus_home(i), i, outbox, parts_.node, parts_.routing);

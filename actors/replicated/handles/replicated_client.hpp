@@ -42,8 +42,8 @@ using client_actor = one_way_actor<typed_request, client_flush, client_tick, cli
 
 /// Speaks to a group for the senders of a replicated actor's handle: commands under sessions, so
 /// that what is sent again is executed once and in its sender's order; many at a time. Waits while
-/// there is no leader. One per replica, on its worker; or one per `caucus::connect`, on the
-/// application's scheduler, in front of a `remote_group`.
+/// there is no leader. One per replica or handle of a placed group, on a worker; or one per
+/// `caucus::connect`, on the application's scheduler, in front of a `remote_group`.
 class replicated_client final : public on_worker<client_actor::base> {
 public:
   struct setup {

@@ -45,6 +45,25 @@ TEST_SUITE("sim/world") {
     }
   }
 
+  TEST_CASE("flapping and one-way links never depose a leader that a majority hears") {
+    for (int64_t seed = 1; seed <= 120; ++seed) {
+      options x;
+      x.seed = seed;
+      x.nodes = 3 + seed % 5;
+      x.lease = seed % 2;
+      x.quiesce_ticks = seed % 3;
+      x.think_us = seed % 3 == 0 ? 2000 : 300'000;
+      x.flap = 1;
+      x.fault_every_us = 10'000;
+      x.trouble_us = seed % 4 < 2 ? 20'000 : 200'000;
+      const auto report = run(x, {});
+      CAPTURE(seed);
+      CHECK(report.is_clean());
+      CHECK(report.counts.messages_dropped > 0);
+      CHECK(report.counts.leader_changes == 1);
+    }
+  }
+
   TEST_CASE("the canary, which acknowledges before the sync, is always found") {
     const planting bug{plant::canary};
     for (uint64_t seed = 1; seed <= 25; ++seed) {

@@ -20,6 +20,7 @@ public:
     std::map<node_id, int> hellos;
     std::vector<std::pair<node_id, error>> downs;
     std::map<node_id, std::vector<routed_message>> messages;
+    std::map<node_id, int> gone;
     size_t message_count = 0;
     std::map<node_id, int> frame_errors;
     std::map<node_id, std::vector<bulk_message>> bulk;
@@ -66,6 +67,12 @@ public:
     std::lock_guard guard{mutex_};
     record_.up.erase(peer);
     record_.downs.emplace_back(peer, reason);
+    changed_.notify_all();
+  }
+
+  void on_peer_gone(node_id peer) override {
+    std::lock_guard guard{mutex_};
+    ++record_.gone[peer];
     changed_.notify_all();
   }
 

@@ -38,7 +38,8 @@ void draw(node_options& x, rng& random) {
     auto* number = std::get_if<uint64_t node_options::*>(&option.member);
     auto is_of_time = option.name.find("ms") != std::string_view::npos
                       || option.name.find("ticks") != std::string_view::npos;
-    if (!number || is_of_time || option.is_for_one_node || option.name == "workers")
+    if (!number || is_of_time || option.is_for_one_node || option.name == "workers"
+        || option.name == "cores")
       continue;
     auto low = std::log2(static_cast<double>(option.min));
     auto high = std::log2(static_cast<double>(option.max));

@@ -1,3 +1,4 @@
+#include "actors/workers/guest_queue.hpp"
 #include "actors/workers/own_pace.hpp"
 #include "actors/workers/worker_watch.hpp"
 #include "tests/support/function_job.hpp"
@@ -197,6 +198,31 @@ TEST_CASE("who was late steps aside before its next turns, until it has been qui
   for (int i = 0; i < 32; ++i)
     CHECK(begins_aside(false));
   CHECK(live_cluster::wait_until([&] { return !begins_aside(false); }));
+}
+
+TEST_CASE("a guest runs on the worker that queues it, and without a stopped host") {
+  watched_worker x;
+  worker host{x.system, "host"}; // Never started.
+  guest_queue guests{x.system, *host.home()};
+  const auto queue_guest = [&] {
+    guests.exec_later(new function_job{[&] { return ++x.quick > 0; }});
+    return true;
+  };
+  x.worker.start();
+  x.watch.start({&x.worker});
+  SUBCASE("after the turn") { x.run(queue_guest); }
+  SUBCASE("although the turn doesn't end") {
+    x.run([&, &may_end = x.may_end] {
+      queue_guest();
+      may_end.wait(false);
+      return true;
+    });
+  }
+  SUBCASE("after the node's stop") {
+    guests.close();
+    queue_guest();
+  }
+  CHECK(live_cluster::wait_until([&] { return x.quick == 1; }));
 }
 
 } // namespace caucus::testing
