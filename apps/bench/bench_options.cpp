@@ -220,7 +220,8 @@ std::string help_text() {
 
 usage: caucus-bench          --data DIR [--clients 1,64,256,1000] [--payload 256] [--seconds 10]
                              [--nodes 3] [--json] [--keep]
-       caucus-bench failover --data DIR [--rounds 20] [--nodes 3] [--groups N [--busy]] [--json] [--keep]
+       caucus-bench failover --data DIR [--rounds 20] [--nodes 3] [--groups N [--busy]]
+                             [--json] [--keep]
        caucus-bench wal      --data DIR [--seconds 20] [--rounds 41] [--json] [--keep]
        caucus-bench recovery --data DIR [--bytes 1073741824] [--rounds 7] [--json] [--keep]
        caucus-bench restart  --data DIR [--groups 10000] [--bytes 1073741824] [--payload 8192]

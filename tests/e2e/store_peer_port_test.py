@@ -44,6 +44,11 @@ class PeerPort(DropInTest):
         self.addCleanup(plain.socket.close)
         return frames.Encrypted(frames.Tunnel(plain, "") if is_tunneled else plain, self.context(name))
 
+    def takes_frames(self, member: Member, name: str) -> bool:
+        link = self.open_frames(member, name)
+        link.send(frames.hello(frames.ROLES["client"]))
+        return bool(frames.parse_reply(link.read(17))[0])
+
     def test_a_client_of_the_same_authority_gets_no_route(self) -> None:
         one, = self.plan(1, "https", "https")
         self.certify("web", names="DNS:web.example")
@@ -64,6 +69,7 @@ class PeerPort(DropInTest):
         self.certify("web", names="DNS:web.example")
         self.certify("local", names="IP:127.0.0.1", usage="clientAuth")
         self.launch_all()
+        one.server.wait_for("frames to be taken", lambda: self.takes_frames(one, "shop"))
         early = self.open_frames(one, "shop")
         early.send(frames.hello(frames.ROLES["client"]))
         is_accepted, _, cluster, _ = frames.parse_reply(early.read(17))
@@ -79,19 +85,12 @@ class PeerPort(DropInTest):
                 is_accepted, reason, _, rest = frames.parse_reply(link.read(17))
                 self.assertEqual((is_accepted, rest), (False, b""))
                 self.assertIn("known member", reason)
-        own = self.open_frames(one, "m1")
-        own.send(frames.hello(frames.ROLES["client"]))
-        self.assertTrue(frames.parse_reply(own.read(17))[0])
+        self.assertTrue(self.takes_frames(one, "m1"))
 
     def test_a_node_that_has_missed_the_start_of_authentication_admits_no_client(self) -> None:
-        *others, late = self.plan(4, "https", "https")
+        late, *others = self.plan(4, "https", "https")
         self.launch_all()
-
-        def takes_frames() -> bool:
-            link = self.open_frames(late, "shop")
-            link.send(frames.hello(frames.ROLES["client"]))
-            return bool(frames.parse_reply(link.read(17))[0])
-        late.server.wait_for("frames to be taken", takes_frames)
+        late.server.wait_for("frames to be taken", lambda: self.takes_frames(late, "shop"))
         late.server.stop()
         self.enable_users(others[0])
         for member in others:
@@ -99,9 +98,9 @@ class PeerPort(DropInTest):
         for member in others[0], late:  # Two of four have no leader, so the second stays behind.
             member.server.start()
             member.server.wait_for("the port", lambda: self.ask(member.peer_url, "/livez"))
-        self.assertFalse(takes_frames())
+        self.assertFalse(self.takes_frames(late, "shop"))
         self.await_page(late.peer_url, BACKUP, "doesn't have its users")
-        self.assertFalse(takes_frames())
+        self.assertFalse(self.takes_frames(late, "shop"))
 
     def test_without_tls_the_routes_need_root_and_the_node_warns(self) -> None:
         one, = self.plan(1)
@@ -200,9 +199,7 @@ class PeerPort(DropInTest):
             self.launch_all(flag)
             self.assertEqual(self.ask(one.peer_url, BACKUP, name="m2").status, 200)
             self.assertIn(flag[2:].split("=")[0], self.ask(one.peer_url, BACKUP).json()["message"])
-            link = self.open_frames(one, "root")
-            link.send(frames.hello(frames.ROLES["client"]))
-            self.assertFalse(frames.parse_reply(link.read(17))[0])
+            self.assertFalse(self.takes_frames(one, "root"))
             for member in self.members:
                 member.server.end()
 

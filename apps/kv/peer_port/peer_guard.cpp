@@ -50,7 +50,7 @@ peer_guard::peer_guard(const caucus::node_options& options,
     accepts_plain_frames_{options.tls_cert.empty() || options.tls_optional},
     roots_{options.data_directory},
     members_{options} {
-  if (!options.tls_cert.empty() && roots_.has_data() && !roots_.is_enabled())
+  if (!options.tls_cert.empty() && !roots_.is_enabled())
     checker_.submit([this] { ask_whether_enabled(); });
 }
 
