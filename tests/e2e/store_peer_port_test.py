@@ -102,6 +102,23 @@ class PeerPort(DropInTest):
         self.await_page(late.peer_url, BACKUP, "doesn't have its users")
         self.assertFalse(self.takes_frames(late, "shop"))
 
+    def test_a_crash_does_not_open_the_client_port_again(self) -> None:
+        one, _, _ = self.plan(3)
+        self.launch_all()
+        one.server.stop()
+        earlier = shutil.copytree(one.data, self.directory / "earlier")
+        one.server.start()
+        self.enable_users(one)
+        for member in self.members:
+            member.server.stop()
+        shutil.copy(one.data / "root-users.json", earlier)  # As if a crash had lost the last commit index.
+        shutil.rmtree(one.data)
+        earlier.rename(one.data)
+        one.server.start()
+        one.server.wait_for("the port", lambda: self.ask(one.client_url, "/version"))
+        answer = self.ask(one.client_url, "/v3/kv/range", {"key": b64("payroll"), "serializable": True})
+        self.assertIn(b"no leader", answer.body)
+
     def test_without_tls_the_routes_need_root_and_the_node_warns(self) -> None:
         one, = self.plan(1)
         admin = f"127.0.0.1:{free_ports(1)[0]}"

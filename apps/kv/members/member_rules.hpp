@@ -26,9 +26,9 @@ inline constexpr api_error unhealthy_cluster{14, "etcdserver: unhealthy cluster"
 inline constexpr api_error member_not_leader{9, "etcdserver: not leader"};
 inline constexpr api_error bad_leader_transferee{9, "etcdserver: bad leader transferee"};
 inline constexpr api_error peers_lack_tls{
-  9, "caucus-kv: a member with https would be cut off, because not all others answer with TLS: "
-     "first restart them with --peer-cert-file, --peer-key-file and --peer-trusted-ca-file beside "
-     "their http URLs"};
+  9, "caucus-kv: this member would be cut off, because another one doesn't answer with TLS: check "
+     "that all others run, and were started with valid --peer-cert-file, --peer-key-file and "
+     "--peer-trusted-ca-file"};
 inline constexpr api_error move_would_be_missed{
   9, "caucus-kv: another member is away, and might refuse the certificate of the new host: start "
      "or remove it first, or give all members --peer-cert-allowed-cn"};

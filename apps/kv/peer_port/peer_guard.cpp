@@ -49,15 +49,15 @@ peer_guard::peer_guard(const caucus::node_options& options,
   : client_tls_{std::move(client_tls)},
     accepts_plain_frames_{options.tls_cert.empty() || options.tls_optional},
     roots_{options.data_directory},
-    members_{options} {
-  if (!options.tls_cert.empty() && !roots_.is_enabled())
-    checker_.submit([this] { ask_whether_enabled(); });
-}
+    members_{options} {}
 
 void peer_guard::attach(const store_actor& store, std::shared_ptr<const cluster_view> cluster) {
+  update_members(*cluster);
   roots_.attach(store);
   next_question_ = std::chrono::steady_clock::now() + member_question_period;
   refresh(*cluster);
+  if (!has_read_current_ && !roots_.is_enabled())
+    checker_.submit([this] { ask_whether_enabled(); });
   refresher_.emplace(guard_period, [this, cluster = std::move(cluster)] { refresh(*cluster); });
 }
 
@@ -82,10 +82,8 @@ void peer_guard::refresh(const cluster_view& cluster) {
     warn("authentication is on, but the peer port takes connections without TLS: whoever reaches "
          "it can pose as a member, and read and change all keys. Give the peers certificates, or "
          "close that port with a firewall");
-  std::vector<std::string> addresses;
-  for (auto& member : cluster.members())
-    addresses.push_back(std::move(member.peer));
-  members_.update(addresses, known_members::clock::now());
+  update_members(cluster);
+  is_replica_behind_ = !has_read_current_ && roots_.is_replica_behind();
   if (has_read_current_)
     others_ = others_say::nothing_new;
   if (const auto now = std::chrono::steady_clock::now(); now >= next_question_) {
@@ -97,6 +95,17 @@ void peer_guard::refresh(const cluster_view& cluster) {
     if (!has_read_current_ && !roots_.is_enabled())
       ask_whether_enabled();
   }
+}
+
+void peer_guard::update_members(const cluster_view& cluster) {
+  std::vector<std::string> addresses;
+  for (auto& member : cluster.members())
+    addresses.push_back(std::move(member.peer));
+  members_.update(addresses, known_members::clock::now());
+}
+
+bool peer_guard::has_outdated_users() const {
+  return is_replica_behind_ || (others_ == others_say::enabled && !roots_.is_enabled());
 }
 
 void peer_guard::ask_whether_enabled() {

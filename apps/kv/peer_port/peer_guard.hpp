@@ -18,12 +18,14 @@ public:
   peer_guard(const caucus::node_options& options,
              std::shared_ptr<const port::tls_server> client_tls);
 
-  /// Call this once the node has opened the store.
+  /// Call this once the node has opened the store, and `cluster` has its members.
   void attach(const store_actor& store, std::shared_ptr<const cluster_view> cluster);
   /// Ends the writes to the data directory. Call this before the node stops.
   void stop_refreshing();
   /// Call this after the node has stopped, and before the actor system ends.
   void detach();
+  /// Whether the local replica is known to have missed a change of the users. Doesn't block.
+  [[nodiscard]] bool has_outdated_users() const;
 
   caucus::result<void> admit_frames(const caucus::tls::peer_certificate& shown) override;
   void admit_request(const caucus::http::exchange_ptr& exchange,
@@ -36,6 +38,7 @@ private:
   enum class others_say : uint8_t { unasked, nothing_new, enabled };
 
   void refresh(const cluster_view& cluster);
+  void update_members(const cluster_view& cluster);
   /// Asks the other members, unless one has said yes before. Blocks.
   void ask_whether_enabled();
   /// Returns the refusal, if there is one. Blocks.
@@ -49,6 +52,7 @@ private:
   root_cache roots_;
   known_members members_;
   std::atomic<bool> has_leader_{false};
+  std::atomic<bool> is_replica_behind_{false};
   std::atomic<bool> has_refused_frames_{false};
   std::atomic<others_say> others_{others_say::unasked};
   // Only `refresher_` uses these three.

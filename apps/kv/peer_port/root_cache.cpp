@@ -13,6 +13,11 @@ constexpr std::chrono::milliseconds replica_timeout{250};
 /// A query for the changes from this revision on returns only the users.
 constexpr int64_t no_revision = INT64_MAX;
 
+std::optional<changes_answer> read_users(const store_actor& store) {
+  return store ? await_answer<changes_answer>(store, replica_timeout, changes_atom_v, no_revision)
+               : std::nullopt;
+}
+
 } // namespace
 
 root_cache::root_cache(std::string directory)
@@ -35,10 +40,9 @@ void root_cache::read_local() {
   guard.unlock();
   if (!store)
     return;
-  const auto answer =
-    has_rules_3 ? await_answer<changes_answer>(store, replica_timeout, changes_atom_v, no_revision,
-                                               generation)
-                : await_answer<changes_answer>(store, replica_timeout, changes_atom_v, no_revision);
+  const auto answer = has_rules_3 ? await_answer<changes_answer>(
+                        store, replica_timeout, changes_atom_v, no_revision, generation)
+                                  : read_users(store);
   if (!answer)
     return;
   guard.lock();
@@ -53,9 +57,7 @@ bool root_cache::read_current() {
   const auto store = store_;
   const auto generation_before = known_.generation;
   guard.unlock();
-  const auto answer =
-    store ? await_answer<changes_answer>(store, replica_timeout, changes_atom_v, no_revision)
-          : std::nullopt;
+  const auto answer = read_users(store);
   if (!answer)
     return false;
   guard.lock();
@@ -65,6 +67,17 @@ bool root_cache::read_current() {
   if (known_.generation == generation_before || answer->access.generation() > known_.generation)
     known_ = root_users::of(answer->access);
   return true;
+}
+
+bool root_cache::is_replica_behind() const {
+  std::unique_lock guard{mutex_};
+  const auto store = local_store_;
+  if (!known_.is_enabled)
+    return false;
+  const auto generation = known_.generation;
+  guard.unlock();
+  const auto answer = read_users(store);
+  return !answer || !answer->access.is_enabled || answer->access.generation() < generation;
 }
 
 void root_cache::save() {

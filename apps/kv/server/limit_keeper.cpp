@@ -73,7 +73,7 @@ std::string limit_keeper::describe_difference(const store_about& about) const {
                      + std::to_string(about.limits.bytes_max) + " is in force: ";
   const std::string advice = "the leader's flags count, so give all members the same";
   if (applicable_to(about) != limits_)
-    return quota + "the data would nearly fill it, or more. Raise it on all members";
+    return quota + "the data would nearly fill it, or more. Delete keys, or raise it everywhere";
   if (about.limits.bytes_max != limits_.bytes_max)
     return quota + advice;
   if (about.limits != limits_ || has_other_retention(about))

@@ -2,6 +2,7 @@
 
 #include "apps/kv/etcd_snapshot/import.hpp"
 #include "apps/kv/fail.hpp"
+#include "apps/kv/members/await_answer.hpp"
 #include "apps/kv/members/bootstrap.hpp"
 #include "apps/kv/members/cluster_tracker.hpp"
 #include "apps/kv/members/member_service.hpp"
@@ -117,6 +118,9 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
                                                    * options.node.election_ticks};
   const auto tracker = std::make_shared<cluster_tracker>(
     cluster_id_for(options.node.cluster), options.node.id.value(), 2 * election_timeout);
+  if (const auto members = await_answer<caucus::group_members>(group, std::chrono::seconds{10},
+                                                               caucus::members_request{}))
+    tracker->update(*members);
   const auto follower = follow_group(system, group, tracker);
   prepared.guard->attach(store, tracker);
   const caf::actor watches =
@@ -132,7 +136,8 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
   const auto gate = std::make_shared<client_gate>();
   const caf::actor opener = system.spawn<store_opener>(
     store_opener::dependencies{node, store, tracker, gate, watches, election_timeout,
-                               std::chrono::milliseconds{options.node.proposal_timeout_ms}});
+                               std::chrono::milliseconds{options.node.proposal_timeout_ms},
+                               [guard = prepared.guard] { return guard->has_outdated_users(); }});
   const auto metrics = std::make_shared<metrics_page>(backend, system, node, group);
   const client_router router{backend, std::make_shared<const snapshot_api>(system, group), gate,
                              metrics, [metrics] { return metrics->security_file_problems(); }};

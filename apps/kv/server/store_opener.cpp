@@ -97,13 +97,15 @@ void store_opener::on_linearizable_read(const store_about& about) {
     open(about);
 }
 
-/// Without a leader, a node that has had the store's state before serves what it has.
+/// Without a leader, a node that has had the store's state before serves what it has, unless that
+/// would bring old permissions back.
 void store_opener::on_local_read(const store_about& about) {
   const bool has_state = about.revision > 1 || about.addresses.contains(deps_->node.id().value());
   const auto origin = deps_->node.origin();
   const bool awaits_revision_skip =
     origin.is_restored && about.identity.founding != origin.founding;
-  if (has_state && !awaits_revision_skip && deps_->tracker->is_member())
+  if (has_state && !awaits_revision_skip && deps_->tracker->is_member()
+      && (has_opened_ || !deps_->has_outdated_users()))
     open(about);
   else
     deps_->gate->refuse_waiting(client_gate::clock::now(),

@@ -22,6 +22,7 @@ public:
     caf::actor watches; ///< The `watch_hub`.
     std::chrono::milliseconds election_timeout;
     std::chrono::milliseconds request_timeout;
+    std::function<bool()> has_outdated_users; ///< See `peer_guard`.
   };
 
   /// The reason that `/readyz` gives until the gate is opened.
