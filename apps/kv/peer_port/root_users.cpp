@@ -37,7 +37,7 @@ root_users root_users::read(const std::string& directory) {
     return unusable(text.reason().what);
   try {
     const auto file = json::parse(text->text());
-    if (file.at("format") != root_users_format)
+    if (file.at("format").get<int>() != root_users_format)
       return unusable("a newer release has written it");
     return {true, file.at("generation").get<uint64_t>(),
             file.at("password_hashes").get<std::map<std::string, std::string>>()};
