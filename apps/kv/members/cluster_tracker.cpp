@@ -1,4 +1,5 @@
 #include "apps/kv/members/cluster_tracker.hpp"
+#include "apps/kv/members/await_answer.hpp"
 
 #include <caf/send.hpp>
 
@@ -73,6 +74,10 @@ void cluster_tracker::take_members(const caucus::group_members& membership) {
 
 caucus::group_listener follow_group(caf::actor_system& system, const caucus::group_actor& group,
                                     std::shared_ptr<cluster_tracker> tracker) {
+  // The peer port's guard needs the members from the start.
+  if (const auto members = await_answer<caucus::group_members>(group, std::chrono::seconds{10},
+                                                               caucus::members_request{}))
+    tracker->update(*members);
   const auto follow =
     [](caucus::group_listener::pointer self, const caucus::group_actor& followed_group,
        const std::shared_ptr<cluster_tracker>& target) -> caucus::group_listener::behavior_type {

@@ -2,7 +2,6 @@
 
 #include "apps/kv/etcd_snapshot/import.hpp"
 #include "apps/kv/fail.hpp"
-#include "apps/kv/members/await_answer.hpp"
 #include "apps/kv/members/bootstrap.hpp"
 #include "apps/kv/members/cluster_tracker.hpp"
 #include "apps/kv/members/member_service.hpp"
@@ -118,9 +117,6 @@ std::string serve_clients(caf::actor_system& system, caucus::node& node, const s
                                                    * options.node.election_ticks};
   const auto tracker = std::make_shared<cluster_tracker>(
     cluster_id_for(options.node.cluster), options.node.id.value(), 2 * election_timeout);
-  if (const auto members = await_answer<caucus::group_members>(group, std::chrono::seconds{10},
-                                                               caucus::members_request{}))
-    tracker->update(*members);
   const auto follower = follow_group(system, group, tracker);
   prepared.guard->attach(store, tracker);
   const caf::actor watches =
