@@ -35,6 +35,10 @@ public:
                                                   uint64_t position) const = 0;
   [[nodiscard]] virtual bool is_self_persisting() const noexcept = 0;
   virtual void set_guard(call_guard* guard) noexcept = 0;
+  /// Whether the machine has lately waited for the disk, so that `read_ahead` is worth its cost.
+  [[nodiscard]] virtual bool is_disk_bound() const noexcept { return false; }
+  /// Begins to load the state that a command or query will need. Changes no result.
+  virtual void read_ahead(std::string_view /*request*/) const {}
 };
 
 } // namespace caucus

@@ -76,6 +76,12 @@ apply_result shard_machine::apply_request(std::string_view command) {
   return execute_request(call);
 }
 
+void shard_machine::read_ahead(std::string_view request) const {
+  const auto keyed = split_keyed(request);
+  if (const auto named = split_named(keyed ? keyed->request : request))
+    messages_->table().read_ahead(key_of_actor(named->first));
+}
+
 void shard_machine::reset_new_fields(const type_versions& limits, bool is_first) {
   // Later each state is stored within the limits. Only this program has written newer ones.
   if (!is_first || written_format_ != format_)

@@ -19,6 +19,10 @@ public:
   [[nodiscard]] std::string describe() const override;
   [[nodiscard]] std::unique_ptr<snapshot_view> take_view() const override;
   result<void> restore(snapshot_source& from) override;
+  [[nodiscard]] bool is_disk_bound() const noexcept override {
+    return messages_->table().is_disk_bound();
+  }
+  void read_ahead(std::string_view request) const override;
 
 private:
   apply_result apply_request(std::string_view command) override;

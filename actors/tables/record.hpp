@@ -50,7 +50,7 @@ inline void append_record(std::string& to, const record& x) {
 }
 
 /// Removes the first record from the bytes. Nothing: they don't begin with a whole one.
-inline std::optional<record> take_record(std::string_view& from) {
+[[gnu::always_inline]] inline std::optional<record> take_record(std::string_view& from) {
   const auto key_bytes = take_length(from);
   const auto tagged_bytes = take_length(from);
   if (!key_bytes || !tagged_bytes)

@@ -2,8 +2,8 @@
 
 #include "actors/workers/worker.hpp"
 
+#include <chrono>
 #include <cstring>
-#include <deque>
 
 namespace caucus::tables {
 
@@ -13,9 +13,11 @@ namespace {
 constexpr uint64_t change_overhead_bytes = 128;
 /// Each run is so many times larger than all newer ones together, which keeps their number small.
 constexpr uint64_t run_growth = 3;
-/// A snapshot has its records in chunks. Each but the last ends with the record that reaches this.
-constexpr size_t table_chunk_bytes = size_t{64} << 10;
-constexpr size_t read_bytes_max = size_t{8} << 20;
+/// With so many runs, a table no longer leaves its merges to the background. Each has an open file.
+constexpr size_t table_runs_max = 7;
+/// A read from the page cache takes a few microseconds.
+constexpr std::chrono::microseconds slow_read_time{40};
+constexpr uint32_t quick_reads_after_slow = 64;
 /// So much may a table keep before it takes a share of the memory budget.
 constexpr uint64_t small_table_bytes = 4096;
 
@@ -23,88 +25,7 @@ uint64_t memory_of(std::string_view key, const record_table::value& x) {
   return change_overhead_bytes + key.size() + (x ? x->size() : 0);
 }
 
-result<void> write_chunk(snapshot_sink& into, std::string& records) {
-  const auto size = static_cast<uint32_t>(records.size());
-  auto written = into.write(std::as_bytes(std::span{&size, 1}));
-  if (written && size != 0)
-    written = into.write(std::as_bytes(std::span{records}));
-  records.clear();
-  return written;
-}
-
-/// Leaves `records` empty behind the last chunk.
-result<void> read_chunk(snapshot_source& from, std::string& records) {
-  uint32_t size = 0;
-  if (auto done = read_exactly(from, std::as_writable_bytes(std::span{&size, 1})); !done)
-    return done;
-  for (records.clear(); records.size() < size;) { // In pieces, because the size may be damaged.
-    const auto before = records.size();
-    records.resize(std::min<size_t>(size, before + read_bytes_max));
-    if (auto done = read_exactly(from, std::as_writable_bytes(std::span{records}).subspan(before));
-        !done)
-      return done;
-  }
-  return {};
-}
-
 } // namespace
-
-void table_content::merge(std::string_view from, size_t first_run,
-                          const std::function<bool(const record&)>& visit) const {
-  std::deque<sorted_run::cursor> cursors; // The newest first.
-  for (auto i = runs.size(); i > first_run; --i)
-    cursors.emplace_back(*runs[i - 1], from);
-  std::vector<record> sorted;
-  if (from < first_ordered_key)
-    for (const auto& [key, value] : changes)
-      if (key >= from)
-        sorted.push_back({key, value});
-  std::ranges::sort(sorted, {}, &record::key);
-  auto ordered = ordered_changes.lower_bound(from); // These follow all of `sorted`.
-  for (auto change = sorted.begin();;) {
-    std::optional<record> next;
-    sorted_run::cursor* source = nullptr;
-    if (change != sorted.end())
-      next = *change;
-    else if (ordered != ordered_changes.end())
-      next = record{ordered->first, ordered->second};
-    for (auto& x : cursors) {
-      if (next && x.current() && x.current()->key == next->key)
-        x.advance(); // A newer record hides this one.
-      if (x.current() && (!next || x.current()->key < next->key)) {
-        next = x.current();
-        source = &x;
-      }
-    }
-    if (!next || !visit(*next))
-      return;
-    if (source != nullptr)
-      source->advance();
-    else if (change != sorted.end())
-      ++change;
-    else
-      ++ordered;
-  }
-}
-
-result<void> table_content::write(snapshot_sink& into) const {
-  std::string records;
-  result<void> written;
-  try {
-    merge("", 0, [&](const record& x) {
-      if (x.value)
-        append_record(records, x);
-      if (records.size() >= table_chunk_bytes)
-        written = write_chunk(into, records);
-      return written.ok();
-    });
-  } catch (const disk_failure& why) {
-    return error{errc::io_failed, why.what()};
-  }
-  if (written && !records.empty())
-    written = write_chunk(into, records);
-  return written ? write_chunk(into, records) : written;
-}
 
 record_table::record_table(std::shared_ptr<scratch_space> space, bool may_stay_small)
   : space_{std::move(space)} {
@@ -122,26 +43,46 @@ record_table::~record_table() {
     space_->remove_table();
 }
 
+const record_table::value* record_table::find_change(std::string_view key) const {
+  const auto find_among = [key](const auto& changes) {
+    const auto change = changes.find(key);
+    return change != changes.end() ? &change->second : nullptr;
+  };
+  return is_ordered(key) ? find_among(content_.ordered_changes) : find_among(content_.changes);
+}
+
 record_table::value record_table::find(std::string_view key) const {
-  if (is_ordered(key)) {
-    if (const auto change = content_.ordered_changes.find(key);
-        change != content_.ordered_changes.end())
-      return change->second;
-  } else if (const auto change = content_.changes.find(key); change != content_.changes.end()) {
-    return change->second;
-  }
+  if (quick_reads_needed_ > 0)
+    --quick_reads_needed_;
+  if (const auto* change = find_change(key))
+    return *change;
   const auto checksum = checksum_of(key);
   for (auto i = content_.runs.size(); i > 0; --i)
     if (const auto& run = *content_.runs[i - 1]; run.may_contain(key, checksum))
-      if (const auto found = run.find(key, buffer_))
+      if (const auto found = find_in(run, key))
         return found->value ? value{*found->value} : std::nullopt;
   return std::nullopt;
 }
 
-bool record_table::may_be_in_runs(std::string_view key) const {
-  return std::any_of(
-    content_.runs.begin(), content_.runs.end(),
+std::optional<record> record_table::find_in(const sorted_run& run, std::string_view key) const {
+  const auto began = std::chrono::steady_clock::now();
+  auto found = run.find(key, buffer_);
+  if (std::chrono::steady_clock::now() - began >= slow_read_time)
+    quick_reads_needed_ = quick_reads_after_slow;
+
+  return found;
+}
+
+void record_table::read_ahead(std::string_view key) const {
+  if (const auto* run = find_change(key) == nullptr ? newest_run_for(key) : nullptr)
+    run->read_ahead(key);
+}
+
+const sorted_run* record_table::newest_run_for(std::string_view key) const {
+  const auto run = std::find_if(
+    content_.runs.rbegin(), content_.runs.rend(),
     [key, checksum = checksum_of(key)](auto& x) { return x->may_contain(key, checksum); });
+  return run != content_.runs.rend() ? run->get() : nullptr;
 }
 
 void record_table::replace(std::string_view key, const value& before, value after) {
@@ -153,6 +94,10 @@ void record_table::replace(std::string_view key, const value& before, value afte
     add_change(content_.ordered_changes, key, std::move(after));
   else
     add_change(content_.changes, key, std::move(after));
+  if (merge_ && merge_->is_done())
+    finish_merge();
+  if (may_need_merge_ && !merge_)
+    begin_merge();
 }
 
 template <class Changes>
@@ -162,7 +107,7 @@ void record_table::add_change(Changes& changes, std::string_view key, value afte
     changes_bytes_ -= memory_of(key, change->second);
   else
     change = changes.emplace(key, std::nullopt).first;
-  if (!after && !may_be_in_runs(key)) {
+  if (!after && newest_run_for(key) == nullptr) {
     changes.erase(change);
     return;
   }
@@ -179,30 +124,60 @@ void record_table::add_change(Changes& changes, std::string_view key, value afte
 
 result<void> record_table::flush() {
   worker::step_aside();
-  auto& runs = content_.runs;
-  auto first = runs.size();
-  auto bytes =
-    changes_bytes_
-    - (content_.changes.size() + content_.ordered_changes.size()) * change_overhead_bytes;
-  while (first > 0 && runs[first - 1]->bytes() <= run_growth * bytes)
-    bytes += runs[--first]->bytes();
-  sorted_run::builder builder{space_.get()};
-  result<void> added;
-  content_.merge("", first, [&](const record& x) {
-    if (x.value || first != 0) // Otherwise there is nothing older to hide.
-      added = builder.add(x);
-    return added.ok();
-  });
-  auto run = added ? builder.finish() : added.reason();
+  const auto& runs = content_.runs;
+  if (merge_ && runs.size() >= table_runs_max)
+    finish_merge();
+  const bool may_leave_merge = space_->has_merge_threads() && runs.size() < table_runs_max;
+  const auto changes = content_.changes.size() + content_.ordered_changes.size();
+  const auto first = first_to_merge(changes_bytes_ - changes * change_overhead_bytes,
+                                    may_leave_merge ? space_->share_bytes() : UINT64_MAX);
+  auto run = content_.make_run(space_.get(), first);
   if (!run)
     return run.reason();
-  runs.resize(first);
-  if ((*run)->bytes() != 0)
-    runs.push_back(*std::move(run));
+  replace_runs(first, runs.size(), *std::move(run));
+  may_need_merge_ = may_leave_merge;
   content_.changes.clear();
   content_.ordered_changes.clear();
   changes_bytes_ = 0;
   return {};
+}
+
+size_t record_table::first_to_merge(uint64_t bytes, uint64_t bytes_max) const {
+  auto first = content_.runs.size();
+  uint64_t older_bytes = 0;
+  // A large run can follow small ones whose merge was postponed, so all runs are considered.
+  for (auto i = first; i > (merge_ ? merge_->end() : 0); --i) {
+    const auto next = content_.runs[i - 1]->bytes();
+    if (older_bytes + next > bytes_max)
+      break;
+    if (next <= run_growth * (bytes + older_bytes))
+      first = i - 1;
+    older_bytes += next;
+  }
+  return first;
+}
+
+void record_table::begin_merge() {
+  const auto& runs = content_.runs;
+  const auto first = first_to_merge(0);
+  if (first < runs.size())
+    merge_ = background_merge::try_begin(*space_, runs, first);
+  may_need_merge_ = first < runs.size() && !merge_;
+}
+
+void record_table::finish_merge() {
+  worker::step_aside(); // Closing large files takes time.
+  const auto merge = std::move(merge_);
+  if (auto run = merge->take()) // Otherwise the disk is full, and the next flush tries again.
+    replace_runs(merge->first(), merge->end(), *std::move(run));
+}
+
+void record_table::replace_runs(size_t first, size_t end, run_ptr merged) {
+  auto& runs = content_.runs;
+  const auto gap = runs.erase(runs.begin() + static_cast<ptrdiff_t>(first),
+                              runs.begin() + static_cast<ptrdiff_t>(end));
+  if (merged->bytes() != 0)
+    runs.insert(gap, std::move(merged));
 }
 
 void record_table::scan(
@@ -220,6 +195,7 @@ void record_table::scan_prefix(std::string_view prefix,
 }
 
 result<void> record_table::restore(snapshot_source& from, const record_visitor& visit) {
+  merge_.reset();
   content_ = {};
   size_ = digest_ = changes_bytes_ = unflushed_bytes_ = 0;
   sorted_run::builder builder{space_.get()};

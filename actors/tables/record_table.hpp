@@ -1,35 +1,9 @@
 #pragma once
 
-#include "actors/tables/sorted_run.hpp"
-#include "caucus/snapshot.hpp"
-
-#include <functional>
-#include <map>
-#include <unordered_map>
+#include "actors/tables/background_merge.hpp"
+#include "actors/tables/table_content.hpp"
 
 namespace caucus::tables {
-
-/// Lets a map of strings be searched with a view.
-struct key_hash : std::hash<std::string_view> {
-  using is_transparent = void;
-};
-
-/// What a table has at one moment. A copy shares the runs, and stays as it is.
-struct table_content {
-  /// The newest changes. No value: the key is erased. Not sorted, because a tree costs each command
-  /// a dozen cache misses, and only merges need the order.
-  std::unordered_map<std::string, std::optional<std::string>, key_hash, std::equal_to<>> changes;
-  /// The same for the keys from `first_ordered_key` on.
-  std::map<std::string, std::optional<std::string>, std::less<>> ordered_changes;
-  std::vector<run_ptr> runs; ///< The oldest and largest first.
-
-  /// Visits the newest record of each key that isn't below `from`, also if it says "erased", until
-  /// `visit` returns false. Runs before `first_run` are left out.
-  void merge(std::string_view from, size_t first_run,
-             const std::function<bool(const record&)>& visit) const;
-  /// Equal keys and values give equal bytes, wherever the records are.
-  result<void> write(snapshot_sink& into) const;
-};
 
 /// A sorted map of byte strings that may be larger than memory: a small log-structured merge tree.
 /// It is a part of a machine's state, so the group's log and snapshots make it durable (ADR 0038).
@@ -47,6 +21,10 @@ public:
   record_table& operator=(const record_table&) = delete;
 
   [[nodiscard]] value find(std::string_view key) const;
+  /// Whether `find` has lately had to wait for the disk. Only then is `read_ahead` worth its cost.
+  [[nodiscard]] bool is_disk_bound() const noexcept { return quick_reads_needed_ != 0; }
+  /// Begins to load a key that `find` will soon be asked for.
+  void read_ahead(std::string_view key) const;
   /// Sets or erases a key. `before` must be what `find` gives for it.
   void replace(std::string_view key, const value& before, value after);
   /// Visits the keys from `from` on, with their values, until `visit` returns false.
@@ -71,10 +49,21 @@ public:
 private:
   template <class Changes>
   void add_change(Changes& changes, std::string_view key, value after);
-  /// Moves the changes into a run, together with the runs that aren't much larger.
+  /// Null if the key has no change.
+  [[nodiscard]] const value* find_change(std::string_view key) const;
+  [[nodiscard]] std::optional<record> find_in(const sorted_run& run, std::string_view key) const;
+  /// Moves the changes into a run, together with the runs that aren't much larger. Leaves long
+  /// merges to the background.
   result<void> flush();
+  /// The first of the runs that should be merged with so many newer bytes. They have
+  /// at most `bytes_max` together.
+  [[nodiscard]] size_t first_to_merge(uint64_t bytes, uint64_t bytes_max = UINT64_MAX) const;
+  void begin_merge();
+  void finish_merge();
+  void replace_runs(size_t first, size_t end, run_ptr merged);
   void take_share();
-  [[nodiscard]] bool may_be_in_runs(std::string_view key) const;
+  /// The newest run that may have the key, or null.
+  [[nodiscard]] const sorted_run* newest_run_for(std::string_view key) const;
 
   std::shared_ptr<scratch_space> space_;
   bool has_share_ = false;
@@ -83,6 +72,9 @@ private:
   uint64_t digest_ = 0;
   uint64_t changes_bytes_ = 0;   ///< Of memory, about.
   uint64_t unflushed_bytes_ = 0; ///< `changes_bytes_` when a flush has last failed.
+  std::unique_ptr<background_merge> merge_;
+  bool may_need_merge_ = false;
+  mutable uint32_t quick_reads_needed_ = 0; ///< Until the table is no longer bound by the disk.
   mutable std::string buffer_;
 };
 

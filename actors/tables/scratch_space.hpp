@@ -16,8 +16,12 @@ inline constexpr std::string_view scratch_prefix = "scratch-";
 /// needed after a restart. Thread-safe.
 class scratch_space {
 public:
-  scratch_space(std::weak_ptr<persistence::directory> directory, uint64_t memory_bytes)
-    : directory_{std::move(directory)}, memory_bytes_{memory_bytes} {}
+  /// With 0 `merge_threads`, as in a simulation, tables merge their runs themselves.
+  scratch_space(std::weak_ptr<persistence::directory> directory, uint64_t memory_bytes,
+                uint64_t merge_threads = 0)
+    : directory_{std::move(directory)},
+      memory_bytes_{memory_bytes},
+      merge_threads_{merge_threads} {}
 
   void add_table() noexcept { ++tables_; }
   void remove_table() noexcept { --tables_; }
@@ -26,6 +30,14 @@ public:
   [[nodiscard]] uint64_t share_bytes() const noexcept {
     return memory_bytes_ / 2 / std::max<uint64_t>(tables_.load(std::memory_order_relaxed), 1);
   }
+
+  [[nodiscard]] bool has_merge_threads() const noexcept { return merge_threads_ != 0; }
+  /// False if as many merges are running as there may be threads.
+  [[nodiscard]] bool try_begin_merge() noexcept {
+    auto running = merges_.load(std::memory_order_relaxed);
+    return running < merge_threads_ && merges_.compare_exchange_strong(running, running + 1);
+  }
+  void end_merge() noexcept { --merges_; }
 
   /// An empty file, whose blocks are freed when it is closed.
   result<std::unique_ptr<persistence::file>> make_file() {
@@ -42,6 +54,8 @@ public:
 private:
   std::weak_ptr<persistence::directory> directory_; ///< Weak, so that a stop releases its lock.
   uint64_t memory_bytes_;
+  uint64_t merge_threads_;
+  std::atomic<uint64_t> merges_{0};
   std::atomic<uint64_t> tables_{0};
   std::atomic<uint64_t> files_{0};
 };

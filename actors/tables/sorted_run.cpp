@@ -61,6 +61,13 @@ std::optional<record> sorted_run::find(std::string_view key, std::string& buffer
   return std::nullopt;
 }
 
+void sorted_run::read_ahead(std::string_view key) const {
+  if (!file_)
+    return;
+  const auto number = block_of(key);
+  file_->begin_reading(offset_of(number), offset_of(number + 1) - offset_of(number));
+}
+
 result<void> sorted_run::builder::add(const record& x, std::string_view encoded) {
   if (!std::exchange(is_block_open_, true)) {
     run_.blocks_.push_back(

@@ -30,6 +30,8 @@ public:
   }
   /// The record points into `buffer`, or into the run.
   [[nodiscard]] std::optional<record> find(std::string_view key, std::string& buffer) const;
+  /// Asks the kernel to load what `find` will read.
+  void read_ahead(std::string_view key) const;
 
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
   [[nodiscard]] uint64_t file_bytes() const noexcept { return file_ ? bytes_ : 0; }

@@ -38,6 +38,8 @@ public:
   /// Gives back the blocks behind the first `bytes` of a file that was removed. Promises nothing:
   /// what is left goes when it is closed.
   virtual void shrink(uint64_t /*bytes*/) {}
+  /// Hints that the range will soon be read. Waits for nothing and promises nothing.
+  virtual void begin_reading(uint64_t /*offset*/, uint64_t /*bytes*/) {}
 };
 
 /// One flat directory: a node's data directory. Names are ours, never from outside.

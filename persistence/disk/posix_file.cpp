@@ -137,6 +137,11 @@ void posix_file::begin_writing(uint64_t offset, uint64_t bytes) {
                     SYNC_FILE_RANGE_WRITE);
 }
 
+void posix_file::begin_reading(uint64_t offset, uint64_t bytes) {
+  ::posix_fadvise(descriptor_, static_cast<off_t>(offset), static_cast<off_t>(bytes),
+                  POSIX_FADV_WILLNEED);
+}
+
 result<void> posix_file::await_writing(uint64_t offset, uint64_t bytes) {
   constexpr unsigned all =
     SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;

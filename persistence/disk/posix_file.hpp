@@ -21,6 +21,7 @@ public:
   void begin_writing(uint64_t offset, uint64_t bytes) override;
   result<void> await_writing(uint64_t offset, uint64_t bytes) override;
   void shrink(uint64_t bytes) override;
+  void begin_reading(uint64_t offset, uint64_t bytes) override;
 
 private:
   int descriptor_;

@@ -36,7 +36,9 @@ local_groups::local_groups(const node_parts& parts, node_threads& threads, store
 void local_groups::start(cluster::service* cluster) {
   cluster_ = cluster;
   machine_services_ = std::make_shared<const machine_services>(machine_services{
-    std::make_shared<scratch_space>(stored_.directory, parts_.node->options.actor_memory_bytes),
+    std::make_shared<scratch_space>(
+      stored_.directory, parts_.node->options.actor_memory_bytes,
+      parts_.node->environment->is_cooperative ? 0 : threads_.counts().machines),
     parts_.reports->actors, cluster != nullptr ? cluster->line_to_relay() : nullptr,
     parts_.node->environment->probe});
 }

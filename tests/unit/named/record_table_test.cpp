@@ -3,12 +3,13 @@
 #include "tests/support/memory_snapshot.hpp"
 
 #include <doctest/doctest.h>
+#include <thread>
 
 namespace caucus::tables {
 
 struct table_on_disk {
-  explicit table_on_disk(uint64_t memory_bytes = 4096)
-    : table{std::make_shared<scratch_space>(directory, memory_bytes)} {}
+  explicit table_on_disk(uint64_t memory_bytes = 4096, uint64_t merge_threads = 0)
+    : space{std::make_shared<scratch_space>(directory, memory_bytes, merge_threads)} {}
 
   void set(const std::string& key, const record_table::value& value) {
     table.replace(key, table.find(key), value);
@@ -25,7 +26,8 @@ struct table_on_disk {
 
   testing::memory_disk disk;
   std::shared_ptr<persistence::directory> directory = *disk.open();
-  record_table table;
+  std::shared_ptr<scratch_space> space;
+  record_table table{space};
 };
 
 std::vector<std::byte> bytes_of(const table_content& x) {
@@ -63,7 +65,7 @@ TEST_CASE("a table is a sorted map, whatever its memory") {
     CAPTURE(seed);
     rng random{seed};
     std::map<std::string, std::string> model;
-    table_on_disk small{4096 * seed};
+    table_on_disk small{4096 * seed, seed % 2};
     table_on_disk large{1 << 30};
     for (int step = 1; step <= 3000; ++step) {
       const auto key =
@@ -93,7 +95,7 @@ TEST_CASE("a table is a sorted map, whatever its memory") {
     }
     CHECK(small.table.file_bytes() > 0);
     CHECK(large.table.file_bytes() == 0);
-    CHECK(small.disk.names().empty());
+    CHECK(small.disk.names().size() <= seed % 2); // A merge may be creating its file.
   }
 }
 
@@ -103,6 +105,42 @@ TEST_CASE("a table keeps its memory and its number of runs small") {
   CHECK(x.table.file_bytes() > 2'000'000);
   CHECK(x.table.memory_bytes() < 150'000);
   CHECK(x.table.content().runs.size() <= 6);
+}
+
+TEST_CASE("a table merges its runs itself if no thread for that becomes free") {
+  table_on_disk x{4096, 1};
+  REQUIRE(x.space->try_begin_merge());
+  size_t most_runs = 0;
+  for (int i = 0; i < 2000; ++i) {
+    x.set(std::to_string(i), std::string(100, 'x'));
+    most_runs = std::max(most_runs, x.table.content().runs.size());
+  }
+  CHECK(most_runs == 7);
+}
+
+TEST_CASE(
+  "a merge in the background loses nothing on a full disk, and reports an unreadable file") {
+  using kind = enum testing::disk_call::kind;
+  table_on_disk x{4096, 1};
+  std::atomic<int> failures{0};
+  const auto fail_merges_at = [&](kind failing, errc code) {
+    x.disk.on_call([=, &failures, own = std::this_thread::get_id()](
+                     const testing::disk_call& call) -> std::optional<error> {
+      if (call.kind != failing || std::this_thread::get_id() == own)
+        return std::nullopt;
+      ++failures;
+      return error{code, "the disk fails"};
+    });
+  };
+  fail_merges_at(kind::write, errc::no_space);
+  x.fill(1000);
+  CHECK(failures > 0);
+  table_on_disk expected{1 << 30};
+  expected.fill(1000);
+  CHECK(bytes_of(x.table.content()) == bytes_of(expected.table.content()));
+  fail_merges_at(kind::read, errc::io_failed);
+  CHECK_THROWS_AS(x.fill(3000), disk_failure);
+  x.disk.on_call({});
 }
 
 TEST_CASE("a copy of a table's content stays as it was") {

@@ -137,4 +137,17 @@ TEST_CASE("a node lets into a log only commands that its program can read") {
           == (size == named.size()));
 }
 
+TEST_CASE("a shard reads ahead only for actors that are in files") {
+  lone_machine shard{only_shard, 4096};
+  for (int i = 0; i < 100; ++i)
+    REQUIRE(shard.command(std::to_string(i), note_atom_v, string(100, 'x')).ok());
+  const auto& machine = dynamic_cast<const traced_machine&>(*shard.machine);
+  machine.read_ahead("");
+  machine.read_ahead(shard.request("nobody", read_atom_v).view());
+  CHECK(shard.disk.read_hints() == 0);
+  machine.read_ahead(shard.request("1", read_atom_v).view());
+  machine.read_ahead(shard.keyed("key", 1000, "2", erase_atom_v).view());
+  CHECK(shard.disk.read_hints() == 2);
+}
+
 } // namespace notebooks
