@@ -87,7 +87,21 @@ result<round_result> run_round(cluster& nodes, persistent_writer& writer) {
   return round_result{*leader, *gap};
 }
 
-/// Kills node 1 of a new cluster, and times one write to each group through node 2.
+/// The node that leads the most groups.
+result<uint64_t> find_main_leader(cluster& nodes) {
+  std::pair<uint64_t, uint64_t> most; // The number of groups, and the node.
+  for (uint64_t node = 1; node <= nodes.size(); ++node) {
+    const auto led = nodes.demand(node, "led", "led", round_limit);
+    if (!led)
+      return led.reason();
+    most = std::max(most, {std::stoull(*led), node});
+  }
+  if (most.first == 0)
+    return error{errc::no_leader, "no node leads a group"};
+  return most.second;
+}
+
+/// Kills the main leader of a new cluster, and times one write to each group through another node.
 result<round_result> run_round_of_groups(const bench_options& options, const node_options& settings,
                                          const std::string& path) {
   std::error_code ignored; // The nodes report a missing directory.
@@ -97,25 +111,29 @@ result<round_result> run_round_of_groups(const bench_options& options, const nod
     return nodes.reason();
   if (auto started = nodes->start(); !started)
     return started.reason();
-  const auto order = [&](const std::string& what) {
-    return nodes->demand(2, what + ' ' + std::to_string(options.payload_bytes), "done",
+  const auto order = [&](uint64_t node, const std::string& what) {
+    return nodes->demand(node, what + ' ' + std::to_string(options.payload_bytes), "done",
                          round_limit);
   };
-  auto done = order("write 1");
-  if (done && options.is_busy)
-    done = order("load 1000000000");
+  auto done = order(1, "write 1");
+  const auto victim = done ? find_main_leader(*nodes) : done.reason();
+  if (!victim)
+    return victim.reason();
+  const auto survivor = *victim % nodes->size() + 1;
+  if (options.is_busy)
+    done = order(survivor, "load 1000000000");
   if (!done)
     return done.reason();
   std::this_thread::sleep_for(std::chrono::milliseconds{
     settings.tick_ms * (settings.quiesce_ticks + settings.election_ticks)});
   const auto killed_at = clock::now();
-  nodes->at(1).kill();
-  done = order("write 1");
+  nodes->at(*victim).kill();
+  done = order(survivor, "write 1");
   const std::chrono::duration<double, std::milli> gap = clock::now() - killed_at;
   nodes->kill_all();
   if (!done)
     return done.reason();
-  return round_result{.killed = 1, .ms = gap.count()};
+  return round_result{.killed = *victim, .ms = gap.count()};
 }
 
 } // namespace

@@ -18,7 +18,10 @@ public:
       first_failure_ = failure;
   }
   [[nodiscard]] uint64_t successes() const noexcept { return successes_; }
-  /// Call this once all clients have ended.
+  [[nodiscard]] uint64_t failures() const noexcept { return failures_; }
+
+  // Call these once all clients have ended.
+  [[nodiscard]] const std::string& first_failure() const noexcept { return first_failure_; }
   [[nodiscard]] result<void> check() const {
     if (failures_ == 0)
       return {};

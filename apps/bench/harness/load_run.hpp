@@ -1,5 +1,6 @@
 #pragma once
 
+#include "apps/bench/harness/answer_count.hpp"
 #include "apps/bench/harness/latency_histogram.hpp"
 
 #include <chrono>
@@ -24,18 +25,14 @@ public:
   void enter(phase next) noexcept { phase_.store(next, std::memory_order_release); }
 
   void count_reply(uint64_t ns) noexcept {
-    acknowledged_.fetch_add(1, std::memory_order_relaxed);
+    answers_.add({});
     if (now() != phase::measuring)
       return;
     measured_.fetch_add(1, std::memory_order_relaxed);
     latencies.add(ns);
   }
-  void count_error(const std::string& what) {
-    if (errors_.fetch_add(1, std::memory_order_relaxed) == 0) {
-      std::lock_guard guard{mutex_};
-      first_error_ = what;
-    }
-  }
+  void count_error(const std::string& what) { answers_.add(what); }
+
   void leave() {
     std::lock_guard guard{mutex_};
     if (--live_ == 0)
@@ -48,14 +45,12 @@ public:
   }
 
   /// Since the clients started, warm-up included.
-  [[nodiscard]] uint64_t acknowledged() const noexcept { return acknowledged_; }
+  [[nodiscard]] uint64_t acknowledged() const noexcept { return answers_.successes(); }
   /// Answered while measuring.
   [[nodiscard]] uint64_t measured() const noexcept { return measured_; }
-  [[nodiscard]] uint64_t errors() const noexcept { return errors_; }
-  [[nodiscard]] std::string first_error() const {
-    std::lock_guard guard{mutex_};
-    return first_error_;
-  }
+  [[nodiscard]] uint64_t errors() const noexcept { return answers_.failures(); }
+  /// Call this after `wait_for_clients`.
+  [[nodiscard]] std::string first_error() const { return answers_.first_failure(); }
 
   latency_histogram latencies;
 
@@ -65,13 +60,11 @@ private:
   const size_t payload_bytes_;
   const std::chrono::nanoseconds pace_;
   std::atomic<phase> phase_{phase::warm_up};
-  std::atomic<uint64_t> acknowledged_{0};
+  answer_count answers_;
   std::atomic<uint64_t> measured_{0};
-  std::atomic<uint64_t> errors_{0};
-  mutable std::mutex mutex_; ///< Guards what follows.
+  std::mutex mutex_; ///< Guards what follows.
   std::condition_variable all_left_;
   size_t live_;
-  std::string first_error_;
 };
 
 } // namespace caucus::bench

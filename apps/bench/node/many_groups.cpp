@@ -112,4 +112,14 @@ std::vector<caf::actor> many_groups::start_writers(caf::actor_system& system, ui
   return spawn_fillers(system, shared, handles_, count);
 }
 
+uint64_t many_groups::count_led(caf::actor_system& system) const {
+  uint64_t led = 0;
+  const caf::scoped_actor self{system};
+  for (const auto& group : handles_)
+    self->request(group, caf::infinite, members_request{})
+      .receive([&](const group_members& x) { led += x.is_leader ? 1 : 0; },
+               [](const caf::error&) {});
+  return led;
+}
+
 } // namespace caucus::bench

@@ -26,6 +26,8 @@ public:
                                         size_t payload_bytes);
   /// Blocks until every group's machine has applied at least `count` commands.
   void wait_until_applied(uint64_t count) const;
+  /// How many of the groups this node leads.
+  [[nodiscard]] uint64_t count_led(caf::actor_system& system) const;
 
 private:
   std::vector<std::atomic<uint64_t>> applied_; ///< By group, since this process began.

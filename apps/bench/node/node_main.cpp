@@ -143,6 +143,8 @@ void obey(caf::actor_system& system, many_groups& groups) {
       if (const caf::scoped_actor self{system}; verb == "write")
         self->wait_for(writers);
       say("done");
+    } else if (verb == "led") {
+      say("led " + std::to_string(groups.count_led(system)));
     } else if (verb == "applied") {
       groups.wait_until_applied(count);
       say("applied " + std::to_string(count));
