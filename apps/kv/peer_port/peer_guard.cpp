@@ -83,9 +83,10 @@ void peer_guard::refresh(const cluster_view& cluster) {
          "it can pose as a member, and read and change all keys. Give the peers certificates, or "
          "close that port with a firewall");
   update_members(cluster);
-  is_replica_behind_ = !has_read_current_ && roots_.is_replica_behind();
+  // A replica that has caught up never falls back.
+  is_replica_behind_ = is_replica_behind_ && !has_read_current_ && roots_.is_replica_behind();
   if (has_read_current_)
-    others_ = others_say::nothing_new;
+    others_ = others_say::no_conflict;
   if (const auto now = std::chrono::steady_clock::now(); now >= next_question_) {
     next_question_ = now + member_question_period;
     // The refused node may be a leader that has joined while this node was away.
@@ -115,7 +116,7 @@ void peer_guard::ask_whether_enabled() {
   if (members_.is_any_restricted())
     others_ = others_say::enabled;
   else
-    others_.compare_exchange_strong(expected, others_say::nothing_new);
+    others_.compare_exchange_strong(expected, others_say::no_conflict);
 }
 
 caucus::result<void> peer_guard::admit_frames(const caucus::tls::peer_certificate& shown) {
@@ -123,7 +124,7 @@ caucus::result<void> peer_guard::admit_frames(const caucus::tls::peer_certificat
     return {};
   if (!roots_.is_enabled())
     roots_.read_local();
-  if (!roots_.is_enabled() && roots_.has_data() && others_ == others_say::nothing_new)
+  if (!roots_.is_enabled() && roots_.has_data() && others_ == others_say::no_conflict)
     return {};
   has_refused_frames_ = true;
   if (!roots_.is_enabled() || roots_.is_opening())

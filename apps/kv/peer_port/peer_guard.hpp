@@ -35,7 +35,7 @@ public:
 
 private:
   /// What the other members say about authentication. A current read of the users supersedes it.
-  enum class others_say : uint8_t { unasked, nothing_new, enabled };
+  enum class others_say : uint8_t { unasked, no_conflict, enabled };
 
   void refresh(const cluster_view& cluster);
   void update_members(const cluster_view& cluster);
@@ -52,7 +52,7 @@ private:
   root_cache roots_;
   known_members members_;
   std::atomic<bool> has_leader_{false};
-  std::atomic<bool> is_replica_behind_{false};
+  std::atomic<bool> is_replica_behind_{true};
   std::atomic<bool> has_refused_frames_{false};
   std::atomic<others_say> others_{others_say::unasked};
   // Only `refresher_` uses these three.

@@ -21,8 +21,7 @@ public:
   /// Takes over the users from a linearizable read. Returns false if that has failed.
   bool read_current();
   /// Whether authentication is on, and the local replica lacks the newest known users. After a
-  /// crash,
-  /// a replica needs a leader to learn that its last entries were committed.
+  /// crash, a replica needs a leader to learn that its last entries were committed.
   [[nodiscard]] bool is_replica_behind() const;
   /// Writes the file if it is outdated. One thread at a time.
   void save();

@@ -2,6 +2,7 @@
 
 #include "apps/kv/etcd_snapshot/import.hpp"
 #include "apps/kv/fail.hpp"
+#include "apps/kv/members/await_answer.hpp"
 #include "apps/kv/members/bootstrap.hpp"
 #include "apps/kv/members/cluster_tracker.hpp"
 #include "apps/kv/members/member_service.hpp"
@@ -48,20 +49,15 @@ uint64_t cluster_id_for(const std::string& cluster) {
 
 /// Whether the data directory belongs to a cluster of one although the options list other members.
 /// The node would then acknowledge writes that its operator believes to be replicated.
-bool is_alone_by_mistake(caf::actor_system& system, const caucus::group_actor& group,
+bool is_alone_by_mistake(const caucus::group_actor& group,
                          const caucus::node_options& node_options) {
   if (node_options.members.size() == 1 || node_options.force_new_cluster || node_options.join
       || !node_options.join_at.empty())
     return false;
-  bool is_alone = false;
-  const caf::scoped_actor self{system};
-  self->request(group, caf::infinite, caucus::members_request{})
-    .receive(
-      [&](const caucus::group_members& current) {
-        is_alone = current.is_member && current.members.size() == 1;
-      },
-      [](const caf::error&) {}); // The node's health check reports the failure.
-  return is_alone;
+  // Without an answer, the node's health check reports the failure.
+  const auto current =
+    await_answer<caucus::group_members>(group, std::chrono::hours{1}, caucus::members_request{});
+  return current && current->is_member && current->members.size() == 1;
 }
 
 void stop_and_wait(caf::actor_system& system, const caf::actor& actor) {
@@ -192,7 +188,7 @@ int serve(caf::actor_system& system, store_options options, preparations& prepar
   options.node.members.emplace(options.node.id, node->address());
   const store_actor store = node->spawn_replicated(group_name, make_store());
   const auto group = node->group(group_name);
-  if (!group || (!prepared.member && is_alone_by_mistake(system, *group, options.node))) {
+  if (!group || (!prepared.member && is_alone_by_mistake(*group, options.node))) {
     node->stop();
     return fail(!group ? group.reason().what
                        : options.node.data_directory
