@@ -52,8 +52,9 @@ service::service(const setup& how)
     how.on_spawn(actors_.emplace_back(caf::actor_cast<caf::actor>(who)));
     return who;
   };
-  context_.rpc = spawn(std::type_identity<rpc_endpoint>{}, how.group_worker);
-  context_.router = spawn(std::type_identity<request_router>{}, how.group_worker);
+  context_.rpc = spawn(std::type_identity<rpc_endpoint>{}, how.group_workers.front());
+  for (auto* home : how.group_workers)
+    context_.routers.all.emplace_back(spawn(std::type_identity<request_router>{}, home));
   context_.catalog = spawn(std::type_identity<catalog_replica>{}, how.own_thread);
   context_.discovery = spawn(std::type_identity<catalog_discovery>{}, how.own_thread);
   context_.client = spawn(std::type_identity<catalog_client>{}, how.own_thread);
@@ -63,7 +64,8 @@ service::service(const setup& how)
   context_.controller = spawn(std::type_identity<placement_controller>{}, how.own_thread);
   context_.recovery = spawn(std::type_identity<recovery_coordinator>{}, how.own_thread);
   context_.kinds = spawn(std::type_identity<kind_founder>{}, how.own_thread);
-  context_.relay = spawn(std::type_identity<message_relay>{}, how.group_worker);
+  for (auto* home : how.group_workers)
+    context_.relays.all.emplace_back(spawn(std::type_identity<message_relay>{}, home));
   context_.balance = spawn(std::type_identity<balancer>{}, how.own_thread);
   context_.upgrade = spawn(std::type_identity<upgrade_coordinator>{}, how.own_thread);
   context_.health = spawn(std::type_identity<health_monitor>{}, how.health_thread);
@@ -360,7 +362,7 @@ caf::strong_actor_ptr service::make_handle(const std::string& name, uint64_t inc
 
 handle_factory service::handles() const {
   return {&system_,
-          context_.router,
+          context_.routers,
           is_stopped_,
           std::chrono::milliseconds{context_.node.options.proposal_timeout_ms},
           context_.node.environment->boot_clock_ns,
@@ -384,8 +386,11 @@ std::shared_ptr<kind_client> service::reach_kind(const std::string& kind,
 }
 
 std::function<void(const actor_board::gauge_ptr&)> service::line_to_relay() const {
-  return [relay = caf::actor_cast<caf::weak_actor_ptr>(context_.relay)](const auto& sender) {
-    if (const auto to = caf::actor_cast<relay_actor>(relay))
+  per_worker<caf::weak_actor_ptr> relays;
+  for (const auto& relay : context_.relays.all)
+    relays.all.push_back(caf::actor_cast<caf::weak_actor_ptr>(relay));
+  return [relays](const auto& sender) {
+    if (const auto to = caf::actor_cast<relay_actor>(relays.of(sender->group)))
       caf::anon_send(to, messages_waiting{sender});
   };
 }

@@ -19,9 +19,9 @@ class service final : public replica_observer {
 public:
   struct setup {
     caf::actor_system& system;
-    cluster_context context;            ///< Without the handles of the actors.
-    spelling::run_queue* own_thread;    ///< For the actors that may block.
-    spelling::run_queue* group_worker;  ///< For those on the path of commands.
+    cluster_context context;                         ///< Without the handles of the actors.
+    spelling::run_queue* own_thread;                 ///< For the actors that may block.
+    std::vector<spelling::run_queue*> group_workers; ///< For those on the path of commands.
     spelling::run_queue* health_thread; ///< For those that have to answer while others block.
     spelling::run_queue* comparer_thread = nullptr; ///< It waits for the disk.
     std::function<void(const caf::actor&)> on_spawn;

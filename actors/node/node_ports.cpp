@@ -8,7 +8,6 @@
 #include "actors/node/access/access_gate.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/startup/waiting_node.hpp"
-#include "actors/node/thread_counts.hpp"
 
 namespace caucus {
 
@@ -96,7 +95,7 @@ result<cluster::entry_answer> node_ports::wait_for_id() {
 }
 
 transport::visitors node_ports::serve(std::shared_ptr<cluster::service> cluster,
-                                      control_handle control) {
+                                      control_handle control, uint64_t http_threads) {
   cluster_ = std::move(cluster);
   if (cluster_) {
     view_.catalog = &cluster_->copy();
@@ -117,9 +116,7 @@ transport::visitors node_ports::serve(std::shared_ptr<cluster::service> cluster,
             },
           .on_http = access_->guard([this](const http::exchange_ptr& x) { pages_.serve(x); }),
           .format_http_refusal = access_->refusal_formatter(),
-          .http_threads = {
-            count_threads(parts_.node->options, parts_.node->environment->is_cooperative).http,
-            std::string{gateway::actors_root}}};
+          .http_threads = {http_threads, std::string{gateway::actors_root}}};
 }
 
 result<caf::strong_actor_ptr> node_ports::find_for_client(const std::string& name) const {

@@ -24,7 +24,8 @@ public:
   /// Blocks while a process without an id answers on the ports; see `waiting_node`.
   result<cluster::entry_answer> wait_for_id();
   /// Sets up all routes. `cluster` is null below feature level 3.
-  transport::visitors serve(std::shared_ptr<cluster::service> cluster, control_handle control);
+  transport::visitors serve(std::shared_ptr<cluster::service> cluster, control_handle control,
+                            uint64_t http_threads);
   /// Until this is called, the admin port says that the node is starting.
   void note_started() noexcept { has_started_ = true; }
   [[nodiscard]] bool has_started() const noexcept { return has_started_; }

@@ -93,7 +93,7 @@ result<void> node_runtime::start_actors() {
   parts_.peers->links->expect_certificate_for(options.id, parts_.peers->own_address().host);
   if (cluster_)
     cluster_->report_stored(stored_.managed);
-  parts_.peers->links->serve(ports_.serve(cluster_, control_));
+  parts_.peers->links->serve(ports_.serve(cluster_, control_, threads_.counts().http));
   if (auto started = parts_.peers->links->start(self, inbound_); !started)
     return started.reason();
   if (!health().healthy) // It has failed meanwhile.
@@ -229,7 +229,7 @@ void node_runtime::spawn_cluster() {
                 groups_, [this] { return ports_.pages().is_ready(); }, *stored_.directory,
                 stored_.recovery.boot},
     .own_thread = threads_.start_thread("caucus.cluster"),
-    .group_worker = threads_.consensus_home(0),
+    .group_workers = threads_.consensus_homes(),
     .health_thread = threads_.start_thread("caucus.health"),
     .comparer_thread = threads_.start_thread("caucus.compare"),
     .on_spawn = on_spawn,

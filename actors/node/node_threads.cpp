@@ -41,6 +41,13 @@ spelling::run_queue* node_threads::consensus_home(uint64_t shard) const {
   return group_workers_.empty() ? nullptr : group_workers_[shard % group_workers_.size()]->home();
 }
 
+std::vector<spelling::run_queue*> node_threads::consensus_homes() const {
+  std::vector<spelling::run_queue*> homes;
+  for (uint64_t i = 0; i < counts_.consensus; ++i)
+    homes.push_back(consensus_home(i));
+  return homes;
+}
+
 spelling::run_queue* node_threads::machine_home(bool is_own) {
   if (machine_workers_.empty())
     return nullptr;

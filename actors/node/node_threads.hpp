@@ -22,6 +22,7 @@ public:
   void stop();
 
   [[nodiscard]] spelling::run_queue* consensus_home(uint64_t shard) const;
+  [[nodiscard]] std::vector<spelling::run_queue*> consensus_homes() const;
   /// One for each group worker.
   [[nodiscard]] const auto& guest_homes() const noexcept { return guest_homes_; }
   /// The next of the workers that machines share, or one of this machine alone.

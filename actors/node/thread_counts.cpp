@@ -42,10 +42,12 @@ std::optional<uint64_t> cpu_quota_of(const std::filesystem::path& mount,
 thread_counts count_threads(const node_options& options, bool is_simulated) {
   const uint64_t cores = options.cores != 0 || is_simulated ? options.cores : usable_cores();
   // With these shares, all threads are about equally busy. More would only make batches smaller.
-  const auto eighth = std::clamp<uint64_t>(cores / 8, 1, 8);
-  return {.consensus = options.workers != 0 ? options.workers : eighth,
-          .machines = eighth,
-          .http = std::clamp<uint64_t>(cores / 4, 1, 16)};
+  const auto one_for = [cores](uint64_t each) {
+    return std::clamp<uint64_t>(cores, each, 64) / each;
+  };
+  return {.consensus = options.workers != 0 ? options.workers : one_for(5),
+          .machines = one_for(8),
+          .http = one_for(4)};
 }
 
 } // namespace caucus

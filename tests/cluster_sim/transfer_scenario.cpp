@@ -21,6 +21,7 @@ program purse_program(uint64_t accounts) {
     x.snapshot_entries = 60 + accounts / 100;
     x.snapshot_interval_ms = 1000;
     x.compare_entries = 50;
+    x.workers = 1 + key % 3; // Each has a router and a relay.
     x.spare_segments = 0;
     x.segment_bytes = 256 << 10;
     x.proposal_timeout_ms = 4000;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/common/interfaces.hpp"
+#include "actors/cluster/common/per_worker.hpp"
 #include "actors/cluster/records/catalog_copy.hpp"
 #include "actors/workers/guest_queue.hpp"
 
@@ -13,7 +14,7 @@ namespace caucus::cluster {
 /// Makes handles of groups, wherever their replicas are. It may outlive the node, and so may they.
 struct handle_factory {
   caf::actor_system* system = nullptr;
-  router_actor router;
+  per_worker<router_actor> routers;
   std::shared_ptr<const std::atomic<bool>> is_stopped;
   std::chrono::milliseconds timeout{};
   std::function<int64_t()> boot_clock_ns;

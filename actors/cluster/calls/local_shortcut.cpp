@@ -119,8 +119,8 @@ bool local_shortcut::expire(int64_t now_ns) {
   return true;
 }
 
-void local_shortcut::stop() {
-  fail_all(failure::refusal, refusal(errc::node_stopped, "the node has stopped"));
+void local_shortcut::stop(const std::string& reason) {
+  fail_all(failure::refusal, refusal(errc::node_stopped, reason));
 }
 
 void local_shortcut::fail_all(failure cause, const outcome& result) {

@@ -50,8 +50,8 @@ public:
   /// Fails all requests if the oldest is overdue. False: the shortcut has been idle for a while,
   /// and will send `shortcut_used` before it needs this call again.
   bool expire(int64_t now_ns);
-  /// Fails all requests.
-  void stop();
+  /// Ends all requests with an unknown outcome.
+  void stop(const std::string& reason);
 
 private:
   struct pending_request {

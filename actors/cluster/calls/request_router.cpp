@@ -76,7 +76,7 @@ void request_router::on_exit() {
   held_.clear();
   failures_.clear();
   for (const auto& shortcut : std::exchange(used_shortcuts_, {}))
-    local_shortcut::of(shortcut).stop();
+    local_shortcut::of(shortcut).stop("the node has stopped");
 }
 
 void request_router::forward(routed_request x, callback<call_answer> on_done) {
@@ -112,7 +112,7 @@ void request_router::forward(routed_request x, callback<call_answer> on_done) {
         for (auto& one : *all)
           kept->has_seen_recovery |= hide_recovered(kept->epoch, one);
       if (kept->has_seen_recovery && kept->shortcut)
-        local_shortcut::of(kept->shortcut).stop();
+        local_shortcut::of(kept->shortcut).stop("the group was recovered meanwhile");
       on_answer(*kept, group, to, std::move(answer), on_done);
     });
 }
@@ -158,7 +158,7 @@ void request_router::on_answer(route& by, const catalog_copy::group_ptr& group, 
   }
   by.replica.on_failure(from);
   if (from == context_.self() && !answer && answer.reason().code == errc::invalid_proposal)
-    by.return_ns = INT64_MAX; // This node's program doesn't know the route's messages.
+    by.replica.postpone_return(INT64_MAX); // This program lacks the route's messages.
   failures_.emplace_back(on_done, std::move(answer));
   arm();
 }
@@ -169,11 +169,11 @@ void request_router::note_timeout(route& by, uint64_t of) {
   by.timeout_ns = std::min(
     2 * by.timeout_ns, static_cast<int64_t>(context_.node.options.proposal_timeout_ms) * 1'000'000);
   if (of == context_.self())
-    by.return_ns = std::max(by.return_ns, now_ns() + context_.timeouts_ns(timeouts_until_return));
+    by.replica.postpone_return(now_ns() + context_.timeouts_ns(timeouts_until_return));
 }
 
 void request_router::open_shortcut(route& by, const catalog_copy::group_ptr& group) {
-  by.return_index = 0;
+
   if (by.has_seen_recovery || group->history.phase != group_phase::running)
     return;
   const auto replica = context_.host.find_replica(by.name, group->generation).typed;
@@ -193,15 +193,13 @@ void request_router::note_shortcut_failure(route& by) {
 }
 
 void request_router::consider_return(route& by, uint64_t answered_index) {
-  const auto now = now_ns();
-  if (now < by.return_ns)
-    return;
-  by.return_ns = now + context_.timeouts_ns(1) / 2;
-  const auto due = std::exchange(by.return_index, answered_index);
-  const auto own = context_.reports.board.find(by.name);
-  if (due != 0 && own && own->applied >= due && !own->has_failed && !own->lacks_state
-      && is_alive(context_.peers, own->leader) && context_.storage.room.is_there())
-    by.replica = {};
+  by.replica.consider_return(answered_index, now_ns(), context_.timeouts_ns(1) / 2, [&] {
+    const auto own = context_.reports.board.find(by.name);
+    const bool can_serve = own && !own->has_failed && !own->lacks_state
+                           && is_alive(context_.peers, own->leader)
+                           && context_.storage.room.is_there();
+    return can_serve ? own->applied.load() : 0;
+  });
 }
 
 void request_router::expire_shortcuts() {

@@ -144,7 +144,8 @@ void catalog_replica::take_nodes(node_list all) {
 
 void catalog_replica::publish(const catalog_changed& x) {
   send(context_.replicas, x);
-  send(context_.router, x);
+  for (const auto& router : context_.routers.all)
+    send(router, x);
   send(context_.client, x);
   send(context_.reporter, x);
   send(context_.founder, x);

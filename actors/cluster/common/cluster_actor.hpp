@@ -25,6 +25,12 @@ protected:
       .then([on_done](reply<T>& x) { on_done(std::move(x.value)); },
             [on_done](const caf::error& why) { on_done(to_error(why)); });
   }
+  /// Sends a request through the router of its group.
+  void ask_group(routed_request what, const callback<call_answer>& on_done) {
+    const auto& router = context_.routers.of(what.by->name);
+    ask<call_answer>(router, std::move(what), on_done);
+  }
+
   /// Sends one command to the catalog.
   void command(catalog_command what, const callback<uint64_t>& on_done) {
     ask<uint64_t>(context_.catalog, std::move(what), on_done);

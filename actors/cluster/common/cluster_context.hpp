@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/common/interfaces.hpp"
+#include "actors/cluster/common/per_worker.hpp"
 #include "actors/cluster/common/replica_host.hpp"
 #include "actors/cluster/health/health_board.hpp"
 #include "actors/cluster/records/catalog_copy.hpp"
@@ -43,7 +44,7 @@ struct cluster_context {
   std::shared_ptr<health_board> verdicts = std::make_shared<health_board>();
 
   rpc_actor rpc{};
-  router_actor router{};
+  per_worker<router_actor> routers{};
   catalog_replica_actor catalog{};
   discovery_actor discovery{};
   catalog_client_actor client{};
@@ -53,7 +54,7 @@ struct cluster_context {
   controller_actor controller{};
   recovery_actor recovery{};
   kind_founder_actor kinds{};
-  relay_actor relay{};
+  per_worker<relay_actor> relays{};
   balancer_actor balance{};
   upgrade_actor upgrade{};
   health_actor health{};

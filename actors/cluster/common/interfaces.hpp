@@ -77,10 +77,6 @@ struct route {
   std::optional<uint64_t> epoch{};
   bool has_seen_recovery = false;
   caf::strong_actor_ptr shortcut{}; ///< A `local_shortcut`; null for the cluster's own routes.
-  /// While another node's replica is asked: the route returns to this node's replica if that has
-  /// executed this index at this time.
-  uint64_t return_index = 0;
-  int64_t return_ns = 0;
 };
 struct routed_request {
   std::shared_ptr<route> by;

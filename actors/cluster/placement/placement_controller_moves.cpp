@@ -39,9 +39,9 @@ void placement_controller::advance(const move_ptr& x) {
   if (!x->to_leader || x->to_leader->incarnation != group->incarnation())
     x->to_leader = std::make_shared<route>(
       route{.name = x->name, .incarnation = group->incarnation(), .is_internal = true});
-  ask<call_answer>(context_.router, routed_request{x->to_leader, inspection{}},
-                   unless_outdated<committed_members>(
-                     x, [this, x](const auto& answer) { on_members(x, answer); }));
+  ask_group({x->to_leader, inspection{}},
+            unless_outdated<committed_members>(
+              x, [this, x](const auto& answer) { on_members(x, answer); }));
 }
 
 void placement_controller::on_members(const move_ptr& x, const result<committed_members>& answer) {
@@ -132,8 +132,7 @@ void placement_controller::take_step(const move_ptr& x, const group_members& now
     next = next_step(wanted, whoever_leads, *all);
   }
   const auto ask_leader = [&](call_request what, callback<outcome> on_done) {
-    ask<call_answer>(context_.router, routed_request{x->to_leader, std::move(what)},
-                     unless_outdated<outcome>(x, std::move(on_done)));
+    ask_group({x->to_leader, std::move(what)}, unless_outdated<outcome>(x, std::move(on_done)));
   };
   const auto go_on = [this, x](const result<outcome>& answer) { on_step(x, answer); };
   if (const auto* change = std::get_if<change_members>(&next))

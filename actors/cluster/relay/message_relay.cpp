@@ -34,6 +34,8 @@ void message_relay::on_exit() {
 message_relay::sender_ptr message_relay::sender_of(const actor_board::gauge_ptr& gauge) {
   if (const auto known = senders_.find(gauge->group); known != senders_.end())
     return known->second;
+  if (context_.relays.of(gauge->group).address() != address())
+    return nullptr;
   auto raft = context_.reports.board.find(gauge->group);
   const auto record = context_.copy->find(gauge->group);
   if (!raft || raft->leader != context_.self() || !record)

@@ -59,7 +59,7 @@ private:
   };
 
   void on_tick();
-  /// Null unless this node leads the group.
+  /// Null unless this node leads the group, and this relay is responsible for it.
   sender_ptr sender_of(const actor_board::gauge_ptr& gauge);
   void schedule(const sender_ptr& x);
   void arm();

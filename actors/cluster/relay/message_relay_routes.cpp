@@ -105,22 +105,21 @@ void message_relay::resolve(const shipment& x) {
 
 void message_relay::check_is_actor(const std::string& destination, link& to) {
   to.is_busy = true;
-  ask<call_answer>(
-    context_.router, routed_request{to.by, handlers_request{}},
-    [this, destination, by = to.by](const result<call_answer>& answer) {
-      auto& checked = links_.at(destination);
-      checked.is_busy = false;
-      checked.is_known_as_actor = answer && by == checked.by;
-      ready_links_.insert(destination);
-      arm();
-      if (answer)
-        return;
-      for (const auto& x : std::exchange(checked.waiting, {})) {
-        note_refusal(x, {errc::no_such_group,
-                         "no replicated actor answers under this name: " + answer.reason().what});
-        release(x, true);
-      }
-    });
+  ask_group({to.by, handlers_request{}}, [this, destination,
+                                          by = to.by](const result<call_answer>& answer) {
+    auto& checked = links_.at(destination);
+    checked.is_busy = false;
+    checked.is_known_as_actor = answer && by == checked.by;
+    ready_links_.insert(destination);
+    arm();
+    if (answer)
+      return;
+    for (const auto& x : std::exchange(checked.waiting, {})) {
+      note_refusal(x, {errc::no_such_group,
+                       "no replicated actor answers under this name: " + answer.reason().what});
+      release(x, true);
+    }
+  });
 }
 
 void message_relay::deliver(const std::string& destination, link& to) {
@@ -135,14 +134,14 @@ void message_relay::deliver(const std::string& destination, link& to) {
     sent->push_back(std::move(to.waiting.front()));
   }
   to.is_busy = true;
-  ask<call_answer>(context_.router, routed_request{to.by, std::move(batch)},
-                   [this, destination, sent](const result<call_answer>& answer) {
-                     links_.at(destination).is_busy = false;
-                     ready_links_.insert(destination);
-                     arm();
-                     for (size_t i = 0; i < sent->size(); ++i)
-                       on_outcome(std::move((*sent)[i]), outcome_at(answer, i, sent->size()));
-                   });
+  ask_group({to.by, std::move(batch)},
+            [this, destination, sent](const result<call_answer>& answer) {
+              links_.at(destination).is_busy = false;
+              ready_links_.insert(destination);
+              arm();
+              for (size_t i = 0; i < sent->size(); ++i)
+                on_outcome(std::move((*sent)[i]), outcome_at(answer, i, sent->size()));
+            });
 }
 
 void message_relay::on_outcome(shipment x, const outcome& answer) {

@@ -89,10 +89,9 @@ void group_founder::ask_to_be_added(young_group& x, const group_record& group) {
   if (!x.to_members)
     x.to_members = std::make_shared<route>(
       route{.name = x.opened.name, .incarnation = group.generation, .is_internal = true});
-  ask<call_answer>(context_.router,
-                   routed_request{x.to_members, change_members{{{member_change_kind::add,
-                                                                 context_.self(), own->address}}}},
-                   [this, group_name = x.opened.name](const auto&) { end_asking(group_name); });
+  ask_group(
+    {x.to_members, change_members{{{member_change_kind::add, context_.self(), own->address}}}},
+    [this, group_name = x.opened.name](const auto&) { end_asking(group_name); });
 }
 
 void group_founder::leave_out(young_group& x) {

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <tuple>
+#include <utility>
 
 namespace caucus::cluster {
 
@@ -41,15 +42,33 @@ public:
   void on_failure(uint64_t node) {
     if (node != node_)
       return;
-    node_ = 0;
+    node_ = return_index_ = 0;
     is_leader_ = false;
     ++failures_;
   }
+  /// Another node's replica has answered at `answered_index`. At most once in `period_ns`, this
+  /// returns to the node's own replica, if that has executed the index of the check before.
+  /// `own_index` gives what it has executed, or 0 if it can't serve.
+  void consider_return(uint64_t answered_index, int64_t now_ns, int64_t period_ns,
+                       const std::function<uint64_t()>& own_index) {
+    if (now_ns < return_ns_)
+      return;
+    return_ns_ = now_ns + period_ns;
+    const auto due = std::exchange(return_index_, answered_index);
+    if (due != 0 && own_index() >= due) {
+      node_ = failures_ = return_index_ = 0;
+      is_leader_ = false;
+    }
+  }
+  void postpone_return(int64_t until_ns) { return_ns_ = std::max(return_ns_, until_ns); }
+
   [[nodiscard]] uint64_t current() const noexcept { return node_; }
 
 private:
   uint64_t node_ = 0; ///< 0: to be chosen.
   size_t failures_ = 0;
+  uint64_t return_index_ = 0; ///< The answered index at the last check for a return.
+  int64_t return_ns_ = 0;     ///< The earliest time of the next check.
   bool is_leader_ = false;
 };
 

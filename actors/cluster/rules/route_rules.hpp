@@ -17,7 +17,7 @@ inline bool hide_local(errc& reason) {
 
 /// A recovery may have lost commands, so no handle may report successes on both sides of one. Makes
 /// a command's outcome unknown if it is from after `epoch`, which the first success sets. Returns
-/// whether it was.
+/// whether it has changed the outcome.
 inline bool hide_recovered(std::optional<uint64_t>& epoch, outcome& x) {
   if (x.kind != outcome_kind::committed || x.term == 0)
     return false;

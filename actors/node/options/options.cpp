@@ -92,7 +92,7 @@ constexpr auto table = std::to_array<option_description>({
   {"sessions-max", "open sessions of a group", &o::sessions_max, 1, 1000000},
   {"drain-timeout-ms", "how long a stop waits for running commands", &o::drain_timeout_ms, 0,
    600000},
-  {"workers", "threads that run consensus; 0: one for every eight cores, from 1 to 8", &o::workers,
+  {"workers", "threads that run consensus; 0: one for every five cores, from 1 to 12", &o::workers,
    0, 256},
   {"cores", "CPU cores to start threads for; 0: those that the process may use", &o::cores, 0,
    4096},

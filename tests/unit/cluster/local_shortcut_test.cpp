@@ -97,7 +97,7 @@ TEST_SUITE("cluster/local_shortcut") {
     CHECK(answer({.kind = outcome_kind::committed, .term = 1}).kind == outcome_kind::committed);
   }
 
-  TEST_CASE("a handle that has left its node's replica  returns to it") {
+  TEST_CASE("a handle that has left its node's replica returns to it") {
     placed_cluster x{3};
     x.add(x.begin(1, "tally/a"));
     const uint64_t leader = x.node_of(1).parts().reports->board.find("tally/a")->leader;

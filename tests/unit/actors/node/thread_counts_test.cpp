@@ -17,8 +17,8 @@ TEST_CASE("the numbers of threads follow the cores, unless the workers are given
   using numbers = std::vector<uint64_t>;
   CHECK(counts(0, 0) == numbers{1, 1, 1});
   CHECK(counts(2, 3) == numbers{3, 1, 1});
-  CHECK(counts(16, 0) == numbers{2, 2, 4});
-  CHECK(counts(4096, 0) == numbers{8, 8, 16});
+  CHECK(counts(16, 0) == numbers{3, 2, 4});
+  CHECK(counts(4096, 0) == numbers{12, 8, 16});
 }
 
 TEST_CASE("the lowest CPU quota among a control group's ancestors counts") {
