@@ -9,6 +9,7 @@ if(CAUCUS_SANITIZE AND CAUCUS_SANITIZE_THREADS)
                         "races. See \"ThreadSanitizer\" in docs/contributing/testing.md.")
   endif()
   add_compile_options(-fsanitize=thread -fno-omit-frame-pointer)
+  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>) # It warns of Asio's fences.
   add_link_options(-fsanitize=thread -no-pie)
 elseif(CAUCUS_SANITIZE)
   # A report ends the program. The checks for null and of an object's dynamic type take a quarter of the

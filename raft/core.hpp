@@ -351,7 +351,7 @@ private:
   void send_round();
   void on_echo(progress& peer, const heartbeat_reply& x);
   void confirm_reads();
-  /// Leader: whether this peer's question for a read index needs no round of heartbeats.
+  /// Leader: whether this peer's request for a read index needs no round of heartbeats.
   [[nodiscard]] bool is_confirmed_by_asker(node_id asker) const;
   /// The newest round that a majority has answered in such a way: 0 to `last_round`.
   [[nodiscard]] read_context round_of_quorum(read_context progress::*answered) const;

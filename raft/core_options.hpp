@@ -51,6 +51,8 @@ struct core_options {
   uint32_t stall_ticks_min = 0;
   /// A leader omits a round of heartbeats if appends have told all peers what that would.
   bool omits_needless_heartbeats = false;
+  /// A follower doesn't answer an append that only commits entries which it has acknowledged.
+  bool omits_needless_replies = false;
 };
 
 } // namespace caucus::raft

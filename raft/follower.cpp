@@ -78,8 +78,16 @@ void core::accept_entries(node_id from, append_entries& x) {
     time_due_tick_ = ticks_ + options_.election_ticks / 2; // If this one doesn't tell.
     adopt(std::move(*fresh));
   }
+  const auto commit_before = commit_;
   set_commit(std::min(x.leader_commit, proven)); // Only what this message proved (S-22, P-10).
   note_match(proven);
+  // If the earlier reply was lost, the leader's next append commits nothing new, and is answered.
+  const entry_id match{proven, term_};
+  const bool is_repeated =
+    std::exchange(std::get<follower_role>(role_).acknowledged, match) == match;
+  if (options_.omits_needless_replies && is_repeated && x.entries.empty()
+      && commit_ > commit_before)
+    return;
   reply_when_durable(
     from, append_reply{.term = term_, .accepted = true, .match = proven, .priority = priority()},
     proven);

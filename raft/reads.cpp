@@ -143,7 +143,7 @@ void core::confirm_reads() {
         {x->asker, read_index_reply{.context = x->asked, .index = x->index}});
 }
 
-/// The asker drops its reads when its term changes, so its question shows what its answer to a
+/// The asker drops its reads when its term changes, so its request shows what its answer to a
 /// heartbeat would: after those reads came, it was in no later term than ours. Older nodes also ask
 /// while they may have forgotten a later term.
 bool core::is_confirmed_by_asker(node_id asker) const {

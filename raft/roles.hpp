@@ -25,6 +25,7 @@ struct follower_role {
   bool awaits_match = false; ///< An answer came before our log was compared with the leader's.
   entry_stamp looked_up;     ///< Read from the disk for that comparison.
   early_request early;       ///< The last one.
+  entry_id acknowledged;     ///< The match of the last accepting reply, and the leader's term.
 };
 
 struct pre_candidate_role {

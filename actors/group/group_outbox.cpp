@@ -13,12 +13,28 @@ namespace {
 
 /// So many appends that need no sync are sent without waiting for one that does.
 constexpr size_t hints_max = 1024;
+/// The I/O thread runs machines itself if they will probably need no longer than this together.
+constexpr std::chrono::microseconds quick_machines_time{100};
+/// With a shorter one, the time until a blocked I/O thread is replaced could cause an election.
+constexpr std::chrono::milliseconds tolerant_election_timeout{200};
+
+/// Ends the claims. With `thread`, an idle worker isn't woken, and the machines run at once.
+void schedule_machines(const std::vector<machine_host*>& claimed,
+                       transport::replaceable_thread* thread) {
+  deferred_wakes wakes;
+  for (auto* machine : claimed) {
+    machine->schedule();
+    caf::intrusive_ptr_release(machine->ctrl());
+  }
+  wakes.run_here(thread, borrowed_turns::only_responses);
+}
 
 } // namespace
 
-void group_outbox::open(receivers to) {
+void group_outbox::open(receivers to, std::chrono::nanoseconds election_timeout) {
   const std::lock_guard guard{mutex_};
   to_ = std::move(to);
+  may_run_machines_ = election_timeout >= tolerant_election_timeout;
 }
 
 void group_outbox::close() {
@@ -67,6 +83,7 @@ void group_outbox::add(group_id group, node_id to, raft::message&& body) {
 void group_outbox::wake(machine_host& claimed) {
   const std::lock_guard guard{mutex_};
   machines_.push_back(&claimed);
+  machines_time_ += claimed.expected_time();
   caf::intrusive_ptr_add_ref(claimed.ctrl());
   ask_for_flush();
 }
@@ -116,11 +133,12 @@ transport_send_all group_outbox::take_messages() {
 }
 
 void group_outbox::wake_machines() {
-  const deferred_wakes until_all_are_queued;
-  for (auto* machine : machines_) {
-    machine->schedule();
-    caf::intrusive_ptr_release(machine->ctrl());
-  }
+  if (machines_.empty())
+    return;
+  const bool are_quick = std::exchange(machines_time_, {}) <= quick_machines_time;
+  if (!are_quick || !may_run_machines_
+      || !transport::run_after_ready_events(std::bind_front(schedule_machines, machines_)))
+    schedule_machines(machines_, nullptr);
   machines_.clear();
 }
 

@@ -23,7 +23,7 @@ public:
   };
 
   /// Before any replica runs.
-  void open(receivers to);
+  void open(receivers to, std::chrono::nanoseconds election_timeout);
   /// Sends what is there. Later items are sent at once.
   void close();
   /// After all replicas have ended.
@@ -56,10 +56,12 @@ private:
   receivers to_;
   std::vector<wal_append> appends_;
   std::vector<peer_messages> messages_;
-  std::vector<machine_host*> machines_; ///< Claimed, and a reference to each is held.
-  size_t appends_expected_ = 0;         ///< The size of the last list, for `reserve`.
+  std::vector<machine_host*> machines_;      ///< Claimed, and a reference to each is held.
+  std::chrono::nanoseconds machines_time_{}; ///< What these will probably need.
+  size_t appends_expected_ = 0;              ///< The size of the last list, for `reserve`.
   size_t messages_expected_ = 0;
-  bool must_sync_ = false; ///< One of `appends_` needs a sync.
+  bool must_sync_ = false;        ///< One of `appends_` needs a sync.
+  bool may_run_machines_ = false; ///< On the I/O thread.
   bool is_flush_due_ = false;
   bool is_closed_ = false;
 };

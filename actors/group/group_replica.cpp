@@ -257,7 +257,7 @@ void group_replica::on_received(node_id from, raft::message& body) {
     for (auto& entry : append->entries)
       input_bytes_ += entry->cost();
   // The level falls a moment after an older node has connected. Until then, the core would let that
-  // node's question confirm the leadership (ADR 0063). The node asks again.
+  // node's request confirm the leadership (ADR 0063). The node asks again.
   if (std::holds_alternative<raft::read_index>(body) && knew_level_ >= feature_level::containment
       && peers_->gate->spoken_by(from) < feature_level::containment)
     return;

@@ -196,6 +196,9 @@ void machine_host::apply_all(machine_work& batch) {
   auto* wakes = worker::answered();
   const auto began = clock().now();
   outcome_counts::counts ended{};
+  if (should_read_ahead(batch.entries.size()))
+    for (const auto& next : batch.entries) // The machine finds no name in a compressed command.
+      traced_->read_ahead(next->body.payload.view());
   auto waiting = batch.callers.begin();
   for (auto& next : batch.entries) {
     how_.place->count_call();
@@ -224,6 +227,9 @@ void machine_host::apply_all(machine_work& batch) {
 void machine_host::measure(const machine_work& executed, caf::actor_clock::time_point began) {
   const auto now = clock().now();
   how_.metrics->applies.observe(now - began);
+  speed_.note(now - began, executed.entries.size());
+  if (worker::is_aside())
+    speed_.note_late();
   // What came to the group together has one time.
   const auto& callers = executed.callers;
   for (size_t first = 0, end = 0; first < callers.size(); first = end) {
@@ -305,6 +311,9 @@ index_t machine_host::seen() const { return std::max(applied_, kept_.value_or(in
 
 void machine_host::answer_all(std::vector<question>& due) {
   auto* wakes = worker::answered();
+  if (should_read_ahead(due.size()))
+    for (const auto& x : due)
+      traced_->read_ahead(x.payload.view());
   for (auto& x : due) {
     x.who.answer(answer(x.payload), wakes);
     if (wakes)

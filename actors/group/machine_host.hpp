@@ -4,6 +4,7 @@
 #include "actors/group/command_listeners.hpp"
 #include "actors/group/execution_monitor.hpp"
 #include "actors/group/machine_roster.hpp"
+#include "actors/group/machine_speed.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/own_pace.hpp"
 #include "base/prefetch.hpp"
@@ -39,6 +40,10 @@ public:
   /// If the actor is idle, claims it and moves `work` into it, in place of a `machine_apply`. The
   /// caller then has to `schedule` the actor.
   [[nodiscard]] bool try_take(machine_work& work);
+  /// How long the taken work will probably take. Only for the holder of the claim.
+  [[nodiscard]] machine_speed::duration expected_time() const noexcept {
+    return speed_.expect(taken_ ? taken_->entries.size() : 0);
+  }
   /// Asks the CPU to load what `try_take` needs. Any thread.
   void prefetch_for_taking() noexcept {
     prefetch_line(ctrl());
@@ -57,6 +62,9 @@ private:
   void on_take_view();
   void on_restore(const machine_restore& from);
   void on_listen(const machine_listen& x);
+  [[nodiscard]] bool should_read_ahead(size_t requests) const noexcept {
+    return requests > 1 && !fault_ && traced_ != nullptr && traced_->is_disk_bound();
+  }
   void apply_all(machine_work& batch);
   /// The whole batch at once: counting each command would cost more than many of them do.
   void measure(const machine_work& executed, caf::actor_clock::time_point began);
@@ -85,11 +93,13 @@ private:
   std::optional<machine_work> taken_; ///< Comes before the messages in the mailbox.
   std::atomic<uint64_t> executed_{0}; ///< `applied_` after the last whole batch.
   setup how_;
+  const traced_machine* traced_ = dynamic_cast<const traced_machine*>(how_.machine.get());
   std::optional<index_t> kept_; ///< The machine's own state on disk holds everything up to here.
   raft::session_table sessions_;
   execution_monitor monitor_{std::move(how_.monitoring), how_.group, *how_.machine,
                              how_.replay_until};
   own_pace pace_;
+  machine_speed speed_;
   command_listeners listeners_;
   index_t applied_;
   std::optional<std::string> fault_; ///< Why nothing is executed any more.

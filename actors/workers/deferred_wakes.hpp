@@ -1,6 +1,8 @@
 #pragma once
 
-#include <semaphore.h>
+#include "actors/workers/worker.hpp"
+
+#include <utility>
 
 namespace caucus {
 
@@ -14,26 +16,36 @@ public:
       outermost_ = this;
   }
   ~deferred_wakes() {
-    if (outermost_ != this)
-      return;
-    outermost_ = nullptr;
-    if (deferred_ != nullptr)
-      ::sem_post(deferred_);
+    if (auto* const idle = end())
+      idle->wake();
   }
   deferred_wakes(const deferred_wakes&) = delete;
   deferred_wakes& operator=(const deferred_wakes&) = delete;
 
-  /// Posts the semaphore, now or when this thread's `deferred_wakes` ends.
-  static void post(sem_t& wake) noexcept {
+  /// Lets the worker sleep, and takes its next turns on the calling thread, which is `own`. If an
+  /// actor is late, `own` is replaced (ADR 0064). Does nothing if `own` is null.
+  void run_here(transport::replaceable_thread* own, borrowed_turns limit) {
+    if (auto* const idle = own != nullptr ? end() : nullptr)
+      idle->run_on(*own, limit);
+  }
+
+  /// Wakes the worker, now or when this thread's `deferred_wakes` ends.
+  static void wake(worker& idle) noexcept {
     if (outermost_ != nullptr && outermost_->deferred_ == nullptr)
-      outermost_->deferred_ = &wake;
+      outermost_->deferred_ = &idle;
     else
-      ::sem_post(&wake);
+      idle.wake();
   }
 
 private:
+  worker* end() noexcept {
+    if (outermost_ == this)
+      outermost_ = nullptr;
+    return std::exchange(deferred_, nullptr);
+  }
+
   static inline thread_local deferred_wakes* outermost_ = nullptr;
-  sem_t* deferred_ = nullptr;
+  worker* deferred_ = nullptr;
 };
 
 } // namespace caucus

@@ -24,6 +24,8 @@ constexpr size_t job_bytes = 1280;
 /// while, the watch adds more.
 constexpr size_t willing_threads_max = 4;
 
+/// Enough to take one call from its client to the sockets and the log.
+constexpr size_t borrowed_turns_max = 8;
 /// In `turn::next`: the rest was taken away. Far from overflowing when the thread looks for more.
 constexpr size_t nothing_left = std::numeric_limits<size_t>::max() / 2;
 
@@ -65,12 +67,13 @@ void worker::add_thread() {
 void worker::stop() {
   bool must_wake = false;
   {
-    const std::lock_guard guard{mutex_};
+    std::unique_lock lock{mutex_};
+    borrowed_returned_.wait(lock, [this] { return borrowed_ == 0; });
     stopping_ = true;
     must_wake = std::exchange(idle_, false);
   }
   if (must_wake)
-    ::sem_post(&wake_);
+    wake();
   spare_wakes_.notify_all();
   for (auto& thread : threads_) // No more are added.
     if (thread.joinable())
@@ -85,11 +88,10 @@ void worker::push(caf::resumable* job) {
     queue_.push_back(job);
     must_wake = std::exchange(idle_, false);
     must_watch = std::exchange(is_unwatched_, false);
-    if (is_unserved_)
-      replace_server(willing_threads_max);
+    replace_server(willing_threads_max);
   }
   if (must_wake)
-    deferred_wakes::post(wake_);
+    deferred_wakes::wake(*this);
   if (must_watch)
     watched_.by->wake();
 }
@@ -114,32 +116,66 @@ bool worker::take(turn& now) {
     }
     lock.lock();
   }
+  begin_turn(now);
+  return true;
+}
+
+void worker::begin_turn(turn& now) {
   now.jobs.clear();
   now.jobs.swap(after_turn_.empty() ? queue_ : after_turn_);
   now.next.store(1, std::memory_order_relaxed); // The first can't be taken away.
   ++turns_;
   server_ = &now;
-  return true;
 }
 
 void worker::run() {
   turn now{*this};
   own_turn_ = &now;
-  while (take(now)) {
-    for (size_t mine = 0; mine < now.jobs.size();) {
-      auto* job = now.jobs[mine];
-      if (mine + 1 < now.jobs.size())
-        prefetch(now.jobs[mine + 1], job_bytes);
-      switch (job->resume(&context_, messages_per_turn)) {
-        case caf::resumable::resume_later: push(job); break;
-        default: caf::intrusive_ptr_release(job); break;
-      }
-      if (++mine < now.jobs.size()) // The only cost of being replaceable.
-        mine = now.next.fetch_add(1, std::memory_order_relaxed);
-    }
-    answered_.hand_over();
+  while (take(now))
+    run_jobs(now);
+  own_turn_ = nullptr;
+}
+
+void worker::run_on(transport::replaceable_thread& borrowed, borrowed_turns limit) noexcept {
+  turn now{*this, &borrowed};
+  std::unique_lock lock{mutex_};
+  if (watched_.by == nullptr || stopping_)
+    return wake();
+  own_turn_ = &now;
+  ++borrowed_;
+  const auto has_jobs = [this] { return !queue_.empty() || !after_turn_.empty(); };
+  for (size_t i = 0; i < borrowed_turns_max && has_jobs() && !is_aside(); ++i) {
+    if (i > 0 && limit == borrowed_turns::only_responses && after_turn_.empty())
+      break;
+    begin_turn(now);
+    lock.unlock();
+    run_jobs(now);
+    lock.lock();
+  }
+  if (!is_aside()) {
+    server_ = nullptr;
+    idle_ = !has_jobs();
+    if (!idle_)
+      wake();
   }
   own_turn_ = nullptr;
+  --borrowed_;
+  borrowed_returned_.notify_all();
+}
+
+void worker::run_jobs(turn& now) noexcept {
+  for (size_t mine = 0; mine < now.jobs.size();) {
+    auto* job = now.jobs[mine];
+    if (mine + 1 < now.jobs.size())
+      prefetch(now.jobs[mine + 1], job_bytes);
+    switch (job->resume(&context_, messages_per_turn)) {
+      case caf::resumable::resume_later: push(job); break;
+      default: caf::intrusive_ptr_release(job); break;
+    }
+    if (++mine < now.jobs.size()) // The only cost of being replaceable.
+      mine = now.next.fetch_add(1, std::memory_order_relaxed);
+  }
+  answered_.hand_over();
 }
 
 wake_bundle* worker::answered() noexcept {
@@ -179,13 +215,20 @@ void worker::set_aside(turn& who, size_t next) {
     queue_.insert(queue_.begin(), who.jobs.begin() + static_cast<ptrdiff_t>(next), who.jobs.end());
   who.is_aside.store(true, std::memory_order_relaxed);
   server_ = nullptr;
-  is_unserved_ = true;
+  if (who.borrowed != nullptr) {
+    who.borrowed->replace();
+    wake();
+  } else {
+    is_unserved_ = true;
+  }
   answered_.hand_over();
   for (auto* job : std::exchange(after_turn_, {}))
     context_.exec_later(job);
 }
 
 void worker::replace_server(size_t threads) {
+  if (!is_unserved_)
+    return;
   if (needed_ < spares_) {
     ++needed_;
     spare_wakes_.notify_one();

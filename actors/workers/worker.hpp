@@ -2,6 +2,7 @@
 
 #include "actors/workers/wake_bundle.hpp"
 #include "caucus/detail/spelling/run_queue.hpp"
+#include "transport/ready_events.hpp"
 
 #include <atomic>
 #include <condition_variable>
@@ -15,6 +16,12 @@
 namespace caucus {
 
 class worker_watch;
+
+/// What a thread that runs actors in the place of a worker does after its first turn.
+enum class borrowed_turns : uint8_t {
+  only_responses, ///< It runs the jobs of `worker::run_after_turn`.
+  any_jobs,       ///< It also runs what has been queued meanwhile.
+};
 
 /// A thread of our own that runs consensus actors inside the application's actor system, so that no
 /// behaviour of the application's scheduler can starve elections (docs/adr: workers of our own).
@@ -69,6 +76,8 @@ public:
   [[nodiscard]] bool is_exhausted() const;
 
 private:
+  friend class deferred_wakes;
+
   /// Queues our own actors.
   class home_unit final : public spelling::own_run_queue {
   public:
@@ -91,6 +100,7 @@ private:
   /// What a thread of ours has taken on.
   struct turn {
     worker& of;
+    transport::replaceable_thread* borrowed = nullptr; ///< Null on the worker's own threads.
     /// Changed by its own thread alone, and under the mutex.
     std::vector<caf::resumable*> jobs{};
     /// Of `jobs`, the first that nobody has begun or taken away.
@@ -110,11 +120,18 @@ private:
   /// Gives this thread jobs, waiting if there are none; false at the end.
   bool take(turn& now);
   void run();
+  void run_jobs(turn& now) noexcept;
+
+  // Whoever has taken `idle_` back calls one of these two.
+  void wake() noexcept { ::sem_post(&wake_); }
+  /// Takes turns on the calling thread, and wakes the worker's own if jobs remain.
+  void run_on(transport::replaceable_thread& borrowed, borrowed_turns limit) noexcept;
 
   // Under the mutex.
+  void begin_turn(turn& now);
   /// The rest of its jobs goes back to the queue.
   void set_aside(turn& who, size_t next);
-  /// Finds a thread for the queue, whose own is aside.
+  /// Finds a thread for the queue, if its own is aside.
   void replace_server(size_t threads);
   /// After a thread was aside: waits while another one has the queue. False at the end.
   bool come_back(std::unique_lock<std::mutex>& lock);
@@ -139,7 +156,9 @@ private:
   uint32_t looks_ = 0;        ///< That found the same actor at work.
   size_t spares_ = 0;         ///< Threads that came back and wait to be needed.
   size_t needed_ = 0;         ///< So many of them are.
+  size_t borrowed_ = 0;       ///< Threads in `run_on`.
   std::condition_variable spare_wakes_;
+  std::condition_variable borrowed_returned_;
   std::vector<std::thread> threads_;
   std::string name_;
   int niceness_ = 0;

@@ -186,8 +186,8 @@ void world::flap_link(int64_t until_us) {
   auto& victim = some_node();
   if (leading == nullptr || leading == &victim || !victim.is_up() || victim.is_paused(now_us_))
     return;
-  const auto lately_us =
-    now_us_ - 2 * options_.tick_us; // Their last messages have arrived by then.
+  // A message that was sent before this time has arrived.
+  const auto lately_us = now_us_ - 2 * options_.tick_us;
   const auto follows = [&](node_id id) {
     const auto& x = nodes_[id.value()];
     const bool is_cut = network_.is_cut(leading->number, x.number, lately_us)

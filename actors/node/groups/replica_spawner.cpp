@@ -45,7 +45,8 @@ raft::core_options core_options(const node_context& node, const node_options& fr
           .apply_bytes_max = from.apply_bytes_max,
           .seed = node.environment->seed,
           .stall_ticks_min = static_cast<uint32_t>(stall_ms_min / from.tick_ms),
-          .omits_needless_heartbeats = true};
+          .omits_needless_heartbeats = true,
+          .omits_needless_replies = true};
 }
 
 } // namespace
@@ -59,7 +60,8 @@ void replica_spawner::spawn_dispatchers() {
       threads_.consensus_home(i), i, outbox, parts_.node, parts_.routing);
     parts_.routing->dispatchers.emplace_back(dispatcher, has_threads);
     outbox->open(
-      {{dispatcher, has_threads}, parts_.storage->wal, {parts_.peers->sender, has_threads}});
+      {{dispatcher, has_threads}, parts_.storage->wal, {parts_.peers->sender, has_threads}},
+      std::chrono::nanoseconds{parts_.node->election_timeout_ns()});
   }
 }
 

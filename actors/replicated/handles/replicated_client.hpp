@@ -55,8 +55,8 @@ public:
     /// As in `node_environment`: answers grow old while the machine is suspended.
     std::function<int64_t()> boot_clock_ns = {};
     version_gate gate{}; ///< Of a replica on this node.
-    std::shared_ptr<spelling::run_queue>
-      guest_home{}; ///< Owns the home, if that is a `guest_queue`.
+    /// The `guest_queue` on which the client runs, if any. This keeps it alive.
+    std::shared_ptr<spelling::run_queue> guest_home{};
   };
 
   replicated_client(caf::actor_config& cfg, spelling::run_queue* home, setup how);

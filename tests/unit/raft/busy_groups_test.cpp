@@ -59,6 +59,28 @@ TEST_SUITE("raft/core: busy groups") {
       CHECK(busy_leader(how).tick(how.heartbeat_ticks).heartbeats.size() == 2);
   }
 
+  TEST_CASE("a follower omits only the reply to the first notice that its entries are committed") {
+    for (const bool omits : {true, false}) {
+      lone_core x{{.options = {.omits_needless_replies = omits}}};
+      const auto entry = make_entry(1, 1);
+      x.receive(2, append(1, {}, {entry}));
+      REQUIRE(x.sync().messages.size() == 1);
+      const auto noticed = x.receive(2, append(1, entry->id, {}, 1));
+      CHECK(noticed.committed.size() == 1);
+      CHECK(noticed.messages.empty() == omits);
+      CHECK(x.receive(2, append(1, entry->id, {}, 1)).messages.size() == 1);
+    }
+  }
+
+  TEST_CASE("a new leader's first append is answered, even if it only commits") {
+    lone_core x{{.options = {.omits_needless_replies = true}}};
+    const auto entry = make_entry(1, 1);
+    x.receive(2, append(1, {}, {entry}));
+    x.sync();
+    x.receive(3, append(2, entry->id, {}, 1));
+    CHECK(x.sync().messages.size() == 1);
+  }
+
   TEST_CASE("the greatest lag is that of the slowest peer") {
     auto x = busy_leader({});
     acknowledge_all(x, 2);
