@@ -65,7 +65,12 @@ private:
 
 result<client_answer> send_single_request(const transport::destination& destination,
                                           transport::frame request) {
-  const auto dialler = transport::client_dialler::shared();
+  std::shared_ptr<transport::client_dialler> dialler;
+  try {
+    dialler = transport::client_dialler::shared();
+  } catch (const std::runtime_error& failure) { // The process has no descriptor or thread left.
+    return error{errc::unreachable, failure.what()};
+  }
   const auto pending = std::make_shared<single_request>(std::move(request));
   dialler->connect(destination, pending, [pending](const result<transport::client_link_ptr>& link) {
     pending->on_connected(link);

@@ -13,8 +13,8 @@ namespace {
 constexpr uint64_t change_overhead_bytes = 128;
 /// Each run is so many times larger than all newer ones together, which keeps their number small.
 constexpr uint64_t run_growth = 3;
-/// With so many runs, a table no longer leaves its merges to the background. Each has an open file.
-constexpr size_t table_runs_max = 7;
+/// With so many runs, a table no longer leaves its merges to the background.
+constexpr size_t many_runs = 7;
 /// A read from the page cache takes a few microseconds.
 constexpr std::chrono::microseconds slow_read_time{40};
 constexpr uint32_t quick_reads_after_slow = 64;
@@ -125,12 +125,15 @@ void record_table::add_change(Changes& changes, std::string_view key, value afte
 result<void> record_table::flush() {
   worker::step_aside();
   const auto& runs = content_.runs;
-  if (merge_ && runs.size() >= table_runs_max)
+  const size_t runs_max = space_->share_runs();
+  const auto has_many_runs = [&] { return runs.size() >= std::min(runs_max, many_runs); };
+  if (merge_ && has_many_runs())
     finish_merge();
-  const bool may_leave_merge = space_->has_merge_threads() && runs.size() < table_runs_max;
+  const bool may_leave_merge = space_->has_merge_threads() && !has_many_runs();
   const auto changes = content_.changes.size() + content_.ordered_changes.size();
-  const auto first = first_to_merge(changes_bytes_ - changes * change_overhead_bytes,
-                                    may_leave_merge ? space_->share_bytes() : UINT64_MAX);
+  const auto bytes = changes_bytes_ - changes * change_overhead_bytes;
+  const auto first = std::min(
+    runs_max - 1, first_to_merge(bytes, may_leave_merge ? space_->share_bytes() : UINT64_MAX));
   auto run = content_.make_run(space_.get(), first);
   if (!run)
     return run.reason();

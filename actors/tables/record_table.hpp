@@ -55,8 +55,8 @@ private:
   /// Moves the changes into a run, together with the runs that aren't much larger. Leaves long
   /// merges to the background.
   result<void> flush();
-  /// The first of the runs that should be merged with so many newer bytes. They have
-  /// at most `bytes_max` together.
+  /// The position of the oldest run that should be merged with `bytes` of newer records. The runs
+  /// from there on have at most `bytes_max` together.
   [[nodiscard]] size_t first_to_merge(uint64_t bytes, uint64_t bytes_max = UINT64_MAX) const;
   void begin_merge();
   void finish_merge();

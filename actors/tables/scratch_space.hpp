@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <string_view>
 
@@ -12,16 +13,23 @@ namespace caucus {
 /// Scratch files lose their names at once. A start removes those that a crash has left.
 inline constexpr std::string_view scratch_prefix = "scratch-";
 
+/// What the tables may take of the process. The defaults are those of a simulation.
+struct scratch_resources {
+  uint64_t merge_threads = 0; ///< With 0, tables merge their runs themselves.
+  uint64_t open_files = UINT64_MAX;
+  /// Is called at most once, with the number of open files that would be enough.
+  std::function<void(uint64_t)> on_few_files = [](uint64_t) {};
+};
+
 /// The memory and the files that the record tables of one node share. Nothing in these files is
 /// needed after a restart. Thread-safe.
 class scratch_space {
 public:
-  /// With 0 `merge_threads`, as in a simulation, tables merge their runs themselves.
   scratch_space(std::weak_ptr<persistence::directory> directory, uint64_t memory_bytes,
-                uint64_t merge_threads = 0)
+                scratch_resources resources = {})
     : directory_{std::move(directory)},
       memory_bytes_{memory_bytes},
-      merge_threads_{merge_threads} {}
+      resources_{std::move(resources)} {}
 
   void add_table() noexcept { ++tables_; }
   void remove_table() noexcept { --tables_; }
@@ -31,11 +39,22 @@ public:
     return memory_bytes_ / 2 / std::max<uint64_t>(tables_.load(std::memory_order_relaxed), 1);
   }
 
-  [[nodiscard]] bool has_merge_threads() const noexcept { return merge_threads_ != 0; }
+  /// How many runs one table may have. Each has an open file, and fewer runs mean more copying.
+  [[nodiscard]] uint64_t share_runs() {
+    constexpr uint64_t enough = 4;
+    const auto tables = std::max<uint64_t>(tables_.load(std::memory_order_relaxed), 1);
+    const auto share = resources_.open_files / tables;
+    if (share < enough && !has_reported_few_files_.exchange(true))
+      resources_.on_few_files(enough * tables);
+    return std::max<uint64_t>(share, 1);
+  }
+
+  [[nodiscard]] bool has_merge_threads() const noexcept { return resources_.merge_threads != 0; }
   /// False if as many merges are running as there may be threads.
   [[nodiscard]] bool try_begin_merge() noexcept {
     auto running = merges_.load(std::memory_order_relaxed);
-    return running < merge_threads_ && merges_.compare_exchange_strong(running, running + 1);
+    return running < resources_.merge_threads
+           && merges_.compare_exchange_strong(running, running + 1);
   }
   void end_merge() noexcept { --merges_; }
 
@@ -54,7 +73,8 @@ public:
 private:
   std::weak_ptr<persistence::directory> directory_; ///< Weak, so that a stop releases its lock.
   uint64_t memory_bytes_;
-  uint64_t merge_threads_;
+  scratch_resources resources_;
+  std::atomic<bool> has_reported_few_files_{false};
   std::atomic<uint64_t> merges_{0};
   std::atomic<uint64_t> tables_{0};
   std::atomic<uint64_t> files_{0};

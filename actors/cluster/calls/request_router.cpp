@@ -173,7 +173,6 @@ void request_router::note_timeout(route& by, uint64_t of) {
 }
 
 void request_router::open_shortcut(route& by, const catalog_copy::group_ptr& group) {
-
   if (by.has_seen_recovery || group->history.phase != group_phase::running)
     return;
   const auto replica = context_.host.find_replica(by.name, group->generation).typed;

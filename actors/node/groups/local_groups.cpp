@@ -11,10 +11,25 @@
 #include <caf/send.hpp>
 
 #include <algorithm>
+#include <sys/resource.h>
 
 namespace caucus {
 
 namespace {
+
+/// Scratch files get half of the process's descriptors.
+scratch_resources resources_for_tables(const node_context& node, const thread_counts& threads) {
+  rlimit files{};
+  if (node.environment->is_cooperative || ::getrlimit(RLIMIT_NOFILE, &files) != 0)
+    return {};
+  return {threads.machines, files.rlim_cur / 2,
+          [log = node.environment->log, files](uint64_t enough) {
+            log->warning("event=few_open_files limit=" + std::to_string(files.rlim_cur)
+                         + R"( reason="the shards need more scratch files")"
+                         + " action=\"raise the limit of this process to at least "
+                         + std::to_string(2 * enough) + " (ulimit -n)\"");
+          }};
+}
 
 /// A group that begins anew writes its descriptor, and then that its vote is forgotten. A crash
 /// between the two leaves what a replica has that waits to be added. Neither needs its vote yet.
@@ -36,9 +51,8 @@ local_groups::local_groups(const node_parts& parts, node_threads& threads, store
 void local_groups::start(cluster::service* cluster) {
   cluster_ = cluster;
   machine_services_ = std::make_shared<const machine_services>(machine_services{
-    std::make_shared<scratch_space>(
-      stored_.directory, parts_.node->options.actor_memory_bytes,
-      parts_.node->environment->is_cooperative ? 0 : threads_.counts().machines),
+    std::make_shared<scratch_space>(stored_.directory, parts_.node->options.actor_memory_bytes,
+                                    resources_for_tables(*parts_.node, threads_.counts())),
     parts_.reports->actors, cluster != nullptr ? cluster->line_to_relay() : nullptr,
     parts_.node->environment->probe});
 }

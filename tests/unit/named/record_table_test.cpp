@@ -8,8 +8,8 @@
 namespace caucus::tables {
 
 struct table_on_disk {
-  explicit table_on_disk(uint64_t memory_bytes = 4096, uint64_t merge_threads = 0)
-    : space{std::make_shared<scratch_space>(directory, memory_bytes, merge_threads)} {}
+  explicit table_on_disk(uint64_t memory_bytes = 4096, const scratch_resources& resources = {})
+    : space{std::make_shared<scratch_space>(directory, memory_bytes, resources)} {}
 
   void set(const std::string& key, const record_table::value& value) {
     table.replace(key, table.find(key), value);
@@ -65,7 +65,7 @@ TEST_CASE("a table is a sorted map, whatever its memory") {
     CAPTURE(seed);
     rng random{seed};
     std::map<std::string, std::string> model;
-    table_on_disk small{4096 * seed, seed % 2};
+    table_on_disk small{4096 * seed, {.merge_threads = seed % 2, .open_files = 2 * seed}};
     table_on_disk large{1 << 30};
     for (int step = 1; step <= 3000; ++step) {
       const auto key =
@@ -108,7 +108,7 @@ TEST_CASE("a table keeps its memory and its number of runs small") {
 }
 
 TEST_CASE("a table merges its runs itself if no thread for that becomes free") {
-  table_on_disk x{4096, 1};
+  table_on_disk x{4096, {.merge_threads = 1}};
   REQUIRE(x.space->try_begin_merge());
   size_t most_runs = 0;
   for (int i = 0; i < 2000; ++i) {
@@ -118,10 +118,23 @@ TEST_CASE("a table merges its runs itself if no thread for that becomes free") {
   CHECK(most_runs == 7);
 }
 
+TEST_CASE("a table stays within its share of the open files, and reports a small share once") {
+  for (const uint64_t files : {0U, 1U, 3U, 4U}) {
+    std::vector<uint64_t> reported;
+    table_on_disk x{4096, {1, files, [&](uint64_t enough) { reported.push_back(enough); }}};
+    for (int i = 0; i < 500; ++i) {
+      x.set(std::to_string(i), std::string(100, 'x'));
+      REQUIRE(x.table.content().runs.size() <= std::max<uint64_t>(files, 1));
+    }
+    CHECK(x.table.find("0").has_value());
+    CHECK(reported == std::vector<uint64_t>(files < 4 ? 1 : 0, 4));
+  }
+}
+
 TEST_CASE(
   "a merge in the background loses nothing on a full disk, and reports an unreadable file") {
   using kind = enum testing::disk_call::kind;
-  table_on_disk x{4096, 1};
+  table_on_disk x{4096, {.merge_threads = 1}};
   std::atomic<int> failures{0};
   const auto fail_merges_at = [&](kind failing, errc code) {
     x.disk.on_call([=, &failures, own = std::this_thread::get_id()](
