@@ -18,10 +18,10 @@ elseif(CAUCUS_SANITIZE)
   # At fixed addresses: instrumented programs have so many that moving them takes half of a start, and
   # tests start thousands.
   add_link_options(-fsanitize=address,undefined -no-pie)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # Instrumented moves of variants look uninitialised to g++ 12; the sanitizers see the truth.
-    add_compile_options(-Wno-maybe-uninitialized)
-  endif()
+endif()
+if(CAUCUS_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # Instrumented moves of variants look uninitialised to g++ 12; the sanitizers see the truth.
+  add_compile_options(-Wno-maybe-uninitialized)
 endif()
 
 # In ctest's own environment, so that every test and all that it starts has it, also tests to come.
