@@ -15,8 +15,8 @@ namespace {
 constexpr size_t hints_max = 1024;
 /// The I/O thread runs machines itself if they will probably need no longer than this together.
 constexpr std::chrono::microseconds quick_machines_time{100};
-/// With a shorter one, the time until a blocked I/O thread is replaced could cause an election.
-constexpr std::chrono::milliseconds tolerant_election_timeout{200};
+/// With a shorter timeout, an election could begin before a blocked I/O thread is replaced.
+constexpr std::chrono::milliseconds quick_machines_election_timeout_min{200};
 
 /// Ends the claims. With `thread`, an idle worker isn't woken, and the machines run at once.
 void schedule_machines(const std::vector<machine_host*>& claimed,
@@ -34,7 +34,7 @@ void schedule_machines(const std::vector<machine_host*>& claimed,
 void group_outbox::open(receivers to, std::chrono::nanoseconds election_timeout) {
   const std::lock_guard guard{mutex_};
   to_ = std::move(to);
-  may_run_machines_ = election_timeout >= tolerant_election_timeout;
+  may_run_machines_ = election_timeout >= quick_machines_election_timeout_min;
 }
 
 void group_outbox::close() {

@@ -1,6 +1,7 @@
 #include "actors/context/leveled_log.hpp"
 #include "actors/node/logging/event_file.hpp"
 #include "actors/node/logging/spdlog_logger.hpp"
+#include "actors/node/open_files.hpp"
 #include "actors/node/startup/new_cluster.hpp"
 #include "actors/node/startup/peer_port.hpp"
 #include "actors/node/startup/required_state.hpp"
@@ -15,8 +16,8 @@
 #include <chrono>
 #include <csignal>
 #include <filesystem>
+#include <mutex>
 #include <random>
-#include <sys/resource.h>
 #include <thread>
 #include <unistd.h>
 
@@ -91,15 +92,8 @@ result<std::unique_ptr<persistence::directory>> open_directory(const node_option
   return persistence::open_posix_directory(options.data_directory);
 }
 
-/// A node that runs out of them can't write its log on (E-08).
-void warn_of_few_files(logger& log) {
-  constexpr rlim_t enough = 512; // Segments, snapshots, peers, and what the program opens itself.
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_cur < enough)
-    log.warning("event=few_open_files limit=" + std::to_string(files.rlim_cur)
-                + " action=\"raise the limit of this process to at least " + std::to_string(enough)
-                + " (ulimit -n)\"");
-}
+/// For segments, snapshots, peers, and what the program opens itself.
+constexpr uint64_t open_files_needed = 512;
 
 /// A program that waits for these signals has blocked them, and waits only after the node's start.
 bool is_stop_signal_pending() {
@@ -124,10 +118,12 @@ std::shared_ptr<node_environment> make_production_environment(std::shared_ptr<lo
   auto result = std::make_shared<node_environment>();
   result->log =
     std::make_shared<leveled_log>(log ? std::move(log) : make_spdlog_logger("", log_level::trace));
-  result->open_directory = [log = result->log](const node_options& options) {
-    warn_of_few_files(*log);
-    return open_directory(options, *log);
-  };
+  result->open_directory =
+    [log = result->log, checked = std::make_shared<std::once_flag>()](const node_options& options) {
+      std::call_once(*checked, check_open_files_limit, *log, open_files_needed,
+                     "the log and the connections need more");
+      return open_directory(options, *log);
+    };
   result->make_transport = [log = result->log](const node_options& options) {
     return make_transport(options, log);
   };

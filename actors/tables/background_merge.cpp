@@ -11,7 +11,7 @@ background_merge::try_begin(scratch_space& space, const std::vector<run_ptr>& ru
   if (!space.try_begin_merge())
     return nullptr;
   try {
-    return std::make_unique<background_merge>(space, runs, first);
+    return std::unique_ptr<background_merge>{new background_merge{space, runs, first}};
   } catch (const std::exception&) {
     space.end_merge();
     return nullptr;

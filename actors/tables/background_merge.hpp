@@ -14,7 +14,6 @@ public:
   static std::unique_ptr<background_merge>
   try_begin(scratch_space& space, const std::vector<run_ptr>& runs, size_t first);
 
-  background_merge(scratch_space& space, const std::vector<run_ptr>& runs, size_t first);
   /// Cancels the merge, and waits for its thread.
   ~background_merge() { stop_.request_stop(); }
   background_merge(const background_merge&) = delete;
@@ -30,6 +29,8 @@ public:
   result<run_ptr> take() { return merged_.get(); }
 
 private:
+  background_merge(scratch_space& space, const std::vector<run_ptr>& runs, size_t first);
+
   size_t first_;
   size_t end_;
   std::stop_source stop_;

@@ -65,11 +65,12 @@ record_table::value record_table::find(std::string_view key) const {
 }
 
 std::optional<record> record_table::find_in(const sorted_run& run, std::string_view key) const {
+  if (run.file_bytes() == 0)
+    return run.find(key, buffer_);
   const auto began = std::chrono::steady_clock::now();
   auto found = run.find(key, buffer_);
   if (std::chrono::steady_clock::now() - began >= slow_read_time)
     quick_reads_needed_ = quick_reads_after_slow;
-
   return found;
 }
 
@@ -96,7 +97,7 @@ void record_table::replace(std::string_view key, const value& before, value afte
     add_change(content_.changes, key, std::move(after));
   if (merge_ && merge_->is_done())
     finish_merge();
-  if (may_need_merge_ && !merge_)
+  if (may_need_merge_ && !merge_ && space_->has_free_merge_thread())
     begin_merge();
 }
 
@@ -125,20 +126,21 @@ void record_table::add_change(Changes& changes, std::string_view key, value afte
 result<void> record_table::flush() {
   worker::step_aside();
   const auto& runs = content_.runs;
-  const size_t runs_max = space_->share_runs();
+  space_->report_if_few_files();
+  const size_t runs_max = space_->runs_per_table();
   const auto has_many_runs = [&] { return runs.size() >= std::min(runs_max, many_runs); };
   if (merge_ && has_many_runs())
     finish_merge();
-  const bool may_leave_merge = space_->has_merge_threads() && !has_many_runs();
+  const bool merges_in_background = space_->has_merge_threads() && !has_many_runs();
   const auto changes = content_.changes.size() + content_.ordered_changes.size();
   const auto bytes = changes_bytes_ - changes * change_overhead_bytes;
   const auto first = std::min(
-    runs_max - 1, first_to_merge(bytes, may_leave_merge ? space_->share_bytes() : UINT64_MAX));
+    runs_max - 1, first_to_merge(bytes, merges_in_background ? space_->share_bytes() : UINT64_MAX));
   auto run = content_.make_run(space_.get(), first);
   if (!run)
     return run.reason();
   replace_runs(first, runs.size(), *std::move(run));
-  may_need_merge_ = may_leave_merge;
+  may_need_merge_ = merges_in_background;
   content_.changes.clear();
   content_.ordered_changes.clear();
   changes_bytes_ = 0;

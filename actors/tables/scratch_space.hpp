@@ -35,21 +35,22 @@ public:
   void remove_table() noexcept { --tables_; }
   /// What one table may keep in memory. Half of the budget is left for the copies that snapshots
   /// are written from.
-  [[nodiscard]] uint64_t share_bytes() const noexcept {
-    return memory_bytes_ / 2 / std::max<uint64_t>(tables_.load(std::memory_order_relaxed), 1);
-  }
+  [[nodiscard]] uint64_t share_bytes() const noexcept { return memory_bytes_ / 2 / table_count(); }
 
   /// How many runs one table may have. Each has an open file, and fewer runs mean more copying.
-  [[nodiscard]] uint64_t share_runs() {
-    constexpr uint64_t enough = 4;
-    const auto tables = std::max<uint64_t>(tables_.load(std::memory_order_relaxed), 1);
-    const auto share = resources_.open_files / tables;
-    if (share < enough && !has_reported_few_files_.exchange(true))
-      resources_.on_few_files(enough * tables);
-    return std::max<uint64_t>(share, 1);
+  [[nodiscard]] uint64_t runs_per_table() const noexcept {
+    return std::max<uint64_t>(resources_.open_files / table_count(), 1);
+  }
+  void report_if_few_files() {
+    constexpr uint64_t runs_needed = 4;
+    if (runs_per_table() < runs_needed && !has_reported_few_files_.exchange(true))
+      resources_.on_few_files(runs_needed * table_count());
   }
 
   [[nodiscard]] bool has_merge_threads() const noexcept { return resources_.merge_threads != 0; }
+  [[nodiscard]] bool has_free_merge_thread() const noexcept {
+    return merges_.load(std::memory_order_relaxed) < resources_.merge_threads;
+  }
   /// False if as many merges are running as there may be threads.
   [[nodiscard]] bool try_begin_merge() noexcept {
     auto running = merges_.load(std::memory_order_relaxed);
@@ -71,6 +72,10 @@ public:
   }
 
 private:
+  [[nodiscard]] uint64_t table_count() const noexcept {
+    return std::max<uint64_t>(tables_.load(std::memory_order_relaxed), 1);
+  }
+
   std::weak_ptr<persistence::directory> directory_; ///< Weak, so that a stop releases its lock.
   uint64_t memory_bytes_;
   scratch_resources resources_;

@@ -122,7 +122,7 @@ private:
   void run();
   void run_jobs(turn& now) noexcept;
 
-  // Whoever has taken `idle_` back calls one of these two.
+  // The thread that has cleared `idle_` must call one of these two.
   void wake() noexcept { ::sem_post(&wake_); }
   /// Takes turns on the calling thread, and wakes the worker's own if jobs remain.
   void run_on(transport::replaceable_thread& borrowed, borrowed_turns limit) noexcept;

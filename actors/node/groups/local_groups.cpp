@@ -3,6 +3,7 @@
 #include "actors/cluster/service.hpp"
 #include "actors/group/group_handle.hpp"
 #include "actors/node/groups/final_snapshots.hpp"
+#include "actors/node/open_files.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/replicated/machine/machine_services.hpp"
 #include "actors/shards/shard_names.hpp"
@@ -11,7 +12,6 @@
 #include <caf/send.hpp>
 
 #include <algorithm>
-#include <sys/resource.h>
 
 namespace caucus {
 
@@ -19,15 +19,10 @@ namespace {
 
 /// Scratch files get half of the process's descriptors.
 scratch_resources resources_for_tables(const node_context& node, const thread_counts& threads) {
-  rlimit files{};
-  if (node.environment->is_cooperative || ::getrlimit(RLIMIT_NOFILE, &files) != 0)
+  if (node.environment->is_cooperative)
     return {};
-  return {threads.machines, files.rlim_cur / 2,
-          [log = node.environment->log, files](uint64_t enough) {
-            log->warning("event=few_open_files limit=" + std::to_string(files.rlim_cur)
-                         + R"( reason="the shards need more scratch files")"
-                         + " action=\"raise the limit of this process to at least "
-                         + std::to_string(2 * enough) + " (ulimit -n)\"");
+  return {threads.machines, open_files_limit() / 2, [log = node.environment->log](uint64_t needed) {
+            check_open_files_limit(*log, 2 * needed, "the shards need more scratch files");
           }};
 }
 

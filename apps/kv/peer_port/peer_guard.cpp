@@ -83,7 +83,7 @@ void peer_guard::refresh(const cluster_view& cluster) {
          "it can pose as a member, and read and change all keys. Give the peers certificates, or "
          "close that port with a firewall");
   update_members(cluster);
-  // A replica that has caught up never falls back.
+  // A replica that has reached the saved users can't fall behind them again.
   is_replica_behind_ = is_replica_behind_ && !has_read_current_ && roots_.is_replica_behind();
   if (has_read_current_)
     others_ = others_say::no_conflict;

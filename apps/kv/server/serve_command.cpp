@@ -56,7 +56,7 @@ bool is_alone_by_mistake(const caucus::group_actor& group,
     return false;
   // Without an answer, the node's health check reports the failure.
   const auto current =
-    await_answer<caucus::group_members>(group, std::chrono::hours{1}, caucus::members_request{});
+    await_answer<caucus::group_members>(group, caf::infinite, caucus::members_request{});
   return current && current->is_member && current->members.size() == 1;
 }
 
