@@ -98,9 +98,9 @@ std::optional<remote_replica::pending_request> remote_replica::extract_pending(u
 void remote_replica::refuse(const pending_request& pending, const client_refusal& refused) {
   switch (pending.expected) {
     case answer_tag::outcomes:
-      return respond(pending,
-                     std::vector<outcome>(pending.outcomes, refusal(refused.code, refused.reason)));
-    case answer_tag::outcome: return respond(pending, refusal(refused.code, refused.reason));
+      return respond(pending, std::vector<outcome>(pending.outcomes,
+                                                   failed_outcome(refused.code, refused.reason)));
+    case answer_tag::outcome: return respond(pending, failed_outcome(refused.code, refused.reason));
     // A handlers or members request gets a `caf::error`, which shows whether the node is stopping.
     default:
       return respond(

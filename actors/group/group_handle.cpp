@@ -97,22 +97,22 @@ replica_actor group_handle::target() const {
 outcome group_handle::admit(uint64_t commands, uint64_t bytes, uint64_t largest) {
   if (bounds_.room->is_closed()) {
     auto known = fault();
-    return known ? refusal_of_quarantined(known->fault) : refusal(errc::stopping);
+    return known ? refusal_of_quarantined(known->fault) : failed_outcome(errc::stopping);
   }
   if (largest > bounds_.proposal_bytes_max)
-    return refusal(errc::proposal_too_large, std::to_string(largest)
-                                               + " bytes, more than proposal-bytes-max "
-                                               + std::to_string(bounds_.proposal_bytes_max)
-                                               + ": send less at once, or raise it on all nodes");
+    return failed_outcome(errc::proposal_too_large,
+                          std::to_string(largest) + " bytes, more than proposal-bytes-max "
+                            + std::to_string(bounds_.proposal_bytes_max)
+                            + ": send less at once, or raise it on all nodes");
   if (!bounds_.room->can_ever_take(commands, bytes)) // Told to retry, its sender would for ever.
-    return refusal(
+    return failed_outcome(
       errc::proposal_too_large,
       "a batch of " + std::to_string(commands) + " commands and " + std::to_string(bytes)
         + " bytes exceeds waiting-commands-max or uncommitted-bytes-max: send smaller batches");
   // A batch takes its room at once: half a batch would break its sender's order.
   if (!bounds_.room->take(commands, bytes))
-    return refusal(errc::proposal_dropped,
-                   "too many commands or bytes are waiting in this group; try again later");
+    return failed_outcome(errc::proposal_dropped,
+                          "too many commands or bytes are waiting in this group; try again later");
   return {.kind = outcome_kind::committed};
 }
 

@@ -52,7 +52,7 @@ bool group_replica::take_passed_on(node_id from, const raft::forward_proposal& x
   const auto answer =
     std::make_shared<passed_answer>(peers_->sender, how_.descriptor.group, from, x.request);
   if (!how_.room->take(1, admission::overhead_bytes)) {
-    answer->set(0, refusal(errc::proposal_dropped), nullptr);
+    answer->set(0, failed_outcome(errc::proposal_dropped), nullptr);
     return true;
   }
   caller who{answer, 0, nullptr, how_.room, admission::overhead_bytes};
@@ -77,12 +77,12 @@ bool group_replica::waits_for_leader(request_id request, outcome& refused) {
     case errc::change_in_flight:
     case errc::configuration_mismatch:
     case errc::invalid_change: // The leader is of an older release.
-      refused = refusal(errc::not_leader);
+      refused = failed_outcome(errc::not_leader);
       refused.leader = soft_.leader.value();
       break;
     case errc::transfer_failed:
       if (legacy_words::may_transfer_still_happen(refused.detail))
-        refused = refusal(errc::timeout, refused.detail);
+        refused = failed_outcome(errc::timeout, refused.detail);
       break;
     default: break;
   }
@@ -97,7 +97,7 @@ void group_replica::settle_passed_on() {
       pending_.answer(request, *is_done ? outcome{.kind = outcome_kind::committed,
                                                   .term = soft_.term.value(),
                                                   .leader = soft_.leader.value()}
-                                        : refusal(errc::transfer_failed));
+                                        : failed_outcome(errc::transfer_failed));
     if (is_done || wish.deadline_ns <= waited_ns_) // By then its caller has an answer.
       next = passed_on_.erase(next);
     else

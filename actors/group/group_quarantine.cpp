@@ -30,9 +30,9 @@ void group_replica::quarantine(error reason, bool is_of_command) {
   gauge_->term = how_.core.describe().term.value(); // That of the leader whose log differs.
   gauge_->has_failed = true;
   board().count_led(*gauge_, false);
-  pending_.answer_all(refusal(errc::node_stopped, fault_->what));
-  queries_.answer_all(refusal(errc::stopping, fault_->what));
-  end_snapshot(refusal(errc::stopping, fault_->what));
+  pending_.answer_all(failed_outcome(errc::node_stopped, fault_->what));
+  queries_.answer_all(failed_outcome(errc::stopping, fault_->what));
+  end_snapshot(failed_outcome(errc::stopping, fault_->what));
   note_stop();
   if (fault_->code != errc::node_stopped) {
     node_->log().error("group=" + how_.descriptor.name + " event=quarantined reason=\""

@@ -184,10 +184,10 @@ void group_replica::settle(const raft::ready& todo) {
     pending_.place(found.request, found.place, handed_out_);
   std::optional<std::string> wait;
   for (auto& refused : todo.refused) {
-    auto result =
-      how_.awaits_catalog && refused.reason == errc::not_member
-        ? refusal(errc::no_leader, "the cluster hasn't made this node a member of the group yet")
-        : explain(refused, wait);
+    auto result = how_.awaits_catalog && refused.reason == errc::not_member
+                    ? failed_outcome(errc::no_leader,
+                                     "the cluster hasn't made this node a member of the group yet")
+                    : explain(refused, wait);
     if (waits_for_leader(refused.request, result))
       continue;
     if (pending_queries::is_query(refused.request))

@@ -139,9 +139,9 @@ void group_replica::on_fault(const group_fault& x) {
 
 void group_replica::on_exit() {
   how_.outbox->flush_log(); // Whoever hears of the end may ask the log what it has of the group.
-  pending_.answer_all(refusal(errc::node_stopped));
-  queries_.answer_all(refusal(errc::stopping));
-  end_snapshot(refusal(errc::stopping));
+  pending_.answer_all(failed_outcome(errc::node_stopped));
+  queries_.answer_all(failed_outcome(errc::stopping));
+  end_snapshot(failed_outcome(errc::stopping));
   how_.room->close();
   board().remove(how_.descriptor.name, gauge_);
   reports_->replicas.note_closed(how_.descriptor.name);
@@ -210,7 +210,7 @@ void group_replica::refuse_held_if_late() {
     return;
   for (const auto& held : std::exchange(held_, {}))
     pending_.answer(held.request,
-                    refusal(errc::no_leader, "the catalog hasn't marked the new group yet"));
+                    failed_outcome(errc::no_leader, "the catalog hasn't marked the new group yet"));
 }
 
 void group_replica::on_command(command& asked, caller who) {

@@ -140,8 +140,8 @@ void group_replica::on_change_members(const change_members& asked) {
   for (auto& one : asked.changes) {
     auto translated = to_core(one);
     if (!translated) {
-      who.answer(refusal(errc::invalid_change,
-                         "node " + std::to_string(one.node) + ": " + translated.reason().what));
+      who.answer(failed_outcome(errc::invalid_change, "node " + std::to_string(one.node) + ": "
+                                                        + translated.reason().what));
       return;
     }
     change.changes.push_back(*std::move(translated));

@@ -61,20 +61,20 @@ void group_replica::answer_if_full() {
   if (snapshots_.marking && !storage_->room.is_there())
     for (auto* all : {&snapshots_.callers, &snapshots_.late_callers})
       for (auto& who : std::exchange(*all, {}))
-        who.answer(refusal(errc::timeout, storage_->room.why_not()));
+        who.answer(failed_outcome(errc::timeout, storage_->room.why_not()));
 }
 
 void group_replica::make_snapshot() {
   if (fault_ || snapshots_.is_making)
     return;
   if (how_.core.lacks_state()) {
-    end_snapshot(refusal(errc::snapshot_failed,
-                         "this node has lost the group's state and is waiting for the "
-                         "leader to send it: ask another node"));
+    end_snapshot(failed_outcome(errc::snapshot_failed,
+                                "this node has lost the group's state and is waiting for the "
+                                "leader to send it: ask another node"));
     return;
   }
   if (handed_out_ < how_.damaged_end) { // To the log an older one would be none.
-    end_snapshot(refusal(
+    end_snapshot(failed_outcome(
       errc::snapshot_failed,
       "the newest snapshot is damaged, and this node is still replaying its log: try again later"));
     return;
@@ -96,12 +96,12 @@ void group_replica::on_view(const group_view& x) {
   if (healing_ == healing::setting_aside)
     return set_aside(x);
   if (!x.image) {
-    end_snapshot(refusal(errc::snapshot_failed, x.image.reason().what));
+    end_snapshot(failed_outcome(errc::snapshot_failed, x.image.reason().what));
     return;
   }
   if (!*x.image) {
     snapshots_.schedule.turn_off();
-    end_snapshot(refusal(errc::snapshot_failed, "the state machine has no snapshots"));
+    end_snapshot(failed_outcome(errc::snapshot_failed, "the state machine has no snapshots"));
     return;
   }
   if (x.index <= snapshots_.newest().index) {
@@ -110,7 +110,7 @@ void group_replica::on_view(const group_view& x) {
   }
   // One that was received meanwhile goes further, though it has turned out to be damaged since.
   if (x.index + 1 < how_.core.describe().first) {
-    end_snapshot(refusal(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
+    end_snapshot(failed_outcome(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
     return;
   }
   step(raft::applied{x.index}); // The machine tells so only now and then; no more is compacted.
@@ -118,7 +118,8 @@ void group_replica::on_view(const group_view& x) {
   // Who joins learns the members from an entry. A group can't begin before that one (the log, and
   // the file, would be refused at the next start).
   if (at.members.members->voters.empty()) {
-    end_snapshot(refusal(errc::snapshot_failed, "this node doesn't know the group's members yet"));
+    end_snapshot(
+      failed_outcome(errc::snapshot_failed, "this node doesn't know the group's members yet"));
     return;
   }
   send(storage_->snapshots,
@@ -132,7 +133,7 @@ void group_replica::on_snapshot_made(const group_snapshot_made& x) {
   if (!x.made) {
     node_->log().warning("group=" + how_.descriptor.name + " event=snapshot_failed reason=\""
                          + to_string(x.made.reason()) + "\"");
-    end_snapshot(refusal(errc::snapshot_failed, to_string(x.made.reason())));
+    end_snapshot(failed_outcome(errc::snapshot_failed, to_string(x.made.reason())));
     return;
   }
   auto made = x.made->snapshot;
@@ -140,7 +141,7 @@ void group_replica::on_snapshot_made(const group_snapshot_made& x) {
   if (fault_ || made.at.last.index <= snapshots_.newest().index) {
     if (made.at.last != snapshots_.newest())
       send(storage_->snapshots, snapshot_forget{group, made.at.last});
-    end_snapshot(refusal(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
+    end_snapshot(failed_outcome(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
     return;
   }
   snapshots_.schedule.finish(x.made->bytes);
@@ -169,7 +170,8 @@ void group_replica::on_marked(const group_marked& x) {
     return;
   auto made = *std::exchange(marking, std::nullopt);
   if (made.at.last.index <= snapshots_.newest().index)
-    return end_snapshot(refusal(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
+    return end_snapshot(
+      failed_outcome(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
   if (is_shown())
     node_->log().info("group=" + how_.descriptor.name
                       + " node=" + std::to_string(node_->options.id.value())

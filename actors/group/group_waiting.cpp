@@ -95,7 +95,7 @@ void group_replica::look_for_silent_peers() {
 
 outcome group_replica::explain(const raft::refused_proposal& x,
                                std::optional<std::string>& wait) const {
-  auto told = refusal(x.reason, x.detail);
+  auto told = failed_outcome(x.reason, x.detail);
   told.leader = x.leader.value();
   if (x.reason == errc::invalid_target) {
     told.detail = "leadership can only go to another voter that is fit to lead; the voters are";

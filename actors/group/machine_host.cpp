@@ -127,7 +127,7 @@ void machine_host::on_apply(machine_work& batch) {
   monitor_.after_batch();
   if (!is_done)
     for (auto& waiting : batch.callers)
-      waiting.who.answer(refusal(errc::node_stopped, "the state machine failed"));
+      waiting.who.answer(failed_outcome(errc::node_stopped, "the state machine failed"));
 }
 
 template <class F>
@@ -262,7 +262,7 @@ outcome machine_host::apply(const raft::entry& next) {
     result.reply = judged.outcome.reply;
     return result;
   }
-  return refusal(judged.outcome.code, std::string{judged.outcome.reply.view()});
+  return failed_outcome(judged.outcome.code, std::string{judged.outcome.reply.view()});
 }
 
 outcome machine_host::execute(const raft::entry& next) {
@@ -274,13 +274,13 @@ outcome machine_host::execute(const raft::entry& next) {
     how_.machine->pass(context);
     // The sessions live through every entry; the machine is ahead of the replay.
     sessions_.record(next, {errc::reply_lost, {}});
-    return refusal(errc::reply_lost);
+    return failed_outcome(errc::reply_lost);
   }
   const auto payload = persistence::original_payload(next.body);
   if (how_.skipped.contains(next.id)) {
     monitor_.note_skip();
     how_.machine->skip(payload ? *payload : shared_bytes{});
-    const auto refused = refusal(errc::rejected_by_machine, "skipped by an operator");
+    const auto refused = failed_outcome(errc::rejected_by_machine, "skipped by an operator");
     sessions_.record(next, {refused.reason, shared_bytes::copy_of(refused.detail)});
     return refused;
   }
@@ -329,12 +329,12 @@ outcome machine_host::answer(const shared_bytes& asked) {
     auto told = how_.machine->query(asked);
     if (told)
       return {.kind = outcome_kind::committed, .index = seen().value(), .reply = *std::move(told)};
-    return refusal(errc::rejected_by_machine, told.reason().what);
+    return failed_outcome(errc::rejected_by_machine, told.reason().what);
   } catch (const disk_failure& why) {
     fail({errc::io_failed, why.what()});
     return refusal_of_quarantined(*fault_);
   } catch (...) { // It changed nothing: only its asker is concerned.
-    return refusal(errc::rejected_by_machine, "the query threw: " + describe_thrown());
+    return failed_outcome(errc::rejected_by_machine, "the query threw: " + describe_thrown());
   }
 }
 

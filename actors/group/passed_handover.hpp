@@ -54,7 +54,8 @@ public:
 
   void set(size_t /*position*/, outcome result, spelling::run_queue* /*waker*/) override {
     if (result.reason == errc::timeout)
-      result = refusal(errc::transfer_failed, std::string{legacy_words::transfer_may_still_happen});
+      result =
+        failed_outcome(errc::transfer_failed, std::string{legacy_words::transfer_may_still_happen});
     if (result.kind != outcome_kind::not_executed)
       return;
     raft::forward_reply reply{.request = request_,

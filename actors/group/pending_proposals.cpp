@@ -31,9 +31,9 @@ void pending_proposals::place(request_id request, raft::entry_id where, index_t 
   auto& slot = unplaced_[request.value() - first_request_];
   if (slot.who.is_waiting()) {
     if (where.index <= applied) {
-      tell(slot.who,
-           refusal(errc::leadership_lost,
-                   "the log passed the entry's place before the leader reported that place"));
+      tell(slot.who, failed_outcome(
+                       errc::leadership_lost,
+                       "the log passed the entry's place before the leader reported that place"));
     } else {
       placed_.push_back({where, std::move(slot)});
       // Forwarded commands may be placed out of order when leaders change.
@@ -58,7 +58,7 @@ std::optional<pending_proposals::proposal> pending_proposals::settle(raft::entry
     if (front.where == committed)
       found = std::move(front.what);
     else
-      tell(front.what.who, refusal(errc::overwritten));
+      tell(front.what.who, failed_outcome(errc::overwritten));
   }
   return found;
 }
@@ -66,13 +66,13 @@ std::optional<pending_proposals::proposal> pending_proposals::settle(raft::entry
 void pending_proposals::abandon_after(index_t index) {
   for (; !placed_.empty() && placed_.back().where.index > index; placed_.pop_back())
     tell(placed_.back().what.who,
-         refusal(errc::left_group,
-                 "this node was removed from the group meanwhile: ask another node"));
+         failed_outcome(errc::left_group,
+                        "this node was removed from the group meanwhile: ask another node"));
 }
 
 void pending_proposals::pass(index_t upto) {
   for (; !placed_.empty() && placed_.front().where.index <= upto; placed_.pop_front())
-    tell(placed_[0].what.who, refusal(errc::snapshot_passed));
+    tell(placed_[0].what.who, failed_outcome(errc::snapshot_passed));
 }
 
 void pending_proposals::expire(int64_t now_ns) {
@@ -83,7 +83,7 @@ void pending_proposals::expire(int64_t now_ns) {
     if (!x.who.is_waiting())
       return;
     if (x.deadline_ns <= now_ns)
-      tell(x.who, refusal(errc::timeout));
+      tell(x.who, failed_outcome(errc::timeout));
     else
       next_deadline_ns_ = std::min(next_deadline_ns_, x.deadline_ns);
   });
@@ -95,7 +95,7 @@ void pending_proposals::cancel(const caf::strong_actor_ptr& asker, uint64_t sess
   for_each([&](proposal& x) {
     if (x.who.is_waiting() && x.session == session && x.sequence == sequence
         && x.who.asker() == asker)
-      tell(x.who, refusal(errc::cancelled));
+      tell(x.who, failed_outcome(errc::cancelled));
   });
   forget_answered_front();
 }

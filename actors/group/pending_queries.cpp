@@ -35,7 +35,7 @@ std::vector<question> pending_queries::take_due(index_t handed_out) {
 void pending_queries::refuse_after(index_t index) {
   for (auto it = waiting_.upper_bound(index); it != waiting_.end(); it = waiting_.erase(it))
     it->second.refuse(
-      refusal(errc::not_member, "this node was removed from the group: ask another node"));
+      failed_outcome(errc::not_member, "this node was removed from the group: ask another node"));
 }
 
 void pending_queries::expire(int64_t now_ns) {
@@ -45,7 +45,7 @@ void pending_queries::expire(int64_t now_ns) {
   auto drop_late = [&](auto& queries) {
     for (auto it = queries.begin(); it != queries.end();) {
       if (it->second.deadline_ns <= now_ns) {
-        it->second.refuse(refusal(errc::timeout));
+        it->second.refuse(failed_outcome(errc::timeout));
         it = queries.erase(it);
       } else {
         next_deadline_ns_ = std::min(next_deadline_ns_, it->second.deadline_ns);

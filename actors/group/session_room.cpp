@@ -40,7 +40,7 @@ std::optional<outcome> session_room::refuse(int64_t log_ns) const {
   const std::lock_guard guard{mutex_};
   if (refused_at_ <= free_after_ || log_ns > until_ns_)
     return std::nullopt;
-  auto told = refusal(errc::sessions_exhausted, explain(until_ns_));
+  auto told = failed_outcome(errc::sessions_exhausted, explain(until_ns_));
   told.expected = static_cast<uint64_t>(until_ns_);
   return told;
 }

@@ -98,7 +98,7 @@ inline bool has_reached_machine(const outcome& x) {
          || x.reason == errc::reply_lost;
 }
 
-inline outcome refusal(errc reason, std::string detail = {}) {
+inline outcome failed_outcome(errc reason, std::string detail = {}) {
   return {.kind = is_not_executed(reason) ? outcome_kind::not_executed : outcome_kind::unknown,
           .reason = reason,
           .detail = std::move(detail)};
@@ -113,7 +113,7 @@ inline std::string with_remedy(const std::string& fault) {
 
 /// What is asked of a replica that can't go on.
 inline outcome refusal_of_quarantined(const std::string& reason) {
-  return refusal(errc::stopping, "this replica is quarantined: " + with_remedy(reason));
+  return failed_outcome(errc::stopping, "this replica is quarantined: " + with_remedy(reason));
 }
 
 } // namespace caucus

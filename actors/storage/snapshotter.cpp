@@ -158,7 +158,7 @@ void snapshotter::read(const snapshot_read& x, uint64_t bytes_max) {
     x.who->answer(
       {.kind = outcome_kind::committed, .index = x.what.index, .reply = *std::move(bytes)});
   else
-    x.who->answer(refusal(errc::snapshot_failed, bytes.reason().what));
+    x.who->answer(failed_outcome(errc::snapshot_failed, bytes.reason().what));
 }
 
 void snapshotter::on_forget_all(group_id group) {

@@ -54,7 +54,7 @@ inline http::response cluster_error_response(const error& failure) {
   const bool is_bad_input =
     failure.code == errc::invalid_argument || failure.code == errc::invalid_option;
   return is_bad_input ? error_response(400, failure)
-                      : error_response(refusal(failure.code, failure.what));
+                      : error_response(failed_outcome(failure.code, failure.what));
 }
 
 /// Returns a callback that responds with `body()` if the operation succeeds, and with the error

@@ -41,9 +41,9 @@ void group_proxy::pass_on(caf::mailbox_element& asked, call_request&& what, size
                        ? error{errc::leadership_lost, "the node's answer is one to something else"}
                        : told.reason();
     if constexpr (is_batch)
-      reply.deliver(Answer(outcomes, refusal(why.code, why.what)));
+      reply.deliver(Answer(outcomes, failed_outcome(why.code, why.what)));
     else if constexpr (std::is_same_v<Answer, outcome>)
-      reply.deliver(refusal(why.code, why.what));
+      reply.deliver(failed_outcome(why.code, why.what));
     else
       reply.deliver(caf::make_message(make_response_error(why.code, why.what)));
   };

@@ -74,7 +74,8 @@ void local_shortcut::handle(caf::mailbox_element_ptr response, spelling::run_que
   if (content.match_elements<std::vector<outcome>>()) {
     outcomes = std::move(content.get_mutable_as<std::vector<outcome>>(0));
   } else {
-    outcomes.assign(request.size, refusal(errc::node_stopped, "this node's replica has ended"));
+    outcomes.assign(request.size,
+                    failed_outcome(errc::node_stopped, "this node's replica has ended"));
     close(failure::refusal);
   }
   for (auto& x : outcomes) {
@@ -115,12 +116,12 @@ bool local_shortcut::expire(int64_t now_ns) {
   const bool is_overdue = pending_.begin()->second.deadline_ns <= now_ns;
   lock.unlock();
   if (is_overdue)
-    fail_all(failure::timeout, refusal(errc::timeout, "this node's replica doesn't answer"));
+    fail_all(failure::timeout, failed_outcome(errc::timeout, "this node's replica doesn't answer"));
   return true;
 }
 
 void local_shortcut::stop(const std::string& reason) {
-  fail_all(failure::refusal, refusal(errc::node_stopped, reason));
+  fail_all(failure::refusal, failed_outcome(errc::node_stopped, reason));
 }
 
 void local_shortcut::fail_all(failure cause, const outcome& result) {

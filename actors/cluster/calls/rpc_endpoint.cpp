@@ -17,10 +17,10 @@ void shorten(result<call_answer>& answer, uint64_t bytes_max) {
   uint64_t left = bytes_max;
   for (auto& x : *all)
     if (x.reply.size() > bytes_max)
-      x = refusal(errc::reply_lost, "the reply has " + std::to_string(x.reply.size())
-                                      + " bytes, more than frame-bytes-max");
+      x = failed_outcome(errc::reply_lost, "the reply has " + std::to_string(x.reply.size())
+                                             + " bytes, more than frame-bytes-max");
     else if (x.reply.size() > left)
-      x = refusal(errc::timeout);
+      x = failed_outcome(errc::timeout);
     else
       left -= x.reply.size();
 }

@@ -97,7 +97,7 @@ client_actor::behavior_type replicated_client::make_behavior() {
 }
 
 void replicated_client::on_exit() {
-  const auto told = refusal(errc::stopping, "the node is stopping; ask another one");
+  const auto told = failed_outcome(errc::stopping, "the node is stopping; ask another one");
   give_up(told);
   for (auto& x : questions_)
     x.what.who->answer(told);
@@ -123,7 +123,7 @@ void replicated_client::learn() {
         obstacle_ = {errc::no_leader, render(system(), why)};
         if (is_not_executed(why) && is_final(static_cast<errc>(why.code())))
           for (auto& x : std::exchange(questions_, {}))
-            x.what.who->answer(refusal(static_cast<errc>(why.code()), words_of(why)));
+            x.what.who->answer(failed_outcome(static_cast<errc>(why.code()), words_of(why)));
         arm_timer();
       });
 }
@@ -148,9 +148,9 @@ bool replicated_client::is_unknown_there(const handler_row& row) const {
 void replicated_client::take(typed_request& x, clock_time deadline, bool has_learnt) {
   if (is_unknown_there(*x.row)) {
     if (has_learnt)
-      return x.who->answer(refusal(errc::invalid_proposal,
-                                   "the node's program has no handler for " + x.row->name
-                                     + "; a new message works once all nodes run the new program"));
+      return x.who->answer(failed_outcome(
+        errc::invalid_proposal, "the node's program has no handler for " + x.row->name
+                                  + "; a new message works once all nodes run the new program"));
     kinds_.reset(); // The node may have been upgraded since.
   }
   if (how_.is_remote && !kinds_) {
@@ -158,10 +158,10 @@ void replicated_client::take(typed_request& x, clock_time deadline, bool has_lea
     return;
   }
   if (kinds_ && x.bytes.size() > kinds_->request_bytes_max) {
-    x.who->answer(
-      refusal(errc::proposal_too_large, x.row->name + " has " + std::to_string(x.bytes.size())
-                                          + " bytes, more than the nodes' proposal-bytes-max "
-                                          + std::to_string(kinds_->request_bytes_max)));
+    x.who->answer(failed_outcome(errc::proposal_too_large,
+                                 x.row->name + " has " + std::to_string(x.bytes.size())
+                                   + " bytes, more than the nodes' proposal-bytes-max "
+                                   + std::to_string(kinds_->request_bytes_max)));
     return;
   }
   auto& of = lane_of(x);
@@ -210,7 +210,7 @@ void replicated_client::send_questions(clock_time now) {
   for (auto& next : questions_) {
     const auto& obstacle = next.ask_at == clock_time::max() ? obstacle_ : next.obstacle;
     if (next.deadline <= now)
-      next.what.who->answer(refusal(obstacle.code, obstacle.what));
+      next.what.who->answer(failed_outcome(obstacle.code, obstacle.what));
     else if (next.ask_at <= now && lane_of(next.what).answered.upto() >= next.after
              && !how_.gate.holds_query(next.what.bytes))
       due[terms_of(next)].push_back(std::move(next));
@@ -365,7 +365,7 @@ void replicated_client::expire_questions(clock_time now) {
       return;
     if (asked)
       for (auto& x : *asked)
-        x.what.who->answer(refusal(errc::timeout));
+        x.what.who->answer(failed_outcome(errc::timeout));
   }
 }
 

@@ -109,11 +109,12 @@ bool typed_handle::refuse_unreadable(caf::mailbox_element& asked) {
   };
   const auto judge = [this](const command& x) {
     if (gate_.holds_delivery(x.payload))
-      return refusal(errc::change_too_early,
-                     "it doesn't run the version of the message yet (see caucus kinds)");
+      return failed_outcome(errc::change_too_early,
+                            "it doesn't run the version of the message yet (see caucus kinds)");
     return can_read(table_, x.payload)
-             ? refusal(errc::proposal_dropped, "sent together with a command that can't be read")
-             : refusal(
+             ? failed_outcome(errc::proposal_dropped,
+                              "sent together with a command that can't be read")
+             : failed_outcome(
                errc::invalid_proposal,
                "this node's program can't read the command: it has another "
                "version of the message; a new one works once all nodes run the new program");
@@ -216,13 +217,13 @@ void typed_handle::pass_on(caf::mailbox_element& asked, const handler_row& row, 
     bytes = encode_request(row, asked.content(), prefix);
   } catch (...) {
     reply.deliver(
-      refusal(errc::rejected_by_machine,
-              "the arguments of " + row.name + " can't be written: " + describe_thrown()));
+      failed_outcome(errc::rejected_by_machine,
+                     "the arguments of " + row.name + " can't be written: " + describe_thrown()));
     return;
   }
   const auto to = admit(row, bytes.size());
   if (!to)
-    return reply.deliver(refusal(to.reason().code, to.reason().what));
+    return reply.deliver(failed_outcome(to.reason().code, to.reason().what));
   auto who =
     std::make_shared<caller>(std::move(reply), room_, bytes.size() + admission::overhead_bytes);
   caf::anon_send(*to, typed_request{&row, std::move(bytes), sender, std::move(who), terms});
@@ -248,7 +249,7 @@ void typed_handle::submit(const handler_row& row, shared_bytes request,
                           std::function<void(const outcome&)> done) {
   const auto to = admit(row, request.size());
   if (!to)
-    return done(refusal(to.reason().code, to.reason().what));
+    return done(failed_outcome(to.reason().code, to.reason().what));
   // Such requests have no order. Each session has a window, so a backlog is spread over several.
   const auto waiting = room_->commands();
   const auto sender = waiting < batch_limit::at_most ? 0 : waiting;

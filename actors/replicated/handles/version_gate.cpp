@@ -42,8 +42,9 @@ void version_gate::convert(std::span<command> commands) const {
 }
 
 outcome version_gate::refusal_for_now() const {
-  return refusal(version_->is_stalled() ? errc::no_leader : errc::proposal_dropped,
-                 "the group is switching to another version of its program (see caucus kinds)");
+  return failed_outcome(
+    version_->is_stalled() ? errc::no_leader : errc::proposal_dropped,
+    "the group is switching to another version of its program (see caucus kinds)");
 }
 
 } // namespace caucus

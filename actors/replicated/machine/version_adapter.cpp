@@ -167,13 +167,14 @@ void version_adapter::convert_results(const exchange_ptr<Batch>& x, outcomes tol
         pending->all[position].reply = converted.reply;
       else if (converted.reason != errc::rejected_by_machine
                && converted.reason != errc::proposal_too_large)
-        pending->all[position] = refusal(errc::timeout); // Its session keeps it for the retry.
+        pending->all[position] =
+          failed_outcome(errc::timeout); // Its session keeps it for the retry.
       count_one();
     };
     request(group_, caf::infinite,
             query_batch{.how = freshness::stale, .payloads = {std::move(query)}})
       .then([take](const outcomes& converted) { take(converted.at(0)); },
-            [take](const caf::error&) { take(refusal(errc::timeout)); });
+            [take](const caf::error&) { take(failed_outcome(errc::timeout)); });
   });
   count_one();
 }

@@ -60,7 +60,7 @@ caf::behavior remote_group::make_behavior() {
     [this](command_batch& x) -> caf::result<std::vector<outcome>> {
       const auto size = x.commands.size();
       if (!name_sessions(x))
-        return std::vector<outcome>(size, refusal(errc::session_expired));
+        return std::vector<outcome>(size, failed_outcome(errc::session_expired));
       return pass_on<std::vector<outcome>>(x, size);
     },
     [this](query_batch& x) {

@@ -68,7 +68,7 @@ void subscription_hub::ask(query_batch queries, F on_answer) {
   request(group_, caf::infinite, std::move(queries))
     .then([on_answer](const std::vector<outcome>& results) { on_answer(results); },
           [on_answer, count](const caf::error&) {
-            on_answer(std::vector(count, refusal(errc::stopping, "the group has stopped")));
+            on_answer(std::vector(count, failed_outcome(errc::stopping, "the group has stopped")));
           });
 }
 

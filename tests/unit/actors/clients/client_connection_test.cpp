@@ -59,7 +59,7 @@ struct raw_visit {
   }
   ~raw_visit() { link->close({errc::cancelled, "done"}); }
 
-  const client_refusal& refusal(size_t position) {
+  const client_refusal& failed_outcome(size_t position) {
     REQUIRE(heard->answers.size() > position);
     return std::get<client_refusal>(heard->answers[position].content);
   }
@@ -71,8 +71,8 @@ TEST_CASE("a node refuses what a client asks of an actor that it hasn't, and goe
   raw_visit x;
   for (uint64_t number = 1; number <= 2; ++number)
     CHECK(x.link->send(encode({number, "bob"}, open_session{})));
-  CHECK(x.refusal(1).code == errc::no_such_group);
-  CHECK(x.refusal(1).reason == "no bob here");
+  CHECK(x.failed_outcome(1).code == errc::no_such_group);
+  CHECK(x.failed_outcome(1).reason == "no bob here");
   CHECK(x.heard->answers[1].number == 2);
   x.link->send(encode({0, "bob"}, close_session{1})); // Wants no answer.
   CHECK(x.heard->answers.size() == 2);
@@ -86,7 +86,7 @@ TEST_CASE("a client's requests without an answer are limited") {
     x.link->send(encode({number, "alice"}, open_session{}));
   CHECK(x.heard->answers.empty());
   x.link->send(encode({most + 1, "alice"}, open_session{}));
-  CHECK(x.refusal(0).code == errc::proposal_dropped);
+  CHECK(x.failed_outcome(0).code == errc::proposal_dropped);
   x.silent->receive([](const open_session&) { return outcome{.kind = outcome_kind::committed}; });
   REQUIRE(x.heard->answers.size() == 2);
   CHECK(x.heard->answers[1].number == 1);

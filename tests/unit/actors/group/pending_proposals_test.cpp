@@ -23,12 +23,12 @@ TEST_CASE("each command that is answered here is counted once, by its outcome") 
     return x.add({.who = caller{reply_address{}, room, 1}, .deadline_ns = 5});
   };
   const auto refused = add();
-  x.answer(refused, refusal(errc::no_leader));
-  x.answer(refused, refusal(errc::no_leader));
+  x.answer(refused, failed_outcome(errc::no_leader));
+  x.answer(refused, failed_outcome(errc::no_leader));
   add();
   add();
   x.expire(5);
-  x.answer_all(refusal(errc::stopping));
+  x.answer_all(failed_outcome(errc::stopping));
   CHECK(counts.read(outcome_counts::ending::not_executed) == 1);
   CHECK(counts.read(outcome_counts::ending::unknown) == 2);
   CHECK(counts.read(outcome_counts::ending::committed) == 0);
