@@ -36,6 +36,7 @@ nav:
           - how-to/expose-actors-over-http.md
           - how-to/call-from-another-program.md
           - how-to/upgrade-your-program.md
+          - how-to/change-to-a-class.md
           - how-to/run-several-groups.md
           - how-to/create-groups-at-run-time.md
           - how-to/keep-a-large-state.md
@@ -79,7 +80,9 @@ nav:
   - Reference:
       - Programs:
           - reference/cpp-api.md
+          - reference/actor-classes.md
           - reference/replicated-actors.md
+          - reference/actors-with-atoms.md
           - reference/http-actors.md
           - reference/program-versions.md
           - reference/mistakes.md

@@ -8,28 +8,39 @@
 #include <caf/scoped_actor.hpp>
 #include <caucus/config.hpp>
 #include <caucus/connect.hpp>
+#include <caucus/lifecycle.hpp>
 #include <caucus/network_setup.hpp>
 #include <caucus/node_connector.hpp>
 #include <caucus/node_environment.hpp>
 #include <ctime>
 #include <iostream>
 
-// Consistency, subscriptions and listeners.
+// Calls, consistency, subscriptions and listeners.
 
-void read_with_other_consistency(const counter_actor& counter) {
-  counter_actor leased = caucus::reading(counter, caucus::consistency::lease);
-  counter_actor recent =
-    caucus::reading(counter, caucus::consistency::bounded, std::chrono::seconds{5});
+void count_start(caucus::node& node) {
+  const auto count = node.actor<counter>("starts").call<&counter::add>(1);
+  if (count)
+    std::cout << "start number " << *count << '\n';
+  else
+    std::cerr << count.message() << '\n';
 }
 
-caucus::query_listener<int64_t>::behavior_type print_count() {
-  return {[](caf::update_atom, int64_t count) { std::cout << count << '\n'; },
-          [](caf::update_atom, const caf::error& error) { std::cerr << to_string(error) << '\n'; }};
+int serve_and_count(int argc, char** argv) {
+  return caucus::serve<counter>(argc, argv, count_start);
 }
 
-void subscribe_to_count(caf::actor_system& system, const counter_actor& counter) {
-  caucus::subscription subscription =
-    caucus::subscribe(counter, system.spawn(print_count), caf::get_atom_v);
+void read_with_other_consistency(const caucus::actor_ref<counter>& visits) {
+  auto leased = caucus::reading(visits, caucus::consistency::lease);
+  auto recent = caucus::reading(visits, caucus::consistency::bounded, std::chrono::seconds{5});
+}
+
+void subscribe_to_count(const caucus::actor_ref<counter>& visits) {
+  auto subscription = visits.subscribe<&counter::get>([](const caucus::response<int64_t>& count) {
+    if (count)
+      std::cout << *count << '\n';
+    else
+      std::cerr << count.message() << '\n';
+  });
 }
 
 caucus::group_listener::behavior_type print_role(caucus::group_listener::pointer) {
@@ -44,20 +55,65 @@ void listen_to_group(caf::actor_system& system, const caucus::result<caucus::nod
 
 // Placed groups and members.
 
+struct campaign {
+  int64_t count = 0;
+
+  int64_t add(int64_t n) { return count += n; }
+
+  static void define(caucus::kind<campaign>& kind) {
+    kind.name("campaign").field<&campaign::count>("count");
+    kind.message<&campaign::add>("add");
+  }
+};
+
+template <class T>
+void check(const caucus::result<T>& result) {
+  if (!result)
+    throw std::runtime_error{to_string(result.reason())};
+}
+
+void run_several_groups(caf::actor_system& system) {
+  auto node = caucus::node::start(system);
+  check(node);
+
+  const auto orders = node->spawn_replicated<counter>("orders");
+  const auto visits = node->spawn_replicated<counter>("visits");
+
+  check(node->offer<campaign>());
+  const auto spring = node->begin_group<campaign>("campaign/spring");
+  check(spring);
+
+  std::cout << orders.call<&counter::add>(1) << '\n';
+  std::cout << spring->call<&campaign::add>(100) << '\n';
+
+  check(node->delete_group("campaign/spring"));
+}
+
+struct tally {
+  int64_t count = 0;
+
+  int64_t add(int64_t n) { return count += n; }
+
+  static void define(caucus::kind<tally>& kind) {
+    kind.name("tally").field<&tally::count>("count");
+    kind.message<&tally::add>("add");
+  }
+};
+
 void use_placed_groups(caucus::result<caucus::node>& node) {
-  if (auto offered = node->offer("tally", make_counter()); !offered)
+  if (auto offered = node->offer<tally>(); !offered)
     std::cerr << to_string(offered.reason()) << '\n';
 
-  caucus::result<counter_actor> orders = node->begin_group<counter_actor>("tally/orders");
+  auto orders = node->begin_group<tally>("tally/orders");
   if (!orders)
     std::cerr << to_string(orders.reason()) << '\n';
 
-  caucus::result<counter_actor> found = node->find_group<counter_actor>("tally/orders");
+  auto found = node->find_group<tally>("tally/orders");
 
   const caucus::group_options options{.replicas = 5,
                                       .nodes = {caucus::node_id{2}, caucus::node_id{7}},
                                       .settings = {{"snapshot-entries", 1000}}};
-  auto payments = node->begin_group<counter_actor>("tally/payments", options);
+  auto payments = node->begin_group<tally>("tally/payments", options);
 }
 
 void add_members(caf::actor_system& system, caucus::result<caucus::node>& node) {
@@ -83,26 +139,25 @@ namespace client {
 
 void caf_main(caf::actor_system& system, const caucus::config&) {
   const std::vector<std::string> nodes{"host1:7101", "host2:7101", "host3:7101"};
-  const auto visits = caucus::connect_actors<counter_actor>(system, "visits", nodes);
-  caf::scoped_actor self{system};
-  self->request(visits["/index"], caf::infinite, caf::add_atom_v, int64_t{1})
-    .receive([](int64_t count) { std::cout << count << '\n'; },
-             [&](const caf::error& error) { std::cerr << caucus::render(system, error) << '\n'; });
+  const auto counters = caucus::connect_actors<counter>(system, nodes);
+  if (const auto count = counters["index"].call<&counter::add>(1))
+    std::cout << *count << '\n';
+  else
+    std::cerr << count.message() << '\n';
 }
 
 void connect_to_groups(caf::actor_system& system, const std::vector<std::string>& nodes) {
-  auto counter = caucus::connect<counter_actor>(system, "counter", nodes);     // spawn_replicated
-  auto orders = caucus::connect<counter_actor>(system, "tally/orders", nodes); // A placed group.
+  auto total = caucus::connect<counter>(system, "total", nodes);       // spawn_replicated
+  auto orders = caucus::connect<tally>(system, "tally/orders", nodes); // A placed group.
 }
 
-void publish(caf::actor_system& system, const counter_actor& counter) {
-  auto port = system.middleman().publish(counter, 7401, nullptr, true);
+void publish(caf::actor_system& system, const caucus::group_actor& group) {
+  auto port = system.middleman().publish(group, 7401, nullptr, true);
   if (!port)
     std::cerr << caucus::render(system, port.error()) << '\n';
 }
 
 void connect_to_published(caf::actor_system& system) {
-  auto counter = caucus::connect<counter_actor>(system, {"host1:7401", "host2:7401", "host3:7401"});
   auto group = system.middleman().remote_actor<caucus::group_actor>("host1", 7401);
 }
 
@@ -134,20 +189,20 @@ void serve_hello(caucus::result<caucus::node>& node) {
     std::cerr << to_string(mounted.reason()) << '\n';
 }
 
-void answer_with_count(caf::event_based_actor* self, const counter_actor& counter,
+void answer_with_count(caf::event_based_actor* self, const caucus::actor_ref<counter>& total,
                        const caucus::http::exchange_ptr& exchange) {
   const auto answer = [exchange](unsigned status, const std::string& text) {
     exchange->answer({.status = status, .type = "text/plain", .body = text + "\n"});
   };
-  self->request(counter, caf::infinite, caf::get_atom_v)
+  total.request<&counter::get>(self, caf::infinite)
     .then([=](int64_t count) { answer(200, std::to_string(count)); },
           [=](const caf::error& error) { answer(503, caucus::render(self->system(), error)); });
 }
 
 void serve_count(caf::actor_system& system, caucus::result<caucus::node>& node) {
-  const counter_actor counter = node->spawn_replicated("counter", make_counter());
-  const auto handler = [&system, counter](const caucus::http::exchange_ptr& exchange) {
-    system.spawn(answer_with_count, counter, exchange);
+  const auto total = node->spawn_replicated<counter>("total");
+  const auto handler = [&system, total](const caucus::http::exchange_ptr& exchange) {
+    system.spawn(answer_with_count, total, exchange);
   };
   if (auto mounted = node->serve_http("/count", handler); !mounted)
     std::cerr << to_string(mounted.reason()) << '\n';
@@ -170,8 +225,20 @@ int start_in_application(caf::actor_system& system) {
     std::cerr << to_string(node.reason()) << '\n';
     return 1;
   }
-  counter_actor counter = node->spawn_replicated("counter", make_counter());
+  auto total = node->spawn_replicated<counter>("total");
   return 0;
+}
+
+int run_node(caf::actor_system& system, const caucus::node_options& options) {
+  auto node = caucus::lifecycle::start(system, options);
+  const auto offered = node ? node->offer_actors<counter>() : node.reason();
+  if (!offered) {
+    std::cerr << to_string(offered.reason()) << '\n';
+    return 1;
+  }
+  const auto health = caucus::lifecycle::wait_for_end(*node);
+  caucus::lifecycle::stop(*node, options);
+  return health.healthy ? 0 : 1;
 }
 
 class warning_logger final : public caucus::logger {
