@@ -24,6 +24,8 @@ caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/relay/)")
 caucus_unit(caucus_actors machines MATCHING "^actors/replicated/machine/(actor|replicated)_machine")
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(calls/|common/rpc_))")
+caucus_unit(caucus_actors classes MATCHING "^actors/classes/")
+caucus_unit(caucus_actors serve MATCHING "^actors/serve/" COLD)
 caucus_unit(caucus_actors upgrades MATCHING "^actors/upgrades/" COLD)
 caucus_unit(caucus_actors gateway MATCHING "^actors/(json|gateway)/")
 caucus_unit(caucus_actors rules MATCHING "^actors/cluster/(catalog|health|rules)/")

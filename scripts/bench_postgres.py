@@ -62,7 +62,11 @@ class Postgres:
         """Calls a second."""
         report = self.run("pgbench", "--no-vacuum", "--protocol=prepared", "--file=-", f"--client={callers}",
                           f"--time={seconds}", text=f"\\set id random(1, {self.names})\n{STATEMENTS[message]}\n")
-        return float(re.findall(r"^tps = ([\d.]+)", report, re.MULTILINE)[0])
+        if rates := re.findall(r"^tps = ([\d.]+)", report, re.MULTILINE):
+            return float(rates[0])
+        if seconds >= 60:
+            raise RuntimeError(f"pgbench has reported no rate: {report}")
+        return self.measure(message, callers, 2 * seconds)  # Connecting can take all of the time.
 
 
 @contextlib.contextmanager

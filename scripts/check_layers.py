@@ -72,6 +72,8 @@ ROOMS = {
         "upgrades": {"message_state", "tables", "shards", "workers"},
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},
+        "classes": {"replicated", *BELOW_REPLICATED},
+        "serve": {"classes"},
         "clients": {"named", "replicated", *BELOW_REPLICATED},
         "cluster": {"storage", "named", "replicated", *BELOW_REPLICATED},
         "admin": {"cluster", "clients", "storage", "named", "replicated", *BELOW_REPLICATED},

@@ -1,5 +1,7 @@
 #include "caucus/testing.hpp"
 
+#include "actors/classes/node_access.hpp"
+#include "actors/classes/plain_calls.hpp"
 #include "testing/determinism_check.hpp"
 #include "testing/virtual_nodes.hpp"
 
@@ -52,7 +54,7 @@ void answer<void>::fail() const { throw std::runtime_error{"no result: " + to_st
 
 // -- cluster ------------------------------------------------------------------
 
-class cluster::state {
+class simulated_cluster::state {
 public:
   explicit state(const cluster_options& how)
     : nodes{{.nodes = how.nodes,
@@ -117,6 +119,25 @@ public:
                                     nodes.node_of(id).groups().open_replicated(name, actor.table));
   }
 
+  std::shared_ptr<const handles_by_node> spawn(const std::string& name,
+                                               const handler_table& table) {
+    auto [actor, is_new] = actors.try_emplace(name, replicated_actor{table});
+    if (!is_new)
+      throw std::logic_error{"there is a replicated actor " + name + " already"};
+    for (uint64_t id = 1; id <= nodes.size(); ++id)
+      if (nodes.is_running(id))
+        open(id, name);
+    return actor->second.handles;
+  }
+
+  void add_offer(const std::string& kind, std::function<result<void>(caucus::node&)> offer) {
+    if (!offers.contains(kind))
+      for (uint64_t id = 1; id <= nodes.size(); ++id)
+        if (nodes.is_running(id))
+          make_offer(id, offer);
+    offers.insert_or_assign(kind, std::move(offer));
+  }
+
   /// One more entry tells them of the last commit. No time passes, so no timer comes.
   void let_followers_execute() {
     for (uint64_t id = 1; id <= nodes.size(); ++id)
@@ -152,21 +173,20 @@ public:
   std::map<std::string, replicated_actor> actors;
   std::map<std::string, std::function<result<void>(caucus::node&)>> offers; ///< By kind.
   caf::actor asker;
+  classes::simulated_waiting waiting{nodes.system(), [this](const auto& is_done) {
+                                       nodes.run_until(is_done, std::chrono::minutes{1});
+                                       throw_finding();
+                                     }};
 };
 
-cluster::cluster(const cluster_options& how) : state_{std::make_unique<state>(how)} {}
+simulated_cluster::simulated_cluster(const cluster_options& how)
+  : state_{std::make_unique<state>(how)} {}
 
-cluster::~cluster() = default;
+simulated_cluster::~simulated_cluster() = default;
 
 std::shared_ptr<const handles_by_node> cluster::spawn(const std::string& name,
                                                       const handler_table& table) {
-  auto [actor, is_new] = state_->actors.try_emplace(name, state::replicated_actor{table});
-  if (!is_new)
-    throw std::logic_error{"there is a replicated actor " + name + " already"};
-  for (uint64_t id = 1; id <= state_->nodes.size(); ++id)
-    if (state_->nodes.is_running(id))
-      state_->open(id, name);
-  return actor->second.handles;
+  return state_->spawn(name, table);
 }
 
 std::shared_ptr<const handles_by_node> cluster::replace(const std::string& name,
@@ -179,11 +199,43 @@ std::shared_ptr<const handles_by_node> cluster::replace(const std::string& name,
 }
 
 void cluster::add_offer(const std::string& kind, std::function<result<void>(caucus::node&)> offer) {
-  if (!state_->offers.contains(kind))
-    for (uint64_t id = 1; id <= state_->nodes.size(); ++id)
-      if (state_->nodes.is_running(id))
-        state_->make_offer(id, offer);
-  state_->offers.insert_or_assign(kind, std::move(offer));
+  state_->add_offer(kind, std::move(offer));
+}
+
+void simulated_cluster::offer_class(const classes::definition& type, const kind_options* how) {
+  state_->add_offer(
+    name_of(type),
+    [&type, layout = how != nullptr ? std::optional{*how} : std::nullopt](caucus::node& on) {
+      return layout ? classes::node_access::offer_actors(on, type, *layout)
+                    : classes::node_access::offer(on, type);
+    });
+}
+
+void simulated_cluster::spawn_class(const classes::definition& type, const std::string& name) {
+  const auto& table = table_of(type);
+  if (table.objection != nullptr)
+    throw std::invalid_argument{table.objection};
+  if (const auto known = state_->actors.find(name); known != state_->actors.end())
+    known->second.table = table;
+  else
+    state_->spawn(name, table);
+}
+
+classes::actor_pointer simulated_cluster::find_actor(const classes::definition& type,
+                                                     std::string_view name, uint64_t node) {
+  state_->check(node, true);
+  return classes::node_access::find_actor(state_->node_of(node), type, name).get();
+}
+
+classes::actor_pointer simulated_cluster::find_group(const classes::definition& type,
+                                                     const std::string& name, uint64_t node) {
+  state_->check(node, true);
+  if (const auto spawned = state_->actors.find(name); spawned != state_->actors.end())
+    return spawned->second.handles->at(node).get();
+  const auto placed = classes::node_access::begin_group(state_->node_of(node), type, name);
+  if (!placed)
+    throw std::runtime_error{to_string(placed.reason())};
+  return placed->get();
 }
 
 caucus::node cluster::node(uint64_t id) {
@@ -195,7 +247,7 @@ void cluster::post(const caf::strong_actor_ptr& to, caf::message what, caf::beha
   caf::anon_send(state_->asker, question{to, std::move(what), std::move(listener)});
 }
 
-void cluster::cut(const std::vector<uint64_t>& side, const std::vector<uint64_t>& other) {
+void simulated_cluster::cut(const std::vector<uint64_t>& side, const std::vector<uint64_t>& other) {
   const auto has = [](const auto& nodes, uint64_t id) {
     return std::find(nodes.begin(), nodes.end(), id) != nodes.end();
   };
@@ -205,11 +257,11 @@ void cluster::cut(const std::vector<uint64_t>& side, const std::vector<uint64_t>
         state_->nodes.network().cut(node_id{here}, node_id{there});
 }
 
-void cluster::silence(uint64_t from, uint64_t to) {
+void simulated_cluster::silence(uint64_t from, uint64_t to) {
   state_->nodes.network().silence(node_id{from}, node_id{to});
 }
 
-void cluster::heal() {
+void simulated_cluster::heal() {
   auto& network = state_->nodes.network();
   network.heal_all();
   for (uint64_t from = 1; from <= state_->nodes.size(); ++from)
@@ -221,41 +273,42 @@ void cluster::set_published(const std::string& address, const caf::strong_actor_
   state_->nodes.publish(address, who);
 }
 
-void cluster::crash(uint64_t node) {
+void simulated_cluster::crash(uint64_t node) {
   state_->check(node, true);
   state_->nodes.crash(node);
 }
 
-void cluster::stop(uint64_t node) {
+void simulated_cluster::stop(uint64_t node) {
   state_->check(node, true);
   state_->nodes.stop(node);
 }
 
-void cluster::wipe(uint64_t node) {
+void simulated_cluster::wipe(uint64_t node) {
   state_->check(node, false);
   state_->nodes.disk(node).roll_back({});
   state_->nodes.change_directory_of(node);
 }
 
-void cluster::start(uint64_t node) { state_->start(node); }
+void simulated_cluster::start(uint64_t node) { state_->start(node); }
 
-void cluster::advance(std::chrono::milliseconds time) {
+void simulated_cluster::advance(std::chrono::milliseconds time) {
   state_->nodes.advance(time);
   state_->throw_finding();
 }
 
-void cluster::jump(std::chrono::milliseconds time) {
+void simulated_cluster::jump(std::chrono::milliseconds time) {
   state_->nodes.jump(time);
   state_->throw_finding();
 }
 
-bool cluster::run_until(const std::function<bool()>& condition, std::chrono::milliseconds limit) {
+bool simulated_cluster::run_until(const std::function<bool()>& condition,
+                                  std::chrono::milliseconds limit) {
   const bool holds = state_->nodes.run_until(condition, limit);
   state_->throw_finding();
   return holds;
 }
 
-uint64_t cluster::leader(const std::string& name) {
+uint64_t simulated_cluster::leader(const std::string& name) {
   const bool is_placed = state_->offers.contains(name.substr(0, name.find('/')));
   if (!is_placed && !state_->actors.contains(name))
     throw std::invalid_argument{"there is no replicated actor " + name};
@@ -279,6 +332,6 @@ uint64_t cluster::leader(const std::string& name) {
 
 caf::actor_system& cluster::system() { return state_->nodes.system(); }
 
-const std::string& cluster::log() const { return state_->nodes.log(); }
+const std::string& simulated_cluster::log() const { return state_->nodes.log(); }
 
 } // namespace caucus::testing

@@ -184,6 +184,8 @@ caucus_unit_tests(named LINK caucus::testing LABELS actors UNITS recovery_test)
 target_compile_definitions(test_named PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 caucus_unit_tests(gateway LINK caucus_virtual_cluster LABELS actors UNITS "json_test|remote_subscription_test")
 
+caucus_unit_tests(classes LINK caucus::testing LABELS actors UNITS "both_forms_test|callers_test|threads_test")
+
 caucus_unit_tests(upgrades LINK caucus::testing LABELS actors)
 target_compile_definitions(test_upgrades PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 

@@ -34,7 +34,7 @@ constexpr auto common_parts = R"json({
           "message": {"type": "string", "description": "A sentence for people."},
           "outcome": {"type": "string", "enum": ["committed", "not_executed", "unknown"]},
           "path": {"type": "string", "description": "With status 400: the wrong field."},
-          "code": {"type": "integer", "description": "With status 422: the handler's code."}
+          "code": {"type": "integer", "description": "The code of a handler's error."}
         }
       }
     }
@@ -47,6 +47,31 @@ document with_json(document schema) {
 
 document parameter(const std::string& name, const char* place, bool is_required) {
   return {{"name", name}, {"in", place}, {"required", is_required}};
+}
+
+/// A failure whose `code` can be the user's. The declared codes are named, but others are possible.
+document failure_with_codes(const std::vector<std::string>& codes) {
+  static const auto failure = document::parse(common_parts)["components"]["schemas"]["Failure"];
+  auto schema = failure;
+  auto& code = schema["properties"]["code"];
+  code.erase("type");
+  if (!codes.empty())
+    code["anyOf"].push_back({{"type", "string"}, {"enum", codes}});
+  for (const auto* type : {"string", "integer"})
+    code["anyOf"].push_back({{"type", type}});
+  return schema;
+}
+
+void add_refusals(document& responses, const exposed_message& message) {
+  std::map<std::string, std::vector<std::string>> codes_by_status{
+    {"400", {}}, {"422", {}}, {"default", {}}};
+  for (const auto& [code, status] : message.refusals)
+    codes_by_status[std::to_string(status)].push_back(code);
+  for (const auto& [status, codes] : codes_by_status) {
+    auto& response = responses[status];
+    response.emplace("description", "The handler has refused the message.");
+    response["content"] = with_json(failure_with_codes(codes));
+  }
 }
 
 document responses_of(const exposed_message& message, bool is_command) {
@@ -121,6 +146,8 @@ public:
       if (is_command)
         operation["parameters"].push_back(key_parameter());
       operation["responses"] = responses_of(message, is_command);
+      if (table.undoes_refusals && table.find(message.id)->can_refuse)
+        add_refusals(operation["responses"], message);
       const auto path = std::string{actors_root} + http::to_percent(kind) + "/"
                         + (name.empty() ? "{name}" : http::to_percent(name)) + "/"
                         + http::to_percent(message.name);

@@ -61,9 +61,12 @@ failure failure_of(const outcome& x, bool is_command) {
 json_result to_json_result(const exposed_message& message, std::string_view reply) {
   try { // The application's `inspect`.
     if (reply.at(0) != 0) {
-      auto [code, text] = read_written_error(reply.substr(1));
-      return failure{422, "handler_error", std::move(text), outcome_kind::committed,
-                     R"(,"code":)" + std::to_string(code)};
+      const auto written = read_written_error(reply.substr(1));
+      const auto& reason = written.reason;
+      return failure{
+        reason.http_status(), "handler_error", reason.message, outcome_kind::committed,
+        R"(,"code":)"
+          + (reason.code.empty() ? std::to_string(written.code) : json_codec::quoted(reason.code))};
     }
     json_codec::text_sink json;
     if (const auto failed = message.write_result(reply.substr(1), json))

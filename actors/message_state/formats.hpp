@@ -206,6 +206,8 @@ enum class key_space : char {
   timer = 'u',
   key_sweep = 'w',
   key_expiry = 'x',
+  timer_by_name = 'y',
+  timer_name = 'z',
 };
 
 /// Numbers in keys are big-endian, so that the keys have their order.

@@ -46,24 +46,30 @@ std::optional<stored_timer> timer_table::remove(const timer_id& id) {
   return timer;
 }
 
-void timer_table::remove_all_of(const std::string& actor) {
+void remove_numbered(const tables::record_table& table, const std::string& prefix,
+                     const std::function<void(uint64_t)>& remove) {
   constexpr size_t at_a_time = 4096;
-  for (timer_id id{actor}; size_ != 0;) {
+  for (uint64_t from = 0;;) {
     std::vector<uint64_t> numbers;
-    table_.scan_prefix(
-      actor_prefix(key_space::timer, actor),
+    table.scan_prefix(
+      prefix,
       [&](auto key, auto) {
         numbers.push_back(timer_number_in(key));
         return numbers.size() < at_a_time;
       },
-      key_by_actor(id));
-    for (const auto number : numbers) {
-      id.number = number;
-      remove(id);
-    }
+      with_number(prefix, from));
+    std::ranges::for_each(numbers, remove);
     if (numbers.size() < at_a_time)
       return;
+    from = numbers.back();
   }
+}
+
+void timer_table::remove_all_of(const std::string& actor) {
+  if (size_ != 0)
+    remove_numbered(table_, actor_prefix(key_space::timer, actor), [&](uint64_t number) {
+      remove({actor, number});
+    });
 }
 
 timer_table::due_timers timer_table::find_due(int64_t now_ns, size_t count_max) const {

@@ -26,6 +26,10 @@ auto inspect(F& f, stored_timer& x) {
   return f(x.due_ns, x.content, x.is_parked);
 }
 
+/// Calls `remove` with the number of each key that consists of the prefix and a number.
+void remove_numbered(const tables::record_table& table, const std::string& prefix,
+                     const std::function<void(uint64_t)>& remove);
+
 /// A group's pending timers. Each is a record under its actor's name, and a second record puts it
 /// into the order of time. Replicated and deterministic.
 class timer_table {

@@ -118,10 +118,13 @@ result<std::string> shard_machine::execute(const invocation& x) {
   const auto before = messages_->table().find(key);
   const auto state = load(before);
   auto asked = effects_for(x.actor, x);
+  asked.set_exists(before.has_value());
   std::string result;
   tables::record_table::value after;
   try {
-    x.row->run(state.get(), asked, x.arguments, result);
+    result = run_handler(x, state.get(), asked);
+    if (is_undone(result))
+      return result;
     check_own_messages(asked);
     if (!asked.is_erased())
       after.emplace().reserve(before ? before->size() : 0);
@@ -154,8 +157,7 @@ void shard_machine::commit(const invocation& x, const std::string& key,
     note_large_actor(x.actor, after->size());
   store(key, before, std::move(after));
   note_change(x.actor);
-  const bool changes_effects =
-    !asked.asked().empty() || !asked.cancelled().empty() || asked.is_erased();
+  const bool changes_effects = asked.changes_effects();
   if (!changes_effects && asked.messages().empty())
     return;
   take_timers(asked, x);
@@ -241,11 +243,10 @@ std::string shard_machine::forget_effect(uint64_t id) {
 }
 
 std::string shard_machine::evaluate(const invocation& x) const {
-  const auto state = load(stored_state(x.actor));
+  const auto stored = stored_state(x.actor);
   auto about = effects_for(x.actor, x);
-  std::string result;
-  x.row->run(state.get(), about, x.arguments, result);
-  return result;
+  about.set_exists(stored.has_value());
+  return run_handler(x, load(stored).get(), about);
 }
 
 std::optional<std::string> shard_machine::stored_state(std::string_view actor) const {

@@ -44,6 +44,8 @@ result<void> node::offer_kind(const std::string& kind, const handler_table& tabl
   return service ? (*service)->offer(kind, table) : service.reason();
 }
 
+caf::actor_system& node::system() const { return runtime_->system(); }
+
 result<void> node::offer_named(const std::string& kind, handler_table table,
                                const kind_options& how) {
   const auto service = runtime_->cluster_service();

@@ -70,7 +70,7 @@ bool group_version::is_behind() const {
 bool group_version::holds_commands() {
   const auto& on_demand = registry_->how_.on_demand;
   if (!on_demand || is_given_up_ || (!entry_->is_deciding && !is_behind()))
-    return false;
+    return awaits_first_record();
   if (!is_demanded_.exchange(true))
     on_demand(group_);
   return true;
@@ -78,7 +78,7 @@ bool group_version::holds_commands() {
 
 bool group_version::holds_query(uint32_t message) {
   std::unique_lock guard{registry_->mutex_};
-  const bool is_taken = !in_force_ || in_force_->takes(message);
+  const bool is_taken = !awaits_first_record() && (!in_force_ || in_force_->takes(message));
   guard.unlock();
   return !is_taken && holds_commands();
 }

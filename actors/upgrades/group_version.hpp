@@ -30,7 +30,11 @@ public:
   /// The usual case: requests pass as they are. Takes no lock.
   [[nodiscard]] bool is_settled() const noexcept {
     return !entry_->is_deciding && !(entry_->is_limited && entry_->agreed_id != 0)
-           && entry_->agreed_id == in_force_id_;
+           && entry_->agreed_id == in_force_id_ && !awaits_first_record();
+  }
+  /// Without a record, refusals undo nothing. A program that relies on that undoing has to wait.
+  [[nodiscard]] bool awaits_first_record() const noexcept {
+    return in_force_id_ == 0 && entry_->table.undoes_refusals && registry_->how_.on_demand;
   }
   /// The replica hasn't executed the switch to the agreed version yet.
   [[nodiscard]] bool is_behind() const;

@@ -10,7 +10,7 @@ namespace {
 
 class layout_builder final : public layout_sink {
 public:
-  void add_root(const std::string& name, caf::error (*describe)(layout_sink&)) {
+  void add_root(const std::string& name, thunk<caf::error(layout_sink&)> describe) {
     const auto position = next_position();
     begin_type({});
     if (try_describe(describe)) {
@@ -70,7 +70,7 @@ private:
     return static_cast<uint32_t>(layout_.types.size());
   }
 
-  bool try_describe(caf::error (*describe)(layout_sink&)) {
+  bool try_describe(thunk<caf::error(layout_sink&)> describe) {
     try { // The application's constructors, and its `inspect`.
       return describe != nullptr && !describe(*this);
     } catch (const std::exception&) {

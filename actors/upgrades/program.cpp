@@ -73,6 +73,8 @@ program_schema schema_of(const handler_table& table) {
     std::max({uint32_t{1}, table.version, table.state.list_types(found.types, nullptr)});
   for (const auto& row : table.rows)
     found.handlers.insert(row.id);
+  if (table.undoes_refusals)
+    found.handlers.insert(undoes_refusals_id);
   note_row_types(table, found.types);
   add_sent_messages(found);
   return found;
@@ -144,6 +146,10 @@ std::string why_older(const program_schema& program, const version_record& recor
     return "it knows the type '" + type->first + "' up to version "
            + std::to_string(program.types.at(type->first))
            + ", and the cluster has switched to version " + std::to_string(type->second);
+  if (record.program.handlers.contains(undoes_refusals_id)
+      && !program.handlers.contains(undoes_refusals_id))
+    return "the cluster has switched to undoing refused commands, which takes an actor class or "
+           "undoing_refusals()";
   const bool has_news = has_higher_version(program, record.program)
                         || !std::ranges::includes(record.program.handlers, program.handlers);
   if (!has_news && !std::ranges::includes(program.handlers, record.added))

@@ -36,6 +36,7 @@ version_terms version_terms::of(version_record record, const program_schema& pro
   auto& scope = terms.scope;
   const auto& agreed = record.program;
   scope.version = agreed.version;
+  scope.undoes_refusals = agreed.handlers.contains(undoes_refusals_id);
   for (const auto& [name, version] : agreed.types)
     if (const auto own = program.types.find(name);
         own != program.types.end() && own->second > version)

@@ -21,6 +21,7 @@ enum class bench_mode : uint8_t {
   groups,
   large,
   actors,
+  forms,
   actor_scale,
   node,
   help,

@@ -2,6 +2,7 @@
 
 #include "apps/caucus/cert/cert_commands.hpp"
 #include "apps/caucus/cluster/command_line.hpp"
+#include "apps/caucus/project/new_command.hpp"
 #include "apps/wal/command_line.hpp"
 #include "apps/wal/own_name.hpp"
 #include "base/printable.hpp"
@@ -14,6 +15,7 @@ namespace {
 
 constexpr auto description = R"(Shows and steers programs that are built with Caucus.
 
+  caucus new shop                       a project with an actor and its test
   caucus status --nodes host1:7101      the nodes, and the groups in trouble
   caucus why orders                     what is wrong with a group, and what to do
   caucus may-i-stop 2 && reboot         on node 2
@@ -45,6 +47,7 @@ int parse_and_run(int argc, char** argv, const std::string& version) {
   command selected;
   add_cluster_commands(app, selected);
   add_cert_commands(app, selected);
+  add_new_command(app, selected);
   caucus::wal_tool::own_name = "caucus log";
   auto* log = app.add_subcommand("log", "look at the log of a stopped node, or repair it");
   log->footer(caucus::wal_tool::log_examples());

@@ -24,30 +24,34 @@ public:
   }
 };
 
-void run_line(caf::scoped_actor& self, const caucus::named_actors<account_actor>& all,
+template <class Result>
+void print(const caucus::response<Result>& response, const char* label = "") {
+  if (!response)
+    std::cout << "error: " << response.message() << std::endl;
+  else if constexpr (std::is_void_v<Result>)
+    std::cout << label << std::endl;
+  else
+    std::cout << label << *response << std::endl;
+}
+
+void run_line(caf::scoped_actor& self, const caucus::named_actors<account>& all,
               std::istringstream words) {
-  const auto fail = [&](const caf::error& why) {
-    std::cout << "error: " << caucus::render(self->system(), why) << std::endl;
-  };
-  const auto print_cents = [](int64_t x) { std::cout << x << std::endl; };
   std::string verb, name, other;
   int64_t cents = 0;
   uint32_t seconds = 0;
   uint64_t id = 0;
   words >> verb >> name;
-  const account_actor account = all[name];
+  const auto actor = all[name];
   if (verb == "deposit" && words >> cents)
-    self->request(account, caf::infinite, deposit_atom_v, cents).receive(print_cents, fail);
+    print(actor.call<&account::deposit>(cents));
   else if (verb == "transfer" && words >> other >> cents)
-    self->request(account, caf::infinite, transfer_atom_v, other, cents).receive(print_cents, fail);
+    print(actor.call<&account::transfer>(other, cents));
   else if (verb == "balance")
-    self->request(account, caf::infinite, balance_atom_v).receive(print_cents, fail);
+    print(actor.call<&account::balance>());
   else if (verb == "cheque" && words >> other >> cents >> seconds)
-    self->request(account, caf::infinite, cheque_atom_v, other, cents, seconds)
-      .receive([](uint64_t x) { std::cout << "cheque " << x << std::endl; }, fail);
+    print(actor.call<&account::cheque>(other, cents, seconds), "cheque ");
   else if (verb == "cash" && words >> other >> id)
-    self->request(account, caf::infinite, cash_atom_v, other, id)
-      .receive([] { std::cout << "presented" << std::endl; }, fail);
+    print(actor.call<&account::cash>(other, id), "presented");
   else if (verb == "list")
     self->request(all.names(), caf::infinite, caf::get_atom_v, name, std::string{}, uint32_t{100})
       .receive(
@@ -56,13 +60,15 @@ void run_line(caf::scoped_actor& self, const caucus::named_actors<account_actor>
             std::cout << one << ' ';
           std::cout << std::endl;
         },
-        fail);
+        [&](const caf::error& why) {
+          std::cout << "error: " << caucus::render(self->system(), why) << std::endl;
+        });
   else
     std::cout << usage << std::endl;
 }
 
 void caf_main(caf::actor_system& system, const client_config& config) {
-  const auto all = caucus::connect_actors<account_actor>(system, "account", {config.nodes});
+  const auto all = caucus::connect_actors<account>(system, {config.nodes});
   caf::scoped_actor self{system};
   for (std::string line; std::getline(std::cin, line);)
     run_line(self, all, std::istringstream{line});
@@ -71,4 +77,4 @@ void caf_main(caf::actor_system& system, const client_config& config) {
 } // namespace accounts
 
 using accounts::caf_main;
-CAF_MAIN(caf::id_block::accounts)
+CAF_MAIN()

@@ -51,16 +51,12 @@ std::shared_ptr<kind_client> open_kind(caf::actor_system& system, const std::str
 /// The system needs `caucus::setup` (a `caucus::config` has it), and no module of CAF's. To monitor
 /// the handle is to monitor the actor, not the node that it happens to talk to.
 template <class Interface>
-[[nodiscard]] Interface connect(caf::actor_system& system, const std::string& name,
-                                std::vector<std::string> addresses,
-                                std::chrono::milliseconds patience = std::chrono::seconds{10}) {
-  using signatures = signatures_of<Interface, handlers::list>;
-  return caf::actor_cast<Interface>(
-    open_connection(system, name,
-                    {std::move(addresses),
-                     patience,
-                     handlers::rows_of_sent(static_cast<signatures*>(nullptr)),
-                     {}}));
+[[nodiscard]] handlers::handle_of<Interface>
+connect(caf::actor_system& system, const std::string& name, std::vector<std::string> addresses,
+        std::chrono::milliseconds patience = std::chrono::seconds{10}) {
+
+  return handlers::to_handle<Interface>(open_connection(
+    system, name, {std::move(addresses), patience, handlers::rows_of<Interface>(), {}}));
 }
 
 /// The same for the named actors of a kind: `connect_actors<T>(system, "account", nodes)["alice"]`
@@ -70,13 +66,17 @@ template <class Interface>
 connect_actors(caf::actor_system& system, const std::string& kind,
                std::vector<std::string> addresses,
                std::chrono::milliseconds patience = std::chrono::seconds{10}) {
-  using signatures = signatures_of<Interface, handlers::list>;
+
   return named_actors<Interface>{
-    open_kind(system, kind,
-              {std::move(addresses),
-               patience,
-               handlers::rows_of_sent(static_cast<signatures*>(nullptr)),
-               {}})};
+    open_kind(system, kind, {std::move(addresses), patience, handlers::rows_of<Interface>(), {}})};
+}
+
+/// The same for an actor class, which knows its kind.
+template <class Actor>
+requires(!handlers::is_interface<Actor>)
+  named_actors<Actor> connect_actors(caf::actor_system& system, std::vector<std::string> addresses,
+                                     std::chrono::milliseconds timeout = std::chrono::seconds{10}) {
+  return connect_actors<Actor>(system, handlers::kind_name<Actor>(), std::move(addresses), timeout);
 }
 
 /// The same for an actor that programs have published themselves, by
@@ -85,10 +85,9 @@ connect_actors(caf::actor_system& system, const std::string& kind,
 template <class Interface>
 [[nodiscard]] Interface connect(caf::actor_system& system, std::vector<std::string> addresses,
                                 std::chrono::milliseconds patience = std::chrono::seconds{10}) {
-  using signatures = signatures_of<Interface, handlers::list>;
+
   return caf::actor_cast<Interface>(
-    open_connection(system, {std::move(addresses), patience,
-                             handlers::rows_of_sent(static_cast<signatures*>(nullptr)),
+    open_connection(system, {std::move(addresses), patience, handlers::rows_of<Interface>(),
                              system.message_types<Interface>()}));
 }
 

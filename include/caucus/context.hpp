@@ -26,6 +26,9 @@ public:
   /// The name of the named actor, or of the group. Valid until the handler returns.
   [[nodiscard]] std::string_view name() const noexcept { return name_; }
 
+  /// False for a named actor without a state: it has executed no command, or has erased itself.
+  [[nodiscard]] bool exists() const noexcept { return exists_; }
+
   /// The version of the program that the group has switched to: see `replicated_type::version`.
   /// A handler of an existing message acts as before until this has its new number.
   [[nodiscard]] uint32_t version() const noexcept {
@@ -60,6 +63,7 @@ public:
   [[nodiscard]] const type_versions* type_limits() const noexcept {
     return scope_ == nullptr ? nullptr : &scope_->limits;
   }
+  void set_exists(bool has_state) noexcept { exists_ = has_state; }
   /// Whether the handler has called `is_replay`, so that its result may differ between replicas.
   [[nodiscard]] bool has_read_replay() const noexcept { return has_read_replay_; }
 
@@ -76,6 +80,7 @@ private:
   const version_scope* scope_ = nullptr;
   mutable rng random_;
   mutable bool has_read_replay_ = false;
+  bool exists_ = true;
 };
 
 } // namespace caucus

@@ -41,6 +41,17 @@ auto inspect(F& f, effect& x) {
   return spelling::each(f, x.id, x.kind, x.to, x.due, x.message, x.arguments, x.who);
 }
 
+namespace handlers {
+
+/// Cancels an actor's timer with this name, and gives the name to a new one.
+struct timer_naming {
+  std::string name;
+  uint64_t id = 0;       ///< Of the new timer; 0 if there is none.
+  int64_t period_ns = 0; ///< 0: it comes once.
+};
+
+} // namespace handlers
+
 /// Says how the answer to `effects::ask` comes back: as a command of the actor that has asked.
 /// Valid until the handler returns.
 template <class Result>
@@ -160,34 +171,58 @@ public:
   [[nodiscard]] const std::vector<uint64_t>& cancelled() const noexcept { return cancelled_; }
   [[nodiscard]] std::vector<uint64_t>& cancelled() noexcept { return cancelled_; }
   [[nodiscard]] std::vector<handlers::addressed_message>& messages() noexcept { return messages_; }
+  [[nodiscard]] std::vector<handlers::timer_naming>& timer_namings() noexcept {
+    return timer_namings_;
+  }
+  [[nodiscard]] bool changes_effects() const noexcept {
+    return !asked_.empty() || !cancelled_.empty() || !timer_namings_.empty() || is_erased_;
+  }
   [[nodiscard]] bool is_erased() const noexcept { return is_erased_; }
   /// Whether an effect was dropped because its message is newer than the group's version.
   [[nodiscard]] bool has_dropped() const noexcept { return has_dropped_; }
 
+  void note_dropped() noexcept { has_dropped_ = true; }
+  uint64_t add_encoded(enum effect::kind kind, std::string to,
+                       std::chrono::system_clock::time_point due,
+                       handlers::encoded_message message) {
+    if (drops(kind, message.name))
+      return 0;
+    asked_.push_back({next_id_,
+                      kind,
+                      std::move(to),
+                      due,
+                      std::move(message.name),
+                      std::move(message.arguments),
+                      {}});
+    return next_id_++;
+  }
+
 private:
+  bool drops(enum effect::kind kind, std::string_view message) {
+    const auto* group = scope();
+    const bool is_new = group != nullptr
+                        && (kind == effect::kind::send ? group->new_sent : group->new_handlers)
+                             .contains(handlers::hash_of(message));
+    has_dropped_ = has_dropped_ || is_new;
+    return is_new;
+  }
+
   template <class... Ts>
   uint64_t add(enum effect::kind kind, std::string to, std::chrono::system_clock::time_point due,
                const Ts&... xs) {
-    auto name = handlers::name_of(static_cast<handlers::list<Ts...>*>(nullptr));
-    if (const auto* group = scope();
-        group != nullptr
-        && (kind == effect::kind::send ? group->new_sent : group->new_handlers)
-             .contains(handlers::hash_of(name))) {
-      has_dropped_ = true;
-      return 0;
-    }
-    std::string arguments;
-    if (auto failed = archive_writer{arguments, nullptr, type_limits()}(xs...))
+    handlers::encoded_message message{
+      handlers::name_of(static_cast<handlers::list<Ts...>*>(nullptr))};
+    if (archive_writer{message.arguments, nullptr, type_limits()}(xs...)
+        && !drops(kind, message.name))
       throw std::runtime_error{"an effect's message can't be written"};
-    asked_.push_back(
-      {next_id_, kind, std::move(to), due, std::move(name), std::move(arguments), {}});
-    return next_id_++;
+    return add_encoded(kind, std::move(to), due, std::move(message));
   }
 
   uint64_t next_id_;
   std::vector<effect> asked_;
   std::vector<uint64_t> cancelled_;
   std::vector<handlers::addressed_message> messages_;
+  std::vector<handlers::timer_naming> timer_namings_;
   bool is_erased_ = false;
   bool has_dropped_ = false;
 };

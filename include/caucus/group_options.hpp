@@ -28,4 +28,11 @@ struct group_changes {
   std::set<std::string> unset{}; ///< Settings for which the node's options count again.
 };
 
+/// How a kind of named actors is laid out. Only the first offer in a cluster decides.
+struct kind_options {
+  uint32_t shards = 32;  ///< 1 to 1024 groups, among which the names are divided.
+  uint64_t replicas = 0; ///< Of each shard. 0: three, or fewer while the cluster is smaller.
+  std::map<std::string, uint64_t> settings{}; ///< Of each shard, as in `group_options`.
+};
+
 } // namespace caucus

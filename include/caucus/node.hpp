@@ -31,6 +31,9 @@ void setup(caf::actor_system_config& config);
 
 struct node_environment;
 class node_runtime;
+namespace classes {
+struct node_access;
+}
 
 /// How well a node is.
 struct node_health {
@@ -109,6 +112,12 @@ public:
   /// After a mistake in the handlers: the compiler has said which.
   handlers::refused spawn_replicated(const std::string&, const handlers::refused&) { return {}; }
 
+  /// The same for an actor class (actor.hpp).
+  template <class Actor>
+  actor_ref<Actor> spawn_replicated(const std::string& name) {
+    return handlers::to_handle<Actor>(open_replicated(name, handlers::table_of<Actor>()));
+  }
+
   // Named actors (named_actors.hpp). None of these blocks.
 
   /// This program can run named actors of this kind. Call it at each start. The first offer in a
@@ -127,14 +136,28 @@ public:
   /// All actors of a kind, which this node needn't offer itself.
   template <class Interface>
   [[nodiscard]] named_actors<Interface> actors(const std::string& kind) {
-    using signatures = signatures_of<Interface, handlers::list>;
-    return named_actors<Interface>{
-      reach_kind(kind, handlers::rows_of_sent(static_cast<signatures*>(nullptr)))};
+
+    return named_actors<Interface>{reach_kind(kind, handlers::rows_of<Interface>())};
   }
   /// A handle of the actor with this name, which exists as soon as it is used.
   template <class Interface>
-  [[nodiscard]] Interface actor(const std::string& kind, std::string_view name) {
+  [[nodiscard]] handlers::handle_of<Interface> actor(const std::string& kind,
+                                                     std::string_view name) {
     return actors<Interface>(kind)[name];
+  }
+
+  /// The same three for an actor class, which knows its kind.
+  template <class Actor>
+  result<void> offer_actors(const kind_options& how = options_of(classes::definition_of<Actor>())) {
+    return offer_named(handlers::kind_name<Actor>(), handlers::table_of<Actor>(), how);
+  }
+  template <class Actor>
+  [[nodiscard]] named_actors<Actor> actors() {
+    return actors<Actor>(handlers::kind_name<Actor>());
+  }
+  template <class Actor>
+  [[nodiscard]] actor_ref<Actor> actor(std::string_view name) {
+    return actors<Actor>()[name];
   }
 
   // Groups that the cluster places (docs/how-to/create-groups-at-run-time.md). Their names are
@@ -149,16 +172,22 @@ public:
   }
   /// After a mistake in the handlers: the compiler has said which.
   result<void> offer(const std::string&, const handlers::refused&) { return {}; }
+  /// The same for an actor class.
+  template <class Actor>
+  result<void> offer() {
+    return offer_kind(handlers::kind_name<Actor>(), handlers::table_of<Actor>());
+  }
   /// Begins a group on nodes that offer its kind, and gives its handle. A group that exists stays
   /// as it is, and is opened if it was closed.
   template <class Interface>
-  result<Interface> begin_group(const std::string& name, const group_options& how = {}) {
+  result<handlers::handle_of<Interface>> begin_group(const std::string& name,
+                                                     const group_options& how = {}) {
     return reach<Interface>(name, &how);
   }
   /// The handle of a replicated actor, wherever its replicas are now or later. It never reaches
   /// another group that is begun under the same name.
   template <class Interface>
-  result<Interface> find_group(const std::string& name) {
+  result<handlers::handle_of<Interface>> find_group(const std::string& name) {
     return reach<Interface>(name, nullptr);
   }
   /// The group's replicas leave memory and stay on disk, until `begin_group`.
@@ -230,6 +259,8 @@ public:
   /// Call it only before `stop`.
   [[nodiscard]] node_measurements measurements() const;
   [[nodiscard]] node_id id() const;
+  /// The actor system that it was started in.
+  [[nodiscard]] caf::actor_system& system() const;
   /// Where peers reach it: the port that was bound, if the options said 0.
   [[nodiscard]] endpoint peer_endpoint() const;
   /// The address that the cluster has for it, which needn't be the one that it listens on.
@@ -238,6 +269,8 @@ public:
   explicit node(std::shared_ptr<node_runtime> runtime) : runtime_{std::move(runtime)} {}
 
 private:
+  friend classes::node_access;
+
   caf::strong_actor_ptr open_replicated(const std::string& name, const handler_table& table);
 
   result<void> offer_kind(const std::string& kind, const handler_table& table);
@@ -248,12 +281,12 @@ private:
   result<caf::strong_actor_ptr> reach(const std::string& name, const group_options* how,
                                       std::span<const handler_row> messages);
   template <class Interface>
-  result<Interface> reach(const std::string& name, const group_options* how) {
-    using signatures = signatures_of<Interface, handlers::list>;
-    auto found = reach(name, how, handlers::rows_of_sent(static_cast<signatures*>(nullptr)));
+  result<handlers::handle_of<Interface>> reach(const std::string& name, const group_options* how) {
+
+    auto found = reach(name, how, handlers::rows_of<Interface>());
     if (!found)
       return std::move(found).reason();
-    return caf::actor_cast<Interface>(*std::move(found));
+    return handlers::to_handle<Interface>(std::move(*found));
   }
 
   std::shared_ptr<node_runtime> runtime_;

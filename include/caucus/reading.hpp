@@ -2,6 +2,8 @@
 
 // How fresh the answers to a replicated actor's queries have to be.
 
+#include "caucus/detail/classes/fwd.hpp"
+
 #include <caf/actor_cast.hpp>
 #include <caf/actor_control_block.hpp>
 
@@ -42,6 +44,13 @@ template <class Handle>
                              std::chrono::milliseconds max_age = std::chrono::milliseconds{0}) {
   return caf::actor_cast<Handle>(
     make_reading_handle(caf::actor_cast<caf::strong_actor_ptr>(of), {how, max_age}));
+}
+
+template <class Actor>
+[[nodiscard]] actor_ref<Actor>
+reading(const actor_ref<Actor>& of, consistency how,
+        std::chrono::milliseconds max_age = std::chrono::milliseconds{0}) {
+  return actor_ref<Actor>{make_reading_handle(of.pointer().get(), {how, max_age}).get()};
 }
 
 } // namespace caucus

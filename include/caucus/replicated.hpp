@@ -52,6 +52,16 @@ public:
     return changed;
   }
 
+  /// From the next version switch on, a handler's error undoes its command, as a refusal of an
+  /// actor class does. There is no way back.
+  [[nodiscard]] constexpr replicated_type undoing_refusals() const {
+    static_assert(!handlers::keeps_itself<State>,
+                  "caucus: a state with applied_index() can't undo a command");
+    auto changed = *this;
+    changed.undoes_refusals_ = true;
+    return changed;
+  }
+
   /// For handlers that may take long: a thread of its own, so that others don't wait for them.
   [[nodiscard]] replicated_type detached() const {
     auto changed = *this;
@@ -84,6 +94,7 @@ public:
       handlers::row_of<State, Bound>()...};
     handler_table made{rows, handlers::operations_of<State>(), thrown_, has_own_thread_};
     made.version = version_;
+    made.undoes_refusals = undoes_refusals_;
     return made;
   }
 
@@ -95,6 +106,7 @@ private:
     if constexpr (found::is_sound) {
       replicated_type<Interface, State, Bound..., typename found::bound> more;
       more.version_ = version_;
+      more.undoes_refusals_ = undoes_refusals_;
       more.thrown_ = thrown_;
       more.has_own_thread_ = has_own_thread_;
       return more;
@@ -108,6 +120,7 @@ private:
     static_cast<void>((sizeof(handlers::member<State, Signatures>) + ...)); // Checks them now.
     replicated_type<Interface, State, handlers::member<State, Signatures>...> made;
     made.version_ = version_;
+    made.undoes_refusals_ = undoes_refusals_;
     return made;
   }
 
@@ -117,6 +130,7 @@ private:
   uint32_t version_ = 1;
   on_throw thrown_ = on_throw::quarantine;
   bool has_own_thread_ = false;
+  bool undoes_refusals_ = false;
 };
 
 template <class Interface, class State>

@@ -15,6 +15,7 @@
 #include "caucus/options.hpp"
 #include "caucus/outcome_error.hpp"
 #include "caucus/replicated.hpp"
+#include "caucus/simulated_cluster.hpp"
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
@@ -28,17 +29,6 @@
 #include <vector>
 
 namespace caucus::testing {
-
-struct cluster_options {
-  uint64_t nodes = 3; ///< Numbered from 1.
-  /// Decides the order of all that could happen in more than one: the same seed, the same run.
-  uint64_t seed = 1;
-  /// Changes what the nodes are told (`snapshot_entries`, say).
-  std::function<void(node_options&)> adjust{};
-  /// If a command's handler gives different outcomes on two nodes, or in a replay, the next call
-  /// that lets time pass throws `std::logic_error`. If there is no such call, the test aborts.
-  bool checks_determinism = true;
-};
 
 /// By node; of a node that isn't running its last one, which refuses.
 using handles_by_node = std::map<uint64_t, caf::strong_actor_ptr>;
@@ -61,16 +51,16 @@ private:
   std::shared_ptr<const handles_by_node> known_;
 };
 
-/// Nodes that have all that real ones have, except for disks, a network and a clock. All happens in
-/// the calls of this class, on the test's thread. What a test can't want (to stop a node that isn't
-/// running) throws.
-class cluster {
+/// A simulated cluster with the parts that need CAF: its nodes, its actor system, and messages with
+/// atoms.
+class cluster : public simulated_cluster {
 public:
   /// Starts all nodes.
-  explicit cluster(const cluster_options& how = {});
-  ~cluster();
-  cluster(const cluster&) = delete;
-  cluster& operator=(const cluster&) = delete;
+  explicit cluster(const cluster_options& how = {}) : simulated_cluster{how} {}
+
+  using simulated_cluster::offer;
+  using simulated_cluster::offer_actors;
+  using simulated_cluster::spawn_replicated;
 
   /// As `node::spawn_replicated`, on every node, and again whenever one starts.
   template <class Type>
@@ -115,35 +105,6 @@ public:
     return send(false, actor, std::forward<Ts>(what)...);
   }
 
-  /// Nothing passes any more between the nodes of both sides. If only one is given, the other is
-  /// all the rest.
-  void cut(const std::vector<uint64_t>& side, const std::vector<uint64_t>& other = {});
-  /// What one node sends to the other vanishes, and neither is told: half a connection.
-  void silence(uint64_t from, uint64_t to);
-  /// All can reach each other again.
-  void heal();
-
-  /// The power fails: what wasn't synced may be lost.
-  void crash(uint64_t node);
-  /// An orderly end.
-  void stop(uint64_t node);
-  /// A node that isn't running loses its disk. It gets its groups from the others again.
-  void wipe(uint64_t node);
-  /// Starts it again with what its disk has, and its replicated actors. If an offer is refused, as
-  /// that of an outdated program is, it throws and the node stays stopped.
-  void start(uint64_t node);
-
-  void advance(std::chrono::milliseconds time);
-  /// Lets days or years pass quickly, by skipping the time in which no timer of a replicated actor
-  /// is due. Those timers come in order and on time. CAF's own timeouts don't count skipped time.
-  void jump(std::chrono::milliseconds time);
-  /// Lets time pass until the condition holds; false if it doesn't within `limit`.
-  bool run_until(const std::function<bool()>& condition,
-                 std::chrono::milliseconds limit = std::chrono::minutes{1});
-  /// The node that leads this replicated actor or placed group, and that a majority follows. Lets
-  /// time pass until there is one; 0 if there is none within a minute.
-  uint64_t leader(const std::string& name);
-
   /// Effects find this actor of the test's own at HOST:PORT from now on, as if another process had
   /// published it there.
   template <class Handle>
@@ -154,12 +115,8 @@ public:
 
   /// For actors of the test's own; they run while time passes, too.
   [[nodiscard]] caf::actor_system& system();
-  /// What all nodes have logged: for a test that fails, and nobody sees why.
-  [[nodiscard]] const std::string& log() const;
 
 private:
-  class state;
-
   template <class Interface, class... Ts>
   auto send(bool is_awaited, const Interface& actor, Ts&&... what) {
     if constexpr (understands<Interface, Ts...>) {
@@ -182,8 +139,6 @@ private:
   void add_offer(const std::string& kind, std::function<result<void>(caucus::node&)> offer);
   void set_published(const std::string& address, const caf::strong_actor_ptr& who);
   void post(const caf::strong_actor_ptr& to, caf::message what, caf::behavior listener);
-
-  std::unique_ptr<state> state_;
 };
 
 } // namespace caucus::testing

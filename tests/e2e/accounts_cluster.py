@@ -51,12 +51,15 @@ class Client:
 
 
 class AccountsCluster(PlacedCluster):
-    def __init__(self, directory, options=()):
+    def __init__(self, directory, options=(), program=None):
         super().__init__(directory, options)
         self.clients = []
+        self.program = program
 
     def add(self, *options):
         self.nodes.append(AccountsNode(self.directory / f"node-{len(self.nodes) + 1}", [*self.options, *options]))
+        if self.program:
+            self.nodes[-1].program = self.program
         return self.nodes[-1]
 
     def join(self):

@@ -6,7 +6,7 @@
 //     total COUNT                                                 → cents, and the number of
 //     failures
 
-#include "apps/examples/accounts.hpp"
+#include "apps/examples/accounts_with_atoms.hpp"
 #include "tests/support/thread_sanitizer.hpp"
 
 #include <caf/event_based_actor.hpp>

@@ -5,6 +5,7 @@ A file's first line has what the compiler's first error must say.
 """
 import os
 import pathlib
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -43,6 +44,32 @@ class CompileErrors(unittest.TestCase):
                     self.assertIn(expected, errors[0])
                     if source.stem != "query_writes":  # The compiler's own is as clear.
                         self.assertIn("caucus: ", errors[0])
+
+    def check_mistakes_in_classes(self, compiler):
+        sources = sorted((ROOT / "tests/compile_errors/classes").glob("*.cpp"))
+        self.assertGreaterEqual(len(sources), 10)
+        for source in sources:
+            with self.subTest(source.stem):
+                output = subprocess.run([compiler, *COMPILE[1:], "-fsyntax-only", source], capture_output=True,
+                                        text=True).stderr
+                errors = [line for line in output.splitlines() if " error: " in line]
+                self.assertEqual(len(errors), 1, output)
+                self.assertIn("caucus: ", errors[0])
+                self.assertIn(source.read_text().splitlines()[0].removeprefix("// "), errors[0])
+                lines = [x for x in output.splitlines() if not x.lstrip().startswith(("In file included", "from "))]
+                self.assertIn(errors[0], lines[:8], output)
+
+    def test_each_mistake_in_a_class_is_one_sentence(self):
+        self.check_mistakes_in_classes(COMPILE[0])
+
+    @unittest.skipUnless(shutil.which("clang++"), "scripts/bootstrap --lint installs clang")
+    def test_the_same_with_clang(self):
+        self.check_mistakes_in_classes("clang++")
+
+    def test_an_actor_class_and_its_test_include_nothing_of_caf(self):
+        for header, has_caf in ("actor", False), ("simulated_cluster", False), ("testing", True):
+            included = subprocess.check_output([*COMPILE, "-M", ROOT / f"include/caucus/{header}.hpp"], text=True)
+            self.assertEqual("/caf/" in included, has_caf, header)
 
 
 if __name__ == "__main__":

@@ -81,7 +81,7 @@ client_actor::behavior_type replicated_client::make_behavior() {
       (tick.is_slow ? has_slow_timer_ : has_timer_) = false;
       const auto now = clock().now();
       for (auto& x : lanes_)
-        x.queue.expire(now, x.obstacle);
+        x.queue.expire(now, how_.gate.obstacle_or(x.obstacle));
       expire_questions(now);
       flush();
     },
@@ -208,7 +208,8 @@ void replicated_client::send_questions(clock_time now) {
   std::map<std::pair<freshness, uint64_t>, std::vector<question>> due;
   auto kept = questions_.begin();
   for (auto& next : questions_) {
-    const auto& obstacle = next.ask_at == clock_time::max() ? obstacle_ : next.obstacle;
+    const auto& obstacle =
+      how_.gate.obstacle_or(next.ask_at == clock_time::max() ? obstacle_ : next.obstacle);
     if (next.deadline <= now)
       next.what.who->answer(failed_outcome(obstacle.code, obstacle.what));
     else if (next.ask_at <= now && lane_of(next.what).answered.upto() >= next.after

@@ -41,10 +41,21 @@ void version_gate::convert(std::span<command> commands) const {
       x.payload = *std::move(older);
 }
 
+const error& version_gate::obstacle_or(const error& other) const {
+  static const error no_version{
+    errc::proposal_dropped,
+    "the cluster hasn't recorded the actor's first version; for that, all nodes must be running, "
+    "with feature level 9 or higher (see caucus kinds)"};
+  return version_ && version_->awaits_first_record() && version_->agreed()->id == 0 ? no_version
+                                                                                    : other;
+}
+
 outcome version_gate::refusal_for_now() const {
-  return failed_outcome(
+  const error switching{
     version_->is_stalled() ? errc::no_leader : errc::proposal_dropped,
-    "the group is switching to another version of its program (see caucus kinds)");
+    "the group is switching to another version of its program (see caucus kinds)"};
+  const auto& why = obstacle_or(switching);
+  return failed_outcome(why.code, why.what);
 }
 
 } // namespace caucus

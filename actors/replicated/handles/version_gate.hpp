@@ -25,6 +25,9 @@ public:
   /// nowhere.
   [[nodiscard]] outcome refusal_for_now() const;
 
+  /// Why requests wait, if the kind has no version yet. Otherwise `other`.
+  [[nodiscard]] const error& obstacle_or(const error& other) const;
+
 private:
   std::span<const handler_row> rows_;
   std::shared_ptr<upgrades::group_version> version_;

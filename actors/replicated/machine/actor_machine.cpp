@@ -81,6 +81,15 @@ apply_result actor_machine::evaluate_request(const invocation& x) const {
   return shared_bytes::copy_of(evaluate(x));
 }
 
+std::string actor_machine::run_handler(const invocation& x, void* state, effects& asked) const {
+  std::string result;
+  x.row->run(state, asked, x.arguments, result);
+  if (result.front() != 0 && !undoes_refusals()) // Replicas with the old program write no code.
+    result.resize(result.size()
+                  - read_written_error(std::string_view{result}.substr(1)).refusal_bytes);
+  return result;
+}
+
 void actor_machine::require_command(const handler_row* row) {
   // Another program's replicas may know it: who doesn't must not go on with a state of its own.
   if (row == nullptr || !row->is_command)
@@ -268,7 +277,8 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
     return {.error = reply.reason().what};
   const auto& written = *reply;
   if (written.front() != 0)
-    return {.error = read_written_error(std::string_view{written}.substr(1)).text};
+    return {.error = text_for(x.message.on_error.name,
+                              read_written_error(std::string_view{written}.substr(1)).reason)};
   return {.result = written.substr(1)};
 }
 
@@ -300,15 +310,15 @@ void actor_machine::skip(const shared_bytes& command) {
   // Else the next leader would have the timer, or the sender its messages, executed once more.
   if (is_own(command, own_command::due)) {
     const auto id = body_of<uint64_t>(command);
-    if (effects_.remove(id))
-      forget_effect(id);
+    if (const auto due = effects_.remove(id))
+      use_up_timer({forget_effect(id), id}, {due_ns_of(*due), {due->message, due->arguments}});
   } else if (is_own(command, own_command::deliver) && !is_self_persisting()) {
     const auto left_out = [](const auto&, uint64_t) {
       return messaging::execution{.error = "skipped by an operator"};
     };
     static_cast<void>(messages().deliver(last_, body_of<messaging::delivery>(command), left_out));
   } else if (is_own(command, own_command::fire_timer) && messages_) {
-    messages_->timers().remove(body_of<messaging::timer_id>(command));
+    skip_timer(body_of<messaging::timer_id>(command));
   } else if (is_own(command, own_command::unpark) && messages_) {
     unpark(body_of<std::string>(command), true);
   }

@@ -93,6 +93,14 @@ protected:
   [[nodiscard]] effects effects_for(std::string_view actor, const invocation& x) const {
     return {{last_, actor, x.position, terms_ ? &terms_->scope : nullptr}, effects_.next_id()};
   }
+  /// Runs a handler on a state, and returns its result as the group's version has it.
+  [[nodiscard]] std::string run_handler(const invocation& x, void* state, effects& asked) const;
+  [[nodiscard]] bool undoes_refusals() const noexcept {
+    return terms_ && terms_->scope.undoes_refusals;
+  }
+  [[nodiscard]] bool is_undone(std::string_view result) const noexcept {
+    return result.front() != 0 && undoes_refusals();
+  }
   /// The versions in which the state is written.
   [[nodiscard]] const type_versions* type_limits() const noexcept {
     return terms_ ? &terms_->scope.limits : nullptr;
@@ -178,6 +186,11 @@ private:
   void announce(int64_t due_ns);
   void add_timer(std::string_view actor, effect x);
   void move_timers_into_table();
+  void take_timer_names(effects& asked, const std::string& actor);
+  /// A timer has come or was skipped. Frees its name, or sets it again if it repeats.
+  void use_up_timer(const messaging::timer_id& id, const messaging::stored_timer& timer);
+  /// Removes a timer of the table without running its handler.
+  void skip_timer(const messaging::timer_id& id);
   apply_result apply_due(uint64_t id);
   apply_result apply_timer(const messaging::timer_id& id);
   apply_result run_timer(const messaging::timer_id& id);

@@ -68,7 +68,7 @@ void actor_machine::unpark(const std::string& actor, bool is_skipped) {
     paused.pop(actor);
     if (is_live_timer) {
       if (is_skipped)
-        messages().timers().remove({actor, item.timer});
+        skip_timer({actor, item.timer});
       else
         static_cast<void>(run_timer({actor, item.timer}));
       return;

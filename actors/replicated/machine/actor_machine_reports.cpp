@@ -1,6 +1,7 @@
 // Another part of actor_machine: what it shows to operators.
 
 #include "actors/json/text_sink.hpp"
+#include "actors/message_state/timer_names.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/replicated/machine/dead_letter_json.hpp"
 #include "actors/replicated/machine/machine_services.hpp"
@@ -15,18 +16,22 @@ namespace {
 constexpr size_t listed_items_max = 20;
 constexpr uint64_t counted_items_max = 100'000;
 
-void add_timers(nlohmann::json& page, const messaging::timer_table& timers,
-                std::string_view actor) {
+void add_timers(nlohmann::json& page, messaging::message_state& state, std::string_view actor) {
+  const auto& timers = state.timers();
   const auto count = timers.count_of(actor, counted_items_max);
   page["timer_count"] = count;
   if (count == counted_items_max)
     page["is_complete"] = false;
-  for (const auto& [id, timer] : timers.list(actor, listed_items_max))
+  for (const auto& [id, timer] : timers.list(actor, listed_items_max)) {
     page["timers"].push_back(
       {{"id", id},
        {"message", timer.content.name},
        {"due_ms", timer.due_ns == messaging::never_ns ? nlohmann::json{}
                                                       : nlohmann::json(timer.due_ns / 1'000'000)}});
+    if (const auto naming = messaging::timer_names{state.table(), actor}.find(id))
+      page["timers"].back().update(
+        {{"name", naming->name}, {"period_ms", naming->period_ns / 1'000'000}});
+  }
 }
 
 /// `own`: a message of the actor to itself.
@@ -163,7 +168,7 @@ std::string actor_machine::inspect_actor(std::string_view actor) const {
       page["pause_reason"] = explain_pause(queue->cause);
       page["parked"] = queue->end - queue->first;
     }
-    add_timers(page, messages_->timers(), actor);
+    add_timers(page, *messages_, actor);
     std::map<std::string, uint64_t> undelivered;
     if (!messages_->outgoing().count_of(actor, undelivered))
       page["is_complete"] = false;

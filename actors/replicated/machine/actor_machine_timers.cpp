@@ -1,6 +1,7 @@
 // Another part of actor_machine: timers, and the agenda from which the leader learns of them.
 
 #include "actors/message_state/idempotency_keys.hpp"
+#include "actors/message_state/timer_names.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/replicated/machine/written_error.hpp"
 
@@ -65,8 +66,53 @@ void actor_machine::add_timer(std::string_view actor, effect x) {
   announce(due_ns);
 }
 
+void actor_machine::take_timer_names(effects& asked, const std::string& actor) {
+  if (!undoes_refusals() || (!messages_ && asked.timer_namings().empty()))
+    return;
+  messaging::timer_names names{messages().table(), actor};
+  for (const auto& naming : asked.timer_namings())
+    if (const auto replaced = names.assign(naming))
+      asked.cancel(*replaced);
+  for (const auto id : asked.cancelled())
+    names.remove(id);
+  if (asked.is_erased())
+    names.clear();
+}
+
+void actor_machine::use_up_timer(const messaging::timer_id& id,
+                                 const messaging::stored_timer& timer) {
+  if (!undoes_refusals() || !messages_)
+    return;
+  auto naming = messaging::timer_names{messages_->table(), id.actor}.remove(id.number);
+  if (!naming || naming->period_ns == 0)
+    return;
+  // The next one has a new id, so that a repeated entry for this one executes nothing.
+  effects asked{last_, effects_.next_id()};
+  const auto late_ns = std::max<int64_t>(last_.wall_ns - timer.due_ns, 0);
+  const std::chrono::system_clock::time_point last_due{
+    std::chrono::nanoseconds{timer.due_ns + late_ns - late_ns % naming->period_ns}};
+  naming->id = asked.add_encoded(
+    effect::kind::after, {},
+    handlers::due_time(last_due, std::chrono::nanoseconds{naming->period_ns}), timer.content);
+  if (refusal_of_new(handlers::hash_of(timer.content.name), {})) // Its message has been removed.
+    return;
+  asked.timer_namings().push_back(*std::move(naming));
+  take_timers(asked, {.actor = id.actor});
+  assign_effects(asked, id.actor);
+  take_effects(asked, {}, {});
+}
+
+void actor_machine::skip_timer(const messaging::timer_id& id) {
+  if (const auto timer = messages().timers().remove(id))
+    use_up_timer(id, *timer);
+}
+
 void actor_machine::take_timers(effects& asked, const invocation& x) {
-  if (!layout_ || (asked.asked().empty() && asked.cancelled().empty() && !asked.is_erased()))
+  if (!asked.changes_effects())
+    return;
+  const std::string actor{x.actor};
+  take_timer_names(asked, actor);
+  if (!layout_)
     return;
   size_t added = 0;
   bool is_count_due = false;
@@ -82,7 +128,6 @@ void actor_machine::take_timers(effects& asked, const invocation& x) {
   if (!messages_)
     return;
   auto& timers = messages_->timers();
-  const std::string actor{x.actor};
   std::erase_if(asked.cancelled(), [&](uint64_t id) {
     return timers.remove({actor, id}).has_value();
   });
@@ -112,6 +157,7 @@ apply_result actor_machine::apply_due(uint64_t id) {
     add_timer(actor, *std::move(due));
     return apply_timer({actor, id});
   }
+  use_up_timer({actor, id}, {due_ns_of(*due), {due->message, due->arguments}});
   due_ = std::move(due);
   return run_due(actor);
 }
@@ -132,6 +178,7 @@ apply_result actor_machine::run_timer(const messaging::timer_id& id) {
   auto timer = messages().timers().remove(id);
   if (!timer)
     return shared_bytes{};
+  use_up_timer(id, *timer);
   due_.emplace().message = std::move(timer->content.name);
   due_->arguments = std::move(timer->content.arguments);
   return run_due(id.actor);
@@ -147,10 +194,11 @@ apply_result actor_machine::run_due(const std::string& actor) {
                        : call_handler({.row = row, .arguments = due_->arguments, .actor = actor});
   // A timer has no caller who could get the error.
   if ((table_.is_sharded || layout_) && (!reply || reply->front() != 0))
-    messages().add_dead_letter(last_, to_itself(actor, {due_->message, due_->arguments}),
-                               reply ? read_written_error(std::string_view{*reply}.substr(1)).text
-                                     : reply.reason().what,
-                               false);
+    messages().add_dead_letter(
+      last_, to_itself(actor, {due_->message, due_->arguments}),
+      reply ? read_written_error(std::string_view{*reply}.substr(1)).reason.message
+            : reply.reason().what,
+      false);
   if (removed)
     due_.reset();
   return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.

@@ -1,6 +1,7 @@
 #include "caucus/detail/handler_table.hpp"
 
 #include "actors/replicated/machine/request_parts.hpp"
+#include "actors/replicated/machine/written_error.hpp"
 #include "actors/upgrades/atom_spellings.hpp"
 #include "caucus/detail/handler_values.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
@@ -32,11 +33,13 @@ namespace handlers {
 void write_error(const caf::error& what, std::string& to) {
   std::vector<std::string> texts;
   const auto& context = what.context();
-  for (size_t i = 0; i < context.size(); ++i)
+  const auto reason = refusal_of(what);
+  for (size_t i = 0; i < (reason ? 1 : context.size()); ++i)
     texts.push_back(context.match_element<std::string>(i) ? context.get_as<std::string>(i)
                                                           : spelling::text_at(context, i));
   to.push_back(1);
-  if (archive_writer{to}(what.code(), static_cast<uint64_t>(what.category()), texts))
+  if (archive_writer{to}(what.code(), static_cast<uint64_t>(what.category()), texts)
+      || (reason && archive_writer{to}(reason->code, reason->http_status())))
     throw std::runtime_error{"its error can't be written"};
 }
 
@@ -47,9 +50,15 @@ caf::error read_error(archive_reader& from, caf::error& what) {
   if (auto failed = from(code, category, texts))
     return failed;
   caf::message_builder context;
-  for (auto& text : texts)
-    context.append(std::move(text));
+  for (const auto& text : texts)
+    context.append(text);
   what = make_error(code, category, context.to_message());
+  if (from.at_end())
+    return {};
+  refusal reason{{}, texts.empty() ? "" : texts.front()};
+  if (auto failed = from(reason.code, reason.status))
+    return failed;
+  what = with_refusal(what, reason);
   return {};
 }
 

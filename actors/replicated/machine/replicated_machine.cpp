@@ -209,15 +209,17 @@ shared_bytes encode_request(const handler_row& row, const spelling::content& ask
 }
 
 result<void> check_message_names(const handler_table& table) {
+  if (table.objection != nullptr)
+    return error{errc::invalid_argument, table.objection};
   for (const auto& row : table.rows)
-    if (row.id == 0 || table.find(row.id) != &row)
+    if (row.id == 0 || row.id == upgrades::undoes_refusals_id || table.find(row.id) != &row)
       return error{errc::invalid_argument, "two messages of its interface have names with the same "
-                                           "hash: rename the atom of one"};
+                                           "hash: rename one"};
   std::set<std::string_view> exposed;
   for (const auto& x : table.exposed_messages()) {
     if (!exposed.insert(x.name).second)
       return error{errc::invalid_argument, "two exposed messages are called '" + x.name
-                                             + "': expose only one, or give it another atom"};
+                                             + "': expose only one, or give it another name"};
     const std::set<std::string_view> arguments{x.argument_names.begin(), x.argument_names.end()};
     if (arguments.size() != x.argument_names.size() || arguments.contains(""))
       return error{errc::invalid_argument,
@@ -311,11 +313,17 @@ result<std::string> replicated_machine::execute(const invocation& x) {
   // Only the handler knows whom it sends to, so the command may have to be taken back.
   const bool may_be_refused =
     x.is_from_outside && messages_ && messages_->outgoing().has_full_queue();
-  auto before = may_be_refused || table_.thrown == on_throw::reject ? copy_state() : nullptr;
+  const bool may_be_undone =
+    table_.thrown == on_throw::reject || (x.row->can_refuse && undoes_refusals());
+  auto before = may_be_refused || may_be_undone ? copy_state() : nullptr;
   auto asked = effects_for(group_, x);
   std::string result;
   try {
-    x.row->run(state_.get(), asked, x.arguments, result);
+    result = run_handler(x, state_.get(), asked);
+    if (is_undone(result)) {
+      state_ = std::move(before);
+      return result;
+    }
     check_own_messages(asked);
     if (asked.is_erased())
       throw std::logic_error{"only a named actor can erase itself"};
@@ -343,9 +351,7 @@ result<std::string> replicated_machine::execute(const invocation& x) {
 
 std::string replicated_machine::evaluate(const invocation& x) const {
   auto about = effects_for(group_, x);
-  std::string result;
-  x.row->run(state_.get(), about, x.arguments, result);
-  return result;
+  return run_handler(x, state_.get(), about);
 }
 
 std::optional<shared_bytes> replicated_machine::heard_as(const shared_bytes& command) const {

@@ -1,24 +1,26 @@
 #pragma once
 
-#include "actors/message_state/formats.hpp"
+#include "caucus/refusal.hpp"
+
+#include <string_view>
 
 namespace caucus {
 
 /// A handler's error as `handlers::write_error` has written it, without the first byte.
 struct written_error {
-  uint8_t code = 0;
-  std::string text;
+  uint8_t code = 0;         ///< CAF's.
+  refusal reason;           ///< Its code is empty unless the handler has returned a refusal.
+  size_t refusal_bytes = 0; ///< Of the refusal's code and status, which come last.
 };
 
 /// From the bytes alone: the text becomes replicated state, and CAF's words differ between its
 /// versions.
-inline written_error read_written_error(std::string_view written) {
-  using error_parts = std::tuple<uint8_t, uint64_t, std::vector<std::string>>;
-  const auto [code, category, texts] = messaging::decode<error_parts>(written);
-  std::string text;
-  for (const auto& one : texts)
-    text.append(text.empty() ? "" : ", ").append(one);
-  return {code, text.empty() ? "error " + std::to_string(code) : text};
-}
+written_error read_written_error(std::string_view written);
+
+/// The same error with a context in which `refusal_of` finds the refusal.
+caf::error with_refusal(const caf::error& base, const refusal& reason);
+
+/// The text that is appended to the arguments of the `or_else` message `continuation`.
+std::string text_for(std::string_view continuation, refusal reason);
 
 } // namespace caucus

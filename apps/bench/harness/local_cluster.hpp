@@ -22,6 +22,8 @@ public:
   /// Opens more groups, whose leaders are on any of the nodes. Returns each leader's handle.
   result<std::vector<group_actor>> open_groups(size_t count);
 
+  /// Makes the first node the leader of this group.
+  bool lead(const std::string& name);
   /// Waits for as long as so many idle groups take to fall asleep.
   void wait_for_sleep(uint64_t groups) const;
 
@@ -33,7 +35,6 @@ public:
   std::string first_address;            ///< Of the node that leads.
 
 private:
-  bool lead(const std::string& name);
   result<group_actor> wait_for_leader(const std::string& name);
 
   caf::actor_system& system_;

@@ -38,11 +38,19 @@ void print_summary(const json& actor) {
     std::cout << "not everything could be counted, so these numbers may be too low\n";
 }
 
+std::string describe_timer(const json& timer) {
+  if (!timer.contains("name"))
+    return std::to_string(int_field(timer, "id"));
+  const auto period_ms = int_field(timer, "period_ms");
+  return string_field(timer, "name")
+         + (period_ms == 0 ? "" : ", every " + std::to_string(period_ms) + " ms");
+}
+
 void print_details(const json& actor) {
   terminal_table timers{{"TIMER", "DUE", "MESSAGE"}};
   for (const auto& x : array_field(actor, "timers"))
     timers.add(
-      {std::to_string(int_field(x, "id")),
+      {describe_timer(x),
        x.value("due_ms", json{}).is_null() ? "never" : format_clock_time(int_field(x, "due_ms")),
        string_field(x, "message")});
   terminal_table queues{{"DESTINATION", "UNDELIVERED"}};

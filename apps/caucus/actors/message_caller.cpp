@@ -133,6 +133,8 @@ message_caller::attempt message_caller::read_error(blocking_request& connection,
       + (body && !body->empty()
            ? ": " + caucus::printable(body->substr(0, std::min(body->find('\n'), size_t{300})))
            : "");
+  if (const auto code = string_field(fields, "code"); !code.empty())
+    failed_attempt.text += " (" + caucus::printable(code) + ")";
   if (status == 404 && is_unknown_path_error(fields))
     failed_attempt.text = "this node runs an older release, which doesn't serve actors over HTTP";
   // Responses of proxies and older nodes have no field `outcome`.

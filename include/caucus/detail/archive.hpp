@@ -1,419 +1,99 @@
 #pragma once
 
-// How states, commands and replies of replicated actors become bytes. Own bytes, not CAF's: a log
-// outlives CAF's versions, equal values must give equal bytes on every replica, and no length may
-// be believed before it is checked. Layout: docs/reference/typed-values.md.
+// The archives for types that have an `inspect`.
 
-#include "caucus/detail/archive_traits.hpp"
-#include "caucus/detail/layout_sink.hpp"
-#include "caucus/detail/type_versions.hpp"
+#include "caucus/compat.hpp"
+#include "caucus/detail/basic_archive.hpp"
+#include "caucus/detail/json_reader.hpp"
+#include "caucus/detail/json_writer.hpp"
 
 #include <caf/error.hpp>
 #include <caf/sec.hpp>
 
-#include <algorithm>
-#include <cstring>
-#include <string>
-#include <string_view>
-#include <typeindex>
-#include <vector>
-
 namespace caucus {
+namespace archive {
 
-/// Takes what an archive has gathered, so that a large state needn't be in memory twice.
-class archive_sink {
-public:
-  virtual ~archive_sink() = default;
-  /// An error ends the writing.
-  virtual caf::error take(std::string_view bytes) = 0;
+template <class T>
+inline constexpr bool is_actor_handle = std::disjunction_v<
+  std::bool_constant<is_one_of<T, caf::actor, caf::actor_addr, caf::strong_actor_ptr>>,
+  std::bool_constant<is_made_by<T, caf::typed_actor>>>;
+
+template <class T, class Inspector>
+concept has_inspect = requires(Inspector& f, T& x) {
+  inspect(f, x);
 };
 
-/// Writes values by their `inspect`. Equal values give equal bytes: the elements of unordered
-/// containers go in the order of their own bytes.
-class archive_writer : public spelling::inspector<archive_writer> {
-public:
-  using result_type = caf::error;
-  static constexpr bool reads_state = true;
-  static constexpr bool writes_state = false;
-  static constexpr bool is_loading = false;
+template <class T>
+concept has_type_name = requires {
+  caf::type_name<T>::value;
+};
 
-  /// Appends to `out`; with a sink, `out` is emptied into it whenever it has grown large. Types
-  /// that `limits` names are written in that version.
-  explicit archive_writer(std::string& out, archive_sink* sink = nullptr,
-                          const type_versions* limits = nullptr)
-    : out_{out}, sink_{sink}, limits_{limits} {}
+struct caf_dialect {
+  using error = caf::error;
 
-  /// Writes how such a value is laid out: what is inside containers as well, though there is
-  /// nothing in them.
-  template <class T>
-  static caf::error outline(std::string& out, const type_versions* limits = nullptr) {
-    archive_writer writer{out, nullptr, limits};
-    writer.samples_ = 4; // Of a type that contains itself, so many levels.
-    return writer(T{});
-  }
-
-  /// Adds the versioned types that such a value can contain, as they would be written.
-  /// @returns the version with which its bytes begin; 0 if they begin with something else.
-  template <class T>
-  static uint32_t list_types(type_versions& found, const type_versions* limits = nullptr) {
-    std::string unused;
-    type_search search{found};
-    archive_writer writer{unused, nullptr, limits};
-    writer.samples_ = 1;
-    writer.search_ = &search;
-    static_cast<void>(writer(T{}));
-    return search.leading_version;
-  }
-
-  /// Describes the fields of such a value, and of everything that it can contain.
-  template <class T>
-  static caf::error describe_layout(layout_sink& into) {
-    std::string unused;
-    archive_writer writer{unused};
-    writer.samples_ = 1;
-    writer.layout_ = &into;
-    return writer(T{});
-  }
-
-  /// Null unless this writer describes a layout.
-  [[nodiscard]] layout_sink* layout() const noexcept { return layout_; }
-
-  // For `caucus::versioned`.
-  [[nodiscard]] uint32_t version_limit(const char* name, uint32_t newest) const {
-    if (limits_ == nullptr || limits_->empty())
-      return newest;
-    const auto limit = limits_->find(std::string_view{name});
-    return limit == limits_->end() ? newest : std::clamp<uint32_t>(limit->second, 1, newest);
-  }
-  void on_version(const char* name, uint32_t version) {
-    if (search_ == nullptr)
-      return;
-    note_version(search_->found, name, version);
-    if (out_.empty())
-      search_->leading_version = version;
-  }
-
-  template <class... Ts>
-  caf::error operator()(Ts&&... each) {
-    caf::error failed;
-    static_cast<void>((... || static_cast<bool>(failed = put(each))));
-    return failed;
-  }
-
-  /// A length or another number that is mostly small: seven bits a byte.
-  void small_number(uint64_t x) {
-    for (; x >= 0x80; x >>= 7)
-      out_.push_back(static_cast<char>(x | 0x80));
-    out_.push_back(static_cast<char>(x));
-  }
-
-private:
-  static constexpr size_t gathered_max = size_t{64} << 10;
-
-  struct type_search {
-    type_versions& found;
-    std::set<std::type_index> visited{};
-    uint32_t leading_version = 0;
+  template <class Archive>
+  class inspector : public spelling::inspector<Archive> {
+  protected:
+    template <class T>
+    error visit_record(T& x) {
+      return this->result_of(inspect(static_cast<Archive&>(*this), x));
+    }
   };
 
+  template <class T, class Inspector>
+  static constexpr bool is_record = has_inspect<T, Inspector>;
   template <class T>
-  void raw(const T& x) {
-    char bytes[sizeof x];
-    std::memcpy(bytes, &x, sizeof x);
-    out_.append(bytes, sizeof x);
-  }
-
-  caf::error spill() {
-    if (sink_ == nullptr || out_.size() < gathered_max)
-      return {};
-    auto failed = sink_->take(out_);
-    out_.clear();
-    return failed;
-  }
+  static constexpr bool is_handle = is_actor_handle<T>;
+  template <class T>
+  static constexpr bool is_atom = spelling::is_atom<T>;
+  template <class T>
+  static constexpr bool has_name = is_atom<T> || has_type_name<T>;
 
   template <class T>
-  caf::error put(const T& x) {
-    using namespace archive;
-    if constexpr (is_empty_value<T, archive_writer>) {
-      return {};
-    } else if constexpr (spelling::is_note<T>) {
-      return spelling::run_note<true>(x);
-    } else if constexpr (std::is_enum_v<T>) {
-      return put(static_cast<std::underlying_type_t<T>>(x));
-    } else if constexpr (std::is_arithmetic_v<T>) {
-      static_assert(!std::is_same_v<T, long double>,
-                    "caucus: long double has a different format on other machines; use double");
-      if (layout_ != nullptr) [[unlikely]]
-        layout_->scalar(family_of_number<T>, std::is_same_v<T, bool> ? 0 : 8 * sizeof(T));
-      raw(x);
-      return {};
-    } else if constexpr (is_text<T>) {
-      if (layout_ != nullptr) [[unlikely]]
-        layout_->scalar("text", 0);
-      small_number(x.size());
-      out_.append(reinterpret_cast<const char*>(x.data()), x.size());
-      return spill();
-    } else if constexpr (is_duration<T>) {
-      if (layout_ != nullptr) [[unlikely]]
-        layout_->unit(T::period::num, T::period::den);
-      return put(x.count());
-    } else if constexpr (is_time_point<T>) {
-      return put(x.time_since_epoch());
-    } else if constexpr (is_optional<T>) {
-      if (samples_ > 0)
-        return put_sample<std::decay_t<decltype(*x)>>("optional", 0);
-      const bool has_value = static_cast<bool>(x);
-      raw(has_value);
-      return has_value ? put(*x) : caf::error{};
-    } else if constexpr (is_tuple<T>) {
-      return std::apply([this](const auto&... each) { return (*this)(each...); }, x);
-    } else if constexpr (is_container<T, archive_writer>) {
-      if (samples_ > 0 && (!is_fixed_range<T> || layout_ != nullptr))
-        return put_sample<element_of<T>>("list", is_fixed_range<T> ? x.size() : 0);
-      if constexpr (is_unordered<T>)
-        return put_sorted(x);
-      else
-        return put_all(x);
-    } else if constexpr (check_storable<T, archive_writer>()) {
-      return result_of(
-        inspect(*this, const_cast<T&>(x))); // It reads; CAF's convention has no const.
-    }
+  static std::string name_of() {
+    static_assert(has_name<T>,
+                  "caucus: this type has no name for the log: add it with CAF_ADD_TYPE_ID");
+    if constexpr (is_atom<T>)
+      return spelling::text_of_atom<T>();
+    else
+      return spelling::name_of_id<T>();
   }
 
-  template <class T>
-  caf::error put_sample(const char* container, size_t size) {
-    if (layout_ != nullptr) {
-      if (!layout_->begin_element(container, size, typeid(T)))
-        return {};
-      auto failed = put(T{});
-      layout_->end();
-      return failed;
-    }
-    raw(true);
-    if (search_ != nullptr)
-      return search_->visited.emplace(typeid(T)).second ? put(T{}) : caf::error{};
-    --samples_;
-    auto failed = put(T{});
-    ++samples_;
-    return failed;
+  template <bool IsSaving, class T>
+  static error run_note(T& x) {
+    return spelling::run_note<IsSaving>(x);
   }
 
-  template <class T>
-  caf::error put_all(const T& x) {
-    small_number(x.size());
-    for (const auto& element : x)
-      if (auto failed = put(element))
-        return failed;
-    return spill();
-  }
-
-  template <class T>
-  caf::error put_sorted(const T& x) {
-    std::vector<std::string> elements;
-    elements.reserve(x.size());
-    for (const auto& element : x) {
-      std::string bytes;
-      if (auto failed = archive_writer{bytes, nullptr, limits_}(element))
-        return failed;
-      elements.push_back(std::move(bytes));
-    }
-    std::sort(elements.begin(), elements.end());
-    small_number(elements.size());
-    for (const auto& bytes : elements) {
-      out_ += bytes;
-      if (auto failed = spill())
-        return failed;
-    }
-    return {};
-  }
-
-  std::string& out_;
-  archive_sink* sink_;
-  const type_versions* limits_;
-  type_search* search_ = nullptr;
-  layout_sink* layout_ = nullptr;
-  unsigned samples_ = 0; ///< More than 0: of each container one element, so many levels deep.
-};
-
-/// Gives an archive its bytes piece by piece.
-class archive_source {
-public:
-  virtual ~archive_source() = default;
-  /// Appends what comes next to `to`; nothing at the end.
-  virtual caf::error give(std::string& to) = 0;
-};
-
-/// Reads what `archive_writer` wrote. Of damaged or foreign bytes it takes no more memory than they
-/// have themselves.
-class archive_reader : public spelling::inspector<archive_reader> {
-public:
-  using result_type = caf::error;
-  static constexpr bool reads_state = false;
-  static constexpr bool writes_state = true;
-  static constexpr bool is_loading = true;
-
-  explicit archive_reader(std::string_view bytes) : rest_{bytes} {}
-  explicit archive_reader(archive_source& source) : source_{&source} {}
-  /// Notes the versions that it meets in `found`.
-  archive_reader(std::string_view bytes, type_versions& found) : rest_{bytes}, found_{&found} {}
-
-  /// For `caucus::versioned`.
-  void on_version(const char* name, uint32_t version) {
-    if (found_ != nullptr)
-      note_version(*found_, name, version);
-  }
-
-  template <class... Ts>
-  caf::error operator()(Ts&&... each) {
-    caf::error failed;
-    static_cast<void>((... || static_cast<bool>(failed = get(each))));
-    return failed;
-  }
-
-  /// Whether all was read. What is left over was written by another program.
-  [[nodiscard]] bool at_end() { return rest_.empty() && (need(1), rest_.empty()); }
-
-  static caf::error malformed(const char* what) {
+  static error malformed(const char* what) {
     return caf::make_error(caf::sec::invalid_argument, std::string{"caucus: "} + what);
   }
 
-  caf::error small_number(uint64_t& x) {
-    x = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-      if (!need(1))
-        return malformed("the bytes end inside a value");
-      const auto next = static_cast<unsigned char>(rest_.front());
-      rest_.remove_prefix(1);
-      x |= uint64_t{next & 0x7fu} << shift;
-      if ((next & 0x80) == 0)
-        return {};
-    }
-    return malformed("a length is too long");
+  /// One sentence for each reason why a type can't be in a state, a command or a reply.
+  template <class T, class Inspector>
+  static constexpr bool check_storable() {
+    constexpr bool is_inspectable = inspectable<T, Inspector>;
+    static_assert(!is_actor_handle<T>,
+                  "caucus: an actor's handle means nothing after a restart; store what finds the "
+                  "actor again, such as its node and a name");
+    static_assert(!std::is_pointer_v<T>,
+                  "caucus: a pointer means nothing on another machine; store what it points to");
+    static_assert(is_actor_handle<T> || std::is_pointer_v<T> || is_inspectable,
+                  "caucus: this type has no inspect(f, x), so its value can't be stored");
+    return is_inspectable && !is_actor_handle<T> && !std::is_pointer_v<T>;
   }
-
-private:
-  /// Whether so many bytes are there, or could be fetched.
-  bool need(size_t size) {
-    while (rest_.size() < size && source_ != nullptr) {
-      std::string next{rest_};
-      const auto before = next.size();
-      if (source_->give(next) || next.size() == before)
-        source_ = nullptr;
-      held_ = std::move(next);
-      rest_ = held_;
-    }
-    return rest_.size() >= size;
-  }
-
-  template <class T>
-  caf::error raw(T& x) {
-    if (!need(sizeof x))
-      return malformed("the bytes end inside a value");
-    std::memcpy(&x, rest_.data(), sizeof x);
-    rest_.remove_prefix(sizeof x);
-    return {};
-  }
-
-  template <class T>
-  caf::error get(T& x) {
-    using namespace archive;
-    if constexpr (is_empty_value<T, archive_reader>) {
-      return {};
-    } else if constexpr (spelling::is_note<T>) {
-      return spelling::run_note<false>(x);
-    } else if constexpr (std::is_same_v<T, bool>) {
-      uint8_t flag = 0;
-      auto failed = raw(flag);
-      x = flag != 0;
-      return failed;
-    } else if constexpr (std::is_enum_v<T>) {
-      return get_as<std::underlying_type_t<T>>([&](auto value) { x = static_cast<T>(value); });
-    } else if constexpr (std::is_arithmetic_v<T>) {
-      return raw(x);
-    } else if constexpr (is_text<T>) {
-      return get_text(x);
-    } else if constexpr (is_duration<T>) {
-      return get_as<typename T::rep>([&](auto count) { x = T{count}; });
-    } else if constexpr (is_time_point<T>) {
-      return get_as<typename T::duration>([&](auto since) { x = T{since}; });
-    } else if constexpr (is_optional<T>) {
-      bool has_value = false;
-      if (auto failed = get(has_value))
-        return failed;
-      x = T{};
-      if (!has_value)
-        return {};
-      return get_as<std::decay_t<decltype(*x)>>([&](auto&& value) { x = std::move(value); });
-    } else if constexpr (is_tuple<T>) {
-      return std::apply([this](auto&... each) { return (*this)(each...); }, x);
-    } else if constexpr (is_container<T, archive_reader>) {
-      return get_range(x);
-    } else if constexpr (check_storable<T, archive_reader>()) {
-      return result_of(inspect(*this, x));
-    }
-  }
-
-  template <class T, class Use>
-  caf::error get_as(Use&& use) {
-    T value{};
-    auto failed = get(value);
-    if (!failed)
-      use(std::move(value));
-    return failed;
-  }
-
-  template <class T>
-  caf::error get_text(T& x) {
-    uint64_t size = 0;
-    if (auto failed = small_number(size))
-      return failed;
-    x.clear();
-    while (size > 0) { // In pieces: the length may be a lie.
-      if (!need(1))
-        return malformed("a text is longer than its bytes");
-      const auto piece = std::min<uint64_t>(size, rest_.size());
-      x.insert(x.end(), rest_.begin(), rest_.begin() + static_cast<std::ptrdiff_t>(piece));
-      rest_.remove_prefix(piece);
-      size -= piece;
-    }
-    return {};
-  }
-
-  template <class T>
-  caf::error get_range(T& x) {
-    uint64_t size = 0;
-    if (auto failed = small_number(size))
-      return failed;
-    if constexpr (archive::is_fixed_range<T>) {
-      if (size != x.size())
-        return malformed("an array has the wrong length");
-      for (auto& element : x)
-        if (auto failed = get(element))
-          return failed;
-      return {};
-    } else {
-      x.clear();
-      using element_type = archive::element_of<T>;
-      constexpr uint64_t empty_max = 1 << 20; // Of those that take no bytes.
-      if (std::is_empty_v<element_type> && size > empty_max)
-        return malformed("a list of empty elements is too long");
-      for (uint64_t i = 0; i < size; ++i) {
-        if (!std::is_empty_v<element_type> && !need(1))
-          return malformed("a list is longer than its bytes");
-        element_type element{};
-        if (auto failed = get(element))
-          return failed;
-        x.insert(x.end(), std::move(element));
-      }
-      return {};
-    }
-  }
-
-  std::string_view rest_;
-  archive_source* source_ = nullptr;
-  type_versions* found_ = nullptr;
-  std::string held_; ///< What `rest_` looks at, if it came from a source.
 };
+
+} // namespace archive
+
+using archive_sink = basic_archive_sink<archive::caf_dialect>;
+using archive_source = basic_archive_source<archive::caf_dialect>;
+using archive_writer = basic_archive_writer<archive::caf_dialect>;
+using archive_reader = basic_archive_reader<archive::caf_dialect>;
+
+namespace json_codec {
+using writer = basic_writer<archive::caf_dialect>;
+using reader = basic_reader<archive::caf_dialect>;
+} // namespace json_codec
 
 /// Reads a `T`, and writes it again as `how` says.
 template <class T>

@@ -2,8 +2,6 @@
 
 // What an archive knows of types, at compile time.
 
-#include "caucus/compat.hpp"
-
 #include <array>
 #include <chrono>
 #include <optional>
@@ -11,6 +9,17 @@
 #include <tuple>
 #include <type_traits>
 #include <utility>
+#include <vector>
+
+namespace caucus::spelling {
+
+// compat.hpp specializes these for CAF's types.
+template <class T>
+inline constexpr bool is_optional = false;
+template <class T>
+inline constexpr bool is_note = false;
+
+} // namespace caucus::spelling
 
 namespace caucus::archive {
 
@@ -83,9 +92,7 @@ template <class T>
 using element_of = typename element<T>::type;
 
 template <class T, class Inspector>
-concept inspectable = requires(Inspector& f, T& x) {
-  inspect(f, x);
-};
+concept inspectable = Inspector::dialect::template is_record<T, Inspector>;
 
 /// What has an `inspect` is what that says, whatever else it looks like.
 template <class T, class Inspector>
@@ -104,24 +111,5 @@ inline constexpr bool looks_storable =
                      std::bool_constant<is_tuple<T>>, std::bool_constant<range<T>>,
                      std::bool_constant<is_duration<T>>, std::bool_constant<is_time_point<T>>,
                      std::bool_constant<inspectable<T, Inspector>>>;
-
-template <class T>
-inline constexpr bool is_actor_handle = std::disjunction_v<
-  std::bool_constant<is_one_of<T, caf::actor, caf::actor_addr, caf::strong_actor_ptr>>,
-  std::bool_constant<is_made_by<T, caf::typed_actor>>>;
-
-/// One sentence for each reason why a type can't be in a state, a command or a reply.
-template <class T, class Inspector>
-constexpr bool check_storable() {
-  constexpr bool is_inspectable = inspectable<T, Inspector>;
-  static_assert(!is_actor_handle<T>,
-                "caucus: an actor's handle means nothing after a restart; store what finds the "
-                "actor again, such as its node and a name");
-  static_assert(!std::is_pointer_v<T>,
-                "caucus: a pointer means nothing on another machine; store what it points to");
-  static_assert(is_actor_handle<T> || std::is_pointer_v<T> || is_inspectable,
-                "caucus: this type has no inspect(f, x), so its value can't be stored");
-  return is_inspectable && !is_actor_handle<T> && !std::is_pointer_v<T>;
-}
 
 } // namespace caucus::archive

@@ -153,6 +153,11 @@ public:
     changed.type_ = type_.throwing(what);
     return changed;
   }
+  [[nodiscard]] exposing_type undoing_refusals() const {
+    auto changed = *this;
+    changed.type_ = type_.undoing_refusals();
+    return changed;
+  }
   [[nodiscard]] exposing_type detached() const {
     auto changed = *this;
     changed.type_ = type_.detached();

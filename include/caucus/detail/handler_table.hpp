@@ -4,6 +4,7 @@
 // library, which needs no template of its own for it.
 
 #include "caucus/detail/archive.hpp"
+#include "caucus/detail/thunk.hpp"
 #include "caucus/effects.hpp"
 
 #include <caf/message.hpp>
@@ -18,11 +19,6 @@
 
 namespace caucus {
 
-namespace json_codec {
-class cursor;
-class sink;
-} // namespace json_codec
-
 /// A command that this program can't read, while others may: it must not go on with a state of its
 /// own.
 struct unreadable_command : std::runtime_error {
@@ -33,7 +29,7 @@ struct unreadable_command : std::runtime_error {
 struct versioned_value {
   type_versions types{};
   /// Null if `types` is empty. A result's bytes are those behind its first one.
-  caf::error (*convert)(std::string_view bytes, conversion& how) = nullptr;
+  thunk<caf::error(std::string_view bytes, conversion& how)> convert{};
 };
 
 /// One message of the interface and its handler.
@@ -41,21 +37,21 @@ struct handler_row {
   uint32_t id = 0;  ///< In the log: hash of `name`, so that it outlives a changed interface.
   std::string name; ///< `deposit(int64_t)`.
   bool is_command = false;
-  bool (*matches)(const spelling::content& asked) = nullptr;
+  thunk<bool(const spelling::content& asked)> matches{};
   /// Appends the arguments.
   caf::error (*write_arguments)(const spelling::content& asked, std::string& to) = nullptr;
   /// Whether bytes are arguments of this message, and nothing more.
-  bool (*can_read)(std::string_view arguments) = nullptr;
+  thunk<bool(std::string_view arguments)> can_read{};
   /// Runs the handler and appends its result. Throws what the handler throws, and
   /// `unreadable_command` for bytes that are none of its arguments. A query's state isn't changed.
-  void (*run)(void* state, effects& about, std::string_view arguments,
-              std::string& result) = nullptr;
+  thunk<void(void* state, effects& about, std::string_view arguments, std::string& result)> run{};
   /// The response: the result, or the handler's error.
   caf::error (*read_result)(std::string_view result, caf::message& response) = nullptr;
   std::string result{}; ///< Its type's name, `int64`; empty: it has none.
   versioned_value versioned_arguments{};
   versioned_value versioned_result{};
-  caf::error (*describe_layout)(layout_sink& into) = nullptr; ///< Of the arguments.
+  thunk<caf::error(layout_sink& into)> describe_layout{}; ///< Of the arguments.
+  bool can_refuse = false; ///< The type of the handler's result allows an error.
 };
 
 /// A message that callers reach over HTTP, as JSON.
@@ -67,13 +63,13 @@ struct exposed_message {
   names argument_names; ///< Empty if the arguments have none.
   size_t argument_count = 0;
   /// Appends the arguments as the log has them.
-  caf::error (*read_arguments)(json_codec::cursor& from, const names& named,
-                               std::string& to) = nullptr;
+  thunk<caf::error(json_codec::cursor& from, const names& named, std::string& to)> read_arguments{};
   /// Of the bytes of a value that the handler has returned.
-  caf::error (*write_result)(std::string_view bytes, json_codec::sink& to) = nullptr;
+  thunk<caf::error(std::string_view bytes, json_codec::sink& to)> write_result{};
   // These two write default values, from which a sink makes a schema.
-  caf::error (*describe_arguments)(const names& named, json_codec::sink& to) = nullptr;
-  caf::error (*describe_result)(json_codec::sink& to) = nullptr;
+  thunk<caf::error(const names& named, json_codec::sink& to)> describe_arguments{};
+  thunk<caf::error(json_codec::sink& to)> describe_result{};
+  std::map<std::string, uint16_t> refusals{}; ///< The status of each declared code.
 };
 
 /// What can be done with a state without its type.
@@ -82,18 +78,19 @@ struct state_operations {
 
   pointer (*make)(const std::string& actor) = nullptr;
   pointer (*copy)(const void* state) = nullptr; ///< Null: it can't be copied.
-  caf::error (*save)(const void* state, std::string& gathered, archive_sink* into,
-                     const type_versions* limits) = nullptr;
-  caf::error (*load)(void* state, archive_source& from) = nullptr;
+  thunk<caf::error(const void* state, std::string& gathered, archive_sink* into,
+                   const type_versions* limits)>
+    save{};
+  thunk<caf::error(void* state, archive_source& from)> load{};
   /// How such states are laid out: the same for all programs whose digests can be compared.
-  caf::error (*outline)(std::string& to, const type_versions* limits) = nullptr;
+  thunk<caf::error(std::string& to, const type_versions* limits)> outline{};
   /// As `archive_writer::list_types`. Null: the state keeps itself.
-  uint32_t (*list_types)(type_versions& found, const type_versions* limits) = nullptr;
-  caf::error (*convert)(std::string_view bytes, conversion& how) = nullptr; ///< Null likewise.
+  thunk<uint32_t(type_versions& found, const type_versions* limits)> list_types{};
+  thunk<caf::error(std::string_view bytes, conversion& how)> convert{}; ///< Null likewise.
   std::string (*describe)(const void* state) = nullptr;   ///< Null: it has no such function.
   uint64_t (*applied_index)(const void* state) = nullptr; ///< Null: it doesn't keep itself.
-  caf::error (*write_json)(const void* state, json_codec::sink& to) = nullptr;
-  caf::error (*describe_layout)(layout_sink& into) = nullptr; ///< Null: the state keeps itself.
+  thunk<caf::error(const void* state, json_codec::sink& to)> write_json{};
+  thunk<caf::error(layout_sink& into)> describe_layout{}; ///< Null: the state keeps itself.
 };
 
 /// What becomes of a command whose handler throws.
@@ -110,7 +107,9 @@ struct handler_table {
   bool has_own_thread = false;
   bool is_sharded = false; ///< A group runs many named actors of this type, not one actor.
   std::shared_ptr<const std::vector<exposed_message>> exposed{}; ///< Null: none is.
-  uint32_t version = 1; ///< As the program has declared it.
+  uint32_t version = 1;            ///< As the program has declared it.
+  bool undoes_refusals = false;    ///< It asks for `version_scope::undoes_refusals`.
+  const char* objection = nullptr; ///< What is wrong with the definition of its class.
 
   [[nodiscard]] const handler_row* find(const spelling::content& asked) const;
   [[nodiscard]] const handler_row* find(uint32_t id) const;

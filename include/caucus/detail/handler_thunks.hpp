@@ -26,6 +26,7 @@ struct refused {
     return {};
   }
   constexpr refused throwing(on_throw) const { return {}; }
+  constexpr refused undoing_refusals() const { return {}; }
   constexpr refused detached() const { return {}; }
   constexpr refused version(uint32_t) const { return {}; }
   template <class... Ts>
@@ -158,6 +159,7 @@ struct a_handler_for {
 template <class Signature, bool IsCommand, class Handler>
 struct bound {
   using signature = Signature;
+  using returned = typename shape<decltype(&Handler::operator())>::result;
   static constexpr bool is_command = IsCommand;
 
   template <class State, class... Args>
@@ -282,7 +284,8 @@ versioned_value versions_in() {
     } catch (const std::exception&) {
       found.types.clear();
     }
-    found.convert = found.types.empty() ? nullptr : convert_value<T>;
+    if (!found.types.empty())
+      found.convert = convert_value<T>;
   }
   return found;
 }
@@ -351,7 +354,8 @@ handler_row row_of() {
           name_of_result<typename Bound::signature::result>(),
           versions_in<typename calls::argument_tuple>(),
           versions_in<typename calls::result>(),
-          archive_writer::describe_layout<typename calls::argument_tuple>};
+          archive_writer::describe_layout<typename calls::argument_tuple>,
+          !std::is_same_v<typename Bound::returned, typename calls::result>};
 }
 
 template <class State>

@@ -4,6 +4,7 @@
 
 #include "caucus/compat.hpp"
 #include "caucus/detail/archive.hpp"
+#include "caucus/detail/type_names.hpp"
 
 #include <caf/message.hpp>
 
@@ -16,37 +17,9 @@ struct list;
 
 // -- names ------------------------------------------------------------------------
 
-/// The same on every platform and for every CAF.
 template <class T>
 std::string name_of_type() {
-  using namespace archive;
-  if constexpr (spelling::is_atom<T>)
-    return spelling::text_of_atom<T>();
-  else if constexpr (std::is_same_v<T, bool>)
-    return "bool";
-  else if constexpr (std::is_integral_v<T>)
-    return (std::is_signed_v<T> ? "int" : "uint") + std::to_string(8 * sizeof(T));
-  else if constexpr (std::is_floating_point_v<T>)
-    return "float" + std::to_string(8 * sizeof(T));
-  else if constexpr (is_text<T>)
-    return "text";
-  else if constexpr (is_duration<T>) // Only its count is written.
-    return "duration/" + std::to_string(T::period::den) + "*" + std::to_string(T::period::num);
-  else if constexpr (is_time_point<T>)
-    return "time " + name_of_type<typename T::duration>();
-  else if constexpr (is_optional<T>)
-    return "optional " + name_of_type<std::decay_t<decltype(*std::declval<T&>())>>();
-  else if constexpr (is_container<T, archive_writer>)
-    return "list of " + name_of_type<element_of<T>>();
-  else if constexpr (is_tuple<T>)
-    return std::apply(
-      [](const auto&... x) { return (name_of_type<std::decay_t<decltype(x)>>() + ... + ""); }, T{});
-  else {
-    static_assert(
-      requires { caf::type_name<T>::value; },
-      "caucus: this type has no name for the log: add it with CAF_ADD_TYPE_ID");
-    return spelling::name_of_id<T>();
-  }
+  return archive::name_in_log<archive::caf_dialect, T>();
 }
 
 /// `deposit(int64)`: the first atom, then what comes with it.
@@ -62,33 +35,12 @@ std::string name_of(list<Args...>*) {
   return position > 1 ? name + ")" : name;
 }
 
-/// Whether `name_of_type` compiles: a result needn't have an id on every CAF.
-template <class T>
-constexpr bool has_name() {
-  using namespace archive;
-  if constexpr (spelling::is_atom<
-                  T> || std::is_arithmetic_v<T> || is_text<T> || is_duration<T> || is_time_point<T>)
-    return true;
-  else if constexpr (is_optional<T>)
-    return has_name<std::decay_t<decltype(*std::declval<T&>())>>();
-  else if constexpr (is_container<T, archive_writer>)
-    return has_name<element_of<T>>();
-  else if constexpr (is_tuple<T>)
-    return []<size_t... Is>(std::index_sequence<Is...>) {
-      return (has_name<std::tuple_element_t<Is, T>>() && ...);
-    }
-  (std::make_index_sequence<std::tuple_size_v<T>>{});
-  else return requires {
-    caf::type_name<T>::value;
-  };
-}
-
 /// Empty: it has none.
 template <class Result>
 std::string name_of_result() {
   if constexpr (std::is_void_v<Result>)
     return "nothing";
-  else if constexpr (has_name<Result>())
+  else if constexpr (archive::has_name<archive::caf_dialect, Result>())
     return name_of_type<Result>();
   else
     return {};
@@ -144,12 +96,6 @@ struct outgoing {
     register_outgoing(name_of(static_cast<list<Args...>*>(nullptr)), read_message<Args...>);
 };
 
-/// Adds the versioned types of a message's arguments, and returns its name.
-using message_description = std::string (*)(type_versions& types);
-
-/// The messages that the program's handlers send, to any actor, are a part of its version.
-bool register_sent(message_description describe);
-
 template <class... Args>
 struct sent_message {
   static std::string describe(type_versions& types) {
@@ -169,6 +115,7 @@ void note_sent() {
 //
 //     0 value                                     what the handler returned
 //     1 code category texts                       its error
+//     1 code category texts text status           its refusal, with the user's code
 
 template <class... Value>
 void write_value_within(const type_versions* limits, std::string& to, const Value&... value) {

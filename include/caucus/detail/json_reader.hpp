@@ -1,50 +1,53 @@
 #pragma once
 
-#include "caucus/detail/archive.hpp"
+#include "caucus/detail/basic_archive.hpp"
 #include "caucus/detail/json_cursor.hpp"
 
 namespace caucus::json_codec {
 
 /// Fills values from JSON, by their `inspect`. After an error, the cursor has the cause.
-class reader : public spelling::inspector<reader>, inspector_namespace {
+template <class Dialect>
+class basic_reader : public Dialect::template inspector<basic_reader<Dialect>>,
+                     inspector_namespace {
 public:
-  using result_type = caf::error;
+  using dialect = Dialect;
+  using result_type = typename Dialect::error;
   static constexpr bool reads_state = false;
   static constexpr bool writes_state = true;
   static constexpr bool is_loading = true;
   static constexpr bool has_field_names = true;
 
-  explicit reader(cursor& from) : from_{from} {}
+  explicit basic_reader(cursor& from) : from_{from} {}
 
   template <class... Ts>
-  caf::error operator()(Ts&&... each) {
-    caf::error failed;
+  result_type operator()(Ts&&... each) {
+    result_type failed;
     static_cast<void>((... || static_cast<bool>(failed = get(each))));
     return failed;
   }
 
   /// A field that may be missing keeps its value then.
   template <class T>
-  caf::error named(std::string_view name, T& value, bool is_required) {
+  result_type named(std::string_view name, T& value, bool is_required) {
     bool is_present = false;
     if (!from_.select(name, is_required && !archive::is_optional<T>, is_present))
       return check(false);
-    return is_present ? get(value) : caf::error{};
+    return is_present ? get(value) : result_type{};
   }
 
   /// Reads a record into what `walk` inspects.
   template <class Walk>
-  caf::error record(const Walk& walk) {
+  result_type record(const Walk& walk) {
     return nest(shape::record, walk);
   }
 
 private:
-  static caf::error check(bool is_fine) {
-    return is_fine ? caf::error{} : caf::error{caf::sec::invalid_argument};
+  static result_type check(bool is_fine) {
+    return is_fine ? result_type{} : Dialect::malformed("the JSON doesn't fit the type");
   }
 
   template <class Walk>
-  caf::error nest(shape what, const Walk& walk) {
+  result_type nest(shape what, const Walk& walk) {
     if (!from_.begin(what))
       return check(false);
     if (auto failed = walk()) { // Unless the cursor knows better, an `inspect` has objected.
@@ -55,12 +58,12 @@ private:
   }
 
   template <class T>
-  caf::error get(T& x) {
+  result_type get(T& x) {
     using namespace archive;
     if constexpr (spelling::is_note<T>) {
-      return spelling::run_note<false>(x);
-    } else if constexpr (is_empty_value<T, archive_reader>) {
-      return record([] { return caf::error{}; });
+      return Dialect::template run_note<false>(x);
+    } else if constexpr (is_empty_value<T, basic_archive_reader<Dialect>>) {
+      return record([] { return result_type{}; });
     } else if constexpr (std::is_enum_v<T>) {
       return get_as<std::underlying_type_t<T>>([&](auto number) { x = static_cast<T>(number); });
     } else if constexpr (std::is_arithmetic_v<T> || is_text<T>) {
@@ -76,18 +79,18 @@ private:
       return get_as<std::decay_t<decltype(*x)>>([&](auto content) { x = std::move(content); });
     } else if constexpr (is_tuple<T>) {
       return nest(shape::tuple, [&] { return std::apply(*this, x); });
-    } else if constexpr (is_container<T, archive_reader>) {
+    } else if constexpr (is_container<T, basic_archive_reader<Dialect>>) {
       return nest(shape_of_container<T>, [&] { return get_elements(x); });
-    } else if constexpr (inspectable<T, reader> && !is_actor_handle<T>) {
-      return record([&] { return result_of(inspect(*this, x)); });
+    } else if constexpr (inspectable<T, basic_reader> && !Dialect::template is_handle<T>) {
+      return record([&] { return this->visit_record(x); });
     } else { // Its `inspect` doesn't take every inspector, or the archive refuses the type.
       std::string stored;
-      return from_.bytes(stored) ? archive_reader{stored}(x) : check(false);
+      return from_.bytes(stored) ? basic_archive_reader<Dialect>{stored}(x) : check(false);
     }
   }
 
   template <class T, class Use>
-  caf::error get_as(const Use& use) {
+  result_type get_as(const Use& use) {
     T content{};
     auto failed = get(content);
     if (!failed)
@@ -120,7 +123,7 @@ private:
   }
 
   template <class T>
-  caf::error get_elements(T& x) {
+  result_type get_elements(T& x) {
     if constexpr (archive::is_fixed_range<T>) {
       for (auto& element : x)
         if (auto failed = get(element))
@@ -129,7 +132,7 @@ private:
       x.clear();
       for (auto left = from_.size(); left > 0; --left) {
         archive::element_of<T> element{};
-        caf::error failed;
+        result_type failed;
         if constexpr (is_object_like<T>())
           failed = (*this)(element.first, element.second);
         else

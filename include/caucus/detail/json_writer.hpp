@@ -1,43 +1,46 @@
 #pragma once
 
-#include "caucus/detail/archive.hpp"
+#include "caucus/detail/basic_archive.hpp"
 #include "caucus/detail/json_sink.hpp"
 
 namespace caucus::json_codec {
 
 /// Describes values to a sink, by their `inspect`.
-class writer : public spelling::inspector<writer>, inspector_namespace {
+template <class Dialect>
+class basic_writer : public Dialect::template inspector<basic_writer<Dialect>>,
+                     inspector_namespace {
 public:
-  using result_type = caf::error;
+  using dialect = Dialect;
+  using result_type = typename Dialect::error;
   static constexpr bool reads_state = true;
   static constexpr bool writes_state = false;
   static constexpr bool is_loading = false;
   static constexpr bool has_field_names = true;
 
-  explicit writer(sink& to) : to_{to} {}
+  explicit basic_writer(sink& to) : to_{to} {}
 
   template <class... Ts>
-  caf::error operator()(Ts&&... each) {
-    caf::error failed;
+  result_type operator()(Ts&&... each) {
+    result_type failed;
     static_cast<void>((... || static_cast<bool>(failed = put(each))));
     return failed;
   }
 
   template <class T>
-  caf::error named(std::string_view name, const T& value, bool is_required) {
+  result_type named(std::string_view name, const T& value, bool is_required) {
     to_.field(name, is_required && !archive::is_optional<T>);
     return put(value);
   }
 
   /// Makes a record of what `walk` inspects.
   template <class Walk>
-  caf::error record(const Walk& walk) {
+  result_type record(const Walk& walk) {
     return nest(shape::record, nullptr, 0, walk);
   }
 
 private:
   template <class Walk>
-  caf::error nest(shape what, const std::type_info* type, size_t size, const Walk& walk) {
+  result_type nest(shape what, const std::type_info* type, size_t size, const Walk& walk) {
     if (!to_.begin(what, type, size))
       return {};
     auto failed = walk();
@@ -46,14 +49,14 @@ private:
   }
 
   template <class T>
-  caf::error put(const T& x) {
+  result_type put(const T& x) {
     using namespace archive;
     if constexpr (spelling::is_note<T>) {
-      return spelling::run_note<true>(x);
+      return Dialect::template run_note<true>(x);
     } else if (to_.is_full()) {
-      return caf::sec::runtime_error;
-    } else if constexpr (is_empty_value<T, archive_writer>) {
-      return record([] { return caf::error{}; });
+      return Dialect::malformed("the JSON is too long");
+    } else if constexpr (is_empty_value<T, basic_archive_writer<Dialect>>) {
+      return record([] { return result_type{}; });
     } else if constexpr (std::is_enum_v<T>) {
       return put(static_cast<std::underlying_type_t<T>>(x));
     } else if constexpr (std::is_arithmetic_v<T> || is_text<T>) {
@@ -69,14 +72,14 @@ private:
       return put_optional(x);
     } else if constexpr (is_tuple<T>) {
       return nest(shape::tuple, nullptr, 0, [&] { return std::apply(*this, x); });
-    } else if constexpr (is_container<T, archive_writer>) {
+    } else if constexpr (is_container<T, basic_archive_writer<Dialect>>) {
       return nest(shape_of_container<T>, &typeid(T), x.size(), [&] { return put_elements(x); });
-    } else if constexpr (inspectable<T, writer> && !is_actor_handle<T>) {
+    } else if constexpr (inspectable<T, basic_writer> && !Dialect::template is_handle<T>) {
       return nest(shape::record, &typeid(T), 0,
-                  [&] { return result_of(inspect(*this, const_cast<T&>(x))); });
+                  [&] { return this->visit_record(const_cast<T&>(x)); });
     } else { // Its `inspect` doesn't take every inspector, or the archive refuses the type.
       std::string stored;
-      auto failed = archive_writer{stored}(x);
+      auto failed = basic_archive_writer<Dialect>{stored}(x);
       to_.bytes(stored);
       return failed;
     }
@@ -97,7 +100,7 @@ private:
   }
 
   template <class T>
-  caf::error put_optional(const T& x) {
+  result_type put_optional(const T& x) {
     if (to_.wants_samples())
       return nest(shape::optional, nullptr, 0, [&] { return put(std::decay_t<decltype(*x)>{}); });
     if (x)
@@ -107,7 +110,7 @@ private:
   }
 
   template <class T>
-  caf::error put_elements(const T& x) {
+  result_type put_elements(const T& x) {
     const auto put_one = [&](const auto& element) {
       if constexpr (is_object_like<T>())
         return (*this)(element.first, element.second);

@@ -43,6 +43,18 @@ struct version_scope {
   type_versions limits{};            ///< Only the types that this program has in a newer version.
   std::set<uint32_t> new_handlers{}; ///< Messages that this program takes, and the group doesn't.
   std::set<uint32_t> new_sent{};     ///< Messages that this program sends, and the group doesn't.
+  /// A handler's error undoes its command and keeps its code, and timers keep their names.
+  bool undoes_refusals = false;
 };
+
+namespace handlers {
+
+/// Adds the versioned types of a message's arguments, and returns its name.
+using message_description = std::string (*)(type_versions& types);
+
+/// The messages that the program's handlers send, to any actor, are a part of its version.
+bool register_sent(message_description describe);
+
+} // namespace handlers
 
 } // namespace caucus

@@ -74,7 +74,7 @@ TEST_SUITE("cluster/local_shortcut") {
     REQUIRE(passes());
     auto expected = failure::refusal;
     SUBCASE("the replica stops") {
-      CHECK(answer(refusal(errc::stopping)).reason == errc::no_leader);
+      CHECK(answer(failed_outcome(errc::stopping)).reason == errc::no_leader);
     }
     SUBCASE("the group was recovered") {
       expected = failure::recovery;

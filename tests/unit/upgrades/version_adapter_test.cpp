@@ -25,7 +25,7 @@ caf::behavior changing_nodes(int misled_questions) {
               caucus::payload_of<first::shop_actor>(order_atom_v, first::item{2});
             return outcomes{x.commands.at(0).payload.view() == readable.view()
                               ? caucus::outcome{.kind = caucus::outcome_kind::committed}
-                              : caucus::refusal(caucus::errc::invalid_proposal)};
+                              : caucus::failed_outcome(caucus::errc::invalid_proposal)};
           },
           [left](const caucus::query_batch&) {
             const auto program = (*left)-- > 0 ? caucus::upgrades::schema_of(make_second().table())

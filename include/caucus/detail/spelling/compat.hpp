@@ -2,6 +2,7 @@
 
 // Chooses the definitions behind caucus/compat.hpp.
 
+#include "caucus/detail/archive_traits.hpp"
 #include "caucus/detail/layout_sink.hpp"
 #include "caucus/detail/spelling/caf_version.hpp"
 
@@ -17,6 +18,15 @@ struct signature {
   template <template <class...> class Template>
   using args = Template<Args...>;
 };
+
+/// CAF 1.x has deprecated `request` in favour of `mail`.
+template <class Self, class Handle, class Timeout, class Message>
+auto send_request(const Self& self, const Handle& to, Timeout timeout, Message message) {
+  if constexpr (requires { self->mail(); })
+    return self->mail(std::move(message)).request(to, timeout);
+  else
+    return self->request(to, timeout, std::move(message));
+}
 
 /// Whether an inspector wants the names of fields, as those for JSON do.
 template <class F>

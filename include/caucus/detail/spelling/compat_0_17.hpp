@@ -118,8 +118,6 @@ std::string name_of_id() {
 }
 
 template <class T>
-inline constexpr bool is_optional = false;
-template <class T>
 inline constexpr bool is_optional<caf::optional<T>> = true;
 
 /// Whether CAF takes such a value into a message.
@@ -132,7 +130,7 @@ inline constexpr bool is_sendable<std::optional<T>> = is_sendable<T>;
 inline constexpr bool wants_ids = false;
 
 template <class T>
-inline constexpr bool is_note = caf::meta::is_annotation<T>::value;
+requires caf::meta::is_annotation<T>::value inline constexpr bool is_note<T> = true;
 
 template <bool IsSaving, class T>
 caf::error run_note(T& x) {

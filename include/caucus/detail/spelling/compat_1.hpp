@@ -76,15 +76,10 @@ std::string text_of_atom() {
   }
 }
 
-template <class>
-inline constexpr bool is_optional = false;
-
 template <class T>
 inline constexpr bool is_sendable = caf::detail::is_complete<caf::type_id<T>>;
 inline constexpr bool wants_ids = true;
 
-template <class>
-inline constexpr bool is_note = false;
 template <bool IsSaving, class T>
 caf::error run_note(T&) {
   return {};

@@ -1,4 +1,4 @@
-#include "apps/serving/service_notice.hpp"
+#include "actors/serve/service_notice.hpp"
 
 #include <cerrno>
 #include <cstddef>
@@ -9,7 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-namespace serving {
+namespace caucus::lifecycle {
 
 namespace {
 
@@ -43,4 +43,4 @@ void notify_systemd(std::string_view state) {
               << std::endl;
 }
 
-} // namespace serving
+} // namespace caucus::lifecycle

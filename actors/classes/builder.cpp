@@ -1,0 +1,144 @@
+#include "actors/classes/definition.hpp"
+
+#include <cxxabi.h>
+#include <list>
+
+namespace caucus::classes {
+
+namespace {
+
+constexpr size_t message_name_bytes_max = 200;
+
+definition& new_definition(const object_shape& shape) {
+  // Never destroyed, because threads of a node may use them while the program exits.
+  static auto& all = *new std::list<definition>;
+  static std::mutex mutex;
+  const std::lock_guard guard{mutex};
+  auto& made = all.emplace_back();
+  made.shape = shape;
+  return made;
+}
+
+std::string demangle(const std::type_info& type) {
+  const std::unique_ptr<char, void (*)(void*)> name{
+    abi::__cxa_demangle(type.name(), nullptr, nullptr, nullptr), std::free};
+  return name ? name.get() : type.name();
+}
+
+/// The name is a part of a URL's path, and of a signature.
+bool is_message_name(std::string_view name) {
+  const auto is_allowed = [](unsigned char x) {
+    return x < 0x80 && (std::isalnum(x) != 0 || x == '_' || x == '-' || x == ' ');
+  };
+  return !name.empty() && name.size() <= message_name_bytes_max
+         && std::ranges::all_of(name, is_allowed);
+}
+
+} // namespace
+
+builder::builder(const object_shape& shape) : made_{new_definition(shape)} {}
+
+void builder::object(const std::string& mistake) {
+  if (made_.mistake.empty())
+    made_.mistake = demangle(*made_.shape.type) + "::define " + mistake;
+}
+
+void builder::set_name(std::string_view name) { made_.name = name; }
+
+void builder::set_stored_type(std::string_view name, uint32_t version) {
+  made_.stored_name = name;
+  made_.is_versioned = version != 0;
+  made_.type_version = std::max(made_.type_version, version);
+}
+
+void builder::add_member(const char* key, size_t size) {
+  if (!made_.member_sizes.emplace(key, size).second)
+    object("lists a data member twice");
+}
+
+void builder::add_field(std::string_view name, const field_thunks& thunks) {
+  if (!name.empty() && std::ranges::count(made_.fields, name, &field_definition::name) != 0)
+    object("has two fields with the name '" + std::string{name} + "'");
+  made_.fields.push_back({std::string{name}, thunks});
+}
+
+void builder::set_field_versions(uint32_t first, uint32_t end) {
+  if (made_.fields.empty())
+    return object("calls since() before any field");
+  if (first == 0 || first >= end)
+    return object(
+      "has a field without any version: they count from 1, and removed() needs first < end");
+  made_.fields.back().first_version = first;
+  made_.fields.back().end_version = end;
+  made_.type_version = std::max(made_.type_version, end == layout_sink::no_end ? first : end);
+}
+
+void builder::set_state(const state_thunks& thunks) {
+  made_.state = thunks;
+  made_.state_type = {{&made_.state.value, 1}};
+}
+
+void builder::set_version(uint32_t version) { made_.settings.version = version; }
+void builder::set_shards(uint32_t count) { made_.options.shards = count; }
+void builder::set_replicas(uint32_t count) { made_.options.replicas = count; }
+void builder::set_detached() { made_.settings.has_own_thread = true; }
+void builder::set_rejects_on_throw() { made_.settings.thrown = on_throw::reject; }
+
+size_t builder::add_message(std::string_view name,
+                            std::initializer_list<std::string_view> argument_names,
+                            const message_thunks& thunks) {
+  const auto quoted = "'" + std::string{name.substr(0, message_name_bytes_max)} + "'";
+  if (!is_message_name(name))
+    object("has the message " + quoted + ", but a name has 1 to "
+           + std::to_string(message_name_bytes_max) + " letters, digits, spaces, '_' and '-'");
+  for (const auto& other : made_.messages)
+    if (other.thunks->key == thunks.key)
+      object("gives the messages '" + other.name + "' and " + quoted + " the same member function");
+  made_.messages.push_back({.actor = &made_,
+                            .name = std::string{name},
+                            .argument_names = {argument_names.begin(), argument_names.end()},
+                            .thunks = &thunks,
+                            .arguments = {{thunks.arguments, thunks.argument_count}},
+                            .result = {{&thunks.result, thunks.result != nullptr ? 1U : 0U}}});
+  return made_.messages.size() - 1;
+}
+
+void builder::expose(size_t message) { made_.messages.at(message).is_exposed = true; }
+
+void builder::add_refusal(size_t message, std::string_view code, uint16_t status) {
+  auto& target = made_.messages.at(message);
+  if (!target.thunks->can_refuse)
+    object("says that '" + target.name + "' refuses, but it returns no caucus::reply");
+  if (code.empty() || refusal{.status = status}.http_status() != status)
+    object("needs a code, and a status from 400 to 499, for each refusal of '" + target.name + "'");
+  target.refusals.emplace(code, status);
+}
+
+void builder::set_signature(size_t message, std::string_view signature) {
+  made_.messages.at(message).stored_signature = signature;
+}
+
+void builder::check_members() {
+  const auto& shape = made_.shape;
+  size_t padded_size = 0;
+  for (const auto& [key, size] : made_.member_sizes)
+    padded_size += (size + shape.alignment - 1) / shape.alignment * shape.alignment;
+  if (made_.member_sizes.size() < shape.members || padded_size < shape.size)
+    object("leaves out a data member, whose value would be lost: list each with field<>, or with "
+           "transient<> if it needn't be stored");
+}
+
+const definition& builder::finish() {
+  if (made_.name.empty()) {
+    object("doesn't call name()");
+    made_.name = "unnamed"; // A valid kind, so that an offer gets as far as reporting the mistake.
+  }
+  if (made_.stored_name.empty())
+    made_.stored_name = made_.name;
+  if (!made_.is_versioned && made_.type_version > 1)
+    object("has fields with versions in a type that is stored without one");
+  check_members();
+  return made_;
+}
+
+} // namespace caucus::classes

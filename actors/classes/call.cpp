@@ -1,0 +1,76 @@
+#include "actors/classes/definition.hpp"
+
+namespace caucus {
+
+std::string call::name() const { return std::string{out_.name()}; }
+bool call::exists() const noexcept { return out_.exists(); }
+call::time_point call::time() const noexcept { return out_.time(); }
+uint32_t call::version() const noexcept { return out_.version(); }
+uint64_t call::random() const noexcept { return out_.random(); }
+uint64_t call::random_below(uint64_t bound) const noexcept { return out_.random_below(bound); }
+named_timer call::timer(std::string timer_name) { return {*this, std::move(timer_name)}; }
+void call::cancel(uint64_t id) { out_.cancel(id); }
+uint64_t call::next_id() const noexcept { return out_.next_id(); }
+void call::erase() noexcept { out_.erase(); }
+const type_versions* call::type_limits() const noexcept { return out_.type_limits(); }
+
+size_t call::send(std::string_view to, content message) {
+  out_.messages().push_back({message.name.actor->name,
+                             std::string{to},
+                             {message.name.signature, std::move(message.arguments)}});
+  return out_.messages().size() - 1;
+}
+
+size_t call::send(const group_address& to, content message) {
+  const auto position = send(to.name, std::move(message));
+  out_.messages().back().kind.clear();
+  return position;
+}
+
+void call::require_own(const content& message) const {
+  if (message.name.actor != actor_)
+    throw std::logic_error{
+      "a timer or continuation must be a message of the actor's own class, but "
+      + message.name.signature + " belongs to '" + message.name.actor->name + "'"};
+}
+
+void call::continue_with(size_t position, bool is_for_error, content message) {
+  require_own(message);
+  auto& asked = out_.messages().at(position);
+  (is_for_error ? asked.on_error : asked.on_result) = {message.name.signature,
+                                                       std::move(message.arguments)};
+}
+
+uint64_t call::add_timer(time_point due, content message) {
+  require_own(message);
+  return out_.add_encoded(effect::kind::after, {}, due,
+                          {message.name.signature, std::move(message.arguments)});
+}
+
+void named_timer::give_name(uint64_t id, std::chrono::nanoseconds period) {
+  if (id == 0) // The group's version doesn't have the message, so the old timer has to stay.
+    return;
+  auto& out = call_.out_;
+  if (keeps_names())
+    out.timer_namings().push_back({name_, id, period.count()});
+  else if (period.count() != 0)
+    out.note_dropped();
+}
+
+void named_timer::cancel() {
+  if (keeps_names())
+    call_.out_.timer_namings().push_back({name_});
+}
+
+bool named_timer::keeps_names() const {
+  const auto* scope = call_.out_.scope();
+  return scope != nullptr && scope->undoes_refusals;
+}
+
+std::chrono::nanoseconds named_timer::delay_until(std::chrono::nanoseconds time_of_day) const {
+  constexpr std::chrono::nanoseconds day = std::chrono::days{1};
+  const auto delay = (time_of_day % day - call_.time().time_since_epoch() % day) % day;
+  return delay.count() > 0 ? delay : delay + day;
+}
+
+} // namespace caucus

@@ -1,0 +1,101 @@
+#include "actors/classes/definition.hpp"
+
+namespace caucus::classes {
+
+namespace {
+
+struct message_uses {
+  std::mutex mutex; ///< A library that is loaded later registers its own.
+  std::vector<message_use> all;
+};
+
+message_uses& registered_uses() {
+  static message_uses uses;
+  return uses;
+}
+
+const message_definition* find_definition(const message_use& use) {
+  for (const auto& message : use.actor().messages)
+    if (message.thunks->key == use.key)
+      return &message;
+  return nullptr;
+}
+
+std::string describe_undefined(const message_use& use) {
+  constexpr std::string_view label = "Member = ";
+  std::string_view member{use.spelling()};
+  if (const auto start = member.find(label); start != std::string_view::npos)
+    member.remove_prefix(start + label.size());
+  return std::string{member.substr(0, member.rfind(']'))}
+         + " is used as a message, but its class's define has no message<> for it";
+}
+
+std::string find_mistake_in_records(const definition& actor) {
+  record_search search;
+  type_versions unused;
+  writer::list_types_of(actor.state_type, unused);
+  for (const auto& message : actor.messages)
+    writer::list_types_of(std::pair{message.arguments, message.result}, unused);
+  std::map<std::string_view, const definition*> by_name;
+  for (const auto* record : search.found) {
+    if (!record->mistake.empty())
+      return record->mistake;
+    if (by_name.emplace(record->stored_name, record).first->second != record)
+      return "two of its types have the name '" + record->stored_name + "'";
+  }
+  return {};
+}
+
+} // namespace
+
+const std::string& name_of(const definition& actor) { return actor.name; }
+const kind_options& options_of(const definition& actor) { return actor.options; }
+
+std::string message_definition::signature() const {
+  if (!stored_signature.empty())
+    return stored_signature;
+  auto text = name;
+  for (const auto* type : arguments.types)
+    text.append(text.size() == name.size() ? "(" : ", ").append(type->name());
+  return arguments.types.empty() ? text : text + ")";
+}
+
+bool register_use(const message_use& use) {
+  auto& uses = registered_uses();
+  const std::lock_guard guard{uses.mutex};
+  uses.all.push_back(use);
+  return true;
+}
+
+message_name find_message(const message_use& use) {
+  const auto* message = find_definition(use);
+  if (message == nullptr)
+    throw std::logic_error{describe_undefined(use)};
+  const auto signature = message->signature();
+  return {message->actor, signature, handlers::hash_of(signature)};
+}
+
+std::string describe_message(const message_use& use, type_versions& types) {
+  auto found = find_message(use);
+  writer::list_types_of(find_definition(use)->arguments, types);
+  return std::move(found.signature);
+}
+
+std::string find_mistake(const definition& actor) {
+  if (actor.state.make == nullptr)
+    return "an actor's define must take a caucus::kind, not caucus::fields";
+  if (auto mistake = find_mistake_in_records(actor); !mistake.empty())
+    return mistake;
+  std::set<std::string> signatures;
+  for (const auto& message : actor.messages)
+    if (!signatures.insert(message.signature()).second)
+      return "two of its messages are " + message.signature() + ": give each a name of its own";
+  auto& uses = registered_uses();
+  const std::lock_guard guard{uses.mutex};
+  for (const auto& use : uses.all)
+    if (find_definition(use) == nullptr)
+      return describe_undefined(use);
+  return {};
+}
+
+} // namespace caucus::classes

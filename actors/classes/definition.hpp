@@ -1,0 +1,85 @@
+#pragma once
+
+#include "caucus/detail/classes/builder.hpp"
+#include "caucus/detail/handler_table.hpp"
+#include "caucus/group_options.hpp"
+
+#include <mutex>
+#include <span>
+
+namespace caucus::classes {
+
+struct field_definition {
+  std::string name;
+  field_thunks thunks;
+  uint32_t first_version = 1;
+  uint32_t end_version = layout_sink::no_end;
+
+  [[nodiscard]] bool is_in(uint32_t version) const noexcept {
+    return version >= first_version && version < end_version;
+  }
+};
+
+/// The types of a message's arguments, of a result or of a state. To a writer it is their default
+/// values.
+struct value_list {
+  using is_visitable = void;
+
+  std::span<const value_thunks* const> types{};
+
+  codec_error copy(reader* from, writer* to) const;
+  codec_error visit(writer& to) const { return copy(nullptr, &to); }
+};
+
+struct message_definition {
+  const definition* actor;
+  std::string name;
+  std::vector<std::string> argument_names;
+  const message_thunks* thunks;
+  value_list arguments;
+  value_list result;              ///< Empty for `void`.
+  std::string stored_signature{}; ///< Empty: it follows from the name and the arguments.
+  bool is_exposed = false;
+  std::map<std::string, uint16_t> refusals{};
+
+  /// Runs the `define` of the arguments' types, so a `define` must not call it.
+  [[nodiscard]] std::string signature() const;
+};
+
+struct definition {
+  object_shape shape;
+  std::string name{};
+  std::string stored_name{}; ///< Of the versioned type.
+  uint32_t type_version = 1;
+  bool is_versioned = true;
+  std::vector<field_definition> fields{};
+  std::map<const char*, size_t> member_sizes{}; ///< By `member_key`.
+  std::string mistake{};                        ///< The first one in its `define`.
+
+  // Only of an actor class.
+  state_thunks state{};
+  value_list state_type{};
+  std::vector<message_definition> messages{};
+  kind_options options{};
+  handler_table settings{}; ///< Without rows and state.
+  mutable std::once_flag table_made{};
+  mutable std::shared_ptr<const handler_table> table{};
+};
+
+/// While it exists, it collects the definitions of the records that this thread writes.
+class record_search {
+public:
+  record_search() { current = this; }
+  ~record_search() { current = nullptr; }
+  record_search(const record_search&) = delete;
+  record_search& operator=(const record_search&) = delete;
+
+  static inline thread_local record_search* current = nullptr;
+  std::vector<const definition*> found;
+};
+
+/// The first mistake in the class, in the types that it stores, or in the messages that the
+/// program's handlers use. Empty if there is none.
+std::string find_mistake(const definition& actor);
+
+} // namespace caucus::classes

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "caucus/detail/classes/calls.hpp"
+
+#include <caf/actor_system.hpp>
+#include <functional>
+
+namespace caucus::classes {
+
+/// While it exists, this thread lets simulated time pass in place of waiting for the system's
+/// actors.
+class simulated_waiting {
+public:
+  using runner = std::function<void(const std::function<bool()>& is_done)>;
+
+  simulated_waiting(const caf::actor_system& system, runner run_until);
+  ~simulated_waiting();
+  simulated_waiting(const simulated_waiting&) = delete;
+  simulated_waiting& operator=(const simulated_waiting&) = delete;
+
+private:
+  const caf::actor_system& system_;
+};
+
+raw_response to_raw(const caf::actor_system& system, const caf::error& failure);
+
+/// Keeps the callback from waiting for an actor, and prints its exception.
+void run_callback(response_callback& callback, raw_response received);
+
+} // namespace caucus::classes

@@ -1,0 +1,108 @@
+#pragma once
+
+#include "caucus/detail/classes/thunks.hpp"
+
+namespace caucus::classes {
+
+/// What shows that `define` has left out a data member.
+struct object_shape {
+  const std::type_info* type = nullptr;
+  size_t size = 0; ///< 0 if it says nothing about the members.
+  size_t alignment = 1;
+  size_t members = 0; ///< 0 if they can't be counted.
+};
+
+/// Initializes any data member of `T`, but none of its bases.
+template <class T>
+struct any_member {
+  template <class Member>
+  requires(!std::is_base_of_v<Member, T>) operator Member() const&& { std::terminate(); }
+};
+
+template <class T, class... Members>
+constexpr size_t count_members() {
+  if constexpr (requires { T{Members{}..., any_member<T>{}}; })
+    return count_members<T, Members..., any_member<T>>();
+  else
+    return sizeof...(Members);
+}
+
+template <class T>
+object_shape shape_of_object() {
+  object_shape shape{&typeid(T), std::is_empty_v<T> || std::is_polymorphic_v<T> ? 0 : sizeof(T),
+                     alignof(T)};
+  if constexpr (std::is_aggregate_v<T>)
+    shape.members = count_members<T>();
+  return shape;
+}
+
+/// Fills a `definition`. The first mistake is kept, and refuses each offer.
+class builder {
+public:
+  explicit builder(const object_shape& shape);
+
+  void set_name(std::string_view name);
+  void set_stored_type(std::string_view name, uint32_t version);
+  void add_member(const char* key, size_t size);
+  void add_field(std::string_view name, const field_thunks& thunks);
+  /// Of the last field: the versions [first, end) have it.
+  void set_field_versions(uint32_t first, uint32_t end);
+
+  void set_state(const state_thunks& thunks);
+  void set_version(uint32_t version);
+  void set_shards(uint32_t count);
+  void set_replicas(uint32_t count);
+  void set_detached();
+  void set_rejects_on_throw();
+
+  /// Returns the message's position.
+  size_t add_message(std::string_view name, std::initializer_list<std::string_view> argument_names,
+                     const message_thunks& thunks);
+  void expose(size_t message);
+  void add_refusal(size_t message, std::string_view code, uint16_t status);
+  void set_signature(size_t message, std::string_view signature);
+
+  /// The result lasts as long as the program.
+  const definition& finish();
+
+private:
+  void object(const std::string& mistake);
+  void check_members();
+
+  definition& made_;
+};
+
+template <class T, auto Member, size_t Names>
+constexpr bool check_message() {
+  using shape = shape_of<Member>;
+  using context = typename shape::call_parameter;
+  constexpr bool never = sizeof(T) == 0;
+  if constexpr (!check_function<Member>())
+    return false;
+  else if constexpr (!std::is_same_v<typename shape::owner, T>)
+    static_assert(never, "caucus: a message must be a member function of this actor's own class");
+  else if constexpr (shape::has_late_call || !archive::is_one_of<context, void, call&, const call&>)
+    static_assert(never, "caucus: caucus::call must be the first parameter, and a reference");
+  else if constexpr (!shape::is_command && std::is_same_v<context, call&>)
+    static_assert(never, "caucus: a const member function is a query, which can't send messages or "
+                         "set timers, so it takes a const caucus::call&");
+  else if constexpr (!shape::takes_values)
+    static_assert(never, "caucus: a message takes its arguments by value or by const reference");
+  else if constexpr (!are_storable(static_cast<const arguments_of<Member>*>(nullptr)))
+    static_assert(never, "caucus: a parameter's type can't be stored: use numbers, std::string, "
+                         "containers, or a struct with a define function");
+  else if constexpr (archive::is_one_of<result_of<Member>, refusal, std::optional<refusal>>)
+    static_assert(
+      never, "caucus: a handler that refuses must return caucus::reply<T> or caucus::reply<void>");
+  else if constexpr (!std::is_void_v<result_of<Member>> && !is_storable<result_of<Member>>())
+    static_assert(never, "caucus: the result's type can't be stored: use numbers, std::string, "
+                         "containers, or a struct with a define function");
+  else if constexpr (Names != 0 && Names != arguments_of<Member>::size)
+    static_assert(
+      never, "caucus: after the message's name, give a name to each of its arguments, or to none");
+  else
+    return true;
+  return false;
+}
+
+} // namespace caucus::classes

@@ -1,0 +1,66 @@
+#pragma once
+
+#include "caucus/detail/classes/members.hpp"
+
+#include <iosfwd>
+#include <memory>
+
+namespace caucus::classes {
+
+/// The answer to one message, without its type.
+struct raw_response {
+  enum class outcome : uint8_t { value, refused, not_executed, unknown };
+
+  outcome is = outcome::unknown;
+  std::string bytes{}; ///< Of the value.
+  refusal failure{};   ///< The code is empty unless the handler has given one.
+};
+
+/// `type` is null for `void`.
+std::ostream& print(std::ostream& out, const raw_response& response, const value_thunks* type);
+[[noreturn]] void throw_failure(const raw_response& response);
+
+/// Why a caller gets no value although the handler has returned one. Empty if it has been read.
+std::string why_unread(codec_error failed, reader& from);
+
+template <class Result>
+std::string decode_result(std::string_view bytes, Result& value) {
+  reader from{bytes};
+  return why_unread(from(value), from);
+}
+
+class response_slot;
+std::shared_ptr<response_slot> start_call(const actor_pointer& to, encoded_request request);
+bool is_ready(response_slot& slot);
+raw_response wait_for(response_slot& slot);
+/// Throws `std::logic_error` on a thread whose waiting could keep the answer from coming.
+void require_plain_thread();
+
+class response_callback {
+public:
+  virtual ~response_callback() = default;
+  virtual void on_response(raw_response received) = 0;
+};
+
+template <class Response, class Function>
+std::shared_ptr<response_callback> make_callback(Function function) {
+  static_assert(std::is_invocable_v<Function&, Response>,
+                "caucus: the callback must take a caucus::response of the message's result");
+  struct typed_callback final : response_callback {
+    explicit typed_callback(Function given) : held{std::move(given)} {}
+    void on_response(raw_response received) override { held(Response{std::move(received)}); }
+    Function held;
+  };
+  return std::make_shared<typed_callback>(std::move(function));
+}
+
+void call_when_ready(response_slot& slot, std::shared_ptr<response_callback> callback);
+
+/// A subscription lasts as long as this.
+struct callback_subscription;
+std::shared_ptr<callback_subscription> subscribe(const actor_pointer& to, const definition& actor,
+                                                 encoded_request query,
+                                                 std::shared_ptr<response_callback> callback);
+bool has_ended(const callback_subscription& state);
+
+} // namespace caucus::classes

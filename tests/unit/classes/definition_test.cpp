@@ -1,0 +1,103 @@
+#include "tests/unit/classes/purse.hpp"
+
+namespace class_tests {
+
+template <int Mistake>
+struct faulty {
+  int32_t count = 0;
+  std::optional<int16_t> limit;
+
+  void add() {}
+  void remove() {}
+
+  static void define(caucus::kind<faulty>& kind) {
+    kind.name(Mistake == 1 ? "" : "faulty")
+      .template field<&faulty::count>("count")
+      .since(Mistake == 2 ? 0 : 1);
+    if (Mistake != 3)
+      kind.template field<&faulty::limit>(Mistake == 4 ? "count" : "limit");
+    kind.template message<&faulty::add>(Mistake == 5 ? "a/b" : "add");
+    kind.template message<&faulty::remove>(Mistake == 6 ? "add" : "remove");
+    if (Mistake == 7)
+      kind.template message<&faulty::add>("other");
+  }
+};
+
+struct holder {
+  class secretive {
+  public:
+    static void define(caucus::fields<secretive>& type) {
+      type.name("secretive").field<&secretive::first_>("first");
+    }
+
+  private:
+    std::string first_;
+    std::string second_;
+  };
+
+  std::map<int32_t, secretive> parts;
+
+  static void define(caucus::kind<holder>& kind) {
+    kind.name("holder").field<&holder::parts>("parts");
+  }
+};
+
+TEST_CASE("a mistake in a define refuses the offer, and says what it is") {
+  simulated_cluster cluster{{.nodes = 1}};
+  using doctest::Contains;
+  CHECK_THROWS_WITH(cluster.offer_actors<faulty<1>>(), Contains("doesn't call name()"));
+  CHECK_THROWS_WITH(cluster.offer_actors<faulty<2>>(), Contains("count from 1"));
+  CHECK_THROWS_WITH(cluster.offer_actors<faulty<3>>(), Contains("leaves out a data member"));
+  CHECK_THROWS_WITH(cluster.offer_actors<faulty<4>>(), Contains("two fields with the name"));
+  CHECK_THROWS_WITH(cluster.offer_actors<faulty<5>>(), Contains("the message 'a/b'"));
+  CHECK_THROWS_WITH(cluster.offer_actors<faulty<6>>(), Contains("two of its messages are add"));
+  CHECK_THROWS_WITH(cluster.offer_actors<faulty<7>>(), Contains("the same member function"));
+  CHECK_THROWS_WITH(cluster.offer<holder>(), Contains("secretive::define leaves out"));
+  CHECK_NOTHROW(cluster.offer_actors<faulty<0>>());
+}
+
+struct price_1 {
+  int32_t euros = 0;
+
+  void raise() { ++euros; }
+
+  static void define(caucus::kind<price_1>& kind) {
+    kind.name("price").shards(1).field<&price_1::euros>("euros");
+    kind.message<&price_1::raise>("raise");
+  }
+};
+
+struct price_2 {
+  int64_t cents = 0;
+
+  void raise(const caucus::call& call) { cents += call.version() < 2 ? 100 : 1; }
+  int64_t value() const { return cents; }
+  void take_euros(int32_t euros) { cents = int64_t{euros} * 100; }
+  int32_t give_euros() const { return static_cast<int32_t>(cents / 100); }
+
+  static void define(caucus::kind<price_2>& kind) {
+    kind.name("price").shards(1).removed<&price_2::take_euros, &price_2::give_euros>(1, 2);
+    kind.field<&price_2::cents>("cents").since(2);
+    kind.message<&price_2::raise>("raise");
+    kind.message<&price_2::value>("value");
+  }
+};
+
+TEST_CASE("a class replaces a field and gains a message in a rolling upgrade") {
+  simulated_cluster cluster{strict()};
+  cluster.offer_actors<price_1>();
+  cluster.offer_actors<price_2>();
+  for (const uint64_t id : {1U, 2U, 3U}) {
+    for (int i = 0; i < 10; ++i)
+      REQUIRE(cluster.actor<price_1>("tea").call<&price_1::raise>());
+    CHECK(cluster.actor<price_2>("tea").call<&price_2::value>().is_not_executed());
+    cluster.stop(id);
+    cluster.start(id);
+    cluster.advance(5s);
+  }
+  CHECK(cluster.actor<price_1>("tea").call<&price_1::raise>());
+  CHECK(cluster.actor<price_2>("tea").call<&price_2::value>() == 3001);
+  CHECK(cluster.log().find("event=quarantined") == std::string::npos);
+}
+
+} // namespace class_tests
