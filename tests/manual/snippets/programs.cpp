@@ -189,20 +189,13 @@ void serve_hello(caucus::result<caucus::node>& node) {
     std::cerr << to_string(mounted.reason()) << '\n';
 }
 
-void answer_with_count(caf::event_based_actor* self, const caucus::actor_ref<counter>& total,
-                       const caucus::http::exchange_ptr& exchange) {
-  const auto answer = [exchange](unsigned status, const std::string& text) {
-    exchange->answer({.status = status, .type = "text/plain", .body = text + "\n"});
-  };
-  total.request<&counter::get>(self, caf::infinite)
-    .then([=](int64_t count) { answer(200, std::to_string(count)); },
-          [=](const caf::error& error) { answer(503, caucus::render(self->system(), error)); });
-}
-
-void serve_count(caf::actor_system& system, caucus::result<caucus::node>& node) {
+void serve_count(caucus::result<caucus::node>& node) {
   const auto total = node->spawn_replicated<counter>("total");
-  const auto handler = [&system, total](const caucus::http::exchange_ptr& exchange) {
-    system.spawn(answer_with_count, total, exchange);
+  const auto handler = [total](const caucus::http::exchange_ptr& exchange) {
+    total.send<&counter::get>().then([exchange](const caucus::response<int64_t>& count) {
+      const auto text = count ? std::to_string(*count) : count.message();
+      exchange->answer({.status = count ? 200U : 503U, .type = "text/plain", .body = text + "\n"});
+    });
   };
   if (auto mounted = node->serve_http("/count", handler); !mounted)
     std::cerr << to_string(mounted.reason()) << '\n';
