@@ -38,7 +38,7 @@ bool is_message_name(std::string_view name) {
 
 builder::builder(const object_shape& shape) : made_{new_definition(shape)} {}
 
-void builder::object(const std::string& mistake) {
+void builder::note_mistake(const std::string& mistake) {
   if (made_.mistake.empty())
     made_.mistake = demangle(*made_.shape.type) + "::define " + mistake;
 }
@@ -53,20 +53,20 @@ void builder::set_stored_type(std::string_view name, uint32_t version) {
 
 void builder::add_member(const char* key, size_t size) {
   if (!made_.member_sizes.emplace(key, size).second)
-    object("lists a data member twice");
+    note_mistake("lists a data member twice");
 }
 
 void builder::add_field(std::string_view name, const field_thunks& thunks) {
   if (!name.empty() && std::ranges::count(made_.fields, name, &field_definition::name) != 0)
-    object("has two fields with the name '" + std::string{name} + "'");
+    note_mistake("has two fields with the name '" + std::string{name} + "'");
   made_.fields.push_back({std::string{name}, thunks});
 }
 
 void builder::set_field_versions(uint32_t first, uint32_t end) {
   if (made_.fields.empty())
-    return object("calls since() before any field");
+    return note_mistake("calls since() before any field");
   if (first == 0 || first >= end)
-    return object(
+    return note_mistake(
       "has a field without any version: they count from 1, and removed() needs first < end");
   made_.fields.back().first_version = first;
   made_.fields.back().end_version = end;
@@ -89,11 +89,13 @@ size_t builder::add_message(std::string_view name,
                             const message_thunks& thunks) {
   const auto quoted = "'" + std::string{name.substr(0, message_name_bytes_max)} + "'";
   if (!is_message_name(name))
-    object("has the message " + quoted + ", but a name has 1 to "
-           + std::to_string(message_name_bytes_max) + " letters, digits, spaces, '_' and '-'");
+    note_mistake("has the message " + quoted + ", but a name has 1 to "
+                 + std::to_string(message_name_bytes_max)
+                 + " letters, digits, spaces, '_' and '-'");
   for (const auto& other : made_.messages)
     if (other.thunks->key == thunks.key)
-      object("gives the messages '" + other.name + "' and " + quoted + " the same member function");
+      note_mistake("gives the messages '" + other.name + "' and " + quoted
+                   + " the same member function");
   made_.messages.push_back({.actor = &made_,
                             .name = std::string{name},
                             .argument_names = {argument_names.begin(), argument_names.end()},
@@ -108,9 +110,10 @@ void builder::expose(size_t message) { made_.messages.at(message).is_exposed = t
 void builder::add_refusal(size_t message, std::string_view code, uint16_t status) {
   auto& target = made_.messages.at(message);
   if (!target.thunks->can_refuse)
-    object("says that '" + target.name + "' refuses, but it returns no caucus::reply");
+    note_mistake("says that '" + target.name + "' refuses, but it returns no caucus::reply");
   if (code.empty() || refusal{.status = status}.http_status() != status)
-    object("needs a code, and a status from 400 to 499, for each refusal of '" + target.name + "'");
+    note_mistake("needs a code, and a status from 400 to 499, for each refusal of '" + target.name
+                 + "'");
   target.refusals.emplace(code, status);
 }
 
@@ -123,20 +126,26 @@ void builder::check_members() {
   size_t padded_size = 0;
   for (const auto& [key, size] : made_.member_sizes)
     padded_size += (size + shape.alignment - 1) / shape.alignment * shape.alignment;
-  if (made_.member_sizes.size() < shape.members || padded_size < shape.size)
-    object("leaves out a data member, whose value would be lost: list each with field<>, or with "
-           "transient<> if it needn't be stored");
+  if (made_.member_sizes.size() >= shape.members && padded_size >= shape.size)
+    return;
+  std::string listed;
+  for (const auto& field : made_.fields)
+    if (!field.name.empty())
+      listed.append(listed.empty() ? " besides " : ", ").append(field.name);
+  note_mistake("leaves out a data member" + listed
+               + ", whose value would be lost: list each with field<>, or with transient<> if it "
+                 "needn't be stored");
 }
 
 const definition& builder::finish() {
   if (made_.name.empty()) {
-    object("doesn't call name()");
+    note_mistake("doesn't call name()");
     made_.name = "unnamed"; // A valid kind, so that an offer gets as far as reporting the mistake.
   }
   if (made_.stored_name.empty())
     made_.stored_name = made_.name;
   if (!made_.is_versioned && made_.type_version > 1)
-    object("has fields with versions in a type that is stored without one");
+    note_mistake("has fields with versions in a type that is stored without one");
   check_members();
   return made_;
 }

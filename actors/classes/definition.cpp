@@ -1,4 +1,5 @@
 #include "actors/classes/definition.hpp"
+#include "actors/workers/thrown.hpp"
 
 namespace caucus::classes {
 
@@ -84,8 +85,12 @@ std::string describe_message(const message_use& use, type_versions& types) {
 std::string find_mistake(const definition& actor) {
   if (actor.state.make == nullptr)
     return "an actor's define must take a caucus::kind, not caucus::fields";
-  if (auto mistake = find_mistake_in_records(actor); !mistake.empty())
-    return mistake;
+  try {
+    if (auto mistake = find_mistake_in_records(actor); !mistake.empty())
+      return mistake;
+  } catch (...) {
+    return "a constructor threw: " + describe_thrown();
+  }
   std::set<std::string> signatures;
   for (const auto& message : actor.messages)
     if (!signatures.insert(message.signature()).second)

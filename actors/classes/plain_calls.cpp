@@ -41,9 +41,22 @@ using verdict = raw_response::outcome;
 
 thread_local bool is_in_callback = false;
 
-std::map<const caf::actor_system*, simulated_waiting::runner>& simulations() {
-  thread_local std::map<const caf::actor_system*, simulated_waiting::runner> of_this_thread;
-  return of_this_thread;
+struct simulation_list {
+  std::mutex mutex;
+  std::map<const caf::actor_system*, simulated_waiting::runner> runners;
+};
+
+simulation_list& simulations() {
+  static simulation_list all;
+  return all;
+}
+
+/// Null for a real actor system.
+simulated_waiting::runner find_runner(const caf::actor_system* system) {
+  auto& all = simulations();
+  const std::lock_guard guard{all.mutex};
+  const auto found = all.runners.find(system);
+  return found != all.runners.end() ? found->second : nullptr;
 }
 
 raw_response unknown_outcome(std::string why) { return {.failure = {.message = std::move(why)}}; }
@@ -100,10 +113,14 @@ caf::actor_control_block* actor_pointer::get() const {
 
 simulated_waiting::simulated_waiting(const caf::actor_system& system, runner run_until)
   : system_{system} {
-  simulations().emplace(&system_, std::move(run_until));
+  const std::lock_guard guard{simulations().mutex};
+  simulations().runners.emplace(&system_, std::move(run_until));
 }
 
-simulated_waiting::~simulated_waiting() { simulations().erase(&system_); }
+simulated_waiting::~simulated_waiting() {
+  const std::lock_guard guard{simulations().mutex};
+  simulations().runners.erase(&system_);
+}
 
 std::shared_ptr<response_slot> start_call(const actor_pointer& to, encoded_request request) {
   auto* handle = to.get()->get();
@@ -132,9 +149,8 @@ void require_plain_thread() {
 raw_response wait_for(response_slot& slot) {
   if (!is_ready(slot)) {
     require_plain_thread();
-    if (const auto simulation = simulations().find(slot.system);
-        simulation != simulations().end()) {
-      simulation->second([&] { return is_ready(slot); });
+    if (const auto run_until = find_runner(slot.system)) {
+      run_until([&] { return is_ready(slot); });
       if (!is_ready(slot))
         return unknown_outcome("there is no answer after a minute of simulated time");
     }

@@ -7,8 +7,7 @@
 
 namespace caucus::classes {
 
-/// While it exists, this thread lets simulated time pass in place of waiting for the system's
-/// actors.
+/// While it exists, a caller of the system's actors lets simulated time pass in place of waiting.
 class simulated_waiting {
 public:
   using runner = std::function<void(const std::function<bool()>& is_done)>;

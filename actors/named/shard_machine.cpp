@@ -316,6 +316,25 @@ std::unique_ptr<snapshot_view> shard_machine::take_view() const {
     messages_->take_view());
 }
 
+result<void> shard_machine::restore_records(snapshot_source& from) {
+  // Without a layout, only reading the states shows that a new class has other fields.
+  const bool reads_states = !layout_ && table_.undoes_refusals && !undoes_refusals();
+  caf::error unreadable;
+  large_actors_ = 0;
+  auto restored = messages_->restore(from, [&](const tables::record& x) {
+    if (x.key.front() != static_cast<char>(messaging::key_space::actor))
+      return;
+    count_large_actors(0, x.value.value_or("").size());
+    if (conversion unused; reads_states && !unreadable)
+      unreadable = table_.state.convert(x.value.value_or(""), unused);
+  });
+  if (restored && unreadable)
+    return error{errc::version_mismatch, "this program can't read the stored actors ("
+                                           + to_string(unreadable)
+                                           + "): keep their fields, or start the previous program"};
+  return restored;
+}
+
 result<void> shard_machine::restore(snapshot_source& from) {
   const auto head = messaging::read_section(from);
   if (!head)
@@ -341,12 +360,7 @@ result<void> shard_machine::restore(snapshot_source& from) {
     return restored;
   if (auto restored = restore_layout(layout); !restored)
     return restored;
-  large_actors_ = 0;
-  const auto count_large = [this](const tables::record& x) {
-    if (x.key.front() == static_cast<char>(messaging::key_space::actor))
-      count_large_actors(0, x.value.value_or("").size());
-  };
-  if (auto restored = messages_->restore(from, count_large); !restored)
+  if (auto restored = restore_records(from); !restored)
     return restored;
   last_ = {index_t{index}, term_t{term}, wall_ns};
   changes_.reset();

@@ -25,6 +25,7 @@ public:
   void read_ahead(std::string_view request) const override;
 
 private:
+  result<void> restore_records(snapshot_source& from);
   apply_result apply_request(std::string_view command) override;
   [[nodiscard]] apply_result answer_request(const shared_bytes& question) const override;
   result<std::string> execute(const invocation& x) override;

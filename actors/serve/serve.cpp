@@ -1,6 +1,8 @@
 #include "actors/classes/node_access.hpp"
+#include "actors/workers/thrown.hpp"
 #include "caucus/actor.hpp"
 #include "caucus/config.hpp"
+#include "caucus/detail/spelling/stray_arguments.hpp"
 #include "caucus/lifecycle.hpp"
 
 #include <iostream>
@@ -24,8 +26,8 @@ result<void> set_up(node& started, const served_program& program) {
   try {
     if (program.on_start != nullptr)
       program.on_start(started);
-  } catch (const std::exception& thrown) {
-    return error{errc::machine_failed, thrown.what()};
+  } catch (...) {
+    return error{errc::machine_failed, describe_thrown()};
   }
   std::cout << "node " << started.id().value() << " runs" << names << " at "
             << to_string(started.address()) << std::endl;
@@ -38,6 +40,9 @@ result<void> run_node(caf::actor_system& system, const config& given,
        program.kinds) // Before the node creates files, or waits for its cluster.
     if (const auto* objection = table_of(*actor).objection)
       return error{errc::invalid_argument, "kind '" + name_of(*actor) + "': " + objection};
+  if (const auto words = spelling::stray_arguments(given); !words.empty())
+    return error{errc::invalid_option,
+                 "'" + words.front() + "' is no option: those begin with --; see --help"};
   const auto options = given.node();
   auto started = options ? lifecycle::start(system, *options) : options.reason();
   if (!started)

@@ -158,6 +158,13 @@ std::string why_older(const program_schema& program, const version_record& recor
   return {};
 }
 
+size_t messages_lost_in_conversion(const program_schema& program, const program_schema& agreed) {
+  if (!program.handlers.contains(undoes_refusals_id) || agreed.handlers.contains(undoes_refusals_id)
+      || program.version > agreed.version)
+    return 0;
+  return agreed.handlers.size() - common_part(agreed, program).handlers.size();
+}
+
 std::string describe_newer_type(const type_versions& found, const version_record& record) {
   const auto* type = first_higher(found, record.program.types);
   return type == nullptr

@@ -61,6 +61,10 @@ version_record successor(const version_record& before, program_schema program);
 
 /// Why this program can't run groups that have switched to the record; empty if it can.
 std::string why_older(const program_schema& program, const version_record& record);
+/// How many messages a program drops while it begins to undo refusals, without a higher version.
+/// That is most likely a slip in rewriting it as a class.
+size_t messages_lost_in_conversion(const program_schema& program, const program_schema& agreed);
+
 /// The first type of which `found` has a newer version than the record, in words; or empty.
 std::string describe_newer_type(const type_versions& found, const version_record& record);
 

@@ -18,7 +18,7 @@ endfunction()
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
              snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench examples descriptors
              links volumes store store_clients store_options store_recovery stops quarantine cert http metrics steering compression service
-             accounts proxy tls_authorities tls_renewal health stop_advice self_recovery partial_backup lone_voter)
+             accounts proxy tls_authorities tls_renewal health stop_advice self_recovery partial_backup lone_voter new_project)
   caucus_e2e_test(${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 caucus_e2e_test(tool TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tool_test.py)
@@ -101,7 +101,7 @@ caucus_e2e_test(member_rounds TIMEOUT 240 COMMAND ${member_rounds} --transfers $
                 --seed 1 --untimed)
 caucus_e2e_test(demo TIMEOUT 240 COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo.py --increments ${changes}000
                 --program $<TARGET_FILE:caucus-counter>)
-foreach(program bank_client poison_node two_counters fragile_counter placed_node accounts_load faulty_node)
+foreach(program bank_client poison_node two_counters fragile_counter placed_node accounts_load faulty_node undefined_message)
   add_executable(${program} ${program}.cpp)
   caucus_unit(${program} all UNOPTIMIZED)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})

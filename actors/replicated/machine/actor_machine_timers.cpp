@@ -86,6 +86,8 @@ void actor_machine::use_up_timer(const messaging::timer_id& id,
   auto naming = messaging::timer_names{messages_->table(), id.actor}.remove(id.number);
   if (!naming || naming->period_ns == 0)
     return;
+  if (refusal_of_new(handlers::hash_of(timer.content.name), {})) // Its message has been removed.
+    return;
   // The next one has a new id, so that a repeated entry for this one executes nothing.
   effects asked{last_, effects_.next_id()};
   const auto late_ns = std::max<int64_t>(last_.wall_ns - timer.due_ns, 0);
@@ -94,8 +96,6 @@ void actor_machine::use_up_timer(const messaging::timer_id& id,
   naming->id = asked.add_encoded(
     effect::kind::after, {},
     handlers::due_time(last_due, std::chrono::nanoseconds{naming->period_ns}), timer.content);
-  if (refusal_of_new(handlers::hash_of(timer.content.name), {})) // Its message has been removed.
-    return;
   asked.timer_namings().push_back(*std::move(naming));
   take_timers(asked, {.actor = id.actor});
   assign_effects(asked, id.actor);

@@ -16,7 +16,7 @@ TEST_CASE("plain threads call, follow and wait for actors, on a node and through
   environment->open_directory = [&](const caucus::node_options&) { return disk.open(); };
   environment->open_event_log =
     [](const caucus::node_options&) -> caucus::result<std::unique_ptr<caucus::event_log>> {
-    return error{errc::io_failed, "not needed"};
+    return caucus::error{caucus::errc::io_failed, "not needed"};
   };
   auto options = *config.node();
   options.listen = {"127.0.0.1", 0};

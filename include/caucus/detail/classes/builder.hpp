@@ -66,7 +66,7 @@ public:
   const definition& finish();
 
 private:
-  void object(const std::string& mistake);
+  void note_mistake(const std::string& mistake);
   void check_members();
 
   definition& made_;
@@ -80,7 +80,8 @@ constexpr bool check_message() {
   if constexpr (!check_function<Member>())
     return false;
   else if constexpr (!std::is_same_v<typename shape::owner, T>)
-    static_assert(never, "caucus: a message must be a member function of this actor's own class");
+    static_assert(never, "caucus: a message must be declared in the actor's own class; for an "
+                         "inherited function, add one that calls it");
   else if constexpr (shape::has_late_call || !archive::is_one_of<context, void, call&, const call&>)
     static_assert(never, "caucus: caucus::call must be the first parameter, and a reference");
   else if constexpr (!shape::is_command && std::is_same_v<context, call&>)

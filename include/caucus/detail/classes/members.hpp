@@ -88,9 +88,9 @@ inline constexpr bool fits<type_list<Parameter, Parameters...>, Tail, First, Giv
 
 template <auto Member>
 constexpr bool check_function() {
-  static_assert(
-    shape_of<Member>::is_function,
-    "caucus: a message is a member function that isn't static, such as &account::deposit");
+  static_assert(shape_of<Member>::is_function,
+                "caucus: a message is a member function such as &account::deposit, neither static "
+                "nor qualified with & or &&");
   return shape_of<Member>::is_function;
 }
 

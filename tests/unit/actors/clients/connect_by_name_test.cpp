@@ -85,9 +85,9 @@ TEST_CASE("a program without a node hears why it finds no actor") {
     return refusal_of(outside.system,
                       connect<account_actor>(outside.system, name, std::move(where), 3s));
   };
-  check_says(failed_outcome("bob", bank.addresses), "has no replicated actor 'bob'");
-  check_says(failed_outcome("", bank.addresses), "1 to 255 bytes");
-  check_says(failed_outcome("alice", {}), "no address");
+  check_says(refusal("bob", bank.addresses), "has no replicated actor 'bob'");
+  check_says(refusal("", bank.addresses), "1 to 255 bytes");
+  check_says(refusal("alice", {}), "no address");
 }
 
 TEST_CASE("a program that expects other results than the nodes' has hears which, and what to do") {
