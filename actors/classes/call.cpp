@@ -41,9 +41,9 @@ void call::continue_with(size_t position, bool is_for_error, content message) {
                                                        std::move(message.arguments)};
 }
 
-uint64_t call::add_timer(time_point due, content message) {
+uint64_t call::add_timer(time_point start, std::chrono::nanoseconds delay, content message) {
   require_own(message);
-  return out_.add_encoded(effect::kind::after, {}, due,
+  return out_.add_encoded(effect::kind::after, {}, handlers::due_time(start, delay),
                           {message.name.signature, std::move(message.arguments)});
 }
 
@@ -71,6 +71,10 @@ std::chrono::nanoseconds named_timer::delay_until(std::chrono::nanoseconds time_
   constexpr std::chrono::nanoseconds day = std::chrono::days{1};
   const auto delay = (time_of_day % day - call_.time().time_since_epoch() % day) % day;
   return delay.count() > 0 ? delay : delay + day;
+}
+
+std::chrono::nanoseconds named_timer::to_period(std::chrono::nanoseconds wanted) {
+  return std::max<std::chrono::nanoseconds>(wanted, period_min);
 }
 
 } // namespace caucus

@@ -17,8 +17,8 @@ struct guarded_callback {
   }
 };
 
-struct callback_subscription {
-  ~callback_subscription() {
+struct callback_subscription : caf::ref_counted {
+  ~callback_subscription() override {
     const std::lock_guard guard{target->mutex};
     target->callback.reset();
   }
@@ -43,11 +43,14 @@ bytes_listener::behavior_type listen(bytes_listener::pointer self,
 
 } // namespace
 
-std::shared_ptr<callback_subscription> subscribe(const actor_pointer& to, const definition& actor,
+void retain(callback_subscription& object) noexcept { object.ref(); }
+void release(callback_subscription& object) noexcept { object.deref(); }
+
+counted_pointer<callback_subscription> subscribe(const actor_pointer& to, const definition& actor,
                                                  encoded_request query,
-                                                 std::shared_ptr<response_callback> callback) {
-  auto made = std::make_shared<callback_subscription>();
-  made->target->callback = std::move(callback);
+                                                 response_callback* callback) {
+  auto made = caf::make_counted<callback_subscription>();
+  made->target->callback.reset(callback);
   const auto listener = to.get()->home_system->spawn(listen, made->target);
   made->following = open_subscription(
     to.get(), {table_of(actor).find(query.id), std::move(query.arguments),
@@ -56,7 +59,7 @@ std::shared_ptr<callback_subscription> subscribe(const actor_pointer& to, const 
                }});
   made->following.monitored()->attach_functor(
     [target = made->target] { target->has_ended = true; });
-  return made;
+  return made.get();
 }
 
 bool has_ended(const callback_subscription& state) { return state.target->has_ended; }

@@ -53,6 +53,14 @@ versioned_value versions_in(const value_list& values) {
 
 // -- states -----------------------------------------------------------------------
 
+state_operations::pointer make_state(const state_thunks& type, const std::string& /*actor*/) {
+  return {type.make(), type.destroy};
+}
+
+state_operations::pointer copy_state(const state_thunks& type, const void* state) {
+  return {type.copy(state), type.destroy};
+}
+
 caf::error save_state(const definition& actor, const void* state, std::string& gathered,
                       archive_sink* into, const type_versions* limits) {
   struct sink_adapter final : basic_archive_sink<dialect> {
@@ -84,7 +92,10 @@ caf::error write_state_json(const definition& actor, const void* state, json_cod
 }
 
 state_operations operations_of(const definition& actor) {
-  state_operations made{actor.state.make, actor.state.copy};
+  state_operations made;
+  bind_to<make_state>(made.make, actor.state);
+  if (actor.state.copy != nullptr)
+    bind_to<copy_state>(made.copy, actor.state);
   bind_to<save_state>(made.save, actor);
   bind_to<read_state>(made.load, actor);
   bind_to<write_state_json>(made.write_json, actor);

@@ -10,7 +10,7 @@
 
 namespace caucus::classes {
 
-class response_slot {
+class response_slot : public caf::ref_counted {
 public:
   caf::actor_system* system = nullptr;
   std::mutex mutex;
@@ -64,7 +64,7 @@ raw_response unknown_outcome(std::string why) { return {.failure = {.message = s
 /// The sender of one request from a plain thread.
 class response_receiver final : public mailboxless_actor {
 public:
-  response_receiver(caf::actor_config& config, std::shared_ptr<response_slot> slot)
+  response_receiver(caf::actor_config& config, caf::intrusive_ptr<response_slot> slot)
     : mailboxless_actor{config}, slot_{std::move(slot)} {}
   ~response_receiver() override {
     if (slot_)
@@ -82,7 +82,7 @@ private:
       std::exchange(slot_, {})->fill(to_raw(home_system(), content.get_as<caf::error>(0)));
   }
 
-  std::shared_ptr<response_slot> slot_;
+  caf::intrusive_ptr<response_slot> slot_;
 };
 
 /// Handles keep the order of each sender's requests, so all receivers of a thread share an id. They
@@ -95,20 +95,13 @@ caf::actor_id sender_id_of_thread() {
 
 } // namespace
 
-actor_pointer::actor_pointer(caf::actor_control_block* actor) noexcept : actor_{actor} {
-  if (actor_ != nullptr)
-    intrusive_ptr_add_ref(actor_);
-}
+void retain(caf::actor_control_block& object) noexcept { intrusive_ptr_add_ref(&object); }
+void release(caf::actor_control_block& object) noexcept { intrusive_ptr_release(&object); }
+void retain(response_slot& object) noexcept { object.ref(); }
+void release(response_slot& object) noexcept { object.deref(); }
 
-actor_pointer::~actor_pointer() {
-  if (actor_ != nullptr)
-    intrusive_ptr_release(actor_);
-}
-
-caf::actor_control_block* actor_pointer::get() const {
-  if (actor_ == nullptr)
-    throw std::logic_error{"this caucus::actor_ref refers to no actor"};
-  return actor_;
+void throw_empty_handle() {
+  throw std::logic_error{"this caucus::actor_ref or future_response is empty"};
 }
 
 simulated_waiting::simulated_waiting(const caf::actor_system& system, runner run_until)
@@ -122,17 +115,17 @@ simulated_waiting::~simulated_waiting() {
   simulations().runners.erase(&system_);
 }
 
-std::shared_ptr<response_slot> start_call(const actor_pointer& to, encoded_request request) {
+counted_pointer<response_slot> start_call(const actor_pointer& to, encoded_request request) {
   auto* handle = to.get()->get();
   auto& system = handle->home_system();
-  auto slot = std::make_shared<response_slot>();
+  auto slot = caf::make_counted<response_slot>();
   slot->system = &system;
   caf::actor_config config;
   auto sender = caf::make_actor<response_receiver, caf::strong_actor_ptr>(
     sender_id_of_thread(), system.node(), &system, config, slot);
   handle->enqueue(spelling::element(std::move(sender), caf::make_message_id(1), std::move(request)),
                   nullptr);
-  return slot;
+  return slot.get();
 }
 
 bool is_ready(response_slot& slot) {
@@ -181,7 +174,8 @@ void run_callback(response_callback& callback, raw_response received) {
   is_in_callback = false;
 }
 
-void call_when_ready(response_slot& slot, std::shared_ptr<response_callback> callback) {
+void call_when_ready(response_slot& slot, response_callback* owned) {
+  std::shared_ptr<response_callback> callback{owned};
   const std::lock_guard guard{slot.mutex};
   if (slot.response)
     slot.run_later(callback);

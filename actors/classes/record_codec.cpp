@@ -88,6 +88,8 @@ codec_error visit_fields(json_reader& from, const definition& type, void* object
   return visit_by_name<&field_thunks::read_json>(from, type, object);
 }
 
+void dialect::sort(std::vector<std::string>& texts) { std::ranges::sort(texts); }
+
 codec_error value_list::copy(reader* from, writer* to) const {
   for (const auto* type : types)
     if (const auto failed = type->copy(from, to))

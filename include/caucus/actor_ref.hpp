@@ -10,16 +10,16 @@ namespace caucus {
 class [[nodiscard]] query_subscription {
 public:
   query_subscription() = default;
-  explicit query_subscription(std::shared_ptr<classes::callback_subscription> state)
+  explicit query_subscription(classes::counted_pointer<classes::callback_subscription> state)
     : state_{std::move(state)} {}
 
-  void cancel() noexcept { state_.reset(); }
+  void cancel() noexcept { state_ = {}; }
   /// Whether no update can follow, because the group is deleted or recovered, or the node has
   /// stopped. The last update says why.
   [[nodiscard]] bool has_ended() const { return !state_ || classes::has_ended(*state_); }
 
 private:
-  std::shared_ptr<classes::callback_subscription> state_;
+  classes::counted_pointer<classes::callback_subscription> state_;
 };
 
 /// A handle of one actor of this class, from `node`, `connect` or a test's cluster. It retries
@@ -59,8 +59,9 @@ public:
   query_subscription subscribe(Callback on_update, const Args&... args) const {
     static_assert(!classes::shape_of<Query>::is_command,
                   "caucus: only a query, which is a const member function, can be subscribed to");
+    auto query = encode<Query>(args...);
     return query_subscription{classes::subscribe(
-      actor_, classes::definition_of<Actor>(), encode<Query>(args...),
+      actor_, classes::definition_of<Actor>(), std::move(query),
       classes::make_callback<response<classes::result_of<Query>>>(std::move(on_update)))};
   }
 

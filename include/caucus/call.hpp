@@ -66,7 +66,7 @@ public:
   /// Sets a timer without a name. Returns its id.
   template <auto Message, class Duration, class... Args>
   uint64_t after(Duration delay, const Args&... args) {
-    return set_timer<Message>(handlers::due_time(time(), to_delay(delay)), args...);
+    return set_timer<Message>(time(), to_delay(delay), args...);
   }
   void cancel(uint64_t id);
   /// The id that the next timer will have.
@@ -109,9 +109,9 @@ private:
             classes::encode_arguments<Message>(type_limits(), args...)};
   }
   template <auto Message, class... Args>
-  uint64_t set_timer(time_point due, const Args&... args) {
+  uint64_t set_timer(time_point start, std::chrono::nanoseconds delay, const Args&... args) {
     if constexpr (classes::check_arguments<Message, Args...>())
-      return add_timer(due, own_command<Message>(args...));
+      return add_timer(start, delay, own_command<Message>(args...));
     else
       return 0;
   }
@@ -120,7 +120,7 @@ private:
   size_t send(std::string_view to, content message);
   size_t send(const group_address& to, content message);
   void continue_with(size_t position, bool is_for_error, content message);
-  uint64_t add_timer(time_point due, content message);
+  uint64_t add_timer(time_point start, std::chrono::nanoseconds delay, content message);
   /// Throws if the message belongs to another class.
   void require_own(const content& message) const;
 
@@ -180,15 +180,13 @@ public:
   /// A time in the past means at once.
   template <auto Message, class Duration, class... Args>
   void at(std::chrono::sys_time<Duration> due, const Args&... args) {
-    give_name(call_.set_timer<Message>(
-                handlers::due_time({}, call::to_delay(due.time_since_epoch())), args...),
-              {});
+    give_name(call_.set_timer<Message>({}, call::to_delay(due.time_since_epoch()), args...), {});
   }
   /// Comes after each period until it is cancelled, and only once for all periods that it has
   /// missed. A period below `period_min` counts as that.
   template <auto Message, class Duration, class... Args>
   void every(Duration period, const Args&... args) {
-    const auto delay = std::max<std::chrono::nanoseconds>(call::to_delay(period), period_min);
+    const auto delay = to_period(call::to_delay(period));
     give_name(call_.after<Message>(delay, args...), delay);
   }
   /// Comes each day at this time after midnight in UTC, taken modulo 24 hours.
@@ -203,6 +201,7 @@ public:
 private:
   /// False until a group from the form with atoms has switched.
   [[nodiscard]] bool keeps_names() const;
+  static std::chrono::nanoseconds to_period(std::chrono::nanoseconds wanted);
   void give_name(uint64_t id, std::chrono::nanoseconds period);
   [[nodiscard]] std::chrono::nanoseconds delay_until(std::chrono::nanoseconds time_of_day) const;
 

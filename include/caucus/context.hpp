@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/rng.hpp"
-#include "caucus/detail/type_versions.hpp"
+#include "caucus/detail/version_scope.hpp"
 #include "caucus/state_machine.hpp"
 
 #include <chrono>

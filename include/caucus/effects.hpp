@@ -43,6 +43,17 @@ auto inspect(F& f, effect& x) {
 
 namespace handlers {
 
+/// The time at which a timer is due. A time past the clock's end becomes that end, which never
+/// comes. A time before 1970 becomes 1970.
+constexpr std::chrono::system_clock::time_point due_time(std::chrono::system_clock::time_point now,
+                                                         std::chrono::nanoseconds delay) {
+  using std::chrono::nanoseconds;
+  using clock = std::chrono::system_clock;
+  const auto start = std::max<nanoseconds>(now.time_since_epoch(), nanoseconds{0});
+  const auto due = start + std::clamp(delay, -start, nanoseconds::max() - start);
+  return clock::time_point{std::chrono::duration_cast<clock::duration>(due)};
+}
+
 /// Cancels an actor's timer with this name, and gives the name to a new one.
 struct timer_naming {
   std::string name;

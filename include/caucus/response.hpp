@@ -77,7 +77,8 @@ private:
 template <class T = void>
 class future_response {
 public:
-  explicit future_response(std::shared_ptr<classes::response_slot> slot) : slot_{std::move(slot)} {}
+  explicit future_response(classes::counted_pointer<classes::response_slot> slot)
+    : slot_{std::move(slot)} {}
 
   [[nodiscard]] bool is_ready() const { return classes::is_ready(*slot_); }
   /// Calls `on_response(response<T>)` once, on a thread of the actor system.
@@ -89,7 +90,7 @@ public:
   response<T> wait() const { return response<T>{classes::wait_for(*slot_)}; }
 
 private:
-  std::shared_ptr<classes::response_slot> slot_;
+  classes::counted_pointer<classes::response_slot> slot_;
 };
 
 } // namespace caucus

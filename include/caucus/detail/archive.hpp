@@ -6,6 +6,7 @@
 #include "caucus/detail/basic_archive.hpp"
 #include "caucus/detail/json_reader.hpp"
 #include "caucus/detail/json_writer.hpp"
+#include "caucus/detail/version_scope.hpp"
 
 #include <caf/error.hpp>
 #include <caf/sec.hpp>
@@ -63,6 +64,8 @@ struct caf_dialect {
   static error run_note(T& x) {
     return spelling::run_note<IsSaving>(x);
   }
+
+  static void sort(std::vector<std::string>& texts) { std::sort(texts.begin(), texts.end()); }
 
   static error malformed(const char* what) {
     return caf::make_error(caf::sec::invalid_argument, std::string{"caucus: "} + what);

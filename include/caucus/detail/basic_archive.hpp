@@ -5,14 +5,15 @@
 // be believed before it is checked. Layout: docs/reference/typed-values.md.
 //
 // A `Dialect` has the type of errors, and finds the fields of a record: `caf_dialect` by `inspect`,
-// and `classes::dialect` by `define`. Nothing here needs CAF.
+// and `classes::dialect` by `define`. Each file with an actor class includes this, so it does
+// without CAF and <algorithm>.
 
 #include "caucus/detail/archive_traits.hpp"
 #include "caucus/detail/layout_sink.hpp"
 #include "caucus/detail/type_versions.hpp"
 
-#include <algorithm>
 #include <cstring>
+#include <set>
 #include <string>
 #include <string_view>
 #include <typeindex>
@@ -102,7 +103,9 @@ public:
     if (limits_ == nullptr || limits_->empty())
       return newest;
     const auto limit = limits_->find(std::string_view{name});
-    return limit == limits_->end() ? newest : std::clamp<uint32_t>(limit->second, 1, newest);
+    if (limit == limits_->end() || limit->second > newest)
+      return newest;
+    return limit->second == 0 ? 1 : limit->second;
   }
   void on_version(const char* name, uint32_t version) {
     if (search_ == nullptr)
@@ -240,7 +243,7 @@ private:
         return failed;
       elements.push_back(std::move(bytes));
     }
-    std::sort(elements.begin(), elements.end());
+    Dialect::sort(elements);
     small_number(elements.size());
     for (const auto& bytes : elements) {
       out_ += bytes;
@@ -400,7 +403,7 @@ private:
     while (size > 0) { // In pieces: the length may be a lie.
       if (!need(1))
         return malformed("a text is longer than its bytes");
-      const auto piece = std::min<uint64_t>(size, rest_.size());
+      const uint64_t piece = size < rest_.size() ? size : rest_.size();
       x.insert(x.end(), rest_.begin(), rest_.begin() + static_cast<std::ptrdiff_t>(piece));
       rest_.remove_prefix(piece);
       size -= piece;

@@ -76,8 +76,8 @@ struct exposed_message {
 struct state_operations {
   using pointer = std::shared_ptr<void>;
 
-  pointer (*make)(const std::string& actor) = nullptr;
-  pointer (*copy)(const void* state) = nullptr; ///< Null: it can't be copied.
+  thunk<pointer(const std::string& actor)> make{};
+  thunk<pointer(const void* state)> copy{}; ///< Null: it can't be copied.
   thunk<caf::error(const void* state, std::string& gathered, archive_sink* into,
                    const type_versions* limits)>
     save{};

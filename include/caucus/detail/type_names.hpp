@@ -8,7 +8,7 @@ namespace caucus::archive {
 template <class Dialect, class T>
 std::string name_in_log() {
   if constexpr (Dialect::template is_atom<T>)
-    return Dialect::template name_of<T>();
+    return Dialect::template name_of<T>(); // NOLINT(bugprone-branch-clone): before all others.
   else if constexpr (std::is_same_v<T, bool>)
     return "bool";
   else if constexpr (std::is_integral_v<T>)

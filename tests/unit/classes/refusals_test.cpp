@@ -1,5 +1,6 @@
 #include "base/rng.hpp"
 #include "tests/unit/classes/purse.hpp"
+#include <algorithm>
 
 namespace class_tests {
 

@@ -1,26 +1,22 @@
 #include "caucus/config.hpp"
 #include "caucus/connect.hpp"
-#include "caucus/node_environment.hpp"
-#include "testing/disk/memory_directory.hpp"
 #include "tests/unit/classes/purse.hpp"
 
+#include <filesystem>
 #include <future>
 
 namespace class_tests {
 
 TEST_CASE("plain threads call, follow and wait for actors, on a node and through connect") {
+  auto data = (std::filesystem::temp_directory_path() / "caucus-threads-XXXXXX").string();
+  REQUIRE(::mkdtemp(data.data()) != nullptr);
+  const std::shared_ptr<void> at_end{nullptr, [&](void*) { std::filesystem::remove_all(data); }};
   caucus::config config;
   caf::actor_system system{config};
-  caucus::testing::memory_disk disk;
-  const auto environment = caucus::make_production_environment();
-  environment->open_directory = [&](const caucus::node_options&) { return disk.open(); };
-  environment->open_event_log =
-    [](const caucus::node_options&) -> caucus::result<std::unique_ptr<caucus::event_log>> {
-    return caucus::error{caucus::errc::io_failed, "not needed"};
-  };
   auto options = *config.node();
+  options.data_directory = data;
   options.listen = {"127.0.0.1", 0};
-  auto node = caucus::node::start(system, options, environment);
+  auto node = caucus::node::start(system, options);
   REQUIRE(node);
   REQUIRE(node->offer_actors<purse>());
   const std::vector addresses{to_string(node->peer_endpoint())};

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "caucus/detail/classes/thunks.hpp"
+#include <exception>
 
 namespace caucus::classes {
 

@@ -23,15 +23,18 @@ public:
 
   template <class OnValue, class OnError>
   void then(OnValue on_value, OnError on_error) {
-    std::move(handle_).then(decoding(std::move(on_value), on_error), on_error);
+    auto on_bytes = decoding(std::move(on_value), on_error);
+    std::move(handle_).then(std::move(on_bytes), std::move(on_error));
   }
   template <class OnValue, class OnError>
   void await(OnValue on_value, OnError on_error) {
-    std::move(handle_).await(decoding(std::move(on_value), on_error), on_error);
+    auto on_bytes = decoding(std::move(on_value), on_error);
+    std::move(handle_).await(std::move(on_bytes), std::move(on_error));
   }
   template <class OnValue, class OnError>
   void receive(OnValue on_value, OnError on_error) {
-    std::move(handle_).receive(decoding(std::move(on_value), on_error), on_error);
+    auto on_bytes = decoding(std::move(on_value), on_error);
+    std::move(handle_).receive(std::move(on_bytes), std::move(on_error));
   }
 
 private:

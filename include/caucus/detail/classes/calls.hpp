@@ -3,7 +3,6 @@
 #include "caucus/detail/classes/members.hpp"
 
 #include <iosfwd>
-#include <memory>
 
 namespace caucus::classes {
 
@@ -29,8 +28,7 @@ std::string decode_result(std::string_view bytes, Result& value) {
   return why_unread(from(value), from);
 }
 
-class response_slot;
-std::shared_ptr<response_slot> start_call(const actor_pointer& to, encoded_request request);
+counted_pointer<response_slot> start_call(const actor_pointer& to, encoded_request request);
 bool is_ready(response_slot& slot);
 raw_response wait_for(response_slot& slot);
 /// Throws `std::logic_error` on a thread whose waiting could keep the answer from coming.
@@ -42,8 +40,9 @@ public:
   virtual void on_response(raw_response received) = 0;
 };
 
+/// The function that gets the result owns it.
 template <class Response, class Function>
-std::shared_ptr<response_callback> make_callback(Function function) {
+response_callback* make_callback(Function function) {
   static_assert(std::is_invocable_v<Function&, Response>,
                 "caucus: the callback must take a caucus::response of the message's result");
   struct typed_callback final : response_callback {
@@ -51,16 +50,15 @@ std::shared_ptr<response_callback> make_callback(Function function) {
     void on_response(raw_response received) override { held(Response{std::move(received)}); }
     Function held;
   };
-  return std::make_shared<typed_callback>(std::move(function));
+  return new typed_callback(std::move(function));
 }
 
-void call_when_ready(response_slot& slot, std::shared_ptr<response_callback> callback);
+void call_when_ready(response_slot& slot, response_callback* callback);
 
-/// A subscription lasts as long as this.
-struct callback_subscription;
-std::shared_ptr<callback_subscription> subscribe(const actor_pointer& to, const definition& actor,
+/// A subscription lasts as long as the result.
+counted_pointer<callback_subscription> subscribe(const actor_pointer& to, const definition& actor,
                                                  encoded_request query,
-                                                 std::shared_ptr<response_callback> callback);
+                                                 response_callback* callback);
 bool has_ended(const callback_subscription& state);
 
 } // namespace caucus::classes

@@ -92,6 +92,7 @@ struct dialect {
       return classes::name_of(definition_of<T>());
   }
 
+  static void sort(std::vector<std::string>& texts);
   static error malformed(const char* what) { return {what}; }
   /// `is_storable` has been checked by then.
   template <class T, class Inspector>

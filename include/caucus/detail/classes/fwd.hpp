@@ -29,25 +29,50 @@ const kind_options& options_of(const definition& actor);
 /// Lasts as long as the program.
 const handler_table& table_of(const definition& actor);
 
-/// A `caf::strong_actor_ptr` that needs no header of CAF.
-class actor_pointer {
+class response_slot;
+struct callback_subscription;
+
+void retain(caf::actor_control_block& object) noexcept;
+void release(caf::actor_control_block& object) noexcept;
+void retain(response_slot& object) noexcept;
+void release(response_slot& object) noexcept;
+void retain(callback_subscription& object) noexcept;
+void release(callback_subscription& object) noexcept;
+[[noreturn]] void throw_empty_handle();
+
+/// A `caf::intrusive_ptr` that needs neither CAF's headers nor <memory>, which are slow to compile.
+template <class T>
+class counted_pointer {
 public:
-  actor_pointer(caf::actor_control_block* actor = nullptr) noexcept;
-  actor_pointer(const actor_pointer& other) noexcept : actor_pointer{other.actor_} {}
-  actor_pointer(actor_pointer&& other) noexcept { std::swap(actor_, other.actor_); }
-  actor_pointer& operator=(actor_pointer other) noexcept {
-    std::swap(actor_, other.actor_);
+  counted_pointer(T* object = nullptr) noexcept : object_{object} {
+    if (object_ != nullptr)
+      retain(*object_);
+  }
+  counted_pointer(const counted_pointer& other) noexcept : counted_pointer{other.object_} {}
+  counted_pointer(counted_pointer&& other) noexcept { std::swap(object_, other.object_); }
+  counted_pointer& operator=(counted_pointer other) noexcept {
+    std::swap(object_, other.object_);
     return *this;
   }
-  ~actor_pointer();
+  ~counted_pointer() {
+    if (object_ != nullptr)
+      release(*object_);
+  }
 
-  explicit operator bool() const noexcept { return actor_ != nullptr; }
+  explicit operator bool() const noexcept { return object_ != nullptr; }
   /// Throws `std::logic_error` if it is null.
-  [[nodiscard]] caf::actor_control_block* get() const;
+  [[nodiscard]] T* get() const {
+    if (object_ == nullptr)
+      throw_empty_handle();
+    return object_;
+  }
+  T& operator*() const { return *get(); }
 
 private:
-  caf::actor_control_block* actor_ = nullptr;
+  T* object_ = nullptr;
 };
+
+using actor_pointer = counted_pointer<caf::actor_control_block>;
 
 /// A message of an actor class on its way to a handle.
 struct encoded_request {

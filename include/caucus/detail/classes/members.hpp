@@ -72,7 +72,7 @@ constexpr bool converts() {
   if constexpr (std::is_same_v<Parameter, bool> || std::is_null_pointer_v<Given>)
     return std::is_same_v<Given, Parameter>;
   else if constexpr (std::is_integral_v<Parameter>)
-    return std::is_integral_v<Given> && sizeof(Given) <= std::max(sizeof(Parameter), sizeof(int));
+    return std::is_integral_v<Given> && sizeof(Given) <= sizeof(std::common_type_t<Parameter, int>);
   else if constexpr (std::is_same_v<Given, std::string_view>)
     return std::is_constructible_v<Parameter, Given>;
   else

@@ -4,8 +4,6 @@
 
 #include "caucus/call.hpp"
 
-#include <memory>
-
 namespace caucus::classes {
 
 /// The functions for JSON are null for a removed field. So is `write`, if it has no getter.
@@ -116,8 +114,9 @@ struct message_functions<Member, type_list<Args...>> {
 };
 
 struct state_thunks {
-  std::shared_ptr<void> (*make)(const std::string& actor) = nullptr;
-  std::shared_ptr<void> (*copy)(const void* state) = nullptr;
+  void* (*make)() = nullptr;
+  void* (*copy)(const void* state) = nullptr;
+  void (*destroy)(void* state) = nullptr;
   codec_error (*write_json)(const void* state, json_writer& to) = nullptr;
   const value_thunks* value = nullptr;
 };
@@ -125,11 +124,10 @@ struct state_thunks {
 template <class T>
 state_thunks thunks_of_state() {
   state_thunks made{.value = thunks_of<T>};
-  made.make = [](const std::string&) -> std::shared_ptr<void> { return std::make_shared<T>(); };
+  made.make = []() -> void* { return new T(); };
   if constexpr (std::is_copy_constructible_v<T>)
-    made.copy = [](const void* state) -> std::shared_ptr<void> {
-      return std::make_shared<T>(*static_cast<const T*>(state));
-    };
+    made.copy = [](const void* state) -> void* { return new T(*static_cast<const T*>(state)); };
+  made.destroy = [](void* state) { delete static_cast<T*>(state); };
   made.write_json = [](const void* state, json_writer& to) {
     return to(*static_cast<const T*>(state));
   };
