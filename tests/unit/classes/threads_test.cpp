@@ -2,6 +2,7 @@
 #include "caucus/connect.hpp"
 #include "tests/unit/classes/purse.hpp"
 
+#include <caf/scoped_actor.hpp>
 #include <filesystem>
 #include <future>
 
@@ -45,6 +46,12 @@ TEST_CASE("plain threads call, follow and wait for actors, on a node and through
     }));
   for (auto& thread : threads)
     CHECK(thread.get() == "low_balance");
+  const caf::scoped_actor self{system};
+  int64_t cents = 0;
+  actors.back()
+    .request<&purse::show>(self, caf::infinite)
+    .receive([&](const statement& x) { cents = x.cents; }, [](const caf::error&) {});
+  CHECK(cents == 100);
   node->stop();
   CHECK(actors.front().call<&purse::add>(1).is_not_executed());
 }

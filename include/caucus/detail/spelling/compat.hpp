@@ -22,7 +22,7 @@ struct signature {
 /// CAF 1.x has deprecated `request` in favour of `mail`.
 template <class Self, class Handle, class Timeout, class Message>
 auto send_request(const Self& self, const Handle& to, Timeout timeout, Message message) {
-  if constexpr (requires { self->mail(); })
+  if constexpr (requires { self->mail(std::move(message)); })
     return self->mail(std::move(message)).request(to, timeout);
   else
     return self->request(to, timeout, std::move(message));
