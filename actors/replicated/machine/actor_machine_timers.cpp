@@ -67,7 +67,8 @@ void actor_machine::add_timer(std::string_view actor, effect x) {
 }
 
 void actor_machine::take_timer_names(effects& asked, const std::string& actor) {
-  if (!undoes_refusals() || (!messages_ && asked.timer_namings().empty()))
+  const auto sets_timer = [](const handlers::timer_naming& x) { return x.id != 0; };
+  if (!undoes_refusals() || (!messages_ && std::ranges::none_of(asked.timer_namings(), sets_timer)))
     return;
   messaging::timer_names names{messages().table(), actor};
   for (const auto& naming : asked.timer_namings())

@@ -100,4 +100,44 @@ TEST_CASE("a class replaces a field and gains a message in a rolling upgrade") {
   CHECK(cluster.log().find("event=quarantined") == std::string::npos);
 }
 
+/// Version 2 has a new timer, which its old message cancels and sets.
+template <int Version>
+struct door {
+  int32_t openings = 0;
+
+  int32_t open(caucus::call& call) {
+    if constexpr (Version == 2) {
+      call.timer("closing").cancel();
+      call.timer("closing").after<&door::close>(1s);
+    }
+    return ++openings;
+  }
+  void close() { openings = 0; }
+
+  static void define(caucus::kind<door>& kind) {
+    kind.name("door").template field<&door::openings>("openings");
+    kind.template message<&door::open>("open");
+    if (Version == 2)
+      kind.template message<&door::close>("close");
+  }
+};
+
+TEST_CASE("a new named timer changes nothing until the switch, and neither does cancelling it") {
+  simulated_cluster cluster{strict()};
+  cluster.spawn_replicated<door<1>>("front");
+  cluster.spawn_replicated<door<2>>("front");
+  int32_t openings = 0;
+  for (const uint64_t id : {1U, 2U, 3U}) {
+    CHECK(cluster.group<door<1>>("front").call<&door<1>::open>() == ++openings);
+    cluster.advance(10s);
+    cluster.crash(id);
+    cluster.start(id);
+  }
+  cluster.advance(10s);
+  const auto front = cluster.group<door<2>>("front");
+  CHECK(front.call<&door<2>::open>() == 4);
+  cluster.advance(2s);
+  CHECK(front.call<&door<2>::open>() == 1);
+}
+
 } // namespace class_tests
