@@ -1,6 +1,7 @@
 // From the definition of an actor class to the same `handler_table` that the form with atoms has.
 
 #include "actors/classes/definition.hpp"
+#include "actors/classes/state_box.hpp"
 #include "actors/replicated/machine/written_error.hpp"
 #include "caucus/detail/classes/caf_request.hpp"
 #include "caucus/detail/classes/calls.hpp"
@@ -54,11 +55,7 @@ versioned_value versions_in(const value_list& values) {
 // -- states -----------------------------------------------------------------------
 
 state_operations::pointer make_state(const state_thunks& type, const std::string& /*actor*/) {
-  return {type.make(), type.destroy};
-}
-
-state_operations::pointer copy_state(const state_thunks& type, const void* state) {
-  return {type.copy(state), type.destroy};
+  return state_box::make(type, nullptr);
 }
 
 caf::error save_state(const definition& actor, const void* state, std::string& gathered,
@@ -95,7 +92,7 @@ state_operations operations_of(const definition& actor) {
   state_operations made;
   bind_to<make_state>(made.make, actor.state);
   if (actor.state.copy != nullptr)
-    bind_to<copy_state>(made.copy, actor.state);
+    bind_to<state_box::make>(made.copy, actor.state);
   bind_to<save_state>(made.save, actor);
   bind_to<read_state>(made.load, actor);
   bind_to<write_state_json>(made.write_json, actor);

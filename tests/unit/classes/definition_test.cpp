@@ -1,4 +1,5 @@
 #include "tests/unit/classes/purse.hpp"
+#include <unordered_set>
 
 namespace class_tests {
 
@@ -138,6 +139,34 @@ TEST_CASE("a new named timer changes nothing until the switch, and neither does 
   CHECK(front.call<&door<2>::open>() == 4);
   cluster.advance(2s);
   CHECK(front.call<&door<2>::open>() == 1);
+}
+
+struct alignas(64) wide {
+  std::array<int64_t, 100> numbers{};
+  std::unordered_set<int32_t> seen;
+
+  caucus::reply<int64_t> add(int32_t amount) {
+    numbers.back() += amount;
+    if (!seen.insert(amount).second)
+      return caucus::refusal{"repeated"};
+    return numbers.back();
+  }
+
+  static void define(caucus::kind<wide>& kind) {
+    kind.name("wide").shards(1).field<&wide::numbers>("numbers").field<&wide::seen>("seen");
+    kind.message<&wide::add>("add");
+  }
+};
+
+TEST_CASE("a large, aligned class with an unordered member is stored and copied") {
+  simulated_cluster cluster{strict()};
+  cluster.offer_actors<wide>();
+  cluster.spawn_replicated<wide>("own");
+  for (const auto& actor : {cluster.actor<wide>("a"), cluster.group<wide>("own")}) {
+    CHECK(actor.call<&wide::add>(1) == 1);
+    CHECK(actor.call<&wide::add>(1).code() == "repeated");
+    CHECK(actor.call<&wide::add>(2) == 3);
+  }
 }
 
 } // namespace class_tests

@@ -3,6 +3,7 @@
 // From the members of a class to the functions that the library calls.
 
 #include "caucus/call.hpp"
+#include <new>
 
 namespace caucus::classes {
 
@@ -114,8 +115,10 @@ struct message_functions<Member, type_list<Args...>> {
 };
 
 struct state_thunks {
-  void* (*make)() = nullptr;
-  void* (*copy)(const void* state) = nullptr;
+  size_t size = 0;
+  size_t alignment = 0;
+  void (*make)(void* place) = nullptr;
+  void (*copy)(void* place, const void* state) = nullptr;
   void (*destroy)(void* state) = nullptr;
   codec_error (*write_json)(const void* state, json_writer& to) = nullptr;
   const value_thunks* value = nullptr;
@@ -123,11 +126,13 @@ struct state_thunks {
 
 template <class T>
 state_thunks thunks_of_state() {
-  state_thunks made{.value = thunks_of<T>};
-  made.make = []() -> void* { return new T(); };
+  state_thunks made{.size = sizeof(T), .alignment = alignof(T), .value = thunks_of<T>};
+  made.make = [](void* place) { ::new (place) T(); };
   if constexpr (std::is_copy_constructible_v<T>)
-    made.copy = [](const void* state) -> void* { return new T(*static_cast<const T*>(state)); };
-  made.destroy = [](void* state) { delete static_cast<T*>(state); };
+    made.copy = [](void* place, const void* state) {
+      ::new (place) T(*static_cast<const T*>(state));
+    };
+  made.destroy = [](void* state) { static_cast<T*>(state)->~T(); };
   made.write_json = [](const void* state, json_writer& to) {
     return to(*static_cast<const T*>(state));
   };
