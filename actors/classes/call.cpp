@@ -37,8 +37,9 @@ void call::require_own(const content& message) const {
 void call::continue_with(size_t position, bool is_for_error, content message) {
   require_own(message);
   auto& asked = out_.messages().at(position);
-  (is_for_error ? asked.on_error : asked.on_result) = {message.name.signature,
-                                                       std::move(message.arguments)};
+  auto& answer = is_for_error ? asked.on_error : asked.on_result;
+  answer.name = message.name.signature;
+  answer.arguments = std::move(message.arguments);
 }
 
 uint64_t call::add_timer(time_point start, std::chrono::nanoseconds delay, content message) {
