@@ -73,7 +73,7 @@ ROOMS = {
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},
         "classes": {"replicated", *BELOW_REPLICATED},
-        "serve": {"classes"},
+        "serve": {"classes", "workers"},
         "clients": {"named", "replicated", *BELOW_REPLICATED},
         "cluster": {"storage", "named", "replicated", *BELOW_REPLICATED},
         "admin": {"cluster", "clients", "storage", "named", "replicated", *BELOW_REPLICATED},
