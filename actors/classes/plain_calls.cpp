@@ -143,13 +143,14 @@ raw_response wait_for(response_slot& slot) {
   if (!is_ready(slot)) {
     require_plain_thread();
     if (const auto run_until = find_runner(slot.system)) {
-      run_until([&] { return is_ready(slot); });
+      run_until([held = counted_pointer{&slot}] { return is_ready(*held); });
       if (!is_ready(slot))
         return unknown_outcome("there is no answer after a minute of simulated time");
     }
   }
   std::unique_lock guard{slot.mutex};
-  slot.filled.wait(guard, [&] { return slot.response.has_value(); });
+  while (!slot.response)
+    slot.filled.wait(guard);
   return *slot.response;
 }
 

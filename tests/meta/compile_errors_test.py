@@ -56,7 +56,8 @@ class CompileErrors(unittest.TestCase):
                 self.assertEqual(len(errors), 1, output)
                 self.assertIn("caucus: ", errors[0])
                 self.assertIn(source.read_text().splitlines()[0].removeprefix("// "), errors[0])
-                lines = [x for x in output.splitlines() if not x.lstrip().startswith(("In file included", "from "))]
+                # Indented lines continue a list of headers, or quote the source.
+                lines = [x for x in output.splitlines() if not x.startswith(("In file included", " "))]
                 self.assertIn(errors[0], lines[:8], output)
 
     def test_each_mistake_in_a_class_is_one_sentence(self):
