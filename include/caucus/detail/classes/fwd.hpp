@@ -69,7 +69,7 @@ public:
   T& operator*() const { return *get(); }
 
 private:
-  T* object_ = nullptr;
+  T* object_ = nullptr; // NOLINT(clang-analyzer-webkit.NoUncountedMemberChecker): it is counted.
 };
 
 using actor_pointer = counted_pointer<caf::actor_control_block>;
