@@ -117,6 +117,7 @@ private:
   bool asks_one_node_;
   std::deque<slot> slots_; ///< Sequences first_, first_ + 1, …
   uint64_t first_ = 1;
+  uint64_t sent_below_ = 0; ///< Each sequence below it is under way or settled.
   uint64_t session_ = 0;
   uint64_t epoch_ = 1;
   uint64_t last_attempt_ = 0;

@@ -269,13 +269,16 @@ void replicated_client::send_commands(std::vector<sent_command> sendable) {
   auto next = sendable.begin();
   while (next != sendable.end()) {
     command_batch batch;
+    batch.commands.reserve(
+      std::min<size_t>(static_cast<size_t>(sendable.end() - next), limit_.commands()));
     const auto first = next;
     for (uint64_t bytes = 0; next != sendable.end() && bytes < batch_bytes_max
                              && batch.commands.size() < limit_.commands();
          ++next) {
       bytes += next->what.body.payload.size();
-      batch.commands.push_back(next->what.body);
-      next->what.body.payload = {}; // The answer needs the number only.
+      auto payload =
+        std::exchange(next->what.body.payload, {}); // The answer needs the number only.
+      batch.commands.emplace_back(next->what.body).payload = std::move(payload);
     }
     how_.gate.convert(batch.commands);
     const auto sent = std::make_shared<const std::vector<sent_command>>(

@@ -40,7 +40,9 @@ std::vector<session_queue::attempt> session_queue::take_sendable(clock::time_poi
   std::vector<attempt> result;
   if (session_ == 0 || is_expired_)
     return result;
-  for (size_t i = 0; i < slots_.size() && i < window; ++i) {
+  const auto end = std::min<size_t>(slots_.size(), window);
+  size_t i = std::max(sent_below_, first_) - first_;
+  for (; i < end; ++i) {
     auto& next = slots_[i];
     if (next.attempt != 0 || next.is_settled)
       continue;
@@ -53,8 +55,11 @@ std::vector<session_queue::attempt> session_queue::take_sendable(clock::time_poi
     body.sequence = first_ + i;
     body.lowest_unanswered = first_;
     body.payload = next.what.payload;
+    if (result.empty())
+      result.reserve(end - i);
     result.push_back({next.attempt, epoch_, std::move(body)});
   }
+  sent_below_ = first_ + i;
   return result;
 }
 
@@ -94,6 +99,7 @@ void session_queue::on_outcome(const attempt& which, const outcome& told, clock:
       leave_session();
   } else {
     found->attempt = 0;
+    sent_below_ = 0;
     refuse(*found, told, now, is_of_older_state(which.body, told));
   }
 }
@@ -127,6 +133,7 @@ void session_queue::refuse(slot& x, const outcome& told, clock::time_point now,
 
 void session_queue::lose(slot& x) {
   x.attempt = 0;
+  sent_below_ = 0;
   x.may_be_executed = true;
 }
 
@@ -181,6 +188,7 @@ void session_queue::leave_session() {
   }
   slots_ = std::move(kept);
   first_ = 1;
+  sent_below_ = 0;
   session_ = 0;
   ++epoch_;
   is_expired_ = false;
