@@ -34,7 +34,7 @@ using bytes_listener = query_listener<std::string>;
 bytes_listener::behavior_type listen(bytes_listener::pointer self,
                                      const std::shared_ptr<guarded_callback>& target) {
   return {[target](caf::update_atom, std::string& bytes) {
-            target->run({raw_response::outcome::value, std::move(bytes)});
+            target->run({call_outcome::value, std::move(bytes)});
           },
           [target, self](caf::update_atom, const caf::error& failure) {
             target->run(to_raw(self->system(), failure));

@@ -3,6 +3,7 @@
 #include "actors/classes/definition.hpp"
 #include "actors/classes/state_box.hpp"
 #include "actors/replicated/machine/written_error.hpp"
+#include "actors/workers/thrown.hpp"
 #include "caucus/detail/classes/caf_request.hpp"
 #include "caucus/detail/classes/calls.hpp"
 
@@ -216,24 +217,34 @@ exposed_message expose(const message_definition& message, uint32_t id) {
 /// A table together with what it points to.
 class class_table : public handler_table {
 public:
-  explicit class_table(const definition& actor)
-    : handler_table{actor.settings}, rows_(actor.messages.size()), mistake_{find_mistake(actor)} {
-    std::vector<exposed_message> messages;
-    for (size_t i = 0; i < rows_.size(); ++i) {
-      fill_row(rows_[i], actor.messages[i]);
-      if (actor.messages[i].is_exposed)
-        messages.push_back(expose(actor.messages[i], rows_[i].id));
+  explicit class_table(const definition& actor) : handler_table{actor.settings} {
+    try {
+      mistake_ = find_mistake(actor);
+      add_messages(actor);
+    } catch (...) {
+      mistake_ = "a constructor threw: " + describe_thrown();
+      rows_.clear();
     }
     rows_.reserve(1); // The address of the rows identifies a table, also one without messages.
     rows = rows_;
     state = operations_of(actor);
     undoes_refusals = true;
     objection = mistake_.empty() ? nullptr : mistake_.c_str();
+  }
+
+private:
+  void add_messages(const definition& actor) {
+    rows_.resize(actor.messages.size());
+    std::vector<exposed_message> messages;
+    for (size_t i = 0; i < rows_.size(); ++i) {
+      fill_row(rows_[i], actor.messages[i]);
+      if (actor.messages[i].is_exposed)
+        messages.push_back(expose(actor.messages[i], rows_[i].id));
+    }
     if (!messages.empty())
       exposed = std::make_shared<const std::vector<exposed_message>>(std::move(messages));
   }
 
-private:
   std::vector<handler_row> rows_;
   std::string mistake_;
 };
@@ -250,7 +261,7 @@ void require_read(codec_error failed, reader& arguments) {
     throw unreadable_command{"a command's arguments don't decode: " + to_string(wrong)};
 }
 
-std::string why_unread(codec_error failed, reader& from) {
+std::string describe_decoding_error(codec_error failed, reader& from) {
   const auto wrong = check_end(failed, from);
   return wrong ? "the result doesn't decode: " + to_string(wrong) : "";
 }
@@ -259,7 +270,7 @@ void write_refusal(const refusal& reason, std::string& result) {
   if (reason.former_error.empty())
     handlers::write_error(to_error(reason), result);
   else
-    writer{result.append(reason.former_error)}(reason.code, reason.http_status());
+    result += reason.former_error + refusal_trailer(reason);
 }
 
 } // namespace caucus::classes

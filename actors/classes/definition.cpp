@@ -1,5 +1,4 @@
 #include "actors/classes/definition.hpp"
-#include "actors/workers/thrown.hpp"
 
 namespace caucus::classes {
 
@@ -31,6 +30,13 @@ std::string describe_undefined(const message_use& use) {
          + " is used as a message, but its class's define has no message<> for it";
 }
 
+const message_definition& require_definition(const message_use& use) {
+  const auto* message = find_definition(use);
+  if (message == nullptr)
+    throw std::logic_error{describe_undefined(use)};
+  return *message;
+}
+
 std::string find_mistake_in_records(const definition& actor) {
   record_search search;
   type_versions unused;
@@ -43,6 +49,21 @@ std::string find_mistake_in_records(const definition& actor) {
       return record->mistake;
     if (by_name.emplace(record->stored_name, record).first->second != record)
       return "two of its types have the name '" + record->stored_name + "'";
+  }
+  return {};
+}
+
+/// The receiver's class needn't be offered by this program.
+std::string find_mistake_in_uses() {
+  auto& uses = registered_uses();
+  const std::lock_guard guard{uses.mutex};
+  std::set<const definition*> receivers;
+  for (const auto& use : uses.all) {
+    if (find_definition(use) == nullptr)
+      return describe_undefined(use);
+    if (receivers.insert(&use.actor()).second)
+      if (auto mistake = find_mistake_in_records(use.actor()); !mistake.empty())
+        return mistake;
   }
   return {};
 }
@@ -69,38 +90,26 @@ bool register_use(const message_use& use) {
 }
 
 message_name find_message(const message_use& use) {
-  const auto* message = find_definition(use);
-  if (message == nullptr)
-    throw std::logic_error{describe_undefined(use)};
-  const auto signature = message->signature();
-  return {message->actor, signature, handlers::hash_of(signature)};
+  const auto signature = require_definition(use).signature();
+  return {&use.actor(), signature, handlers::hash_of(signature)};
 }
 
 std::string describe_message(const message_use& use, type_versions& types) {
-  auto found = find_message(use);
-  writer::list_types_of(find_definition(use)->arguments, types);
-  return std::move(found.signature);
+  const auto& message = require_definition(use);
+  writer::list_types_of(message.arguments, types);
+  return message.signature();
 }
 
 std::string find_mistake(const definition& actor) {
   if (actor.state.make == nullptr)
     return "an actor's define must take a caucus::kind, not caucus::fields";
-  try {
-    if (auto mistake = find_mistake_in_records(actor); !mistake.empty())
-      return mistake;
-  } catch (...) {
-    return "a constructor threw: " + describe_thrown();
-  }
+  if (auto mistake = find_mistake_in_records(actor); !mistake.empty())
+    return mistake;
   std::set<std::string> signatures;
   for (const auto& message : actor.messages)
     if (!signatures.insert(message.signature()).second)
       return "two of its messages are " + message.signature() + ": give each a name of its own";
-  auto& uses = registered_uses();
-  const std::lock_guard guard{uses.mutex};
-  for (const auto& use : uses.all)
-    if (find_definition(use) == nullptr)
-      return describe_undefined(use);
-  return {};
+  return find_mistake_in_uses();
 }
 
 } // namespace caucus::classes

@@ -20,8 +20,8 @@ struct field_definition {
   }
 };
 
-/// The types of a message's arguments, of a result or of a state. To a writer it is their default
-/// values.
+/// The types of a message's arguments, of a result or of a state. Writing the list writes a default
+/// value of each type.
 struct value_list {
   using is_visitable = void;
 
@@ -79,7 +79,7 @@ public:
 };
 
 /// The first mistake in the class, in the types that it stores, or in the messages that the
-/// program's handlers use. Empty if there is none.
+/// program's handlers use. Empty if there is none. Runs the constructors of these types.
 std::string find_mistake(const definition& actor);
 
 } // namespace caucus::classes

@@ -37,8 +37,6 @@ public:
 
 namespace {
 
-using verdict = raw_response::outcome;
-
 thread_local bool is_in_callback = false;
 
 struct simulation_list {
@@ -77,7 +75,7 @@ private:
   void handle(caf::mailbox_element_ptr element, spelling::run_queue* /*host*/) override {
     const auto& content = element->content();
     if (slot_ && content.match_elements<std::string>())
-      std::exchange(slot_, {})->fill({verdict::value, content.get_as<std::string>(0)});
+      std::exchange(slot_, {})->fill({call_outcome::value, content.get_as<std::string>(0)});
     else if (slot_ && content.match_elements<caf::error>())
       std::exchange(slot_, {})->fill(to_raw(home_system(), content.get_as<caf::error>(0)));
   }
@@ -156,10 +154,10 @@ raw_response wait_for(response_slot& slot) {
 
 raw_response to_raw(const caf::actor_system& system, const caf::error& failure) {
   if (auto reason = refusal_of(failure))
-    return {.is = verdict::refused, .failure = *std::move(reason)};
+    return {.outcome = call_outcome::refused, .failure = *std::move(reason)};
   auto made = unknown_outcome(render(system, failure));
   if (is_not_executed(failure))
-    made.is = verdict::not_executed;
+    made.outcome = call_outcome::not_executed;
   return made;
 }
 

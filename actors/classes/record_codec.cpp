@@ -88,6 +88,10 @@ codec_error visit_fields(json_reader& from, const definition& type, void* object
   return visit_by_name<&field_thunks::read_json>(from, type, object);
 }
 
+void throw_out_of_range() {
+  throw std::out_of_range{"an integer argument is outside the range of the message's parameter"};
+}
+
 void dialect::sort(std::vector<std::string>& texts) { std::ranges::sort(texts); }
 
 codec_error value_list::copy(reader* from, writer* to) const {

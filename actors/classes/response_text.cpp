@@ -9,17 +9,17 @@ namespace {
 
 std::string describe_failure(const raw_response& response) {
   const auto& failure = response.failure;
-  if (response.is == raw_response::outcome::refused)
+  if (response.outcome == call_outcome::refused)
     return "refused" + (failure.code.empty() ? "" : " with " + failure.code) + ": "
            + failure.message;
-  return (response.is == raw_response::outcome::unknown ? "unknown: " : "not executed: ")
+  return (response.outcome == call_outcome::unknown ? "unknown: " : "not executed: ")
          + failure.message;
 }
 
 } // namespace
 
 std::ostream& print(std::ostream& out, const raw_response& response, const value_thunks* type) {
-  if (response.is != raw_response::outcome::value)
+  if (response.outcome != call_outcome::value)
     return out << describe_failure(response);
   if (type == nullptr)
     return out << "done";

@@ -11,10 +11,7 @@ namespace caucus {
 /// that one and go back to sleep. Lives on the stack, around code that doesn't wait.
 class deferred_wakes {
 public:
-  deferred_wakes() noexcept {
-    if (outermost_ == nullptr)
-      outermost_ = this;
-  }
+  deferred_wakes() noexcept : is_outermost_{!std::exchange(is_deferring_, true)} {}
   ~deferred_wakes() {
     if (auto* const idle = end())
       idle->wake();
@@ -31,21 +28,23 @@ public:
 
   /// Wakes the worker, now or when this thread's `deferred_wakes` ends.
   static void wake(worker& idle) noexcept {
-    if (outermost_ != nullptr && outermost_->deferred_ == nullptr)
-      outermost_->deferred_ = &idle;
+    if (is_deferring_ && deferred_ == nullptr)
+      deferred_ = &idle;
     else
       idle.wake();
   }
 
 private:
   worker* end() noexcept {
-    if (outermost_ == this)
-      outermost_ = nullptr;
+    if (!std::exchange(is_outermost_, false))
+      return nullptr;
+    is_deferring_ = false;
     return std::exchange(deferred_, nullptr);
   }
 
-  static inline thread_local deferred_wakes* outermost_ = nullptr;
-  worker* deferred_ = nullptr;
+  static inline thread_local bool is_deferring_ = false;
+  static inline thread_local worker* deferred_ = nullptr;
+  bool is_outermost_;
 };
 
 } // namespace caucus

@@ -14,14 +14,16 @@ public:
   explicit response(classes::raw_response raw) : raw_{std::move(raw)} {}
 
   /// The handler has accepted the message.
-  [[nodiscard]] bool ok() const noexcept { return raw_.is == outcome::value; }
+  [[nodiscard]] bool ok() const noexcept { return raw_.outcome == outcome::value; }
   explicit operator bool() const noexcept { return ok(); }
   /// The handler has refused the message, or has thrown.
-  [[nodiscard]] bool is_refused() const noexcept { return raw_.is == outcome::refused; }
+  [[nodiscard]] bool is_refused() const noexcept { return raw_.outcome == outcome::refused; }
   /// The message wasn't executed and never will be, so it is safe to send it again.
-  [[nodiscard]] bool is_not_executed() const noexcept { return raw_.is == outcome::not_executed; }
+  [[nodiscard]] bool is_not_executed() const noexcept {
+    return raw_.outcome == outcome::not_executed;
+  }
   /// The message may have been executed, or may still be.
-  [[nodiscard]] bool is_unknown() const noexcept { return raw_.is == outcome::unknown; }
+  [[nodiscard]] bool is_unknown() const noexcept { return raw_.outcome == outcome::unknown; }
 
   /// The code of the handler's refusal. Empty in all other cases.
   [[nodiscard]] const std::string& code() const noexcept { return raw_.failure.code; }
@@ -34,7 +36,7 @@ public:
   }
 
 protected:
-  using outcome = classes::raw_response::outcome;
+  using outcome = classes::call_outcome;
 
   classes::raw_response raw_;
   const classes::value_thunks* type_ = nullptr;

@@ -33,6 +33,9 @@ class Refusals(unittest.TestCase):
     def test_serve_names_a_member_function_that_define_lacks(self):
         self.check(1, "&bell::ring is used as a message", "undefined_message")
 
+    def test_serve_names_a_mistake_in_a_class_that_is_only_told(self):
+        self.check(1, "chime::define doesn't call name()", "undefined_message", "told")
+
     def test_serve_founds_nothing_if_an_option_lacks_its_dashes(self):
         self.check(1, "'join-at=127.0.0.1:1' is no option", "example-accounts", "join-at=127.0.0.1:1")
         self.assertEqual(list(self.folder.iterdir()), [])

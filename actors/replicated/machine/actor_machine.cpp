@@ -277,8 +277,9 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
     return {.error = reply.reason().what};
   const auto& written = *reply;
   if (written.front() != 0)
-    return {.error = text_for(x.message.on_error.name,
-                              read_written_error(std::string_view{written}.substr(1)).reason)};
+    return {.error =
+              failure_argument(x.message.on_error.name,
+                               read_written_error(std::string_view{written}.substr(1)).reason)};
   return {.result = written.substr(1)};
 }
 

@@ -38,7 +38,6 @@ void actor_machine::add_to_trace(std::string_view produced, effects& asked) {
     hash = extend_hash(extend_hash(hash, x.kind), x.name);
   for (const auto& x : asked.timer_namings())
     if (x.id != 0) // Before a switch, only the new program cancels its new timers.
-
       hash = extend_hash(hash + static_cast<uint64_t>(x.period_ns), x.name);
   for (const auto id : asked.cancelled())
     if (id != 0) // The id of an effect that was dropped before a switch.

@@ -2,58 +2,110 @@
 
 #include "actors/message_state/formats.hpp"
 #include "caucus/detail/classes/packed_refusal.hpp"
+#include "caucus/detail/handler_table.hpp"
+#include "caucus/detail/handler_values.hpp"
+#include "caucus/detail/spelling/caf_spelling.hpp"
 #include "caucus/detail/spelling/error_category.hpp"
+
+#include <caf/message_builder.hpp>
 
 namespace caucus {
 
 namespace {
 
-/// In CAF's error, this follows the message, code and status of a refusal.
+/// In CAF's error, this follows the texts, code and status of a refusal.
 constexpr std::string_view refusal_tag = "refusal";
 /// Begins a text that holds a whole refusal. It is no UTF-8, so no message begins with it.
 constexpr char packed_refusal_mark = '\xff';
 
+/// What is stored of a handler's error.
+struct error_parts {
+  uint8_t code = 0;
+  uint64_t category = 0;
+  std::vector<std::string> texts{};
+  std::optional<refusal> reason{}; ///< Without its message, which is in `texts`.
+
+  caf::error read(archive_reader& from) {
+    if (auto failed = from(code, category, texts); failed || from.at_end())
+      return failed;
+    auto& found = reason.emplace();
+    return from(found.code, found.status);
+  }
+
+  [[nodiscard]] refusal as_refusal() const {
+    auto made = reason.value_or(refusal{});
+    for (const auto& text : texts)
+      made.message.append(made.message.empty() ? "" : ", ").append(text);
+    return made;
+  }
+
+  [[nodiscard]] caf::error as_error() const {
+    caf::message_builder context;
+    for (const auto& text : texts)
+      context.append(text);
+    if (reason)
+      context.append(reason->code).append(reason->status).append(std::string{refusal_tag});
+    return make_error(code, category, context.to_message());
+  }
+};
+
+error_parts split_error(const caf::error& failure) {
+  using std::string;
+  error_parts parts{failure.code(), static_cast<uint64_t>(failure.category())};
+  const auto& context = failure.context();
+  auto end = context.size();
+  if (end >= 3 && context.match_element<string>(end - 3) && context.match_element<uint16_t>(end - 2)
+      && context.match_element<string>(end - 1) && context.get_as<string>(end - 1) == refusal_tag) {
+    end -= 3;
+    parts.reason = {.code = context.get_as<string>(end),
+                    .status = context.get_as<uint16_t>(end + 1)};
+  }
+  for (size_t i = 0; i < end; ++i)
+    parts.texts.push_back(context.match_element<string>(i) ? context.get_as<string>(i)
+                                                           : spelling::text_at(context, i));
+  return parts;
+}
+
 } // namespace
 
-caf::error with_refusal(const caf::error& base, const refusal& reason) {
-  return make_error(
-    base.code(), static_cast<uint64_t>(base.category()),
-    caf::make_message(reason.message, reason.code, reason.status, std::string{refusal_tag}));
+std::string refusal_trailer(const refusal& reason) {
+  return messaging::encode(reason.code, reason.http_status());
+}
+
+void handlers::write_error(const caf::error& what, std::string& to) {
+  const auto parts = split_error(what);
+  to += '\1' + messaging::encode(parts.code, parts.category, parts.texts);
+  if (parts.reason)
+    to += refusal_trailer(*parts.reason);
+}
+
+caf::error handlers::read_error(archive_reader& from, caf::error& what) {
+  error_parts parts;
+  auto failed = parts.read(from);
+  if (!failed)
+    what = parts.as_error();
+  return failed;
 }
 
 caf::error to_error(const refusal& reason) {
-  return with_refusal(caf::sec::invalid_argument, reason);
+  return caf::make_error(caf::sec::invalid_argument, reason.message, reason.code, reason.status,
+                         std::string{refusal_tag});
 }
 
 std::optional<refusal> refusal_of(const caf::error& failure) {
-  using std::string;
-  if (!failure)
-    return std::nullopt;
-  const auto& parts = failure.context();
-  if (!parts.match_elements<string, string, uint16_t, string>()
-      || parts.get_as<string>(3) != refusal_tag)
-    return std::nullopt;
-  return refusal{parts.get_as<string>(1), parts.get_as<string>(0), parts.get_as<uint16_t>(2)};
+  const auto parts = failure ? split_error(failure) : error_parts{};
+  return parts.reason ? std::optional{parts.as_refusal()} : std::nullopt;
 }
 
 written_error read_written_error(std::string_view written) {
-  written_error found;
-  auto& [code, message, status, former_error] = found.reason;
-  uint64_t category = 0;
-  std::vector<std::string> texts;
+  error_parts parts;
   archive_reader from{written};
-  auto failed = from(found.code, category, texts);
-  if (!failed && !from.at_end()) {
-    failed = from(code, status);
-    found.refusal_bytes = messaging::encode(code, status).size();
-  }
-  if (failed || !from.at_end())
+  if (parts.read(from) || !from.at_end())
     throw unreadable_command{"a handler's error doesn't decode"};
-  for (const auto& one : texts)
-    message.append(message.empty() ? "" : ", ").append(one);
-  if (message.empty())
-    message = code.empty() ? "error " + std::to_string(found.code) : code;
-  return found;
+  auto reason = parts.as_refusal();
+  if (reason.message.empty())
+    reason.message = reason.code.empty() ? "error " + std::to_string(parts.code) : reason.code;
+  return {parts.code, std::move(reason), parts.reason ? refusal_trailer(*parts.reason).size() : 0};
 }
 
 refusal refusal_like(const caf::error& former, std::string code) {
@@ -65,7 +117,7 @@ refusal refusal_like(const caf::error& former, std::string code) {
   return made;
 }
 
-std::string text_for(std::string_view continuation, refusal reason) {
+std::string failure_argument(std::string_view continuation, refusal reason) {
   return continuation.ends_with(std::string{classes::refusal_type_name} + ")")
            ? classes::pack(reason)
            : std::move(reason.message);

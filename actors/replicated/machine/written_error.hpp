@@ -17,10 +17,10 @@ struct written_error {
 /// versions.
 written_error read_written_error(std::string_view written);
 
-/// The same error with a context in which `refusal_of` finds the refusal.
-caf::error with_refusal(const caf::error& base, const refusal& reason);
+/// A refusal's code and status, as they follow its error.
+std::string refusal_trailer(const refusal& reason);
 
 /// The text that is appended to the arguments of the `or_else` message `continuation`.
-std::string text_for(std::string_view continuation, refusal reason);
+std::string failure_argument(std::string_view continuation, refusal reason);
 
 } // namespace caucus

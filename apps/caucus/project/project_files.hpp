@@ -52,7 +52,7 @@ int main(int argc, char** argv) { return caucus::serve<counter>(argc, argv); }
 )"
                       R"(#include <doctest/doctest.h>
 
-TEST_CASE("a counter stays above zero, and survives a crash") {
+TEST_CASE("a counter is never negative, and survives a crash") {
   caucus::testing::simulated_cluster cluster;
   cluster.offer_actors<counter>();
   auto visits = cluster.actor<counter>("visits");

@@ -126,6 +126,13 @@ TEST_CASE("a refusal can have the bytes of any former error") {
     caucus::handlers::write_error(former, with_atoms);
     caucus::classes::write_refusal(caucus::refusal_like(former, "own"), of_class);
     CHECK(of_class == with_atoms + caucus::messaging::encode(std::string{"own"}, uint16_t{422}));
+
+    caf::error received;
+    caucus::archive_reader from{std::string_view{of_class}.substr(1)};
+    REQUIRE_FALSE(caucus::handlers::read_error(from, received));
+    CHECK(received.code() == former.code());
+    CHECK(caucus::refusal_of(received)
+          == caucus::refusal{"own", former.context().empty() ? "" : "a, b"});
   }
 }
 

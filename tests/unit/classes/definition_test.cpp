@@ -43,6 +43,19 @@ struct holder {
   }
 };
 
+struct receiver {
+  struct unbuildable {
+    unbuildable() { throw std::runtime_error{"no default"}; }
+    static void define(caucus::fields<unbuildable>& type) { type.name("unbuildable"); }
+  };
+
+  void take(const unbuildable&) {}
+
+  static void define(caucus::kind<receiver>& kind) {
+    kind.name("receiver").message<&receiver::take>("take");
+  }
+};
+
 TEST_CASE("a mistake in a define refuses the offer, and says what it is") {
   simulated_cluster cluster{{.nodes = 1}};
   using doctest::Contains;
@@ -54,7 +67,24 @@ TEST_CASE("a mistake in a define refuses the offer, and says what it is") {
   CHECK_THROWS_WITH(cluster.offer_actors<faulty<6>>(), Contains("two of its messages are add"));
   CHECK_THROWS_WITH(cluster.offer_actors<faulty<7>>(), Contains("the same member function"));
   CHECK_THROWS_WITH(cluster.offer<holder>(), Contains("secretive::define leaves out"));
+  CHECK_THROWS_WITH(cluster.offer_actors<receiver>(), Contains("a constructor threw"));
   CHECK_NOTHROW(cluster.offer_actors<faulty<0>>());
+}
+
+struct adder {
+  uint64_t sum(uint64_t large, uint8_t small) const { return large + small; }
+
+  static void define(caucus::kind<adder>& kind) { kind.name("adder").message<&adder::sum>("sum"); }
+};
+
+TEST_CASE("an integer that doesn't fit its parameter throws") {
+  simulated_cluster cluster{{.nodes = 1}};
+  cluster.spawn_replicated<adder>("one");
+  const auto actor = cluster.group<adder>("one");
+  CHECK(actor.call<&adder::sum>(1, 255) == 256);
+  CHECK_THROWS_AS(actor.call<&adder::sum>(1, 256), std::out_of_range);
+  CHECK_THROWS_AS(actor.call<&adder::sum>(-1, 0), std::out_of_range);
+  CHECK_THROWS_AS(actor.call<&adder::sum>(int64_t{-1}, 0), std::out_of_range);
 }
 
 struct price_1 {

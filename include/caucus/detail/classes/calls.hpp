@@ -6,11 +6,11 @@
 
 namespace caucus::classes {
 
+enum class call_outcome : uint8_t { value, refused, not_executed, unknown };
+
 /// The answer to one message, without its type.
 struct raw_response {
-  enum class outcome : uint8_t { value, refused, not_executed, unknown };
-
-  outcome is = outcome::unknown;
+  call_outcome outcome = call_outcome::unknown;
   std::string bytes{}; ///< Of the value.
   refusal failure{};   ///< The code is empty unless the handler has given one.
 };
@@ -19,13 +19,13 @@ struct raw_response {
 std::ostream& print(std::ostream& out, const raw_response& response, const value_thunks* type);
 [[noreturn]] void throw_failure(const raw_response& response);
 
-/// Why a caller gets no value although the handler has returned one. Empty if it has been read.
-std::string why_unread(codec_error failed, reader& from);
+/// Empty if the whole result has been read.
+std::string describe_decoding_error(codec_error failed, reader& from);
 
 template <class Result>
 std::string decode_result(std::string_view bytes, Result& value) {
   reader from{bytes};
-  return why_unread(from(value), from);
+  return describe_decoding_error(from(value), from);
 }
 
 counted_pointer<response_slot> start_call(const actor_pointer& to, encoded_request request);
@@ -40,7 +40,7 @@ public:
   virtual void on_response(raw_response received) = 0;
 };
 
-/// The function that gets the result owns it.
+/// For `call_when_ready` and `subscribe`, which take ownership. <memory> is slow to compile.
 template <class Response, class Function>
 response_callback* make_callback(Function function) {
   static_assert(std::is_invocable_v<Function&, Response>,

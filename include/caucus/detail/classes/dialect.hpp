@@ -60,7 +60,7 @@ struct dialect {
         const auto failed = self().named("code", value.code, true);
         return failed ? failed : self().named("message", value.message, true);
       } else {
-        auto text = pack(value);
+        auto text = Archive::is_loading ? std::string{} : pack(value);
         const auto failed = self()(text);
         if constexpr (Archive::is_loading)
           value = unpack(std::move(text));

@@ -66,7 +66,7 @@ template <auto Member>
 inline char member_key = 0;
 
 /// Whether an argument may become a parameter. Conversions that lose data are refused, except from
-/// `int`, which most literals have.
+/// `int`, which most literals have. `convert_argument` checks an integer's value.
 template <class Given, class Parameter>
 constexpr bool converts() {
   if constexpr (std::is_same_v<Parameter, bool> || std::is_null_pointer_v<Given>)
@@ -107,6 +107,18 @@ constexpr bool check_arguments() {
   return is_function && has_types;
 }
 
+[[noreturn]] void throw_out_of_range();
+
+template <class Parameter, class Given>
+Parameter convert_argument(const Given& given) {
+  auto converted = static_cast<Parameter>(given);
+  // Whether a `char` has a sign depends on the platform.
+  if constexpr (std::is_integral_v<Parameter> && !archive::is_one_of<char, Parameter, Given>)
+    if (std::cmp_not_equal(+converted, +given))
+      throw_out_of_range();
+  return converted;
+}
+
 template <class Parameters>
 void write_arguments(writer&, Parameters) {}
 template <class Parameter, class... Parameters, class First, class... Given>
@@ -115,7 +127,7 @@ void write_arguments(writer& to, type_list<Parameter, Parameters...>, const Firs
   if constexpr (std::is_same_v<First, Parameter>)
     to(first);
   else
-    to(static_cast<Parameter>(first));
+    to(convert_argument<Parameter>(first));
   write_arguments(to, type_list<Parameters...>{}, given...);
 }
 

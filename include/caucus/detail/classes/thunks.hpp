@@ -83,21 +83,21 @@ struct message_functions<Member, type_list<Args...>> {
 
   static void run_with(void* state, call& current, reader& from, std::string& to, Args... args) {
     require_read(from(args...), from);
-    constexpr uint8_t is_error = 0;
+    constexpr uint8_t success_tag = 0;
     writer write{to, nullptr, current.type_limits()};
     if constexpr (shape::can_refuse) {
       const auto& returned = invoke(state, current, args...);
       if (const auto* reason = returned.refused())
         write_refusal(*reason, to);
       else if constexpr (std::is_void_v<result>)
-        write(is_error);
+        write(success_tag);
       else
-        write(is_error, returned.value());
+        write(success_tag, returned.value());
     } else if constexpr (std::is_void_v<result>) {
       invoke(state, current, args...);
-      write(is_error);
+      write(success_tag);
     } else {
-      write(is_error, invoke(state, current, args...));
+      write(success_tag, invoke(state, current, args...));
     }
   }
   static void run(void* state, call& current, reader& from, std::string& to) {
