@@ -53,7 +53,10 @@ void pending_proposals::answer(request_id request, outcome result) {
 
 std::optional<pending_proposals::proposal> pending_proposals::settle(raft::entry_id committed) {
   std::optional<proposal> found;
-  while (!placed_.empty() && placed_.front().where.index <= committed.index) {
+  // Terms never fall along the log, so an entry of an older term can't commit after this one.
+  while (!placed_.empty()
+         && (placed_.front().where.index <= committed.index
+             || placed_.front().where.term < committed.term)) {
     auto front = placed_.pop_front();
     if (front.where == committed)
       found = std::move(front.what);

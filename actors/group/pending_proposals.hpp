@@ -44,7 +44,7 @@ public:
   void answer(request_id request, outcome result);
 
   /// The entry is committed here: its caller waits for the machine now, and callers whose entries
-  /// lost this or an earlier place are told that they weren't executed.
+  /// can no longer commit are told that they weren't executed.
   std::optional<proposal> settle(raft::entry_id committed);
 
   /// Unknown for those whose entries come after `index`: of them we may never hear.

@@ -70,9 +70,8 @@ private:
 
   /// What holds a command up that nobody has refused.
   static error not_reached() {
-    return {
-      errc::machine_busy,
-      "this replica hasn't come to it: it still executes earlier commands, as after a restart"};
+    return {errc::machine_busy, "this replica hasn't come to it: it still executes earlier "
+                                "commands, or waits for their outcome"};
   }
 
   /// Commands of some senders, under one session.

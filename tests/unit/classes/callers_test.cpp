@@ -85,4 +85,20 @@ TEST_CASE_FIXTURE(purses, "a subscription ends with its node") {
   CHECK(cluster.run_until([&] { return updates.has_ended(); }));
 }
 
+TEST_CASE("commands that a cut-off leader has taken go on as soon as it is back") {
+  simulated_cluster cluster;
+  cluster.spawn_replicated<purse>("own");
+  const auto leader = cluster.leader("own");
+  const auto own = cluster.group<purse>("own", leader);
+  REQUIRE(own.call<&purse::add>(0));
+  cluster.cut({leader});
+  caucus::future_response<int64_t> last = own.send<&purse::add>(1);
+  for (int i = 1; i < 100; ++i)
+    last = own.send<&purse::add>(1);
+  cluster.advance(4s);
+  cluster.heal();
+  CHECK(cluster.run_until([&] { return last.is_ready(); }, 3s));
+  CHECK(last.wait() == 100);
+}
+
 } // namespace class_tests
