@@ -1,4 +1,5 @@
 #include "actors/classes/definition.hpp"
+#include "actors/workers/thrown.hpp"
 
 #include <cxxabi.h>
 #include <list>
@@ -42,6 +43,8 @@ void builder::note_mistake(const std::string& mistake) {
   if (made_.mistake.empty())
     made_.mistake = demangle(*made_.shape.type) + "::define " + mistake;
 }
+
+void builder::note_exception() { note_mistake("threw: " + describe_thrown()); }
 
 void builder::set_name(std::string_view name) { made_.name = name; }
 

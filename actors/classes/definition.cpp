@@ -53,17 +53,29 @@ std::string find_mistake_in_records(const definition& actor) {
   return {};
 }
 
+std::string find_mistake_in_class(const definition& actor) {
+  if (actor.state.make == nullptr)
+    return "an actor's define must take a caucus::kind, not caucus::fields";
+  if (auto mistake = find_mistake_in_records(actor); !mistake.empty())
+    return mistake;
+  std::set<std::string> signatures;
+  for (const auto& message : actor.messages)
+    if (!signatures.insert(message.signature()).second)
+      return "two of its messages are " + message.signature() + ": give each a name of its own";
+  return {};
+}
+
 /// The receiver's class needn't be offered by this program.
 std::string find_mistake_in_uses() {
   auto& uses = registered_uses();
   const std::lock_guard guard{uses.mutex};
   std::set<const definition*> receivers;
   for (const auto& use : uses.all) {
+    if (receivers.insert(&use.actor()).second)
+      if (const auto mistake = find_mistake_in_class(use.actor()); !mistake.empty())
+        return "the receiver '" + use.actor().name + "': " + mistake;
     if (find_definition(use) == nullptr)
       return describe_undefined(use);
-    if (receivers.insert(&use.actor()).second)
-      if (auto mistake = find_mistake_in_records(use.actor()); !mistake.empty())
-        return mistake;
   }
   return {};
 }
@@ -101,15 +113,8 @@ std::string describe_message(const message_use& use, type_versions& types) {
 }
 
 std::string find_mistake(const definition& actor) {
-  if (actor.state.make == nullptr)
-    return "an actor's define must take a caucus::kind, not caucus::fields";
-  if (auto mistake = find_mistake_in_records(actor); !mistake.empty())
-    return mistake;
-  std::set<std::string> signatures;
-  for (const auto& message : actor.messages)
-    if (!signatures.insert(message.signature()).second)
-      return "two of its messages are " + message.signature() + ": give each a name of its own";
-  return find_mistake_in_uses();
+  const auto own = find_mistake_in_class(actor);
+  return own.empty() ? find_mistake_in_uses() : own;
 }
 
 } // namespace caucus::classes

@@ -178,7 +178,11 @@ const definition& make_definition() {
     if constexpr (is_actor)
       made.set_state(thunks_of_state<T>());
     std::conditional_t<is_actor, kind<T>, fields<T>> argument{made};
-    T::define(argument);
+    try {
+      T::define(argument);
+    } catch (...) {
+      made.note_exception();
+    }
   }
   return made.finish();
 }

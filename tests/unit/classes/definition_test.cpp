@@ -19,6 +19,8 @@ struct faulty {
       kind.template field<&faulty::limit>(Mistake == 4 ? "count" : "limit");
     kind.template message<&faulty::add>(Mistake == 5 ? "a/b" : "add");
     kind.template message<&faulty::remove>(Mistake == 6 ? "add" : "remove");
+    if (Mistake == 8)
+      throw std::runtime_error{"no way"};
     if (Mistake == 7)
       kind.template message<&faulty::add>("other");
   }
@@ -66,13 +68,16 @@ TEST_CASE("a mistake in a define refuses the offer, and says what it is") {
   CHECK_THROWS_WITH(cluster.offer_actors<faulty<5>>(), Contains("the message 'a/b'"));
   CHECK_THROWS_WITH(cluster.offer_actors<faulty<6>>(), Contains("two of its messages are add"));
   CHECK_THROWS_WITH(cluster.offer_actors<faulty<7>>(), Contains("the same member function"));
+  CHECK_THROWS_WITH(cluster.offer_actors<faulty<8>>(), Contains("define threw"));
   CHECK_THROWS_WITH(cluster.offer<holder>(), Contains("secretive::define leaves out"));
   CHECK_THROWS_WITH(cluster.offer_actors<receiver>(), Contains("a constructor threw"));
   CHECK_NOTHROW(cluster.offer_actors<faulty<0>>());
 }
 
 struct adder {
-  uint64_t sum(uint64_t large, uint8_t small) const { return large + small; }
+  uint64_t sum(uint64_t large, std::optional<uint8_t> small) const {
+    return large + small.value_or(0);
+  }
 
   static void define(caucus::kind<adder>& kind) { kind.name("adder").message<&adder::sum>("sum"); }
 };
@@ -82,6 +87,9 @@ TEST_CASE("an integer that doesn't fit its parameter throws") {
   cluster.spawn_replicated<adder>("one");
   const auto actor = cluster.group<adder>("one");
   CHECK(actor.call<&adder::sum>(1, 255) == 256);
+  CHECK(actor.call<&adder::sum>(1, std::nullopt) == 1);
+  static_assert(!caucus::classes::converts<double, std::optional<int16_t>>());
+  static_assert(!caucus::classes::converts<std::pair<int, int>, std::pair<int16_t, uint32_t>>());
   CHECK_THROWS_AS(actor.call<&adder::sum>(1, 256), std::out_of_range);
   CHECK_THROWS_AS(actor.call<&adder::sum>(-1, 0), std::out_of_range);
   CHECK_THROWS_AS(actor.call<&adder::sum>(int64_t{-1}, 0), std::out_of_range);

@@ -63,6 +63,8 @@ public:
   void add_refusal(size_t message, std::string_view code, uint16_t status);
   void set_signature(size_t message, std::string_view signature);
 
+  /// Call this in a `catch` block.
+  void note_exception();
   /// The result lasts as long as the program.
   const definition& finish();
 

@@ -65,11 +65,20 @@ using arguments_of = typename shape_of<Member>::arguments;
 template <auto Member>
 inline char member_key = 0;
 
+template <class Given, class Parameter>
+concept fills_optional =
+  archive::is_optional<Parameter> && !archive::is_one_of<Given, Parameter, std::nullopt_t>;
+
 /// Whether an argument may become a parameter. Conversions that lose data are refused, except from
 /// `int`, which most literals have. `convert_argument` checks an integer's value.
 template <class Given, class Parameter>
 constexpr bool converts() {
-  if constexpr (std::is_same_v<Parameter, bool> || std::is_null_pointer_v<Given>)
+  if constexpr (fills_optional<Given, Parameter>)
+    return converts<Given, typename Parameter::value_type>();
+  else if constexpr (
+    std::is_same_v<
+      Parameter,
+      bool> || std::is_null_pointer_v<Given> || archive::is_optional<Given> || archive::is_tuple<Given>)
     return std::is_same_v<Given, Parameter>;
   else if constexpr (std::is_integral_v<Parameter>)
     return std::is_integral_v<Given> && sizeof(Given) <= sizeof(std::common_type_t<Parameter, int>);
@@ -117,6 +126,10 @@ Parameter convert_argument(const Given& given) {
     if (std::cmp_not_equal(+converted, +given))
       throw_out_of_range();
   return converted;
+}
+template <class Parameter, fills_optional<Parameter> Given>
+Parameter convert_argument(const Given& given) {
+  return convert_argument<typename Parameter::value_type>(given);
 }
 
 template <class Parameters>
