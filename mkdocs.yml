@@ -30,10 +30,12 @@ nav:
           - how-to/add-the-library.md
           - how-to/use-named-actors.md
           - how-to/send-messages-between-actors.md
+          - how-to/call-other-services.md
           - how-to/use-timers-and-effects.md
           - how-to/subscribe-to-a-query.md
           - how-to/test-an-actor.md
           - how-to/expose-actors-over-http.md
+          - how-to/sign-users-in.md
           - how-to/call-from-another-program.md
           - how-to/upgrade-your-program.md
           - how-to/change-to-a-class.md
@@ -84,6 +86,8 @@ nav:
           - reference/replicated-actors.md
           - reference/actors-with-atoms.md
           - reference/http-actors.md
+          - reference/outside-calls.md
+          - reference/end-users.md
           - reference/program-versions.md
           - reference/mistakes.md
           - reference/raft-core.md

@@ -1,3 +1,4 @@
+find_package(CURL 7.87 REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
@@ -12,7 +13,7 @@ target_include_directories(caucus_actors PUBLIC $<BUILD_INTERFACE:${PROJECT_SOUR
 target_link_libraries(
   caucus_actors
   PUBLIC caucus_raft caucus_persistence caucus_transport caf::core caf::io
-  PRIVATE spdlog::spdlog nlohmann_json::nlohmann_json $<BUILD_INTERFACE:caucus_warnings>)
+  PRIVATE CURL::libcurl OpenSSL::Crypto spdlog::spdlog nlohmann_json::nlohmann_json $<BUILD_INTERFACE:caucus_warnings>)
 target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSION}"
                                                  $<$<CONFIG:Debug>:CAUCUS_DEBUG_BUILD>)
 
@@ -20,6 +21,7 @@ target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSIO
 # first in the archive for that reason.
 caucus_unit(caucus_actors groups MATCHING "^actors/(workers|interfaces|peers|reports|shards|links|group|storage|skips)/")
 caucus_unit(caucus_actors streams MATCHING "^actors/(tables|message_state)/")
+caucus_unit(caucus_actors outside MATCHING "^actors/(outside|users)/")
 caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/relay/)")
 caucus_unit(caucus_actors machines MATCHING "^actors/replicated/machine/(actor|replicated)_machine")
 caucus_unit(caucus_actors calls

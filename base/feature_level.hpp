@@ -36,7 +36,10 @@ inline constexpr uint16_t health = 11;
 /// Groups of replicated actors record the layouts of their types, and from that entry on contain
 /// the mistakes of handlers (ADR 0056). Nodes compare their replicas, and record their progress.
 inline constexpr uint16_t containment = 12;
-inline constexpr uint16_t newest = containment;
+/// Actors make outside calls, which the catalog can pause (format 5). Requests may carry an end
+/// user.
+inline constexpr uint16_t outside_world = 13;
+inline constexpr uint16_t newest = outside_world;
 
 /// Completes a sentence such as "balancing needs ".
 inline std::string describe(uint16_t level) {

@@ -44,6 +44,7 @@ ALLOWED = {
 
 # What the actors of a node share, and the messages between them.
 SHARED = {"context", "peers", "routing", "reports", "interfaces", "shards", "skips", "workers"}
+OUTSIDE = {"outside", "users"}
 BELOW_REPLICATED = {"upgrades", "json", "message_state", "tables", *SHARED}
 
 # The rooms of a folder: which others of it each may use, directly or not.
@@ -70,15 +71,17 @@ ROOMS = {
         "group": {"storage", *SHARED},
         "message_state": {"tables", "shards", "workers"},
         "upgrades": {"message_state", "tables", "shards", "workers"},
+        "outside": {"message_state", "tables", "shards", "workers"},
+        "users": {"outside", "json"},
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},
         "classes": {"replicated", *BELOW_REPLICATED},
         "serve": {"classes", "workers"},
         "clients": {"named", "replicated", *BELOW_REPLICATED},
-        "cluster": {"storage", "named", "replicated", *BELOW_REPLICATED},
-        "admin": {"cluster", "clients", "storage", "named", "replicated", *BELOW_REPLICATED},
-        "gateway": {"admin", "cluster", "storage", "named", "replicated", *BELOW_REPLICATED},
-        "node": {"gateway", "admin", "cluster", "group", "links", "storage", "clients", "named", "replicated",
+        "cluster": {"outside", "storage", "named", "replicated", *BELOW_REPLICATED},
+        "admin": {*OUTSIDE, "cluster", "clients", "storage", "named", "replicated", *BELOW_REPLICATED},
+        "gateway": {*OUTSIDE, "admin", "cluster", "storage", "named", "replicated", *BELOW_REPLICATED},
+        "node": {*OUTSIDE, "gateway", "admin", "cluster", "group", "links", "storage", "clients", "named", "replicated",
                  *BELOW_REPLICATED},
     },
 }

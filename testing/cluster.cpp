@@ -2,7 +2,9 @@
 
 #include "actors/classes/node_access.hpp"
 #include "actors/classes/plain_calls.hpp"
+#include "actors/gateway/paths.hpp"
 #include "testing/determinism_check.hpp"
+#include "testing/simulated_visit.hpp"
 #include "testing/virtual_nodes.hpp"
 
 #include <caf/event_based_actor.hpp>
@@ -76,6 +78,7 @@ public:
   }
 
   ~state() {
+    nodes.services().stop();
     if (std::uncaught_exceptions() == 0) {
       let_followers_execute();
       if (const auto finding = determinism.take_finding(); !finding.empty()) {
@@ -149,6 +152,7 @@ public:
   }
 
   void throw_finding() {
+    nodes.services().rethrow();
     if (const auto finding = determinism.take_finding(); !finding.empty())
       throw std::logic_error{finding};
   }
@@ -236,6 +240,27 @@ classes::actor_pointer simulated_cluster::find_group(const classes::definition& 
   if (!placed)
     throw std::runtime_error{to_string(placed.reason())};
   return placed->get();
+}
+
+void simulated_cluster::answer_calls(const std::string& destination, service_function answer,
+                                     const destination_options& how) {
+  state_->nodes.answer_calls(destination, std::move(answer), how);
+}
+
+http_result simulated_cluster::call_as(const end_user& user, const std::string& path,
+                                       const std::string& json, const std::string& idempotency_key,
+                                       uint64_t through_node) {
+  state_->check(through_node, true);
+  auto& node = state_->nodes.node_of(through_node);
+  run_until(
+    [&] { return node.parts().peers->gate->level() == node.parts().peers->gate->speaks(); });
+  const auto visit = std::make_shared<simulated_visit>(
+    user, http::request{"POST", std::string{gateway::actors_root} + path, "", json},
+    idempotency_key);
+  node.pages().serve(visit);
+  run_until([&] { return visit->is_over(); });
+  const auto response = visit->response.value_or(http::response{.status = 0});
+  return {response.status, response.body.substr(0, response.body.rfind('\n'))};
 }
 
 caucus::node cluster::node(uint64_t id) {

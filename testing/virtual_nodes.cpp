@@ -77,6 +77,7 @@ void virtual_nodes::add_machine(uint64_t id) {
 }
 
 virtual_nodes::~virtual_nodes() {
+  services_->stop();
   for (auto& [id, running] : nodes_) // Whatever they still told each other, nobody wants to know.
     network_->crash(running->parts().node->options.id);
   while (!nodes_.empty())
@@ -145,6 +146,7 @@ std::shared_ptr<node_environment> virtual_nodes::make_environment(uint64_t id) {
   environment->new_directory = directory_id{
     how_.seed * 1000 + directories_[id] * (how_.has_directory ? 1'000'000'007 : 10) + id};
   environment->is_cooperative = true;
+  environment->network = outside_;
   environment->probe = how_.make_probe ? how_.make_probe() : nullptr;
   environment->wait_until = [this](const std::function<bool()>& done,
                                    std::chrono::milliseconds limit) {
@@ -273,8 +275,12 @@ int64_t virtual_nodes::next_due_ns() const {
     auto& reports = *node->parts().reports;
     for (const auto& gauge : reports.actors->all())
       if (const auto replica = reports.board.find(gauge->group);
-          replica && replica->role == raft::role::leader && !replica->has_failed)
+          replica && replica->role == raft::role::leader && !replica->has_failed) {
         next_ns = std::min(next_ns, gauge->next_due_ns.load());
+        for (const auto& [destination, calls] : gauge->calls())
+          if (outside_->destinations().contains(destination)) // Timeouts don't count skipped time.
+            next_ns = std::min(next_ns, calls.running != 0 ? 0 : calls.next_due_ns);
+      }
   }
   return next_ns;
 }

@@ -5,6 +5,7 @@
 #include "caucus/node.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "testing/recording_logger.hpp"
+#include "testing/simulated_services.hpp"
 #include "transport/memory_network.hpp"
 
 #include <functional>
@@ -55,6 +56,11 @@ public:
   /// What effects find at this HOST:PORT from now on; null: nobody.
   void publish(const std::string& address, caf::strong_actor_ptr who);
 
+  void answer_calls(const std::string& destination, service_function answer,
+                    const destination_options& how = {}) {
+    services_->add(*outside_, destination, std::move(answer), how);
+  }
+  [[nodiscard]] simulated_services& services() { return *services_; }
   /// Everything that can happen without time passing.
   void settle();
   void advance(std::chrono::milliseconds time);
@@ -126,6 +132,8 @@ private:
   config config_;
   caf::actor_system system_;
   test_scheduler& scheduler_;
+  std::shared_ptr<simulated_services> services_ = std::make_shared<simulated_services>(system_);
+  std::shared_ptr<outside::network> outside_ = std::make_shared<outside::network>(services_);
   caf::actor_clock::time_point begin_ = scheduler_.clock().now();
   std::chrono::nanoseconds clocks_ahead_{0};
   std::map<uint64_t, std::chrono::nanoseconds> clock_errors_;

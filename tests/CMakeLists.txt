@@ -69,6 +69,7 @@ caucus_fuzz_replay(snapshot LABEL pure LINK caucus::persistence caucus_memory_di
 caucus_fuzz_replay(wire LABEL pure LINK caucus::transport)
 caucus_fuzz_replay(client LABEL actors LINK caucus::caucus)
 caucus_fuzz_replay(json LABEL actors LINK caucus::caucus)
+caucus_fuzz_replay(token LABEL actors LINK caucus::caucus)
 add_executable(sample_log support/sample_log.cpp)
 caucus_unit(sample_log all UNOPTIMIZED)
 target_include_directories(sample_log PRIVATE ${CMAKE_SOURCE_DIR})
@@ -185,6 +186,8 @@ target_compile_definitions(test_named PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_
 caucus_unit_tests(gateway LINK caucus_virtual_cluster LABELS actors UNITS "json_test|remote_subscription_test")
 
 caucus_unit_tests(classes LINK caucus::testing LABELS actors UNITS "both_forms_test|callers_test|threads_test")
+
+caucus_unit_tests(outside LINK caucus::testing LABELS actors UNITS rules_test)
 
 caucus_unit_tests(upgrades LINK caucus::testing LABELS actors)
 target_compile_definitions(test_upgrades PRIVATE CAUCUS_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

@@ -110,6 +110,25 @@ size_t builder::add_message(std::string_view name,
 
 void builder::expose(size_t message) { made_.messages.at(message).is_exposed = true; }
 
+void builder::allow_everybody(size_t message) {
+  made_.messages.at(message).rule.allows_everybody = true;
+}
+void builder::allow_users(size_t message) { made_.messages.at(message).rule.allows_users = true; }
+void builder::allow_owner(size_t message) { made_.messages.at(message).rule.allows_owner = true; }
+
+void builder::allow_role(size_t message, std::string_view role) {
+  if (role.empty())
+    note_mistake("allows a role without a name");
+  made_.messages.at(message).rule.roles.emplace_back(role);
+}
+
+void builder::allow_if(size_t message, const message_use& query) {
+  auto& target = made_.messages.at(message);
+  if (std::exchange(target.rule_query, &query) != nullptr)
+    note_mistake("calls allow_if twice for '" + target.name
+                 + "': combine the conditions in one function");
+}
+
 void builder::add_refusal(size_t message, std::string_view code, uint16_t status) {
   auto& target = made_.messages.at(message);
   if (!target.thunks->can_refuse)

@@ -1,4 +1,5 @@
 #include "actors/classes/definition.hpp"
+#include "actors/replicated/machine/visitor.hpp"
 
 namespace caucus {
 
@@ -13,6 +14,10 @@ void call::cancel(uint64_t id) { out_.cancel(id); }
 uint64_t call::next_id() const noexcept { return out_.next_id(); }
 void call::erase() noexcept { out_.erase(); }
 const type_versions* call::type_limits() const noexcept { return out_.type_limits(); }
+
+const end_user& call::user() const noexcept {
+  return out_.visitor() != nullptr ? out_.visitor()->user : trusted_sender();
+}
 
 size_t call::send(std::string_view to, content message) {
   out_.messages().push_back({message.name.actor->name,

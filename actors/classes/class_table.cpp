@@ -131,6 +131,13 @@ caf::error make_response(std::string_view result, caf::message& response) {
   return {};
 }
 
+caf::error read_last_argument(const value_list& values, json_codec::cursor& cursor,
+                              const type_versions* limits, std::string& bytes) {
+  json_reader from{cursor};
+  writer to{bytes, nullptr, limits};
+  return to_caf(values.types.back()->from_json(from, to, nullptr));
+}
+
 void fill_row(handler_row& row, const message_definition& message) {
   const auto* result = message.thunks->result;
   row.name = message.signature();
@@ -146,6 +153,8 @@ void fill_row(handler_row& row, const message_definition& message) {
   row.versioned_result = versions_in(message.result);
   bind_to<is_request_for>(row.matches, row);
   bind_to<run_message>(row.run, message);
+  if (!message.arguments.types.empty())
+    bind_to<read_last_argument>(row.read_last_argument, message.arguments);
   bind_to<can_read_values>(row.can_read, message.arguments);
   bind_to<describe_values>(row.describe_layout, message.arguments);
 }
@@ -206,7 +215,10 @@ exposed_message expose(const message_definition& message, uint32_t id) {
                        .name = message.name,
                        .argument_names = message.argument_names,
                        .argument_count = message.arguments.types.size(),
-                       .refusals = message.refusals};
+                       .refusals = message.refusals,
+                       .rule = message.rule};
+  if (message.rule_query != nullptr)
+    made.rule.query = find_message(*message.rule_query).id;
   bind_to<read_json_arguments>(made.read_arguments, message.arguments);
   bind_to<describe_json_arguments>(made.describe_arguments, message.arguments);
   bind_to<write_json_result>(made.write_result, message.result);
@@ -222,7 +234,8 @@ public:
       mistake_ = find_mistake(actor);
       add_messages(actor);
     } catch (...) {
-      mistake_ = "a constructor threw: " + describe_thrown();
+      if (mistake_.empty())
+        mistake_ = "a constructor threw: " + describe_thrown();
       rows_.clear();
     }
     rows_.reserve(1); // The address of the rows identifies a table, also one without messages.

@@ -62,6 +62,13 @@ std::string find_mistake_in_class(const definition& actor) {
   for (const auto& message : actor.messages)
     if (!signatures.insert(message.signature()).second)
       return "two of its messages are " + message.signature() + ": give each a name of its own";
+  for (const auto& message : actor.messages) {
+    const auto* query = message.rule_query;
+    if (query != nullptr && &query->actor() != &actor)
+      return "the rule of '" + message.name + "' is a member function of another class";
+    if (query != nullptr && find_definition(*query) == nullptr)
+      return describe_undefined(*query);
+  }
   return {};
 }
 

@@ -41,6 +41,8 @@ struct message_definition {
   std::string stored_signature{}; ///< Empty: it follows from the name and the arguments.
   bool is_exposed = false;
   std::map<std::string, uint16_t> refusals{};
+  access_rule rule{};
+  const message_use* rule_query = nullptr;
 
   /// Runs the `define` of the arguments' types, so a `define` must not call it.
   [[nodiscard]] std::string signature() const;

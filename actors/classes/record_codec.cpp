@@ -45,9 +45,10 @@ codec_error visit_version(Archive& archive, const definition& type, void* object
 }
 
 template <auto Function, class Archive>
-codec_error visit_by_name(Archive& archive, const definition& type, void* object) {
+codec_error visit_by_name(Archive& archive, const definition& type, void* object,
+                          uint32_t version) {
   for (const auto& field : type.fields)
-    if (const auto visit = field.thunks.*Function)
+    if (const auto visit = field.thunks.*Function; visit != nullptr && field.is_in(version))
       if (const auto failed = visit(archive, object, field.name, field.first_version == 1))
         return failed;
   return {};
@@ -81,11 +82,13 @@ codec_error visit_fields(reader& from, const definition& type, void* object) {
 }
 
 codec_error visit_fields(json_writer& to, const definition& type, void* object) {
-  return visit_by_name<&field_thunks::write_json>(to, type, object);
+  const bool is_limited = to.limits() != nullptr && to.limits()->contains(type.stored_name);
+  return visit_by_name<&field_thunks::write_json>(
+    to, type, object, is_limited ? to.limits()->at(type.stored_name) : type.type_version);
 }
 
 codec_error visit_fields(json_reader& from, const definition& type, void* object) {
-  return visit_by_name<&field_thunks::read_json>(from, type, object);
+  return visit_by_name<&field_thunks::read_json>(from, type, object, type.type_version);
 }
 
 void throw_out_of_range() {

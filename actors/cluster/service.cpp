@@ -14,6 +14,7 @@
 #include "actors/cluster/monitoring/stop_coordinator.hpp"
 #include "actors/cluster/placement/balancer.hpp"
 #include "actors/cluster/placement/placement_controller.hpp"
+#include "actors/cluster/relay/call_runner.hpp"
 #include "actors/cluster/relay/message_relay.hpp"
 #include "actors/cluster/replicas/group_founder.hpp"
 #include "actors/cluster/replicas/kind_founder.hpp"
@@ -66,6 +67,8 @@ service::service(const setup& how)
   context_.kinds = spawn(std::type_identity<kind_founder>{}, how.own_thread);
   for (auto* home : how.group_workers)
     context_.relays.all.emplace_back(spawn(std::type_identity<message_relay>{}, home));
+  context_.calls = spawn(std::type_identity<call_runner>{},
+                         how.calls_thread != nullptr ? how.calls_thread : how.own_thread);
   context_.balance = spawn(std::type_identity<balancer>{}, how.own_thread);
   context_.upgrade = spawn(std::type_identity<upgrade_coordinator>{}, how.own_thread);
   context_.health = spawn(std::type_identity<health_monitor>{}, how.health_thread);
@@ -192,6 +195,14 @@ result<void> service::offer(const std::string& kind, const handler_table& table)
       context_.reports.unready.set_outdated(entered.reason().what);
     return entered;
   }
+  const auto& options = context_.node.options;
+  const auto has_rule = [](const exposed_message& x) { return x.rule != access_rule{}; };
+  if (options.oidc_issuer.empty() && (options.tls_cert.empty() || options.tls_optional)
+      && std::ranges::any_of(table.exposed_messages(), has_rule)
+      && !context_.reports.ignores_access_rules.exchange(true))
+    context_.node.log().warning(
+      "event=rules_ignored kind=" + kind
+      + R"( action="everybody who reaches the port may send its messages: set oidc-issuer")");
   offered_.emplace(kind, std::make_shared<const handler_table>(table));
   caf::anon_send(context_.replicas, kind_offered{kind, table});
   caf::anon_send(context_.reporter, kind_offered{kind, table});
@@ -321,6 +332,11 @@ void service::submit(backup_part what, const callback<uint64_t>& done) {
 
 void service::submit(import_request what, const callback<uint64_t>& done) {
   what.group.verb = group_verb::import;
+  what.group.holds_calls = has_outside_world();
+  if (!what.group.holds_calls && !context_.node.options.destinations_file.empty())
+    return done(
+      error{errc::version_mismatch, "holding the group's outside calls needs "
+                                      + feature_level::describe(feature_level::outside_world)});
   if (const auto sound = check(what.group); !sound)
     return done(sound.reason());
   post<uint64_t>(context_.recovery, std::move(what), done);
@@ -391,6 +407,13 @@ std::function<void(const actor_board::gauge_ptr&)> service::line_to_relay() cons
     relays.all.push_back(caf::actor_cast<caf::weak_actor_ptr>(relay));
   return [relays](const auto& sender) {
     if (const auto to = caf::actor_cast<relay_actor>(relays.of(sender->group)))
+      caf::anon_send(to, messages_waiting{sender});
+  };
+}
+
+std::function<void(const actor_board::gauge_ptr&)> service::line_to_call_runner() const {
+  return [runner = caf::actor_cast<caf::weak_actor_ptr>(context_.calls)](const auto& sender) {
+    if (const auto to = caf::actor_cast<call_runner_actor>(runner))
       caf::anon_send(to, messages_waiting{sender});
   };
 }

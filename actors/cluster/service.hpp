@@ -27,6 +27,7 @@ public:
     std::function<void(const caf::actor&)> on_spawn;
     founding_plan plan{};
     std::vector<std::shared_ptr<guest_queue>> client_homes{}; ///< See `handle_factory::homes`.
+    spelling::run_queue* calls_thread = nullptr; ///< Null on a node without destinations.
   };
 
   using table_ptr = std::shared_ptr<const handler_table>;
@@ -84,6 +85,7 @@ public:
                                           std::span<const handler_row> messages);
   /// For `machine_services::on_messages`.
   [[nodiscard]] std::function<void(const actor_board::gauge_ptr&)> line_to_relay() const;
+  [[nodiscard]] std::function<void(const actor_board::gauge_ptr&)> line_to_call_runner() const;
   /// What another program talks to; null if the name isn't the cluster's business.
   caf::strong_actor_ptr proxy_for_visitor(const std::string& name);
 
@@ -93,6 +95,7 @@ public:
                                             const skips::handler_call& call) const;
 
   [[nodiscard]] const catalog_copy& copy() const noexcept { return *context_.copy; }
+  [[nodiscard]] bool has_outside_world() const { return context_.has_outside_world(); }
   [[nodiscard]] const health_board& verdicts() const noexcept { return *context_.verdicts; }
   [[nodiscard]] upgrades::program_registry& programs() const noexcept { return *context_.programs; }
   /// The key of a kind, or else that of an own actor with this name.

@@ -26,6 +26,7 @@ struct node_context {
   std::shared_ptr<node_environment> environment;
   std::shared_ptr<leveled_log> lines; ///< Those of the node, on their way to the logger.
   std::unique_ptr<event_log> events;
+  std::shared_ptr<outside::network> network; ///< Null on a node without destinations.
   /// Shared with machines, which may outlive the node.
   std::shared_ptr<node_metrics> metrics = std::make_shared<node_metrics>();
   caucus::catalog_facts catalog_facts;

@@ -4,6 +4,7 @@
 #include "actors/gateway/call_list.hpp"
 #include "actors/gateway/event_stream.hpp"
 #include "actors/gateway/subscriptions.hpp"
+#include "actors/gateway/visitors.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
 #include "transport/http/media_type.hpp"
@@ -71,19 +72,18 @@ check read_idempotency_key(actor_call& call, const peer_context& peers) {
   if (peers.gate->level() < feature_level::idempotency_keys)
     return failure{503, "version_mismatch",
                    "an Idempotency-Key needs feature level 8, but " + why_level_is_lower(peers)};
-  call.key_prefix = keyed_prefix(key, peers.node->options.idempotency_key_timeout_ms);
+  call.key_prefix =
+    keyed_prefix(scoped_key(*call.exchange, key), peers.node->options.idempotency_key_timeout_ms);
   return std::nullopt;
 }
 
 void send_call(const std::shared_ptr<actor_call>& call, const result<actor_target>& target) {
   if (!target)
     return call->exchange->answer(to_response(failure_of(target.reason())));
-  auto bytes = target->request(call->row->id, call->arguments);
-  bytes.insert(0, call->key_prefix);
-  submit_with_others([call, to = *target, request = shared_bytes::copy_of(bytes)] {
+  submit_with_others([call, to = *target, request = call->request_for(*target, call->key_prefix)] {
     to.group().submit(*call->row, request, [call](const outcome& x) {
-      call->exchange->answer(
-        to_response(*call->message, x, call->row->is_command, !call->key_prefix.empty()));
+      call->exchange->answer(to_response(*call->message, x, call->row->is_command,
+                                         !call->key_prefix.empty(), !call->visitor_prefix.empty()));
     });
   });
 }
@@ -110,6 +110,8 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
     if (method != "GET" && method != "HEAD")
       return exchange->answer(method_not_allowed("GET, HEAD, POST", "a query takes GET or POST"));
   }
+  if (!failed)
+    failed = admit_visitor(*call, *exchange, finder);
   if (!failed)
     failed = read_call_arguments(*call);
   if (!failed)

@@ -12,7 +12,11 @@ struct addressed_message {
   addressed_actor actor{};
   const exposed_message* message = nullptr; ///< The actor's table owns it.
   const handler_row* row = nullptr;
-  std::string arguments{}; ///< As the log has them.
+  std::string arguments{};      ///< As the log has them.
+  std::string visitor_prefix{}; ///< Empty for a trusted sender.
+
+  [[nodiscard]] shared_bytes request_for(const actor_target& target,
+                                         std::string_view key_prefix = {}) const;
 };
 
 /// Sets all but the arguments of `call`, from a percent-encoded path below `actors_root`.

@@ -1,4 +1,7 @@
 #include "actors/gateway/event_stream.hpp"
+#include "actors/gateway/visitors.hpp"
+#include "actors/replicated/machine/visitor.hpp"
+#include "actors/users/session.hpp"
 
 namespace caucus::gateway {
 
@@ -31,6 +34,13 @@ public:
     : stream_{std::move(stream)}, index_{index}, message_{query.actor.table, query.message} {}
 
   void on_result(const outcome& x) override {
+    if (users::has_expired(*stream_->exchange_))
+      return stream_->end(token_expired());
+    if (x.reply.view() == denied_reply) {
+      cancel();
+      return stream_->form_ == form::single ? stream_->end(denied_by_rule())
+                                            : stream_->fail(index_, denied_by_rule());
+    }
     auto result = x.kind == outcome_kind::committed ? to_json_result(*message_, x.reply.view())
                                                     : failure_of(x, false);
     stream_->resume_when_sent(shared_from_this());
@@ -59,7 +69,7 @@ std::shared_ptr<event_stream> event_stream::open(http::exchange_ptr exchange, fo
 }
 
 void event_stream::refuse(http::exchange& exchange, const failure& why) {
-  if (why.status != 503)
+  if (why.status != 503 && why.status != 429)
     return exchange.answer(to_response(why));
   begin_events(exchange);
   exchange.write(failure_event(why));
@@ -74,10 +84,12 @@ void event_stream::subscribe(size_t index, const addressed_message& query,
     return;
   all_.push_back(added);
   guard.unlock();
-  target.subscribe(added, query.row->id, query.arguments);
+  target.group().subscribe(added, query.request_for(target), target.name_hash);
 }
 
 void event_stream::fail(size_t index, failure why) {
+  if (users::visitor_of(*exchange_) != nullptr)
+    why = for_visitor(std::move(why));
   if (form_ == form::indexed)
     why.more_fields += R"(,"index":)" + std::to_string(index);
   if (why.status == 503)

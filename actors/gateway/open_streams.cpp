@@ -1,12 +1,16 @@
 #include "actors/gateway/open_streams.hpp"
 
 #include "actors/gateway/event_stream.hpp"
+#include "actors/gateway/visitors.hpp"
+#include "actors/users/session.hpp"
 
 namespace caucus::gateway {
 
 namespace {
 
 constexpr size_t node_subscriptions_max = 200'000;
+constexpr size_t user_subscriptions_max = 256;
+constexpr size_t anonymous_subscriptions_max = 10'000;
 
 void end_for_stop(event_stream& stream) {
   stream.end(failure_of(error{errc::stopping, "the node is stopping; ask another one"}));
@@ -14,22 +18,39 @@ void end_for_stop(event_stream& stream) {
 
 } // namespace
 
+const char* open_streams::lack_of_room(const entry& added) const {
+  if (subscriptions_ + added.subscriptions > node_subscriptions_max)
+    return "this node has too many subscriptions; ask another one";
+  if (!added.subject)
+    return nullptr;
+  const auto own = by_subject_.find(*added.subject);
+  const auto count = added.subscriptions + (own != by_subject_.end() ? own->second : 0);
+  if (added.subject->empty())
+    return count > anonymous_subscriptions_max ? "this node has too many anonymous subscriptions"
+                                               : nullptr;
+  return count > user_subscriptions_max ? "this user has too many subscriptions on this node"
+                                        : nullptr;
+}
+
 bool open_streams::add(const std::shared_ptr<event_stream>& stream,
                        const http::exchange_ptr& exchange, size_t subscriptions) {
+  const auto* session = users::visitor_of(*exchange);
+  entry added{stream, exchange, subscriptions,
+              session != nullptr ? std::optional{session->user.subject} : std::nullopt};
   std::unique_lock guard{mutex_};
-  const auto is_full = [&] { return subscriptions_ + subscriptions > node_subscriptions_max; };
-  if (all_.size() == all_.capacity() || is_full()) {
+  if (all_.size() == all_.capacity() || lack_of_room(added) != nullptr) {
     forget_ended();
     all_.reserve(2 * all_.size());
   }
-  if (is_full()) {
+  if (const auto* lack = lack_of_room(added)) {
     guard.unlock();
-    stream->end(failure_of(
-      error{errc::proposal_dropped, "this node has too many subscriptions; ask another one"}));
+    stream->end(failure_of(error{errc::proposal_dropped, lack}));
     return false;
   }
   subscriptions_ += subscriptions;
-  all_.push_back({stream, exchange, subscriptions});
+  if (added.subject)
+    by_subject_[*added.subject] += subscriptions;
+  all_.push_back(std::move(added));
   if (!is_stopping_)
     return true;
   guard.unlock();
@@ -47,6 +68,19 @@ void open_streams::end_all() {
       end_for_stop(*stream);
 }
 
+void open_streams::end_expired() {
+  std::vector<std::weak_ptr<event_stream>> expired;
+  std::unique_lock guard{mutex_};
+  for (auto& x : all_)
+    if (const auto exchange = x.subject ? x.exchange.lock() : nullptr;
+        exchange && users::has_expired(*exchange))
+      expired.push_back(std::exchange(x.stream, {}));
+  guard.unlock();
+  for (const auto& x : expired)
+    if (const auto stream = x.lock())
+      stream->end(token_expired());
+}
+
 bool open_streams::have_ended() {
   const std::lock_guard guard{mutex_};
   forget_ended();
@@ -58,6 +92,8 @@ void open_streams::forget_ended() {
     const auto exchange = x.exchange.lock();
     const bool has_ended = !exchange || exchange->is_over();
     subscriptions_ -= has_ended ? x.subscriptions : 0;
+    if (has_ended && x.subject && (by_subject_.at(*x.subject) -= x.subscriptions) == 0)
+      by_subject_.erase(*x.subject);
     return has_ended;
   });
 }

@@ -2,7 +2,9 @@
 
 #include "transport/http/exchange.hpp"
 
+#include <map>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 namespace caucus::gateway {
@@ -16,6 +18,8 @@ public:
   bool add(const std::shared_ptr<event_stream>& stream, const http::exchange_ptr& exchange,
            size_t subscriptions);
   void end_all();
+  /// Ends the streams of users whose tokens have expired.
+  void end_expired();
   /// Whether the server has sent the end of each stream, or has lost its connection.
   [[nodiscard]] bool have_ended();
 
@@ -24,13 +28,17 @@ private:
     std::weak_ptr<event_stream> stream;
     std::weak_ptr<http::exchange> exchange;
     size_t subscriptions;
+    std::optional<std::string> subject; ///< Of a visitor; empty for an anonymous one.
   };
 
+  /// Null if there is room for the entry.
+  [[nodiscard]] const char* lack_of_room(const entry& added) const;
   void forget_ended();
 
   std::mutex mutex_;
   std::vector<entry> all_;
-  size_t subscriptions_ = 0; ///< The sum of all entries.
+  size_t subscriptions_ = 0;                 ///< The sum of all entries.
+  std::map<std::string, size_t> by_subject_; ///< The same for each visitor.
   bool is_stopping_ = false;
 };
 

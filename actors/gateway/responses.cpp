@@ -2,6 +2,7 @@
 
 #include "actors/json/text_sink.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
+#include "actors/replicated/machine/visitor.hpp"
 #include "actors/replicated/machine/written_error.hpp"
 #include "actors/workers/thrown.hpp"
 
@@ -47,6 +48,7 @@ failure failure_of(const error& why) {
 failure failure_of(const outcome& x, bool is_command) {
   failure made{503, std::string{to_string(x.reason)},
                x.detail.empty() ? std::string{explain(x.reason)} : x.detail};
+  made.is_internal = !x.detail.empty();
   if (is_command && x.kind == outcome_kind::unknown) {
     made.status = 504;
     made.outcome = outcome_kind::unknown;
@@ -58,15 +60,31 @@ failure failure_of(const outcome& x, bool is_command) {
   return made;
 }
 
+failure for_visitor(failure x) {
+  if (x.is_internal)
+    x.message = "the service couldn't handle this request";
+  return x;
+}
+
+failure denied_by_rule() {
+  return {403, "forbidden", "this user may not send this message to this actor"};
+}
+
 json_result to_json_result(const exposed_message& message, std::string_view reply) {
+  if (reply == denied_reply)
+    return denied_by_rule();
   try { // The application's `inspect`.
     if (reply.at(0) != 0) {
       const auto written = read_written_error(reply.substr(1));
       const auto& reason = written.reason;
       return failure{
-        reason.http_status(), "handler_error", reason.message, outcome_kind::committed,
+        reason.http_status(),
+        "handler_error",
+        reason.message,
+        outcome_kind::committed,
         R"(,"code":)"
-          + (reason.code.empty() ? std::to_string(written.code) : json_codec::quoted(reason.code))};
+          + (reason.code.empty() ? std::to_string(written.code) : json_codec::quoted(reason.code)),
+        written.refusal_bytes == 0};
     }
     json_codec::text_sink json;
     if (const auto failed = message.write_result(reply.substr(1), json))
@@ -83,27 +101,34 @@ http::response to_response(const json_result& x) {
     .status = failed != nullptr ? failed->status : 200,
     .body = (failed != nullptr ? failed->to_json() : std::get<0>(x)) + "\n",
     .headers = {{"X-Content-Type-Options", "nosniff"}, {"Cache-Control", "no-store"}}};
-  if (made.status == 503)
+  if (made.status == 503 || made.status == 429)
     made.headers.emplace_back("Retry-After", "1");
+  if (made.status == 401)
+    made.headers.emplace_back("WWW-Authenticate", R"(Bearer realm="caucus")");
   return made;
 }
 
 http::response to_response(const exposed_message& message, const outcome& x, bool is_command,
-                           bool has_key) {
+                           bool has_key, bool is_visitor) {
   using messaging::key_verdict;
+  const auto respond = [is_visitor](const json_result& result) {
+    const auto* failed = std::get_if<failure>(&result);
+    return failed != nullptr && is_visitor ? to_response(for_visitor(*failed))
+                                           : to_response(result);
+  };
   if (x.kind != outcome_kind::committed)
-    return to_response(failure_of(x, is_command));
+    return respond(failure_of(x, is_command));
   const auto reply = x.reply.view();
-  if (!has_key || reply.empty())
-    return to_response(to_json_result(message, reply));
+  if (!has_key || reply.empty() || reply == denied_reply)
+    return respond(to_json_result(message, reply));
   const auto verdict = static_cast<key_verdict>(reply.front());
   if (verdict == key_verdict::other_request)
-    return to_response(failure{409, "idempotency_key_reused",
-                               "this actor has executed another request with the same "
-                               "Idempotency-Key; use a new key for each new request"});
-  auto made = to_response(verdict == key_verdict::result_lost
-                            ? lost_result("its result was too large to be kept for a repetition")
-                            : to_json_result(message, reply.substr(1)));
+    return respond(failure{409, "idempotency_key_reused",
+                           "this actor has executed another request with the same "
+                           "Idempotency-Key; use a new key for each new request"});
+  auto made = respond(verdict == key_verdict::result_lost
+                        ? lost_result("its result was too large to be kept for a repetition")
+                        : to_json_result(message, reply.substr(1)));
   if (verdict != key_verdict::executed)
     made.headers.emplace_back("Idempotent-Replayed", "true");
   return made;

@@ -17,6 +17,7 @@ struct failure {
   std::string message;
   outcome_kind outcome = outcome_kind::not_executed;
   std::string more_fields{}; ///< JSON members, each with a comma in front.
+  bool is_internal = false;  ///< The message isn't for visitors.
 
   /// On one line.
   [[nodiscard]] std::string to_json() const;
@@ -27,6 +28,11 @@ failure failure_of(const error& why);
 /// The group has refused a request, or hasn't answered. A query's outcome is never unknown.
 failure failure_of(const outcome& x, bool is_command);
 
+failure denied_by_rule();
+
+/// Replaces the texts that are for operators, such as that of an exception.
+failure for_visitor(failure x);
+
 /// A handler's result as JSON on one line, or its error.
 using json_result = std::variant<std::string, failure>;
 json_result to_json_result(const exposed_message& message, std::string_view reply);
@@ -35,7 +41,7 @@ http::response to_response(const json_result& x);
 /// The answer to a request that has reached its group. `has_key`: the reply begins with a
 /// `key_verdict`.
 http::response to_response(const exposed_message& message, const outcome& x, bool is_command,
-                           bool has_key);
+                           bool has_key, bool is_visitor = false);
 http::response method_not_allowed(std::string_view allowed, std::string message);
 
 } // namespace caucus::gateway

@@ -3,6 +3,7 @@
 #include "actors/gateway/arguments.hpp"
 #include "actors/gateway/event_stream.hpp"
 #include "actors/gateway/open_streams.hpp"
+#include "actors/gateway/visitors.hpp"
 #include "transport/http/percent.hpp"
 
 namespace caucus::gateway {
@@ -68,6 +69,11 @@ void subscribe_to_many(const http::exchange_ptr& exchange, actor_finder& finder)
   std::vector<addressed_message> queries;
   if (const auto failed = read_listed_queries(queries, exchange->asked().query, finder))
     return event_stream::refuse(*exchange, *failed);
+  for (size_t index = 0; index < queries.size(); ++index)
+    if (auto failed = admit_visitor(queries[index], *exchange, finder)) {
+      failed->more_fields += R"(,"index":)" + std::to_string(index);
+      return event_stream::refuse(*exchange, *failed);
+    }
   const auto stream = event_stream::open(exchange, event_stream::form::indexed);
   if (!finder.streams()->add(stream, exchange, queries.size()))
     return;

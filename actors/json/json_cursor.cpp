@@ -188,7 +188,7 @@ bool cursor::end() {
       return fail_container("has too many elements");
   } else if (top.container->is != value::type::object) {
     return fail_container("must be an object");
-  } else if (top.what == shape::record) {
+  } else if (top.what == shape::record && !ignores_unknown_fields_) {
     for (const auto& member : children)
       if (std::ranges::find(top.names, member.key) == top.names.end())
         return fail_member(member.key, "isn't a known field");

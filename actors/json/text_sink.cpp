@@ -89,7 +89,7 @@ void text_sink::boolean(bool x) {
 }
 
 void text_sink::integer(uint64_t x, integer_type type) {
-  const auto* quote = type.bits > 32 || expects_key() ? "\"" : ""; // JavaScript has only 53 bits.
+  const auto* quote = (type.bits > 32 && quotes_long_integers_) || expects_key() ? "\"" : "";
   begin_value();
   text_.append(quote)
     .append(type.is_signed ? std::to_string(static_cast<int64_t>(x)) : std::to_string(x))

@@ -16,6 +16,9 @@ class text_sink final : public sink {
 public:
   explicit text_sink(size_t bytes_max = SIZE_MAX) : sink{false}, bytes_max_{bytes_max} {}
 
+  /// Other services expect that. By default, 64-bit integers are strings, because JavaScript has
+  /// only 53 bits.
+  void write_integers_as_numbers() noexcept { quotes_long_integers_ = false; }
   [[nodiscard]] bool is_truncated() const noexcept { return is_truncated_; }
   [[nodiscard]] std::string take() { return std::move(text_); }
 
@@ -48,6 +51,7 @@ private:
   std::vector<open_container> open_;
   std::optional<std::string> name_; ///< Of the next value.
   bool is_truncated_ = false;
+  bool quotes_long_integers_ = true;
 };
 
 } // namespace caucus::json_codec

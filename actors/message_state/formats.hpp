@@ -197,6 +197,7 @@ T decode(std::string_view bytes) {
 /// The first byte of a key in a machine's table.
 enum class key_space : char {
   actor = 'a',
+  call = 'c',
   dead_letter = 'd',
   incoming_stream = 'i',
   idempotency_key = 'k',
@@ -204,6 +205,7 @@ enum class key_space : char {
   parked_item = 'p',
   timer_by_time = 't',
   timer = 'u',
+  call_by_time = 'v',
   key_sweep = 'w',
   key_expiry = 'x',
   timer_by_name = 'y',

@@ -1,5 +1,6 @@
 #include "actors/message_state/message_state.hpp"
 
+#include "actors/message_state/request_rules.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "caucus/named_actors.hpp"
 
@@ -10,6 +11,8 @@ namespace {
 constexpr uint32_t message_state_version = 1;
 /// Written only if there are timers, paused actors or congested queues.
 constexpr uint32_t extended_message_state_version = 2;
+/// Written only if the group has made an outside call.
+constexpr uint32_t calling_message_state_version = 3;
 constexpr size_t holds_max = 16;
 constexpr uint64_t hold_milliseconds_max = 3'600'000;
 constexpr size_t dead_letters_at_once = 1000;
@@ -53,6 +56,13 @@ void shorten(handlers::addressed_message& x) {
 } // namespace
 
 std::string objection_to(const handlers::addressed_message& x) {
+  if (is_outside_call(x)) {
+    const auto objection =
+      argument_bytes(x) > actor_message_bytes_max
+        ? "it has more than " + std::to_string(actor_message_bytes_max) + " bytes"
+        : objection_to_request(x);
+    return objection.empty() ? "" : "a request can't be sent: " + objection;
+  }
   if (argument_bytes(x) > actor_message_bytes_max)
     return "the message " + x.content.name + " has " + std::to_string(argument_bytes(x))
            + " bytes, and one between actors has at most "
@@ -68,7 +78,9 @@ std::string objection_to(const handlers::addressed_message& x) {
   return checked ? "" : "the receiver of " + x.content.name + ": " + checked.reason().what;
 }
 
-void message_state::send(const apply_context& now, envelope x) {
+void message_state::send(const apply_context& now, envelope x, bool is_in_doubt) {
+  if (is_outside_call(x.message))
+    return add_call(now, std::move(x), is_in_doubt);
   x.is_unreadable = false;
   if (auto objection = objection_to(x.message); !objection.empty())
     conclude(now, std::move(x), {.error = std::move(objection)});
@@ -101,9 +113,25 @@ void message_state::add_dead_letter(const apply_context& now, envelope x, std::s
   new_dead_letter_ = letter.id;
 }
 
+dead_letter message_state::read_dead_letter(std::string_view stored) const {
+  auto letter = decode<dead_letter>(stored);
+  letter.is_in_doubt |=
+    letter.id <= calls_.restored().last_dead_letter && is_outside_call(letter.content.message);
+  return letter;
+}
+
 std::optional<dead_letter> message_state::find_dead_letter(uint64_t id) const {
   const auto stored = table_.find(make_key(key_space::dead_letter, id));
   return stored ? std::optional{decode<dead_letter>(*stored)} : std::nullopt;
+}
+
+void message_state::execute_or_park(const apply_context& now, const envelope& x, uint64_t position,
+                                    const executor& execute) {
+  const auto actor = x.message.kind.empty() ? std::string_view{} : std::string_view{x.message.name};
+  if (paused_.find(actor) != nullptr)
+    paused_.park(actor, {.message = x});
+  else
+    conclude(now, x, execute(x, position));
 }
 
 result<receipt> message_state::deliver(const apply_context& now, const delivery& x,
@@ -121,13 +149,7 @@ result<receipt> message_state::deliver(const apply_context& now, const delivery&
     if (x.first_number + i != executed + 1)
       continue;
     ++executed;
-    const auto& next = x.messages[i];
-    const auto actor =
-      next.message.kind.empty() ? std::string_view{} : std::string_view{next.message.name};
-    if (paused_.find(actor) != nullptr)
-      paused_.park(actor, {.message = next});
-    else
-      conclude(now, next, execute(next, i + 1));
+    execute_or_park(now, x.messages[i], i + 1, execute);
   }
   table_.replace(key, stored, encode(executed, is_closed));
   return receipt{x.stream, executed, is_closed};
@@ -187,11 +209,12 @@ uint64_t message_state::change_dead_letters(const apply_context& now, const dead
     const bool is_resent = x.is_retry && is_for_ordinary_actor(letter);
     if (letter.id > x.last || (is_resent && !resend(letter.content)))
       break;
-    table_.replace(make_key(key_space::dead_letter, letter.id), encode(letter), {});
+    const auto key = make_key(key_space::dead_letter, letter.id);
+    table_.replace(key, table_.find(key), {});
     --dead_letters_;
     ++count;
     if (x.is_retry && !is_resent)
-      send(now, std::move(letter.content));
+      send(now, std::move(letter.content), letter.is_in_doubt);
   }
   return count;
 }
@@ -207,7 +230,7 @@ std::vector<dead_letter> message_state::read_dead_letters(uint64_t first) const 
   table_.scan(make_key(key_space::dead_letter, first), [&](auto key, auto value) {
     if (key.front() != static_cast<char>(key_space::dead_letter))
       return false;
-    found.push_back(decode<dead_letter>(value));
+    found.push_back(read_dead_letter(value));
     bytes += value.size();
     return found.size() < dead_letters_at_once && bytes < dead_letter_page_bytes;
   });
@@ -216,10 +239,14 @@ std::vector<dead_letter> message_state::read_dead_letters(uint64_t first) const 
 
 std::string message_state::save() const {
   const auto lanes = outgoing_.save_lanes();
-  const bool is_extended = timers_.size() != 0 || !paused_.all().empty() || !lanes.empty();
-  return encode(is_extended ? extended_message_state_version : message_state_version,
-                outgoing_.save(), holds_, last_dead_letter_, dead_letters_, has_received_)
-         + (is_extended ? encode(timers_.size(), paused_.all(), lanes) : "");
+  const bool is_extended =
+    timers_.size() != 0 || !paused_.all().empty() || !lanes.empty() || calls_.was_used();
+  const auto version = calls_.was_used() ? calling_message_state_version
+                       : is_extended     ? extended_message_state_version
+                                         : message_state_version;
+  return encode(version, outgoing_.save(), holds_, last_dead_letter_, dead_letters_, has_received_)
+         + (is_extended ? encode(timers_.size(), paused_.all(), lanes) : "")
+         + (calls_.was_used() ? encode(calls_.save()) : "");
 }
 
 uint64_t message_state::digest() const {
@@ -240,11 +267,13 @@ result<void> message_state::restore(snapshot_source& from,
   uint64_t timers = 0;
   paused_actors::queue_map paused;
   std::string lanes;
+  std::string calls;
   archive_reader reader{*head};
-  if (reader(version) || version == 0 || version > extended_message_state_version)
+  if (reader(version) || version == 0 || version > calling_message_state_version)
     return error{errc::version_mismatch, "a newer release of Caucus has written its messages"};
   if (reader(queues, holds_, last_dead_letter_, dead_letters_, has_received_)
-      || (version == extended_message_state_version && reader(timers, paused, lanes))
+      || (version >= extended_message_state_version && reader(timers, paused, lanes))
+      || (version >= calling_message_state_version && reader(calls)) || !calls_.load(calls)
       || !reader.at_end() || !outgoing_.load(queues, lanes))
     return error{errc::malformed, "its messages don't decode"};
   timers_.restore(timers);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/message_state/call_table.hpp"
 #include "actors/message_state/outgoing_queues.hpp"
 #include "actors/message_state/paused_actors.hpp"
 #include "actors/message_state/timer_table.hpp"
@@ -25,7 +26,9 @@ public:
   using executor = std::function<execution(const envelope&, uint64_t position)>;
 
   message_state(std::shared_ptr<scratch_space> space, std::string_view group)
-    : table_{std::move(space), !parse_shard_name(group)}, outgoing_{table_, group} {}
+    : table_{std::move(space), !parse_shard_name(group)},
+      outgoing_{table_, group},
+      calls_{table_, group} {}
 
   /// A shard keeps its actors here, too.
   [[nodiscard]] tables::record_table& table() noexcept { return table_; }
@@ -35,9 +38,14 @@ public:
   [[nodiscard]] const timer_table& timers() const noexcept { return timers_; }
   [[nodiscard]] paused_actors& paused() noexcept { return paused_; }
   [[nodiscard]] const paused_actors& paused() const noexcept { return paused_; }
+  [[nodiscard]] call_table& calls() noexcept { return calls_; }
   void set_opens_lanes(bool opens) noexcept { outgoing_.set_opens_lanes(opens); }
 
-  void send(const apply_context& now, envelope x);
+  /// `is_in_doubt`: an outside call may have been executed before.
+  void send(const apply_context& now, envelope x, bool is_in_doubt = false);
+  /// Executes or parks the continuations of the calls that have finished, and claims further calls.
+  claimed_calls step_calls(const apply_context& now, const call_step& step,
+                           const executor& execute);
   /// Sends the answer, if the sender has asked for this one.
   void conclude(const apply_context& now, envelope x, const execution& outcome);
   /// Executes or parks those messages that are the next ones of their stream. Refused during a
@@ -55,6 +63,7 @@ public:
                                const std::function<bool(const envelope&)>& resend);
   /// The id of the newest dead letter since the last call, or 0. It isn't replicated.
   uint64_t take_new_dead_letter() noexcept { return std::exchange(new_dead_letter_, 0); }
+  [[nodiscard]] dead_letter read_dead_letter(std::string_view stored) const;
   [[nodiscard]] std::optional<dead_letter> find_dead_letter(uint64_t id) const;
 
   [[nodiscard]] outgoing_page read_outgoing(const apply_context& now,
@@ -67,7 +76,7 @@ public:
   /// stored then.
   [[nodiscard]] bool is_blank() const {
     return holds_.empty() && !has_received_ && last_dead_letter_ == 0 && !outgoing_.was_used()
-           && table_.size() == 0 && paused_.all().empty();
+           && table_.size() == 0 && paused_.all().empty() && !calls_.was_used();
   }
   /// Whether a relay has worked with this group, which none does below the feature level.
   [[nodiscard]] bool has_level() const { return has_received_ || outgoing_.has_routes(); }
@@ -81,10 +90,17 @@ public:
 private:
   /// Refuses during a hold. Otherwise it forgets the expired holds, whose backups then fail.
   result<void> pass_holds(const apply_context& now);
+  void execute_or_park(const apply_context& now, const envelope& x, uint64_t position,
+                       const executor& execute);
+  void add_call(const apply_context& now, envelope call, bool is_in_doubt);
+  /// Returns the message for the call's continuation. A failure without one becomes a dead letter.
+  std::optional<envelope> conclude_call(const apply_context& now, envelope call,
+                                        const attempt_report& report);
   [[nodiscard]] std::string save() const;
 
   tables::record_table table_;
   outgoing_queues outgoing_;
+  call_table calls_;
   timer_table timers_{table_};
   paused_actors paused_{table_};
   std::map<uint64_t, int64_t> holds_; ///< By id: until when, by the log's time.

@@ -1,7 +1,9 @@
 #include "caucus/node.hpp"
 
+#include "actors/admin/http/static_files.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/node/startup/group_founding.hpp"
+#include "actors/peers/founding_origin.hpp"
 #include "actors/replicated/machine/handler_kinds.hpp"
 #include "caucus/config.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
@@ -61,8 +63,19 @@ shared_bytes node::snapshot(const std::string& name, uint32_t version) {
 }
 
 result<void> node::serve_http(const std::string& path, http::request_handler handler) {
+  return serve_page(path, page_access::operators, std::move(handler));
+}
+
+result<void> node::serve_page(const std::string& path, page_access access,
+                              http::request_handler handler) {
   auto& mounted = runtime_->pages().mounted();
-  return handler ? mounted.add(path, std::move(handler)) : mounted.remove(path);
+  return handler ? mounted.add(path, std::move(handler), access) : mounted.remove(path);
+}
+
+result<void> node::serve_files(const std::string& path, page_access access,
+                               const std::string& folder) {
+  auto handler = load_static_files(path, folder);
+  return handler ? serve_page(path, access, *std::move(handler)) : handler.reason();
 }
 
 void node::stop() { runtime_->stop(); }
@@ -87,8 +100,7 @@ uint16_t node::feature_level() const { return runtime_->parts().peers->gate->lev
 
 cluster_origin node::origin() const {
   const auto founding = runtime_->parts().peers->registry->founding();
-  const auto name = membership::origin_name(founding);
-  return {founding.id.value(), !name.empty() && name != init_origin_name};
+  return {founding.id.value(), has_begun_with_data(founding)};
 }
 
 std::string node::metrics() const { return runtime_->pages().metrics().body; }

@@ -8,8 +8,22 @@
 #include "actors/node/access/access_gate.hpp"
 #include "actors/node/change_body.hpp"
 #include "actors/node/startup/waiting_node.hpp"
+#include "actors/node/thread_counts.hpp"
 
 namespace caucus {
+
+namespace {
+
+void answer_while_starting(const http::exchange_ptr& x) {
+  if (gateway::refuse_while_starting(x, "the node is starting"))
+    return;
+  x->answer({.status = 503,
+             .type = "text/plain; charset=utf-8",
+             .body = "the node is starting\n",
+             .headers = {{"Cache-Control", "no-store"}}});
+}
+
+} // namespace
 
 result<cluster::service*> require_cluster(cluster::service* cluster) {
   if (cluster == nullptr)
@@ -27,13 +41,12 @@ node_ports::node_ports(caf::actor_system& system, const node_parts& parts, local
            [&groups](const std::string& name) { return groups.find_group(name); }} {}
 
 result<void> node_ports::open_access() {
-  auto gate = access_gate::open(
-    parts_.node->options, parts_.node->lines, [reports = parts_.reports](std::string problem) {
-      reports->security_files.set(file_problems::source::tokens, std::move(problem));
-    });
-  if (!gate)
-    return std::move(gate).reason();
-  access_ = *std::move(gate);
+  if (auto opened = credentials_.open([this] { actor_finder_->streams()->end_expired(); }); !opened)
+    return opened;
+  access_ = std::make_shared<access_gate>(
+    parts_.node->options, credentials_.tokens(),
+    visitor_check{parts_.node, credentials_.authenticator(), credentials_.key_fetcher(),
+                  std::bind_front(&mounted_pages::access_to, &pages_.mounted())});
   return {};
 }
 
@@ -42,7 +55,25 @@ result<void> node_ports::bind() {
   if (!links)
     return links.reason();
   parts_.peers->links = *std::move(links);
-  return open_admin_port();
+  const auto opened = open_admin_port();
+  return opened ? open_user_port() : opened;
+}
+
+result<void> node_ports::open_user_port() {
+  auto where = parts_.node->options.user_listen;
+  if (!where || user_port_)
+    return {};
+  const auto serve = [this](const http::exchange_ptr& x) {
+    has_started_ ? pages_.serve(x) : answer_while_starting(x);
+  };
+  auto opened = http::lone_port::open(
+    *where, access_->guard(serve, access_gate::port::users), access_->refusal_formatter(),
+    {count_threads(parts_.node->options, false).http, std::string{gateway::actors_root}});
+  if (!opened)
+    return error{opened.reason().code, "--user-listen: " + opened.reason().what};
+  user_port_ = *std::move(opened);
+  parts_.node->log().info("event=user_port address=" + to_string(user_port_->address()));
+  return {};
 }
 
 result<void> node_ports::open_admin_port() {
@@ -59,12 +90,7 @@ result<void> node_ports::open_admin_port() {
     guard.unlock();
     if (waiting)
       return waiting->serve(x);
-    if (gateway::refuse_while_starting(x, "the node is starting"))
-      return;
-    x->answer({.status = 503,
-               .type = "text/plain; charset=utf-8",
-               .body = "the node is starting\n",
-               .headers = {{"Cache-Control", "no-store"}}});
+    answer_while_starting(x);
   };
   auto opened = http::lone_port::open(*where, access_->guard(serve), access_->refusal_formatter());
   if (!opened)
@@ -175,9 +201,12 @@ void node_ports::await_streams(std::chrono::milliseconds limit) {
                                          limit);
 }
 
-void node_ports::close_admin_port() {
+void node_ports::close_http_ports() {
+  credentials_.stop();
   if (admin_port_)
     admin_port_->close();
+  if (user_port_)
+    user_port_->close();
 }
 
 void node_ports::close_gateway() {
@@ -186,15 +215,14 @@ void node_ports::close_gateway() {
 }
 
 void node_ports::release() {
-  if (access_)
-    access_->stop();
+  user_port_.reset();
   admin_port_.reset();
   pages_.set_control_handler(nullptr);
 }
 
 bool node_ports::is_answering() const {
   return (parts_.peers->links && parts_.peers->links->has_busy_visitors())
-         || (admin_port_ && !admin_port_->has_ended());
+         || (admin_port_ && !admin_port_->has_ended()) || (user_port_ && !user_port_->has_ended());
 }
 
 } // namespace caucus

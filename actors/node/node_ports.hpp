@@ -2,6 +2,7 @@
 
 #include "actors/admin/control/control_actor.hpp"
 #include "actors/admin/node_pages.hpp"
+#include "actors/node/access/node_credentials.hpp"
 #include "actors/node/groups/local_groups.hpp"
 #include "transport/http/lone_port.hpp"
 
@@ -17,9 +18,9 @@ public:
   node_ports(caf::actor_system& system, const node_parts& parts, local_groups& groups,
              std::function<node_health()> health);
 
-  /// Reads the tokens. Call this first.
+  /// Reads the tokens, keys and destinations. Call this first.
   result<void> open_access();
-  /// Binds the node's port, and the address of `admin` if it was given.
+  /// Binds the node's port, and those of `admin` and `user_listen` if they were given.
   result<void> bind();
   /// Blocks while a process without an id answers on the ports; see `waiting_node`.
   result<cluster::entry_answer> wait_for_id();
@@ -27,14 +28,17 @@ public:
   transport::visitors serve(std::shared_ptr<cluster::service> cluster, control_handle control,
                             uint64_t http_threads);
   /// Until this is called, the admin port says that the node is starting.
-  void note_started() noexcept { has_started_ = true; }
+  void note_started() noexcept {
+    has_started_ = true;
+    credentials_.note_started();
+  }
   [[nodiscard]] bool has_started() const noexcept { return has_started_; }
 
   // The steps of a stop, in this order.
   void end_streams();
   /// Waits until the ends of the event streams have been sent.
   void await_streams(std::chrono::milliseconds limit);
-  void close_admin_port();
+  void close_http_ports();
   void close_gateway();
   void release();
   /// Whether an HTTP handler runs.
@@ -46,6 +50,7 @@ public:
 
 private:
   result<void> open_admin_port();
+  result<void> open_user_port();
   void serve_control_api(control_handle control);
   [[nodiscard]] result<caf::strong_actor_ptr> find_for_client(const std::string& name) const;
 
@@ -61,6 +66,8 @@ private:
   std::mutex mutex_;                           ///< Guards `waiting_node_`.
   std::shared_ptr<waiting_node> waiting_node_; ///< Answers on the ports until there is a cluster.
   std::optional<http::lone_port> admin_port_;
+  std::optional<http::lone_port> user_port_;
+  node_credentials credentials_{*parts_.node, *parts_.reports};
 };
 
 /// An error if `cluster` is null, because the options keep the node below feature level 3.

@@ -9,6 +9,7 @@
 #include "actors/node/peer_seeker.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/required_state.hpp"
+#include "actors/peers/founding_origin.hpp"
 #include "actors/skips/skip_registry.hpp"
 #include "actors/storage/gc.hpp"
 #include "actors/storage/log_fetcher.hpp"
@@ -234,7 +235,8 @@ void node_runtime::spawn_cluster() {
     .comparer_thread = threads_.start_thread("caucus.compare"),
     .on_spawn = on_spawn,
     .plan = stored_.plan,
-    .client_homes = threads_.guest_homes()});
+    .client_homes = threads_.guest_homes(),
+    .calls_thread = parts_.node->network ? threads_.start_thread("caucus.calls") : nullptr});
   spawner_.set_observer(cluster_.get());
   inbound_.set_call_handler(std::bind_front(&cluster::service::on_call, cluster_.get()));
 }

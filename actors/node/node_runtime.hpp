@@ -18,7 +18,10 @@ public:
   void stop();
   result<void> stop(std::chrono::milliseconds limit);
   /// Its stop stands for a crash: no other node takes over before.
-  void give_nothing_away() { parts_.reports->led.forgo(); }
+  void give_nothing_away() {
+    parts_.reports->led.forgo();
+    awaits_calls_ = false;
+  }
   [[nodiscard]] node_health health() const;
 
   [[nodiscard]] caf::actor_system& system() const noexcept { return system_; }
@@ -77,6 +80,7 @@ private:
   pulse_actor pulse_;
   pulse_actor seeker_; ///< Only with `join_at`.
   control_handle control_;
+  bool awaits_calls_ = true;
   std::atomic<bool> has_ended_{false}; ///< Nothing is left to wait for.
 
   mutable std::mutex mutex_; ///< Guards what follows. Lock it before that of `groups_`.

@@ -73,15 +73,20 @@ void node_runtime::stop_groups(const stop_deadline& until) {
   if (!parts_.node->supervisor) // The start failed before any actor was there.
     return;
   ports_.end_streams();
+  parts_.reports->is_ending_calls = true;
   hand_over(*parts_.node, parts_.routing->routes, parts_.reports->led,
             until.share(std::chrono::milliseconds::max()));
+  if (const auto are_reported = [this] { return !parts_.reports->has_unreported_calls; };
+      awaits_calls_ && !are_reported())
+    parts_.node->environment->wait_until(
+      are_reported, until.share(std::chrono::milliseconds{parts_.node->options.drain_timeout_ms}));
   caf::anon_send(parts_.node->supervisor, node_stopping{});
   groups_.drain(until);
   ports_.await_streams(until.share(std::chrono::seconds{1}));
 }
 
 void node_runtime::stop_services() {
-  ports_.close_admin_port(); // Also if the start has failed since: all wait for its end.
+  ports_.close_http_ports(); // Also if the start has failed since: all wait for its end.
   if (!parts_.node->supervisor)
     return;
   parts_.node->is_stopping = true;

@@ -9,6 +9,16 @@
 
 namespace caucus {
 
+/// The unfinished outside calls to one destination.
+struct call_figures {
+  uint64_t waiting = 0; ///< All of them.
+  uint64_t running = 0;
+  uint64_t failing = 0;            ///< An attempt hasn't succeeded.
+  int64_t next_due_ns = INT64_MAX; ///< By the log's time.
+  std::string last_failure{};
+};
+using call_figures_map = std::map<std::string, call_figures>; ///< By destination.
+
 /// The figures of a shard, or of a group that exchanges messages. Only the group's machine writes
 /// them.
 struct actor_gauge {
@@ -31,6 +41,12 @@ struct actor_gauge {
   std::atomic<bool> is_held{false}; ///< By a backup, as of the last entry.
   /// The relay has been told of new messages, and hasn't looked yet. The relay resets it.
   std::atomic<bool> is_relay_told{false};
+  std::atomic<bool> is_call_runner_notified{false}; ///< The same for outside calls.
+  std::atomic<bool> has_calls{false};
+  std::atomic<uint64_t> restoration{0}; ///< The last one that the group has noted.
+  std::atomic<bool> are_calls_held{
+    false}; ///< After a restore. The leader's `call_runner` writes it.
+  std::atomic<int64_t> calls_changed_ns{0}; ///< By the log's time.
 
   /// How long the oldest undelivered message has waited.
   [[nodiscard]] int64_t oldest_age_ns(int64_t wall_ns) const {
@@ -60,8 +76,19 @@ struct actor_gauge {
     return backlogged_;
   }
 
+  void set_calls(call_figures_map figures) {
+    const std::lock_guard guard{mutex_};
+    calls_.swap(figures);
+    has_calls = !calls_.empty();
+  }
+  [[nodiscard]] call_figures_map calls() const {
+    const std::lock_guard guard{mutex_};
+    return calls_;
+  }
+
 private:
   mutable std::mutex mutex_;
+  call_figures_map calls_;
   std::vector<std::string> paused_names_;
   std::string backlogged_;
 };

@@ -25,6 +25,13 @@ struct report_context {
   unready_groups unready;
   member_news news;
   file_problems security_files;
+  /// The last fetch of end users' keys has failed.
+  std::atomic<bool> is_issuer_failing{false};
+  /// The program has access rules, but its port is open to everybody.
+  std::atomic<bool> ignores_access_rules{false};
+  // A stopping node claims no further outside calls, and waits for the answers to the others.
+  std::atomic<bool> is_ending_calls{false};
+  std::atomic<bool> has_unreported_calls{false};
   led_groups led; ///< Filled when the node stops.
   // These two limit the log lines of all replicas together.
   leader_lines on_leaders;

@@ -55,13 +55,21 @@ constexpr number_option number_options[] = {
 };
 
 constexpr std::pair<std::string_view, bench_mode> sub_commands[] = {
-  {"failover", bench_mode::failover},       {"wal", bench_mode::wal},
-  {"recovery", bench_mode::recovery},       {"restart", bench_mode::restart},
-  {"gc", bench_mode::collection},           {"snapshot", bench_mode::snapshot},
-  {"replicated", bench_mode::replicated},   {"remote", bench_mode::remote},
-  {"groups", bench_mode::groups},           {"large", bench_mode::large},
-  {"actors", bench_mode::actors},           {"forms", bench_mode::forms},
-  {"actor-scale", bench_mode::actor_scale}, {"node", bench_mode::node},
+  {"failover", bench_mode::failover},
+  {"wal", bench_mode::wal},
+  {"recovery", bench_mode::recovery},
+  {"restart", bench_mode::restart},
+  {"gc", bench_mode::collection},
+  {"snapshot", bench_mode::snapshot},
+  {"replicated", bench_mode::replicated},
+  {"remote", bench_mode::remote},
+  {"groups", bench_mode::groups},
+  {"large", bench_mode::large},
+  {"actors", bench_mode::actors},
+  {"forms", bench_mode::forms},
+  {"calls", bench_mode::calls},
+  {"actor-scale", bench_mode::actor_scale},
+  {"node", bench_mode::node},
 };
 
 std::string* find_file(bench_options& of, std::string_view name) {
@@ -147,7 +155,7 @@ void take_defaults_of_mode(bench_options& x) {
     x.clients = {64};
     x.payload_bytes = 64 << 10;
   }
-  if (x.mode == bench_mode::actors || x.mode == bench_mode::forms
+  if (x.mode == bench_mode::actors || x.mode == bench_mode::forms || x.mode == bench_mode::calls
       || x.mode == bench_mode::actor_scale) {
     x.rounds = 5;
     x.seconds = 60;
@@ -235,6 +243,7 @@ usage: caucus-bench          --data DIR [--clients 1,64,256,1000] [--payload 256
        caucus-bench actors   --data DIR [--actors 10000000] [--clients 1000] [--seconds 60]
                              [--rounds 5] [--nodes 3] [--json] [--keep]
        caucus-bench forms    --data DIR [--clients 1000] [--seconds 60] [--rounds 5] [--json]
+       caucus-bench calls    --data DIR [--clients 1000] [--seconds 60] [--rounds 5] [--json]
        caucus-bench actor-scale --data DIR [--actors 10000000] [--clients 1000] [--seconds 60]
                              [--json] [--keep]
 
@@ -271,6 +280,7 @@ restarted nodes have all acknowledged commands.
               to random named actors among a hundredth of --actors and among all, and with
               transfers. With one client it compares a named actor with a placed group.
   forms       compares an actor class with the same actor in the form with atoms, as actors does.
+  calls       compares outside calls to a prompt service in this process with transfers.
   actor-scale fills the nodes with a tenth of --actors, then with all. Measures the time per command
               and per snapshot byte, the nodes' memory, and a restart after SIGKILL under load.
 

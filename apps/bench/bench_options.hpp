@@ -22,6 +22,7 @@ enum class bench_mode : uint8_t {
   large,
   actors,
   forms,
+  calls,
   actor_scale,
   node,
   help,

@@ -3,6 +3,7 @@
 
 #include "apps/bench/actors/actor_scale.hpp"
 #include "apps/bench/actors/actor_speed.hpp"
+#include "apps/bench/actors/call_speed.hpp"
 #include "apps/bench/actors/form_speed.hpp"
 #include "apps/bench/actors/remote_speed.hpp"
 #include "apps/bench/actors/typed_speed.hpp"
@@ -42,6 +43,7 @@ int main(int argc, char** argv) {
     case bench_mode::groups: passed = measure_groups(*options); break;
     case bench_mode::large: passed = measure_large(*options); break;
     case bench_mode::forms: passed = measure_forms(*options); break;
+    case bench_mode::calls: passed = measure_calls(*options); break;
     case bench_mode::actors: passed = measure_actors(*options); break;
     case bench_mode::actor_scale: passed = measure_actor_scale(*options); break;
     case bench_mode::throughput: passed = measure_throughput(*options); break;

@@ -1,7 +1,8 @@
 #pragma once
 
-#include "caucus/detail/classes/members.hpp"
+#include "caucus/detail/classes/request_body.hpp"
 #include "caucus/detail/timer_delay.hpp"
+#include "caucus/end_user.hpp"
 
 namespace caucus {
 
@@ -9,6 +10,8 @@ class effects;
 class named_timer;
 template <class Result>
 class continuations;
+template <class Result>
+class outside_call;
 
 /// As a receiver: a placed group (KIND/NAME), or an actor from `spawn_replicated`.
 struct group_address {
@@ -35,6 +38,8 @@ public:
   [[nodiscard]] time_point time() const noexcept;
   /// The version of the program that the group has switched to (`kind::version`).
   [[nodiscard]] uint32_t version() const noexcept;
+  /// Who has sent the message over HTTP. Any other sender `is_trusted`.
+  [[nodiscard]] const end_user& user() const noexcept;
   /// The same numbers on every replica. Not for secrets.
   [[nodiscard]] uint64_t random() const noexcept;
   /// `bound` must not be 0.
@@ -61,6 +66,37 @@ public:
     return {*this, 0};
   }
 
+  /// Makes a durable HTTP request to a destination of the nodes' `destinations-file`. It is sent at
+  /// least once, and one answer is handled. The body and `Result` are JSON.
+  template <class Result = void, class Body = raw_body>
+  outside_call<Result> request(std::string_view method, std::string_view destination,
+                               const url& target, const Body& body = {}) {
+    if constexpr (std::is_same_v<Body, raw_body>) {
+      return {*this, add_request({method, destination, target, !std::is_void_v<Result>},
+                                 classes::used_request<void>::name(), body)};
+    } else if constexpr (classes::is_storable<Body>() && !std::is_array_v<Body>) {
+      std::string stored;
+      classes::writer{stored}(body);
+      return {*this, add_request({method, destination, target, !std::is_void_v<Result>},
+                                 classes::used_request<Body>::name(),
+                                 to_json_body(*classes::thunks_of<Body>, stored, type_limits()))};
+    } else {
+      static_assert(sizeof(Body) == 0,
+                    "caucus: a request's body is a struct with a define function, another type "
+                    "that can be stored, or a caucus::raw_body");
+      return {*this, 0};
+    }
+  }
+  template <class Result = void, class Body = raw_body>
+  outside_call<Result> post(std::string_view destination, const url& target,
+                            const Body& body = {}) {
+    return request<Result>("POST", destination, target, body);
+  }
+  template <class Result = void>
+  outside_call<Result> get(std::string_view destination, const url& target) {
+    return request<Result>("GET", destination, target);
+  }
+
   /// This actor's timer with the given name, to set or cancel it.
   [[nodiscard]] named_timer timer(std::string timer_name);
   /// Sets a timer without a name. Returns its id.
@@ -84,6 +120,15 @@ private:
   friend named_timer;
   template <class>
   friend class continuations;
+  template <class>
+  friend class outside_call;
+
+  struct request_head {
+    std::string_view method;
+    std::string_view destination;
+    const url& target;
+    bool has_result;
+  };
 
   struct content {
     const classes::message_name& name;
@@ -119,6 +164,9 @@ private:
   /// Returns the message's position among those of this call.
   size_t send(std::string_view to, content message);
   size_t send(const group_address& to, content message);
+  size_t add_request(const request_head& head, const std::string& request_name, raw_body body);
+  void set_request_key(size_t position, std::string_view key);
+  void add_request_header(size_t position, std::string header, std::string value);
   void continue_with(size_t position, bool is_for_error, content message);
   uint64_t add_timer(time_point start, std::chrono::nanoseconds delay, content message);
   /// Throws if the message belongs to another class.
@@ -156,6 +204,46 @@ public:
                     Args...> || classes::fits<parameters, classes::type_list<std::string>, Args...>;
     static_assert(fits, "caucus: the member function in or_else<> must take the given arguments, "
                         "followed by a caucus::refusal or a std::string");
+    if constexpr (fits)
+      call_.continue_with(position_, true, call_.own_command<Message>(args...));
+    return *this;
+  }
+
+private:
+  call& call_;
+  size_t position_;
+};
+
+/// Completes a request from `call::request`.
+template <class Result>
+class outside_call {
+public:
+  outside_call(call& current, size_t position) : call_{current}, position_{position} {}
+
+  /// Replaces the generated `Idempotency-Key`. No other request to this service may have it.
+  outside_call key(std::string_view text) const {
+    call_.set_request_key(position_, text);
+    return *this;
+  }
+  /// The header is stored in the log, so secrets belong in the `destinations-file`.
+  outside_call header(std::string name, std::string value) const {
+    call_.add_request_header(position_, std::move(name), std::move(value));
+    return *this;
+  }
+  /// An answer with a status from 200 to 299 comes as the command `Message(args..., result)`.
+  template <auto Message, class... Args>
+  outside_call then(const Args&... args) const {
+    continuations<Result>{call_, position_}.template then<Message>(args...);
+    return *this;
+  }
+  /// A final failure comes as the command `Message(args..., call_failure)`. Without this the
+  /// request becomes a dead letter.
+  template <auto Message, class... Args>
+  outside_call or_else(const Args&... args) const {
+    constexpr bool fits =
+      classes::fits<classes::arguments_of<Message>, classes::type_list<call_failure>, Args...>;
+    static_assert(fits, "caucus: the member function in a request's or_else<> must take the given "
+                        "arguments, followed by a caucus::call_failure");
     if constexpr (fits)
       call_.continue_with(position_, true, call_.own_command<Message>(args...));
     return *this;

@@ -45,6 +45,8 @@ private:
                                            const std::string& section, const caf_file& file) const;
   caf::error parse_words(const std::vector<std::string>& words, const char* usual_file,
                          std::istream* file);
+  void add_listed_options();
+  result<void> set_texts(node_options& x) const;
   void take_sections(const caf::config_value::dictionary& all, const std::string& section);
 
   std::string data_ = "caucus-data";
@@ -76,6 +78,7 @@ private:
   std::shared_ptr<const caf_file> file_; ///< That was parsed, if any.
   std::string tokens_file_;
   std::string allow_origins_;
+  std::map<std::string, std::string> service_texts_; ///< By option.
   std::string zone_;
 };
 

@@ -20,6 +20,7 @@
 //       system.spawn(count, counter, x);
 //     });
 
+#include "caucus/page_access.hpp"
 #include "transport/http/exchange.hpp"
 #include "transport/http/message.hpp"
 #include "transport/http/percent.hpp"

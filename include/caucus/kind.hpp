@@ -96,6 +96,40 @@ public:
     made_.expose(position_);
     return *this;
   }
+
+  // Each of these exposes the message, and opens it to more visitors (docs/reference/end-users.md).
+  message_options& allow_everybody() {
+    made_.allow_everybody(position_);
+    return expose();
+  }
+  /// Any user who is signed in.
+  message_options& allow_users() {
+    made_.allow_users(position_);
+    return expose();
+  }
+  /// The user whose subject is the actor's name.
+  message_options& allow_owner() {
+    made_.allow_owner(position_);
+    return expose();
+  }
+  message_options& allow_role(std::string_view role) {
+    made_.allow_role(position_, role);
+    return expose();
+  }
+  /// The users for whom this query returns true. It needs a `message` line of its own.
+  template <auto Query>
+  message_options& allow_if() {
+    using shape = classes::shape_of<Query>;
+    constexpr bool is_rule = !shape::is_command && shape::arguments::size == 0
+                             && std::is_same_v<typename shape::result, bool>;
+    static_assert(
+      is_rule,
+      "caucus: a rule is a member function such as 'bool is_member(const caucus::call&) const'");
+    if constexpr (is_rule)
+      made_.allow_if(position_, classes::used_message<Query>::use);
+    return expose();
+  }
+
   /// Lists a code of its refusals in the OpenAPI document.
   message_options& refuses(std::string_view code, uint16_t status = refusal{}.status) {
     made_.add_refusal(position_, code, status);

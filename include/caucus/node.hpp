@@ -8,6 +8,7 @@
 #include "caucus/named_actors.hpp"
 #include "caucus/options.hpp"
 #include "caucus/outcome_error.hpp"
+#include "caucus/page_access.hpp"
 #include "caucus/reading.hpp"
 #include "caucus/replicated.hpp"
 #include "caucus/state_machine.hpp"
@@ -229,6 +230,11 @@ public:
   /// It is kept until the node stops or a call with a null handler removes it. Once either has
   /// returned, it isn't called any more.
   result<void> serve_http(const std::string& path, http::request_handler handler);
+  /// The same for a page that users, or everybody, may use. `caucus::user_of` tells the sender.
+  result<void> serve_page(const std::string& path, page_access access,
+                          http::request_handler handler);
+  /// Reads a folder of at most 64 MiB now, and serves its files below the path.
+  result<void> serve_files(const std::string& path, page_access access, const std::string& folder);
 
   /// Closes the intake, lets running commands finish (`drain-timeout-ms`), closes log and links.
   /// What is still unanswered then is told `unknown`. Blocks, also for a handler that doesn't

@@ -30,6 +30,9 @@ public:
 };
 
 class handler_probe;
+namespace outside {
+class network;
+}
 
 /// All that surrounds a node: files, network, time, threads. The default is the real thing; tests
 /// and simulations replace parts. Everything here outlives the node.
@@ -69,6 +72,8 @@ struct node_environment {
   std::function<bool()> is_interrupted{};
   /// Set by `caucus::testing` to check that handlers are deterministic. Leave it null.
   std::shared_ptr<handler_probe> probe{};
+  /// Set by `caucus::testing` to answer outside calls. Leave it null.
+  std::shared_ptr<outside::network> network{};
 };
 
 /// Real files, sockets, clocks and threads. All of it writes to `log`; null: to standard error. The

@@ -152,6 +152,17 @@ struct node_options {
   /// May be null. See `caucus/port_policy.hpp`.
   std::shared_ptr<caucus::port_policy> port_policy{};
   uint64_t cores = 0;
+  /// The services that actors may call (docs/reference/outside-calls.md).
+  std::string destinations_file{};
+  // End users (docs/reference/end-users.md). Without an issuer there are none.
+  std::string oidc_issuer{};
+  std::string oidc_audience{};
+  std::string oidc_keys_file{};
+  std::string oidc_ca{};
+  std::string oidc_roles_claim = "roles";
+  std::string oidc_claims{}; ///< Separated by commas.
+  std::optional<endpoint> user_listen{};
+  uint64_t user_requests_per_second = 100;
 };
 
 /// One number or switch of `node_options`, for command lines, files and error messages.

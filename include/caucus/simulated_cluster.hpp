@@ -8,10 +8,12 @@
 //     CHECK(cluster.actor<account>("alice").call<&account::deposit>(100) == 100);
 
 #include "caucus/detail/classes/fwd.hpp"
+#include "caucus/end_user.hpp"
 #include "caucus/group_options.hpp"
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -30,6 +32,47 @@ struct cluster_options {
   /// If a command's handler gives different outcomes on two nodes, or in a replay, the next call
   /// that lets time pass throws `std::logic_error`. If there is no such call, the test aborts.
   bool checks_determinism = true;
+};
+
+/// One attempt of an outside call, as the service gets it.
+struct service_request {
+  std::string method;
+  std::string target; ///< The path and the query, or the whole URL for a public destination.
+  std::string key;    ///< The `Idempotency-Key`.
+  std::map<std::string, std::string> headers; ///< The names are in lower case.
+  std::string body;
+};
+
+enum class service_fault {
+  none,
+  unreachable, ///< The node can't connect, and knows that it has sent nothing.
+  lost,        ///< No answer arrives, so the attempt times out.
+  repeated,    ///< The service gets the request again at once, and only that answer counts.
+};
+
+struct service_answer {
+
+  uint16_t status = 200;
+  std::string body{};
+  std::chrono::milliseconds delay{};
+  std::chrono::seconds retry_after{};
+  service_fault fault = service_fault::none;
+};
+
+using service_function = std::function<service_answer(const service_request&)>;
+
+/// As in the `destinations-file`.
+struct destination_options {
+  bool is_public = false;
+  std::chrono::milliseconds timeout = std::chrono::seconds{10};
+  std::chrono::milliseconds retry_for = std::chrono::days{3};
+  uint64_t concurrency = 64;
+  uint64_t requests_per_second = 0;
+};
+
+struct http_result {
+  unsigned status = 0;
+  std::string body{}; ///< JSON, without the final line break.
 };
 
 /// Nodes that have all that real ones have, except for disks, a network and a clock. All happens in
@@ -71,6 +114,15 @@ public:
   actor_ref<Actor> group(const std::string& name, uint64_t through_node = 1) {
     return actor_ref<Actor>{find_group(classes::definition_of<Actor>(), name, through_node)};
   }
+
+  /// Gives all nodes a destination whose calls this function answers. It replaces an earlier one,
+  /// and must not call the cluster.
+  void answer_calls(const std::string& destination, service_function answer,
+                    const destination_options& how = {});
+  /// Posts JSON to `KIND/NAME/MESSAGE` as a visitor would, so that the message's rule applies. A
+  /// user without a subject is anonymous.
+  http_result call_as(const end_user& user, const std::string& path, const std::string& json = {},
+                      const std::string& idempotency_key = {}, uint64_t through_node = 1);
 
   /// Nothing passes any more between the nodes of both sides. If only one is given, the other is
   /// all the rest.

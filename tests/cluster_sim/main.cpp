@@ -1,6 +1,7 @@
 // Whole nodes with the real catalog, from a seed, in virtual time (docs/contributing/testing.md).
 
 #include "apps/sim/planted.hpp"
+#include "tests/cluster_sim/call_scenario.hpp"
 #include "tests/cluster_sim/mistake_scenario.hpp"
 #include "tests/cluster_sim/operator_scenario.hpp"
 #include "tests/cluster_sim/scenario.hpp"
@@ -35,6 +36,7 @@ int main(int argc, char** argv) {
   bool shows_log = false;
   bool has_operator = false;
   bool has_mistakes = false;
+  bool has_calls = false;
   transfer_scenario::size transfers{.accounts = 0};
   std::map<std::string, caucus::sim::plant> plants;
   for (const auto& x : caucus::sim::plant_table)
@@ -48,6 +50,7 @@ int main(int argc, char** argv) {
   app.add_flag("--operator", has_operator,
                "instead: an operator trusts may-i-stop and readiness, while clocks and disks fail");
   app.add_flag("--mistakes", has_mistakes, "instead: faulty programs are deployed");
+  app.add_flag("--calls", has_calls, "instead: orders charge an unreliable provider");
   app.add_flag("--log", shows_log, "print what the nodes log");
   app.add_option("--plant", caucus::sim::planted, "a known bug; exit status 1 if no seed finds it")
     ->transform(CLI::CheckedTransformer(plants));
@@ -57,6 +60,8 @@ int main(int argc, char** argv) {
   tally counts;
   uint64_t failures = 0;
   const auto run = [&](uint64_t seed) {
+    if (has_calls)
+      return run_seed(call_scenario{seed, counts}, shows_log);
     if (has_mistakes)
       return run_seed(mistake_scenario{seed, counts}, shows_log);
     if (has_operator)

@@ -58,8 +58,10 @@ std::string cookie_value(std::string_view cookies, const char* name) {
 }
 
 token_digest digest_of_token(std::string_view token) {
+  // With EVP_sha256(), OpenSSL would look the algorithm up for each token.
+  static const auto* const algorithm = EVP_MD_fetch(nullptr, "SHA256", nullptr);
   token_digest digest{};
-  if (EVP_Digest(token.data(), token.size(), digest.data(), nullptr, EVP_sha256(), nullptr) != 1)
+  if (EVP_Digest(token.data(), token.size(), digest.data(), nullptr, algorithm, nullptr) != 1)
     throw std::runtime_error{"OpenSSL can't compute SHA-256"};
   return digest;
 }

@@ -5,9 +5,9 @@
 namespace caucus::http {
 
 result<lone_port> lone_port::open(const endpoint& where, request_handler handler,
-                                  refusal_formatter format_refusal) {
+                                  refusal_formatter format_refusal, const server_threads& threads) {
   auto serves = std::make_unique<server>(server_limits{}, std::move(handler), nullptr,
-                                         std::move(format_refusal));
+                                         std::move(format_refusal), threads);
   auto bound = serves->listen(where);
   if (!bound)
     return std::move(bound).reason();

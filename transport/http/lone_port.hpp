@@ -3,6 +3,7 @@
 #include "base/endpoint.hpp"
 #include "base/result.hpp"
 #include "transport/http/exchange.hpp"
+#include "transport/http/server_threads.hpp"
 
 #include <memory>
 
@@ -16,7 +17,8 @@ class lone_port {
 public:
   /// `in_use` or `invalid_argument` names the address.
   static result<lone_port> open(const endpoint& where, request_handler handler,
-                                refusal_formatter format_refusal = {});
+                                refusal_formatter format_refusal = {},
+                                const server_threads& threads = {});
   lone_port(lone_port&& other) noexcept;
   lone_port& operator=(lone_port&& other) noexcept;
   ~lone_port();

@@ -55,15 +55,16 @@ public:
     return is_closed_ && (has_ended_ || !is_running_);
   }
 
-  result<endpoint> listen(const endpoint& where) {
+  /// `spread` gets the connections unless it is null.
+  result<endpoint> listen(const endpoint& where, server* spread) {
     if (auto opened = acceptor_.open(where); !opened)
       return std::move(opened).reason();
     if (auto running = run(); !running)
       return std::move(running).reason();
-    acceptor_.start([this](asio::ip::tcp::socket socket) {
+    acceptor_.start([this, spread](asio::ip::tcp::socket socket) {
       // Else the socket closes itself: idle clients must not keep the log from opening files.
       if (!transport::is_near_limit(socket.native_handle(), transport::spared_by_http))
-        serve(std::move(socket), {});
+        spread != nullptr ? spread->adopt(std::move(socket)) : serve(std::move(socket), {});
     });
     return acceptor_.local();
   }
@@ -146,9 +147,15 @@ server::server(server_limits limits, request_handler handler, tunnel_handler on_
     threads_.push_back(std::make_unique<impl>(shared));
 }
 
-server::~server() { close(); }
+server::~server() {
+  close();
+  for (auto& thread : threads_) // The first one hands connections to the others, so it ends first.
+    thread.reset();
+}
 
-result<endpoint> server::listen(const endpoint& where) { return threads_.front()->listen(where); }
+result<endpoint> server::listen(const endpoint& where) {
+  return threads_.front()->listen(where, threads_.size() > 1 ? this : nullptr);
+}
 
 void server::adopt(transport::stream from, std::string refusal) {
   threads_[adopted_++ % threads_.size()]->adopt(std::move(from), std::move(refusal));

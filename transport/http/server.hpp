@@ -40,7 +40,7 @@ public:
   server(const server&) = delete;
   server& operator=(const server&) = delete;
 
-  /// @returns the bound address. Port 0 binds any free port. The first thread serves it.
+  /// @returns the bound address. Port 0 binds any free port.
   result<endpoint> listen(const endpoint& where);
   /// Serves a connection that was accepted elsewhere. Its requests carry this refusal.
   void adopt(transport::stream from, std::string refusal = {});

@@ -55,6 +55,22 @@ const tiles = {
     : totals.nodes_measured === totals.nodes ? {value: "\u2013", detail: "no commands"} : unknown_tile,
 };
 
+/** The texts of a tile for the outside calls to one destination. */
+function destination_tile(name, calls, totals) {
+  const notes = [
+    calls.is_paused && "paused",
+    calls.is_disabled && "disabled",
+    calls.has_held_groups && `${numbers.format(calls.held)} held after a restore`,
+    calls.unconfigured > 0 && "missing in a destinations-file",
+    calls.failing > 0 && `${numbers.format(calls.failing)} failing: ${calls.last_failure}`,
+  ];
+  return {
+    label: `Calls waiting for ${name}`,
+    value: sum_text(calls.waiting, have_all_leaders_answered(totals)),
+    detail: notes.filter(Boolean).join(", "),
+  };
+}
+
 const graph_options = [
   {
     title: "Commands/s", top_min: 10, format: x => numbers.format(rounded(x)), format_scale: short_numbers.format,
@@ -84,6 +100,7 @@ class overview_section {
   newest = null;
   #section = by_id("totals");
   #tiles = new Map();
+  #destinations = new Map();
   #graphs = graph_options.map(options => new graph(by_id("graphs"), options));
   #samples = [];
   #on_change;
@@ -109,9 +126,19 @@ class overview_section {
       part(tile, "value").classList.toggle("soft", texts.value === unknown_tile.value);
     }
     fill(this.#section, {notice: overview ? missing_nodes_notice(overview) : `There are no totals. ${problem}`});
+    this.#show_destinations(overview);
     if (!is_repeated)
       this.#add_sample(overview?.totals ?? null);
     this.#on_change(overview);
+  }
+
+  #show_destinations(overview) {
+    const list = part(this.#section, "destinations");
+    const names = Object.keys(overview?.destinations ?? {});
+    list.hidden = names.length === 0;
+    sync_rows(list, this.#destinations, names, () => clone_template("tile").firstElementChild);
+    for (const [name, tile] of this.#destinations)
+      fill(tile, destination_tile(name, overview.destinations[name], overview.totals));
   }
 
   #add_sample(totals) {

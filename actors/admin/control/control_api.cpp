@@ -61,7 +61,8 @@ bool control_api::serve(const http::exchange_ptr& exchange) const {
   const std::string_view path = exchange->asked().path;
   if (serve_cluster(exchange) || serve_recovery(exchange) || serve_messages(exchange)
       || serve_balance(exchange) || serve_versions(exchange) || serve_stops(exchange)
-      || serve_actor_control(exchange) || serve_discard(exchange) || serve_skips(exchange))
+      || serve_actor_control(exchange) || serve_discard(exchange) || serve_skips(exchange)
+      || serve_destinations(exchange))
     return true;
   if (path == level_path) {
     if (!reject_if_invalid(exchange, "POST"))

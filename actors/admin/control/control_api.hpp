@@ -28,6 +28,7 @@ class service;
 ///     GET  /v1/cluster, /v1/cluster/groups
 ///     GET  /v1/balance; POST /v1/balance/pause, resume
 ///     GET  /v1/versions; POST /v1/versions/KIND/upgrade
+///     POST /v1/destinations/NAME/pause, resume; POST /v1/release-calls
 ///     POST /v1/log-level
 ///     GET  /v1/groups/NAME/backup
 ///
@@ -67,6 +68,7 @@ private:
   // Like `serve`, each of these returns false if the path is not one of its routes. They are
   // defined in the files `*_routes.cpp`.
   bool serve_balance(const http::exchange_ptr& exchange) const;
+  bool serve_destinations(const http::exchange_ptr& exchange) const;
   bool serve_versions(const http::exchange_ptr& exchange) const;
   bool serve_cluster(const http::exchange_ptr& exchange) const;
   bool serve_recovery(const http::exchange_ptr& exchange) const;

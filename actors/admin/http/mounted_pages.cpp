@@ -1,5 +1,7 @@
 #include "actors/admin/http/mounted_pages.hpp"
 
+#include "actors/replicated/machine/visitor.hpp"
+#include "actors/users/session.hpp"
 #include "actors/workers/thrown.hpp"
 
 #include <algorithm>
@@ -45,7 +47,10 @@ result<std::string> checked_path(std::string path) {
 /// One mounted handler. The mutex is held while the handler runs, so that `remove` waits for it.
 class mounted_pages::page {
 public:
-  explicit page(http::request_handler handler) : handler_{std::move(handler)} {}
+  page(http::request_handler handler, page_access open_to)
+    : access{open_to}, handler_{std::move(handler)} {}
+
+  const page_access access;
 
   /// Returns false if the handler has been removed.
   bool serve(const http::exchange_ptr& exchange) {
@@ -56,9 +61,10 @@ public:
     try {
       handler_(exchange);
     } catch (...) {
+      const auto cause = user_of(*exchange).is_trusted ? ": " + describe_thrown() : "";
       exchange->answer({.status = 500,
                         .type = "text/plain; charset=utf-8",
-                        .body = "the handler failed: " + describe_thrown() + "\n",
+                        .body = "the handler failed" + cause + "\n",
                         .headers = {{"X-Content-Type-Options", "nosniff"}}});
     }
     is_running_ = false;
@@ -85,7 +91,8 @@ private:
   std::atomic<bool> is_removed_{false};
 };
 
-result<void> mounted_pages::add(const std::string& path, http::request_handler handler) {
+result<void> mounted_pages::add(const std::string& path, http::request_handler handler,
+                                page_access access) {
   auto checked = checked_path(path);
   if (!checked)
     return std::move(checked).reason();
@@ -96,7 +103,7 @@ result<void> mounted_pages::add(const std::string& path, http::request_handler h
     return error{errc::already_exists, "can't serve HTTP at '" + path
                                          + "': the program has a handler there; remove that one "
                                            "first"};
-  pages_.emplace(*std::move(checked), std::make_shared<page>(std::move(handler)));
+  pages_.emplace(*std::move(checked), std::make_shared<page>(std::move(handler), access));
   return {};
 }
 
@@ -132,6 +139,11 @@ bool mounted_pages::serve(const http::exchange_ptr& exchange) const {
   const auto [path, found] = find(exchange->asked().path);
   if (!found)
     return false;
+  // The gate may have seen another handler at this path.
+  if (const auto& user = user_of(*exchange);
+      !user.is_trusted
+      && found->access < (user.is_signed_in() ? page_access::users : page_access::everybody))
+    return false;
   const std::lock_guard serialized{handler_mutex_};
   const auto set_running = [this](std::string running) {
     const std::lock_guard guard{mutex_};
@@ -141,6 +153,18 @@ bool mounted_pages::serve(const http::exchange_ptr& exchange) const {
   const bool is_served = found->serve(exchange);
   set_running({});
   return is_served;
+}
+
+page_access mounted_pages::access_to(std::string_view path) const {
+  const auto found = find(path).second;
+  // A handler that decodes the path could otherwise serve what a stricter page below it covers.
+  const auto decoded = find(http::from_percent(path).value_or("")).second;
+  return found && decoded ? std::min(found->access, decoded->access) : page_access::operators;
+}
+
+const end_user& user_of(const http::exchange& request) {
+  const auto* session = users::visitor_of(request);
+  return session != nullptr ? session->user : trusted_sender();
 }
 
 std::string mounted_pages::running() const {

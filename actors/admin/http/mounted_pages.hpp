@@ -2,6 +2,7 @@
 
 #include "base/result.hpp"
 #include "caucus/http.hpp"
+#include "caucus/page_access.hpp"
 
 #include <map>
 #include <memory>
@@ -16,7 +17,8 @@ namespace caucus {
 class mounted_pages {
 public:
   /// The path may contain letters, digits and `-._~` between slashes. A trailing slash is ignored.
-  result<void> add(const std::string& path, http::request_handler handler);
+  result<void> add(const std::string& path, http::request_handler handler,
+                   page_access access = page_access::operators);
   /// Waits until the handler has finished, and destroys it. A handler that removes itself is
   /// destroyed when it returns.
   result<void> remove(const std::string& path);
@@ -29,6 +31,8 @@ public:
   /// false if there is none.
   bool serve(const http::exchange_ptr& exchange) const;
   [[nodiscard]] std::vector<std::string> paths() const;
+  /// `operators` if no handler has the path.
+  [[nodiscard]] page_access access_to(std::string_view path) const;
 
 private:
   class page;

@@ -1,5 +1,6 @@
 #include "actors/admin/metrics/actor_stats.hpp"
 
+#include "actors/admin/status/destination_report.hpp"
 #include "actors/cluster/records/records.hpp"
 #include "actors/shards/shard_names.hpp"
 
@@ -12,6 +13,23 @@ namespace {
 bool is_led_here(const node_view& node, const std::string& group) {
   const auto replica = node.reports.board.find(group);
   return replica && replica->leader == node.options.id.value();
+}
+
+void write_destination_stats(metrics_writer& out, const node_view& node) {
+  using figures = destination_report::figures;
+  const auto report = destination_report::of(node);
+  const auto write = [&](const char* name, const char* help, auto figures::*value) {
+    out.begin(name, metrics_writer::kind::gauge, help);
+    for (const auto& [destination, calls] : report.by_name)
+      out.add({{"destination", destination}}, uint64_t{calls.*value});
+  };
+  write("caucus_calls_waiting", "Unfinished outside calls of the groups led here.",
+        &figures::waiting);
+  write("caucus_calls_failing", "Those with an attempt that has failed.", &figures::failing);
+  write("caucus_calls_held", "Those that wait for an operator after a restore.", &figures::held);
+  write("caucus_calls_unconfigured", "Those whose destination this node lacks.",
+        &figures::unconfigured);
+  write("caucus_destination_paused", "1 if an operator has paused it.", &figures::is_paused);
 }
 
 void write_comparison_stats(metrics_writer& out, const node_view& node) {
@@ -115,6 +133,7 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
   out.write("caucus_timers", gauge, "Pending timers of the groups led here.", timers);
   out.write("caucus_paused_actors", gauge, "Paused actors of the groups led here.", paused);
   write_comparison_stats(out, node);
+  write_destination_stats(out, node);
 }
 
 } // namespace caucus

@@ -1,4 +1,5 @@
 #include "actors/admin/status/cluster_overview.hpp"
+#include "actors/admin/status/destination_json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -91,6 +92,8 @@ node_summary::group_figures sum_group_figures(const cluster_overview::round& sum
     sum.undelivered += summary->groups.undelivered;
     sum.dead_letters += summary->groups.dead_letters;
     sum.paused_actors += summary->groups.paused_actors;
+    for (const auto& [name, calls] : summary->groups.destinations.by_name)
+      sum.destinations.add(name, calls);
     for (const auto& [follower, entries] : summary->groups.lags)
       sum.lags[follower] = std::max(sum.lags[follower], entries);
   }
@@ -144,6 +147,7 @@ std::string cluster_overview::to_json() const {
   const ordered_json body{{"time_ms", time_ms},
                           {"has_catalog", catalog_groups.has_value()},
                           {"totals", std::move(totals)},
+                          {"destinations", nlohmann::json(sum.destinations.by_name)},
                           {"nodes", std::move(rows)}};
   return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }

@@ -1,6 +1,7 @@
 #include "actors/admin/status/node_report.hpp"
 
 #include "actors/admin/health/health_report.hpp"
+#include "actors/admin/status/destination_report.hpp"
 #include "actors/cluster/health/sentences.hpp"
 #include "actors/peers/clock_errors.hpp"
 #include "caucus/port_policy.hpp"
@@ -77,6 +78,12 @@ void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
                          + " are waiting (see caucus actors)");
       break;
     }
+  destination_report::of(node).add_warnings(warnings);
+  if (node.reports.is_issuer_failing)
+    warnings.emplace_back(
+      "the identity provider's keys can't be fetched (see keys_unavailable in the logs)");
+  if (node.reports.ignores_access_rules)
+    warnings.emplace_back("the program's access rules aren't in force without oidc-issuer");
   if (node.context.metrics->replaced_states != 0)
     warnings.push_back("since its start, node " + std::to_string(node.options.id.value())
                        + " has replaced a state that differed (see state_differs in its log)");

@@ -1,4 +1,5 @@
 #include "actors/admin/status/node_summary.hpp"
+#include "actors/admin/status/destination_json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -52,6 +53,7 @@ node_summary::group_figures node_summary::group_figures::of(const node_view& nod
     figures.dead_letters += stats->dead_letters;
     figures.paused_actors += stats->paused_actors;
   }
+  figures.destinations = destination_report::of(node);
   return figures;
 }
 
@@ -78,6 +80,8 @@ result<node_summary> node_summary::read(std::string_view json) {
     from.at("undelivered").get_to(summary.groups.undelivered);
     from.at("dead_letters").get_to(summary.groups.dead_letters);
     summary.groups.paused_actors = from.value("paused_actors", uint64_t{0}); // Not in release 0.2.
+    if (from.contains("destinations"))
+      from.at("destinations").get_to(summary.groups.destinations.by_name);
     for (const auto& lag : from.at("lags"))
       summary.groups.lags.emplace(lag.at("node").get<uint64_t>(),
                                   lag.at("entries").get<uint64_t>());
@@ -103,6 +107,7 @@ std::string node_summary::to_json() const {
                                     {"undelivered", groups.undelivered},
                                     {"dead_letters", groups.dead_letters},
                                     {"paused_actors", groups.paused_actors},
+                                    {"destinations", nlohmann::json(groups.destinations.by_name)},
                                     {"lags", std::move(lags)}};
   return body.dump() + "\n";
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/admin/node_view.hpp"
+#include "actors/admin/status/destination_report.hpp"
 
 #include <map>
 #include <string>
@@ -24,6 +25,7 @@ struct node_summary {
     uint64_t paused_actors = 0;
     /// By follower, the most entries that it lacks in a group in which it is the slowest member.
     std::map<node_id, uint64_t> lags{};
+    destination_report destinations{};
 
     static group_figures of(const node_view& node);
   };

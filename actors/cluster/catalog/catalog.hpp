@@ -39,6 +39,7 @@ private:
   verdict join(const node_command& x);
   void announce(const node_command& x);
   verdict reserve_stop(const node_command& x);
+  verdict control_calls(const node_command& x);
   verdict empty(uint64_t id, node_state how, node_absence absence = node_absence::none);
   void enroll(uint64_t id, const std::string& address);
   void retire(uint64_t id);

@@ -161,7 +161,8 @@ verdict catalog::import(const group_command& x, const group_record* known) {
                             : known != nullptr ? known->replicas
                                                : replicas_of({}),
                 .founders = {*x.nodes.begin()},
-                .settings = x.settings.empty() && known != nullptr ? known->settings : x.settings},
+                .settings = x.settings.empty() && known != nullptr ? known->settings : x.settings,
+                .history = {.recovered_at = x.holds_calls ? revision_ + 1 : 0}},
                group_phase::importing);
 }
 

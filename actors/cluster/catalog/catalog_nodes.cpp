@@ -74,6 +74,8 @@ verdict catalog::operator()(const node_command& x) {
     all_.is_balance_paused = x.verb == node_verb::pause_balance;
     return done();
   }
+  if (x.verb >= node_verb::use_outside_world && x.verb <= node_verb::release_calls)
+    return control_calls(x);
   if (all_.removed.contains(x.node))
     return x.verb == node_verb::leave || x.verb == node_verb::remove
              ? done(x.node)
@@ -143,6 +145,23 @@ verdict catalog::reserve_stop(const node_command& x) {
   auto& made = all_.reservations[x.node] = x.reservation;
   made.number = ++all_.last_reservation;
   return done(x.node);
+}
+
+verdict catalog::control_calls(const node_command& x) {
+  constexpr size_t paused_max = 256;
+  all_.format = std::max(all_.format, 5U);
+  if (x.verb == node_verb::use_outside_world)
+    return done();
+  auto& paused = all_.paused_destinations;
+  if (x.verb == node_verb::release_calls)
+    all_.calls_released_at = revision_;
+  else if (x.verb == node_verb::resume_destination)
+    paused.erase(x.text);
+  else if (paused.size() < paused_max || paused.contains(x.text))
+    paused.insert(x.text);
+  else
+    return {errc::invalid_change, std::to_string(paused_max) + " destinations are paused already"};
+  return done();
 }
 
 verdict catalog::join(const node_command& x) {

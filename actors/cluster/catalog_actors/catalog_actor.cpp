@@ -84,14 +84,16 @@ auto inspect(F& f, stop_reservation& x) {
 }
 template <class F>
 auto inspect(F& f, node_list& x) {
-  return lowest_version<4>(
+  return lowest_version<5>(
     f, "node_list", x.format, field("founding", x.founding), field("nodes", x.nodes),
     field("removed", x.removed), field("highest_id", x.highest_id), field("moving", x.moving),
     field("obstacle", x.obstacle), field("skipped", x.skipped), since<2>("format", x.format),
     since<2>("repairing", x.repairing), since<2>("deleting", x.deleting),
     since<2>("deleted_after_adoption", x.deleted_after_adoption),
     since<3>("is_balance_paused", x.is_balance_paused), since<3>("kind_defaults", x.kind_defaults),
-    since<4>("reservations", x.reservations), since<4>("last_reservation", x.last_reservation));
+    since<4>("reservations", x.reservations), since<4>("last_reservation", x.last_reservation),
+    since<5>("paused_destinations", x.paused_destinations),
+    since<5>("calls_released_at", x.calls_released_at));
 }
 template <class F>
 auto inspect(F& f, catalog& x) {
@@ -107,7 +109,7 @@ template <class F>
 auto inspect(F& f, node_command& x) {
   const uint32_t older = x.traits ? 3 : x.storage != storage_record{} ? 2 : 1;
   const uint32_t needed = format_of(x.verb) >= 4 ? format_of(x.verb) : older;
-  return lowest_version<4>(f, "node_command", needed, field("verb", x.verb), field("node", x.node),
+  return lowest_version<5>(f, "node_command", needed, field("verb", x.verb), field("node", x.node),
                            field("text", x.text), field("kinds", x.kinds),
                            since<2>("storage", x.storage), since<3>("traits", x.traits),
                            since<4>("reservation", x.reservation));
@@ -131,12 +133,13 @@ template <class F>
 auto inspect(F& f, group_command& x) {
   // Version 3 has no new field. It keeps older nodes from skipping a verb that they don't know.
   const uint32_t older = x.verb == group_verb::configure ? 2 : 1;
-  return lowest_version<3>(
-    f, "group_command", x.verb == group_verb::restore_as_lost ? 3 : older, field("verb", x.verb),
-    field("name", x.name), field("mark", x.mark), field("revision", x.revision),
-    field("replicas", x.replicas), field("configuration", x.configuration), field("nodes", x.nodes),
-    field("silent", x.silent), field("settings", x.settings), since<2>("unset", x.unset),
-    since<2>("replaces_nodes", x.replaces_nodes));
+  const uint32_t needed = x.verb == group_verb::restore_as_lost ? 3 : older;
+  return lowest_version<4>(
+    f, "group_command", x.holds_calls ? 4 : needed, field("verb", x.verb), field("name", x.name),
+    field("mark", x.mark), field("revision", x.revision), field("replicas", x.replicas),
+    field("configuration", x.configuration), field("nodes", x.nodes), field("silent", x.silent),
+    field("settings", x.settings), since<2>("unset", x.unset),
+    since<2>("replaces_nodes", x.replaces_nodes), since<4>("holds_calls", x.holds_calls));
 }
 template <class F>
 auto inspect(F& f, member_report& x) {

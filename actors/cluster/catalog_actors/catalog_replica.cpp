@@ -184,6 +184,7 @@ void catalog_replica::on_tick() {
   send(context_.kinds, cluster_tick{});
   for (const auto& relay : context_.relays.all)
     send(relay, cluster_tick{});
+  send(context_.calls, cluster_tick{});
   send(context_.balance, cluster_tick{});
   send(context_.upgrade, cluster_tick{});
   send(context_.stops, cluster_tick{});

@@ -55,6 +55,7 @@ struct cluster_context {
   recovery_actor recovery{};
   kind_founder_actor kinds{};
   per_worker<relay_actor> relays{};
+  call_runner_actor calls{};
   balancer_actor balance{};
   upgrade_actor upgrade{};
   health_actor health{};
@@ -70,6 +71,10 @@ struct cluster_context {
     const auto gauge = reports.catalog_gauge();
     return copy->status()->is_fresh() && gauge && gauge->role == raft::role::leader
            && !gauge->has_failed;
+  }
+  /// Once a cluster has outside calls or end users, an old node that connects doesn't end them.
+  [[nodiscard]] bool has_outside_world() const {
+    return peers.gate->level() >= feature_level::outside_world || copy->all()->format >= 5;
   }
   /// Whether a command for the catalog has a chance now.
   [[nodiscard]] bool can_reach_catalog() const {

@@ -11,6 +11,7 @@
 #include "actors/cluster/rules/recovery_choice.hpp"
 #include "actors/cluster/rules/replica_choice.hpp"
 #include "actors/interfaces/storage_interfaces.hpp"
+#include "actors/outside/http_client.hpp"
 #include "actors/reports/actor_board.hpp"
 #include "caucus/detail/handler_table.hpp"
 
@@ -230,6 +231,15 @@ struct messages_waiting {
 
 using relay_actor = one_way_actor<messages_waiting, cluster_tick, wake_up>;
 
+// -- call_runner --------------------------------------------------------------------------------
+
+struct attempt_ended {
+  uint64_t number = 0;
+  outside::http_answer answer{};
+};
+
+using call_runner_actor = with_one_way<relay_actor, attempt_ended>;
+
 // -- replica_comparer ---------------------------------------------------------------------------
 
 using comparer_actor = one_way_actor<wake_up>;
@@ -384,3 +394,7 @@ CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::stop_question)
 CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::reply<caucus::stop_advice>)
 CAUCUS_LOCAL_MESSAGE(caucus_health, caucus::cluster::stop_cancellation)
 CAUCUS_END_LOCAL_MESSAGES(caucus_health)
+
+CAUCUS_BEGIN_LOCAL_MESSAGES(caucus_outside, 559)
+CAUCUS_LOCAL_MESSAGE(caucus_outside, caucus::cluster::attempt_ended)
+CAUCUS_END_LOCAL_MESSAGES(caucus_outside)

@@ -32,6 +32,11 @@ enum class node_verb : uint8_t {
   // Format 4:
   reserve_stop, ///< Switches the catalog to format 4.
   release_stop, ///< Ends the reservation with this number; with 0, any of the node's.
+  // Format 5, without a node. Each switches the catalog to that format.
+  use_outside_world, ///< Does nothing else.
+  pause_destination, ///< Its name is the command's text.
+  resume_destination,
+  release_calls,
 };
 
 struct node_command {
@@ -81,6 +86,8 @@ struct group_command {
   // `configure`:
   std::set<std::string> unset{};
   bool replaces_nodes = false; ///< `nodes` are the chosen ones from now on.
+  /// `import`, from feature level 13 on: the group's outside calls wait for `release_calls`.
+  bool holds_calls = false;
 };
 
 /// A committed configuration of a group.

@@ -13,7 +13,7 @@ namespace caucus::cluster {
 
 // The catalog's records. All of them are on disk, so enumerations are append only. Members that are
 // marked "format 2" keep their default values until all nodes speak feature level 5, those of
-// format 3 until level 9, and those of format 4 until level 11.
+// format 3 until level 9, those of format 4 until level 11, and those of format 5 until level 13.
 
 using node_set = std::set<uint64_t>;
 using address_book = std::map<uint64_t, std::string>;
@@ -123,7 +123,7 @@ enum class group_phase : uint8_t {
 struct group_history {
   group_phase phase = group_phase::running;
   uint64_t founded_at = 0;   ///< The revision that ended `founding`; 0: before format 2.
-  uint64_t recovered_at = 0; ///< The revision of the last recovery from a survivor.
+  uint64_t recovered_at = 0; ///< The revision of the last recovery, or import with `holds_calls`.
   /// The catalog has lost a part of its log, so the group may be on other nodes than `places`.
   bool is_unverified = false;
 
@@ -213,6 +213,10 @@ struct node_list {
   // Format 4:
   std::map<uint64_t, stop_reservation> reservations{}; ///< By node.
   uint64_t last_reservation = 0;
+  // Format 5:
+  std::set<std::string> paused_destinations{};
+  /// The revision at which an operator has last released the outside calls of restored groups.
+  uint64_t calls_released_at = 0;
 
   [[nodiscard]] const node_record* find(uint64_t node) const {
     const auto found = nodes.find(node);

@@ -20,6 +20,10 @@ constexpr uint32_t format_of(node_verb verb) {
     case node_verb::resume_balance: return 3;
     case node_verb::reserve_stop:
     case node_verb::release_stop: return 4;
+    case node_verb::use_outside_world:
+    case node_verb::pause_destination:
+    case node_verb::resume_destination:
+    case node_verb::release_calls: return 5;
   }
   return 1; // Not a verb.
 }

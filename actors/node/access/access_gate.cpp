@@ -2,6 +2,7 @@
 
 #include "actors/admin/http/cross_site.hpp"
 #include "actors/admin/http/json_responses.hpp"
+#include "actors/gateway/actor_calls.hpp"
 #include "actors/gateway/paths.hpp"
 #include "actors/gateway/responses.hpp"
 #include "actors/node/options/access_options.hpp"
@@ -73,41 +74,34 @@ struct access_gate::verdict {
   /// whichever page asks, so these don't count then.
   bool is_bearer_only = false;
   bool has_token = false; ///< Valid or not.
+  bool is_user_port = false;
   admitted_exchange::terms terms{};
 };
 
-result<std::shared_ptr<access_gate>> access_gate::open(const node_options& options,
-                                                       std::shared_ptr<logger> log,
-                                                       token_store::problem_handler on_problem) {
-  if (options.tokens_file.empty())
-    return std::make_shared<access_gate>(options, nullptr);
-  auto tokens = token_store::open(options.tokens_file, std::move(log));
-  if (!tokens)
-    return tokens.reason();
-  (*tokens)->watch(std::move(on_problem));
-  return std::make_shared<access_gate>(options, *std::move(tokens));
-}
-
-access_gate::access_gate(node_options options, std::shared_ptr<token_store> tokens)
-  : options_{std::move(options)}, tokens_{std::move(tokens)} {
+access_gate::access_gate(node_options options, std::shared_ptr<token_store> tokens,
+                         visitor_check visitors)
+  : options_{std::move(options)}, tokens_{std::move(tokens)}, visitors_{std::move(visitors)} {
   for (auto& origin : options_.allow_origins)
     if (auto canonical = canonical_origin(origin))
       origin = *std::move(canonical);
 }
 
-http::request_handler access_gate::guard(http::request_handler serve) const {
-  return [self = shared_from_this(), serve = std::move(serve)](const http::exchange_ptr& x) {
-    auto admitted = self->admit(x);
-    if (!admitted)
-      return;
-    const auto& policy = self->options_.port_policy;
-    if (!policy)
-      return serve(std::move(admitted));
-    const auto served = std::dynamic_pointer_cast<http::served_exchange>(x);
-    const std::function<void()> proceed = [serve, admitted] { serve(admitted); };
-    policy->admit_request(admitted, served ? served->certificate() : nullptr,
-                          [served, proceed] { served ? served->resume(proceed) : proceed(); });
-  };
+http::request_handler access_gate::guard(http::request_handler serve, port where) const {
+  const arrival how{where, std::make_shared<const http::request_handler>(std::move(serve))};
+  return [self = shared_from_this(), how](const http::exchange_ptr& x) { self->pass_on(x, how); };
+}
+
+void access_gate::pass_on(const http::exchange_ptr& x, const arrival& how) const {
+  auto admitted = admit(x, how);
+  if (!admitted)
+    return;
+  const auto& policy = options_.port_policy;
+  if (!policy)
+    return (*how.serve)(std::move(admitted));
+  const auto served = std::dynamic_pointer_cast<http::served_exchange>(x);
+  const std::function<void()> proceed = [serve = how.serve, admitted] { (*serve)(admitted); };
+  policy->admit_request(admitted, served ? served->certificate() : nullptr,
+                        [served, proceed] { served ? served->resume(proceed) : proceed(); });
 }
 
 http::refusal_formatter access_gate::refusal_formatter() const {
@@ -133,13 +127,9 @@ void access_gate::format_refusal(const http::refused_request& request,
     allow_origin("*", refusal.headers);
 }
 
-void access_gate::stop() {
-  if (tokens_)
-    tokens_->stop();
-}
-
-http::exchange_ptr access_gate::admit(const http::exchange_ptr& x) const {
-  verdict found{.needed = role_needed_for(x->asked().path)};
+http::exchange_ptr access_gate::admit(const http::exchange_ptr& x, const arrival& how) const {
+  verdict found{.needed = role_needed_for(x->asked().path),
+                .is_user_port = how.where == port::users};
   const auto answer = [&](http::response told) {
     told.headers.insert(told.headers.end(), found.terms.headers.begin(), found.terms.headers.end());
     x->answer(std::move(told));
@@ -152,7 +142,17 @@ http::exchange_ptr access_gate::admit(const http::exchange_ptr& x) const {
   // A preflight never has credentials. Without TLS it fails, so that the token isn't sent after it.
   if (found.is_cross_origin && is_preflight(*x) && !lacks_encryption(*x))
     return answer(preflight_answer());
-  authenticate(*x, found);
+  if (!found.is_user_port)
+    authenticate(*x, found);
+  if (found.needed != access_role::anonymous && !lacks_encryption(*x)) {
+    // A user's token counts even beside other credentials, so that a backend can act for its user.
+    const auto token = find_user_token(*x, found);
+    const bool has_wrong_token = found.has_token && found.needed == access_role::caller;
+    if (!token.empty() || found.is_user_port
+        || (found.role < found.needed && !has_wrong_token
+            && visitors_.access_to(x->asked().path) != page_access::operators))
+      return admit_visitor(x, token, found, how);
+  }
   if (found.role < found.needed)
     return answer(refusal_for(*x, found));
   auto& terms = found.terms;
@@ -160,6 +160,55 @@ http::exchange_ptr access_gate::admit(const http::exchange_ptr& x) const {
     terms.refusal = x->asked().refusal.empty() ? "no operator's token" : x->asked().refusal;
   if (!terms.tokens && terms.headers.empty() && terms.refusal == x->asked().refusal)
     return x;
+  return std::make_shared<admitted_exchange>(x, std::move(terms));
+}
+
+std::string access_gate::find_user_token(const http::exchange& x, const verdict& found) const {
+  if (!visitors_.authenticator)
+    return {};
+  const auto& request = x.asked();
+  std::string token{http::bearer_token(x.header("Authorization"))};
+  // Browsers add a cookie to the requests of other sites too, so it only allows reading.
+  if (token.empty() && !found.is_bearer_only
+      && (request.method == "GET" || request.method == "HEAD")
+      && (found.needed == access_role::caller
+            ? gateway::is_subscription(x)
+            : visitors_.access_to(request.path) != page_access::operators))
+    token = http::cookie_value(x.header("Cookie"), token_cookie);
+  if (found.is_user_port)
+    return token;
+  if (!tokens_)
+    return found.role == access_role::anonymous || users::has_token_shape(token) ? token : "";
+  const auto role =
+    tokens_->role_of(found.has_token ? found.terms.token : http::digest_of_token(token));
+  return users::has_token_shape(token) && role == access_role::anonymous ? token : "";
+}
+
+http::exchange_ptr access_gate::admit_visitor(const http::exchange_ptr& x, std::string_view token,
+                                              verdict& found, const arrival& how) const {
+  using key_fetch = visitor_check::key_fetch;
+  auto judged = visitors_.judge(x->asked().path, token, how.fetch);
+  if (std::holds_alternative<visitor_check::needs_keys>(judged)) {
+    if (how.serve && visitors_.await_keys(x, [self = shared_from_this(), x, how](key_fetch fetch) {
+          self->pass_on(x, {how.where, how.serve, fetch});
+        }))
+      return nullptr;
+    judged = visitors_.judge(x->asked().path, token, key_fetch::failed);
+  }
+  auto& terms = found.terms;
+  terms.tokens = nullptr;
+  terms.needed = found.needed;
+  if (const auto* failed = std::get_if<gateway::failure>(&judged)) {
+    admitted_exchange refused{x, std::move(terms)};
+    gateway::refuse_call(refused, *failed);
+    return nullptr;
+  }
+  terms.visitor = std::get<users::session_ptr>(std::move(judged));
+  if (terms.visitor->user.is_signed_in())
+    terms.clocks = visitors_.node->environment;
+  // Otherwise a proxy could cache a page that a cookie has opened.
+  if (terms.visitor->user.is_signed_in() && found.needed != access_role::caller)
+    terms.headers.emplace_back("Cache-Control", "private");
   return std::make_shared<admitted_exchange>(x, std::move(terms));
 }
 
@@ -199,7 +248,8 @@ bool access_gate::check_origin(const http::exchange& x, verdict& into) const {
   const bool is_listed = !origin.empty() && origin != "*" && lists(origin);
   if (!is_listed && !is_from_other_origin(x)) {
     // Where TLS or a token is needed, a page gains nothing by pointing its own name at the node.
-    const bool is_open = !tokens_ && http::channel_of(x) == http::channel::plain;
+    const bool is_open =
+      !tokens_ && !into.is_user_port && http::channel_of(x) == http::channel::plain;
     return !is_open || !may_be_dns_rebinding(x, options_) || lists("*")
            || lists("http://" + std::string{x.header("Host")});
   }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/node/access/admitted_exchange.hpp"
+#include "actors/node/access/visitor_check.hpp"
 #include "caucus/options.hpp"
 
 namespace caucus {
@@ -10,27 +11,43 @@ namespace caucus {
 /// a new route is closed to callers. The runtime owns it. Thread-safe.
 class access_gate : public std::enable_shared_from_this<access_gate> {
 public:
-  /// Reads the tokens, and watches their file until `stop`. Precondition: the options are valid.
-  static result<std::shared_ptr<access_gate>> open(const node_options& options,
-                                                   std::shared_ptr<logger> log,
-                                                   token_store::problem_handler on_problem);
+  enum class port : uint8_t {
+    node,  ///< Or the admin port.
+    users, ///< Nobody is trusted there.
+  };
+
   /// `tokens` null: none are configured.
-  access_gate(node_options options, std::shared_ptr<token_store> tokens);
+  access_gate(node_options options, std::shared_ptr<token_store> tokens,
+              visitor_check visitors = {});
 
   /// The exchange to serve in place of `x`. Null: the gate has answered it, with a refusal or as a
   /// CORS preflight. Only requests for the health checks may still have a `refusal`.
-  [[nodiscard]] http::exchange_ptr admit(const http::exchange_ptr& x) const;
+  [[nodiscard]] http::exchange_ptr admit(const http::exchange_ptr& x) const { return admit(x, {}); }
 
   /// A handler for a port that passes requests to `serve` if the gate and the program's
   /// `port_policy` admit them. It keeps the gate alive.
-  [[nodiscard]] http::request_handler guard(http::request_handler serve) const;
+  [[nodiscard]] http::request_handler guard(http::request_handler serve,
+                                            port where = port::node) const;
 
   /// Gives the HTTP server's own refusals of callers the gateway's form. It keeps the gate alive.
   [[nodiscard]] http::refusal_formatter refusal_formatter() const;
-  void stop();
 
 private:
   struct verdict;
+  struct arrival {
+    port where = port::node;
+    /// Gets the request if it is admitted after a fetch of keys.
+    std::shared_ptr<const http::request_handler> serve{};
+    visitor_check::key_fetch fetch = visitor_check::key_fetch::untried;
+  };
+
+  [[nodiscard]] http::exchange_ptr admit(const http::exchange_ptr& x, const arrival& how) const;
+  [[nodiscard]] http::exchange_ptr admit_visitor(const http::exchange_ptr& x,
+                                                 std::string_view token, verdict& found,
+                                                 const arrival& how) const;
+  void pass_on(const http::exchange_ptr& x, const arrival& how) const;
+  /// Empty unless the request has a token that can only be an end user's.
+  [[nodiscard]] std::string find_user_token(const http::exchange& x, const verdict& found) const;
 
   /// Sets the role, from the connection and the token.
   void authenticate(const http::exchange& x, verdict& into) const;
@@ -42,6 +59,7 @@ private:
 
   node_options options_; ///< A copy, because a node that joins changes its own while it serves.
   const std::shared_ptr<token_store> tokens_;
+  const visitor_check visitors_;
 };
 
 } // namespace caucus

@@ -1,6 +1,8 @@
 #pragma once
 
+#include "actors/context/node_context.hpp"
 #include "actors/node/access/token_store.hpp"
+#include "actors/users/session.hpp"
 #include "transport/http/exchange.hpp"
 
 #include <atomic>
@@ -9,7 +11,7 @@ namespace caucus {
 
 /// A request as `access_gate` passes it on, where that differs from what the connection delivered.
 /// It adds headers to the answer, and ends a stream whose token was removed. Thread-safe.
-class admitted_exchange final : public http::exchange {
+class admitted_exchange final : public users::visitor_exchange {
 public:
   using header_list = decltype(http::response::headers);
 
@@ -18,7 +20,9 @@ public:
     header_list headers{};
     std::shared_ptr<const token_store> tokens{}; ///< Null: the request depends on no token.
     http::token_digest token{};
-    access_role needed = access_role::anonymous; ///< The token must keep at least this role.
+    access_role needed = access_role::anonymous;      ///< The token must keep at least this role.
+    users::session_ptr visitor{};                     ///< Null for a trusted sender.
+    std::shared_ptr<const node_environment> clocks{}; ///< Set for a signed-in user.
   };
 
   admitted_exchange(http::exchange_ptr inner, terms given)
@@ -33,13 +37,24 @@ public:
   [[nodiscard]] size_t count_headers(std::string_view name) const override {
     return inner_->count_headers(name);
   }
+  [[nodiscard]] const users::session* visitor() const noexcept override {
+    return terms_.visitor.get();
+  }
+  [[nodiscard]] bool has_expired() const override {
+    return terms_.clocks
+           && terms_.clocks->wall_clock_ns() / 1'000'000 >= terms_.visitor->expires_ms;
+  }
+
   void answer(http::response x) override { inner_->answer(with_headers(std::move(x))); }
   void begin(http::response&& head) override {
     has_head_ = true;
     inner_->begin(with_headers(std::move(head)));
   }
   size_t write(std::string text) override {
-    if (terms_.tokens && terms_.tokens->role_of(terms_.token) < terms_.needed) {
+    // The gateway ends its own streams, with an event that says why.
+    const bool is_expired_page = terms_.needed != access_role::caller && has_expired();
+    if (is_expired_page
+        || (terms_.tokens && terms_.tokens->role_of(terms_.token) < terms_.needed)) {
       abort(); // Unlike `end`, this doesn't make a part of a backup look complete.
       return 0;
     }

@@ -49,7 +49,8 @@ void local_groups::start(cluster::service* cluster) {
     std::make_shared<scratch_space>(stored_.directory, parts_.node->options.actor_memory_bytes,
                                     resources_for_tables(*parts_.node, threads_.counts())),
     parts_.reports->actors, cluster != nullptr ? cluster->line_to_relay() : nullptr,
-    parts_.node->environment->probe});
+    parts_.node->environment->probe,
+    cluster != nullptr ? cluster->line_to_call_runner() : nullptr});
 }
 
 result<new_machine> local_groups::run_factory(const std::string& name,

@@ -1,5 +1,7 @@
 #include "actors/node/options/access_options.hpp"
 
+#include "actors/outside/address_checks.hpp"
+#include "base/feature_level.hpp"
 #include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
@@ -11,6 +13,32 @@ namespace {
 
 bool consists_of(std::string_view text, const char* characters) {
   return !text.empty() && text.find_first_not_of(characters) == text.npos;
+}
+
+/// Null if there is no objection.
+const char* objection_to_users(const node_options& x) {
+  if (x.oidc_issuer.empty())
+    return (x.oidc_audience + x.oidc_keys_file + x.oidc_ca + x.oidc_claims).empty()
+               && !x.user_listen
+             ? nullptr
+             : "the options for end users need --oidc-issuer";
+  if (x.oidc_audience.empty())
+    return "--oidc-issuer needs --oidc-audience, or the provider's tokens for other services would "
+           "be valid here";
+  if (x.oidc_keys_file.empty() && !outside::is_https_or_loopback(x.oidc_issuer))
+    return "--oidc-issuer has to be an HTTPS URL, unless it is on localhost or there is an "
+           "--oidc-keys-file";
+  if (!x.oidc_ca.empty() && !outside::has_certificates(x.oidc_ca))
+    return "--oidc-ca has to name a PEM file that this node can read";
+  if (x.user_listen && x.user_listen->port != 0
+      && (x.user_listen == x.listen || x.user_listen == x.admin))
+    return "--user-listen needs a port of its own";
+  if ((x.tls_cert.empty() || x.tls_optional) && !x.user_listen)
+    return "without TLS, anybody who reaches the node's port is an operator: give end users a port "
+           "of their own with --user-listen, or use --tls-cert without --tls-optional";
+  if (x.feature_level != 0 && x.feature_level < feature_level::outside_world)
+    return "--oidc-issuer needs feature-level 13 or higher";
+  return nullptr;
 }
 
 bool is_origin_host(std::string_view host) {
@@ -86,6 +114,11 @@ result<void> check_access_options(const node_options& options) {
   if (!options.tokens_file.empty() && options.tls_optional)
     return refuse("--tokens-file protects nothing while --tls-optional lets anybody connect as a "
                   "node: finish the switch to TLS first");
+  if (const auto* objection = objection_to_users(options))
+    return refuse(objection);
+  if (!options.destinations_file.empty() && options.feature_level != 0
+      && options.feature_level < feature_level::outside_world)
+    return refuse("--destinations-file needs feature-level 13 or higher");
   for (const auto& text : options.allow_origins)
     if (const auto origin = canonical_origin(text); !origin)
       return origin.reason();

@@ -117,6 +117,9 @@ private:
         return refuse(part, "'" + part.name + "' has to be the name of a file, true or false");
       if (part.name == "tokens-file" && part.is != json_type::text)
         return refuse(part, "'tokens-file' has to be the name of a file");
+      if ((part.name.starts_with("oidc-") || part.name == "destinations-file")
+          && (part.is != json_type::text || part.text.empty()))
+        return refuse(part, "'" + part.name + "' has to be a text");
       const auto text = part.name == "allow-origins" ? joined_texts(part) : part.text;
       if (!text)
         return refuse(part, "'" + part.name + R"(' has to be a list: ["https://shop.example", …])");

@@ -97,6 +97,22 @@ result<void> add_lone_member(node_options& x, bool has_id) {
 
 } // namespace
 
+namespace {
+
+/// For outside calls and end users: names with their help.
+constexpr auto service_options = std::to_array<std::pair<const char*, const char*>>({
+  {"destinations-file", "JSON file with the services that actors may call, and their secrets"},
+  {"oidc-issuer", "URL of the OpenID Connect provider at which end users sign in"},
+  {"oidc-audience", "the audience that their tokens must have"},
+  {"oidc-keys-file", "file with the provider's keys (JWKS); by default the node fetches them"},
+  {"oidc-ca", "PEM file with the authorities that certify the provider"},
+  {"oidc-roles-claim", "the claim that has a user's roles [roles]"},
+  {"oidc-claims", "further claims that handlers see: NAME,…"},
+  {"user-listen", "HOST:PORT for end users alone, without TLS"},
+});
+
+} // namespace
+
 config::~config() = default;
 
 config::config() {
@@ -151,6 +167,13 @@ config::config() {
     .add(peer_transport_, name("peer-transport"),
          "how to connect to nodes: tcp, or http, which passes reverse proxies [tcp]")
     .add(log_level_, name("log-level"), "error, warning, info or debug [info]");
+  add_listed_options();
+}
+
+void config::add_listed_options() {
+  opt_group global{custom_options_, "global"};
+  for (const auto& [name, help] : service_options)
+    global.add(service_texts_[name], spelling::option_name(name), help);
   opt_group numbers{custom_options_, own_category};
   for (const auto& option : option_table())
     std::visit(
@@ -263,6 +286,21 @@ result<void> config::check_file() const {
   return all ? check_section(*all, {}, *file) : result<void>{}; // CAF has told what it can't read.
 }
 
+result<void> config::set_texts(node_options& x) const {
+  for (const auto& [option, told] :
+       {std::pair{"admin", &admin_}, std::pair{"log-level", &log_level_},
+        std::pair{"join-at", &join_at_}, std::pair{"advertise", &advertise_},
+        std::pair{"peer-transport", &peer_transport_}, std::pair{"tokens-file", &tokens_file_},
+        std::pair{"allow-origins", &allow_origins_}, std::pair{"zone", &zone_}})
+    if (!told->empty())
+      if (auto done = set_option(x, option, *told); !done)
+        return done.reason();
+  for (const auto& [option, text] : service_texts_)
+    if (auto done = text.empty() ? result<void>{} : set_option(x, option, text); !done)
+      return done;
+  return {};
+}
+
 result<node_options> config::node() const {
   if (auto done = check_file(); !done)
     return done.reason();
@@ -302,14 +340,8 @@ result<node_options> config::node() const {
       *into = *told;
   if (tls_optional_ || content.contains("tls-optional")) // The cluster's file may say it, too.
     x.tls_optional = tls_optional_;
-  for (const auto& [option, told] :
-       {std::pair{"admin", &admin_}, std::pair{"log-level", &log_level_},
-        std::pair{"join-at", &join_at_}, std::pair{"advertise", &advertise_},
-        std::pair{"peer-transport", &peer_transport_}, std::pair{"tokens-file", &tokens_file_},
-        std::pair{"allow-origins", &allow_origins_}, std::pair{"zone", &zone_}})
-    if (!told->empty())
-      if (auto done = set_option(x, option, *told); !done)
-        return done.reason();
+  if (auto done = set_texts(x); !done)
+    return done.reason();
   if (!begin_anew_.empty())
     x.begin_anew.insert(begin_anew_);
   if (const auto set = set_option(x, "accept-change", accept_change_); !set)

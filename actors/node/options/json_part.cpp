@@ -94,6 +94,7 @@ std::string cause_of(std::string_view what, std::string_view here) {
   for (const auto& [term, cause] : words)
     if (what.find(term) != what.npos)
       return std::string{cause};
+  what = what.substr(0, what.find("; last read")); // The quoted text may be a secret.
   const auto detail = what.find(" - ");
   return std::string{detail == what.npos ? what : what.substr(detail + 3)};
 }

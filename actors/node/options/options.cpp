@@ -101,7 +101,7 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 12},
+   &o::feature_level, 0, 13},
   {"moves-per-second", "replicas that begin to move each second; balancing uses a fifth of it",
    &o::moves_per_second, 1, 10000},
   {"join-groups", "with --join-at: the node adds itself to the groups that its program opens",
@@ -120,23 +120,33 @@ constexpr auto table = std::to_array<option_description>({
    &o::disk_reserve_bytes, 0, uint64_t{1} << 50},
   {"defer-upgrades", "groups switch to a new version of the program only at 'caucus upgrade'",
    &o::defer_upgrades, 0, 1},
+  {"user-requests-per-second", "of each end user on this node; 0: no limit",
+   &o::user_requests_per_second, 0, 1'000'000},
 });
 
-static_assert(feature_level::newest == 12, "so says the table");
+static_assert(feature_level::newest == 13, "so says the table");
 
 /// No numbers, and given as `data` is.
-constexpr auto file_options =
-  std::to_array<std::pair<std::string_view, std::string o::*>>({{"tls-cert", &o::tls_cert},
-                                                                {"tls-key", &o::tls_key},
-                                                                {"tls-ca", &o::tls_ca},
-                                                                {"tokens-file", &o::tokens_file}});
+constexpr auto text_options = std::to_array<std::pair<std::string_view, std::string o::*>>(
+  {{"tls-cert", &o::tls_cert},
+   {"tls-key", &o::tls_key},
+   {"tls-ca", &o::tls_ca},
+   {"tokens-file", &o::tokens_file},
+   {"destinations-file", &o::destinations_file},
+   {"oidc-issuer", &o::oidc_issuer},
+   {"oidc-audience", &o::oidc_audience},
+   {"oidc-keys-file", &o::oidc_keys_file},
+   {"oidc-ca", &o::oidc_ca},
+   {"oidc-roles-claim", &o::oidc_roles_claim},
+   {"oidc-claims", &o::oidc_claims}});
 constexpr option_description tls_optional{"tls-optional", "", &o::tls_optional};
 
-result<void> set_admin(node_options& options, std::string_view text) {
+result<void> set_address(std::optional<endpoint>& address, std::string_view name,
+                         std::string_view text) {
   auto where = parse_endpoint(text);
   if (!where)
-    return error{errc::invalid_option, "--admin: " + where.reason().what};
-  options.admin = *std::move(where);
+    return error{errc::invalid_option, "--" + std::string{name} + ": " + where.reason().what};
+  address = *std::move(where);
   return {};
 }
 
@@ -334,7 +344,7 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
     options.*std::get<uint64_t node_options::*>(option.member) = value;
     return {};
   }
-  for (const auto& [known, member] : file_options)
+  for (const auto& [known, member] : text_options)
     if (known == name) {
       options.*member = text;
       return {};
@@ -351,8 +361,8 @@ result<void> set_option(node_options& options, std::string_view name, std::strin
     options.zone = text;
     return check_zone(text);
   }
-  if (name == "admin")
-    return set_admin(options, text);
+  if (name == "admin" || name == "user-listen")
+    return set_address(name == "admin" ? options.admin : options.user_listen, name, text);
   if (name == "log-level")
     return set_log_level(options, text);
   if (name == "peer-transport")

@@ -10,9 +10,6 @@
 
 namespace caucus {
 
-/// The origin of a cluster that `caucus init` has founded without a backup. On disk.
-inline constexpr const char* init_origin_name = "init";
-
 /// What a cluster begins with on those who found it.
 inline membership::configuration founding_members(const node_options& options) {
   membership::configuration members;

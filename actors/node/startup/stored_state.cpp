@@ -8,6 +8,7 @@
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/required_state.hpp"
 #include "actors/peers/disowning.hpp"
+#include "actors/peers/founding_origin.hpp"
 #include "actors/storage/backup_reader.hpp"
 #include "actors/tables/scratch_space.hpp"
 

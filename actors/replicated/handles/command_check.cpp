@@ -4,14 +4,26 @@
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
 #include "actors/replicated/machine/request_parts.hpp"
+#include "actors/replicated/machine/visitor.hpp"
 #include "actors/shards/shard_names.hpp"
 
 namespace caucus {
 
 namespace {
 
+bool can_read_visitor(const handler_table& table, std::string_view bytes) {
+  const auto visitor = messaging::try_decode<handlers::visitor>(bytes);
+  if (!visitor || visitor->rule == 0)
+    return visitor.has_value();
+  const auto* rule = table.find(visitor->rule);
+  return rule != nullptr && !rule->is_command && rule->can_read({});
+}
+
 bool can_read_request(const handler_table& table, std::string_view request) {
-  const auto message = split_message(request);
+  const auto [sender, rest] = split_visitor(request);
+  if (!sender.empty() && !can_read_visitor(table, sender))
+    return false;
+  const auto message = split_message(rest);
   const auto* row = message ? table.find(message->first) : nullptr;
   return row != nullptr && row->is_command && row->can_read(message->second);
 }

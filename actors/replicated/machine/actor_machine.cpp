@@ -22,7 +22,8 @@ shared_bytes reply_with(const auto& value) {
 /// The requests of clients, unlike those of Caucus itself.
 bool is_request(const shared_bytes& bytes) {
   return !bytes.view().starts_with(own_prefix) || bytes.size() == own_prefix.size()
-         || is_own(bytes, own_command::named) || is_own(bytes, own_command::list_names);
+         || is_own(bytes, own_command::named) || is_own(bytes, own_command::list_names)
+         || is_own(bytes, own_command::visitor);
 }
 
 error refusal_of_query(const handler_row* row) {
@@ -40,6 +41,7 @@ actor_machine::actor_machine(handler_table table, machine_listener tells, std::s
 apply_result actor_machine::apply(const apply_context& context, const shared_bytes& command) {
   const auto before = std::exchange(last_, context).index;
   due_.reset();
+  was_denied_ = false;
   if (command.view() == own_prefix) { // It changes nothing.
     compare_if_due(before);
     return shared_bytes{};
@@ -56,16 +58,24 @@ apply_result actor_machine::apply(const apply_context& context, const shared_byt
 }
 
 actor_machine::invocation actor_machine::read_request(std::string_view bytes) const {
-  const auto message = split_message(bytes);
+  const auto [sender, rest] = split_visitor(bytes);
+  const auto message = split_message(rest);
   if (!message)
     return {};
   const auto [id, arguments] = *message;
-  return {.row = table_.find(id), .arguments = arguments, .is_from_outside = true, .message = id};
+  invocation found{
+    .row = table_.find(id), .arguments = arguments, .is_from_outside = true, .message = id};
+  if (!sender.empty())
+    found.visitor =
+      std::make_shared<handlers::visitor>(messaging::decode<handlers::visitor>(sender));
+  return found;
 }
 
 apply_result actor_machine::execute_request(const invocation& x) {
   if (auto refused = refusal_of_new(x.message, {}))
     return *std::move(refused);
+  if (auto denied = deny_command(x))
+    return *std::move(denied);
   if (auto refused = refusal_of_paused(x.actor))
     return *std::move(refused);
   require_command(x.row);
@@ -78,11 +88,14 @@ apply_result actor_machine::evaluate_request(const invocation& x) const {
     return *std::move(refused);
   if (x.row == nullptr || x.row->is_command)
     return refusal_of_query(x.row);
+  if (auto denied = deny_query(x))
+    return *std::move(denied);
   return shared_bytes::copy_of(evaluate(x));
 }
 
 std::string actor_machine::run_handler(const invocation& x, void* state, effects& asked) const {
   std::string result;
+  asked.set_visitor(x.visitor.get());
   x.row->run(state, asked, x.arguments, result);
   if (result.front() != 0 && !undoes_refusals()) // Replicas with the old program write no code.
     result.resize(result.size()
@@ -134,6 +147,10 @@ std::string actor_machine::result_of_thrown(const handler_row& row) {
 }
 
 result<void> actor_machine::admit_messages(effects& asked, std::string_view sender) const {
+  for (const auto& x : asked.messages())
+    if (messages_ && messages_->calls().is_full_for(x))
+      return error{errc::machine_busy, "too many calls are waiting for '" + x.name
+                                         + "'; try again later (see caucus destinations)"};
   if (messages_)
     for (const auto& x : asked.messages())
       if (const auto full = messages_->outgoing().full_queue_for(x, sender))
@@ -167,15 +184,23 @@ apply_result actor_machine::apply_keyed(std::string_view command) {
     return error{errc::rejected_by_machine,
                  "an actor that keeps its own state (applied_index) takes no idempotency keys"};
   const auto named = split_named(keyed->request);
-  const messaging::idempotency_keys::use use{named ? named->first : "", keyed->key,
-                                             hash_of_bytes(keyed->request), keyed->timeout_ms};
+  auto call = read_request(named ? named->second : keyed->request);
+  call.actor = named ? named->first : "";
+  if (auto denied = deny_command(call)) // Before an earlier result is replayed.
+    return *std::move(denied);
+  // A renewed token can have other claims.
+  const auto hash_request = [&](std::string_view request) {
+    return call.visitor ? hash_of_bytes(without_visitor(request)) : hash_of_bytes(request);
+  };
+  const messaging::idempotency_keys::use use{call.actor, keyed->key, hash_request(keyed->request),
+                                             keyed->timeout_ms};
   messaging::idempotency_keys keys{messages().table()};
   auto earlier = keys.find(last_, use);
   for (const auto rewrite : {&actor_machine::as_before_switch, &actor_machine::in_other_spelling})
     if (earlier && earlier->front() == static_cast<char>(messaging::key_verdict::other_request))
       if (const auto older = (this->*rewrite)(keyed->request))
         earlier =
-          keys.find(last_, {use.actor, use.key, hash_of_bytes(older->view()), use.timeout_ms});
+          keys.find(last_, {use.actor, use.key, hash_request(older->view()), use.timeout_ms});
   was_repetition_ = earlier.has_value();
   if (earlier)
     return shared_bytes::copy_of(*earlier);
@@ -211,6 +236,7 @@ apply_result actor_machine::apply_own(std::string_view command) {
     case own_command::switch_version:
       return apply_switch(read_own<upgrades::version_record>(command));
     case own_command::record_layout: return apply_layout(command);
+    case own_command::step_calls: return apply_messaging(kind, command);
     default:
       return kind > own_command::record_layout ? apply_containment(kind, command)
                                                : apply_messaging(kind, command);
@@ -233,6 +259,10 @@ apply_result actor_machine::apply_messaging(own_command kind, std::string_view c
         [this](const auto& x, uint64_t position) { return execute_message(x, position); });
       return receipt ? apply_result{reply_with(*receipt)} : receipt.reason();
     }
+    case own_command::step_calls:
+      return reply_with(
+        messages().step_calls(last_, read_own<messaging::call_step>(command),
+                              std::bind_front(&actor_machine::execute_message, this)));
     case own_command::settle: {
       const auto settled = messages().settle(last_, read_own<messaging::settlement>(command));
       return settled ? apply_result{shared_bytes{}} : settled.reason();
@@ -308,16 +338,18 @@ void actor_machine::compare_if_due(index_t before) {
 }
 
 void actor_machine::skip(const shared_bytes& command) {
+  const auto left_out = [](const auto&, uint64_t) {
+    return messaging::execution{.error = "skipped by an operator"};
+  };
   // Else the next leader would have the timer, or the sender its messages, executed once more.
   if (is_own(command, own_command::due)) {
     const auto id = body_of<uint64_t>(command);
     if (const auto due = effects_.remove(id))
       use_up_timer({forget_effect(id), id}, {due_ns_of(*due), {due->message, due->arguments}});
   } else if (is_own(command, own_command::deliver) && !is_self_persisting()) {
-    const auto left_out = [](const auto&, uint64_t) {
-      return messaging::execution{.error = "skipped by an operator"};
-    };
     static_cast<void>(messages().deliver(last_, body_of<messaging::delivery>(command), left_out));
+  } else if (is_own(command, own_command::step_calls)) {
+    messages().step_calls(last_, body_of<messaging::call_step>(command), left_out);
   } else if (is_own(command, own_command::fire_timer) && messages_) {
     skip_timer(body_of<messaging::timer_id>(command));
   } else if (is_own(command, own_command::unpark) && messages_) {
@@ -351,6 +383,8 @@ apply_result actor_machine::query(const shared_bytes& question) const {
     case own_command::group_version: return reply_with(terms_ ? terms_->record.serial : 0);
     case own_command::program_types:
       return reply_with(version() != nullptr ? version()->program().types : type_versions{});
+    case own_command::read_answers:
+      return reply_with(read_answers(read_own<messaging::raw_reports>(own)));
     case own_command::convert_result: return convert_result(own);
     case own_command::agenda: return reply_with(read_agenda(read_own<agenda_query>(own)));
     case own_command::inspect_actor:

@@ -6,6 +6,7 @@
 #include "actors/replicated/machine/containment_commands.hpp"
 #include "actors/replicated/machine/outbox.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
+#include "actors/replicated/machine/visitor.hpp"
 #include "actors/reports/actor_board.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "caucus/detail/handler_table.hpp"
@@ -47,8 +48,9 @@ protected:
     /// Only commands from outside are refused because too many messages wait. Otherwise two groups
     /// that are full of messages for each other would stay so.
     bool is_from_outside = false;
-    uint64_t position = 0; ///< In a delivery, from 1.
-    uint32_t message = 0;  ///< Its id, in a request.
+    uint64_t position = 0;                              ///< In a delivery, from 1.
+    uint32_t message = 0;                               ///< Its id, in a request.
+    std::shared_ptr<const handlers::visitor> visitor{}; ///< Null for a trusted sender.
   };
 
   actor_machine(handler_table table, machine_listener tells, std::string group);
@@ -167,6 +169,7 @@ protected:
   apply_context last_;           ///< Of the newest command that this life has executed.
   std::optional<effect> due_;    ///< Whose message that was, if its time had come.
   bool was_repetition_ = false;  ///< The newest command had a key that was known.
+  bool was_denied_ = false;      ///< The rule of the newest command didn't hold.
   /// Null until a subscriber asks for changes, and again after the state was replaced.
   mutable std::unique_ptr<change_log> changes_;
 
@@ -179,6 +182,22 @@ private:
   result<std::string> call_handler(const invocation& x);
   /// Once there have been so many entries.
   void compare_if_due(index_t before);
+
+  // actor_machine_visitors.cpp
+  /// The call of the query that decides whether the visitor may send the message. Nothing if there
+  /// is no such rule.
+  [[nodiscard]] std::optional<invocation> rule_of(const invocation& x) const;
+  /// The reply to a command whose rule doesn't hold.
+  std::optional<apply_result> deny_command(const invocation& x);
+  [[nodiscard]] std::optional<apply_result> deny_query(const invocation& x) const;
+
+  // actor_machine_calls.cpp
+  /// Converts the JSON of a successful call to the last argument of its continuation.
+  [[nodiscard]] result<std::string> read_answer(const std::string& continuation,
+                                                std::string_view json) const;
+  [[nodiscard]] std::vector<messaging::attempt_report>
+  read_answers(messaging::raw_reports&& reports) const;
+  void publish_calls();
 
   // actor_machine_timers.cpp
   [[nodiscard]] agenda read_agenda(const agenda_query& x) const;

@@ -108,7 +108,8 @@ void actor_machine::pause_if_flooding(effects& asked, const invocation& x) {
   if (!layout_ || !messages_ || x.is_from_outside || asked.messages().size() < 2)
     return;
   const auto is_flooding = [&](const auto& message) {
-    return messages_->outgoing().is_flooded_by(message, x.actor);
+    return messages_->outgoing().is_flooded_by(message, x.actor)
+           || messages_->calls().is_full_for(message);
   };
   if (std::ranges::count_if(asked.messages(), is_flooding) > 1)
     pause(x.actor, messaging::pause_cause::message_flood);

@@ -44,7 +44,7 @@ void add_dead_letters(nlohmann::json& page, const messaging::message_state& stat
   size_t bytes = 0;
   state.table().scan_prefix(
     messaging::make_key(messaging::key_space::dead_letter), [&](auto, auto value) {
-      const auto letter = messaging::decode<messaging::dead_letter>(value);
+      const auto letter = state.read_dead_letter(value);
       const auto& x = letter.content;
       const bool is_own = (x.message.kind == own.kind && x.message.name == own.name)
                           || (x.sender_kind == own.kind && x.sender_name == own.name);
@@ -72,6 +72,7 @@ void actor_machine::publish() {
     gauge_->next_due_ns = announced_ns_;
   }
   report_dead_letter();
+  publish_calls();
   constexpr auto relaxed = std::memory_order_relaxed;
   const auto& outgoing = messages_->outgoing();
   gauge_->memory_bytes.store(messages_->table().memory_bytes(), relaxed);
@@ -104,6 +105,12 @@ std::string actor_machine::describe_call(const shared_bytes& command, uint64_t p
     const auto& x = delivery.messages[position - 1];
     return x.message.content.name + " for " + path_of(x.message.name) + " from "
            + messaging::actor_path(x.sender_kind, x.sender_name);
+  }
+  if (is_own(command, own_command::step_calls)) {
+    const auto reports = body_of<messaging::call_step>(command).reports;
+    return position == 0 || position > reports.size()
+             ? "answers to outside calls"
+             : "the answer to a call to " + reports[position - 1].destination;
   }
   if (is_own(command, own_command::unpark))
     return "what was parked for " + path_of(body_of<std::string>(command));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/message_state/call_formats.hpp"
 #include "actors/message_state/formats.hpp"
 #include "base/hex.hpp"
 
@@ -13,10 +14,16 @@ inline nlohmann::json describe_dead_letter(const messaging::dead_letter& letter)
   constexpr size_t shown_argument_bytes = 256;
   const auto& message = letter.content.message;
   const std::string_view arguments{message.content.arguments};
+  auto name = message.content.name;
+  if (messaging::is_outside_call(message)) {
+    const auto request = messaging::request_in(message);
+    name = request.method + " " + request.target.substr(0, shown_argument_bytes) + " (key "
+           + request.key + ")";
+  }
   return {{"id", letter.id},
           {"from", actor_path(letter.content.sender_kind, letter.content.sender_name)},
           {"to", actor_path(message.kind, message.name)},
-          {"message", message.content.name},
+          {"message", name},
           {"arguments_hex", to_hex(arguments.substr(0, shown_argument_bytes))},
           {"argument_bytes", arguments.size()},
           {"reason", letter.reason},

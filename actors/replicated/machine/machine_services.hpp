@@ -16,6 +16,8 @@ struct machine_services {
   /// Tells the relay that a group has messages to deliver. Called on the machine's thread.
   std::function<void(const actor_board::gauge_ptr&)> on_messages;
   std::shared_ptr<handler_probe> probe{}; ///< Null outside tests.
+  /// Like `on_messages`, for outside calls.
+  std::function<void(const actor_board::gauge_ptr&)> on_calls{};
 };
 
 } // namespace caucus

@@ -36,6 +36,14 @@ std::optional<std::pair<std::string_view, std::string_view>> split_named(std::st
   return split_prefix(own_command::named, bytes);
 }
 
+std::string visitor_prefix(std::string_view encoded) {
+  return prefix_with(own_command::visitor, encoded);
+}
+
+std::pair<std::string_view, std::string_view> split_visitor(std::string_view bytes) {
+  return split_prefix(own_command::visitor, bytes).value_or(std::pair{std::string_view{}, bytes});
+}
+
 std::string keyed_prefix(std::string_view key, uint64_t timeout_ms) {
   return prefix_with(own_command::keyed, key) + messaging::encode(timeout_ms);
 }

@@ -47,6 +47,10 @@ enum class own_command : char {
   abandon = 27,       ///< `abandoned_effects`
   control_actor = 28, ///< `actor_control`
   inspect_actor = 29, ///< A query: the name of an actor, or nothing. The answer is JSON.
+  // From feature level 13 on.
+  step_calls = 30,   ///< `messaging::call_step`
+  read_answers = 31, ///< A query: `messaging::raw_reports`
+  visitor = 32,      ///< An encoded `handlers::visitor`, and then a message's id and arguments.
 };
 
 /// Which actor an effect that watches means.
@@ -72,6 +76,12 @@ shared_bytes encode_own(own_command kind, const T& value) {
 std::string named_prefix(std::string_view actor);
 /// The actor's name and the request for it; nothing if the bytes don't begin with such a prefix.
 std::optional<std::pair<std::string_view, std::string_view>> split_named(std::string_view bytes);
+
+/// What stands directly before the id of a visitor's message.
+std::string visitor_prefix(std::string_view encoded);
+/// The encoded visitor and the message. The first is empty if the bytes don't begin with such a
+/// prefix.
+std::pair<std::string_view, std::string_view> split_visitor(std::string_view bytes);
 
 /// A command of which a repetition executes nothing, and gets the first result.
 struct keyed_request {

@@ -312,7 +312,8 @@ state_operations::pointer replicated_machine::copy_state() const {
 result<std::string> replicated_machine::execute(const invocation& x) {
   // Only the handler knows whom it sends to, so the command may have to be taken back.
   const bool may_be_refused =
-    x.is_from_outside && messages_ && messages_->outgoing().has_full_queue();
+    x.is_from_outside && messages_
+    && (messages_->outgoing().has_full_queue() || messages_->calls().has_full_queue());
   const bool may_be_undone =
     table_.thrown == on_throw::reject || (x.row->can_refuse && undoes_refusals());
   auto before = may_be_refused || may_be_undone ? copy_state() : nullptr;
@@ -357,8 +358,12 @@ std::string replicated_machine::evaluate(const invocation& x) const {
 std::optional<shared_bytes> replicated_machine::heard_as(const shared_bytes& command) const {
   if (!command.view().starts_with(own_prefix))
     return command;
+  if (was_denied_)
+    return std::nullopt;
+  if (is_own(command, own_command::visitor))
+    return shared_bytes::copy_of(without_visitor(command.view()));
   if (const auto keyed = split_keyed(command.view()); keyed && !was_repetition_)
-    return shared_bytes::copy_of(keyed->request);
+    return shared_bytes::copy_of(without_visitor(keyed->request));
   if (!due_)
     return std::nullopt;
   return request_bytes(*table_.find_command(due_->message), due_->arguments);

@@ -24,6 +24,7 @@ std::optional<request_parts> request_parts::of(std::string_view request) {
   }
   if (const auto named = split_named(rest))
     rest = named->second;
+  rest = split_visitor(rest).second;
   const auto message = split_message(rest);
   if (!message || rest.starts_with(own_prefix))
     return std::nullopt;

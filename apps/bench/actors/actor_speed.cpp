@@ -11,32 +11,6 @@ namespace {
 
 constexpr auto many_kind = "many";
 
-/// Transfers a second. The time runs until all replicas have executed the last of their messages.
-result<double> measure_transfers(caf::actor_system& system, const named_actors<tally_actor>& all,
-                                 const bench_options& options, std::chrono::nanoseconds duration) {
-  using steady = std::chrono::steady_clock;
-  const auto count = options.actors / 100;
-  const question transfer = [&](caf::event_based_actor* self, const answer_handler& then) {
-    self
-      ->request(all[tally_name(random_below(count))], caf::infinite, caf::sub_atom{},
-                tally_name(random_below(count)))
-      .then([then](int64_t) { then({}); }, on_error(self, then));
-  };
-  const auto delivered_before = tally::deliveries.load();
-  const auto began = steady::now();
-  const auto sent = ask_while(system, options.clients.front(), transfer,
-                              [end = began + duration] { return steady::now() < end; });
-  if (!sent)
-    return sent.reason();
-  const auto wanted = delivered_before + *sent * std::min<uint64_t>(options.nodes, 3);
-  while (tally::deliveries < wanted) {
-    if (steady::now() > began + duration + patience)
-      return error{errc::timeout, "the transfers' messages aren't delivered"};
-    std::this_thread::sleep_for(std::chrono::milliseconds{1});
-  }
-  return static_cast<double>(*sent) / std::chrono::duration<double>{steady::now() - began}.count();
-}
-
 /// The leaders of shards are on all nodes. So are those of these groups.
 result<bool> compare_one_caller(caf::actor_system& system, node& first, way named_way,
                                 const bench_options& options) {
@@ -76,14 +50,15 @@ result<bool> compare_actors(caf::actor_system& system, local_cluster& nodes,
   const auto many = among(many_kind, options.actors);
   if (!many)
     return many.reason();
-  std::vector<way> ways{
-    {"one replicated actor", asks<uint64_t>(nodes.counters.front(), caf::put_atom{}, std::string{}),
-     &system},
-    *few,
-    *many,
-    {.name = "transfers", .run = [&](std::chrono::nanoseconds duration) {
-       return measure_transfers(system, first.actors<tally_actor>(tally_kind), options, duration);
-     }}};
+  std::vector<way> ways{{"one replicated actor",
+                         asks<uint64_t>(nodes.counters.front(), caf::put_atom{}, std::string{}),
+                         &system},
+                        *few,
+                        *many,
+                        {.name = "transfers", .run = [&](std::chrono::nanoseconds duration) {
+                           return measure_transfers(system, first.actors<tally_actor>(tally_kind),
+                                                    options.actors / 100, options, duration);
+                         }}};
   if (const auto measured = measure_in_turns(ways, options); !measured)
     return measured.reason();
   return report(ways, {{1, 0, 0.5}, {2, 0, 0.2}, {3, 1, 0.35}}, options);

@@ -1,8 +1,10 @@
 #include "apps/bench/actors/bench_actors.hpp"
+#include "apps/bench/harness/local_cluster.hpp"
 
 #include <caf/scoped_actor.hpp>
 
 #include <random>
+#include <thread>
 
 namespace caucus::bench {
 
@@ -59,6 +61,37 @@ result<void> create_actors(caf::actor_system& system, const named_actors<tally_a
   const auto created = ask_while(system, creating_clients, puts(all, [&] { return next++; }),
                                  [&] { return admitted++ < end; });
   return created ? result<void>{} : created.reason();
+}
+
+result<double> measure_until_delivered(caf::actor_system& system, const question& ask,
+                                       const bench_options& options,
+                                       std::chrono::nanoseconds duration) {
+  using steady = std::chrono::steady_clock;
+  const auto delivered_before = tally::deliveries.load();
+  const auto began = steady::now();
+  const auto sent = ask_while(system, options.clients.front(), ask,
+                              [end = began + duration] { return steady::now() < end; });
+  if (!sent)
+    return sent.reason();
+  const auto wanted = delivered_before + *sent * std::min<uint64_t>(options.nodes, 3);
+  while (tally::deliveries < wanted) {
+    if (steady::now() > began + duration + patience)
+      return error{errc::timeout, "the messages aren't delivered"};
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  }
+  return static_cast<double>(*sent) / std::chrono::duration<double>{steady::now() - began}.count();
+}
+
+result<double> measure_transfers(caf::actor_system& system, const named_actors<tally_actor>& all,
+                                 uint64_t count, const bench_options& options,
+                                 std::chrono::nanoseconds duration) {
+  const question transfer = [&](caf::event_based_actor* self, const answer_handler& then) {
+    self
+      ->request(all[tally_name(random_below(count))], caf::infinite, caf::sub_atom{},
+                tally_name(random_below(count)))
+      .then([then](int64_t) { then({}); }, on_error(self, then));
+  };
+  return measure_until_delivered(system, transfer, options, duration);
 }
 
 } // namespace caucus::bench

@@ -57,4 +57,14 @@ result<uint64_t> ask_while(caf::actor_system& system, uint64_t clients, const qu
 result<void> create_actors(caf::actor_system& system, const named_actors<tally_actor>& all,
                            uint64_t first, uint64_t end);
 
+/// Questions a second, each of which leads to a later command that counts in `tally::deliveries`.
+/// The time runs until all replicas have executed the last of those.
+result<double> measure_until_delivered(caf::actor_system& system, const question& ask,
+                                       const bench_options& options,
+                                       std::chrono::nanoseconds duration);
+/// The same for transfers among `count` actors.
+result<double> measure_transfers(caf::actor_system& system, const named_actors<tally_actor>& all,
+                                 uint64_t count, const bench_options& options,
+                                 std::chrono::nanoseconds duration);
+
 } // namespace caucus::bench

@@ -60,7 +60,8 @@ void print_details(const json& actor) {
   for (const auto& x : array_field(actor, "dead_letters")) {
     letters.add({std::to_string(int_field(x, "id")), string_field(x, "from"), string_field(x, "to"),
                  string_field(x, "message")});
-    letters.add_note(string_field(x, "reason"));
+    letters.add_note(string_field(x, "reason")
+                     + (bool_field(x, "is_in_doubt") ? " (in doubt)" : ""));
   }
   for (const auto* table : {&timers, &queues, &letters})
     if (!table->is_empty())

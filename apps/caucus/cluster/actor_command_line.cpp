@@ -33,6 +33,25 @@ void add_message_commands(command_builder& builder) {
   builder.add_json_flag();
 }
 
+void add_destinations_command(command_builder& builder) {
+  auto* destinations = builder.add(
+    "destinations", "show waiting and failing outside calls, or pause them", run_destinations);
+  auto* name =
+    destinations->add_option("NAME", builder.options().destination, "only this destination");
+  auto* pause =
+    destinations->add_flag("--pause", builder.options().pauses, "begin no further attempts")
+      ->needs(name);
+  destinations->add_flag("--resume", builder.options().resumes, "end the pause")
+    ->needs(name)
+    ->excludes(pause);
+  destinations
+    ->add_flag("--release", builder.options().releases_calls,
+               "let restored and recovered groups send their calls")
+    ->excludes(name);
+  builder.add_connection_options(catalog_timeout_ms);
+  builder.add_json_flag();
+}
+
 void add_call_commands(command_builder& builder) {
   auto* call =
     builder.add("call", "send an exposed message to an actor, and print the result", run_call);
@@ -120,6 +139,7 @@ void add_skip_command(command_builder& builder) {
 
 void add_actor_commands(command_builder& builder) {
   add_message_commands(builder);
+  add_destinations_command(builder);
   add_call_commands(builder);
   add_control_commands(builder);
   add_delete_kind_command(builder);

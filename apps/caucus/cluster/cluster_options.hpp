@@ -40,11 +40,13 @@ struct cluster_options {
   std::vector<uint64_t> replica_nodes; ///< The ids given with `--on`.
   std::vector<std::string> settings;   ///< NAME=NUMBER
   uint64_t dead_letter_id = 0;         ///< 0 if no dead letter was named.
-  std::string actor;                   ///< KIND/NAME
+  std::string destination;
+  std::string actor; ///< KIND/NAME
   std::string message;
   std::optional<std::string> arguments; ///< JSON text, or `-` for standard input.
   std::optional<std::string> idempotency_key;
   bool watches = false;
+  bool releases_calls = false;
   bool retries = false;
   bool discards = false;
   bool pauses = false;

@@ -57,6 +57,7 @@ int run_cluster_backup(const cluster_options& options);
 /// Prints statistics about named actors and the messages between them.
 int run_actors(const cluster_options& options);
 int run_dead_letters(const cluster_options& options);
+int run_destinations(const cluster_options& options);
 /// Sends an exposed message to an actor, or subscribes to a query.
 int run_call(const cluster_options& options);
 int run_show_state(const cluster_options& options);

@@ -52,6 +52,21 @@ struct handler_row {
   versioned_value versioned_result{};
   thunk<caf::error(layout_sink& into)> describe_layout{}; ///< Of the arguments.
   bool can_refuse = false; ///< The type of the handler's result allows an error.
+  /// Appends the last argument, which is the answer to an outside call. Null in the form with
+  /// atoms.
+  thunk<caf::error(json_codec::cursor& from, const type_versions* limits, std::string& to)>
+    read_last_argument{};
+};
+
+/// Which visitors may send a message. One part that holds is enough.
+struct access_rule {
+  bool allows_everybody = false;
+  bool allows_users = false;
+  bool allows_owner = false;
+  std::vector<std::string> roles{};
+  uint32_t query = 0; ///< The id of the query that decides for other users; 0 if there is none.
+
+  friend bool operator==(const access_rule&, const access_rule&) = default;
 };
 
 /// A message that callers reach over HTTP, as JSON.
@@ -70,6 +85,7 @@ struct exposed_message {
   thunk<caf::error(const names& named, json_codec::sink& to)> describe_arguments{};
   thunk<caf::error(json_codec::sink& to)> describe_result{};
   std::map<std::string, uint16_t> refusals{}; ///< The status of each declared code.
+  access_rule rule{};
 };
 
 /// What can be done with a state without its type.

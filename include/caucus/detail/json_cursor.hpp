@@ -23,6 +23,8 @@ class cursor {
 public:
   explicit cursor(const value& root) : selected_{&root} {}
 
+  void ignore_unknown_fields() noexcept { ignores_unknown_fields_ = true; }
+
   bool boolean(bool& x);
   /// A negative number is returned in two's complement.
   bool integer(uint64_t& x, integer_type type);
@@ -70,6 +72,7 @@ private:
   value key_; ///< The key of a map's member, as a value.
   std::string error_path_;
   std::string error_message_;
+  bool ignores_unknown_fields_ = false;
 };
 
 } // namespace caucus::json_codec

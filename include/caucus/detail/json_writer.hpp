@@ -17,7 +17,11 @@ public:
   static constexpr bool is_loading = false;
   static constexpr bool has_field_names = true;
 
-  explicit basic_writer(sink& to) : to_{to} {}
+  /// Actor classes leave out the fields that are newer than `limits`.
+  explicit basic_writer(sink& to, const type_versions* limits = nullptr)
+    : to_{to}, limits_{limits} {}
+
+  [[nodiscard]] const type_versions* limits() const noexcept { return limits_; }
 
   template <class... Ts>
   result_type operator()(Ts&&... each) {
@@ -126,6 +130,7 @@ private:
   }
 
   sink& to_;
+  const type_versions* limits_;
 };
 
 } // namespace caucus::json_codec

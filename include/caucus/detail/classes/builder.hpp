@@ -60,6 +60,11 @@ public:
   size_t add_message(std::string_view name, std::initializer_list<std::string_view> argument_names,
                      const message_thunks& thunks);
   void expose(size_t message);
+  void allow_everybody(size_t message);
+  void allow_users(size_t message);
+  void allow_owner(size_t message);
+  void allow_role(size_t message, std::string_view role);
+  void allow_if(size_t message, const message_use& query);
   void add_refusal(size_t message, std::string_view code, uint16_t status);
   void set_signature(size_t message, std::string_view signature);
 

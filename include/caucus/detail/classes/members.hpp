@@ -73,12 +73,10 @@ concept fills_optional =
 /// `int`, which most literals have. `convert_argument` checks an integer's value.
 template <class Given, class Parameter>
 constexpr bool converts() {
+  constexpr bool has_parts = archive::is_optional<Given> || archive::is_tuple<Given>;
   if constexpr (fills_optional<Given, Parameter>)
     return converts<Given, typename Parameter::value_type>();
-  else if constexpr (
-    std::is_same_v<
-      Parameter,
-      bool> || std::is_null_pointer_v<Given> || archive::is_optional<Given> || archive::is_tuple<Given>)
+  else if constexpr (has_parts || std::is_same_v<Parameter, bool> || std::is_null_pointer_v<Given>)
     return std::is_same_v<Given, Parameter>;
   else if constexpr (std::is_integral_v<Parameter>)
     return std::is_integral_v<Given> && sizeof(Given) <= sizeof(std::common_type_t<Parameter, int>);

@@ -127,7 +127,7 @@ TEST_CASE("a changed file of tokens is used when it is complete, and a broken on
   const auto store = *token_store::open(file.path, log);
   const auto role_after = [&](int reloads, const std::string& token) {
     for (int i = 0; i < reloads; ++i)
-      store->reload();
+      store->file().reload();
     return store->role_of(http::digest_of_token(token));
   };
   file.write("caller " + second_token.substr(0, 16));
@@ -156,8 +156,8 @@ TEST_CASE("a stream has CORS headers, and ends when its token is removed") {
   REQUIRE(admitted != nullptr);
   const auto write_after = [&](const std::string& tokens, const char* text) {
     file.write(tokens);
-    store->reload();
-    store->reload();
+    store->file().reload();
+    store->file().reload();
     admitted->write(text);
   };
   write_after("caller " + second_token + "\noperator " + first_token, "kept");

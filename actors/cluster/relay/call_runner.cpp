@@ -1,0 +1,286 @@
+#include "actors/cluster/relay/call_runner.hpp"
+
+#include "actors/outside/attempt_rules.hpp"
+#include "actors/peers/founding_origin.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
+#include "caucus/named_actors.hpp"
+
+namespace caucus::cluster {
+
+namespace {
+
+/// A claim outlasts its request's timeout by so many election timeouts, for the report.
+constexpr int64_t report_timeouts = 3;
+constexpr int64_t call_warning_interval_ns = 10'000'000'000;
+
+/// An upper bound.
+size_t encoded_bytes(const messaging::attempt_report& x) {
+  constexpr size_t other_fields = 128;
+  return x.body.size() + x.reason.size() + other_fields;
+}
+
+} // namespace
+
+call_runner::behavior_type call_runner::make_behavior() {
+  return {[this](const messages_waiting& x) {
+            if (const auto gauge = x.sender.lock())
+              add_group(gauge);
+          },
+          [this](cluster_tick) { on_tick(); }, [this](const wake_up&) { take_turn(); },
+          [this](attempt_ended& x) { end_attempt(x); }};
+}
+
+void call_runner::on_exit() {
+  groups_.clear();
+  attempts_.clear();
+}
+
+void call_runner::switch_catalog() {
+  // The nodes' announcements have to switch it to format 3 first.
+  const auto format = context_.copy->all()->format;
+  if (format < 3 || format >= 5 || !context_.has_outside_world() || !context_.can_reach_catalog()
+      || std::exchange(is_switching_, true))
+    return;
+  command({node_command{node_verb::use_outside_world}},
+          [this](const auto&) { is_switching_ = false; });
+}
+
+void call_runner::look_for_restorations() {
+  next_survey_ns_ = now_ns() + context_.timeouts_ns(1);
+  for (const auto& gauge : context_.reports.actors->all()) {
+    const auto raft = context_.reports.board.find(gauge->group);
+    const auto hold = (raft ? hold_of(gauge->group, *raft) : std::nullopt).value_or(call_hold{});
+    gauge->are_calls_held = hold.is_held;
+    if (hold.restoration != 0 && hold.restoration != gauge->restoration)
+      add_group(gauge);
+  }
+}
+
+void call_runner::on_tick() {
+  if (context_.node.network)
+    destinations_ = context_.node.network->destinations();
+  if (!destinations_.empty() || !context_.node.options.oidc_issuer.empty())
+    switch_catalog();
+  if (destinations_.empty() && groups_.empty())
+    return;
+  std::erase_if(groups_, [this](const auto& x) {
+    auto& group = *x.second;
+    group.waits_for_tick = false;
+    const auto gauge = group.gauge.lock();
+    if (!gauge || group.raft != context_.reports.board.find(group.name))
+      return true;
+    gauge->is_call_runner_notified = false;
+    // A former leader still reports its answers, through the new one.
+    return !group.has_work() && (!gauge->has_calls || group.raft->leader != context_.self());
+  });
+  for (const auto& gauge : context_.reports.actors->all())
+    if (gauge->has_calls)
+      add_group(gauge);
+  if (now_ns() >= next_survey_ns_)
+    look_for_restorations();
+  arm();
+}
+
+void call_runner::add_group(const actor_board::gauge_ptr& gauge) {
+  if (groups_.contains(gauge->group))
+    return arm();
+  auto raft = context_.reports.board.find(gauge->group);
+  if (destinations_.empty() || !raft || raft->leader != context_.self())
+    return;
+  const auto replica = context_.host.find_replica(gauge->group, raft->generation).group;
+  if (!replica)
+    return;
+  groups_[gauge->group] = std::make_shared<calling_group>(
+    calling_group{gauge->group, gauge, std::move(raft), caf::actor_cast<group_actor>(replica)});
+  arm();
+}
+
+void call_runner::arm() {
+  if (!std::exchange(is_armed_, true))
+    send(this, wake_up{});
+}
+
+void call_runner::take_turn() {
+  is_armed_ = false;
+  context_.reports.has_unreported_calls = true; // Before this turn looks whether the node stops.
+  std::vector<group_ptr> idle;
+  for (const auto& [group_name, group] : groups_)
+    if (!group->is_busy && !group->waits_for_tick)
+      idle.push_back(group);
+  std::ranges::stable_sort(idle, {}, &calling_group::last_claim);
+  for (const auto& group : idle)
+    group->raw_reports.empty() ? take_step(group) : read_answers(group);
+  context_.reports.has_unreported_calls =
+    std::ranges::any_of(groups_, [](const auto& x) { return x.second->has_work(); });
+}
+
+std::optional<call_hold> call_runner::hold_of(const std::string& group,
+                                              const group_gauge& raft) const {
+  if (raft.leader != context_.self() || !context_.copy->status()->is_fresh())
+    return std::nullopt;
+  const auto all = context_.copy->all();
+  const auto record = context_.copy->find(group);
+  const auto founding = context_.peers.registry->founding();
+  if (!record || record->generation != raft.generation || all->founding != founding.id.value())
+    return std::nullopt;
+  return call_hold::of(*all, *record, has_begun_with_data(founding));
+}
+
+int64_t call_runner::log_time(const calling_group& group) const {
+  // Until the first step has told the time, every call counts as due.
+  return group.log_ahead_ns ? context_.node.lasting_ns() + *group.log_ahead_ns
+                            : messaging::never_ns;
+}
+
+template <class Request>
+void call_runner::ask_replica(const group_ptr& group, Request what,
+                              const std::function<void(const shared_bytes*)>& on_done) {
+  group->is_busy = true;
+  const auto finish = [this, group, on_done](const shared_bytes* bytes) {
+    group->is_busy = false;
+    group->waits_for_tick = group->is_stuck = bytes == nullptr;
+    on_done(bytes);
+    arm();
+  };
+  request(group->replica, caf::infinite, std::move(what))
+    .then([finish](
+            const outcome& x) { finish(x.kind == outcome_kind::committed ? &x.reply : nullptr); },
+          [finish](const caf::error&) { finish(nullptr); });
+}
+
+void call_runner::read_answers(const group_ptr& group) {
+  messaging::raw_reports batch;
+  for (size_t bytes = 0; batch.size() < group->raw_reports.size()
+                         && bytes <= context_.node.options.proposal_bytes_max / 4;)
+    bytes += encoded_bytes(batch.emplace_back(group->raw_reports[batch.size()]).second);
+  ask_replica(
+    group, query{.how = freshness::stale, .payload = encode_own(own_command::read_answers, batch)},
+    [this, group, count = std::ssize(batch)](const shared_bytes* bytes) {
+      if (bytes == nullptr)
+        return;
+      group->raw_reports.erase(group->raw_reports.begin(), group->raw_reports.begin() + count);
+      for (auto& report :
+           messaging::decode<std::vector<messaging::attempt_report>>(bytes->view())) {
+        if (encoded_bytes(report) > context_.node.options.proposal_bytes_max / 2) {
+          report.body.clear();
+          reject_answer(report, "the answer's value has more than half of proposal-bytes-max");
+        }
+        group->reports.push_back(std::move(report));
+      }
+      take_step(group);
+    });
+}
+
+void call_runner::add_claims(calling_group& group, messaging::call_step& step) {
+  const auto gauge = group.gauge.lock();
+  const auto hold = gauge ? hold_of(group.name, *group.raft) : std::nullopt;
+  if (!hold || context_.reports.is_ending_calls)
+    return;
+  gauge->are_calls_held = hold->is_held;
+  if (hold->restoration != gauge->restoration && context_.has_outside_world())
+    step.restoration = hold->restoration;
+  if (hold->is_held)
+    return;
+  gauge->is_call_runner_notified = false;
+  const auto all = context_.copy->all();
+  for (const auto& [destination, figures] : gauge->calls()) {
+    const auto to = destinations_.find(destination);
+    if (to == destinations_.end())
+      continue;
+    const bool is_due =
+      figures.next_due_ns <= std::max(log_time(group), gauge->calls_changed_ns.load());
+    if (!to->second->is_disabled && (!is_due || all->paused_destinations.contains(destination)))
+      continue;
+    // A group that hangs must not keep the whole concurrency from the others.
+    const auto share = group.is_stuck ? 1 : (to->second->concurrency + 1) / 2;
+    const auto count = throttles_[destination].reserve(
+      *to->second, std::clamp<uint64_t>(figures.waiting - figures.running, 1, share),
+      context_.node.lasting_ns(), static_cast<double>(context_.node.options.tick_ms) / 1000);
+    if (count == 0)
+      continue;
+    step.claims.push_back({destination, static_cast<uint32_t>(count),
+                           static_cast<int64_t>(to->second->timeout_ms) * 1'000'000
+                             + context_.timeouts_ns(report_timeouts),
+                           to->second->is_disabled});
+    group.last_claim = ++last_claim_;
+  }
+}
+
+void call_runner::take_step(const group_ptr& group) {
+  messaging::call_step step;
+  for (size_t bytes = 0; step.reports.size() < group->reports.size()
+                         && bytes <= context_.node.options.proposal_bytes_max / 4;)
+    bytes += encoded_bytes(step.reports.emplace_back(group->reports[step.reports.size()]));
+  size_t backlog_bytes = 0; // Answers must not pile up in memory.
+  for (const auto& [continuation, report] : group->raw_reports)
+    backlog_bytes += encoded_bytes(report);
+  if (step.reports.size() == group->reports.size() && backlog_bytes < actor_message_bytes_max)
+    add_claims(*group, step);
+  if (step.reports.empty() && step.claims.empty() && step.restoration == 0)
+    return;
+  ask_replica(group, caucus::command{.payload = encode_own(own_command::step_calls, step)},
+              [this, group, claims = step.claims, reported = std::ssize(step.reports),
+               destinations = destinations_](const shared_bytes* bytes) {
+                for (const auto& claim : claims)
+                  throttles_.at(claim.destination).release(claim.count);
+                if (bytes == nullptr)
+                  return;
+                group->reports.erase(group->reports.begin(), group->reports.begin() + reported);
+                auto claimed = messaging::decode<messaging::claimed_calls>(bytes->view());
+                group->waits_for_tick = reported == 0 && claimed.calls.empty();
+                group->log_ahead_ns = claimed.now_ns - context_.node.lasting_ns();
+                for (auto& call : claimed.calls) {
+                  const auto& to = destinations.at(call.message.name);
+                  start_attempt(group, to, std::move(call));
+                }
+              });
+}
+
+void call_runner::start_attempt(const group_ptr& group, const outside::destination_ptr& to,
+                                messaging::claimed_call call) {
+  auto stored = messaging::request_in(call.message);
+  const bool needs_body = stored.has_result && !call.message.on_result.name.empty();
+  const auto allowed = outside::check_attempt(*to, call.progress, log_time(*group));
+  call.message.content = {};
+  throttles_.at(call.message.name).note_start();
+  ++group->running;
+  attempts_.emplace(++last_attempt_, attempt{group, to, std::move(call), needs_body});
+  const auto on_done = [self = caf::weak_actor_ptr{ctrl()},
+                        number = last_attempt_](outside::http_answer answer) {
+    if (const auto runner = caf::actor_cast<call_runner_actor>(self))
+      caf::anon_send(runner, attempt_ended{number, std::move(answer)});
+  };
+  const auto wall_s = context_.node.wall_clock_ms() / 1000;
+  if (auto made =
+        allowed ? outside::make_request(*to, std::move(stored), wall_s) : allowed.reason())
+    context_.node.network->client().send(*std::move(made), on_done);
+  else
+    on_done({.problem = made.reason().what, .is_permanent = true});
+}
+
+void call_runner::end_attempt(attempt_ended& ended) {
+  const auto [group, to, call, needs_body] = std::move(attempts_.extract(ended.number).mapped());
+  --group->running;
+  arm();
+  throttles_.at(call.message.name).note_end(*to, ended.answer, context_.node.lasting_ns());
+  const bool is_too_large = ended.answer.is_too_large;
+  auto report = outside::judge_attempt(*to, call, std::move(ended.answer), log_time(*group));
+  if (report.verdict == messaging::attempt_verdict::succeeded) {
+    if (needs_body && !is_too_large) {
+      group->raw_reports.emplace_back(call.message.on_result.name, std::move(report));
+      return;
+    }
+    report.body.clear();
+    if (needs_body)
+      reject_answer(report, "the answer has more than " + std::to_string(to->answer_bytes_max)
+                              + " bytes (answer-bytes-max)");
+  } else if (report.verdict == messaging::attempt_verdict::retry && now_ns() >= next_warning_ns_) {
+    next_warning_ns_ = now_ns() + call_warning_interval_ns;
+    context_.node.log().warning("event=call_failing destination=" + report.destination
+                                + " reason=\"" + report.reason
+                                + R"(" action="see caucus destinations")");
+  }
+  group->reports.push_back(std::move(report));
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,65 @@
+#include "actors/gateway/visitors.hpp"
+
+#include "actors/message_state/formats.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/replicated/machine/visitor.hpp"
+#include "actors/users/session.hpp"
+#include "base/feature_level.hpp"
+#include "transport/http/authorization.hpp"
+
+namespace caucus::gateway {
+
+namespace {
+
+bool holds_without_state(const access_rule& rule, const end_user& user, const std::string& actor) {
+  if (rule.allows_everybody || !user.is_signed_in())
+    return rule.allows_everybody;
+  return rule.allows_users || (rule.allows_owner && user.subject == actor)
+         || std::ranges::any_of(rule.roles, [&](const auto& role) { return user.has_role(role); });
+}
+
+} // namespace
+
+failure sign_in_needed() {
+  return {401, "unauthenticated",
+          "a user's token is needed, in the header 'Authorization: Bearer TOKEN'"};
+}
+failure token_expired() { return {401, "unauthenticated", "the token has expired"}; }
+
+std::optional<failure> admit_visitor(addressed_message& call, const http::exchange& request,
+                                     const actor_finder& finder) {
+  const auto* session = users::visitor_of(request);
+  if (session == nullptr)
+    return std::nullopt;
+  const auto& rule = call.message->rule;
+  const bool holds = holds_without_state(rule, session->user, call.actor.name);
+  if (!holds && !session->user.is_signed_in())
+    return sign_in_needed();
+  if (rule == access_rule{})
+    return failure{403, "forbidden", "this message has no rule, so it is closed to users"};
+  if (!holds && rule.query == 0)
+    return denied_by_rule();
+  if (finder.cluster() == nullptr || !finder.cluster()->has_outside_world())
+    return failure{503, "version_mismatch",
+                   "end users need " + feature_level::describe(feature_level::outside_world)};
+  // Both keep their capacity.
+  thread_local handlers::visitor sender;
+  thread_local std::string encoded;
+  sender.rule = holds ? 0 : rule.query;
+  sender.user = session->user;
+  encoded.clear();
+  static_cast<void>(archive_writer{encoded}(sender)); // Without a sink it can't fail.
+  call.visitor_prefix = visitor_prefix(encoded);
+  return std::nullopt;
+}
+
+std::string scoped_key(const http::exchange& request, std::string_view key) {
+  const auto* session = users::visitor_of(request);
+  if (session == nullptr)
+    return std::string{key};
+  const auto digest = http::digest_of_token(
+    messaging::encode(session->user.issuer, session->user.subject).append(key));
+  return '\0' + std::string{digest.begin(), digest.end()}; // No header has that byte.
+}
+
+} // namespace caucus::gateway

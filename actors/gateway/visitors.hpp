@@ -1,0 +1,18 @@
+#pragma once
+
+#include "actors/gateway/addressed_message.hpp"
+#include "transport/http/exchange.hpp"
+
+namespace caucus::gateway {
+
+failure sign_in_needed();
+failure token_expired();
+
+/// Applies the message's rule to the request's sender, as far as that needs no state, and sets
+/// `call.visitor_prefix`.
+std::optional<failure> admit_visitor(addressed_message& call, const http::exchange& request,
+                                     const actor_finder& finder);
+/// The idempotency key that the log gets. No other sender's key gives the same one.
+std::string scoped_key(const http::exchange& request, std::string_view key);
+
+} // namespace caucus::gateway

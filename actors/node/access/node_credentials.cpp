@@ -1,0 +1,150 @@
+#include "actors/node/access/node_credentials.hpp"
+
+#include "actors/json/parse.hpp"
+#include "actors/outside/destination_file.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+namespace caucus {
+
+namespace {
+
+users::token_rules token_rules_of(const node_options& options) {
+  users::token_rules rules{options.oidc_issuer, options.oidc_audience, options.oidc_roles_claim};
+  std::istringstream names{options.oidc_claims};
+  for (std::string name; std::getline(names, name, ',');)
+    rules.claims.emplace_back(trimmed(name));
+  return rules;
+}
+
+/// Without a sync, because a file that is lost or damaged is only fetched again.
+bool replace_cached_file(const std::string& path, const std::string& content) {
+  const auto draft = path + ".new";
+  std::ofstream out{draft};
+  out << content;
+  out.close();
+  return out && std::rename(draft.c_str(), path.c_str()) == 0;
+}
+
+} // namespace
+
+result<void> node_credentials::open(std::function<void()> on_tick) {
+  if (!node_.options.tokens_file.empty()) {
+    auto opened = token_store::open(node_.options.tokens_file, node_.lines);
+    if (!opened)
+      return opened.reason();
+    tokens_ = *std::move(opened);
+    files_.emplace_back(tokens_, &tokens_->file());
+  }
+  auto opened = open_destinations();
+  if (opened)
+    opened = open_users();
+  if (opened && (!files_.empty() || key_fetcher_))
+    thread_.start("caucus.tokens", node_.lines, [this, on_tick = std::move(on_tick)] {
+      if (has_started_ && authenticator_)
+        on_tick();
+      if (key_fetcher_)
+        renew_keys();
+      reload_files();
+    });
+  return opened;
+}
+
+void node_credentials::stop() {
+  thread_.stop();
+  if (client_)
+    client_->stop();
+  if (key_fetcher_)
+    key_fetcher_->close();
+}
+
+std::shared_ptr<outside::http_client> node_credentials::client() {
+  if (!client_)
+    client_ = outside::make_curl_client();
+  return client_;
+}
+
+result<void> node_credentials::open_destinations() {
+  node_.network = node_.environment->network;
+  if (node_.options.destinations_file.empty() || node_.network)
+    return {};
+  node_.network = std::make_shared<outside::network>(client());
+  const auto use = [network = node_.network, bytes_max = node_.options.proposal_bytes_max](
+                     const saved_text& text) -> result<std::string> {
+    const auto all = outside::parse_destinations(text, bytes_max);
+    if (!all)
+      return all.reason();
+    network->set_destinations(*all);
+    return "count=" + std::to_string(all->size());
+  };
+  files_.push_back(std::make_shared<watched_file>(
+    watched_file::setup{.option = "destinations-file",
+                        .subject = "destinations",
+                        .path = node_.options.destinations_file,
+                        .bytes_max = outside::destination_file_bytes_max,
+                        .log = node_.lines,
+                        .use = use}));
+  return files_.back()->load();
+}
+
+result<void> node_credentials::open_users() {
+  const auto& options = node_.options;
+  if (options.oidc_issuer.empty())
+    return {};
+  authenticator_ = std::make_shared<users::authenticator>(token_rules_of(options),
+                                                          options.user_requests_per_second);
+  if (!options.oidc_keys_file.empty()) {
+    const auto use = [this](const saved_text& text) -> result<std::string> {
+      const auto count = authenticator_->set_keys(text.text());
+      if (!count)
+        return count.reason();
+      return "count=" + std::to_string(*count);
+    };
+    files_.push_back(
+      std::make_shared<watched_file>(watched_file::setup{.option = "oidc-keys-file",
+                                                         .subject = "keys",
+                                                         .path = options.oidc_keys_file,
+                                                         .bytes_max = json_codec::text_bytes_max,
+                                                         .has_secrets = false,
+                                                         .log = node_.lines,
+                                                         .use = use}));
+    return files_.back()->load();
+  }
+  saved_keys_path_ = options.data_directory + "/oidc-keys";
+  saved_keys_head_ = "1 " + options.oidc_issuer + "\n";
+  if (const auto saved = saved_text::read(saved_keys_path_, json_codec::text_bytes_max);
+      saved && saved->text().starts_with(saved_keys_head_))
+    static_cast<void>(authenticator_->set_keys(saved->text().substr(saved_keys_head_.size())));
+  key_fetcher_ = std::make_shared<users::key_fetcher>(
+    users::key_fetcher::setup{options.oidc_issuer, options.oidc_ca, client(), authenticator_});
+  key_fetcher_->tick(node_.lasting_ns());
+  return {};
+}
+
+void node_credentials::reload_files() {
+  std::string problems;
+  for (const auto& file : files_) {
+    file->reload();
+    problems.append(problems.empty() || file->problem().empty() ? "" : "; ")
+      .append(file->problem());
+  }
+  reports_.security_files.set(file_problems::source::tokens, std::move(problems));
+}
+
+void node_credentials::renew_keys() {
+  key_fetcher_->tick(node_.lasting_ns());
+  const auto now = key_fetcher_->current();
+  reports_.is_issuer_failing = !now.problem.empty();
+  if (std::exchange(reported_.problem, now.problem) != now.problem && !now.problem.empty())
+    node_.log().warning("event=keys_unavailable reason=\"" + now.problem
+                        + R"(" action="check the identity provider; the known keys stay valid")");
+  if (has_started_ && now.keys != reported_.keys
+      && replace_cached_file(saved_keys_path_, saved_keys_head_ + now.keys)) {
+    reported_.keys = now.keys;
+    node_.log().info("event=keys_fetched");
+  }
+}
+
+} // namespace caucus

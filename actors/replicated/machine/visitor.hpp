@@ -1,0 +1,35 @@
+#pragma once
+
+#include "caucus/end_user.hpp"
+
+#include <cstdint>
+
+namespace caucus {
+
+template <class F>
+auto inspect(F& f, end_user& x) {
+  return f(x.subject, x.issuer, x.roles, x.claims);
+}
+
+namespace handlers {
+
+/// A user or an anonymous sender, as the gateway has put it into a request.
+struct visitor {
+  uint32_t rule = 0; ///< The id of a query that must return true; 0 if the gateway has decided.
+  end_user user{};
+};
+
+template <class F>
+auto inspect(F& f, visitor& x) {
+  return f(x.rule, x.user);
+}
+
+} // namespace handlers
+
+const end_user& trusted_sender() noexcept;
+/// The reply if a visitor's rule doesn't hold. No result and no `key_verdict` begins like this.
+inline constexpr std::string_view denied_reply = "\xff\xff";
+/// A request that has no idempotency key, as a trusted sender would have made it.
+std::string without_visitor(std::string_view request);
+
+} // namespace caucus

@@ -1,0 +1,35 @@
+#pragma once
+
+#include "caucus/detail/classes/members.hpp"
+#include "caucus/outside_call.hpp"
+
+namespace caucus::classes {
+
+/// Adds the versioned types of a request's body, and returns the request's name in the log. `body`
+/// is null if it has no type.
+std::string describe_request(const value_thunks* body, type_versions& types);
+/// `stored` has the value in the bytes of the log.
+raw_body to_json_body(const value_thunks& type, std::string_view stored,
+                      const type_versions* limits);
+
+/// Requests are part of the program's schema, so that a new one waits for the group's switch.
+template <class Body>
+struct used_request {
+  static const std::string& name() {
+    [[maybe_unused]] const bool* const registered = &is_sent;
+    static const auto found = [] {
+      type_versions unused;
+      return describe(unused);
+    }();
+    return found;
+  }
+
+private:
+  static std::string describe(type_versions& types) {
+    return describe_request(thunks_of<Body>, types);
+  }
+
+  static inline const bool is_sent = handlers::register_sent(describe);
+};
+
+} // namespace caucus::classes

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "apps/examples/checkout.hpp"
+
+/// Makes the calls that an order doesn't, and tells who has called it.
+struct messenger {
+  std::vector<std::string> events;
+
+  void notify(caucus::call& call, const std::string& destination, const std::string& path_value,
+              const std::string& header) {
+    call.post(destination, {"/notes/{}?q={}", path_value, path_value}, checkout::charge{1})
+      .header("X-Note", header);
+  }
+  void hook(caucus::call& call, const std::string& destination, const std::string& address) {
+    call.post(destination, caucus::url::absolute(address), caucus::raw_body{"text/plain", "hello"})
+      .key(call.name())
+      .then<&messenger::note>("delivered")
+      .or_else<&messenger::fail>();
+  }
+  void flood(caucus::call& call, const std::string& destination, uint32_t count) {
+    for (uint32_t i = 0; i < count; ++i)
+      call.get(destination, {"/items/{}", i});
+  }
+  void call_later(caucus::call& call, std::chrono::seconds delay) {
+    call.after<&messenger::flood>(delay, "payments", 1);
+  }
+  void note(const std::string& text) { events.push_back(text); }
+  void fail(const caucus::call_failure& why) {
+    note(std::to_string(why.status) + " " + why.message + " " + why.body);
+  }
+  std::vector<std::string> history() const { return events; }
+  std::string who(const caucus::call& call) const {
+    return call.user().is_trusted ? "trusted"
+                                  : call.user().subject + "|" + call.user().claim("email");
+  }
+  std::string sign(const caucus::call& call) { return events.emplace_back(who(call)); }
+
+  void crash() { throw std::runtime_error{"HIDDEN"}; }
+  int32_t crash_in_query() const { throw std::runtime_error{"HIDDEN"}; }
+
+  static void define(caucus::kind<messenger>& kind) {
+    kind.name("messenger").shards(2).field<&messenger::events>("events");
+    kind.message<&messenger::notify>("notify").expose();
+    kind.message<&messenger::hook>("hook").expose();
+    kind.message<&messenger::flood>("flood").expose();
+    kind.message<&messenger::call_later>("call_later").expose();
+    kind.message<&messenger::note>("note");
+    kind.message<&messenger::fail>("fail");
+    kind.message<&messenger::history>("history").expose();
+    kind.message<&messenger::who>("who").allow_everybody();
+    kind.message<&messenger::sign>("sign").allow_users();
+    kind.message<&messenger::crash>("crash").allow_users();
+    kind.message<&messenger::crash_in_query>("crash_in_query").allow_users();
+  }
+};
