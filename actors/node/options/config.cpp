@@ -100,7 +100,7 @@ result<void> add_lone_member(node_options& x, bool has_id) {
 namespace {
 
 /// For outside calls and end users: names with their help.
-constexpr auto service_options = std::to_array<std::pair<const char*, const char*>>({
+constexpr auto service_options = std::to_array<std::pair<const char*, std::string_view>>({
   {"destinations-file", "JSON file with the services that actors may call, and their secrets"},
   {"oidc-issuer", "URL of the OpenID Connect provider at which end users sign in"},
   {"oidc-audience", "the audience that their tokens must have"},
@@ -173,7 +173,7 @@ config::config() {
 void config::add_listed_options() {
   opt_group global{custom_options_, "global"};
   for (const auto& [name, help] : service_options)
-    global.add(service_texts_[name], spelling::option_name(name), help);
+    global.add(service_texts_[name], spelling::option_name(name), {help.data(), help.size()});
   opt_group numbers{custom_options_, own_category};
   for (const auto& option : option_table())
     std::visit(
