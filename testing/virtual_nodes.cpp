@@ -278,7 +278,7 @@ int64_t virtual_nodes::next_due_ns() const {
           replica && replica->role == raft::role::leader && !replica->has_failed) {
         next_ns = std::min(next_ns, gauge->next_due_ns.load());
         for (const auto& [destination, calls] : gauge->calls())
-          if (outside_->destinations().contains(destination)) // Timeouts don't count skipped time.
+          if (outside_->destinations().contains(destination)) // Attempts ignore skipped time.
             next_ns = std::min(next_ns, calls.running != 0 ? 0 : calls.next_due_ns);
       }
   }

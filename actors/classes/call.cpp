@@ -15,8 +15,8 @@ uint64_t call::next_id() const noexcept { return out_.next_id(); }
 void call::erase() noexcept { out_.erase(); }
 const type_versions* call::type_limits() const noexcept { return out_.type_limits(); }
 
-const end_user& call::user() const noexcept {
-  return out_.visitor() != nullptr ? out_.visitor()->user : trusted_sender();
+const end_user& call::user() const {
+  return out_.sender() != nullptr ? out_.sender()->user() : trusted_sender();
 }
 
 size_t call::send(std::string_view to, content message) {

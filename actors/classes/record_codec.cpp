@@ -82,9 +82,8 @@ codec_error visit_fields(reader& from, const definition& type, void* object) {
 }
 
 codec_error visit_fields(json_writer& to, const definition& type, void* object) {
-  const bool is_limited = to.limits() != nullptr && to.limits()->contains(type.stored_name);
   return visit_by_name<&field_thunks::write_json>(
-    to, type, object, is_limited ? to.limits()->at(type.stored_name) : type.type_version);
+    to, type, object, limited_version(to.limits(), type.stored_name.c_str(), type.type_version));
 }
 
 codec_error visit_fields(json_reader& from, const definition& type, void* object) {

@@ -332,7 +332,7 @@ void service::submit(backup_part what, const callback<uint64_t>& done) {
 
 void service::submit(import_request what, const callback<uint64_t>& done) {
   what.group.verb = group_verb::import;
-  what.group.holds_calls = has_outside_world();
+  what.group.holds_calls = supports_calls_and_users();
   if (!what.group.holds_calls && !context_.node.options.destinations_file.empty())
     return done(
       error{errc::version_mismatch, "holding the group's outside calls needs "

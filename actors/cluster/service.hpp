@@ -95,7 +95,9 @@ public:
                                             const skips::handler_call& call) const;
 
   [[nodiscard]] const catalog_copy& copy() const noexcept { return *context_.copy; }
-  [[nodiscard]] bool has_outside_world() const { return context_.has_outside_world(); }
+  [[nodiscard]] bool supports_calls_and_users() const {
+    return context_.supports_calls_and_users();
+  }
   [[nodiscard]] const health_board& verdicts() const noexcept { return *context_.verdicts; }
   [[nodiscard]] upgrades::program_registry& programs() const noexcept { return *context_.programs; }
   /// The key of a kind, or else that of an own actor with this name.

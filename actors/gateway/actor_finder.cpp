@@ -7,7 +7,6 @@ namespace caucus::gateway {
 
 namespace {
 
-constexpr size_t cached_handles_max = 8192;
 constexpr size_t placed_name_bytes_max = 255;
 
 /// A name from a request, which may be very long, as an error message shows it.
@@ -114,17 +113,11 @@ void actor_finder::reach_placed(const std::string& group, std::span<const handle
 
 result<actor_target> actor_finder::handle_of(const std::string& group, uint64_t incarnation,
                                              std::span<const handler_row> rows) {
-  handle_cache evicted; // Its handles end outside the lock.
+  recent_map<cached_handle>::entries evicted; // Its handles end outside the lock.
   const std::lock_guard guard{mutex_};
   if (is_closed_)
     return error{errc::stopping, "the node is stopping; ask another one"};
-  if (!newer_.contains(group)) {
-    auto known = older_.extract(group);
-    if (newer_.size() >= cached_handles_max)
-      evicted = std::exchange(older_, std::exchange(newer_, {}));
-    newer_.insert(std::move(known));
-  }
-  auto& cached = newer_[group];
+  auto& cached = handles_.find_or_add(group, &evicted);
   if (cached.incarnation != incarnation || cached.rows != rows.data())
     cached = {incarnation, rows.data(), cluster_->make_handle(group, incarnation, rows)};
   return actor_target{cached.handle};
@@ -133,8 +126,7 @@ result<actor_target> actor_finder::handle_of(const std::string& group, uint64_t 
 void actor_finder::close() {
   const std::lock_guard guard{mutex_};
   is_closed_ = true;
-  newer_.clear();
-  older_.clear();
+  handles_.clear();
 }
 
 } // namespace caucus::gateway

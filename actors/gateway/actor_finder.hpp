@@ -3,8 +3,7 @@
 #include "actors/cluster/service.hpp"
 #include "actors/gateway/open_streams.hpp"
 #include "actors/replicated/handles/actor_target.hpp"
-
-#include <unordered_map>
+#include "base/recent_map.hpp"
 
 namespace caucus::gateway {
 
@@ -60,7 +59,7 @@ private:
     const handler_row* rows = nullptr;
     caf::strong_actor_ptr handle{};
   };
-  using handle_cache = std::unordered_map<std::string, cached_handle>;
+  static constexpr size_t handles_kept = 8192;
 
   [[nodiscard]] result<addressed_actor> identify_own(std::string name) const;
   /// Turns `not_found` into an error that invites a retry, if other nodes may know better.
@@ -74,10 +73,8 @@ private:
   const own_actors own_;
   const bool is_alone_;
   const std::shared_ptr<open_streams> streams_ = std::make_shared<open_streams>();
-  std::mutex mutex_; ///< Guards what follows.
-  /// Of placed groups. When the newer cache is full, it replaces the older one.
-  handle_cache newer_;
-  handle_cache older_;
+  std::mutex mutex_;                                ///< Guards what follows.
+  recent_map<cached_handle> handles_{handles_kept}; ///< Of placed groups.
   bool is_closed_ = false;
 };
 

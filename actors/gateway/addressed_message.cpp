@@ -34,10 +34,7 @@ std::optional<path_parts> split_path(std::string_view path) {
 
 shared_bytes addressed_message::request_for(const actor_target& target,
                                             std::string_view key_prefix) const {
-  thread_local std::string bytes; // Keeps its capacity.
-  bytes.assign(key_prefix).append(target.prefix).append(visitor_prefix);
-  bytes.append(reinterpret_cast<const char*>(&row->id), sizeof row->id).append(arguments);
-  return shared_bytes::copy_of(bytes);
+  return target.request(row->id, arguments, key_prefix, visitor_prefix);
 }
 
 std::optional<failure> find_message(addressed_message& call, std::string_view path,

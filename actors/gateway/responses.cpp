@@ -34,6 +34,12 @@ failure lost_result(std::string why) {
           outcome_kind::committed};
 }
 
+failure unreadable_result(const std::string& cause) {
+  auto made = lost_result("this node can't read its result: " + cause);
+  made.is_internal = true;
+  return made;
+}
+
 } // namespace
 
 std::string failure::to_json() const {
@@ -88,10 +94,10 @@ json_result to_json_result(const exposed_message& message, std::string_view repl
     }
     json_codec::text_sink json;
     if (const auto failed = message.write_result(reply.substr(1), json))
-      return lost_result("this node can't read its result: " + to_string(failed));
+      return unreadable_result(to_string(failed));
     return json.take();
   } catch (...) {
-    return lost_result("this node can't read its result: " + describe_thrown());
+    return unreadable_result(describe_thrown());
   }
 }
 

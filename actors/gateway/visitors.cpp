@@ -39,10 +39,10 @@ std::optional<failure> admit_visitor(addressed_message& call, const http::exchan
     return failure{403, "forbidden", "this message has no rule, so it is closed to users"};
   if (!holds && rule.query == 0)
     return denied_by_rule();
-  if (finder.cluster() == nullptr || !finder.cluster()->has_outside_world())
+  if (finder.cluster() == nullptr || !finder.cluster()->supports_calls_and_users())
     return failure{503, "version_mismatch",
                    "end users need " + feature_level::describe(feature_level::outside_world)};
-  // Both keep their capacity.
+  // Reused, so that a call allocates nothing for them.
   thread_local handlers::visitor sender;
   thread_local std::string encoded;
   sender.rule = holds ? 0 : rule.query;

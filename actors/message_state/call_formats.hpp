@@ -55,12 +55,12 @@ struct call_claim {
   std::string destination{};
   uint32_t count = 0;
   int64_t duration_ns = 0; ///< After this time, a call without a report can be claimed again.
-  bool is_early = false;   ///< Also takes the calls that aren't due.
+  bool ignores_due_time = false;
 };
 
 template <class F>
 auto inspect(F& f, call_claim& x) {
-  return f(x.destination, x.count, x.duration_ns, x.is_early);
+  return f(x.destination, x.count, x.duration_ns, x.ignores_due_time);
 }
 
 struct claimed_call {
@@ -98,7 +98,7 @@ auto inspect(F& f, attempt_report& x) {
 
 /// A command of the leader's `call_runner`. Its reply is `claimed_calls`.
 struct call_step {
-  /// Changes when the group is restored or recovered, and when it is released. 0 says nothing.
+  /// Changes when the group is restored or recovered, and when it is released. 0: unchanged.
   uint64_t restoration = 0;
   std::vector<attempt_report> reports{};
   std::vector<call_claim> claims{};

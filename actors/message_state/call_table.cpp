@@ -86,9 +86,10 @@ claimed_calls call_table::claim(const apply_context& now, const call_step& step)
 void call_table::claim_due(const call_claim& wanted, claimed_calls& into) {
   auto& queue = queues_.at(wanted.destination);
   const auto count = std::min<size_t>(wanted.count, running_attempts_max - queue.running.size());
-  const auto until_ns = wanted.is_early ? never_ns : into.now_ns;
+  const auto until_ns = wanted.ignores_due_time ? never_ns : into.now_ns;
   const auto prefix = actor_prefix(key_space::call_by_time, wanted.destination);
-  std::vector<std::pair<std::string, std::string>> first; // One more than is claimed.
+  // The record after the claimed ones tells when the next call is due.
+  std::vector<std::pair<std::string, std::string>> first;
   table_.scan_prefix(
     prefix,
     [&](auto key, auto value) {
@@ -105,9 +106,10 @@ void call_table::claim_due(const call_claim& wanted, claimed_calls& into) {
       return;
     const auto id = number_in_key(key, key.size() - sizeof(uint64_t));
     auto progress = decode<call_progress>(value);
-    if (progress.attempts++ == 0)
-      progress.first_attempt_ns = into.now_ns;
-    progress.is_in_doubt = progress.is_in_doubt || id <= restored_.last_call;
+    const bool is_restored = id <= restored_.last_call;
+    if (progress.attempts++ == 0) // The lost history may have sent it as soon as it was due.
+      progress.first_attempt_ns = is_restored ? queue.next_due_ns : into.now_ns;
+    progress.is_in_doubt = progress.is_in_doubt || is_restored;
     table_.replace(key, value, {});
     queue.running.emplace(id, running_attempt{into.now_ns + wanted.duration_ns, progress});
     const auto stored = table_.find(make_key(key_space::call, id)).value_or("");

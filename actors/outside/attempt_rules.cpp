@@ -69,7 +69,7 @@ result<void> check_attempt(const destination& to, const messaging::call_progress
   // The service may have forgotten the key. The last retry is due at the deadline, and begins a
   // little later.
   const auto retry_for_ns = static_cast<int64_t>(to.retry_for_ms) * 1'000'000;
-  if (call.is_in_doubt && call.attempts > 1
+  if (call.is_in_doubt
       && now_ns - call.first_attempt_ns > retry_for_ns + std::min(retry_for_ns, 60 * second_ns))
     return error{errc::timeout, "retry-for-ms has passed"};
   return {};

@@ -8,7 +8,7 @@ namespace caucus::outside {
 
 // The pure rules for one attempt of an outside call.
 
-/// Fails if the call has to end without this attempt. `now_ns` is the log's time.
+/// Fails if the call has to end without this attempt. `now_ns` is the log's time of the claim.
 result<void> check_attempt(const destination& to, const messaging::call_progress& call,
                            int64_t now_ns);
 

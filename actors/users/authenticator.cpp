@@ -29,7 +29,7 @@ result<session_ptr> authenticator::authenticate(std::string_view token, int64_t 
   auto made = std::make_shared<const session>(*std::move(verified));
   guard.lock();
   if (keys == keys_)
-    sessions_.add(cache_key, made);
+    sessions_.find_or_add(cache_key) = made;
   return made;
 }
 
@@ -40,8 +40,7 @@ bool authenticator::admit_request(const end_user& user, int64_t monotonic_ns) {
     return true;
   const auto rate = user.is_signed_in() ? rate_ : anonymous_shares * rate_;
   const std::lock_guard guard{mutex_};
-  auto* known = rates_.find(user.subject);
-  auto& bucket = known != nullptr ? *known : rates_.add(user.subject, {});
+  auto& bucket = rates_.find_or_add(user.subject);
   if (bucket.refill(monotonic_ns, rate, burst_seconds * rate) == 0)
     return false;
   bucket.take(1);

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/outside/token_bucket.hpp"
-#include "actors/users/recent_map.hpp"
 #include "actors/users/token_rules.hpp"
+#include "base/recent_map.hpp"
 
 #include <mutex>
 

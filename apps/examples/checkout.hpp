@@ -60,8 +60,8 @@ struct order {
     return {};
   }
   void paid(const receipt& answer) { events.push_back("paid: " + answer.id); }
-  void unpaid(const caucus::call_failure& why) {
-    events.push_back((why.is_unknown ? "unknown: " : "declined: ") + why.message);
+  void unpaid(const caucus::call_failure& failure) {
+    events.push_back((failure.is_unknown ? "unknown: " : "declined: ") + failure.message);
   }
   std::vector<std::string> history() const { return events; }
 

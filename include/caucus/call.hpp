@@ -39,7 +39,7 @@ public:
   /// The version of the program that the group has switched to (`kind::version`).
   [[nodiscard]] uint32_t version() const noexcept;
   /// Who has sent the message over HTTP. Any other sender `is_trusted`.
-  [[nodiscard]] const end_user& user() const noexcept;
+  [[nodiscard]] const end_user& user() const;
   /// The same numbers on every replica. Not for secrets.
   [[nodiscard]] uint64_t random() const noexcept;
   /// `bound` must not be 0.

@@ -10,7 +10,7 @@
 namespace caucus {
 
 namespace handlers {
-struct visitor;
+class encoded_sender;
 }
 
 /// What a handler may know beside its state and its message: all of it is the same on every
@@ -67,9 +67,9 @@ public:
   [[nodiscard]] const type_versions* type_limits() const noexcept {
     return scope_ == nullptr ? nullptr : &scope_->limits;
   }
-  /// Null for a trusted sender.
-  [[nodiscard]] const handlers::visitor* visitor() const noexcept { return visitor_; }
-  void set_visitor(const handlers::visitor* sender) noexcept { visitor_ = sender; }
+  /// Valid while the handler runs. Null outside a replica.
+  [[nodiscard]] const handlers::encoded_sender* sender() const noexcept { return sender_; }
+  void set_sender(const handlers::encoded_sender* from) noexcept { sender_ = from; }
   void set_exists(bool has_state) noexcept { exists_ = has_state; }
   /// Whether the handler has called `is_replay`, so that its result may differ between replicas.
   [[nodiscard]] bool has_read_replay() const noexcept { return has_read_replay_; }
@@ -85,7 +85,7 @@ private:
   apply_context of_;
   std::string_view name_;
   const version_scope* scope_ = nullptr;
-  const handlers::visitor* visitor_ = nullptr;
+  const handlers::encoded_sender* sender_ = nullptr;
   mutable rng random_;
   mutable bool has_read_replay_ = false;
   bool exists_ = true;

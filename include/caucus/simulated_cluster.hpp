@@ -51,7 +51,6 @@ enum class service_fault {
 };
 
 struct service_answer {
-
   uint16_t status = 200;
   std::string body{};
   std::chrono::milliseconds delay{};
@@ -71,8 +70,8 @@ struct destination_options {
 };
 
 struct http_result {
-  unsigned status = 0;
-  std::string body{}; ///< JSON, without the final line break.
+  unsigned status = 0; ///< 0 if no answer has come in time.
+  std::string body{};  ///< JSON, without the final line break.
 };
 
 /// Nodes that have all that real ones have, except for disks, a network and a clock. All happens in

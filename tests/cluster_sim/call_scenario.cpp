@@ -120,6 +120,8 @@ void call_scenario::run() {
   cluster_.pass(120s);
   for (size_t number = 0; number < placed_.size(); ++number)
     check_order(number);
+  if (keys_.empty())
+    throw violation{"no order has reached the provider"};
   if (cluster_.log().find("event=quarantined") != std::string::npos)
     throw violation{"a replica has stopped"};
 }

@@ -149,6 +149,7 @@ class EndUsers(ProcessTest):
                    f"--tls-key={self.directory}/node-127.0.0.1-key.pem", f"--tokens-file={self.directory}/tokens")
         self.check_closed_routes()
         self.assertEqual(self.ask("an.operator.token-0123").json(), "trusted")
+        # Without TLS, even a valid token is refused.
         self.assertEqual(request(self.node, WHO, headers=bearer(self.issuer.token("alice"))).status, 403)
 
     def test_a_node_that_cannot_protect_its_port_does_not_start(self):
@@ -199,6 +200,7 @@ class EndUsers(ProcessTest):
         self.node.stop()
         (folder / "link").symlink_to(self.shop.file)
         self.assertRaises(Refused, self.node.start)
+        self.assertIn("is a link to a folder, or to a file elsewhere", self.node.log.read_text())
 
 
 if __name__ == "__main__":

@@ -26,15 +26,16 @@ def main():
     with (tempfile.TemporaryDirectory(prefix="caucus-tokens-") as folder, MockIssuer() as issuer,
           CheckoutCluster(Path(folder), f"--oidc-issuer={issuer.url}", "--oidc-audience=shop",
                           "--caucus.user-requests-per-second=1000000") as cluster):
-        for node, port in zip(cluster.prepare(3).nodes, free_ports(3)):
-            users = f"127.0.0.1:{port}"
-            node.options.append(f"--user-listen={users}")
+        user_addresses = [f"127.0.0.1:{port}" for port in free_ports(3)]
+        for node, address in zip(cluster.prepare(3).nodes, user_addresses):
+            node.options.append(f"--user-listen={address}")
+        users, trusted = user_addresses[-1], cluster.nodes[-1].address
         cluster.init().call("cart/alice/share", {"guest": "bob"})
         script, token = Path(folder) / "command.lua", f"-HAuthorization: Bearer {issuer.token('alice')}"
         script.write_text(COMMAND)
         medians = []
         for name, call in ("commands", ["share", f"-s{script}"]), ("queries", ["show"]):
-            ratios = [rate(users, *call, token) / rate(node.address, *call) for _ in range(ROUNDS)]
+            ratios = [rate(users, *call, token) / rate(trusted, *call) for _ in range(ROUNDS)]
             low, median, high = statistics.quantiles(ratios)
             print(f"{name}: {median:.2f} of the rate without a token (quartiles {low:.2f} and {high:.2f})", flush=True)
             medians.append(median)

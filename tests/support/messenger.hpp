@@ -25,8 +25,8 @@ struct messenger {
     call.after<&messenger::flood>(delay, "payments", 1);
   }
   void note(const std::string& text) { events.push_back(text); }
-  void fail(const caucus::call_failure& why) {
-    note(std::to_string(why.status) + " " + why.message + " " + why.body);
+  void fail(const caucus::call_failure& failure) {
+    note(std::to_string(failure.status) + " " + failure.message + " " + failure.body);
   }
   std::vector<std::string> history() const { return events; }
   std::string who(const caucus::call& call) const {

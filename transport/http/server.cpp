@@ -55,16 +55,17 @@ public:
     return is_closed_ && (has_ended_ || !is_running_);
   }
 
-  /// `spread` gets the connections unless it is null.
-  result<endpoint> listen(const endpoint& where, server* spread) {
+  /// `distributor` spreads connections over its threads. If it is null, this thread serves them.
+  result<endpoint> listen(const endpoint& where, server* distributor) {
     if (auto opened = acceptor_.open(where); !opened)
       return std::move(opened).reason();
     if (auto running = run(); !running)
       return std::move(running).reason();
-    acceptor_.start([this, spread](asio::ip::tcp::socket socket) {
+    acceptor_.start([this, distributor](asio::ip::tcp::socket socket) {
       // Else the socket closes itself: idle clients must not keep the log from opening files.
       if (!transport::is_near_limit(socket.native_handle(), transport::spared_by_http))
-        spread != nullptr ? spread->adopt(std::move(socket)) : serve(std::move(socket), {});
+        distributor != nullptr ? distributor->adopt(std::move(socket))
+                               : serve(std::move(socket), {});
     });
     return acceptor_.local();
   }

@@ -24,7 +24,7 @@ bool control_api::serve_destinations(const http::exchange_ptr& exchange) const {
   if (matched && !messaging::is_destination_name(order.text))
     exchange->answer(
       error_response(400, {errc::invalid_argument, std::string{messaging::destination_name_rule}}));
-  else if (!service->has_outside_world())
+  else if (!service->supports_calls_and_users())
     exchange->answer(
       error_response(409, {errc::version_mismatch,
                            "this needs " + feature_level::describe(feature_level::outside_world)}));

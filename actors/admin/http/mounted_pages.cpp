@@ -139,7 +139,7 @@ bool mounted_pages::serve(const http::exchange_ptr& exchange) const {
   const auto [path, found] = find(exchange->asked().path);
   if (!found)
     return false;
-  // The gate may have seen another handler at this path.
+  // Check again: a stricter page may have replaced the one that the access gate saw.
   if (const auto& user = user_of(*exchange);
       !user.is_trusted
       && found->access < (user.is_signed_in() ? page_access::users : page_access::everybody))

@@ -25,11 +25,13 @@ void write_destination_stats(metrics_writer& out, const node_view& node) {
   };
   write("caucus_calls_waiting", "Unfinished outside calls of the groups led here.",
         &figures::waiting);
-  write("caucus_calls_failing", "Those with an attempt that has failed.", &figures::failing);
-  write("caucus_calls_held", "Those that wait for an operator after a restore.", &figures::held);
-  write("caucus_calls_unconfigured", "Those whose destination this node lacks.",
+  write("caucus_calls_failing", "Unfinished outside calls with a failed attempt.",
+        &figures::failing);
+  write("caucus_calls_held", "Outside calls that are held after a restore.", &figures::held);
+  write("caucus_calls_unconfigured", "Outside calls whose destination this node lacks.",
         &figures::unconfigured);
-  write("caucus_destination_paused", "1 if an operator has paused it.", &figures::is_paused);
+  write("caucus_destination_paused", "1 if an operator has paused the destination.",
+        &figures::is_paused);
 }
 
 void write_comparison_stats(metrics_writer& out, const node_view& node) {

@@ -27,6 +27,7 @@ destination_report destination_report::of(const node_view& node) {
                         .failing = calls.failing,
                         .held = gauge->are_calls_held ? calls.waiting : 0,
                         .unconfigured = configured.contains(name) ? 0 : calls.waiting,
+                        .has_held_groups = gauge->are_calls_held,
                         .last_failure = calls.last_failure});
   }
   return report;

@@ -40,6 +40,7 @@ private:
   void announce(const node_command& x);
   verdict reserve_stop(const node_command& x);
   verdict control_calls(const node_command& x);
+  void release_calls();
   verdict empty(uint64_t id, node_state how, node_absence absence = node_absence::none);
   void enroll(uint64_t id, const std::string& address);
   void retire(uint64_t id);

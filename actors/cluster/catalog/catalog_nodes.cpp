@@ -1,4 +1,5 @@
 #include "actors/cluster/catalog/catalog.hpp"
+#include "actors/cluster/rules/call_hold.hpp"
 #include "membership/configuration.hpp"
 
 #include <utility>
@@ -147,6 +148,15 @@ verdict catalog::reserve_stop(const node_command& x) {
   return done(x.node);
 }
 
+void catalog::release_calls() {
+  // A release puts the calls of older groups in doubt, so a repeated one must change nothing.
+  bool is_any_held = call_hold::of(all_, {}, true).is_held;
+  for (const auto& [name, group] : groups_)
+    is_any_held = is_any_held || call_hold::of(all_, group, true).is_held;
+  if (is_any_held)
+    all_.calls_released_at = revision_;
+}
+
 verdict catalog::control_calls(const node_command& x) {
   constexpr size_t paused_max = 256;
   all_.format = std::max(all_.format, 5U);
@@ -154,7 +164,7 @@ verdict catalog::control_calls(const node_command& x) {
     return done();
   auto& paused = all_.paused_destinations;
   if (x.verb == node_verb::release_calls)
-    all_.calls_released_at = revision_;
+    release_calls();
   else if (x.verb == node_verb::resume_destination)
     paused.erase(x.text);
   else if (paused.size() < paused_max || paused.contains(x.text))

@@ -73,7 +73,7 @@ struct cluster_context {
            && !gauge->has_failed;
   }
   /// Once a cluster has outside calls or end users, an old node that connects doesn't end them.
-  [[nodiscard]] bool has_outside_world() const {
+  [[nodiscard]] bool supports_calls_and_users() const {
     return peers.gate->level() >= feature_level::outside_world || copy->all()->format >= 5;
   }
   /// Whether a command for the catalog has a chance now.

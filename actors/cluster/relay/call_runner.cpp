@@ -19,6 +19,19 @@ size_t encoded_bytes(const messaging::attempt_report& x) {
   return x.body.size() + x.reason.size() + other_fields;
 }
 
+size_t encoded_bytes(const messaging::raw_reports::value_type& x) {
+  return encoded_bytes(x.second);
+}
+
+/// The first reports, as many as one request should carry.
+template <class Reports>
+auto first_batch_of(const Reports& reports, const node_options& options) {
+  std::vector<typename Reports::value_type> batch;
+  for (size_t bytes = 0; batch.size() < reports.size() && bytes <= options.proposal_bytes_max / 4;)
+    bytes += encoded_bytes(batch.emplace_back(reports[batch.size()]));
+  return batch;
+}
+
 } // namespace
 
 call_runner::behavior_type call_runner::make_behavior() {
@@ -38,8 +51,8 @@ void call_runner::on_exit() {
 void call_runner::switch_catalog() {
   // The nodes' announcements have to switch it to format 3 first.
   const auto format = context_.copy->all()->format;
-  if (format < 3 || format >= 5 || !context_.has_outside_world() || !context_.can_reach_catalog()
-      || std::exchange(is_switching_, true))
+  if (format < 3 || format >= 5 || !context_.supports_calls_and_users()
+      || !context_.can_reach_catalog() || std::exchange(is_switching_, true))
     return;
   command({node_command{node_verb::use_outside_world}},
           [this](const auto&) { is_switching_ = false; });
@@ -149,10 +162,7 @@ void call_runner::ask_replica(const group_ptr& group, Request what,
 }
 
 void call_runner::read_answers(const group_ptr& group) {
-  messaging::raw_reports batch;
-  for (size_t bytes = 0; batch.size() < group->raw_reports.size()
-                         && bytes <= context_.node.options.proposal_bytes_max / 4;)
-    bytes += encoded_bytes(batch.emplace_back(group->raw_reports[batch.size()]).second);
+  const auto batch = first_batch_of(group->raw_reports, context_.node.options);
   ask_replica(
     group, query{.how = freshness::stale, .payload = encode_own(own_command::read_answers, batch)},
     [this, group, count = std::ssize(batch)](const shared_bytes* bytes) {
@@ -177,8 +187,11 @@ void call_runner::add_claims(calling_group& group, messaging::call_step& step) {
   if (!hold || context_.reports.is_ending_calls)
     return;
   gauge->are_calls_held = hold->is_held;
-  if (hold->restoration != gauge->restoration && context_.has_outside_world())
+  if (hold->restoration != gauge->restoration && context_.supports_calls_and_users()) {
+    if (group.running != 0 || !group.raw_reports.empty()) // The group would repeat these attempts.
+      return;
     step.restoration = hold->restoration;
+  }
   if (hold->is_held)
     return;
   gauge->is_call_runner_notified = false;
@@ -207,10 +220,7 @@ void call_runner::add_claims(calling_group& group, messaging::call_step& step) {
 }
 
 void call_runner::take_step(const group_ptr& group) {
-  messaging::call_step step;
-  for (size_t bytes = 0; step.reports.size() < group->reports.size()
-                         && bytes <= context_.node.options.proposal_bytes_max / 4;)
-    bytes += encoded_bytes(step.reports.emplace_back(group->reports[step.reports.size()]));
+  messaging::call_step step{.reports = first_batch_of(group->reports, context_.node.options)};
   size_t backlog_bytes = 0; // Answers must not pile up in memory.
   for (const auto& [continuation, report] : group->raw_reports)
     backlog_bytes += encoded_bytes(report);
@@ -231,16 +241,16 @@ void call_runner::take_step(const group_ptr& group) {
                 group->log_ahead_ns = claimed.now_ns - context_.node.lasting_ns();
                 for (auto& call : claimed.calls) {
                   const auto& to = destinations.at(call.message.name);
-                  start_attempt(group, to, std::move(call));
+                  start_attempt(group, to, std::move(call), claimed.now_ns);
                 }
               });
 }
 
 void call_runner::start_attempt(const group_ptr& group, const outside::destination_ptr& to,
-                                messaging::claimed_call call) {
+                                messaging::claimed_call call, int64_t claimed_ns) {
   auto stored = messaging::request_in(call.message);
   const bool needs_body = stored.has_result && !call.message.on_result.name.empty();
-  const auto allowed = outside::check_attempt(*to, call.progress, log_time(*group));
+  const auto allowed = outside::check_attempt(*to, call.progress, claimed_ns);
   call.message.content = {};
   throttles_.at(call.message.name).note_start();
   ++group->running;

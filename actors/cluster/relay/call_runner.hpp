@@ -69,7 +69,7 @@ private:
   void add_claims(calling_group& group, messaging::call_step& step);
   void take_step(const group_ptr& group);
   void start_attempt(const group_ptr& group, const outside::destination_ptr& to,
-                     messaging::claimed_call call);
+                     messaging::claimed_call call, int64_t claimed_ns);
   void end_attempt(attempt_ended& ended);
 
   outside::destination_map destinations_;

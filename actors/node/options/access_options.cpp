@@ -19,7 +19,7 @@ bool consists_of(std::string_view text, const char* characters) {
 const char* objection_to_users(const node_options& x) {
   if (x.oidc_issuer.empty())
     return (x.oidc_audience + x.oidc_keys_file + x.oidc_ca + x.oidc_claims).empty()
-               && !x.user_listen
+               && !x.user_listen && x.oidc_roles_claim == node_options{}.oidc_roles_claim
              ? nullptr
              : "the options for end users need --oidc-issuer";
   if (x.oidc_audience.empty())

@@ -287,13 +287,13 @@ result<void> config::check_file() const {
 }
 
 result<void> config::set_texts(node_options& x) const {
-  for (const auto& [option, told] :
+  for (const auto& [option, text] :
        {std::pair{"admin", &admin_}, std::pair{"log-level", &log_level_},
         std::pair{"join-at", &join_at_}, std::pair{"advertise", &advertise_},
         std::pair{"peer-transport", &peer_transport_}, std::pair{"tokens-file", &tokens_file_},
         std::pair{"allow-origins", &allow_origins_}, std::pair{"zone", &zone_}})
-    if (!told->empty())
-      if (auto done = set_option(x, option, *told); !done)
+    if (!text->empty())
+      if (auto done = set_option(x, option, *text); !done)
         return done.reason();
   for (const auto& [option, text] : service_texts_)
     if (auto done = text.empty() ? result<void>{} : set_option(x, option, text); !done)

@@ -14,13 +14,17 @@ struct actor_target {
     return *static_cast<typed_handle*>(group_handle->get());
   }
   /// The bytes of a message for this actor.
-  [[nodiscard]] std::string request(uint32_t row_id, std::string_view arguments) const {
-    auto bytes = prefix;
-    return bytes.append(reinterpret_cast<const char*>(&row_id), sizeof row_id).append(arguments);
+  [[nodiscard]] shared_bytes request(uint32_t row_id, std::string_view arguments,
+                                     std::string_view key_prefix = {},
+                                     std::string_view visitor_prefix = {}) const {
+    thread_local std::string bytes; // Reused, to save an allocation.
+    bytes.assign(key_prefix).append(prefix).append(visitor_prefix);
+    bytes.append(reinterpret_cast<const char*>(&row_id), sizeof row_id).append(arguments);
+    return shared_bytes::copy_of(bytes);
   }
   void subscribe(const std::shared_ptr<subscriber>& who, uint32_t row_id,
                  std::string_view arguments) const {
-    group().subscribe(who, shared_bytes::copy_of(request(row_id, arguments)), name_hash);
+    group().subscribe(who, request(row_id, arguments), name_hash);
   }
 };
 

@@ -63,12 +63,11 @@ actor_machine::invocation actor_machine::read_request(std::string_view bytes) co
   if (!message)
     return {};
   const auto [id, arguments] = *message;
-  invocation found{
-    .row = table_.find(id), .arguments = arguments, .is_from_outside = true, .message = id};
-  if (!sender.empty())
-    found.visitor =
-      std::make_shared<handlers::visitor>(messaging::decode<handlers::visitor>(sender));
-  return found;
+  return {.row = table_.find(id),
+          .arguments = arguments,
+          .is_from_outside = true,
+          .message = id,
+          .visitor = sender};
 }
 
 apply_result actor_machine::execute_request(const invocation& x) {
@@ -95,7 +94,8 @@ apply_result actor_machine::evaluate_request(const invocation& x) const {
 
 std::string actor_machine::run_handler(const invocation& x, void* state, effects& asked) const {
   std::string result;
-  asked.set_visitor(x.visitor.get());
+  const handlers::encoded_sender sender{x.visitor};
+  asked.set_sender(&sender);
   x.row->run(state, asked, x.arguments, result);
   if (result.front() != 0 && !undoes_refusals()) // Replicas with the old program write no code.
     result.resize(result.size()
@@ -186,11 +186,9 @@ apply_result actor_machine::apply_keyed(std::string_view command) {
   const auto named = split_named(keyed->request);
   auto call = read_request(named ? named->second : keyed->request);
   call.actor = named ? named->first : "";
-  if (auto denied = deny_command(call)) // Before an earlier result is replayed.
-    return *std::move(denied);
   // A renewed token can have other claims.
   const auto hash_request = [&](std::string_view request) {
-    return call.visitor ? hash_of_bytes(without_visitor(request)) : hash_of_bytes(request);
+    return call.visitor.empty() ? hash_of_bytes(request) : hash_of_bytes(without_visitor(request));
   };
   const messaging::idempotency_keys::use use{call.actor, keyed->key, hash_request(keyed->request),
                                              keyed->timeout_ms};
@@ -203,9 +201,9 @@ apply_result actor_machine::apply_keyed(std::string_view command) {
           keys.find(last_, {use.actor, use.key, hash_request(older->view()), use.timeout_ms});
   was_repetition_ = earlier.has_value();
   if (earlier)
-    return shared_bytes::copy_of(*earlier);
+    return deny_command(call).value_or(shared_bytes::copy_of(*earlier));
   auto reply = apply_request(keyed->request);
-  if (!reply) // Nothing was executed, so a retry may be.
+  if (!reply || was_denied_) // Nothing was executed, so a retry may be.
     return reply;
   announce(keys.add(last_, use, reply->view()));
   return shared_bytes::copy_of(static_cast<char>(messaging::key_verdict::executed)

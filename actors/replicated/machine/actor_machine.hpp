@@ -48,9 +48,9 @@ protected:
     /// Only commands from outside are refused because too many messages wait. Otherwise two groups
     /// that are full of messages for each other would stay so.
     bool is_from_outside = false;
-    uint64_t position = 0;                              ///< In a delivery, from 1.
-    uint32_t message = 0;                               ///< Its id, in a request.
-    std::shared_ptr<const handlers::visitor> visitor{}; ///< Null for a trusted sender.
+    uint64_t position = 0;      ///< In a delivery, from 1.
+    uint32_t message = 0;       ///< Its id, in a request.
+    std::string_view visitor{}; ///< Encoded. Empty for a trusted sender.
   };
 
   actor_machine(handler_table table, machine_listener tells, std::string group);
@@ -184,10 +184,9 @@ private:
   void compare_if_due(index_t before);
 
   // actor_machine_visitors.cpp
-  /// The call of the query that decides whether the visitor may send the message. Nothing if there
-  /// is no such rule.
-  [[nodiscard]] std::optional<invocation> rule_of(const invocation& x) const;
-  /// The reply to a command whose rule doesn't hold.
+  /// The reply to a request whose rule doesn't hold. `run` gets the call of the rule's query.
+  template <class Run>
+  [[nodiscard]] std::optional<apply_result> deny(const invocation& x, Run run) const;
   std::optional<apply_result> deny_command(const invocation& x);
   [[nodiscard]] std::optional<apply_result> deny_query(const invocation& x) const;
 

@@ -1,5 +1,6 @@
 #include "actors/replicated/machine/visitor.hpp"
 
+#include "actors/message_state/formats.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
 
 namespace caucus {
@@ -16,6 +17,18 @@ std::string end_user::claim(std::string_view name) const {
 const end_user& trusted_sender() noexcept {
   static const end_user sender{.is_trusted = true};
   return sender;
+}
+
+uint32_t handlers::encoded_sender::rule() const {
+  return bytes_.empty() ? 0 : messaging::decode<uint32_t>(bytes_.substr(0, sizeof(uint32_t)));
+}
+
+const end_user& handlers::encoded_sender::user() const {
+  if (bytes_.empty())
+    return trusted_sender();
+  if (!user_)
+    user_ = messaging::decode<visitor>(bytes_).user;
+  return *user_;
 }
 
 std::string without_visitor(std::string_view request) {

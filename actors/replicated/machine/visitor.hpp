@@ -3,6 +3,7 @@
 #include "caucus/end_user.hpp"
 
 #include <cstdint>
+#include <optional>
 
 namespace caucus {
 
@@ -23,6 +24,20 @@ template <class F>
 auto inspect(F& f, visitor& x) {
   return f(x.rule, x.user);
 }
+
+/// The sender of a request. It is decoded only if a handler asks for it.
+class encoded_sender {
+public:
+  /// The bytes of a `visitor`, or none for a trusted sender.
+  explicit encoded_sender(std::string_view bytes) : bytes_{bytes} {}
+
+  [[nodiscard]] uint32_t rule() const;
+  [[nodiscard]] const end_user& user() const;
+
+private:
+  std::string_view bytes_;
+  mutable std::optional<end_user> user_;
+};
 
 } // namespace handlers
 

@@ -25,7 +25,7 @@ void print_destinations(const json& destinations) {
     const auto number = [&](const char* field) { return std::to_string(int_field(calls, field)); };
     table.add({entry.key(), number("waiting"), number("running"), number("failing")});
     if (bool_field(calls, "is_paused"))
-      table.add_note("paused: 'caucus destinations " + entry.key() + " --resume' goes on");
+      table.add_note("paused: 'caucus destinations " + entry.key() + " --resume' ends the pause");
     if (bool_field(calls, "is_disabled"))
       table.add_note("disabled in a destinations-file: its calls fail");
     if (bool_field(calls, "has_held_groups"))
@@ -41,8 +41,8 @@ void print_destinations(const json& destinations) {
   std::cout << (table.is_empty() ? "no destinations\n" : table.text());
 }
 
-void order_calls(const cluster_options& options, cluster_client& client, const std::string& path,
-                 const char* confirmation) {
+void post_and_confirm(const cluster_options& options, cluster_client& client,
+                      const std::string& path, const char* confirmation) {
   value_or_throw(client.post(path, json::object()));
   std::cout << (options.as_json ? "{}" : confirmation) << '\n';
 }
@@ -61,12 +61,12 @@ int run_destinations(const cluster_options& options) {
   }
   const auto path = "/v1/destinations/" + options.destination;
   if (options.pauses) {
-    order_calls(options, client, path + "/pause",
-                "The destination is paused. Attempts that have begun go on.");
+    post_and_confirm(options, client, path + "/pause",
+                     "The destination is paused. Attempts that have begun go on.");
   } else if (options.resumes) {
-    order_calls(options, client, path + "/resume", "The destination isn't paused any more.");
+    post_and_confirm(options, client, path + "/resume", "The destination isn't paused any more.");
   } else if (options.releases_calls) {
-    order_calls(options, client, "/v1/release-calls", "No group holds its calls any more.");
+    post_and_confirm(options, client, "/v1/release-calls", "No group holds its calls any more.");
   } else {
     if (options.as_json)
       std::cout << caucus::printable_json(json{{"destinations", destinations}}.dump()) << '\n';

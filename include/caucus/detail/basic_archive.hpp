@@ -100,12 +100,7 @@ public:
 
   // For `caucus::versioned`.
   [[nodiscard]] uint32_t version_limit(const char* name, uint32_t newest) const {
-    if (limits_ == nullptr || limits_->empty())
-      return newest;
-    const auto limit = limits_->find(std::string_view{name});
-    if (limit == limits_->end() || limit->second > newest)
-      return newest;
-    return limit->second == 0 ? 1 : limit->second;
+    return limited_version(limits_, name, newest);
   }
   void on_version(const char* name, uint32_t version) {
     if (search_ == nullptr)

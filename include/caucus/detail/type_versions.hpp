@@ -31,4 +31,15 @@ bool register_sent(message_description describe);
 
 } // namespace handlers
 
+/// The version in which a type is written. Null sets no limit. A template for the same reason.
+template <class Versions>
+uint32_t limited_version(const Versions* limits, const char* name, uint32_t newest) {
+  if (limits == nullptr || limits->empty())
+    return newest;
+  const auto limit = limits->find(std::string_view{name});
+  if (limit == limits->end() || limit->second > newest)
+    return newest;
+  return limit->second == 0 ? 1 : limit->second;
+}
+
 } // namespace caucus

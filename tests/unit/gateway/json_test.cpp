@@ -50,6 +50,13 @@ std::string written(const T& x, size_t bytes_max = SIZE_MAX) {
 
 } // namespace
 
+TEST_CASE("a visitor doesn't learn why a result can't be read") {
+  const auto lost =
+    std::get<gateway::failure>(gateway::to_json_result(message_called("put"), {"\0", 1}));
+  CHECK(lost.code == "result_lost");
+  CHECK(gateway::for_visitor(lost).message == "the service couldn't handle this request");
+}
+
 TEST_CASE("every kind of field survives the way from JSON to the log and back") {
   CHECK(read_and_write(full_order) == full_order);
 }
