@@ -135,33 +135,18 @@ class OutsideCalls(ProcessTest):
         self.assertEqual(restored.await_history("order/a"), ["unknown: the answer has the status 403"])
         self.assertEqual(len({x.headers["Idempotency-Key"] for x in self.service.requests if x.method == "POST"}), 1)
 
-    def restore_with_unsent_order(self, **settings):
+    def test_a_restored_call_is_not_sent_once_the_service_may_have_forgotten_its_key(self):
         original = self.start()
         original.tool("destinations", "payments", "--pause")
         original.await_figures("payments", is_paused=True)
         original.place("a")
         original.tool("backup-cluster", self.directory / "backup")
         original.end()
-        restored = self.start("--restore", self.directory / "backup", **settings)
+        restored = self.start("--restore", self.directory / "backup", payments={**self.payments, "retry-for-ms": 0})
         restored.await_figures("payments", held=1)
         restored.tool("destinations", "--release")
-        return restored
-
-    def test_a_restored_call_is_not_sent_once_the_service_may_have_forgotten_its_key(self):
-        restored = self.restore_with_unsent_order(payments={"url": self.service.url, "retry-for-ms": 0})
         self.assertEqual(restored.await_history("order/a"), ["unknown: retry-for-ms has passed"])
         self.assertEqual(self.service.requests, [])
-
-    def test_a_second_release_puts_no_call_in_doubt(self):
-        self.service.answer = lambda _: Answer(403)
-        restored = self.restore_with_unsent_order()
-        restored.await_history("order/a")
-        restored.call("messenger/a/flood", ["payments", 1])
-        wait_until("the dead letter", lambda: "status 403" in restored.tool("dead-letters", status=None), 60)
-        restored.tool("destinations", "--release")
-        restored.call("messenger/a/flood", ["payments", 1])
-        wait_until("another one", lambda: restored.tool("dead-letters", status=None).count("status 403") == 2, 60)
-        self.assertNotIn("in doubt", restored.tool("dead-letters", status=None))
 
     def test_only_the_restored_group_of_a_running_cluster_waits(self):
         cluster = self.start()

@@ -1,3 +1,4 @@
+#include "actors/cluster/catalog/catalog.hpp"
 #include "actors/cluster/rules/call_hold.hpp"
 #include "actors/outside/attempt_rules.hpp"
 #include "actors/outside/destination_file.hpp"
@@ -92,6 +93,18 @@ TEST_CASE("each restore and recovery holds calls until the next release") {
   SUBCASE("the catalog") { all.skipped.emplace(5, 100); }
   CHECK(call_hold::of(all, group, false).is_held);
   CHECK(call_hold::of(all, group, true).restoration != released.restoration);
+}
+
+TEST_CASE("a second release changes nothing for the groups that were created after the first") {
+  using cluster::node_verb;
+  cluster::catalog books;
+  books(cluster::node_command{.verb = node_verb::pause_destination, .text = "a"});
+  books(cluster::node_command{node_verb::release_calls});
+  const auto first = books.all().calls_released_at;
+  REQUIRE(first != 0);
+  books(cluster::node_command{.verb = node_verb::pause_destination, .text = "b"});
+  books(cluster::node_command{node_verb::release_calls});
+  CHECK(books.all().calls_released_at == first);
 }
 
 TEST_CASE("each user has a rate of their own, with a burst of two seconds") {
