@@ -65,7 +65,7 @@ private:
       made_.authorities_file = part.text;
       return has_certificates(part.text)
                ? result<void>{}
-               : refuse(part, "'ca' has to name a PEM file that this node can read");
+               : refuse(part, "'ca' has to name a readable file with only valid PEM certificates");
     }
     return read_number(part);
   }

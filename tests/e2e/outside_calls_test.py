@@ -148,6 +148,14 @@ class OutsideCalls(ProcessTest):
         self.assertEqual(restored.await_history("order/a"), ["unknown: retry-for-ms has passed"])
         self.assertEqual(self.service.requests, [])
 
+    def test_a_refused_file_is_loaded_once_its_authorities_are_there(self):
+        cluster, authorities = self.start(), self.directory / "ca.pem"
+        cluster.configure(mail={**self.payments, "ca": str(authorities)})
+        wait_until("the refusal", lambda: "destinations_refused" in cluster.nodes[0].log.read_text(), 60)
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=test", "-out",
+                        authorities, "-keyout", self.directory / "ca.key"], check=True, capture_output=True)
+        cluster.await_figures("mail", waiting=0)
+
     def test_only_the_restored_group_of_a_running_cluster_waits(self):
         cluster = self.start()
         cluster.call("messenger/a/history")

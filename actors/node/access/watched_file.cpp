@@ -25,9 +25,13 @@ result<void> watched_file::load() {
 void watched_file::reload() {
   const auto file = read();
   const auto fingerprint = fingerprint_of(file);
-  if (std::exchange(seen_, fingerprint) != fingerprint || fingerprint == processed_)
+  // A refused file is tried again, because the cause may lie in another file that it names.
+  const bool is_known = fingerprint == processed_;
+  if (std::exchange(seen_, fingerprint) != fingerprint || (is_known && problem_.empty()))
     return;
   const auto used = use(file);
+  if (!used && is_known)
+    return;
   problem_.clear();
   if (used)
     return;
