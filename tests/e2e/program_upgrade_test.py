@@ -73,6 +73,9 @@ class ProgramUpgrade(ProcessTest):
             self.restart(node, NEW)
         for name in ("alice", "_"):
             self.assertRegex(two.ask(f"audit {name}"), "^refused .*all nodes run")
+        # A node tells the others of a new program only once that has replayed its replicas.
+        wait_until("all programs", lambda: all(x["state"] != "not_offered" for x in self.kinds()["shop"]["programs"]),
+                   60, poll=0.2)
         self.assertRegex(self.x.tool("kinds"), rf"(?s)shop +version 1 +{one.id}: version 1; .*: version 2 \(new\)"
                                                rf".*waits: node {one.id} still runs the old program")
         self.assertIn("still runs the old program", self.x.tool("upgrade", "shop", status=1))
