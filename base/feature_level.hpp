@@ -39,7 +39,9 @@ inline constexpr uint16_t containment = 12;
 /// Actors make outside calls, which the catalog can pause (format 5). Requests may carry an end
 /// user.
 inline constexpr uint16_t outside_world = 13;
-inline constexpr uint16_t newest = outside_world;
+/// Named actors have collections, indexes and a feed of changes, and can be imported.
+inline constexpr uint16_t shard_data = 14;
+inline constexpr uint16_t newest = shard_data;
 
 /// Completes a sentence such as "balancing needs ".
 inline std::string describe(uint16_t level) {

@@ -45,7 +45,7 @@ ALLOWED = {
 # What the actors of a node share, and the messages between them.
 SHARED = {"context", "peers", "routing", "reports", "interfaces", "shards", "skips", "workers"}
 OUTSIDE = {"outside", "users"}
-BELOW_REPLICATED = {"upgrades", "json", "message_state", "tables", *SHARED}
+BELOW_REPLICATED = {"upgrades", "data", "json", "message_state", "tables", *SHARED}
 
 # The rooms of a folder: which others of it each may use, directly or not.
 ROOMS = {
@@ -70,12 +70,13 @@ ROOMS = {
         "links": {"storage", *SHARED},
         "group": {"storage", *SHARED},
         "message_state": {"tables", "shards", "workers"},
-        "upgrades": {"message_state", "tables", "shards", "workers"},
+        "data": {"message_state", "tables", "shards", "workers"},
+        "upgrades": {"data", "message_state", "tables", "shards", "workers"},
         "outside": {"message_state", "tables", "shards", "workers"},
         "users": {"outside", "json"},
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},
-        "classes": {"replicated", *BELOW_REPLICATED},
+        "classes": {"named", "replicated", *BELOW_REPLICATED},
         "serve": {"classes", "workers"},
         "clients": {"named", "replicated", *BELOW_REPLICATED},
         "cluster": {"outside", "storage", "named", "replicated", *BELOW_REPLICATED},

@@ -247,20 +247,37 @@ void simulated_cluster::answer_calls(const std::string& destination, service_fun
   state_->nodes.answer_calls(destination, std::move(answer), how);
 }
 
-http_result simulated_cluster::call_as(const end_user& user, const std::string& path,
-                                       const std::string& json, const std::string& idempotency_key,
-                                       uint64_t through_node) {
+http_result simulated_cluster::visit(const end_user& user, const http::request& request,
+                                     const std::string& idempotency_key, uint64_t through_node) {
   state_->check(through_node, true);
   auto& node = state_->nodes.node_of(through_node);
   run_until(
     [&] { return node.parts().peers->gate->level() == node.parts().peers->gate->speaks(); });
-  const auto visit = std::make_shared<simulated_visit>(
-    user, http::request{"POST", std::string{gateway::actors_root} + path, "", json},
-    idempotency_key);
-  node.pages().serve(visit);
-  run_until([&] { return visit->is_over(); });
-  const auto response = visit->response.value_or(http::response{.status = 0});
+  const auto exchange = std::make_shared<simulated_visit>(user, request, idempotency_key);
+  node.pages().serve(exchange);
+  run_until([&] { return exchange->is_over(); });
+  const auto response = exchange->response.value_or(http::response{.status = 0});
   return {response.status, response.body.substr(0, response.body.rfind('\n'))};
+}
+
+http_result simulated_cluster::call_as(const end_user& user, const std::string& path,
+                                       const std::string& json, const std::string& idempotency_key,
+                                       uint64_t through_node) {
+  return visit(user, {"POST", std::string{gateway::actors_root} + path, "", json}, idempotency_key,
+               through_node);
+}
+
+http_result simulated_cluster::search_as(const end_user& user, const std::string& path,
+                                         const std::string& query, uint64_t through_node) {
+  return visit(user, {"GET", std::string{gateway::search_root} + path, query}, {}, through_node);
+}
+
+void simulated_cluster::start_feed(const std::string& kind_name, uint64_t through_node) {
+  const auto done =
+    visit({.is_trusted = true}, {"POST", "/v1/kinds/" + kind_name + "/feed", "state=on"}, {},
+          through_node);
+  if (done.status != 200)
+    throw std::runtime_error{"the feed doesn't start: " + done.body};
 }
 
 caucus::node cluster::node(uint64_t id) {

@@ -7,7 +7,7 @@
 
 namespace caucus::testing {
 
-/// A visitor's POST that has passed the node's gate.
+/// A visitor's request that has passed the node's gate.
 class simulated_visit final : public users::visitor_exchange {
 public:
   simulated_visit(end_user user, http::request request, std::string key)
@@ -28,7 +28,7 @@ public:
   void answer(http::response x) override { response = std::move(x); }
   [[nodiscard]] bool is_over() const noexcept override { return response.has_value(); }
 
-  // No POST is answered with a stream.
+  // None of these requests is answered with a stream.
   size_t write(std::string /*text*/) override { return 0; }
   void end() override {}
   void on_progress(std::function<void()> /*run*/) override {}

@@ -35,6 +35,16 @@ bool is_message_name(std::string_view name) {
          && std::ranges::all_of(name, is_allowed);
 }
 
+std::string describe_invalid_name(std::string_view name) {
+  return "'" + std::string{name.substr(0, message_name_bytes_max)} + "', but a name has 1 to "
+         + std::to_string(message_name_bytes_max) + " letters, digits, spaces, '_' and '-'";
+}
+
+exposure& access_to(definition& actor, entry_point target) {
+  return target.is_index ? actor.model.indexes.at(target.position).access
+                         : actor.messages.at(target.position).access;
+}
+
 } // namespace
 
 builder::builder(const object_shape& shape) : made_{new_definition(shape)} {}
@@ -92,9 +102,7 @@ size_t builder::add_message(std::string_view name,
                             const message_thunks& thunks) {
   const auto quoted = "'" + std::string{name.substr(0, message_name_bytes_max)} + "'";
   if (!is_message_name(name))
-    note_mistake("has the message " + quoted + ", but a name has 1 to "
-                 + std::to_string(message_name_bytes_max)
-                 + " letters, digits, spaces, '_' and '-'");
+    note_mistake("has the message " + describe_invalid_name(name));
   for (const auto& other : made_.messages)
     if (other.thunks->key == thunks.key)
       note_mistake("gives the messages '" + other.name + "' and " + quoted
@@ -108,18 +116,44 @@ size_t builder::add_message(std::string_view name,
   return made_.messages.size() - 1;
 }
 
-void builder::expose(size_t message) { made_.messages.at(message).is_exposed = true; }
-
-void builder::allow_everybody(size_t message) {
-  made_.messages.at(message).rule.allows_everybody = true;
+size_t builder::add_index(std::string_view name, const index_thunks& thunks) {
+  if (!is_message_name(name))
+    note_mistake("has the index " + describe_invalid_name(name));
+  auto& indexes = made_.model.indexes;
+  for (const auto& other : indexes)
+    if (other.name == name || other.thunks->member == thunks.member)
+      note_mistake("has a second index with the name or the member of '" + other.name + "'");
+  indexes.push_back({std::string{name}, &thunks});
+  set_index_version(indexes.size() - 1, 1);
+  return indexes.size() - 1;
 }
-void builder::allow_users(size_t message) { made_.messages.at(message).rule.allows_users = true; }
-void builder::allow_owner(size_t message) { made_.messages.at(message).rule.allows_owner = true; }
 
-void builder::allow_role(size_t message, std::string_view role) {
+void builder::set_index_version(size_t index, uint32_t version) {
+  auto& target = made_.model.indexes.at(index);
+  auto signature = "index:" + target.name + ":" + std::to_string(version);
+  for (const auto* part : std::span{target.thunks->parts, target.thunks->part_count})
+    signature += ":" + part->name();
+  target.id = handlers::hash_of(signature);
+}
+
+void builder::expose(entry_point target) { access_to(made_, target).is_exposed = true; }
+
+void builder::allow_everybody(entry_point target) {
+  access_to(made_, target).rule.allows_everybody = true;
+}
+
+void builder::allow_users(entry_point target) { access_to(made_, target).rule.allows_users = true; }
+
+void builder::allow_owner(entry_point target) {
+  if (target.is_index && !made_.model.indexes.at(target.position).thunks->parts[0]->is_text)
+    note_mistake("calls allow_owner for an index whose key doesn't begin with a std::string");
+  access_to(made_, target).rule.allows_owner = true;
+}
+
+void builder::allow_role(entry_point target, std::string_view role) {
   if (role.empty())
     note_mistake("allows a role without a name");
-  made_.messages.at(message).rule.roles.emplace_back(role);
+  access_to(made_, target).rule.roles.emplace_back(role);
 }
 
 void builder::allow_if(size_t message, const message_use& query) {
@@ -159,6 +193,21 @@ void builder::check_members() {
                  "needn't be stored");
 }
 
+void builder::list_collections() {
+  made_.model.state_type = made_.stored_name;
+  for (const auto& field : made_.fields) {
+    if (field.thunks.collection == nullptr)
+      continue;
+    made_.model.collections.push_back({field.name, field.thunks.collection, field.first_version});
+    // Otherwise this program would store the collection before the switch, unlike other replicas.
+    for (const auto& other : made_.fields)
+      if (other.thunks.write == nullptr && other.first_version < field.first_version)
+        note_mistake(
+          "adds the collection '" + field.name
+          + "', so each older removed<> needs its second function, which gives the old value");
+  }
+}
+
 const definition& builder::finish() {
   if (made_.name.empty()) {
     note_mistake("doesn't call name()");
@@ -169,6 +218,7 @@ const definition& builder::finish() {
   if (!made_.is_versioned && made_.type_version > 1)
     note_mistake("has fields with versions in a type that is stored without one");
   check_members();
+  list_collections();
   return made_;
 }
 

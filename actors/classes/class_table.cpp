@@ -89,6 +89,22 @@ caf::error write_state_json(const definition& actor, const void* state, json_cod
   return to_caf(actor.state.write_json(state, to));
 }
 
+caf::error export_state_json(const definition& actor, const void* state, json_codec::sink& sink) {
+  json_writer to{sink};
+  return to_caf(to.record([&] {
+    codec_error failed;
+    for (const auto& field : actor.fields)
+      if (!failed && field.thunks.read_json != nullptr)
+        failed = field.thunks.write_json(to, const_cast<void*>(state), field.name, true);
+    return failed;
+  }));
+}
+
+caf::error import_state_json(const definition& actor, void* state, json_codec::cursor& cursor) {
+  json_reader from{cursor};
+  return to_caf(from.record([&] { return visit_fields(from, actor, state); }));
+}
+
 state_operations operations_of(const definition& actor) {
   state_operations made;
   bind_to<make_state>(made.make, actor.state);
@@ -97,6 +113,8 @@ state_operations operations_of(const definition& actor) {
   bind_to<save_state>(made.save, actor);
   bind_to<read_state>(made.load, actor);
   bind_to<write_state_json>(made.write_json, actor);
+  bind_to<export_state_json>(made.export_json, actor);
+  bind_to<import_state_json>(made.import_json, actor);
   bind_to<outline_values>(made.outline, actor.state_type);
   bind_to<writer::list_types_of<value_list>>(made.list_types, actor.state_type);
   bind_to<convert_values>(made.convert, actor.state_type);
@@ -216,7 +234,7 @@ exposed_message expose(const message_definition& message, uint32_t id) {
                        .argument_names = message.argument_names,
                        .argument_count = message.arguments.types.size(),
                        .refusals = message.refusals,
-                       .rule = message.rule};
+                       .rule = message.access.rule};
   if (message.rule_query != nullptr)
     made.rule.query = find_message(*message.rule_query).id;
   bind_to<read_json_arguments>(made.read_arguments, message.arguments);
@@ -242,6 +260,8 @@ public:
     rows = rows_;
     state = operations_of(actor);
     undoes_refusals = true;
+    if (!actor.model.collections.empty() || !actor.model.indexes.empty())
+      model = &actor.model;
     objection = mistake_.empty() ? nullptr : mistake_.c_str();
   }
 
@@ -251,7 +271,7 @@ private:
     std::vector<exposed_message> messages;
     for (size_t i = 0; i < rows_.size(); ++i) {
       fill_row(rows_[i], actor.messages[i]);
-      if (actor.messages[i].is_exposed)
+      if (actor.messages[i].access.is_exposed)
         messages.push_back(expose(actor.messages[i], rows_[i].id));
     }
     if (!messages.empty())

@@ -1,4 +1,5 @@
 #include "actors/classes/definition.hpp"
+#include "caucus/detail/classes/kind_requests.hpp"
 
 namespace caucus::classes {
 
@@ -43,6 +44,10 @@ std::string find_mistake_in_records(const definition& actor) {
   writer::list_types_of(actor.state_type, unused);
   for (const auto& message : actor.messages)
     writer::list_types_of(std::pair{message.arguments, message.result}, unused);
+  for (const auto* record : std::span{search.found}.subspan(1)) // The first one is the state.
+    if (!record->model.collections.empty())
+      return "'" + record->name
+             + "' has collections, so it can't be a field, an argument or a result";
   std::map<std::string_view, const definition*> by_name;
   for (const auto* record : search.found) {
     if (!record->mistake.empty())
@@ -122,6 +127,14 @@ std::string describe_message(const message_use& use, type_versions& types) {
 std::string find_mistake(const definition& actor) {
   const auto own = find_mistake_in_class(actor);
   return own.empty() ? find_mistake_in_uses() : own;
+}
+
+uint32_t find_index(const definition& actor, const char* member) {
+  for (const auto& index : actor.model.indexes)
+    if (index.thunks->member == member)
+      return index.id;
+  throw std::logic_error{"the define of '" + actor.name
+                         + "' has no index<> for the member that is searched"};
 }
 
 } // namespace caucus::classes

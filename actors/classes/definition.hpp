@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/data/data_model.hpp"
 #include "caucus/detail/classes/builder.hpp"
 #include "caucus/detail/handler_table.hpp"
 #include "caucus/group_options.hpp"
@@ -39,9 +40,9 @@ struct message_definition {
   value_list arguments;
   value_list result;              ///< Empty for `void`.
   std::string stored_signature{}; ///< Empty: it follows from the name and the arguments.
-  bool is_exposed = false;
+  exposure access{};
   std::map<std::string, uint16_t> refusals{};
-  access_rule rule{};
+
   const message_use* rule_query = nullptr;
 
   /// Runs the `define` of the arguments' types, so a `define` must not call it.
@@ -62,6 +63,7 @@ struct definition {
   state_thunks state{};
   value_list state_type{};
   std::vector<message_definition> messages{};
+  data_model model{};
   kind_options options{};
   handler_table settings{}; ///< Without rows and state.
   mutable std::once_flag table_made{};

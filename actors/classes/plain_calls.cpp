@@ -113,18 +113,25 @@ simulated_waiting::~simulated_waiting() {
   simulations().runners.erase(&system_);
 }
 
+counted_pointer<response_slot> make_slot(caf::actor_system& system) {
+  const auto slot = caf::make_counted<response_slot>();
+  slot->system = &system;
+  return slot.get();
+}
+
 counted_pointer<response_slot> start_call(const actor_pointer& to, encoded_request request) {
   auto* handle = to.get()->get();
   auto& system = handle->home_system();
-  auto slot = caf::make_counted<response_slot>();
-  slot->system = &system;
+  auto slot = make_slot(system);
   caf::actor_config config;
   auto sender = caf::make_actor<response_receiver, caf::strong_actor_ptr>(
-    sender_id_of_thread(), system.node(), &system, config, slot);
+    sender_id_of_thread(), system.node(), &system, config, slot.get());
   handle->enqueue(spelling::element(std::move(sender), caf::make_message_id(1), std::move(request)),
                   nullptr);
-  return slot.get();
+  return slot;
 }
+
+void fill(response_slot& slot, raw_response received) { slot.fill(std::move(received)); }
 
 bool is_ready(response_slot& slot) {
   const std::lock_guard guard{slot.mutex};

@@ -21,6 +21,10 @@ private:
   const caf::actor_system& system_;
 };
 
+counted_pointer<response_slot> make_slot(caf::actor_system& system);
+/// Call this once.
+void fill(response_slot& slot, raw_response received);
+
 raw_response to_raw(const caf::actor_system& system, const caf::error& failure);
 
 /// Keeps the callback from waiting for an actor, and prints its exception.

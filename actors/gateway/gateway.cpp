@@ -2,6 +2,7 @@
 
 #include "actors/gateway/actor_browser.hpp"
 #include "actors/gateway/actor_calls.hpp"
+#include "actors/gateway/kind_request.hpp"
 #include "actors/gateway/openapi.hpp"
 #include "actors/gateway/responses.hpp"
 #include "actors/gateway/subscriptions.hpp"
@@ -22,6 +23,8 @@ bool serve(const http::exchange_ptr& exchange, actor_finder& finder, const peer_
     call_actor(exchange, finder, peers);
   else if (request.path == subscriptions_path)
     subscribe_to_many(exchange, finder);
+  else if (serve_kind_data(exchange, finder, peers))
+    return true;
   else if (is_about_kinds(request.path))
     browse_actors(exchange, finder);
   else if (request.path != openapi_path)

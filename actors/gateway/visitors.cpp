@@ -9,16 +9,12 @@
 
 namespace caucus::gateway {
 
-namespace {
-
-bool holds_without_state(const access_rule& rule, const end_user& user, const std::string& actor) {
+bool holds_without_state(const access_rule& rule, const end_user& user, const std::string& owner) {
   if (rule.allows_everybody || !user.is_signed_in())
     return rule.allows_everybody;
-  return rule.allows_users || (rule.allows_owner && user.subject == actor)
+  return rule.allows_users || (rule.allows_owner && user.subject == owner)
          || std::ranges::any_of(rule.roles, [&](const auto& role) { return user.has_role(role); });
 }
-
-} // namespace
 
 failure sign_in_needed() {
   return {401, "unauthenticated",

@@ -1,9 +1,13 @@
 #pragma once
 
 #include "actors/gateway/addressed_message.hpp"
+#include "caucus/end_user.hpp"
 #include "transport/http/exchange.hpp"
 
 namespace caucus::gateway {
+
+/// `owner` is the subject whom `allow_owner` admits.
+bool holds_without_state(const access_rule& rule, const end_user& user, const std::string& owner);
 
 failure sign_in_needed();
 failure token_expired();

@@ -133,7 +133,12 @@ bool cursor::text(std::string& x) {
   const auto* next = take();
   if (next == nullptr || next->is != value::type::text)
     return fail_value("must be a string");
-  x = next->text;
+  auto decoded = is_lossless_ && next->text.starts_with(binary_text_mark)
+                   ? from_base64(next->text.substr(binary_text_mark.size()))
+                   : next->text;
+  if (!decoded)
+    return fail_value("must have Base64 after its mark");
+  x = *std::move(decoded);
   return true;
 }
 

@@ -13,6 +13,8 @@ constexpr size_t quoted_bytes_max = 200;
 /// Builds the tree from the parser's events, and stops the parser at a limit.
 class tree_builder final : public nlohmann::json_sax<nlohmann::json> {
 public:
+  explicit tree_builder(size_t most_values) : values_max_{most_values} {}
+
   bool null() override { return add(value::type::null, {}); }
   bool boolean(bool x) override { return add(value::type::boolean, x ? "true" : "false"); }
   bool number_integer(int64_t x) override { return add(value::type::number, std::to_string(x)); }
@@ -60,9 +62,9 @@ public:
 
 private:
   bool add(value::type is, std::string text) {
-    if (++values_ > values_max)
+    if (++values_ > values_max_)
       return stop(errc::proposal_too_large,
-                  "it has more than " + std::to_string(values_max) + " JSON values");
+                  "it has more than " + std::to_string(values_max_) + " JSON values");
     auto& added = open_.empty() ? root : open_.back()->children.emplace_back();
     added = {is, std::move(text), std::exchange(key_, {})};
     return true;
@@ -84,17 +86,18 @@ private:
   std::vector<value*> open_;
   std::string key_;
   size_t values_ = 0;
+  size_t values_max_;
 };
 
 } // namespace
 
-result<value> parse(std::string_view text) {
-  if (text.size() > text_bytes_max)
+result<value> parse(std::string_view text, parse_limits limits) {
+  if (text.size() > limits.bytes)
     return error{errc::proposal_too_large,
-                 "it has more than " + std::to_string(text_bytes_max) + " bytes"};
+                 "it has more than " + std::to_string(limits.bytes) + " bytes"};
   if (text.find('\0') != std::string_view::npos) // The parser would take it for the end.
     return error{errc::malformed, "it isn't JSON in UTF-8: it has a zero byte"};
-  tree_builder builder;
+  tree_builder builder{limits.values};
   if (!nlohmann::json::sax_parse(text, &builder, nlohmann::json::input_format_t::json, true, true))
     return builder.failure;
   return std::move(builder.root);

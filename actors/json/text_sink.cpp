@@ -3,6 +3,7 @@
 #include "base/base64.hpp"
 #include "base/hex.hpp"
 #include "base/utf8.hpp"
+#include "caucus/detail/json_cursor.hpp"
 
 #include <charconv>
 #include <cmath>
@@ -97,6 +98,8 @@ void text_sink::integer(uint64_t x, integer_type type) {
 }
 
 void text_sink::floating(double x, unsigned bits) {
+  if (is_lossless_ && std::isnan(x) && std::signbit(x))
+    return text("-NaN");
   if (!std::isfinite(x))
     return text(std::isnan(x) ? "NaN" : x > 0 ? "Infinity" : "-Infinity");
   begin_value();
@@ -113,7 +116,10 @@ void text_sink::floating(double x, unsigned bits) {
 
 void text_sink::text(std::string_view x) {
   begin_value();
-  append_quoted(text_, fitting(x));
+  if (!is_lossless_ || (is_utf8(x) && !x.starts_with(binary_text_mark)))
+    return append_quoted(text_, fitting(x));
+  append_base64(text_.append("\"").append(binary_text_mark), x);
+  text_ += '"';
 }
 
 void text_sink::bytes(std::string_view x) {

@@ -19,6 +19,8 @@ public:
   /// Other services expect that. By default, 64-bit integers are strings, because JavaScript has
   /// only 53 bits.
   void write_integers_as_numbers() noexcept { quotes_long_integers_ = false; }
+  /// Keeps strings that aren't UTF-8, and the sign of a NaN.
+  void write_losslessly() noexcept { is_lossless_ = true; }
   [[nodiscard]] bool is_truncated() const noexcept { return is_truncated_; }
   [[nodiscard]] std::string take() { return std::move(text_); }
 
@@ -52,6 +54,7 @@ private:
   std::optional<std::string> name_; ///< Of the next value.
   bool is_truncated_ = false;
   bool quotes_long_integers_ = true;
+  bool is_lossless_ = false;
 };
 
 } // namespace caucus::json_codec

@@ -21,7 +21,8 @@ const handler_row& row_of_name_list() {
   static const auto row = [] {
     using signatures = signatures_of<name_list_actor, handlers::list>;
     auto made = handlers::rows_of_sent(static_cast<signatures*>(nullptr)).front();
-    made.id = 0; // No command of the kind has this id, so the client takes it for a query.
+    made.id = 0; // A request of Caucus itself.
+    made.is_command = false;
     return made;
   }();
   return row;

@@ -24,6 +24,7 @@ public:
 
   const char* name() const override { return "named_actor"; }
   [[nodiscard]] caf::strong_actor_ptr reading(reading_terms terms) const override;
+  [[nodiscard]] const std::shared_ptr<kind_client>& kind() const noexcept { return kind_; }
   /// Calls `done` on any thread, once the kind's shards are known.
   void find_target(const target_callback& done) const;
 

@@ -1,7 +1,8 @@
 #include "actors/named/shard_machine.hpp"
 
+#include "actors/data/actor_records.hpp"
 #include "actors/json/text_sink.hpp"
-#include "actors/replicated/machine/state_bytes.hpp"
+#include "actors/named/actor_loader.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "caucus/named_actors.hpp"
 
@@ -14,11 +15,11 @@ constexpr uint32_t shard_snapshot_version = 1;
 constexpr uint32_t versioned_shard_snapshot_version = 2;
 /// The layout and the trace follow that.
 constexpr uint32_t traced_shard_snapshot_version = 3;
+/// The heads of collections, indexes, the feed and imports follow those.
+constexpr uint32_t data_shard_snapshot_version = 4;
 constexpr uint32_t names_in_page_max = 1000;
 
-std::string key_of_actor(std::string_view name) {
-  return messaging::make_key(messaging::key_space::actor).append(name);
-}
+using data::key_of_actor;
 
 bool is_large(size_t state_bytes) { return state_bytes > actor_state_bytes_max / 2; }
 
@@ -53,7 +54,7 @@ shard_machine::shard_machine(const handler_table& table, machine_listener tells,
     kind_{kind_of(group)},
     shard_{require_shard(group)},
     format_{state_format()} {
-  messages();
+  data_ = std::make_unique<data_parts>(messages().table(), table_);
   publish();
 }
 
@@ -106,11 +107,21 @@ void shard_machine::reset_new_fields(const type_versions& limits, bool is_first)
   }
 }
 
-state_operations::pointer shard_machine::load(const tables::record_table::value& stored) const {
-  auto state = table_.state.make({});
-  if (stored)
-    load_state(table_.state, state.get(), *stored);
-  return state;
+void shard_machine::on_version_change() {
+  format_ = state_format();
+  if (terms_)
+    data_->indexes.switch_to(terms_->record.program.handlers, terms_->record.serial, actors_ != 0);
+  if (data_->indexes.find_unfilled() != 0)
+    announce(0);
+}
+
+state_operations::pointer shard_machine::load(std::optional<std::string_view> stored) const {
+  return load_actor(table_, stored, &data_->reader);
+}
+
+std::string shard_machine::run_limited(const invocation& x, void* state, effects& asked) const {
+  const auto run = [&] { return run_handler(x, state, asked); };
+  return table_.model != nullptr ? data_->reader.limited(run) : run();
 }
 
 result<std::string> shard_machine::execute(const invocation& x) {
@@ -121,11 +132,16 @@ result<std::string> shard_machine::execute(const invocation& x) {
   asked.set_exists(before.has_value());
   std::string result;
   tables::record_table::value after;
+  data::element_changes elements;
   try {
-    result = run_handler(x, state.get(), asked);
+    result = run_limited(x, state.get(), asked);
     if (is_undone(result))
       return result;
     check_own_messages(asked);
+    if (asked.is_erased())
+      elements.dropped = data_->reader.owned();
+    else if (table_.model != nullptr)
+      elements = data_->elements.prepare(state.get(), data_->reader.owned(), type_limits());
     if (!asked.is_erased())
       after.emplace().reserve(before ? before->size() : 0);
     if (after && table_.state.save(state.get(), *after, nullptr, type_limits()))
@@ -137,7 +153,7 @@ result<std::string> shard_machine::execute(const invocation& x) {
     return admitted.reason();
   if (after)
     look_for_discarded_write(state.get(), *after);
-  commit(x, key, before, std::move(after), asked);
+  commit(x, key, before, std::move(after), asked, std::move(elements));
   return result;
 }
 
@@ -145,16 +161,20 @@ result<void> shard_machine::erase_actor(const std::string& actor) {
   const invocation call{.actor = actor};
   auto asked = effects_for(actor, call);
   asked.erase();
-  commit(call, key_of_actor(actor), stored_state(actor), {}, asked);
+  const auto before = stored_state(actor);
+  commit(call, key_of_actor(actor), before, {}, asked, dropping_collections(before));
   return {};
 }
 
 void shard_machine::commit(const invocation& x, const std::string& key,
                            const tables::record_table::value& before,
-                           tables::record_table::value after, effects& asked) {
+                           tables::record_table::value after, effects& asked,
+                           data::element_changes elements) {
   add_to_trace(after ? *after : std::string_view{}, asked);
   if (after && is_large(after->size()) && !(before && is_large(before->size())))
     note_large_actor(x.actor, after->size());
+  if (table_.model != nullptr || !data_->indexes.all().empty() || data_->feed.settings().is_on)
+    commit_data(x.actor, before, after, std::move(elements));
   store(key, before, std::move(after));
   note_change(x.actor);
   const bool changes_effects = asked.changes_effects();
@@ -246,7 +266,7 @@ std::string shard_machine::evaluate(const invocation& x) const {
   const auto stored = stored_state(x.actor);
   auto about = effects_for(x.actor, x);
   about.set_exists(stored.has_value());
-  return run_handler(x, load(stored).get(), about);
+  return run_limited(x, load(stored).get(), about);
 }
 
 std::optional<std::string> shard_machine::stored_state(std::string_view actor) const {
@@ -297,7 +317,9 @@ std::string shard_machine::list_names(std::string_view request) const {
 }
 
 uint64_t shard_machine::digest() const {
-  return messages_->digest() + tables::digest_of("", messaging::encode(effects_, owners_));
+  const auto feed =
+    data_->feed.was_used() ? tables::digest_of("", messaging::encode(data_->feed)) : 0;
+  return feed + messages_->digest() + tables::digest_of("", messaging::encode(effects_, owners_));
 }
 
 std::string shard_machine::describe() const {
@@ -305,14 +327,19 @@ std::string shard_machine::describe() const {
 }
 
 std::unique_ptr<snapshot_view> shard_machine::take_view() const {
-  const auto version = layout_  ? traced_shard_snapshot_version
-                       : terms_ ? versioned_shard_snapshot_version
-                                : shard_snapshot_version;
+  const auto data_head = save_data();
+  const auto version = !data_head.empty() ? data_shard_snapshot_version
+                       : layout_          ? traced_shard_snapshot_version
+                       : terms_           ? versioned_shard_snapshot_version
+                                          : shard_snapshot_version;
   return std::make_unique<shard_view>(
     messaging::encode(version, shard_.number, shard_.count, last_.index.value(), last_.term.value(),
                       last_.wall_ns, actors_, written_format_, format_history_, effects_, owners_)
-      + (terms_ ? messaging::encode(terms_->record) : "")
-      + (layout_ ? messaging::encode(save_layout()) : ""),
+      + (version >= versioned_shard_snapshot_version
+           ? messaging::encode(terms_ ? terms_->record : upgrades::version_record{})
+           : "")
+      + (version >= traced_shard_snapshot_version ? messaging::encode(save_layout()) : "")
+      + (version >= data_shard_snapshot_version ? messaging::encode(data_head) : ""),
     messages_->take_view());
 }
 
@@ -347,12 +374,14 @@ result<void> shard_machine::restore(snapshot_source& from) {
   int64_t wall_ns = 0;
   upgrades::version_record record;
   std::string layout;
-  if (reader(version) || version == 0 || version > traced_shard_snapshot_version)
+  std::string data_head;
+  if (reader(version) || version == 0 || version > data_shard_snapshot_version)
     return error{errc::version_mismatch, "it isn't a shard's, or a newer release has written it"};
   if (reader(shard.number, shard.count, index, term, wall_ns, actors_, written_format_,
              format_history_, effects_, owners_)
       || (version >= versioned_shard_snapshot_version && reader(record))
-      || (version >= traced_shard_snapshot_version && reader(layout)) || !reader.at_end())
+      || (version >= traced_shard_snapshot_version && reader(layout))
+      || (version >= data_shard_snapshot_version && reader(data_head)) || !reader.at_end())
     return error{errc::malformed, "its head doesn't decode"};
   if (shard != shard_) // Its actors would seem to be gone.
     return error{errc::malformed, "it is one of the shard " + shard_name(kind_, shard)};
@@ -361,6 +390,8 @@ result<void> shard_machine::restore(snapshot_source& from) {
   if (auto restored = restore_layout(layout); !restored)
     return restored;
   if (auto restored = restore_records(from); !restored)
+    return restored;
+  if (auto restored = restore_data(data_head); !restored)
     return restored;
   last_ = {index_t{index}, term_t{term}, wall_ns};
   changes_.reset();

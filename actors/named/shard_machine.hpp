@@ -1,5 +1,9 @@
 #pragma once
 
+#include "actors/data/change_feed.hpp"
+#include "actors/data/import_runs.hpp"
+#include "actors/data/index_table.hpp"
+#include "actors/named/shard_exporter.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/shards/shard_names.hpp"
 
@@ -40,21 +44,61 @@ private:
   std::string forget_effect(uint64_t id) override;
   [[nodiscard]] uint64_t digest_format() const override { return format_history_; }
   void reset_new_fields(const type_versions& limits, bool is_first) override;
-  void on_version_change() override { format_ = state_format(); }
+  void on_version_change() override;
 
-  [[nodiscard]] state_operations::pointer load(const tables::record_table::value& stored) const;
+  [[nodiscard]] state_operations::pointer load(std::optional<std::string_view> stored) const;
+  /// `run_handler` within the limits for collections.
+  [[nodiscard]] std::string run_limited(const invocation& x, void* state, effects& asked) const;
   /// Whether the outcome of a handler may become a part of the state.
   [[nodiscard]] result<void> admit(const invocation& x, effects& asked, size_t state_bytes) const;
   /// Adds the outcome of a handler to the replicated state.
   void commit(const invocation& x, const std::string& key,
               const tables::record_table::value& before, tables::record_table::value after,
-              effects& asked);
+              effects& asked, data::element_changes elements);
   void count_large_actors(size_t bytes_before, size_t bytes_after);
   void note_large_actor(std::string_view actor, size_t bytes);
   void store(const std::string& key, const tables::record_table::value& before,
              tables::record_table::value after);
   [[nodiscard]] std::string list_names(std::string_view request) const;
 
+  // shard_machine_data.cpp
+  apply_result apply_data(std::string_view command) override;
+  [[nodiscard]] apply_result answer_data(std::string_view query) const override;
+  int64_t add_to_agenda(agenda& due, int64_t now_ns) const override;
+  /// Updates the collections, the indexes and the feed for a new state.
+  void commit_data(std::string_view actor, const tables::record_table::value& before,
+                   const tables::record_table::value& after, data::element_changes elements);
+  [[nodiscard]] data::element_changes
+  dropping_collections(const tables::record_table::value& stored) const;
+  [[nodiscard]] data::index_table::entry_list
+  index_entries(std::string_view actor, std::optional<std::string_view> stored) const;
+  void maintain(const data::maintenance_step& step);
+  [[nodiscard]] apply_result read_match(const data::match_query& query) const;
+  reply<data::import_counts> import_actors(data::import_batch batch);
+  void install(const std::string& actor, const data::staged_actor& staged);
+  /// Empty if the shard has used none of these.
+  [[nodiscard]] std::string save_data() const;
+  result<void> restore_data(std::string_view saved);
+
+  struct data_parts {
+    data_parts(tables::record_table& records, const handler_table& table)
+      : reader{records, records.content()},
+        elements{records, data_model::of(table)},
+        indexes{records, data_model::of(table), reader},
+        feed{records},
+        imports{records, elements},
+        exporter{records, table} {}
+
+    data::element_reader reader;
+    data::element_store elements;
+    data::index_table indexes;
+    data::change_feed feed;
+    data::import_runs imports;
+    shard_exporter exporter;
+    int64_t next_step_ns = 0; ///< Paces the work in the background. It isn't replicated.
+  };
+
+  std::unique_ptr<data_parts> data_;
   std::string kind_;
   shard_id shard_;
   uint64_t actors_ = 0;

@@ -1,28 +1,26 @@
 #include "actors/tables/background_merge.hpp"
 
-#include "actors/tables/table_content.hpp"
-
 #include <pthread.h>
 
 namespace caucus::tables {
 
 std::unique_ptr<background_merge>
-background_merge::try_begin(scratch_space& space, const std::vector<run_ptr>& runs, size_t first) {
+background_merge::try_begin(scratch_space& space, const table_content& source, size_t first) {
   if (!space.try_begin_merge())
     return nullptr;
   try {
-    return std::unique_ptr<background_merge>{new background_merge{space, runs, first}};
+    return std::unique_ptr<background_merge>{new background_merge{space, source, first}};
   } catch (const std::exception&) {
     space.end_merge();
     return nullptr;
   }
 }
 
-background_merge::background_merge(scratch_space& space, const std::vector<run_ptr>& runs,
-                                   size_t first)
-  : first_{first}, end_{runs.size()} {
+background_merge::background_merge(scratch_space& space, const table_content& source, size_t first)
+  : first_{first}, end_{source.runs.size()} {
   table_content content;
-  content.runs = runs;
+  content.runs = source.runs;
+  content.discarded = source.discarded;
   merged_ = std::async(std::launch::async, [&space, content, first, stop = stop_.get_token()] {
     ::pthread_setname_np(::pthread_self(), "caucus.merge");
     const std::shared_ptr<void> at_end{nullptr, [&](void*) { space.end_merge(); }};

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/tables/sorted_run.hpp"
+#include "actors/tables/table_content.hpp"
 
 #include <future>
 #include <stop_token>
@@ -11,8 +11,8 @@ namespace caucus::tables {
 class background_merge {
 public:
   /// Merges the runs from `first` on. Null if the space or the system has no thread to spare.
-  static std::unique_ptr<background_merge>
-  try_begin(scratch_space& space, const std::vector<run_ptr>& runs, size_t first);
+  static std::unique_ptr<background_merge> try_begin(scratch_space& space,
+                                                     const table_content& source, size_t first);
 
   /// Cancels the merge, and waits for its thread.
   ~background_merge() { stop_.request_stop(); }
@@ -29,7 +29,7 @@ public:
   result<run_ptr> take() { return merged_.get(); }
 
 private:
-  background_merge(scratch_space& space, const std::vector<run_ptr>& runs, size_t first);
+  background_merge(scratch_space& space, const table_content& source, size_t first);
 
   size_t first_;
   size_t end_;

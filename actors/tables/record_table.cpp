@@ -21,6 +21,22 @@ constexpr uint32_t quick_reads_after_slow = 64;
 /// So much may a table keep before it takes a share of the memory budget.
 constexpr uint64_t small_table_bytes = 4096;
 
+/// Like `try_emplace`, but it copies only a new key.
+template <class Changes>
+std::pair<typename Changes::iterator, bool> find_or_add_change(Changes& changes,
+                                                               std::string_view key) {
+  auto place = changes.end();
+  if constexpr (requires { changes.lower_bound(key); }) {
+    if (!changes.empty() && key <= changes.rbegin()->first)
+      place = changes.lower_bound(key);
+  } else {
+    place = changes.find(key);
+  }
+  if (place != changes.end() && place->first == key)
+    return {place, false};
+  return {changes.emplace_hint(place, key, std::nullopt), true};
+}
+
 uint64_t memory_of(std::string_view key, const record_table::value& x) {
   return change_overhead_bytes + key.size() + (x ? x->size() : 0);
 }
@@ -91,6 +107,22 @@ void record_table::replace(std::string_view key, const value& before, value afte
     return;
   size_ = size_ + (after ? 1 : 0) - (before ? 1 : 0);
   digest_ += (after ? digest_of(key, *after) : 0) - (before ? digest_of(key, *before) : 0);
+  write(key, std::move(after));
+}
+
+void record_table::expect_scans() const {
+  writes_with_order_ = 0;
+  if (order_)
+    return;
+  order_ = std::make_unique<change_order>();
+  for (const auto& [key, change] : content_.changes)
+    order_->emplace(key, &change);
+}
+
+void record_table::write(std::string_view key, value after) {
+  constexpr uint64_t writes_until_order_ends = 20'000;
+  if (order_ && ++writes_with_order_ > writes_until_order_ends)
+    order_.reset();
   if (is_ordered(key))
     add_change(content_.ordered_changes, key, std::move(after));
   else
@@ -103,12 +135,14 @@ void record_table::replace(std::string_view key, const value& before, value afte
 
 template <class Changes>
 void record_table::add_change(Changes& changes, std::string_view key, value after) {
-  auto change = changes.find(key);
-  if (change != changes.end())
+  const auto [change, is_new] = find_or_add_change(changes, key);
+  if (!is_new)
     changes_bytes_ -= memory_of(key, change->second);
-  else
-    change = changes.emplace(key, std::nullopt).first;
+  else if (order_ && !is_ordered(key))
+    order_->emplace(change->first, &change->second);
   if (!after && newest_run_for(key) == nullptr) {
+    if (order_)
+      order_->erase(key);
     changes.erase(change);
     return;
   }
@@ -141,6 +175,7 @@ result<void> record_table::flush() {
     return run.reason();
   replace_runs(first, runs.size(), *std::move(run));
   may_need_merge_ = merges_in_background;
+  order_.reset();
   content_.changes.clear();
   content_.ordered_changes.clear();
   changes_bytes_ = 0;
@@ -166,7 +201,7 @@ void record_table::begin_merge() {
   const auto& runs = content_.runs;
   const auto first = first_to_merge(0);
   if (first < runs.size())
-    merge_ = background_merge::try_begin(*space_, runs, first);
+    merge_ = background_merge::try_begin(*space_, content_, first);
   may_need_merge_ = first < runs.size() && !merge_;
 }
 
@@ -194,13 +229,17 @@ void record_table::scan(
 void record_table::scan_prefix(std::string_view prefix,
                                const std::function<bool(std::string_view, std::string_view)>& visit,
                                std::string_view from) const {
-  content_.merge(std::max(prefix, from), 0, [&](const record& x) {
-    return x.key.starts_with(prefix) && (!x.value || visit(x.key, *x.value));
-  });
+  content_.merge(
+    std::max(prefix, from), 0,
+    [&](const record& x) {
+      return x.key.starts_with(prefix) && (!x.value || visit(x.key, *x.value));
+    },
+    order_.get());
 }
 
 result<void> record_table::restore(snapshot_source& from, const record_visitor& visit) {
   merge_.reset();
+  order_.reset();
   content_ = {};
   size_ = digest_ = changes_bytes_ = unflushed_bytes_ = 0;
   sorted_run::builder builder{space_.get()};
@@ -222,6 +261,8 @@ result<void> record_table::restore(snapshot_source& from, const record_visitor& 
       if (visit)
         visit(*next);
       previous = next->key;
+      if (is_derived(next->key))
+        continue;
       ++size_;
       digest_ += digest_of(next->key, *next->value);
     }
@@ -230,7 +271,7 @@ result<void> record_table::restore(snapshot_source& from, const record_visitor& 
   auto run = builder.finish();
   if (!run)
     return run.reason();
-  if (size_ != 0)
+  if ((*run)->bytes() != 0)
     content_.runs.push_back(*std::move(run));
   return {};
 }

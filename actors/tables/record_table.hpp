@@ -27,6 +27,14 @@ public:
   void read_ahead(std::string_view key) const;
   /// Sets or erases a key. `before` must be what `find` gives for it.
   void replace(std::string_view key, const value& before, value after);
+  /// The same for a derived key.
+  void set_derived(std::string_view key, value after) { write(key, std::move(after)); }
+  /// Frees the derived keys [from, end) at later merges. Nobody may read or write them any more.
+  void discard(const std::string& from, std::string end) {
+    content_.discarded[from] = std::move(end);
+  }
+  /// Announces many scans below `first_ordered_key`. For a while, they needn't sort the changes.
+  void expect_scans() const;
   /// Visits the keys from `from` on, with their values, until `visit` returns false.
   void scan(std::string_view from,
             const std::function<bool(std::string_view, std::string_view)>& visit) const;
@@ -47,6 +55,7 @@ public:
   [[nodiscard]] uint64_t file_bytes() const noexcept;
 
 private:
+  void write(std::string_view key, value after);
   template <class Changes>
   void add_change(Changes& changes, std::string_view key, value after);
   /// Null if the key has no change.
@@ -76,6 +85,8 @@ private:
   bool may_need_merge_ = false;
   mutable uint32_t quick_reads_needed_ = 0; ///< Until the table is no longer bound by the disk.
   mutable std::string buffer_;
+  mutable std::unique_ptr<change_order> order_; ///< Null unless scans are expected.
+  mutable uint64_t writes_with_order_ = 0;      ///< Since they were last announced.
 };
 
 } // namespace caucus::tables

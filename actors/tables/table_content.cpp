@@ -11,6 +11,51 @@ namespace {
 constexpr size_t table_chunk_bytes = size_t{64} << 10;
 constexpr size_t read_bytes_max = size_t{8} << 20;
 
+/// Reads a table's changes in the order of their keys.
+class change_cursor {
+public:
+  change_cursor(const table_content& content, std::string_view from, const change_order* order)
+    : ordered_{content.ordered_changes.lower_bound(from)},
+      ordered_end_{content.ordered_changes.end()} {
+    if (order != nullptr) {
+      presorted_ = order->lower_bound(from);
+      presorted_end_ = order->end();
+    } else if (from < first_ordered_key) {
+      for (const auto& [key, value] : content.changes)
+        if (key >= from)
+          descending_.push_back({key, value});
+      std::ranges::sort(descending_, std::greater{}, &record::key);
+    }
+  }
+
+  [[nodiscard]] std::optional<record> current() const {
+    if (!descending_.empty())
+      return descending_.back();
+    if (presorted_ != presorted_end_)
+      return record{presorted_->first, *presorted_->second};
+    if (ordered_ != ordered_end_)
+      return record{ordered_->first, ordered_->second};
+    return std::nullopt;
+  }
+  void advance() {
+    if (!descending_.empty())
+      descending_.pop_back();
+    else if (presorted_ != presorted_end_)
+      ++presorted_;
+    else
+      ++ordered_;
+  }
+
+private:
+  using ordered_iterator = decltype(table_content::ordered_changes)::const_iterator;
+
+  std::vector<record> descending_;
+  change_order::const_iterator presorted_{};
+  change_order::const_iterator presorted_end_{};
+  ordered_iterator ordered_; ///< These keys follow all others.
+  ordered_iterator ordered_end_;
+};
+
 result<void> write_chunk(snapshot_sink& into, std::string& records) {
   const auto size = static_cast<uint32_t>(records.size());
   auto written = into.write(std::as_bytes(std::span{&size, 1}));
@@ -36,25 +81,21 @@ result<void> read_chunk(snapshot_source& from, std::string& records) {
   return {};
 }
 
+bool table_content::is_discarded(std::string_view key) const {
+  return is_derived(key) && std::ranges::any_of(discarded, [key](const auto& x) {
+           return key >= x.first && key < x.second;
+         });
+}
+
 void table_content::merge(std::string_view from, size_t first_run,
-                          const std::function<bool(const record&)>& visit) const {
+                          const std::function<bool(const record&)>& visit,
+                          const change_order* order) const {
   std::deque<sorted_run::cursor> cursors; // The newest first.
   for (auto i = runs.size(); i > first_run; --i)
     cursors.emplace_back(*runs[i - 1], from);
-  std::vector<record> sorted;
-  if (from < first_ordered_key)
-    for (const auto& [key, value] : changes)
-      if (key >= from)
-        sorted.push_back({key, value});
-  std::ranges::sort(sorted, {}, &record::key);
-  auto ordered = ordered_changes.lower_bound(from); // These follow all of `sorted`.
-  for (auto change = sorted.begin();;) {
-    std::optional<record> next;
+  for (change_cursor change{*this, from, order};;) {
+    auto next = change.current();
     sorted_run::cursor* source = nullptr;
-    if (change != sorted.end())
-      next = *change;
-    else if (ordered != ordered_changes.end())
-      next = record{ordered->first, ordered->second};
     for (auto& x : cursors) {
       if (next && x.current() && x.current()->key == next->key)
         x.advance(); // A newer record hides this one.
@@ -67,10 +108,8 @@ void table_content::merge(std::string_view from, size_t first_run,
       return;
     if (source != nullptr)
       source->advance();
-    else if (change != sorted.end())
-      ++change;
     else
-      ++ordered;
+      change.advance();
   }
 }
 
@@ -79,7 +118,7 @@ result<void> table_content::write(snapshot_sink& into) const {
   result<void> written;
   try {
     merge("", 0, [&](const record& x) {
-      if (x.value)
+      if (x.value && !is_discarded(x.key))
         append_record(records, x);
       if (records.size() >= table_chunk_bytes)
         written = write_chunk(into, records);
@@ -100,7 +139,7 @@ result<run_ptr> table_content::make_run(scratch_space* space, size_t first_run,
   merge("", first_run, [&](const record& x) {
     if (stop.stop_requested())
       added = error{errc::stopping, "the merge was cancelled"};
-    else if (x.value || first_run != 0) // Otherwise there is nothing older to hide.
+    else if ((x.value || first_run != 0) && !is_discarded(x.key)) // Erasures only hide older runs.
       added = builder.add(x);
     return added.ok();
   });

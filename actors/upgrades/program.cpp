@@ -1,5 +1,6 @@
 #include "actors/upgrades/program.hpp"
 
+#include "actors/data/data_model.hpp"
 #include "actors/message_state/formats.hpp"
 #include "actors/tables/record.hpp"
 
@@ -75,6 +76,10 @@ program_schema schema_of(const handler_table& table) {
     found.handlers.insert(row.id);
   if (table.undoes_refusals)
     found.handlers.insert(undoes_refusals_id);
+  if (table.model != nullptr)
+    found.handlers.insert(data_model_id);
+  for (const auto& index : data_model::of(table).indexes)
+    found.handlers.insert(index.id);
   note_row_types(table, found.types);
   add_sent_messages(found);
   return found;
@@ -153,7 +158,7 @@ std::string why_older(const program_schema& program, const version_record& recor
   const bool has_news = has_higher_version(program, record.program)
                         || !std::ranges::includes(record.program.handlers, program.handlers);
   if (!has_news && !std::ranges::includes(program.handlers, record.added))
-    return "it lacks a message that came with the last upgrade (to remove that message on "
+    return "it lacks a message that came with the last upgrade, or such an index (to remove it on "
            "purpose, give the program a higher version)";
   return {};
 }

@@ -10,6 +10,8 @@ namespace caucus::upgrades {
 /// Stands among the handlers of a program that undoes refusals. Released nodes take it for a new
 /// message, so they too refuse the old program after the switch (ADR 0065).
 inline constexpr uint32_t undoes_refusals_id = 0x6f646e75;
+/// The same for a program with collections or indexes. Each index has its id there too.
+inline constexpr uint32_t data_model_id = 0x61746164;
 
 /// What a program can read and write, for one kind or one actor of its own.
 struct program_schema {

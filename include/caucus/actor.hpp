@@ -16,6 +16,8 @@
 //     int main(int argc, char** argv) { return caucus::serve<counter>(argc, argv); }
 
 #include "caucus/actor_ref.hpp"
+#include "caucus/collections.hpp"
+#include "caucus/kind_ref.hpp"
 
 namespace caucus {
 

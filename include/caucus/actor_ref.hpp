@@ -42,15 +42,15 @@ public:
   template <auto Message, class... Args>
   future_response<classes::result_of<Message>> send(const Args&... args) const {
     return future_response<classes::result_of<Message>>{
-      start_call(actor_, encode<Message>(args...))};
+      start_call(actor_, classes::encode_request<Actor, Message>(args...))};
   }
 
   /// For CAF actors: `self->request` with this message. The result has `then`, `await` and
   /// `receive`, which take a function for the value and one for a `caf::error`.
   template <auto Message, class Self, class Timeout, class... Args>
   [[nodiscard]] auto request(const Self& self, Timeout timeout, const Args&... args) const {
-    return classes::caf_request<classes::result_of<Message>>::send(self, actor_, timeout,
-                                                                   encode<Message>(args...));
+    return classes::caf_request<classes::result_of<Message>>::send(
+      self, actor_, timeout, classes::encode_request<Actor, Message>(args...));
   }
 
   /// Calls `on_update(response<Result>)` with the query's result, and again whenever that differs.
@@ -59,7 +59,7 @@ public:
   query_subscription subscribe(Callback on_update, const Args&... args) const {
     static_assert(!classes::shape_of<Query>::is_command,
                   "caucus: only a query, which is a const member function, can be subscribed to");
-    auto query = encode<Query>(args...);
+    auto query = classes::encode_request<Actor, Query>(args...);
     return query_subscription{classes::subscribe(
       actor_, classes::definition_of<Actor>(), std::move(query),
       classes::make_callback<response<classes::result_of<Query>>>(std::move(on_update)))};
@@ -70,17 +70,6 @@ public:
   [[nodiscard]] const classes::actor_pointer& pointer() const noexcept { return actor_; }
 
 private:
-  template <auto Message, class... Args>
-  static classes::encoded_request encode(const Args&... args) {
-    static_assert(archive::is_one_of<typename classes::shape_of<Message>::owner, Actor, void>,
-                  "caucus: this message belongs to another class than the actor");
-    if constexpr (classes::check_arguments<Message, Args...>())
-      return {classes::used_message<Message>::name().id,
-              classes::encode_arguments<Message>(nullptr, args...)};
-    else
-      return {};
-  }
-
   classes::actor_pointer actor_;
 };
 

@@ -23,11 +23,7 @@ public:
   template <auto Member>
   self& field(std::string_view field_name) {
     if constexpr (check_data_member<Member>()) {
-      constexpr bool is_storable = classes::is_storable<type_of<Member>>();
-      static_assert(is_storable, "caucus: this field's type can't be stored: use numbers, "
-                                 "std::string, containers, or a struct with a define function");
-      if constexpr (is_storable)
-        made_.add_field(field_name, classes::field_functions<T, Member>::thunks);
+      add_field<Member, type_of<Member>>(field_name);
     }
     return transient<Member>();
   }
@@ -83,39 +79,77 @@ private:
     return is_data;
   }
 
+  template <auto Member, class Type>
+  void add_field(std::string_view field_name) {
+    if constexpr (classes::is_collection<Type>) {
+      static_assert(!std::is_void_v<Derived>,
+                    "caucus: a collection must be a direct member of the actor class");
+      made_.add_field(field_name, classes::collection_functions<T, Member, Type>::thunks);
+    } else {
+      constexpr bool is_storable = classes::is_storable<Type>();
+      static_assert(is_storable, "caucus: this field's type can't be stored: use numbers, "
+                                 "std::string, containers, or a struct with a define function");
+      if constexpr (is_storable)
+        made_.add_field(field_name, classes::field_functions<T, Member>::thunks);
+    }
+  }
   self& chain() { return static_cast<self&>(*this); }
 };
 
-/// What else there is to say about one message.
-class message_options {
+/// Who may reach a message or an index over HTTP.
+template <class Options>
+class access_options {
 public:
-  message_options(classes::builder& made, size_t position) : made_{made}, position_{position} {}
+  access_options(classes::builder& made, classes::entry_point target)
+    : made_{made}, target_{target} {}
 
-  /// Lets callers reach it over HTTP (docs/reference/http-actors.md).
-  message_options& expose() {
-    made_.expose(position_);
-    return *this;
+  /// Opens it to callers (docs/reference/http-actors.md).
+  Options& expose() {
+    made_.expose(target_);
+    return static_cast<Options&>(*this);
   }
 
-  // Each of these exposes the message, and opens it to more visitors (docs/reference/end-users.md).
-  message_options& allow_everybody() {
-    made_.allow_everybody(position_);
+  // Each of these exposes it, and opens it to more visitors (docs/reference/end-users.md).
+  Options& allow_everybody() {
+    made_.allow_everybody(target_);
     return expose();
   }
   /// Any user who is signed in.
-  message_options& allow_users() {
-    made_.allow_users(position_);
+  Options& allow_users() {
+    made_.allow_users(target_);
     return expose();
   }
-  /// The user whose subject is the actor's name.
-  message_options& allow_owner() {
-    made_.allow_owner(position_);
+  /// The user whose subject is the actor's name, or the first part of the key that is searched for.
+  Options& allow_owner() {
+    made_.allow_owner(target_);
     return expose();
   }
-  message_options& allow_role(std::string_view role) {
-    made_.allow_role(position_, role);
+  Options& allow_role(std::string_view role) {
+    made_.allow_role(target_, role);
     return expose();
   }
+
+protected:
+  classes::builder& made_;
+  classes::entry_point target_;
+};
+
+class index_options : public access_options<index_options> {
+public:
+  using access_options::access_options;
+
+  /// Raise it whenever the index gives other keys for the same state. It is then filled anew.
+  index_options& version(uint32_t number) {
+    made_.set_index_version(target_.position, number);
+    return *this;
+  }
+};
+
+/// What else there is to say about one message.
+class message_options : public access_options<message_options> {
+public:
+  using access_options::access_options;
+
   /// The users for whom this query returns true. It needs a `message` line of its own.
   template <auto Query>
   message_options& allow_if() {
@@ -126,24 +160,20 @@ public:
       is_rule,
       "caucus: a rule is a member function such as 'bool is_member(const caucus::call&) const'");
     if constexpr (is_rule)
-      made_.allow_if(position_, classes::used_message<Query>::use);
+      made_.allow_if(target_.position, classes::used_message<Query>::use);
     return expose();
   }
 
   /// Lists a code of its refusals in the OpenAPI document.
   message_options& refuses(std::string_view code, uint16_t status = refusal{}.status) {
-    made_.add_refusal(position_, code, status);
+    made_.add_refusal(target_.position, code, status);
     return *this;
   }
   /// For data of the form with atoms: its name in the log, such as `add item(shop::item)`.
   message_options& stored_as(std::string_view signature) {
-    made_.set_signature(position_, signature);
+    made_.set_signature(target_.position, signature);
     return *this;
   }
-
-private:
-  classes::builder& made_;
-  size_t position_;
 };
 
 /// Lists the fields and messages of an actor class, in its `static void define(caucus::kind<T>&)`.
@@ -160,7 +190,16 @@ public:
     if constexpr (classes::check_message<T, Member, sizeof...(Names)>())
       position = this->made_.add_message(message_name, {argument_names...},
                                          classes::message_functions<Member>::thunks);
-    return {this->made_, position};
+    return {this->made_, {position}};
+  }
+  /// Lets callers find named actors by a data member, or by the result of a const member function.
+  /// That is a key, an optional one, or a container of keys (docs/reference/indexes.md).
+  template <auto Member>
+  index_options index(std::string_view index_name) {
+    size_t position = 0;
+    if constexpr (classes::check_index<T, Member>())
+      position = this->made_.add_index(index_name, classes::index_functions<T, Member>::thunks);
+    return {this->made_, {position, true}};
   }
 
   /// What `call::version` says once the group has switched to this program. By default, and at

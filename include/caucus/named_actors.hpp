@@ -55,6 +55,16 @@ public:
     return caf::actor_cast<name_list_actor>(make_name_list(kind_));
   }
 
+  // Only for an actor class: see `kind_ref`.
+  template <auto Member>
+  [[nodiscard]] auto search() const {
+    return kind_ref<Interface>{(*this)[{}]}.template search<Member>();
+  }
+  template <class Actor = Interface>
+  [[nodiscard]] auto changes(std::string_view cursor, std::chrono::milliseconds wait = {}) const {
+    return kind_ref<Actor>{(*this)[{}]}.changes(cursor, wait);
+  }
+
 private:
   std::shared_ptr<kind_client> kind_;
 };

@@ -127,7 +127,7 @@ public:
   template <class Type>
   result<void> offer_actors(const std::string& kind, const Type& type,
                             const kind_options& how = {}) {
-    return offer_named(kind, type.table(), how);
+    return offer_named(kind, handlers::table_with_export(type), how);
   }
   /// After a mistake in the handlers: the compiler has said which.
   result<void> offer_actors(const std::string&, const handlers::refused&,

@@ -24,6 +24,7 @@ template <class Interface, class State, class... Bound>
 class replicated_type {
 public:
   using handle_type = Interface;
+  using state_type = State;
 
   /// Takes a handler that changes the state: `Result(State&, [const context& | effects&,]
   /// Args...)`.

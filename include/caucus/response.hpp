@@ -25,7 +25,7 @@ public:
   /// The message may have been executed, or may still be.
   [[nodiscard]] bool is_unknown() const noexcept { return raw_.outcome == outcome::unknown; }
 
-  /// The code of the handler's refusal. Empty in all other cases.
+  /// The code of the handler's refusal, or of a failed search or feed. Empty in all other cases.
   [[nodiscard]] const std::string& code() const noexcept { return raw_.failure.code; }
   /// Why there is no value, for people.
   [[nodiscard]] const std::string& message() const noexcept { return raw_.failure.message; }

@@ -21,6 +21,10 @@ namespace caucus {
 struct node_options; // caucus/options.hpp
 }
 
+namespace caucus::http {
+struct request;
+}
+
 namespace caucus::testing {
 
 struct cluster_options {
@@ -114,6 +118,14 @@ public:
     return actor_ref<Actor>{find_group(classes::definition_of<Actor>(), name, through_node)};
   }
 
+  /// For searches, and for the feed of changes.
+  template <class Actor>
+  [[nodiscard]] kind_ref<Actor> actors(uint64_t through_node = 1) {
+    return kind_ref<Actor>{actor<Actor>({}, through_node)};
+  }
+  /// As `caucus configure KIND --feed on`.
+  void start_feed(const std::string& kind_name, uint64_t through_node = 1);
+
   /// Gives all nodes a destination whose calls this function answers. It replaces an earlier one,
   /// and must not call the cluster.
   void answer_calls(const std::string& destination, service_function answer,
@@ -122,6 +134,9 @@ public:
   /// user without a subject is anonymous.
   http_result call_as(const end_user& user, const std::string& path, const std::string& json = {},
                       const std::string& idempotency_key = {}, uint64_t through_node = 1);
+  /// The same for a search of `KIND/INDEX`, with a query such as `equal=alice`.
+  http_result search_as(const end_user& user, const std::string& path,
+                        const std::string& query = {}, uint64_t through_node = 1);
 
   /// Nothing passes any more between the nodes of both sides. If only one is given, the other is
   /// all the rest.
@@ -160,6 +175,8 @@ protected:
   std::unique_ptr<state> state_;
 
 private:
+  http_result visit(const end_user& user, const http::request& request,
+                    const std::string& idempotency_key, uint64_t through_node);
   /// `how` is null for placed groups.
   void offer_class(const classes::definition& type, const kind_options* how);
   void spawn_class(const classes::definition& type, const std::string& name);

@@ -6,7 +6,8 @@ set(planted_dir ${CMAKE_CURRENT_BINARY_DIR}/planted)
 set(apply ${PROJECT_SOURCE_DIR}/apps/sim/plants/apply.py)
 file(GLOB rules CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/actors/cluster/catalog/*.cpp
      ${PROJECT_SOURCE_DIR}/actors/cluster/health/*.cpp ${PROJECT_SOURCE_DIR}/actors/cluster/rules/*.cpp
-     ${PROJECT_SOURCE_DIR}/actors/message_state/*.cpp ${PROJECT_SOURCE_DIR}/actors/tables/*.cpp ${PROJECT_SOURCE_DIR}/raft/*.cpp)
+     ${PROJECT_SOURCE_DIR}/actors/message_state/*.cpp ${PROJECT_SOURCE_DIR}/actors/tables/*.cpp ${PROJECT_SOURCE_DIR}/raft/*.cpp
+     ${PROJECT_SOURCE_DIR}/actors/data/*.cpp)
 file(GLOB plants CONFIGURE_DEPENDS plants/*.patch)
 list(TRANSFORM rules PREPEND ${planted_dir}/ OUTPUT_VARIABLE planted_rules)
 list(TRANSFORM rules PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE original_rules)

@@ -269,10 +269,10 @@ bool access_gate::lists(std::string_view origin) const {
 http::response access_gate::refusal_for(const http::exchange& x, const verdict& found) const {
   const auto& request = x.asked();
   if (found.role == access_role::caller)
-    return access_refusal(
-      403, "forbidden",
-      "the role caller reaches only /v1/actors/, /v1/subscriptions and /v1/openapi.json; this "
-      "path needs a client's certificate or an operator's token");
+    return access_refusal(403, "forbidden",
+                          "the role caller reaches only /v1/actors/, /v1/search/, "
+                          "/v1/subscriptions and /v1/openapi.json; this "
+                          "path needs a client's certificate or an operator's token");
   const std::string only_bearer =
     "a page whose origin isn't listed by name in allow-origins needs a token in the header "
     "'Authorization: Bearer TOKEN'";

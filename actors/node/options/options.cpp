@@ -101,7 +101,7 @@ constexpr auto table = std::to_array<option_description>({
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
   {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
-   &o::feature_level, 0, 13},
+   &o::feature_level, 0, 14},
   {"moves-per-second", "replicas that begin to move each second; balancing uses a fifth of it",
    &o::moves_per_second, 1, 10000},
   {"join-groups", "with --join-at: the node adds itself to the groups that its program opens",
@@ -124,7 +124,7 @@ constexpr auto table = std::to_array<option_description>({
    &o::user_requests_per_second, 0, 1'000'000},
 });
 
-static_assert(feature_level::newest == 13, "so says the table");
+static_assert(feature_level::newest == 14, "so says the table");
 
 /// No numbers, and given as `data` is.
 constexpr auto text_options = std::to_array<std::pair<std::string_view, std::string o::*>>(

@@ -1,5 +1,6 @@
 #include "actors/replicated/handles/command_check.hpp"
 
+#include "actors/data/formats.hpp"
 #include "actors/message_state/formats.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
@@ -46,6 +47,12 @@ bool can_read(const handler_table& table, const shared_bytes& command) noexcept 
       return true;
     if (is_own(command, own_command::deliver))
       return can_read_delivery(table, bytes.substr(own_prefix.size() + 1));
+    if (is_own(command, own_command::configure_feed))
+      return table.is_sharded
+             && messaging::try_decode<data::feed_settings>(bytes.substr(own_prefix.size() + 1));
+    if (is_own(command, own_command::import_actors))
+      return table.is_sharded
+             && messaging::try_decode<data::import_batch>(bytes.substr(own_prefix.size() + 1));
     if (const auto keyed = split_keyed(bytes)) {
       if (keyed->key.size() > messaging::idempotency_key_bytes_max)
         return false;

@@ -133,14 +133,14 @@ bool replicated_client::is_final(errc refusal) const {
 }
 
 bool replicated_client::is_command(const handler_row& row) const {
-  if (!kinds_)
+  if (!kinds_ || row.id == 0)
     return row.is_command;
   return std::find(kinds_->commands.begin(), kinds_->commands.end(), row.id)
          != kinds_->commands.end();
 }
 
 bool replicated_client::is_unknown_there(const handler_row& row) const {
-  // Id 0 is a query of Caucus itself.
+  // Id 0 is a request of Caucus itself.
   return kinds_ && row.id != 0 && !is_command(row)
          && std::ranges::find(kinds_->queries, row.id) == kinds_->queries.end();
 }

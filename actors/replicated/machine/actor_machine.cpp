@@ -236,6 +236,8 @@ apply_result actor_machine::apply_own(std::string_view command) {
     case own_command::record_layout: return apply_layout(command);
     case own_command::step_calls: return apply_messaging(kind, command);
     default:
+      if (kind >= own_command::maintain)
+        return apply_data(command);
       return kind > own_command::record_layout ? apply_containment(kind, command)
                                                : apply_messaging(kind, command);
   }
@@ -388,10 +390,17 @@ apply_result actor_machine::query(const shared_bytes& question) const {
     case own_command::inspect_actor:
       return shared_bytes::copy_of(
         inspect_actor(table_.is_sharded ? read_own<std::string>(own) : ""));
-    default:
-      return error{errc::rejected_by_machine,
-                   "this program doesn't know the query; start its newest version on this node"};
+    default: return answer_data(own);
   }
+}
+
+apply_result actor_machine::apply_data(std::string_view /*command*/) {
+  throw unreadable_command{"this program is older than a command in the log"};
+}
+
+apply_result actor_machine::answer_data(std::string_view /*query*/) const {
+  return error{errc::rejected_by_machine,
+               "this program doesn't know the query; start its newest version on this node"};
 }
 
 messaging::message_state& actor_machine::messages() {

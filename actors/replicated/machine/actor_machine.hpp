@@ -84,6 +84,13 @@ protected:
   /// group has had no version so far.
   virtual void reset_new_fields(const type_versions& limits, bool is_first) = 0;
   virtual void on_version_change() = 0;
+  /// Caucus's own commands and queries from `own_command::maintain` on, beginning with their byte.
+  virtual apply_result apply_data(std::string_view command);
+  [[nodiscard]] virtual apply_result answer_data(std::string_view query) const;
+  /// Adds the subclass's due commands, and returns when the next one is due.
+  virtual int64_t add_to_agenda(agenda& /*due*/, int64_t /*now_ns*/) const {
+    return messaging::never_ns;
+  }
 
   /// The row and the arguments of a request; no row if this program has none.
   [[nodiscard]] invocation read_request(std::string_view bytes) const;
@@ -119,6 +126,10 @@ protected:
   void look_for_discarded_write(const void* state, std::string_view stored) const;
   /// Adds a state or result, and the requested effects, to the trace.
   void add_to_trace(std::string_view produced, effects& asked);
+  /// After that, the hash of the elements that the command has written.
+  void add_elements_to_trace(uint64_t hash);
+  /// Tells the leader's runner of an item on the agenda, unless it knows an earlier one.
+  void announce(int64_t due_ns);
   /// Moves the new timers of a handler into the table, and removes those that it has cancelled.
   void take_timers(effects& asked, const invocation& x);
   /// Pauses an actor that answers a message with several although it has a huge backlog.
@@ -200,8 +211,6 @@ private:
 
   // actor_machine_timers.cpp
   [[nodiscard]] agenda read_agenda(const agenda_query& x) const;
-  /// Tells the leader's runner of an item on the agenda, unless it knows an earlier one.
-  void announce(int64_t due_ns);
   void add_timer(std::string_view actor, effect x);
   void move_timers_into_table();
   void take_timer_names(effects& asked, const std::string& actor);

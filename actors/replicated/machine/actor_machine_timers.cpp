@@ -29,6 +29,7 @@ agenda actor_machine::read_agenda(const agenda_query& x) const {
   const auto sweep_ns = messaging::idempotency_keys{messages_->table()}.next_sweep_ns();
   if (sweep_ns <= x.now_ns)
     add(own_command::expire_keys, std::tuple{});
+  const auto other_ns = add_to_agenda(found, x.now_ns);
   const auto& queues = messages_->paused().all();
   const auto working = static_cast<size_t>(
     std::ranges::count_if(queues, [](const auto& one) { return one.second.has_work(); }));
@@ -43,7 +44,7 @@ agenda actor_machine::read_agenda(const agenda_query& x) const {
     messages_->timers().find_due(x.now_ns, room - std::min(room, found.commands.size()));
   for (const auto& id : timers.ids)
     add(own_command::fire_timer, id);
-  found.next_ns = std::min(sweep_ns, timers.next_ns);
+  found.next_ns = std::min({sweep_ns, other_ns, timers.next_ns});
   if (gauge_)
     gauge_->next_due_ns = found.commands.empty() ? found.next_ns : x.now_ns;
   return found;

@@ -46,6 +46,12 @@ void actor_machine::add_to_trace(std::string_view produced, effects& asked) {
   trace_.is_comparable = trace_.is_comparable && terms_->unwritable.empty();
 }
 
+void actor_machine::add_elements_to_trace(uint64_t hash) {
+  probed_effects_ += hash;
+  if (layout_)
+    trace_.hash += hash;
+}
+
 bool actor_machine::wants_final_snapshot() const noexcept {
   return depends_on_program_ && terms_ && terms_->unwritable.empty()
          && (trace_.is_comparable || terms_->scope.limits.empty());

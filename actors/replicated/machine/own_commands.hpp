@@ -51,6 +51,14 @@ enum class own_command : char {
   step_calls = 30,   ///< `messaging::call_step`
   read_answers = 31, ///< A query: `messaging::raw_reports`
   visitor = 32,      ///< An encoded `handlers::visitor`, and then a message's id and arguments.
+  // From feature level 14 on, and only for shards.
+  maintain = 33,       ///< `data::maintenance_step`
+  configure_feed = 34, ///< `data::feed_settings`
+  import_actors = 35,  ///< `data::import_batch`
+  search = 36,         ///< A query: `data::index_query`
+  read_match = 37,     ///< A query: `data::match_query`
+  read_feed = 38,      ///< A query: `data::feed_query`
+  export_actors = 39,  ///< A query: `data::export_query`
 };
 
 /// Which actor an effect that watches means.

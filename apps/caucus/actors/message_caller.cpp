@@ -64,6 +64,28 @@ std::string message_caller::call(outgoing_request request, idempotency retry) {
                        : " To repeat it safely, add --idempotency-key " + shell_quote(retry.key))};
 }
 
+std::string message_caller::fetch(const outgoing_request& request, int timeout_status) {
+  using enum attempt::outcome_kind;
+  constexpr size_t body_bytes_max = size_t{1} << 30;
+  client_.discover_nodes(); // Do this now, while the configured node still runs.
+  const auto deadline = steady_clock::now() + timeout_;
+  while (const auto node = next_node(deadline)) {
+    const auto attempt_deadline = std::min(deadline, steady_clock::now() + timeout_ / 3);
+    const auto last_attempt = send(*node, request, attempt_deadline);
+    if (last_attempt.outcome == refused || last_attempt.outcome == failed)
+      throw failure{1, last_attempt.text};
+    auto body = last_attempt.outcome == accepted
+                  ? last_attempt.connection->read_all(attempt_deadline, body_bytes_max)
+                  : caucus::error{caucus::errc::unreachable, last_attempt.text};
+    if (body) {
+      rotation_.repeat();
+      return *std::move(body);
+    }
+    rotation_.record_problem(body.reason().what);
+  }
+  throw failure{has_reached_node_ ? timeout_status : 1, describe_problems()};
+}
+
 void message_caller::watch(const std::string& path,
                            const std::function<void(const event_reader::event&)>& on_event) {
   using enum attempt::outcome_kind;

@@ -27,6 +27,10 @@ public:
   /// Returns the handler's result as JSON.
   std::string call(outgoing_request request, idempotency retry);
 
+  /// For a request that is safe to repeat. Returns the body, and keeps to the node that has
+  /// answered.
+  /// `timeout_status` is the exit status if nodes were reached, but none gave a result.
+  std::string fetch(const outgoing_request& request, int timeout_status);
   /// Subscribes to a query and reconnects whenever the stream ends. Throws once no node has
   /// accepted the subscription within the timeout.
   [[noreturn]] void watch(const std::string& path,

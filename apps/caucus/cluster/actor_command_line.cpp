@@ -99,6 +99,32 @@ void add_control_commands(command_builder& builder) {
     ->excludes("--dry-run");
 }
 
+void add_data_commands(command_builder& builder) {
+  constexpr uint64_t page_timeout_ms = 60'000;
+  const auto add = [&](const char* name, const char* help, const command_function& run) {
+    auto* subcommand = builder.add(name, help, run);
+    subcommand->add_option("KIND", builder.options().group, "a kind of named actors")->required();
+    builder.add_connection_options(page_timeout_ms);
+    return subcommand;
+  };
+  add("export", "write all actors of a kind to standard output, as JSON Lines", run_export);
+  auto* importing = add("import", "check a file of JSON Lines, and create its actors", run_import);
+  importing->add_option("FILE", builder.options().files, "as caucus export writes it")
+    ->required()
+    ->expected(1);
+  importing->add_flag("--replace", builder.options().may_replace,
+                      "overwrite the actors that exist");
+  importing->add_flag("--dry-run", builder.options().is_dry_run, "only check the file");
+  builder.add_json_flag();
+  auto* changes = add(
+    "changes", "print a kind's changed and erased actors as JSON Lines; until Ctrl-C", run_changes);
+  changes
+    ->add_option("--from", builder.options().cursor,
+                 "a cursor that was printed, states or now [default: now]")
+    ->type_name("CURSOR");
+  changes->add_flag("--no-wait", builder.options().no_wait, "end once all changes are printed");
+}
+
 void add_delete_kind_command(command_builder& builder) {
   auto* subcommand = builder.add(
     "delete-kind", "delete all actors or groups of a kind on all nodes", run_delete_kind);
@@ -142,6 +168,7 @@ void add_actor_commands(command_builder& builder) {
   add_destinations_command(builder);
   add_call_commands(builder);
   add_control_commands(builder);
+  add_data_commands(builder);
   add_delete_kind_command(builder);
   add_snapshot_kind_command(builder);
   add_skip_command(builder);

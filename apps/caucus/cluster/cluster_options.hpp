@@ -41,6 +41,10 @@ struct cluster_options {
   std::vector<std::string> settings;   ///< NAME=NUMBER
   uint64_t dead_letter_id = 0;         ///< 0 if no dead letter was named.
   std::string destination;
+  std::string cursor = "now";
+  std::string feed; ///< on, off, or empty
+  uint64_t feed_seconds = 0;
+  uint64_t feed_changes = 0;
   std::string actor; ///< KIND/NAME
   std::string message;
   std::optional<std::string> arguments; ///< JSON text, or `-` for standard input.

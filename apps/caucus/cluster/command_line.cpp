@@ -170,10 +170,28 @@ void add_lifecycle_commands(command_builder& builder) {
   erase->add_flag("--yes", builder.options().is_confirmed, "without this nothing is deleted");
 }
 
+void add_feed_options(CLI::App& configure, cluster_options& options) {
+  auto* feed = configure.add_option("--feed", options.feed, "keep a feed of a kind's changes")
+                 ->check(CLI::IsMember({"on", "off"}))
+                 ->excludes("--replicas", "--on", "--set", "--unset", "--anywhere");
+  configure.add_option("--feed-seconds", options.feed_seconds, "for how long [at first: a day]")
+    ->type_name("N")
+    ->transform(whole_number<uint64_t>(1))
+    ->needs(feed);
+  configure
+    .add_option("--feed-changes", options.feed_changes, "how many in each shard [at first: 100000]")
+    ->type_name("N")
+    ->transform(whole_number<uint64_t>(1))
+    ->needs(feed);
+}
+
 void add_placement_commands(command_builder& builder) {
-  auto* configure = builder.add(
-    "configure", "change the replicas, nodes or settings of a placed group or a kind",
-    [](const cluster_options& options) { return run_group_operation(options, "configure"); });
+  auto* configure =
+    builder.add("configure", "change the replicas, nodes or settings of a placed group or a kind",
+                [](const cluster_options& options) {
+                  return options.feed.empty() ? run_group_operation(options, "configure")
+                                              : run_configure_feed(options);
+                });
   configure
     ->add_option("GROUP", builder.options().group,
                  "KIND/NAME, or KIND for all its groups or shards")
@@ -188,6 +206,7 @@ void add_placement_commands(command_builder& builder) {
     ->type_name("NAME")
     ->allow_extra_args(false);
   configure->add_flag("--yes", builder.options().is_confirmed, "allow fewer than three replicas");
+  add_feed_options(*configure, builder.options());
   builder.add_connection_options(catalog_timeout_ms);
   builder.add_json_flag();
   auto* balance = builder.add(

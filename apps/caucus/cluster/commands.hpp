@@ -61,6 +61,11 @@ int run_destinations(const cluster_options& options);
 /// Sends an exposed message to an actor, or subscribes to a query.
 int run_call(const cluster_options& options);
 int run_show_state(const cluster_options& options);
+int run_export(const cluster_options& options);
+int run_import(const cluster_options& options);
+/// Prints a kind's feed until the process is interrupted.
+int run_changes(const cluster_options& options);
+int run_configure_feed(const cluster_options& options);
 /// Prints changes of nodes and leaders until the process is interrupted.
 int run_watch(const cluster_options& options);
 

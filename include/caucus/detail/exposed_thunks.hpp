@@ -129,6 +129,7 @@ template <class Type, class... Signatures>
 class exposing_type {
 public:
   using handle_type = typename Type::handle_type;
+  using state_type = typename Type::state_type;
 
   explicit exposing_type(Type type) : type_{type} {}
 

@@ -107,6 +107,9 @@ struct state_operations {
   uint64_t (*applied_index)(const void* state) = nullptr; ///< Null: it doesn't keep itself.
   thunk<caf::error(const void* state, json_codec::sink& to)> write_json{};
   thunk<caf::error(layout_sink& into)> describe_layout{}; ///< Null: the state keeps itself.
+  // For exports and imports of named actors. Both leave out collections.
+  thunk<caf::error(const void* state, json_codec::sink& to)> export_json{};
+  thunk<caf::error(void* state, json_codec::cursor& from)> import_json{};
 };
 
 /// What becomes of a command whose handler throws.
@@ -116,6 +119,8 @@ enum class on_throw : uint8_t {
               ///< by a copy of the state: for small ones.
 };
 
+struct data_model;
+
 struct handler_table {
   std::span<const handler_row> rows;
   state_operations state;
@@ -123,9 +128,10 @@ struct handler_table {
   bool has_own_thread = false;
   bool is_sharded = false; ///< A group runs many named actors of this type, not one actor.
   std::shared_ptr<const std::vector<exposed_message>> exposed{}; ///< Null: none is.
-  uint32_t version = 1;            ///< As the program has declared it.
-  bool undoes_refusals = false;    ///< It asks for `version_scope::undoes_refusals`.
-  const char* objection = nullptr; ///< What is wrong with the definition of its class.
+  uint32_t version = 1;              ///< As the program has declared it.
+  bool undoes_refusals = false;      ///< It asks for `version_scope::undoes_refusals`.
+  const char* objection = nullptr;   ///< What is wrong with the definition of its class.
+  const data_model* model = nullptr; ///< Null if it has neither collections nor indexes.
 
   [[nodiscard]] const handler_row* find(const spelling::content& asked) const;
   [[nodiscard]] const handler_row* find(uint32_t id) const;

@@ -408,4 +408,17 @@ state_operations operations_of() {
   return x;
 }
 
+/// Only kinds of named actors compile the reading of a state from JSON.
+template <class Type>
+handler_table table_with_export(const Type& type) {
+  auto table = type.table();
+  if constexpr (requires { typename Type::state_type; }) {
+    table.state.export_json = table.state.write_json;
+    table.state.import_json = [](void* state, json_codec::cursor& from) {
+      return json_codec::reader{from}(*static_cast<typename Type::state_type*>(state));
+    };
+  }
+  return table;
+}
+
 } // namespace caucus::handlers

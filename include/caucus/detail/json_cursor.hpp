@@ -7,6 +7,10 @@
 
 namespace caucus::json_codec {
 
+/// In lossless JSON, a string that begins like this has its bytes in Base64.
+inline constexpr std::string_view binary_text_mark = "\xef\xbf\xbd"
+                                                     "base64:";
+
 /// A parsed JSON value. Numbers keep their digits, so that none is rounded.
 struct value {
   enum class type : uint8_t { null, boolean, number, text, array, object };
@@ -24,6 +28,7 @@ public:
   explicit cursor(const value& root) : selected_{&root} {}
 
   void ignore_unknown_fields() noexcept { ignores_unknown_fields_ = true; }
+  void read_losslessly() noexcept { is_lossless_ = true; }
 
   bool boolean(bool& x);
   /// A negative number is returned in two's complement.
@@ -73,6 +78,7 @@ private:
   std::string error_path_;
   std::string error_message_;
   bool ignores_unknown_fields_ = false;
+  bool is_lossless_ = false;
 };
 
 } // namespace caucus::json_codec

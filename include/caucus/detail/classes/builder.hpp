@@ -1,5 +1,7 @@
 #pragma once
 
+#include "caucus/detail/classes/collection.hpp"
+#include "caucus/detail/classes/index_thunks.hpp"
 #include "caucus/detail/classes/thunks.hpp"
 #include <exception>
 
@@ -37,6 +39,12 @@ object_shape shape_of_object() {
   return shape;
 }
 
+/// A message or an index of a `definition`.
+struct entry_point {
+  size_t position = 0;
+  bool is_index = false;
+};
+
 /// Fills a `definition`. The first mistake is kept, and refuses each offer.
 class builder {
 public:
@@ -59,11 +67,14 @@ public:
   /// Returns the message's position.
   size_t add_message(std::string_view name, std::initializer_list<std::string_view> argument_names,
                      const message_thunks& thunks);
-  void expose(size_t message);
-  void allow_everybody(size_t message);
-  void allow_users(size_t message);
-  void allow_owner(size_t message);
-  void allow_role(size_t message, std::string_view role);
+  /// Returns the index's position.
+  size_t add_index(std::string_view name, const index_thunks& thunks);
+  void set_index_version(size_t index, uint32_t version);
+  void expose(entry_point target);
+  void allow_everybody(entry_point target);
+  void allow_users(entry_point target);
+  void allow_owner(entry_point target);
+  void allow_role(entry_point target, std::string_view role);
   void allow_if(size_t message, const message_use& query);
   void add_refusal(size_t message, std::string_view code, uint16_t status);
   void set_signature(size_t message, std::string_view signature);
@@ -76,6 +87,7 @@ public:
 private:
   void note_mistake(const std::string& mistake);
   void check_members();
+  void list_collections();
 
   definition& made_;
 };

@@ -16,6 +16,8 @@ struct handler_table;
 struct kind_options;
 template <class Actor>
 class actor_ref;
+template <class Actor>
+class kind_ref;
 
 namespace classes {
 

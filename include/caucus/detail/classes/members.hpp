@@ -201,6 +201,16 @@ private:
   static inline const bool is_sent = handlers::register_sent(describe);
 };
 
+template <class Actor, auto Message, class... Args>
+encoded_request encode_request(const Args&... args) {
+  static_assert(archive::is_one_of<typename shape_of<Message>::owner, Actor, void>,
+                "caucus: this message belongs to another class than the actor");
+  if constexpr (check_arguments<Message, Args...>())
+    return {used_message<Message>::name().id, encode_arguments<Message>(nullptr, args...)};
+  else
+    return {};
+}
+
 } // namespace classes
 
 } // namespace caucus

@@ -7,6 +7,8 @@
 
 namespace caucus::classes {
 
+struct collection_thunks;
+
 /// The functions for JSON are null for a removed field. So is `write`, if it has no getter.
 struct field_thunks {
   codec_error (*write)(writer& to, void* object) = nullptr;
@@ -16,6 +18,7 @@ struct field_thunks {
   codec_error (*read_json)(json_reader& from, void* object, std::string_view name,
                            bool is_required) = nullptr;
   const value_thunks* removed_type = nullptr;
+  const collection_thunks* collection = nullptr; ///< If it is one, `read_json` is null.
 };
 
 template <class T, auto Member>
@@ -36,6 +39,9 @@ struct field_functions {
 
 template <class T, auto Take, auto Give, class Old>
 field_thunks thunks_of_removed(type_list<Old>) {
+  static_assert(
+    !requires { typename Old::stored_value; },
+    "caucus: a collection can't be removed: keep its field, and clear it");
   field_thunks made{.removed_type = thunks_of<Old>};
   made.read = [](reader& from, void* object) {
     Old value{};

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "caucus/detail/classes/collection.hpp"
+#include "caucus/detail/classes/index_thunks.hpp"
+#include "caucus/detail/handler_table.hpp"
+
+namespace caucus {
+
+/// Who may reach a message or an index over HTTP.
+struct exposure {
+  bool is_exposed = false;
+  access_rule rule{};
+};
+
+/// The collections and indexes of an actor class.
+struct data_model {
+  struct collection {
+    std::string name;
+    const classes::collection_thunks* thunks;
+    uint32_t first_version;
+  };
+  struct index {
+    std::string name;
+    const classes::index_thunks* thunks;
+    uint32_t id = 0; ///< A hash of the name, the key's type and the version.
+    exposure access{};
+  };
+
+  std::string state_type{}; ///< The name under which the state has its version.
+  std::vector<collection> collections{};
+  std::vector<index> indexes{};
+
+  static const data_model& of(const handler_table& table) {
+    static const auto& none = *new data_model; // Nodes may run while the program exits.
+    return table.model != nullptr ? *table.model : none;
+  }
+  /// Whether a state that is written within these limits has the collection.
+  [[nodiscard]] bool is_stored(const collection& x, const type_versions* limits) const {
+    return x.first_version <= limited_version(limits, state_type.c_str(), UINT32_MAX);
+  }
+};
+
+} // namespace caucus

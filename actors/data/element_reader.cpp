@@ -1,0 +1,49 @@
+#include "actors/data/element_reader.hpp"
+#include "actors/workers/thrown.hpp"
+
+namespace caucus::data {
+
+std::optional<std::string> element_reader::find(uint64_t collection, std::string_view key) try {
+  auto value = table_.find(element_key(collection, key));
+  count_read(value ? value->size() : 0);
+  return value;
+} catch (const disk_failure&) {
+  disk_failure_ = std::current_exception();
+  throw;
+}
+
+void element_reader::scan(
+  uint64_t collection, const classes::collection::key_range& keys,
+  const std::function<bool(std::string_view, std::string_view)>& visit) try {
+  const auto prefix = element_key(collection);
+  const auto end = keys.end.empty() ? element_key(collection + 1) : prefix + keys.end;
+  content_.merge(prefix + keys.from, 0, [&](const tables::record& x) {
+    if (x.key >= end || !x.value)
+      return x.key < end;
+    count_read(x.value->size());
+    return visit(x.key.substr(prefix.size()), *x.value);
+  });
+} catch (const disk_failure&) {
+  disk_failure_ = std::current_exception();
+  throw;
+}
+
+void element_reader::count_read(size_t bytes) {
+  if (usage_ && (++usage_->reads > reads_max || (usage_->read_bytes += bytes) > bytes_max))
+    throw std::length_error{"one call reads at most " + std::to_string(reads_max)
+                            + " elements, and " + std::to_string(bytes_max) + " bytes of them"};
+}
+
+void element_reader::count_write() {
+  if (usage_ && ++usage_->writes > writes_max)
+    throw std::length_error{"one command writes at most " + std::to_string(writes_max)
+                            + " elements"};
+}
+
+void element_reader::end_call() {
+  usage_.reset();
+  if (disk_failure_)
+    std::rethrow_exception(std::exchange(disk_failure_, nullptr));
+}
+
+} // namespace caucus::data

@@ -1,0 +1,157 @@
+#include "actors/data/change_feed.hpp"
+#include "actors/gateway/kind_request.hpp"
+#include "actors/json/parse.hpp"
+#include "actors/json/text_sink.hpp"
+#include "actors/named/actor_loader.hpp"
+#include "actors/named/kind_feed.hpp"
+#include "actors/named/kind_import.hpp"
+#include "actors/workers/thrown.hpp"
+#include "base/base64.hpp"
+#include "base/utf8.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace caucus::gateway {
+
+namespace {
+
+template <class Position>
+Position position_of(const kind_request& request) {
+  const auto text = request.find("cursor").value_or("");
+  const auto position = text.empty() ? Position{} : read_cursor<Position>(text);
+  if (!position)
+    throw refused_request{invalid_cursor().message};
+  return *position;
+}
+
+/// Some shards may have executed their commands.
+void refuse_change(const kind_request& request, const refusal& why) {
+  request.refuse(why, why.status == 503 ? outcome_kind::unknown : outcome_kind::committed);
+}
+
+void answer_changes(const kind_request& request, const reply<change_page>& page) {
+  if (const auto* refused = page.refused())
+    return request.refuse(*refused);
+  std::string lines;
+  for (const auto& change : page.value().changes) {
+    try {
+      lines += change.state
+                 ? actor_lines{*request.table}.state_line(
+                   change.actor, load_actor(*request.table, change.state, nullptr).get())
+                 : R"({"name":)" + json_codec::quoted(change.actor) + ",\"is_erased\":true}\n";
+    } catch (...) {
+      return request.refuse(
+        {"version_mismatch",
+         "this node can't show the actor '" + change.actor + "': " + describe_thrown(), 503});
+    }
+  }
+  request.answer_lines(std::move(lines), page_end(page.value().cursor, page.value().has_more));
+}
+
+nlohmann::json describe_position(const import_position& end) {
+  return {{"cursor", encode_cursor(messaging::encode(end))}, {"unfinished", end.unfinished}};
+}
+
+void answer_check(const kind_request& request, const import_part& part) {
+  std::string identities;
+  append_base64(identities, {reinterpret_cast<const char*>(part.identities.data()),
+                             std::span{part.identities}.size_bytes()});
+  auto answer = describe_position(part.end);
+  answer["identities"] = std::move(identities);
+  request.exchange->answer(to_response(answer.dump()));
+}
+
+void answer_import(const kind_request& request, const import_position& end,
+                   const reply<shard_import_counts>& counts) {
+  if (const auto* refused = counts.refused())
+    return refuse_change(request, *refused);
+  auto answer = describe_position(end);
+  answer["shards"] = nlohmann::json::object();
+  for (const auto& [shard, count] : counts.value())
+    answer["shards"][std::to_string(shard)] = {{"imported", count.imported}, {"kept", count.kept}};
+  request.exchange->answer(to_response(answer.dump()));
+}
+
+} // namespace
+
+void serve_changes(const kind_request& request) {
+  request.allow_parameters({"cursor", "wait_ms"});
+  auto cursor = request.find("cursor").value_or("");
+  if (const auto& body = request.exchange->asked().body; !body.empty()) {
+    const auto json = json_codec::parse(body);
+    if (!json || !cursor.empty() || !json_codec::cursor{*json}.text(cursor))
+      throw refused_request{"the body is the only cursor, as a JSON string"};
+  }
+  read_changes(request.kind, cursor, std::chrono::milliseconds{request.number("wait_ms", 0)},
+               std::bind_front(answer_changes, request));
+}
+
+void serve_feed_settings(const kind_request& request) {
+  request.allow_parameters({"state", "keep_seconds", "keep_changes"});
+  const auto state = request.find("state");
+  const data::feed_settings wanted{state == "on", request.number("keep_seconds", 0),
+                                   request.number("keep_changes", 0)};
+  if (state != "on" && state != "off")
+    throw refused_request{"'state' must be on or off"};
+  if (wanted.keep_seconds > data::change_feed::keep_seconds_max)
+    throw refused_request{"a feed keeps changes for at most 366 days"};
+  configure_feed(request.kind, wanted, [request](const reply<data::feed_settings>& now) {
+    if (const auto* refused = now.refused())
+      return refuse_change(request, *refused);
+    const nlohmann::json answer{{"is_on", now.value().is_on},
+                                {"keep_seconds", now.value().keep_seconds},
+                                {"keep_changes", now.value().keep_changes}};
+    request.exchange->answer(to_response(answer.dump()));
+  });
+}
+
+void serve_export(const kind_request& request) {
+  request.allow_parameters({"shard", "cursor"});
+  const auto refuse = [request](const refusal& why) { request.refuse(why); };
+  find_shards(
+    request.kind, refuse,
+    [request, refuse, shard = request.number("shard", 0),
+     from = position_of<data::export_position>(request)](const auto& hashes) {
+      constexpr size_t bytes_of_all_pages = size_t{16}
+                                            << 20; // The tool holds one page of each shard.
+      if (shard >= hashes.size())
+        return refuse({"invalid_argument", "the kind has no such shard", 400});
+      const auto query = encode_own(own_command::export_actors,
+                                    data::export_query{from, bytes_of_all_pages / hashes.size()});
+      ask_shards<data::export_page>(
+        request.kind, {{hashes[shard], query}}, refuse,
+        [request, shards = hashes.size()](auto pages) {
+          const auto& next = pages.front().next;
+          request.answer_lines(
+            std::move(pages.front().lines),
+            page_end(next ? encode_cursor(messaging::encode(*next)) : "", next.has_value())
+              + R"(,"shards":)" + std::to_string(shards));
+        });
+    });
+}
+
+void serve_import(const kind_request& request, uint64_t proposal_bytes_max) {
+  request.allow_parameters({"mode", "run", "cursor"});
+  const auto mode = request.find("mode");
+  const data::import_batch settings{request.number("run", 0), mode == "replace"};
+  if (mode != "check" && ((mode != "add" && mode != "replace") || settings.run == 0))
+    throw refused_request{"'mode' must be check, or add or replace with a random number as 'run'"};
+  const auto from = position_of<import_position>(request);
+  if (!is_utf8(from.unfinished))
+    throw refused_request{invalid_cursor().message};
+  run_after(request.kind->system(), {},
+            [request, mode, batch = settings, from, proposal_bytes_max]() mutable {
+              const auto part = parse_import(*request.table, request.exchange->asked().body, from,
+                                             proposal_bytes_max);
+              if (const auto* refused = part.refused())
+                return request.refuse(*refused);
+              if (mode == "check")
+                return answer_check(request, part.value());
+              request.table->state.list_types(batch.types, nullptr);
+              batch.items = part.value().items;
+              import_items(request.kind, std::move(batch), proposal_bytes_max,
+                           std::bind_front(answer_import, request, part.value().end));
+            });
+}
+
+} // namespace caucus::gateway

@@ -1,0 +1,132 @@
+#include "actors/data/data_model.hpp"
+#include "actors/gateway/arguments.hpp"
+#include "actors/gateway/kind_request.hpp"
+#include "actors/gateway/paths.hpp"
+#include "actors/gateway/visitors.hpp"
+#include "actors/json/text_sink.hpp"
+#include "actors/named/kind_search.hpp"
+#include "actors/users/session.hpp"
+
+namespace caucus::gateway {
+
+namespace {
+
+const data_model::index& find_open_index(const kind_request& request, const std::string& name) {
+  const auto& all = data_model::of(*request.table).indexes;
+  const auto index = std::ranges::find(all, name, &data_model::index::name);
+  const bool needs_exposure = is_for_callers(request.exchange->asked().path);
+  if (index == all.end() || (needs_exposure && !index->access.is_exposed))
+    throw refused_request{
+      failure{404, "not_found",
+              needs_exposure ? "this kind exposes no such index; the path is /v1/search/KIND/INDEX"
+                             : "this kind has no such index"}};
+  const auto* session = users::visitor_of(*request.exchange);
+  if (session != nullptr
+      && !holds_without_state(index->access.rule, session->user,
+                              request.find("equal").value_or("")))
+    throw refused_request{session->user.is_signed_in()
+                            ? failure{403, "forbidden", "this user may not make this search"}
+                            : sign_in_needed()};
+  return *index;
+}
+
+std::string read_key_part(const classes::index_thunks& index, size_t position,
+                          const std::string& name, const std::string& text) {
+  using type = json_codec::value::type;
+  if (position >= index.part_count)
+    throw refused_request{"'" + name
+                          + "' is one too many: 'equal' has fixed the whole key already"};
+  const auto& part = *index.parts[position];
+  if (name == "starting_with") {
+    if (!part.is_text)
+      throw refused_request{"'starting_with' needs a key that is a text"};
+    return text;
+  }
+  // Numbers are read from strings too.
+  const json_codec::value json{
+    !part.is_text && (text == "true" || text == "false") ? type::boolean : type::text, text};
+  json_codec::cursor cursor{json};
+  classes::json_reader from{cursor};
+  std::string bytes;
+  if (part.from_json(from, bytes))
+    throw refused_request{"'" + name + "' " + cursor.error_message()};
+  return bytes;
+}
+
+classes::search_request read_search(const kind_request& request, const data_model::index& index) {
+  classes::search_request search{index.id};
+  size_t position = 0;
+  for (const auto& [name, text] : request.parameters)
+    if (name == "equal")
+      search.equal += read_key_part(*index.thunks, position++, name, text);
+  for (const auto& [name, bound] :
+       {std::pair{"from", &search.from}, std::pair{"below", &search.below},
+        std::pair{"starting_with", &search.text_prefix}})
+    if (const auto text = request.find(name))
+      *bound = read_key_part(*index.thunks, position, name, *text);
+  search.limit = request.number("limit", search.limit);
+  search.cursor = request.find("cursor").value_or("");
+  return search;
+}
+
+/// Has no message if the search asks only for names.
+addressed_message read_search_query(const kind_request& request, const actor_finder& finder) {
+  addressed_message query{};
+  const auto name = request.find("query");
+  if (!name && !request.find("arguments"))
+    return query;
+  const auto exposed = request.table->exposed_messages();
+  const auto found = std::ranges::find(exposed, name.value_or(""), &exposed_message::name);
+  if (found == exposed.end() || request.table->find(found->id)->is_command)
+    throw refused_request{"'query' must name an exposed query of this kind"};
+  query.message = &*found;
+  if (auto denied = admit_visitor(query, *request.exchange, finder))
+    throw refused_request{*std::move(denied)};
+  auto arguments = arguments_from_body(*found, request.find("arguments").value_or(""));
+  if (auto* failed = std::get_if<failure>(&arguments))
+    throw refused_request{std::move(*failed)};
+  query.arguments = std::get<std::string>(std::move(arguments));
+  return query;
+}
+
+std::string describe_match(const addressed_message& query, const std::string& name,
+                           std::string_view answer) {
+  if (query.message == nullptr)
+    return json_codec::quoted(name);
+  const auto converted = to_json_result(*query.message, answer);
+  const auto* failed = std::get_if<failure>(&converted);
+  return R"({"name":)" + json_codec::quoted(name)
+         + (failed == nullptr
+              ? R"(,"result":)" + std::get<std::string>(converted)
+              : R"(,"error":)"
+                  + (query.visitor_prefix.empty() ? *failed : for_visitor(*failed)).to_json())
+         + "}";
+}
+
+} // namespace
+
+void serve_search(const kind_request& request, const std::string& index_name,
+                  const actor_finder& finder) {
+  const auto& index = find_open_index(request, index_name);
+  request.allow_parameters(
+    {"equal", "from", "below", "starting_with", "limit", "cursor", "query", "arguments"});
+  const auto query = read_search_query(request, finder);
+  const auto bytes =
+    query.message == nullptr
+      ? ""
+      : query.visitor_prefix + messaging::encode(query.message->id) + query.arguments;
+  search_kind(
+    request.kind, read_search(request, index), bytes,
+    [request, query](const reply<search_page>& found) {
+      if (const auto* refused = found.refused())
+        return request.refuse(*refused);
+      std::string items;
+      for (const auto& [name, answer] : found.value().matches)
+        items.append(items.empty() ? "" : ",").append(describe_match(query, name, answer));
+      request.exchange->answer(to_response(R"({"items":[)" + items + "],"
+                                           + page_end(found.value().cursor, found.value().has_more)
+                                           + "}"));
+    });
+}
+
+} // namespace caucus::gateway

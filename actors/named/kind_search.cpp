@@ -1,0 +1,92 @@
+#include "actors/named/kind_search.hpp"
+
+#include "actors/shards/shard_names.hpp"
+#include "caucus/detail/classes/ordered_key.hpp"
+
+namespace caucus {
+
+namespace {
+
+using found_entries = std::vector<data::index_entry>;
+
+reply<data::index_query> plan_search(const classes::search_request& x) {
+  if (x.limit == 0 || x.limit > data::page_items_max)
+    return refusal{"invalid_argument", "a page has 1 to 1,000 items", 400};
+  auto prefix = x.equal + classes::encode_key(x.text_prefix);
+  prefix.resize(prefix.size() - classes::encode_key(std::string{}).size()); // The text goes on.
+  if (std::max({prefix.size(), x.equal.size() + x.from.size(), x.equal.size() + x.below.size()})
+      > data::key_bytes_max)
+    return refusal{"invalid_argument",
+                   "a search has keys of at most " + std::to_string(data::key_bytes_max) + " bytes",
+                   400};
+  data::index_query query{x.index, std::max(prefix, x.equal + x.from), data::end_of_prefix(prefix),
+                          x.limit + 1};
+  if (!x.below.empty() && (query.end.empty() || x.equal + x.below < query.end))
+    query.end = x.equal + x.below;
+  if (x.cursor.empty())
+    return query;
+  const auto last = read_cursor<std::pair<uint32_t, std::string>>(x.cursor);
+  if (!last || last->first != x.index)
+    return invalid_cursor();
+  query.from = std::max(query.from, last->second + '\0');
+  return query;
+}
+
+found_entries merge_entries(std::vector<found_entries> shards, size_t limit) {
+  found_entries all;
+  for (auto& some : shards)
+    std::ranges::move(some, std::back_inserter(all));
+  const auto end = all.begin() + static_cast<ptrdiff_t>(std::min(limit, all.size()));
+  std::ranges::partial_sort(all, end, {}, &data::index_entry::bytes);
+  all.erase(end, all.end());
+  return all;
+}
+
+void add_results(const kind_ptr& kind, const std::vector<shard_request>& queries,
+                 const search_page& names, const reply_handler<search_page>& done) {
+  ask_shards<std::optional<std::string>>(kind, queries, done, [names, done](auto results) {
+    search_page page{{}, names.cursor, names.has_more};
+    for (size_t i = 0; i < results.size(); ++i)
+      if (auto& one = results[i])
+        page.matches.emplace_back(names.matches[i].first, *std::move(one));
+    done(std::move(page));
+  });
+}
+
+} // namespace
+
+void search_kind(const kind_ptr& kind, const classes::search_request& request,
+                 const std::string& query, const reply_handler<search_page>& done) {
+  constexpr size_t query_bytes_max = size_t{16} << 10; // Each match gets a copy.
+  if (query.size() > query_bytes_max)
+    return done(refusal{
+      "invalid_argument",
+      "the query of a search has at most " + std::to_string(query_bytes_max) + " bytes", 413});
+  const auto planned = plan_search(request);
+  if (const auto* refused = planned.refused())
+    return done(*refused);
+  const auto on_entries = [kind, request, query, done](std::vector<found_entries> shards) {
+    auto entries = merge_entries(std::move(shards), request.limit + 1);
+    search_page page{{}, request.cursor, entries.size() > request.limit};
+    if (page.has_more)
+      entries.pop_back();
+    if (!entries.empty())
+      page.cursor = encode_cursor(messaging::encode(request.index, entries.back().bytes));
+    std::vector<shard_request> queries;
+    for (const auto& entry : entries) {
+      page.matches.emplace_back(entry.name(), "");
+      if (!query.empty())
+        queries.push_back(
+          {hash_actor_name(entry.name()),
+           encode_own(own_command::read_match, data::match_query{request.index, entry, query})});
+    }
+    query.empty() ? done(std::move(page)) : add_results(kind, queries, page, done);
+  };
+  find_shards(kind, done,
+              [kind, done, on_entries,
+               bytes = encode_own(own_command::search, planned.value())](const auto& hashes) {
+                ask_shards<found_entries>(kind, to_each_shard(hashes, bytes), done, on_entries);
+              });
+}
+
+} // namespace caucus
