@@ -36,6 +36,7 @@ nav:
           - how-to/test-an-actor.md
           - how-to/expose-actors-over-http.md
           - how-to/sign-users-in.md
+          - how-to/work-with-large-data.md
           - how-to/call-from-another-program.md
           - how-to/upgrade-your-program.md
           - how-to/change-to-a-class.md
@@ -88,6 +89,10 @@ nav:
           - reference/http-actors.md
           - reference/outside-calls.md
           - reference/end-users.md
+          - reference/collections.md
+          - reference/indexes.md
+          - reference/change-feed.md
+          - reference/export-and-import.md
           - reference/program-versions.md
           - reference/mistakes.md
           - reference/raft-core.md

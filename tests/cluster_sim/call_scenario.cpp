@@ -8,8 +8,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr uint64_t ordering_nodes = 3;
-
 program ordering_program() {
   return {[](node_options& options) {
             options.snapshot_entries = 50;
@@ -21,17 +19,14 @@ program ordering_program() {
           }};
 }
 
-actor_ref<checkout::order> find_order(machines& cluster, size_t number) {
-  const auto key = *std::next(cluster.running().begin(),
-                              static_cast<ptrdiff_t>(number % cluster.running().size()));
-  return node{cluster.node_of(key).shared_from_this()}.actor<checkout::order>(
-    std::to_string(number));
+actor_ref<checkout::order> find_order(node through, size_t number) {
+  return through.actor<checkout::order>(std::to_string(number));
 }
 
 } // namespace
 
 call_scenario::call_scenario(uint64_t seed, tally& counts)
-  : random_{seed}, counts_{counts}, cluster_{seed, ordering_nodes, false, ordering_program()} {
+  : accident_scenario{seed, counts, ordering_program()} {
   cluster_.answer_calls("payments", std::bind_front(&call_scenario::answer, this),
                         {.timeout = 2s, .retry_for = 15s, .concurrency = 1U << (3 + seed % 4)});
 }
@@ -51,40 +46,9 @@ testing::service_answer call_scenario::answer(const testing::service_request& re
   return {200, R"({"id":")" + request.key + R"("})", delay};
 }
 
-template <class T>
-response<T> call_scenario::await(const future_response<T>& future) {
-  cluster_.settle();
-  if (!cluster_.pass_until([&] { return future.is_ready(); }, 120s))
-    throw violation{"a request gets no answer"};
-  return future.wait();
-}
-
 void call_scenario::place_order() {
-  placed_.push_back(find_order(cluster_, placed_.size()).send<&checkout::order::place>(5));
-}
-
-void call_scenario::heal() {
-  cluster_.network().heal_all();
-  for (uint64_t key = 1; key <= ordering_nodes; ++key)
-    if (!cluster_.is_running(key) && !cluster_.try_start(key, key))
-      throw violation{"a node doesn't start"};
-}
-
-void call_scenario::cause_accident() {
-  const auto key = 1 + random_.below(ordering_nodes);
-  if (random_.chance(50) || !cluster_.is_running(key) || cluster_.running().size() == 1)
-    return heal();
-  if (random_.chance(40)) {
-    cluster_.network().cut(node_id{key}, node_id{key % ordering_nodes + 1});
-    ++counts_["cut links"];
-    return;
-  }
-  cluster_.power_off(key);
-  ++counts_["power failures"];
-  if (random_.chance(30) && !std::exchange(has_wiped_, true)) {
-    cluster_.wipe(key);
-    ++counts_["wiped disks"];
-  }
+  placed_.push_back(
+    find_order(pick_node(placed_.size()), placed_.size()).send<&checkout::order::place>(5));
 }
 
 void call_scenario::check_order(size_t number) {
@@ -93,7 +57,8 @@ void call_scenario::check_order(size_t number) {
       throw violation{"order " + std::to_string(number) + " " + otherwise};
   };
   const auto placed = await(placed_[number]);
-  const auto events = *await(find_order(cluster_, number).send<&checkout::order::history>());
+  const auto events =
+    *await(find_order(pick_node(number), number).send<&checkout::order::history>());
   const auto& record = provider_["/orders/" + std::to_string(number) + "/charges"];
   if (!placed && events.empty() && record.keys.empty())
     return;
@@ -122,8 +87,7 @@ void call_scenario::run() {
     check_order(number);
   if (keys_.empty())
     throw violation{"no order has reached the provider"};
-  if (cluster_.log().find("event=quarantined") != std::string::npos)
-    throw violation{"a replica has stopped"};
+  require_no_stopped_replica();
 }
 
 } // namespace caucus::cluster_sim

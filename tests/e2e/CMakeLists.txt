@@ -102,7 +102,7 @@ caucus_e2e_test(member_rounds TIMEOUT 240 COMMAND ${member_rounds} --transfers $
 caucus_e2e_test(demo TIMEOUT 240 COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo.py --increments ${changes}000
                 --program $<TARGET_FILE:caucus-counter>)
 foreach(program bank_client poison_node two_counters fragile_counter placed_node accounts_load faulty_node undefined_message
-                checkout_node)
+                checkout_node data_node)
   add_executable(${program} ${program}.cpp)
   caucus_unit(${program} all UNOPTIMIZED)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
@@ -135,6 +135,8 @@ caucus_e2e_test(outside_calls SYSTEM_PYTHON TIMEOUT 900 COMMAND ${CMAKE_CURRENT_
 caucus_e2e_test(end_users SYSTEM_PYTHON TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/end_users_test.py)
 caucus_e2e_test(sign_in TIMEOUT 900 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sign_in_test.py)
 caucus_allocate_across_threads(checkout_node) # token_speed.py measures it.
+caucus_e2e_test(data TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/data_test.py)
+caucus_allocate_across_threads(data_node) # data_speed.py measures it.
 set(order_rounds ${CMAKE_CURRENT_SOURCE_DIR}/order_rounds.py)
 caucus_e2e_test(order_rounds TIMEOUT 900 COMMAND ${order_rounds} --orders 400 --rounds 2)
 caucus_e2e_test(order_rounds_10000_orders TIMEOUT 1800 LABELS slow COMMAND ${order_rounds})

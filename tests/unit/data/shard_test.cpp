@@ -171,7 +171,7 @@ TEST_CASE("a kind in the form with atoms is exported and imported") {
   const auto table = handlers::table_with_export(notebooks::make_notebook());
   lone_shard original{table};
   lone_shard copy{table};
-  REQUIRE(original.command("a", notebooks::write_atom_v, std::string{"\xfe"}).ok());
+  REQUIRE(original.command("a", notebooks::note_atom_v, std::string{"\xfe"}).ok());
   copy.switch_to(table);
   CHECK(copy.import_lines(original.export_all(), 1).imported == 1);
   CHECK(copy.read("a") == original.read("a"));
