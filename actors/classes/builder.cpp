@@ -133,6 +133,9 @@ void builder::set_index_version(size_t index, uint32_t version) {
   auto signature = "index:" + target.name + ":" + std::to_string(version);
   for (const auto* part : std::span{target.thunks->parts, target.thunks->part_count})
     signature += ":" + part->name();
+  if (version == 0)
+    note_mistake("has an index with the version 0, but they count from 1");
+  target.version = version;
   target.id = handlers::hash_of(signature);
 }
 

@@ -58,10 +58,27 @@ std::string find_mistake_in_records(const definition& actor) {
   return {};
 }
 
+/// Otherwise replicas store other bytes before a switch, and disagree on a call's limits.
+std::string find_unwritable_element(const definition& actor) {
+  record_search search;
+  type_versions unused;
+  for (const auto& field : actor.model.collections)
+    writer::list_types_of(value_list{{&field.thunks->value, 1}}, unused);
+  for (const auto* record : search.found)
+    for (const auto& field : record->fields)
+      if (field.thunks.write == nullptr)
+        return "'" + record->name
+               + "' is stored in a collection, so its removed<> needs the second function, which "
+                 "gives the old value";
+  return {};
+}
+
 std::string find_mistake_in_class(const definition& actor) {
   if (actor.state.make == nullptr)
     return "an actor's define must take a caucus::kind, not caucus::fields";
   if (auto mistake = find_mistake_in_records(actor); !mistake.empty())
+    return mistake;
+  if (auto mistake = find_unwritable_element(actor); !mistake.empty())
     return mistake;
   std::set<std::string> signatures;
   for (const auto& message : actor.messages)

@@ -70,12 +70,13 @@ counted_pointer<response_slot> start_search(const actor_pointer& any, const sear
   return slot;
 }
 
-counted_pointer<response_slot> start_reading_feed(const actor_pointer& any, std::string_view cursor,
-                                                  int64_t wait_ms) {
+counted_pointer<response_slot> start_reading_feed(const actor_pointer& any, const definition& actor,
+                                                  std::string_view cursor, int64_t wait_ms) {
   const auto& kind = kind_behind(any);
   auto slot = make_slot(kind->system());
-  read_changes(kind, std::string{cursor}, std::chrono::milliseconds{wait_ms},
-               filling(slot, &change_page::changes, write_change));
+  feed_request request{std::string{cursor}, std::chrono::milliseconds{wait_ms}};
+  table_of(actor).state.list_types(request.known, nullptr);
+  read_changes(kind, std::move(request), filling(slot, &kind_feed_page::changes, write_change));
   return slot;
 }
 

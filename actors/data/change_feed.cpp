@@ -91,11 +91,11 @@ uint64_t change_feed::history_before(uint64_t number) const {
   return number == end_ ? history_ : find_change(table_, number).history;
 }
 
-reply<feed_page> change_feed::read(const feed_query& query) const {
+reply<shard_feed_page> change_feed::read(const feed_query& query) const {
   if (!settings_.is_on)
     return refusal{"feed_off", "the kind has no feed; 'caucus configure KIND --feed on' starts one",
                    409};
-  feed_page page{.end = query.from};
+  shard_feed_page page{.end = query.from};
   auto& at = page.end;
   if (at.next == 0)
     at.next = end_;
@@ -120,13 +120,15 @@ reply<feed_page> change_feed::read(const feed_query& query) const {
       auto next = messaging::decode<stored_change>(value).content;
       if (!at.listed || next.actor <= *at.listed) // Later names are listed with a newer state.
         page.changes.push_back(std::move(next));
-      return ++at.next != end_ && has_room_after(value.size());
+      ++at.next;
+      return has_room_after(value.size()) && at.next != end_;
     });
   const auto list = [&](std::string_view name, std::string_view state) {
     page.changes.push_back({at.listed.emplace(name), std::string{state}});
     return has_room_after(name.size() + state.size());
   };
-  if (at.listed && at.next == end_ && scan_actors(table_, *at.listed + '\0', list))
+  if (at.listed && at.next == end_ && bytes < query.bytes_max
+      && scan_actors(table_, *at.listed + '\0', list))
     at.listed.reset();
   at.history = history_before(at.next);
   page.has_more = at.next != end_ || at.listed;

@@ -22,7 +22,7 @@ public:
            const std::optional<std::string>& state);
   [[nodiscard]] int64_t next_trim_ns() const;
   void trim(const apply_context& now);
-  [[nodiscard]] reply<feed_page> read(const feed_query& query) const;
+  [[nodiscard]] reply<shard_feed_page> read(const feed_query& query) const;
 
   template <class F>
   friend auto inspect(F& f, change_feed& x) {

@@ -63,6 +63,10 @@ void collection::write(std::string key, std::optional<std::string> value) {
     source->count_write();
   if (changes == nullptr)
     changes = new change_map;
+  if (source != nullptr && !source->is_in_call())
+    changes->migrated.insert(key);
+  else
+    changes->migrated.erase(key);
   changes->insert_or_assign(std::move(key), std::move(value));
 }
 
@@ -87,7 +91,8 @@ codec_error collection::load(reader& from) {
 
 void require_element(codec_error failed, reader& from) {
   if (failed || !from.at_end())
-    throw unreadable_command{"this program can't read an element of a collection"};
+    data::element_reader::fail_replica(std::make_exception_ptr(
+      unreadable_command{"this program can't read an element of a collection"}));
 }
 
 } // namespace caucus::classes

@@ -22,6 +22,7 @@ struct data_model {
   struct index {
     std::string name;
     const classes::index_thunks* thunks;
+    uint32_t version = 1;
     uint32_t id = 0; ///< A hash of the name, the key's type and the version.
     exposure access{};
   };

@@ -8,8 +8,7 @@ std::optional<std::string> element_reader::find(uint64_t collection, std::string
   count_read(value ? value->size() : 0);
   return value;
 } catch (const disk_failure&) {
-  disk_failure_ = std::current_exception();
-  throw;
+  fail_replica(std::current_exception());
 }
 
 void element_reader::scan(
@@ -17,20 +16,23 @@ void element_reader::scan(
   const std::function<bool(std::string_view, std::string_view)>& visit) try {
   const auto prefix = element_key(collection);
   const auto end = keys.end.empty() ? element_key(collection + 1) : prefix + keys.end;
+  const auto read = [&](std::string_view key, std::string_view value) {
+    count_read(value.size());
+    return visit(key.substr(prefix.size()), value);
+  };
+  if (&content_ == &table_.content())
+    return table_.scan_range(prefix + keys.from, end, read);
   content_.merge(prefix + keys.from, 0, [&](const tables::record& x) {
-    if (x.key >= end || !x.value)
-      return x.key < end;
-    count_read(x.value->size());
-    return visit(x.key.substr(prefix.size()), *x.value);
+    return x.key < end && (!x.value || read(x.key, *x.value));
   });
 } catch (const disk_failure&) {
-  disk_failure_ = std::current_exception();
-  throw;
+  fail_replica(std::current_exception());
 }
 
 void element_reader::count_read(size_t bytes) {
-  if (usage_ && (++usage_->reads > reads_max || (usage_->read_bytes += bytes) > bytes_max))
-    throw std::length_error{"one call reads at most " + std::to_string(reads_max)
+  if (usage_
+      && (++usage_->reads > usage_->allowed_reads || (usage_->read_bytes += bytes) > bytes_max))
+    throw std::length_error{"one call reads at most " + std::to_string(usage_->allowed_reads)
                             + " elements, and " + std::to_string(bytes_max) + " bytes of them"};
 }
 
@@ -42,8 +44,13 @@ void element_reader::count_write() {
 
 void element_reader::end_call() {
   usage_.reset();
-  if (disk_failure_)
-    std::rethrow_exception(std::exchange(disk_failure_, nullptr));
+  if (replica_failure)
+    std::rethrow_exception(std::exchange(replica_failure, nullptr));
+}
+
+void element_reader::fail_replica(const std::exception_ptr& failure) {
+  replica_failure = failure;
+  std::rethrow_exception(failure);
 }
 
 } // namespace caucus::data

@@ -30,10 +30,11 @@ public:
   /// The collections that the stored state has.
   [[nodiscard]] const std::vector<uint64_t>& owned() const noexcept { return owned_; }
 
-  /// Runs the application's code within the limits. It can't hide a failure of the disk.
+  /// Runs the application's code within the limits. It can't hide a failure of this replica.
   template <class Run>
-  auto limited(const Run& run) {
-    usage_.emplace();
+  auto limited(const Run& run, uint64_t reads = reads_max) {
+    usage_ = usage{reads};
+    replica_failure = nullptr;
     try {
       auto result = run();
       end_call();
@@ -48,9 +49,13 @@ public:
   void scan(uint64_t collection, const classes::collection::key_range& keys,
             const std::function<bool(std::string_view key, std::string_view value)>& visit);
   void count_write();
+  [[nodiscard]] bool is_in_call() const noexcept { return usage_.has_value(); }
+  /// Throws this now, and again at the end of this thread's `limited`.
+  [[noreturn]] static void fail_replica(const std::exception_ptr& failure);
 
 private:
   struct usage {
+    uint64_t allowed_reads;
     uint64_t reads = 0;
     uint64_t read_bytes = 0;
     uint64_t writes = 0;
@@ -59,15 +64,18 @@ private:
   void count_read(size_t bytes);
   void end_call();
 
+  static inline thread_local std::exception_ptr replica_failure;
+
   const tables::record_table& table_;
   const tables::table_content& content_;
   std::vector<uint64_t> owned_;
   std::optional<usage> usage_; ///< Nothing while there are no limits.
-  std::exception_ptr disk_failure_;
 };
 
 } // namespace caucus::data
 
 /// No value: the key is erased.
 struct caucus::classes::collection::change_map : std::map<std::string, std::optional<std::string>> {
+  /// These keys come from a removed field, where any size was allowed.
+  std::set<std::string> migrated;
 };

@@ -16,7 +16,7 @@ void copy_changes(const data_model::collection& field, const classes::collection
       if (limits != nullptr && !limits->empty())
         value = convert_element(*field.thunks->value, *value, limits);
       if (const auto why = objection_to_element(field.name, change.first.size(), value->size());
-          !why.empty())
+          !why.empty() && !from.changes->migrated.contains(change.first))
         throw std::length_error{why};
       into.bytes += value->size();
     }

@@ -64,11 +64,12 @@ struct match_query {
   uint32_t index = 0;
   index_entry entry{};
   std::string request{}; ///< Without the actor's name.
+  type_versions known{}; ///< To the reader, whose program may be older.
 };
 
 template <class F>
 auto inspect(F& f, match_query& x) {
-  return f(x.index, x.entry, x.request);
+  return f(x.index, x.entry, x.request, x.known);
 }
 
 /// In a command, 0 leaves a limit as it is.
@@ -99,11 +100,12 @@ auto inspect(F& f, feed_position& x) {
 struct feed_query {
   feed_position from{};
   uint64_t bytes_max = 0;
+  type_versions known{}; ///< To the reader, whose program may be older.
 };
 
 template <class F>
 auto inspect(F& f, feed_query& x) {
-  return f(x.from, x.bytes_max);
+  return f(x.from, x.bytes_max, x.known);
 }
 
 struct change {
@@ -116,14 +118,14 @@ auto inspect(F& f, change& x) {
   return f(x.actor, x.state);
 }
 
-struct feed_page {
+struct shard_feed_page {
   std::vector<change> changes{};
   feed_position end{};
   bool has_more = false;
 };
 
 template <class F>
-auto inspect(F& f, feed_page& x) {
+auto inspect(F& f, shard_feed_page& x) {
   return f(x.changes, x.end, x.has_more);
 }
 
@@ -132,12 +134,13 @@ struct export_position {
   /// Of its state, if some of its elements are exported already. Otherwise 0.
   uint64_t state_hash = 0;
   uint32_t collection = 0;
-  std::string key{}; ///< The first that may be left in that collection.
+  std::string key{};   ///< The first that may be left in that collection.
+  uint64_t format = 0; ///< A hash of the layout that the first page had.
 };
 
 template <class F>
 auto inspect(F& f, export_position& x) {
-  return f(x.actor, x.state_hash, x.collection, x.key);
+  return f(x.actor, x.state_hash, x.collection, x.key, x.format);
 }
 
 struct export_query {

@@ -8,6 +8,9 @@ namespace {
 constexpr char failure_tag = 0; ///< Then the name of an actor for which the function has thrown.
 constexpr char entry_tag = 1;
 
+/// Of elements. One entry of the log can call the function for many actors.
+constexpr uint64_t index_reads_max = 16;
+
 /// Returns false if the application's function has thrown.
 bool try_add_keys(const data_model::index& index, const void* state,
                   std::vector<std::string>& keys) {
@@ -63,7 +66,8 @@ index_table::entry_list index_table::entries_of(std::string_view actor, const vo
         || (index.last_filled && actor > *index.last_filled))
       continue;
     const auto first = entries.size();
-    const bool has_keys = reader_.limited([&] { return try_add_keys(*declared, state, entries); });
+    const bool has_keys =
+      reader_.limited([&] { return try_add_keys(*declared, state, entries); }, index_reads_max);
     if (!has_keys) {
       entries.resize(first);
       entries.emplace_back();
@@ -165,11 +169,9 @@ reply<std::vector<index_entry>> index_table::search(const index_query& query) co
       409};
   const auto end = query.end.empty() ? end_of_prefix(prefix) : prefix + query.end;
   std::vector<index_entry> found;
-  table_.content().merge(prefix + query.from, 0, [&](tables::record x) {
-    if (x.key < end && x.value)
-      found.push_back(
-        {std::string{x.key.substr(prefix.size())}, classes::take_key<uint16_t>(*x.value)});
-    return x.key < end && found.size() < std::min(query.limit, page_items_max + 1);
+  table_.scan_range(prefix + query.from, end, [&](auto key, auto value) {
+    found.push_back({std::string{key.substr(prefix.size())}, classes::take_key<uint16_t>(value)});
+    return found.size() < std::min(query.limit, page_items_max + 1);
   });
   return found;
 }

@@ -29,7 +29,7 @@ void refuse_change(const kind_request& request, const refusal& why) {
   request.refuse(why, why.status == 503 ? outcome_kind::unknown : outcome_kind::committed);
 }
 
-void answer_changes(const kind_request& request, const reply<change_page>& page) {
+void answer_changes(const kind_request& request, const reply<kind_feed_page>& page) {
   if (const auto* refused = page.refused())
     return request.refuse(*refused);
   std::string lines;
@@ -52,7 +52,7 @@ nlohmann::json describe_position(const import_position& end) {
   return {{"cursor", encode_cursor(messaging::encode(end))}, {"unfinished", end.unfinished}};
 }
 
-void answer_check(const kind_request& request, const import_part& part) {
+void answer_check(const kind_request& request, const import_block& part) {
   std::string identities;
   append_base64(identities, {reinterpret_cast<const char*>(part.identities.data()),
                              std::span{part.identities}.size_bytes()});
@@ -82,7 +82,7 @@ void serve_changes(const kind_request& request) {
     if (!json || !cursor.empty() || !json_codec::cursor{*json}.text(cursor))
       throw refused_request{"the body is the only cursor, as a JSON string"};
   }
-  read_changes(request.kind, cursor, std::chrono::milliseconds{request.number("wait_ms", 0)},
+  read_changes(request.kind, {cursor, std::chrono::milliseconds{request.number("wait_ms", 0)}},
                std::bind_front(answer_changes, request));
 }
 

@@ -205,7 +205,7 @@ enum class key_space : char {
   outgoing_message = 'm',
   parked_item = 'p',
   element = 'q',
-  index_entry = 'r',
+  index_entry = 'r', ///< This and the next are `tables::is_derived`.
   change = 's',
   timer_by_time = 't',
   timer = 'u',

@@ -227,13 +227,14 @@ outgoing_page message_state::read_outgoing(const apply_context& now,
 std::vector<dead_letter> message_state::read_dead_letters(uint64_t first) const {
   std::vector<dead_letter> found;
   size_t bytes = 0;
-  table_.scan(make_key(key_space::dead_letter, first), [&](auto key, auto value) {
-    if (key.front() != static_cast<char>(key_space::dead_letter))
-      return false;
-    found.push_back(read_dead_letter(value));
-    bytes += value.size();
-    return found.size() < dead_letters_at_once && bytes < dead_letter_page_bytes;
-  });
+  table_.scan_prefix(
+    make_key(key_space::dead_letter),
+    [&](auto, auto value) {
+      found.push_back(read_dead_letter(value));
+      bytes += value.size();
+      return found.size() < dead_letters_at_once && bytes < dead_letter_page_bytes;
+    },
+    make_key(key_space::dead_letter, first));
   return found;
 }
 

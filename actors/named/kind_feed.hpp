@@ -4,16 +4,20 @@
 
 namespace caucus {
 
-struct change_page {
+struct kind_feed_page {
   std::vector<data::change> changes{};
   std::string cursor{};
   bool has_more = false;
 };
 
-/// Reads the next changes of all shards. `cursor` can also be `states` or `now`. While there are no
-/// changes, it asks again until `wait` has passed.
-void read_changes(const kind_ptr& kind, const std::string& cursor, std::chrono::milliseconds wait,
-                  const reply_handler<change_page>& done);
+struct feed_request {
+  std::string cursor;             ///< Can also be `states` or `now`.
+  std::chrono::milliseconds wait; ///< While there are no changes, the shards are asked again.
+  type_versions known{};          ///< As in `data::feed_query`.
+};
+
+void read_changes(const kind_ptr& kind, feed_request request,
+                  const reply_handler<kind_feed_page>& done);
 /// After a failure, some shards may have the new settings.
 void configure_feed(const kind_ptr& kind, const data::feed_settings& wanted,
                     const reply_handler<data::feed_settings>& done);

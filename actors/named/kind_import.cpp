@@ -17,7 +17,7 @@ size_t item_bytes(const data::import_item& x) {
   return other_fields + x.actor.size() + x.key.size() + x.value.size();
 }
 
-void add_line(import_part& to, data::import_item line, uint64_t proposal_bytes_max) {
+void add_line(import_block& to, data::import_item line, uint64_t proposal_bytes_max) {
   using part = data::import_item::part;
   auto& at = to.end;
   if (at.items != 0 && at.unfinished != line.actor)
@@ -87,9 +87,9 @@ struct import_rounds : std::enable_shared_from_this<import_rounds> {
 
 } // namespace
 
-reply<import_part> parse_import(const handler_table& table, std::string_view lines,
-                                const import_position& from, uint64_t proposal_bytes_max) {
-  import_part part{from};
+reply<import_block> parse_import(const handler_table& table, std::string_view lines,
+                                 const import_position& from, uint64_t proposal_bytes_max) {
+  import_block part{from};
   try {
     while (!lines.empty()) {
       const auto line = lines.substr(0, lines.find('\n'));

@@ -18,7 +18,7 @@ auto inspect(F& f, import_position& x) {
 }
 
 /// Some whole lines of a file, converted.
-struct import_part {
+struct import_block {
   import_position end{};
   std::vector<data::import_item> items{};
   /// For each actor and each key of a map: a hash, and then the number of its line.
@@ -26,8 +26,8 @@ struct import_part {
 };
 
 /// A refusal names the line and the field.
-reply<import_part> parse_import(const handler_table& table, std::string_view lines,
-                                const import_position& from, uint64_t proposal_bytes_max);
+reply<import_block> parse_import(const handler_table& table, std::string_view lines,
+                                 const import_position& from, uint64_t proposal_bytes_max);
 
 /// By a hash that stands for the shard.
 using shard_import_counts = std::map<uint32_t, data::import_counts>;

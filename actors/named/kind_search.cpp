@@ -1,5 +1,6 @@
 #include "actors/named/kind_search.hpp"
 
+#include "actors/replicated/machine/request_parts.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "caucus/detail/classes/ordered_key.hpp"
 
@@ -42,6 +43,12 @@ found_entries merge_entries(std::vector<found_entries> shards, size_t limit) {
   return all;
 }
 
+type_versions result_types_of(const kind_client& kind, std::string_view query) {
+  const auto parts = request_parts::of(query);
+  const auto* row = parts ? kind.table().find(parts->message) : nullptr;
+  return row != nullptr ? row->versioned_result.types : type_versions{};
+}
+
 void add_results(const kind_ptr& kind, const std::vector<shard_request>& queries,
                  const search_page& names, const reply_handler<search_page>& done) {
   ask_shards<std::optional<std::string>>(kind, queries, done, [names, done](auto results) {
@@ -73,12 +80,13 @@ void search_kind(const kind_ptr& kind, const classes::search_request& request,
     if (!entries.empty())
       page.cursor = encode_cursor(messaging::encode(request.index, entries.back().bytes));
     std::vector<shard_request> queries;
+    const auto known = result_types_of(*kind, query);
     for (const auto& entry : entries) {
       page.matches.emplace_back(entry.name(), "");
       if (!query.empty())
-        queries.push_back(
-          {hash_actor_name(entry.name()),
-           encode_own(own_command::read_match, data::match_query{request.index, entry, query})});
+        queries.push_back({hash_actor_name(entry.name()),
+                           encode_own(own_command::read_match,
+                                      data::match_query{request.index, entry, query, known})});
     }
     query.empty() ? done(std::move(page)) : add_results(kind, queries, page, done);
   };

@@ -26,7 +26,8 @@ struct shard_exporter::page_writer {
 
 bool shard_exporter::add_actor(page_writer& page, std::string_view state,
                                const tables::table_content& elements) const {
-  constexpr size_t elements_at_once = 64;
+  constexpr size_t elements_at_once_max = 64;
+  size_t elements_at_once = 4; // It grows, so that few large elements are read in vain.
   data::element_reader reader{records_, elements};
   const auto object = load_actor(table_, state, &reader);
   const auto& fields = data_model::of(table_).collections;
@@ -46,6 +47,7 @@ bool shard_exporter::add_actor(page_writer& page, std::string_view state,
       ++at.collection;
       at.key.clear();
     }
+    elements_at_once = std::min(2 * elements_at_once, elements_at_once_max);
   }
   page.lines += actor_lines{table_}.export_state(at.actor, object.get());
   at = {at.actor + '\0'};
@@ -86,8 +88,11 @@ bool shard_exporter::continue_actor(page_writer& page, int64_t now_ns) {
   return true;
 }
 
-reply<data::export_page> shard_exporter::read(const data::export_query& query, int64_t now_ns) {
+reply<data::export_page> shard_exporter::read(const data::export_query& query, int64_t now_ns,
+                                              uint64_t format) {
   constexpr uint64_t page_bytes_max = uint64_t{128} << 10;
+  if (query.from.format != 0 && query.from.format != format)
+    return refusal{"export_failed", "the kind was upgraded meanwhile; repeat the export", 409};
   page_writer page{query.from, std::clamp<uint64_t>(query.bytes_max, 1, page_bytes_max)};
   const auto add = [&](std::string_view name, std::string_view state) {
     if (page.is_full())
@@ -101,6 +106,7 @@ reply<data::export_page> shard_exporter::read(const data::export_query& query, i
   try {
     const bool is_last = (page.at.state_hash == 0 || continue_actor(page, now_ns))
                          && data::scan_actors(records_, page.at.actor, add);
+    page.at.format = format;
     return data::export_page{std::move(page.lines),
                              is_last ? std::nullopt : std::optional{page.at}};
   } catch (const disk_failure&) {

@@ -14,7 +14,7 @@ public:
   shard_exporter(const tables::record_table& records, const handler_table& table)
     : records_{records}, table_{table} {}
 
-  reply<data::export_page> read(const data::export_query& query, int64_t now_ns);
+  reply<data::export_page> read(const data::export_query& query, int64_t now_ns, uint64_t format);
   /// Frees the copies of abandoned exports.
   void expire(int64_t now_ns) {
     copies_.remove_if([now_ns](const auto& x) { return x.expiry_ns < now_ns; });

@@ -116,7 +116,7 @@ void shard_machine::on_version_change() {
 }
 
 state_operations::pointer shard_machine::load(std::optional<std::string_view> stored) const {
-  return load_actor(table_, stored, &data_->reader);
+  return load_actor(table_, stored, &data_->reader, type_limits());
 }
 
 std::string shard_machine::run_limited(const invocation& x, void* state, effects& asked) const {
@@ -305,12 +305,14 @@ std::string shard_machine::list_names(std::string_view request) const {
   limit = std::min(limit, names_in_page_max);
   const auto wanted = key_of_actor(prefix);
   std::set<std::string> names;
-  messages_->table().scan(std::max(wanted, key_of_actor(after) + '\0'), [&](auto key, auto) {
-    if (names.size() >= limit || !key.starts_with(wanted))
-      return false;
-    names.emplace_hint(names.end(), key.substr(1));
-    return true;
-  });
+  messages_->table().scan_prefix(
+    wanted,
+    [&](auto key, auto) {
+      if (names.size() < limit)
+        names.emplace_hint(names.end(), key.substr(1));
+      return names.size() < limit;
+    },
+    key_of_actor(after) + '\0');
   std::string result;
   handlers::write_value(result, names);
   return result;

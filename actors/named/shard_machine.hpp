@@ -74,6 +74,7 @@ private:
   index_entries(std::string_view actor, std::optional<std::string_view> stored) const;
   void maintain(const data::maintenance_step& step);
   [[nodiscard]] apply_result read_match(const data::match_query& query) const;
+  [[nodiscard]] reply<data::shard_feed_page> read_feed(const data::feed_query& query) const;
   reply<data::import_counts> import_actors(data::import_batch batch);
   void install(const std::string& actor, const data::staged_actor& staged);
   /// Empty if the shard has used none of these.

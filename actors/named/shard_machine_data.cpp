@@ -11,6 +11,16 @@ constexpr size_t actors_in_step_max = 64;
 constexpr size_t step_bytes_max = size_t{1} << 20;
 /// All shards of a kind together take a step so often.
 constexpr int64_t step_interval_ns = 1'500'000;
+constexpr size_t verified_actors = 64;
+
+/// The bytes in the versions that a reader knows, as far as this program can write those.
+std::string for_reader(decltype(versioned_value::convert) convert, std::string_view bytes,
+                       const type_versions& known) {
+  conversion older{.limits = known};
+  return !known.empty() && convert && !convert(bytes, older) && older.has_lowered()
+           ? std::move(older.bytes)
+           : std::string{bytes};
+}
 
 } // namespace
 
@@ -158,8 +168,11 @@ apply_result shard_machine::read_match(const data::match_query& query) const {
     auto answer = evaluate_request(call);
     if (!answer)
       return answer;
-    return data::encode_reply<match>(answer->view() == denied_reply ? match{}
-                                                                    : match{answer->view()});
+    const auto bytes = answer->view();
+    if (bytes.front() != 0)
+      return data::encode_reply<match>(bytes == denied_reply ? match{} : match{bytes});
+    return data::encode_reply<match>(
+      match{'\0' + for_reader(call.row->versioned_result.convert, bytes.substr(1), query.known)});
   } catch (...) {
     if (call.row == nullptr)
       throw;
@@ -167,18 +180,29 @@ apply_result shard_machine::read_match(const data::match_query& query) const {
   }
 }
 
+reply<data::shard_feed_page> shard_machine::read_feed(const data::feed_query& query) const {
+  auto read = data_->feed.read(query);
+  if (read.refused() != nullptr || query.known.empty())
+    return read;
+  auto page = read.value();
+  for (auto& change : page.changes)
+    if (auto& state = change.state)
+      state = for_reader(table_.state.convert, *state, query.known);
+  return page;
+}
+
 apply_result shard_machine::answer_data(std::string_view query) const {
   switch (static_cast<own_command>(query.front())) {
     case own_command::search:
       return encode_reply(data_->indexes.search(read_own<data::index_query>(query)));
     case own_command::read_match: return read_match(read_own<data::match_query>(query));
-    case own_command::read_feed:
-      return encode_reply(data_->feed.read(read_own<data::feed_query>(query)));
+    case own_command::read_feed: return encode_reply(read_feed(read_own<data::feed_query>(query)));
     case own_command::export_actors:
       if (terms_ && terms_->limits_state)
         return data::encode_reply<data::export_page>(
           refusal{"version_mismatch", "the kind is being upgraded (see caucus kinds)", 503});
-      return encode_reply(data_->exporter.read(read_own<data::export_query>(query), last_.wall_ns));
+      return encode_reply(
+        data_->exporter.read(read_own<data::export_query>(query), last_.wall_ns, format_));
     default: return actor_machine::answer_data(query);
   }
 }
@@ -203,7 +227,7 @@ result<void> shard_machine::restore_data(std::string_view saved) {
   if (!data_->indexes.all().empty())
     data::scan_actors(messages_->table(), {}, [&](auto name, auto state) {
       data_->indexes.verify(index_entries(name, state));
-      return ++samples < actors_in_step_max;
+      return ++samples < verified_actors;
     });
   return {};
 }

@@ -121,6 +121,8 @@ void record_table::expect_scans() const {
 
 void record_table::write(std::string_view key, value after) {
   constexpr uint64_t writes_until_order_ends = 20'000;
+  if (after)
+    empty_ranges_.remove(key);
   if (order_ && ++writes_with_order_ > writes_until_order_ends)
     order_.reset();
   if (is_ordered(key))
@@ -237,8 +239,27 @@ void record_table::scan_prefix(std::string_view prefix,
     order_.get());
 }
 
+void record_table::scan_range(
+  const std::string& from, const std::string& end,
+  const std::function<bool(std::string_view, std::string_view)>& visit) const {
+  constexpr size_t erased_keys_worth_noting = 8;
+  size_t erased = 0;
+  std::optional<std::string> first_found;
+  content_.merge(empty_ranges_.skip(from), 0, [&](const record& x) {
+    if (x.key >= end)
+      return false;
+    if (!first_found && x.value)
+      first_found = x.key;
+    erased += first_found ? 0 : 1;
+    return !x.value || visit(x.key, *x.value);
+  });
+  if (erased >= erased_keys_worth_noting)
+    empty_ranges_.add(from, first_found.value_or(end));
+}
+
 result<void> record_table::restore(snapshot_source& from, const record_visitor& visit) {
   merge_.reset();
+  empty_ranges_ = {};
   order_.reset();
   content_ = {};
   size_ = digest_ = changes_bytes_ = unflushed_bytes_ = 0;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/tables/background_merge.hpp"
+#include "actors/tables/empty_ranges.hpp"
 #include "actors/tables/table_content.hpp"
 
 namespace caucus::tables {
@@ -43,6 +44,9 @@ public:
   void scan_prefix(std::string_view prefix,
                    const std::function<bool(std::string_view, std::string_view)>& visit,
                    std::string_view from = {}) const;
+  /// The same for the keys [from, end). It remembers many erased keys at the beginning.
+  void scan_range(const std::string& from, const std::string& end,
+                  const std::function<bool(std::string_view, std::string_view)>& visit) const;
 
   [[nodiscard]] const table_content& content() const noexcept { return content_; }
   /// Replaces all records by those that `table_content::write` has written, and shows
@@ -85,6 +89,7 @@ private:
   bool may_need_merge_ = false;
   mutable uint32_t quick_reads_needed_ = 0; ///< Until the table is no longer bound by the disk.
   mutable std::string buffer_;
+  mutable empty_ranges empty_ranges_;
   mutable std::unique_ptr<change_order> order_; ///< Null unless scans are expected.
   mutable uint64_t writes_with_order_ = 0;      ///< Since they were last announced.
 };

@@ -17,7 +17,7 @@ struct key_hash : std::hash<std::string_view> {
 
 /// The key spaces `r` and `s` are derived from other records, and can differ between replicas. They
 /// count towards neither the size nor the digest, so they can be changed without being read.
-inline bool is_derived(std::string_view key) {
+constexpr bool is_derived(std::string_view key) {
   return key.starts_with('r') || key.starts_with('s');
 }
 

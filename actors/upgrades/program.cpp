@@ -59,7 +59,9 @@ bool is_later(const version_record& a, const version_record& b) {
   return a.serial != b.serial ? a.serial > b.serial : fingerprint(a) > fingerprint(b);
 }
 
-void note_row_types(const handler_table& table, type_versions& found) {
+void note_interface_types(const handler_table& table, type_versions& found) {
+  for (const auto& index : data_model::of(table).indexes) // So that an older program is refused.
+    note_version(found, "index " + index.name, index.version);
   for (const auto& row : table.rows)
     for (const auto* value : {&row.versioned_arguments, &row.versioned_result})
       for (const auto& [name, version] : value->types)
@@ -80,7 +82,7 @@ program_schema schema_of(const handler_table& table) {
     found.handlers.insert(data_model_id);
   for (const auto& index : data_model::of(table).indexes)
     found.handlers.insert(index.id);
-  note_row_types(table, found.types);
+  note_interface_types(table, found.types);
   add_sent_messages(found);
   return found;
 }
@@ -88,7 +90,7 @@ program_schema schema_of(const handler_table& table) {
 type_versions types_used_by(const handler_table& table) {
   type_versions found;
   table.state.list_types(found, nullptr);
-  note_row_types(table, found);
+  note_interface_types(table, found);
   return found;
 }
 

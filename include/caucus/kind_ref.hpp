@@ -145,7 +145,7 @@ public:
   /// changed, an empty page comes after `wait`, which is at most a minute.
   [[nodiscard]] auto changes(std::string_view cursor, std::chrono::milliseconds wait = {}) const {
     return future_response<page_of<actor_change<Actor>>>{
-      start_reading_feed(any_, cursor, wait.count())};
+      start_reading_feed(any_, classes::definition_of<Actor>(), cursor, wait.count())};
   }
 
 private:

@@ -53,8 +53,8 @@ public:
   void set_feed(const data::feed_settings& wanted) {
     ask<data::feed_settings>(own_command::configure_feed, wanted);
   }
-  data::feed_page read_feed(const data::feed_position& from) {
-    return ask<data::feed_page>(own_command::read_feed, data::feed_query{from, 300});
+  data::shard_feed_page read_feed(const data::feed_position& from) {
+    return ask<data::shard_feed_page>(own_command::read_feed, data::feed_query{from, 300});
   }
   std::set<std::string> entries(size_t index) {
     std::set<std::string> all;

@@ -26,9 +26,33 @@ struct dial {
   int32_t key() const { return Offset; }
 
   static void define(kind<dial>& all) {
-    all.name("binder").version(IndexVersion).template field<&dial::nested>("nested");
+    all.name("binder").template field<&dial::nested>("nested");
     all.template index<&dial::key>("key").version(IndexVersion);
     all.template message<&dial::touch>("touch");
+  }
+};
+
+/// Version 2 moves its list into a collection.
+template <int Version>
+struct journal {
+  std::conditional_t<Version == 1, std::vector<std::string>, stored_list<std::string>> lines;
+
+  uint64_t add(int32_t count, uint32_t bytes) {
+    while (count-- > 0)
+      lines.push_back(std::string(bytes, 'x'));
+    return lines.size();
+  }
+  void take(const std::vector<std::string>& old) {
+    for (const auto& line : old)
+      lines.push_back(line);
+  }
+  std::vector<std::string> give() const { return lines.first(lines.size()); }
+
+  static void define(kind<journal>& all) {
+    if constexpr (Version == 2)
+      all.template removed<&journal::take, &journal::give>(1, 2);
+    all.name("binder").template field<&journal::lines>("lines").since(Version);
+    all.template message<&journal::add>("add");
   }
 };
 
@@ -89,6 +113,7 @@ TEST_CASE("a changed index refuses searches until it has a new version") {
   first.take_over(raised); // The upgrade is withdrawn.
   CHECK_THROWS_WITH(first.entries(0), "index_outdated");
   raised.switch_to(raised.table);
+  CHECK_FALSE(first.restore(raised.snapshot()).ok());
   raised.finish_background_work();
   CHECK(raised.entries(0) == std::set{classes::encode_key(2) + "a", classes::encode_key(2) + "b"});
 }
@@ -175,6 +200,38 @@ TEST_CASE("a kind in the form with atoms is exported and imported") {
   copy.switch_to(table);
   CHECK(copy.import_lines(original.export_all(), 1).imported == 1);
   CHECK(copy.read("a") == original.read("a"));
+}
+
+TEST_CASE("a field beyond the limits of a command moves into a collection") {
+  lone_shard older{table_for<journal<1>>()};
+  lone_shard newer{table_for<journal<2>>()};
+  for (auto* x : {&older, &newer}) {
+    x->switch_to(older.table);
+    CHECK(x->send<&journal<1>::add>("a", 20'000, 1));
+    CHECK(x->send<&journal<1>::add>("a", 1, 300'000));
+  }
+  CHECK(older.machine->digest() == newer.machine->digest());
+  newer.switch_to(newer.table);
+  CHECK(newer.send<&journal<1>::add>("a", 1000, 2000));
+  CHECK(newer.send<&journal<1>::add>("a", 0, 0) == classes::encode_element(uint64_t{21'001}));
+}
+
+TEST_CASE_FIXTURE(binder_shard, "a scan finds a key that was added among erased ones") {
+  const auto first_key = [&] {
+    return classes::decode_element<contents>(send<&binder<1>::read>("a", 0, 100).value_or(""))
+      .first.at(0)
+      .first;
+  };
+  fill(0, 100);
+  restart();
+  for (int32_t key = 0; key < 90; ++key) {
+    CHECK(first_key() == key);
+    send<&binder<1>::run>("a", std::vector<step>{{action::erase, key, ""}}, key / 2);
+  }
+  for (const auto key : {70, 69, 20, 0}) {
+    fill(key, 1);
+    CHECK(first_key() == key);
+  }
 }
 
 } // namespace data_test

@@ -25,7 +25,7 @@ uint32_t find_index(const definition& actor, const char* member);
 // `any` is the handle of any actor of the kind.
 counted_pointer<response_slot> start_search(const actor_pointer& any, const search_request& request,
                                             const std::optional<encoded_request>& query);
-counted_pointer<response_slot> start_reading_feed(const actor_pointer& any, std::string_view cursor,
-                                                  int64_t wait_ms);
+counted_pointer<response_slot> start_reading_feed(const actor_pointer& any, const definition& actor,
+                                                  std::string_view cursor, int64_t wait_ms);
 
 } // namespace caucus::classes
