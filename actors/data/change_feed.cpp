@@ -100,14 +100,14 @@ reply<shard_feed_page> change_feed::read(const feed_query& query) const {
   if (at.next == 0)
     at.next = end_;
   else if (at.next < first_)
-    return refusal{
-      "cursor_expired",
-      "the feed no longer has all changes since this cursor; start again from the present states",
-      410};
+    return refusal{"cursor_expired",
+                   "the feed no longer has all changes since this cursor; discard your copy, and "
+                   "start from the cursor 'states'",
+                   410};
   else if (at.next > end_ || at.history != history_before(at.next))
     return refusal{"cursor_expired",
                    "this cursor belongs to another feed, or to changes that a recovery or restore "
-                   "has undone; start again from the present states",
+                   "has undone; discard your copy, and start from the cursor 'states'",
                    410};
   size_t bytes = 0;
   size_t count = 0;

@@ -77,7 +77,10 @@ std::string collection::key_at(uint64_t position) const {
   return encode_key(header.first + position);
 }
 
-codec_error collection::save(writer& to) const {
+codec_error collection::save(writer& to, const key_thunks* key) const {
+  if (to.layout() != nullptr)
+    to.layout()->scalar(
+      key != nullptr ? ("stored_map with the key " + key->name()).c_str() : "stored_list", 0);
   return to(header.id, header.size, header.first, header.revision);
 }
 

@@ -31,17 +31,17 @@ const data_model::index* index_table::declaration_of(uint32_t id) const {
   return found != model_.indexes.end() ? &*found : nullptr;
 }
 
-void index_table::switch_to(const std::set<uint32_t>& ids, uint64_t serial, bool has_actors) {
+void index_table::switch_to(const std::set<uint32_t>& ids, bool has_actors) {
   for (const auto& [id, index] : indexes_)
     if (!ids.contains(id) && !index.prefix.empty())
       table_.discard(index.prefix, end_of_prefix(index.prefix));
   std::erase_if(indexes_, [&](const auto& x) { return !ids.contains(x.first); });
   for (const auto& index : model_.indexes)
-    if (ids.contains(index.id))
-      indexes_.emplace(index.id,
-                       stored_index{messaging::make_key(messaging::key_space::index_entry,
-                                                        serial << 32 | index.id),
-                                    has_actors ? std::optional<std::string>{""} : std::nullopt});
+    if (ids.contains(index.id) && !indexes_.contains(index.id))
+      indexes_.emplace(
+        index.id,
+        stored_index{messaging::make_key(messaging::key_space::index_entry, ++last_number_),
+                     has_actors ? std::optional<std::string>{""} : std::nullopt});
 }
 
 void index_table::mark_missing(const std::set<uint32_t>& ids) {
@@ -136,7 +136,7 @@ reply<std::string> index_table::open(uint32_t id) const {
     return refusal{
       "index_outdated",
       "a node has run a program in which the index '" + declared->name
-        + "' is missing, or gives other keys; raise the index's version to fill it anew",
+        + "' is missing, or gives other keys; run 'caucus configure KIND --refill-indexes'",
       409};
   if (found->second.last_filled)
     return refusal{"index_not_ready", "the index '" + declared->name + "' is still being filled",

@@ -28,8 +28,9 @@ public:
     : table_{table}, model_{model}, reader_{reader} {}
 
   [[nodiscard]] const auto& all() const noexcept { return indexes_; }
-  /// Begins and ends indexes. `ids` and `serial` are those of the version that the group now runs.
-  void switch_to(const std::set<uint32_t>& ids, uint64_t serial, bool has_actors);
+  [[nodiscard]] bool was_used() const noexcept { return last_number_ != 0; }
+  /// Begins and ends indexes. `ids` are those of the version that the group now runs.
+  void switch_to(const std::set<uint32_t>& ids, bool has_actors);
   /// After a snapshot was loaded, which a program without some of these indexes may have written.
   void mark_missing(const std::set<uint32_t>& ids);
 
@@ -52,7 +53,7 @@ public:
 
   template <class F>
   friend auto inspect(F& f, index_table& x) {
-    return f(x.indexes_);
+    return f(x.indexes_, x.last_number_);
   }
 
 private:
@@ -66,6 +67,7 @@ private:
   const data_model& model_;
   element_reader& reader_;
   std::map<uint32_t, stored_index> indexes_; ///< By id.
+  uint64_t last_number_ = 0;                 ///< Of a prefix.
   /// A changed function shows soon after the program's start, so later updates skip that read.
   uint64_t updates_to_verify_ = 1000;
 };

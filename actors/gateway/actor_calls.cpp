@@ -43,19 +43,6 @@ check read_call_arguments(actor_call& call) {
   return std::nullopt;
 }
 
-std::string why_level_is_lower(const peer_context& peers) {
-  auto behind =
-    peers.gate->speaks() < feature_level::idempotency_keys ? peers.node->options.id : node_id{};
-  for (const auto id : peers.registry->connected())
-    if (const auto level = peers.gate->spoken_by(id);
-        level != 0 && level < feature_level::idempotency_keys)
-      behind = id;
-  return behind ? cluster::node_name(behind.value())
-                    + " runs an older release, or has a lower feature-level"
-                : "that is in force only once all nodes speak it and have been connected at the "
-                  "same time; start or remove those that are away";
-}
-
 check read_idempotency_key(actor_call& call, const peer_context& peers) {
   constexpr std::string_view header = "Idempotency-Key";
   const auto count = call.exchange->count_headers(header);
@@ -71,7 +58,8 @@ check read_idempotency_key(actor_call& call, const peer_context& peers) {
                    "this actor keeps its own state (applied_index), so it can't remember keys"};
   if (peers.gate->level() < feature_level::idempotency_keys)
     return failure{503, "version_mismatch",
-                   "an Idempotency-Key needs feature level 8, but " + why_level_is_lower(peers)};
+                   "an Idempotency-Key needs feature level 8, but "
+                     + why_level_is_lower(peers, feature_level::idempotency_keys)};
   call.key_prefix =
     keyed_prefix(scoped_key(*call.exchange, key), peers.node->options.idempotency_key_timeout_ms);
   return std::nullopt;
@@ -122,6 +110,17 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
     subscribe_to_one(exchange, *call, finder);
   else
     finder.reach(call->actor, std::bind_front(send_call, call));
+}
+
+std::string why_level_is_lower(const peer_context& peers, uint16_t needed) {
+  auto behind = peers.gate->speaks() < needed ? peers.node->options.id : node_id{};
+  for (const auto id : peers.registry->connected())
+    if (const auto level = peers.gate->spoken_by(id); level != 0 && level < needed)
+      behind = id;
+  return behind ? cluster::node_name(behind.value())
+                    + " runs an older release, or has a lower feature-level"
+                : "that is in force only once all nodes speak it and have been connected at the "
+                  "same time; start or remove those that are away";
 }
 
 } // namespace caucus::gateway

@@ -105,6 +105,20 @@ void serve_feed_settings(const kind_request& request) {
   });
 }
 
+void serve_refill(const kind_request& request) {
+  request.allow_parameters({});
+  if (data_model::of(*request.table).indexes.empty())
+    throw refused_request{"the kind has no index"};
+  const auto refuse = std::bind_front(refuse_change, request);
+  find_shards(request.kind, refuse, [request, refuse](const auto& hashes) {
+    ask_shards<std::tuple<>>(
+      request.kind, to_each_shard(hashes, encode_own(own_command::refill_indexes, std::tuple{})),
+      refuse, [request](const auto&) {
+        request.exchange->answer(to_response(std::string{R"({"is_filling":true})"}));
+      });
+  });
+}
+
 void serve_export(const kind_request& request) {
   request.allow_parameters({"shard", "cursor"});
   const auto refuse = [request](const refusal& why) { request.refuse(why); };

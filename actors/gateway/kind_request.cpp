@@ -2,6 +2,7 @@
 
 #include "actors/admin/http/cross_site.hpp"
 #include "actors/gateway/actor_browser.hpp"
+#include "actors/gateway/actor_calls.hpp"
 #include "actors/gateway/paths.hpp"
 #include "actors/users/session.hpp"
 #include "transport/http/media_type.hpp"
@@ -28,8 +29,9 @@ kind_request open_kind(const http::exchange_ptr& exchange, const std::string& ki
       failure_of(error{errc::not_member, "this node's program doesn't offer the kind '" + kind
                                            + "'; ask another node"})};
   if (peers.gate->level() < feature_level::shard_data)
-    throw refused_request{failure_of(error{
-      errc::version_mismatch, "this needs " + feature_level::describe(feature_level::shard_data)})};
+    throw refused_request{failure_of(
+      error{errc::version_mismatch, "this needs feature level 14, but "
+                                      + why_level_is_lower(peers, feature_level::shard_data)})};
   if (!http::from_percent(exchange->asked().query))
     throw refused_request{"the query isn't percent-encoded"};
   return {exchange, table, finder.cluster()->reach_kind(kind, table->rows),
@@ -101,7 +103,8 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
   const auto route = std::string{is_for_caller ? index_route : ""}
                      + (slash == path.npos ? "" : path.substr(slash + 1));
   const bool takes_get = route.starts_with(index_route) || route == "changes" || route == "export";
-  const bool takes_post = route == "changes" || route == "feed" || route == "import";
+  const bool takes_post =
+    route == "changes" || route == "feed" || route == "import" || route == "refill-indexes";
   if (!takes_get && !takes_post)
     return false;
   const auto& method = exchange->asked().method;
@@ -122,6 +125,8 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
       serve_changes(request);
     else if (route == "feed")
       serve_feed_settings(request);
+    else if (route == "refill-indexes")
+      serve_refill(request);
     else if (route == "export")
       serve_export(request);
     else if (route == "import")

@@ -42,6 +42,7 @@ void serve_search(const kind_request& request, const std::string& index_name,
 // data_routes.cpp
 void serve_changes(const kind_request& request);
 void serve_feed_settings(const kind_request& request);
+void serve_refill(const kind_request& request);
 void serve_export(const kind_request& request);
 void serve_import(const kind_request& request, uint64_t proposal_bytes_max);
 

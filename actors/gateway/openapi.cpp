@@ -1,5 +1,6 @@
 #include "actors/gateway/openapi.hpp"
 
+#include "actors/data/data_model.hpp"
 #include "actors/gateway/actor_calls.hpp"
 #include "actors/json/schema_sink.hpp"
 
@@ -12,6 +13,29 @@ using document = schema_sink::schema;
 
 /// Each has paths of its own, since each may have another interface.
 constexpr size_t described_own_actors_max = 1000;
+
+constexpr auto search_operation = R"json({
+  "parameters": [
+    {"name": "equal", "in": "query", "schema": {"type": "array", "items": {"type": "string"}}},
+    {"name": "limit", "in": "query", "schema": {"type": "integer", "minimum": 1, "maximum": 1000}}
+  ],
+  "responses": {
+    "200": {"description": "A page of names, or of a query's results.", "content": {"application/json": {
+      "schema": {
+        "type": "object",
+        "required": ["items", "cursor", "has_more"],
+        "properties": {
+          "items": {"type": "array", "items": {"anyOf": [{"type": "string"}, {"type": "object"}]}},
+          "cursor": {"type": "string"},
+          "has_more": {"type": "boolean"}
+        }
+      }
+    }}},
+    "default": {"description": "A failure.", "content": {"application/json": {
+      "schema": {"$ref": "#/components/schemas/Failure"}
+    }}}
+  }
+})json";
 
 constexpr auto common_parts = R"json({
   "openapi": "3.1.0",
@@ -125,6 +149,9 @@ public:
 
   /// `name` empty: it is a parameter of the path.
   void add(const std::string& kind, const std::string& name, const handler_table& table) {
+    for (const auto& index : data_model::of(table).indexes)
+      if (index.access.is_exposed)
+        add_search(kind, index.name);
     for (const auto& message : table.exposed_messages()) {
       const bool is_command = table.find(message.id)->is_command;
       const auto& subject = name.empty() ? kind : name;
@@ -153,6 +180,17 @@ public:
                         + http::to_percent(message.name);
       root_["paths"][path][is_get ? "get" : "post"] = std::move(operation);
     }
+  }
+
+  void add_search(const std::string& kind, const std::string& index) {
+    auto operation = document::parse(search_operation);
+    operation["operationId"] = unique_id("search_" + kind + "_by_" + index);
+    operation["tags"] = document::array({kind});
+    for (const auto* name : {"from", "below", "starting_with", "cursor", "query", "arguments"})
+      operation["parameters"].emplace_back(parameter(name, "query", false))["schema"]["type"] =
+        "string";
+    root_["paths"][std::string{search_root} + http::to_percent(kind) + "/"
+                   + http::to_percent(index)]["get"] = std::move(operation);
   }
 
   [[nodiscard]] std::string text() const {

@@ -4,6 +4,7 @@
 #include "actors/json/parse.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/shards/shard_names.hpp"
+#include "base/utf8.hpp"
 #include "caucus/named_actors.hpp"
 
 namespace caucus {
@@ -42,6 +43,16 @@ void refuse_other_members(const json_codec::value& line,
     if (std::ranges::find(known, member.key) == known.end())
       throw invalid_line{"'" + member.key.substr(0, actor_name_bytes_max)
                          + "' isn't a field of such a line"};
+}
+
+std::string explain_parse_error(std::string_view line, std::string cause) {
+  constexpr std::string_view parser_line = "line 1, ";
+  if (!is_utf8(line))
+    return "it isn't UTF-8: save the file as UTF-8";
+  if (line == "[" || line == "{")
+    return "each object must be on one line of its own (JSON Lines)";
+  const auto at = cause.find(parser_line);
+  return at == cause.npos ? cause : cause.erase(at, parser_line.size());
 }
 
 std::string begin_line(std::string_view actor) {
@@ -98,6 +109,11 @@ std::string actor_lines::export_element(std::string_view actor, const data_model
 
 std::string actor_lines::parse_state(const json_codec::value& line) const {
   refuse_other_members(line, {"name", "state"});
+  for (const auto& member : line.children)
+    for (const auto& field : model_.collections)
+      if (std::ranges::count(member.children, field.name, &json_codec::value::key) != 0)
+        throw invalid_line{"'state." + field.name
+                           + "' is a collection, whose elements need lines of their own"};
   const auto state = table_.state.make({});
   read_member(line, "state",
               [&](auto& from) { return table_.state.import_json(state.get(), from); });
@@ -137,7 +153,7 @@ void actor_lines::parse_element(const json_codec::value& line, data::import_item
 data::import_item actor_lines::parse(std::string_view line) const {
   const auto json = json_codec::parse(line, {import_line_bytes_max, import_line_bytes_max});
   if (!json)
-    throw invalid_line{json.reason().what};
+    throw invalid_line{explain_parse_error(line, json.reason().what)};
   if (json->is != json_codec::value::type::object)
     throw invalid_line{R"(each line is an object such as {"name": "NAME", "state": {…}})"};
   data::import_item item;

@@ -28,9 +28,10 @@ public:
                            "a cursor is 'states', 'now', or the whole cursor of an earlier page",
                            400});
     if (positions_.size() != hashes.size() || next_shard_ >= hashes.size())
-      return done_(
-        refusal{"cursor_expired",
-                "this cursor belongs to another feed; start again from the present states", 410});
+      return done_(refusal{"cursor_expired",
+                           "this cursor belongs to another feed; discard your copy, and start from "
+                           "the cursor 'states'",
+                           410});
     ask();
   }
 

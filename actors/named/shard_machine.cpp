@@ -110,7 +110,7 @@ void shard_machine::reset_new_fields(const type_versions& limits, bool is_first)
 void shard_machine::on_version_change() {
   format_ = state_format();
   if (terms_)
-    data_->indexes.switch_to(terms_->record.program.handlers, terms_->record.serial, actors_ != 0);
+    data_->indexes.switch_to(terms_->record.program.handlers, actors_ != 0);
   if (data_->indexes.find_unfilled() != 0)
     announce(0);
 }

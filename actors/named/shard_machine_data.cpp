@@ -11,7 +11,7 @@ constexpr size_t actors_in_step_max = 64;
 constexpr size_t step_bytes_max = size_t{1} << 20;
 /// All shards of a kind together take a step so often.
 constexpr int64_t step_interval_ns = 1'500'000;
-constexpr size_t verified_actors = 64;
+constexpr size_t verified_actors_max = 1000;
 
 /// The bytes in the versions that a reader knows, as far as this program can write those.
 std::string for_reader(decltype(versioned_value::convert) convert, std::string_view bytes,
@@ -145,6 +145,11 @@ apply_result shard_machine::apply_data(std::string_view command) {
       data_->feed.configure(last_, read_own<data::feed_settings>(command));
       answer = data::encode_reply<data::feed_settings>(data_->feed.settings());
       break;
+    case own_command::refill_indexes:
+      data_->indexes.switch_to({}, false);
+      on_version_change();
+      answer = data::encode_reply<std::tuple<>>({});
+      break;
     case own_command::import_actors:
       answer = encode_reply(import_actors(read_own<data::import_batch>(command)));
       break;
@@ -208,7 +213,7 @@ apply_result shard_machine::answer_data(std::string_view query) const {
 }
 
 std::string shard_machine::save_data() const {
-  const bool is_used = data_->elements.was_used() || !data_->indexes.all().empty()
+  const bool is_used = data_->elements.was_used() || data_->indexes.was_used()
                        || data_->feed.was_used()
                        || data_->imports.next_expiry_ns() != messaging::never_ns;
   return is_used ? messaging::encode(data_->elements, data_->indexes, data_->feed, data_->imports)
@@ -224,10 +229,12 @@ result<void> shard_machine::restore_data(std::string_view saved) {
   if (terms_)
     data_->indexes.mark_missing(terms_->record.program.handlers);
   size_t samples = 0;
+  size_t bytes = 0;
   if (!data_->indexes.all().empty())
     data::scan_actors(messages_->table(), {}, [&](auto name, auto state) {
       data_->indexes.verify(index_entries(name, state));
-      return ++samples < verified_actors;
+      bytes += state.size();
+      return ++samples < verified_actors_max && bytes < step_bytes_max;
     });
   return {};
 }

@@ -82,8 +82,9 @@ void gather_answers(const kind_ptr& kind, const std::vector<shard_request>& requ
   answers->all.resize(requests.size());
   for (size_t i = 0; i < requests.size(); ++i) {
     const auto& bytes = requests[i].bytes;
-    const bool is_command =
-      is_own(bytes, own_command::configure_feed) || is_own(bytes, own_command::import_actors);
+    const bool is_command = is_own(bytes, own_command::configure_feed)
+                            || is_own(bytes, own_command::import_actors)
+                            || is_own(bytes, own_command::refill_indexes);
     actor_target{kind->shard_for(requests[i].hash)}.group().submit(
       is_command ? command_row : query_row, bytes, [kind, answers, finish, i](const outcome& x) {
         if (auto all = answers->add(i, x))

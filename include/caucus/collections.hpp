@@ -34,6 +34,9 @@ public:
   /// Calls `change(Value&)` and stores the outcome. A new key begins with `Value{}`.
   template <class Change>
   void update(const Key& key, Change change) {
+    static_assert(
+      !std::is_invocable_v<Change&, Value>,
+      "caucus: the function of update must take a Value& or an auto&, or its change would be lost");
     Value value = find(key).value_or(Value{});
     change(value);
     set(key, value);

@@ -55,7 +55,11 @@ class Data(ProcessTest):
             self.assertTrue(self.export(cluster) == text)
         self.assertEqual(json.loads(cluster.tool("show", "product/large"))["prices"],
                          {"size": "8000", "first": list(range(20))})
-        page = request(cluster.nodes[0], "/v1/search/product/shelf?equal=tea&from=2998").json()
+        node, search = cluster.nodes[0], "/v1/search/product/shelf"
+        self.assertIn(search, request(node, "/v1/openapi.json").json()["paths"])
+        cluster.tool("configure", "product", "--refill-indexes")
+        wait_until("the index", lambda: request(node, search).status == 200, 120)
+        page = request(node, f"{search}?equal=tea&from=2998").json()
         self.assertEqual((page["items"], page["has_more"]), (["2998", "2999"], False))
         self.assertIn("left as they are: 1", self.load(cluster, product("large")))
         self.load(cluster, product("large", prices=[7]), "--replace")

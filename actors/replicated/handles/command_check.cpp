@@ -47,6 +47,8 @@ bool can_read(const handler_table& table, const shared_bytes& command) noexcept 
       return true;
     if (is_own(command, own_command::deliver))
       return can_read_delivery(table, bytes.substr(own_prefix.size() + 1));
+    if (is_own(command, own_command::refill_indexes))
+      return table.is_sharded;
     if (is_own(command, own_command::configure_feed))
       return table.is_sharded
              && messaging::try_decode<data::feed_settings>(bytes.substr(own_prefix.size() + 1));

@@ -59,6 +59,7 @@ enum class own_command : char {
   read_match = 37,     ///< A query: `data::match_query`
   read_feed = 38,      ///< A query: `data::feed_query`
   export_actors = 39,  ///< A query: `data::export_query`
+  refill_indexes = 40,
 };
 
 /// Which actor an effect that watches means.

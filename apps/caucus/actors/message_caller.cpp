@@ -68,10 +68,14 @@ std::string message_caller::fetch(const outgoing_request& request, int timeout_s
   using enum attempt::outcome_kind;
   constexpr size_t body_bytes_max = size_t{1} << 30;
   client_.discover_nodes(); // Do this now, while the configured node still runs.
+  bool may_be_executed = false;
   const auto deadline = steady_clock::now() + timeout_;
   while (const auto node = next_node(deadline)) {
     const auto attempt_deadline = std::min(deadline, steady_clock::now() + timeout_ / 3);
     const auto last_attempt = send(*node, request, attempt_deadline);
+    if (last_attempt.code == "method_not_allowed"
+        || last_attempt.text.starts_with("a kind has the pages"))
+      throw failure{1, "the node runs an older release of Caucus, which doesn't have this command"};
     if (last_attempt.outcome == refused || last_attempt.outcome == failed)
       throw failure{1, last_attempt.text};
     auto body = last_attempt.outcome == accepted
@@ -82,8 +86,10 @@ std::string message_caller::fetch(const outgoing_request& request, int timeout_s
       return *std::move(body);
     }
     rotation_.record_problem(body.reason().what);
+    may_be_executed =
+      may_be_executed || last_attempt.outcome == accepted || last_attempt.outcome == unknown;
   }
-  throw failure{has_reached_node_ ? timeout_status : 1, describe_problems()};
+  throw failure{may_be_executed ? timeout_status : 1, describe_problems()};
 }
 
 void message_caller::watch(const std::string& path,

@@ -29,7 +29,7 @@ public:
 
   /// For a request that is safe to repeat. Returns the body, and keeps to the node that has
   /// answered.
-  /// `timeout_status` is the exit status if nodes were reached, but none gave a result.
+  /// `timeout_status` is the exit status if there is no result, but a node may have executed it.
   std::string fetch(const outgoing_request& request, int timeout_status);
   /// Subscribes to a query and reconnects whenever the stream ends. Throws once no node has
   /// accepted the subscription within the timeout.

@@ -50,6 +50,7 @@ struct cluster_options {
   std::optional<std::string> arguments; ///< JSON text, or `-` for standard input.
   std::optional<std::string> idempotency_key;
   bool watches = false;
+  bool refills_indexes = false;
   bool releases_calls = false;
   bool retries = false;
   bool discards = false;

@@ -170,10 +170,12 @@ void add_lifecycle_commands(command_builder& builder) {
   erase->add_flag("--yes", builder.options().is_confirmed, "without this nothing is deleted");
 }
 
-void add_feed_options(CLI::App& configure, cluster_options& options) {
+void add_data_options(CLI::App& configure, cluster_options& options) {
   auto* feed = configure.add_option("--feed", options.feed, "keep a feed of a kind's changes")
                  ->check(CLI::IsMember({"on", "off"}))
                  ->excludes("--replicas", "--on", "--set", "--unset", "--anywhere");
+  configure.add_flag("--refill-indexes", options.refills_indexes, "build a kind's indexes again")
+    ->excludes("--feed", "--replicas", "--on", "--set", "--unset", "--anywhere");
   configure.add_option("--feed-seconds", options.feed_seconds, "for how long [at first: a day]")
     ->type_name("N")
     ->transform(whole_number<uint64_t>(1))
@@ -189,6 +191,8 @@ void add_placement_commands(command_builder& builder) {
   auto* configure =
     builder.add("configure", "change the replicas, nodes or settings of a placed group or a kind",
                 [](const cluster_options& options) {
+                  if (options.refills_indexes)
+                    return run_refill_indexes(options);
                   return options.feed.empty() ? run_group_operation(options, "configure")
                                               : run_configure_feed(options);
                 });
@@ -206,7 +210,7 @@ void add_placement_commands(command_builder& builder) {
     ->type_name("NAME")
     ->allow_extra_args(false);
   configure->add_flag("--yes", builder.options().is_confirmed, "allow fewer than three replicas");
-  add_feed_options(*configure, builder.options());
+  add_data_options(*configure, builder.options());
   builder.add_connection_options(catalog_timeout_ms);
   builder.add_json_flag();
   auto* balance = builder.add(

@@ -66,6 +66,7 @@ int run_import(const cluster_options& options);
 /// Prints a kind's feed until the process is interrupted.
 int run_changes(const cluster_options& options);
 int run_configure_feed(const cluster_options& options);
+int run_refill_indexes(const cluster_options& options);
 /// Prints changes of nodes and leaders until the process is interrupted.
 int run_watch(const cluster_options& options);
 

@@ -12,68 +12,85 @@ namespace caucus_tool {
 
 namespace {
 
-/// Posts the whole file, block by block.
-void send_file(const cluster_options& options, const std::string& parameters, const char* activity,
-               const std::function<void(const json&)>& on_answer) {
-  line_file file{options.files.front()};
-  kind_pages pages{options};
-  progress_line progress;
-  auto answer = json::object();
-  auto block = file.next_block();
-  do { // Even for an empty file, so that a wrong kind is noticed.
-    answer = pages
-               .fetch("import?" + parameters + "&cursor=" + string_field(answer, "cursor"),
-                      std::move(block))
-               .end;
-    on_answer(answer);
-    progress.show(activity + std::to_string(file.percent_read()) + " %");
-    block = file.next_block();
-  } while (!block.empty());
-  if (const auto actor = string_field(answer, "unfinished"); !actor.empty())
-    throw failure{1,
-                  "it ends before the line with the state of '" + caucus::printable(actor) + "'"};
-}
+class file_import {
+public:
+  explicit file_import(const cluster_options& options)
+    : path_{options.files.front()}, pages_{options} {}
 
-void check_import_file(const cluster_options& options) try {
-  repeated_lines repeated;
-  send_file(options, "mode=check", "checking: ", [&](const json& answer) {
-    repeated.add(caucus::from_base64(string_field(answer, "identities")).value_or(""));
-  });
-  repeated.require_none();
-} catch (const failure& why) {
-  throw failure{why.status(), caucus::printable(options.files.front()) + ": " + why.what()
-                                + "\nNothing was imported."};
-}
+  void check() try {
+    repeated_lines repeated;
+    send("mode=check", "checking: ", [&](const json& answer) {
+      repeated.add(caucus::from_base64(string_field(answer, "identities")).value_or(""));
+    });
+    repeated.require_none();
+  } catch (const failure& why) {
+    throw failure{why.status(),
+                  caucus::printable(path_) + ": " + why.what() + "\nNothing was imported."};
+  }
 
-/// Returns the counts of each shard.
-json import_file(const cluster_options& options) try {
-  std::random_device source;
-  const auto run = std::uniform_int_distribution<uint64_t>{1}(source);
-  auto shards = json::object();
-  send_file(options,
-            "run=" + std::to_string(run) + (options.may_replace ? "&mode=replace" : "&mode=add"),
-            "importing: ", [&](const json& answer) { shards.update(answer.at("shards")); });
-  return shards;
-} catch (const failure& why) {
-  throw failure{
-    3, std::string{why.what()}
-         + "\nSome actors may be imported, each of them whole. Repeat the command for the others."};
-}
+  /// Returns the counts of each shard.
+  json write(bool replaces) try {
+    std::random_device source;
+    const auto run = std::uniform_int_distribution<uint64_t>{1}(source);
+    auto shards = json::object();
+    send("run=" + std::to_string(run) + (replaces ? "&mode=replace" : "&mode=add"),
+         "importing: ", [&](const json& answer) { shards.update(answer.at("shards")); });
+    return shards;
+  } catch (const failure& why) {
+    throw failure{
+      3,
+      std::string{why.what()}
+        + "\nSome actors may be imported, each of them whole. Repeat the command for the others."};
+  }
+
+private:
+  /// Posts the whole file, and then an empty block. So even an empty file shows a wrong kind.
+  void send(const std::string& parameters, const char* activity,
+            const std::function<void(const json&)>& on_answer) {
+    line_file file{path_};
+    progress_line progress;
+    auto answer = json::object();
+    std::string block;
+    for (size_t number = 0; number == 0 || !block.empty(); ++number) {
+      block = file.next_block();
+      const auto hash = std::hash<std::string>{}(block);
+      if (number == block_hashes_.size())
+        block_hashes_.push_back(hash);
+      if (block_hashes_[number] != hash)
+        throw failure{1, "the file has changed since it was checked"};
+      answer =
+        pages_.fetch("import?" + parameters + "&cursor=" + string_field(answer, "cursor"), block)
+          .end;
+      on_answer(answer);
+      progress.show(activity + std::to_string(file.percent_read()) + " %");
+    }
+    if (const auto actor = string_field(answer, "unfinished"); !actor.empty())
+      throw failure{1,
+                    "it ends before the line with the state of '" + caucus::printable(actor) + "'"};
+  }
+
+  std::string path_;
+  kind_pages pages_;
+  std::vector<size_t> block_hashes_;
+};
 
 } // namespace
 
 int run_import(const cluster_options& options) {
-  check_import_file(options);
+  file_import file{options};
+  file.check();
   if (options.is_dry_run) {
     std::cout << (options.as_json ? "{}\n" : "The file can be imported.\n");
     return 0;
   }
   int64_t imported = 0;
   int64_t kept = 0;
-  for (const auto& shard : import_file(options)) {
+  for (const auto& shard : file.write(options.may_replace)) {
     imported += int_field(shard, "imported");
     kept += int_field(shard, "kept");
   }
+  if (imported + kept == 0)
+    std::cerr << "caucus: the file has no actors\n";
   if (options.as_json) {
     std::cout << json{{"imported", imported}, {"kept", kept}} << '\n';
     return 0;

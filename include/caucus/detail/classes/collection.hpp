@@ -41,7 +41,8 @@ public:
   /// The key of a list's element. Throws `std::out_of_range`.
   [[nodiscard]] std::string key_at(uint64_t position) const;
 
-  codec_error save(writer& to) const;
+  /// `key` is null for a list.
+  codec_error save(writer& to, const key_thunks* key) const;
   codec_error load(reader& from);
 
   collection_header header;
@@ -119,7 +120,7 @@ struct collection_functions {
       .elements_;
   }
   static codec_error write(writer& to, void* state) {
-    const auto failed = in(state).save(to);
+    const auto failed = in(state).save(to, key());
     return failed ? failed : to(page{});
   }
   static codec_error read(reader& from, void* state) {
