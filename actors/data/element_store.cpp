@@ -101,7 +101,7 @@ void element_store::scan_garbage(
     const auto prefix = table_.find(key_of_dropped(position)).value();
     table_.scan_prefix(
       prefix, [&](auto key, auto value) { return goes_on = visit(key, value); },
-      position == first_dropped_ ? last_freed_key_ : "");
+      position == first_dropped_ ? last_freed_key_ + '\0' : "");
     goes_on = goes_on && visit(key_of_dropped(position), prefix);
   }
 }
@@ -125,6 +125,13 @@ void element_store::free_records(uint64_t count) {
       found.emplace_back(key, value);
       return found.size() < count;
     });
+  constexpr size_t many_records = 1000;
+  if (const auto prefix = table_.find(key_of_dropped(first_dropped_));
+      prefix && found.size() >= many_records && found.back().first.starts_with(*prefix)) {
+    table_.erase_front(*prefix, found);
+    last_freed_key_ = found.back().first;
+    return;
+  }
   for (auto& [key, value] : found) {
     table_.replace(key, std::move(value), {});
     const bool ends_collection = key == key_of_dropped(first_dropped_);

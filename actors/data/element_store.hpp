@@ -57,7 +57,7 @@ private:
   uint64_t last_id_ = 0;
   uint64_t first_dropped_ = 0; ///< A position in the queue of dropped collections.
   uint64_t end_dropped_ = 0;
-  std::string last_freed_key_; ///< Scans begin here, so that they skip the erased records.
+  std::string last_freed_key_; ///< Scans must begin after it.
 };
 
 } // namespace caucus::data

@@ -33,15 +33,44 @@ reply<data::index_query> plan_search(const classes::search_request& x) {
   return query;
 }
 
-found_entries merge_entries(std::vector<found_entries> shards, size_t limit) {
+/// The first `limit` entries. Nothing if a shard that has given `share` of them may have more.
+std::optional<found_entries> merge_entries(std::vector<found_entries> shards, size_t share,
+                                           size_t limit) {
   found_entries all;
-  for (auto& some : shards)
+  std::optional<std::string> complete_until;
+  for (auto& some : shards) {
+    if (some.size() == share && (!complete_until || some.back().bytes < *complete_until))
+      complete_until = some.back().bytes;
     std::ranges::move(some, std::back_inserter(all));
+  }
   const auto end = all.begin() + static_cast<ptrdiff_t>(std::min(limit, all.size()));
   std::ranges::partial_sort(all, end, {}, &data::index_entry::bytes);
   all.erase(end, all.end());
+  if (complete_until && (all.size() < limit || all.back().bytes > *complete_until))
+    return std::nullopt;
   return all;
 }
+
+/// Asks each shard for `share` entries, and for a whole page if that wasn't enough.
+struct entry_search {
+  kind_ptr kind;
+  data::index_query query;
+  reply_handler<search_page> on_failure;
+  std::function<void(found_entries)> on_entries;
+
+  void ask(const std::vector<uint32_t>& hashes, size_t share) const {
+    auto part = query;
+    part.limit = std::min(share, query.limit);
+    ask_shards<found_entries>(kind, to_each_shard(hashes, encode_own(own_command::search, part)),
+                              on_failure, [self = *this, hashes, asked = part.limit](auto shards) {
+                                if (auto entries =
+                                      merge_entries(std::move(shards), asked, self.query.limit))
+                                  self.on_entries(*std::move(entries));
+                                else
+                                  self.ask(hashes, self.query.limit);
+                              });
+  }
+};
 
 type_versions result_types_of(const kind_client& kind, std::string_view query) {
   const auto parts = request_parts::of(query);
@@ -72,8 +101,7 @@ void search_kind(const kind_ptr& kind, const classes::search_request& request,
   const auto planned = plan_search(request);
   if (const auto* refused = planned.refused())
     return done(*refused);
-  const auto on_entries = [kind, request, query, done](std::vector<found_entries> shards) {
-    auto entries = merge_entries(std::move(shards), request.limit + 1);
+  const auto on_entries = [kind, request, query, done](found_entries entries) {
     search_page page{{}, request.cursor, entries.size() > request.limit};
     if (page.has_more)
       entries.pop_back();
@@ -91,9 +119,10 @@ void search_kind(const kind_ptr& kind, const classes::search_request& request,
     query.empty() ? done(std::move(page)) : add_results(kind, queries, page, done);
   };
   find_shards(kind, done,
-              [kind, done, on_entries,
-               bytes = encode_own(own_command::search, planned.value())](const auto& hashes) {
-                ask_shards<found_entries>(kind, to_each_shard(hashes, bytes), done, on_entries);
+              [search = entry_search{kind, planned.value(), done, on_entries}](const auto& hashes) {
+                constexpr size_t margin =
+                  8; // Names are spread evenly, so this share is nearly always enough.
+                search.ask(hashes, 2 * search.query.limit / hashes.size() + margin);
               });
 }
 

@@ -110,6 +110,24 @@ void record_table::replace(std::string_view key, const value& before, value afte
   write(key, std::move(after));
 }
 
+void record_table::erase_front(const std::string& prefix,
+                               std::span<const std::pair<std::string, std::string>> records) {
+  constexpr size_t ranges_max = 4096;
+  if (content_.discarded.size() >= ranges_max) {
+    for (const auto& [key, before] : records)
+      replace(key, before, {});
+    return;
+  }
+  for (const auto& [key, before] : records) {
+    --size_;
+    digest_ -= digest_of(key, before);
+    erased_bytes_ += key.size() + before.size();
+  }
+  discard(prefix, records.back().first + '\0');
+  may_need_merge_ = has_share_ && space_->has_merge_threads();
+  continue_merging();
+}
+
 void record_table::expect_scans() const {
   writes_with_order_ = 0;
   if (order_)
@@ -129,6 +147,10 @@ void record_table::write(std::string_view key, value after) {
     add_change(content_.ordered_changes, key, std::move(after));
   else
     add_change(content_.changes, key, std::move(after));
+  continue_merging();
+}
+
+void record_table::continue_merging() {
   if (merge_ && merge_->is_done())
     finish_merge();
   if (may_need_merge_ && !merge_ && space_->has_free_merge_thread())
@@ -201,9 +223,11 @@ size_t record_table::first_to_merge(uint64_t bytes, uint64_t bytes_max) const {
 
 void record_table::begin_merge() {
   const auto& runs = content_.runs;
-  const auto first = first_to_merge(0);
+  const auto first = 2 * erased_bytes_ > file_bytes() ? 0 : first_to_merge(0);
   if (first < runs.size())
     merge_ = background_merge::try_begin(*space_, content_, first);
+  if (merge_ && first == 0)
+    erased_bytes_ = 0;
   may_need_merge_ = first < runs.size() && !merge_;
 }
 

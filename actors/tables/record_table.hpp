@@ -34,6 +34,10 @@ public:
   void discard(const std::string& from, std::string end) {
     content_.discarded[from] = std::move(end);
   }
+  /// Erases the first records that are left of a prefix, which is never written again. Unlike
+  /// `replace` it mostly takes no memory, but nobody may scan these keys any more.
+  void erase_front(const std::string& prefix,
+                   std::span<const std::pair<std::string, std::string>> records);
   /// Announces many scans below `first_ordered_key`. For a while, they needn't sort the changes.
   void expect_scans() const;
   /// Visits the keys from `from` on, with their values, until `visit` returns false.
@@ -71,6 +75,7 @@ private:
   /// The position of the oldest run that should be merged with `bytes` of newer records. The runs
   /// from there on have at most `bytes_max` together.
   [[nodiscard]] size_t first_to_merge(uint64_t bytes, uint64_t bytes_max = UINT64_MAX) const;
+  void continue_merging();
   void begin_merge();
   void finish_merge();
   void replace_runs(size_t first, size_t end, run_ptr merged);
@@ -87,6 +92,7 @@ private:
   uint64_t unflushed_bytes_ = 0; ///< `changes_bytes_` when a flush has last failed.
   std::unique_ptr<background_merge> merge_;
   bool may_need_merge_ = false;
+  uint64_t erased_bytes_ = 0;               ///< By `erase_front`, since all runs were last merged.
   mutable uint32_t quick_reads_needed_ = 0; ///< Until the table is no longer bound by the disk.
   mutable std::string buffer_;
   mutable empty_ranges empty_ranges_;

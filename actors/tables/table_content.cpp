@@ -82,9 +82,8 @@ result<void> read_chunk(snapshot_source& from, std::string& records) {
 }
 
 bool table_content::is_discarded(std::string_view key) const {
-  return is_derived(key) && std::ranges::any_of(discarded, [key](const auto& x) {
-           return key >= x.first && key < x.second;
-         });
+  const auto next = discarded.upper_bound(key);
+  return next != discarded.begin() && key < std::prev(next)->second;
 }
 
 void table_content::merge(std::string_view from, size_t first_run,

@@ -33,7 +33,7 @@ struct table_content {
   std::map<std::string, std::optional<std::string>, std::less<>> ordered_changes;
   std::vector<run_ptr> runs; ///< The oldest and largest first.
   /// The keys [first, second) are left out of new runs and of snapshots.
-  std::map<std::string, std::string> discarded{};
+  std::map<std::string, std::string, std::less<>> discarded{};
 
   [[nodiscard]] bool is_discarded(std::string_view key) const;
 

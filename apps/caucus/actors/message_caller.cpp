@@ -5,6 +5,7 @@
 #include "base/printable.hpp"
 
 #include <algorithm>
+#include <iostream>
 
 namespace caucus_tool {
 
@@ -69,6 +70,7 @@ std::string message_caller::fetch(const outgoing_request& request, int timeout_s
   constexpr size_t body_bytes_max = size_t{1} << 30;
   client_.discover_nodes(); // Do this now, while the configured node still runs.
   bool may_be_executed = false;
+  auto notice_time = steady_clock::now() + std::chrono::seconds{3};
   const auto deadline = steady_clock::now() + timeout_;
   while (const auto node = next_node(deadline)) {
     const auto attempt_deadline = std::min(deadline, steady_clock::now() + timeout_ / 3);
@@ -86,6 +88,10 @@ std::string message_caller::fetch(const outgoing_request& request, int timeout_s
       return *std::move(body);
     }
     rotation_.record_problem(body.reason().what);
+    if (steady_clock::now() > notice_time) {
+      notice_time = time_point::max();
+      std::cerr << "caucus: " << describe_problems() << "\nTrying again.\n";
+    }
     may_be_executed =
       may_be_executed || last_attempt.outcome == accepted || last_attempt.outcome == unknown;
   }

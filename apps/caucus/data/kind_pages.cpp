@@ -3,7 +3,6 @@
 #include "base/printable.hpp"
 #include "transport/http/percent.hpp"
 
-#include <fcntl.h>
 #include <iostream>
 #include <unistd.h>
 
@@ -12,10 +11,7 @@ namespace caucus_tool {
 kind_pages::kind_pages(const cluster_options& options, int timeout_status)
   : caller_{options.make_client(), std::chrono::milliseconds{options.timeout_ms}},
     root_{"/v1/kinds/" + caucus::http::to_percent(options.group) + "/"},
-    timeout_status_{timeout_status} {
-  if (::fcntl(STDOUT_FILENO, F_GETFD) < 0) // Otherwise a socket would take its number.
-    throw failure{1, "standard output is closed"};
-}
+    timeout_status_{timeout_status} {}
 
 kind_pages::page kind_pages::fetch(const std::string& route, std::optional<std::string> body,
                                    const char* expected) {

@@ -73,4 +73,19 @@ TEST_CASE("a collection works in a plain object, but not in a group of its own")
   CHECK_THROWS_WITH(cluster.offer<product>(), doctest::Contains{"only named actors"});
 }
 
+TEST_CASE("a page is full also if one shard has all its entries") {
+  caucus::testing::simulated_cluster cluster;
+  cluster.offer_actors<binder<2>>({.shards = 8});
+  std::vector<step> tags;
+  for (int i = 100; i < 160; ++i)
+    tags.emplace_back(action::tag, 0, std::to_string(i));
+  REQUIRE(cluster.actor<binder<2>>("a").call<&binder<2>::run>(tags, 0));
+  for (int i = 0; i < 50; ++i)
+    REQUIRE(cluster.actor<binder<2>>(std::to_string(i))
+              .call<&binder<2>::run>(std::vector<step>{{action::tag, 0, "2"}}, 0));
+  CHECK(
+    cluster.actors<binder<2>>().search<&binder<2>::checked_tags>().limit(50).names().wait()->items
+    == names(50, "a"));
+}
+
 } // namespace data_test
