@@ -138,7 +138,9 @@ result<run_ptr> table_content::make_run(scratch_space* space, size_t first_run,
   merge("", first_run, [&](const record& x) {
     if (stop.stop_requested())
       added = error{errc::stopping, "the merge was cancelled"};
-    else if ((x.value || first_run != 0) && !is_discarded(x.key)) // Erasures only hide older runs.
+    else if (is_discarded(x.key))
+      return true;
+    else if (x.value || first_run != 0) // Otherwise there is nothing older to hide.
       added = builder.add(x);
     return added.ok();
   });
