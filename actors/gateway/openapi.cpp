@@ -20,7 +20,7 @@ constexpr auto search_operation = R"json({
     {"name": "limit", "in": "query", "schema": {"type": "integer", "minimum": 1, "maximum": 1000}}
   ],
   "responses": {
-    "200": {"description": "A page of names, or of a query's results.", "content": {"application/json": {
+    "200": {"description": "Names, or a query's results.", "content": {"application/json": {
       "schema": {
         "type": "object",
         "required": ["items", "cursor", "has_more"],

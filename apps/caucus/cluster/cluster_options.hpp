@@ -34,6 +34,7 @@ struct cluster_options {
   uint64_t reserved_seconds = 60;
   bool cancels = false;
   bool accepts_partial = false;
+  bool refills_indexes = false;
   std::string members;
   std::string level;
   uint64_t replicas = 0;
@@ -50,7 +51,6 @@ struct cluster_options {
   std::optional<std::string> arguments; ///< JSON text, or `-` for standard input.
   std::optional<std::string> idempotency_key;
   bool watches = false;
-  bool refills_indexes = false;
   bool releases_calls = false;
   bool retries = false;
   bool discards = false;

@@ -15,9 +15,12 @@ double take_key_float(std::string_view& from);
 std::string take_key_text(std::string_view& from);
 
 template <class T>
+inline constexpr bool is_time = archive::is_duration<T> || archive::is_time_point<T>;
+template <class T>
+inline constexpr bool is_whole_number = std::is_integral_v<T> || std::is_enum_v<T>;
+template <class T>
 inline constexpr bool is_key_part =
-  std::is_integral_v<
-    T> || std::is_enum_v<T> || archive::is_one_of<T, float, double, std::string> || archive::is_duration<T> || archive::is_time_point<T>;
+  is_whole_number<T> || is_time<T> || archive::is_one_of<T, float, double, std::string>;
 
 template <class... Parts>
 struct part_list {
