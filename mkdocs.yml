@@ -24,6 +24,7 @@ nav:
       - Changelog: changelog.md
   - Tutorials:
       - tutorials/first-service.md
+      - tutorials/a-shop-with-workflows.md
       - tutorials/raft-core.md
   - How-to:
       - Write a program:
@@ -89,6 +90,7 @@ nav:
           - reference/http-actors.md
           - reference/outside-calls.md
           - reference/end-users.md
+          - reference/workflows.md
           - reference/collections.md
           - reference/indexes.md
           - reference/change-feed.md

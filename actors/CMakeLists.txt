@@ -28,6 +28,7 @@ caucus_unit(caucus_actors machines MATCHING "^actors/replicated/machine/(actor|r
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(calls/|common/rpc_))")
 caucus_unit(caucus_actors classes MATCHING "^actors/classes/")
+caucus_unit(caucus_actors workflows MATCHING "^actors/workflows/")
 caucus_unit(caucus_actors serve MATCHING "^actors/serve/" COLD)
 caucus_unit(caucus_actors upgrades MATCHING "^actors/upgrades/" COLD)
 caucus_unit(caucus_actors gateway MATCHING "^actors/(json|gateway)/")

@@ -298,6 +298,15 @@ groups:
           summary: "Paused actors: {{ $value }}"
           description: "`caucus actors` lists them, and `caucus inspect` says why each is paused."
 
+      - alert: CaucusWorkflowsTroubled
+        expr: sum by (job, kind) (caucus_troubled_workflows) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Workflows of {{ $labels.kind }} that are paused or have failed compensations: {{ $value }}"
+          description: "`caucus workflows` lists them, and `caucus workflow` shows the reason."
+
       - alert: CaucusActorsLarge
         expr: sum by (job, kind) (caucus_large_actors) > 0
         for: 1m

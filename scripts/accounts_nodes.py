@@ -12,10 +12,12 @@ from counter_cluster import wait_until
 SHARDS = 32
 
 
-def request(address: str, path: str, body: str | None = None, key: str | None = None) -> tuple[int, bytes]:
+def request(address: str, path: str, body: str | None = None, key: str | None = None,
+            token: str | None = None) -> tuple[int, bytes]:
     """The status and the body of the response; status 0 if there is none. It is a POST if it has a body."""
     connection = http.client.HTTPConnection(address, timeout=30)
-    headers = {"Content-Type": "application/json", **({"Idempotency-Key": key} if key else {})}
+    headers = {"Content-Type": "application/json", **({"Idempotency-Key": key} if key else {}),
+               **({"Authorization": f"Bearer {token}"} if token else {})}
     try:
         connection.request("GET" if body is None else "POST", path, body, headers)
         response = connection.getresponse()
@@ -55,16 +57,23 @@ class AccountsNodes:
             data = self.directory / f"node-{number}"
             with open(f"{data}.log", "ab") as log:
                 self.processes.append(subprocess.Popen(
-                    [str(self.program), f"--data={data}", f"--id={number}", f"--members={members}"],
+                    [str(self.program), f"--data={data}", f"--id={number}", f"--members={members}",
+                     *self.options_of(number)],
                     stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=is_detached))
         wait_until("the nodes to serve calls", self.are_serving, 120, poll=0.1)
+
+    def options_of(self, number: int) -> list[str]:
+        return []
+
+    def is_node_serving(self, address: str) -> bool:
+        return is_serving(address)
 
     def are_serving(self) -> bool:
         for number, process in enumerate(self.processes, 1):
             if process.poll() is not None:
                 log = (self.directory / f"node-{number}.log").read_text(errors="replace")
                 raise RuntimeError(f"node {number} has ended: " + " ".join(log.splitlines()[-2:]))
-        return all(map(is_serving, self.addresses))
+        return all(map(self.is_node_serving, self.addresses))
 
     def end(self) -> None:
         for process in self.processes:

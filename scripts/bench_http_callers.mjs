@@ -1,7 +1,7 @@
 // Closed-loop callers in Node.js, for scripts/bench_http.py. Each deposits a cent for a random name, waits for the
 // response and starts again. Prints one JSON object.
 //
-// usage: node bench_http_callers.mjs URL CALLERS NAMES WARM_UP_SECONDS SECONDS     posts to URL/NAME/deposit
+// usage: node bench_http_callers.mjs URL CALLERS NAMES WARM_UP_SECONDS SECONDS [MESSAGE]     posts to URL/NAME/MESSAGE
 import { Agent, request } from "node:http";
 
 const base = new URL(process.argv[2]);
@@ -20,7 +20,7 @@ function deposit(name) {
       host: base.hostname,
       port: base.port,
       method: "POST",
-      path: `${base.pathname}/${name}/deposit`,
+      path: `${base.pathname}/${name}/${process.argv[7] ?? "deposit"}`,
       headers: { "Content-Type": "application/json" },
       signal: AbortSignal.timeout(10_000),
     });

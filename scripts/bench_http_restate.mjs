@@ -1,5 +1,6 @@
-// The accounts example's deposit as a virtual object of Restate, for scripts/bench_http.py.
-import { object, serve } from "@restatedev/restate-sdk";
+// The accounts example's deposit as a virtual object of Restate, for scripts/bench_http.py, and a workflow of three
+// deposits, for tests/e2e/workflow_speed.py.
+import { object, serve, workflow } from "@restatedev/restate-sdk";
 
 // The SDK uses this function, which Node.js has only since version 22.
 Promise.withResolvers ??= function () {
@@ -14,4 +15,13 @@ async function deposit(context, request) {
   return cents;
 }
 
-serve({ port: 9080, services: [object({ name: "account", handlers: { deposit } })] });
+const account = object({ name: "account", handlers: { deposit } });
+
+async function run(context, request) {
+  let sum = 0;
+  for (let i = 0; i < 3; ++i)
+    sum += await context.objectClient(account, `${Math.floor(context.rand.random() * 100_000)}`).deposit(request);
+  return sum;
+}
+
+serve({ port: 9080, services: [account, workflow({ name: "payout", handlers: { run } })] });

@@ -77,6 +77,7 @@ ROOMS = {
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},
         "classes": {"named", "replicated", *BELOW_REPLICATED},
+        "workflows": {"classes", "named", "replicated", *BELOW_REPLICATED},
         "serve": {"classes", "workers"},
         "clients": {"named", "replicated", *BELOW_REPLICATED},
         "cluster": {"outside", "storage", "named", "replicated", *BELOW_REPLICATED},

@@ -188,6 +188,7 @@ caucus_unit_tests(gateway LINK caucus_virtual_cluster LABELS actors UNITS "json_
 caucus_unit_tests(classes LINK caucus::testing LABELS actors UNITS "both_forms_test|callers_test|threads_test")
 
 caucus_unit_tests(data LINK caucus::testing LABELS actors UNITS callers_test)
+caucus_unit_tests(workflows LINK caucus::testing LABELS actors UNITS steps_test)
 
 caucus_unit_tests(outside LINK caucus::testing LABELS actors UNITS rules_test)
 

@@ -26,11 +26,6 @@ void bind_to(thunk<Signature>& target, const Object& object) {
 
 // -- values -----------------------------------------------------------------------
 
-bool can_read_values(const value_list& values, std::string_view bytes) {
-  reader from{bytes};
-  return !check_end(values.copy(&from, nullptr), from);
-}
-
 caf::error convert_values(const value_list& values, std::string_view bytes, conversion& how) {
   reader from{bytes, how.found};
   writer to{how.bytes, nullptr, &how.limits};
@@ -134,8 +129,15 @@ caf::error append_arguments(const spelling::content& content, std::string& to) {
   return {};
 }
 
+bool can_read_arguments(const message_definition& message, std::string_view bytes) {
+  reader from{bytes};
+  return message.takes_any_bytes || !check_end(message.arguments.copy(&from, nullptr), from);
+}
+
 void run_message(const message_definition& message, void* state, effects& out,
                  std::string_view arguments, std::string& result) {
+  if (message.run_untyped != nullptr)
+    return message.run_untyped(message, state, out, arguments, result);
   call current{out, message.actor};
   reader from{arguments};
   message.thunks->run(state, current, from, result);
@@ -165,6 +167,8 @@ void fill_row(handler_row& row, const message_definition& message) {
   row.result = result == nullptr  ? handlers::name_of_result<void>()
                : result->has_name ? result->name()
                                   : "";
+  row.awaited_query = message.awaited_query;
+  row.takes_any_bytes = message.takes_any_bytes;
   row.write_arguments = append_arguments;
   row.read_result = make_response;
   row.versioned_arguments = versions_in(message.arguments);
@@ -173,7 +177,7 @@ void fill_row(handler_row& row, const message_definition& message) {
   bind_to<run_message>(row.run, message);
   if (!message.arguments.types.empty())
     bind_to<read_last_argument>(row.read_last_argument, message.arguments);
-  bind_to<can_read_values>(row.can_read, message.arguments);
+  bind_to<can_read_arguments>(row.can_read, message);
   bind_to<describe_values>(row.describe_layout, message.arguments);
 }
 

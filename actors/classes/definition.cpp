@@ -28,7 +28,8 @@ std::string describe_undefined(const message_use& use) {
   if (const auto start = member.find(label); start != std::string_view::npos)
     member.remove_prefix(start + label.size());
   return std::string{member.substr(0, member.rfind(']'))}
-         + " is used as a message, but its class's define has no message<> for it";
+         + " is used as a message, but its class's define has no "
+         + (use.actor().model.workflow ? "signal" : "message") + "<> for it";
 }
 
 const message_definition& require_definition(const message_use& use) {

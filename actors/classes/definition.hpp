@@ -33,6 +33,9 @@ struct value_list {
 };
 
 struct message_definition {
+  using untyped_handler = void (*)(const message_definition& message, void* state, effects& out,
+                                   std::string_view arguments, std::string& result);
+
   const definition* actor;
   std::string name;
   std::vector<std::string> argument_names;
@@ -44,6 +47,11 @@ struct message_definition {
   std::map<std::string, uint16_t> refusals{};
 
   const message_use* rule_query = nullptr;
+
+  // Only of a workflow. The last two are as in `handler_row`.
+  untyped_handler run_untyped = nullptr; ///< Takes the place of `message_thunks::run`.
+  uint32_t awaited_query = 0;
+  bool takes_any_bytes = false;
 
   /// Runs the `define` of the arguments' types, so a `define` must not call it.
   [[nodiscard]] std::string signature() const;

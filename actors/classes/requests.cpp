@@ -1,6 +1,6 @@
 #include "actors/classes/definition.hpp"
+#include "actors/classes/request_builder.hpp"
 #include "actors/json/text_sink.hpp"
-#include "actors/message_state/call_formats.hpp"
 #include "base/ascii_case.hpp"
 #include "caucus/kind.hpp"
 #include "transport/http/percent.hpp"
@@ -68,9 +68,7 @@ raw_body classes::to_json_body(const value_thunks& type, std::string_view stored
   return {"application/json", json.take()};
 }
 
-size_t call::add_request(const request_head& head, const std::string& request_name, raw_body body) {
-  if (actor_ == nullptr)
-    throw std::logic_error{"only an actor class can make outside calls"};
+messaging::stored_request request_builder::make(const classes::request_head& head, raw_body body) {
   messaging::stored_request made{.method = std::string{head.method},
                                  .target = head.target.text_,
                                  .is_absolute = head.target.is_absolute_,
@@ -79,6 +77,25 @@ size_t call::add_request(const request_head& head, const std::string& request_na
                                  .mistake = head.target.mistake_};
   if (!body.content_type.empty())
     made.headers.emplace("content-type", std::move(body.content_type));
+  return made;
+}
+
+void request_builder::set_key(messaging::stored_request& request, std::string_view key) {
+  request.key = http::to_percent(key);
+  if (key.empty())
+    request.mistake = "its key is empty";
+}
+
+void request_builder::add_header(messaging::stored_request& request, std::string name,
+                                 std::string value) {
+  request.headers.insert_or_assign(to_lower_case(std::move(name)), std::move(value));
+}
+
+size_t call::add_request(const classes::request_head& head, const std::string& request_name,
+                         raw_body body) {
+  if (actor_ == nullptr)
+    throw std::logic_error{"only an actor class can make outside calls"};
+  const auto made = request_builder::make(head, std::move(body));
   out_.messages().push_back({std::string{messaging::outside_kind},
                              std::string{head.destination},
                              {request_name, messaging::encode(made)}});
@@ -86,16 +103,13 @@ size_t call::add_request(const request_head& head, const std::string& request_na
 }
 
 void call::set_request_key(size_t position, std::string_view key) {
-  change_request(out_.messages().at(position), [&](auto& stored) {
-    stored.key = http::to_percent(key);
-    if (key.empty())
-      stored.mistake = "its key is empty";
-  });
+  change_request(out_.messages().at(position),
+                 [&](auto& stored) { request_builder::set_key(stored, key); });
 }
 
 void call::add_request_header(size_t position, std::string header, std::string value) {
   change_request(out_.messages().at(position), [&](auto& stored) {
-    stored.headers.insert_or_assign(to_lower_case(std::move(header)), std::move(value));
+    request_builder::add_header(stored, std::move(header), std::move(value));
   });
 }
 

@@ -6,6 +6,10 @@
 
 namespace caucus {
 
+namespace workflows {
+struct program;
+}
+
 /// Who may reach a message or an index over HTTP.
 struct exposure {
   bool is_exposed = false;
@@ -30,6 +34,11 @@ struct data_model {
   std::string state_type{}; ///< The name under which the state has its version.
   std::vector<collection> collections{};
   std::vector<index> indexes{};
+  // Both are null unless the class is a workflow.
+  std::shared_ptr<workflows::program> workflow{};
+  std::unique_ptr<state_machine> (*make_shard)(const handler_table& table,
+                                               const machine_listener& tells,
+                                               const std::string& group) = nullptr;
 
   static const data_model& of(const handler_table& table) {
     static const auto& none = *new data_model; // Nodes may run while the program exits.
@@ -40,5 +49,9 @@ struct data_model {
     return x.first_version <= limited_version(limits, state_type.c_str(), UINT32_MAX);
   }
 };
+
+inline bool is_workflow(const handler_table& table) {
+  return table.model != nullptr && table.model->workflow != nullptr;
+}
 
 } // namespace caucus

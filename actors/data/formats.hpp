@@ -207,7 +207,9 @@ auto inspect(F& f, import_counts& x) {
 /// A reply to any of these requests begins with a refusal's code, message and status.
 template <class T>
 shared_bytes encode_reply(const reply<T>& x) {
-  const auto reason = x.refused() != nullptr ? *x.refused() : refusal{};
+  refusal reason;
+  if (const auto* refused = x.refused())
+    reason = *refused;
   return shared_bytes::copy_of(
     messaging::encode(reason.code, reason.message, reason.status, x.value()));
 }

@@ -1,6 +1,7 @@
 #include "actors/gateway/actor_browser.hpp"
 
 #include "actors/admin/http/admin_request.hpp"
+#include "actors/data/data_model.hpp"
 #include "actors/gateway/responses.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/named/name_list.hpp"
@@ -32,7 +33,11 @@ nlohmann::json describe_kind(const std::string& name, const char* type, size_t g
   if (table != nullptr)
     for (const auto& x : table->exposed_messages())
       messages.push_back({{"name", x.name}, {"is_command", table->find(x.id)->is_command}});
-  return {{"name", name}, {"type", type}, {"groups", groups}, {"messages", std::move(messages)}};
+  nlohmann::json described{
+    {"name", name}, {"type", type}, {"groups", groups}, {"messages", std::move(messages)}};
+  if (table != nullptr && is_workflow(*table))
+    described["is_workflow"] = true;
+  return described;
 }
 
 void list_kinds(const http::exchange_ptr& exchange, const actor_finder& finder) {

@@ -6,7 +6,10 @@
 #include "actors/gateway/subscriptions.hpp"
 #include "actors/gateway/visitors.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
+#include "actors/replicated/handles/result_wait.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
+#include "actors/replicated/machine/written_error.hpp"
+#include "base/ascii_case.hpp"
 #include "transport/http/media_type.hpp"
 
 namespace caucus::gateway {
@@ -16,7 +19,8 @@ namespace {
 /// A request that has passed all checks.
 struct actor_call : addressed_message {
   http::exchange_ptr exchange;
-  std::string key_prefix{}; ///< Empty without an idempotency key.
+  std::string key_prefix{};                        ///< Empty without an idempotency key.
+  std::chrono::seconds wait = result_wait_default; ///< For a workflow's result.
 };
 
 using check = std::optional<failure>;
@@ -46,7 +50,8 @@ check read_call_arguments(actor_call& call) {
 check read_idempotency_key(actor_call& call, const peer_context& peers) {
   constexpr std::string_view header = "Idempotency-Key";
   const auto count = call.exchange->count_headers(header);
-  if (count == 0 || !call.row->is_command)
+  // A workflow's name is its key.
+  if (count == 0 || !call.row->is_command || call.row->awaited_query != 0)
     return std::nullopt;
   auto key = call.exchange->header(header);
   if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"')) // The IETF's draft has quotes.
@@ -65,14 +70,38 @@ check read_idempotency_key(actor_call& call, const peer_context& peers) {
   return std::nullopt;
 }
 
+/// `Prefer: wait=SECONDS` of RFC 7240, which asks servers to ignore what they don't understand.
+void read_preferred_wait(actor_call& call) {
+  constexpr uint32_t seconds_max = 60;
+  constexpr std::string_view name = ",wait=";
+  auto preferences = "," + to_lower_case(std::string{call.exchange->header("Prefer")});
+  std::erase_if(preferences, [](char x) { return x == ' ' || x == '\t' || x == '"'; });
+  uint32_t seconds = 0;
+  if (const auto start = preferences.find(name);
+      start != preferences.npos
+      && std::from_chars(preferences.data() + start + name.size(),
+                         preferences.data() + preferences.size(), seconds)
+             .ec
+           == std::errc{})
+    call.wait = std::chrono::seconds{std::min(seconds, seconds_max)};
+}
+
+void answer_call(const actor_call& call, const outcome& x) {
+  if (call.row->awaited_query != 0 && x.detail == unfinished().message)
+    return call.exchange->answer(
+      to_response(failure{504, unfinished_code, x.detail, outcome_kind::unknown}));
+  call.exchange->answer(to_response(*call.message, x, call.row->is_command,
+                                    !call.key_prefix.empty(), !call.visitor_prefix.empty()));
+}
+
 void send_call(const std::shared_ptr<actor_call>& call, const result<actor_target>& target) {
   if (!target)
     return call->exchange->answer(to_response(failure_of(target.reason())));
   submit_with_others([call, to = *target, request = call->request_for(*target, call->key_prefix)] {
-    to.group().submit(*call->row, request, [call](const outcome& x) {
-      call->exchange->answer(to_response(*call->message, x, call->row->is_command,
-                                         !call->key_prefix.empty(), !call->visitor_prefix.empty()));
-    });
+    outcome_callback done = [call](const outcome& x) { answer_call(*call, x); };
+    if (call->row->awaited_query != 0)
+      done = awaiting_result(to.group_handle, *call->row, request, call->wait, std::move(done));
+    to.group().submit(*call->row, request, std::move(done));
   });
 }
 
@@ -104,6 +133,8 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
     failed = read_call_arguments(*call);
   if (!failed)
     failed = read_idempotency_key(*call, peers);
+  if (!failed && call->row->awaited_query != 0)
+    read_preferred_wait(*call);
   if (failed)
     refuse_call(*exchange, *failed);
   else if (is_subscription(*exchange))

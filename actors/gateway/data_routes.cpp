@@ -145,6 +145,9 @@ void serve_export(const kind_request& request) {
 }
 
 void serve_import(const kind_request& request, uint64_t proposal_bytes_max) {
+  if (is_workflow(*request.table))
+    throw refused_request{"workflows can't be imported, because an export lacks their timers and "
+                          "messages; restore a backup"};
   request.allow_parameters({"mode", "run", "cursor"});
   const auto mode = request.find("mode");
   const data::import_batch settings{request.number("run", 0), mode == "replace"};

@@ -102,9 +102,10 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
     return false;
   const auto route = std::string{is_for_caller ? index_route : ""}
                      + (slash == path.npos ? "" : path.substr(slash + 1));
-  const bool takes_get = route.starts_with(index_route) || route == "changes" || route == "export";
-  const bool takes_post =
-    route == "changes" || route == "feed" || route == "import" || route == "refill-indexes";
+  const bool takes_get = route.starts_with(index_route) || route == "changes" || route == "export"
+                         || route == "workflow";
+  const bool takes_post = route == "changes" || route == "feed" || route == "import"
+                          || route == "refill-indexes" || route == "workflow";
   if (!takes_get && !takes_post)
     return false;
   const auto& method = exchange->asked().method;
@@ -123,6 +124,8 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
       finder, peers);
     if (route == "changes")
       serve_changes(request);
+    else if (route == "workflow")
+      serve_workflow(request);
     else if (route == "feed")
       serve_feed_settings(request);
     else if (route == "refill-indexes")

@@ -39,6 +39,9 @@ std::string page_end(const std::string& cursor, bool has_more);
 // search_route.cpp
 void serve_search(const kind_request& request, const std::string& index_name,
                   const actor_finder& finder);
+// workflow_route.cpp
+void serve_workflow(const kind_request& request);
+
 // data_routes.cpp
 void serve_changes(const kind_request& request);
 void serve_feed_settings(const kind_request& request);

@@ -1,5 +1,6 @@
 #include "actors/gateway/visitors.hpp"
 
+#include "actors/data/data_model.hpp"
 #include "actors/message_state/formats.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
 #include "actors/replicated/machine/visitor.hpp"
@@ -9,7 +10,20 @@
 
 namespace caucus::gateway {
 
-bool holds_without_state(const access_rule& rule, const end_user& user, const std::string& owner) {
+namespace {
+
+/// A user has many workflows, so their names go on after the subject and a colon.
+std::string_view owner_of(const addressed_actor& actor) {
+  const std::string_view name{actor.name};
+  if (!actor.table || !is_workflow(*actor.table))
+    return name;
+  const auto colon = name.rfind(':');
+  return name.substr(0, colon != name.npos ? colon : 0);
+}
+
+} // namespace
+
+bool holds_without_state(const access_rule& rule, const end_user& user, std::string_view owner) {
   if (rule.allows_everybody || !user.is_signed_in())
     return rule.allows_everybody;
   return rule.allows_users || (rule.allows_owner && user.subject == owner)
@@ -28,7 +42,7 @@ std::optional<failure> admit_visitor(addressed_message& call, const http::exchan
   if (session == nullptr)
     return std::nullopt;
   const auto& rule = call.message->rule;
-  const bool holds = holds_without_state(rule, session->user, call.actor.name);
+  const bool holds = holds_without_state(rule, session->user, owner_of(call.actor));
   if (!holds && !session->user.is_signed_in())
     return sign_in_needed();
   if (rule == access_rule{})

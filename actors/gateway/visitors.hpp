@@ -7,7 +7,7 @@
 namespace caucus::gateway {
 
 /// `owner` is the subject whom `allow_owner` admits.
-bool holds_without_state(const access_rule& rule, const end_user& user, const std::string& owner);
+bool holds_without_state(const access_rule& rule, const end_user& user, std::string_view owner);
 
 failure sign_in_needed();
 failure token_expired();

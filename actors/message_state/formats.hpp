@@ -110,6 +110,11 @@ inline bool is_for_ordinary_actor(const dead_letter& x) {
   return x.is_in_doubt && x.content.message.kind == ordinary_actor_kind;
 }
 
+/// The continuation for a workflow's failed message. Only this one also learns of a message in
+/// doubt, by a text that begins with the mark.
+inline constexpr char step_refused_message[] = "@step_refused(caucus::refusal)";
+inline constexpr char doubt_mark = '\xfe';
+
 /// How operators name a sender or a receiver.
 inline std::string actor_path(const std::string& kind, const std::string& name) {
   return kind.empty() ? name : kind + "/" + name;
@@ -214,6 +219,7 @@ enum class key_space : char {
   key_expiry = 'x',
   timer_by_name = 'y',
   timer_name = 'z',
+  workflow_list = '~',
 };
 
 /// Numbers in keys are big-endian, so that the keys have their order.

@@ -38,6 +38,24 @@ private:
   tables::table_content records_;
 };
 
+/// Their answers change the queues, so they are collected first.
+class failed_messages {
+public:
+  void add(envelope x, const std::string& reason, bool is_in_doubt) {
+    x.message.content = {};
+    all_.emplace_back(std::move(x), is_in_doubt ? doubt_mark + reason : reason);
+  }
+  void answer(message_state& state, const apply_context& now) {
+    for (auto& [x, reason] : all_)
+      state.conclude(now, std::move(x), {.error = std::move(reason)});
+  }
+
+private:
+  std::vector<std::pair<envelope, std::string>> all_;
+};
+
+bool is_step(const envelope& x) { return x.message.on_error.name == step_refused_message; }
+
 size_t argument_bytes(const handlers::addressed_message& x) {
   return x.content.arguments.size() + x.on_result.arguments.size() + x.on_error.arguments.size();
 }
@@ -89,6 +107,8 @@ void message_state::send(const apply_context& now, envelope x, bool is_in_doubt)
 }
 
 void message_state::conclude(const apply_context& now, envelope x, const execution& outcome) {
+  if (outcome.is_deferred)
+    return;
   auto& answer = outcome.error ? x.message.on_error : x.message.on_result;
   if (answer.name.empty()) {
     if (outcome.error)
@@ -158,24 +178,26 @@ result<receipt> message_state::deliver(const apply_context& now, const delivery&
 result<void> message_state::settle(const apply_context& now, const settlement& receipts) {
   if (auto passed = pass_holds(now); !passed)
     return passed;
+  failed_messages refused;
   for (const auto& [queue, one] : receipts)
     outgoing_.settle(queue, one, [&](envelope x, const std::string& reason, bool is_in_doubt) {
-      add_dead_letter(now, std::move(x), reason, is_in_doubt);
+      if (!is_step(x))
+        return add_dead_letter(now, std::move(x), reason, is_in_doubt);
+      refused.add(std::move(x), reason, is_in_doubt);
     });
+  refused.answer(*this, now);
   return {};
 }
 
 void message_state::resolve(const apply_context& now, const resolution& x) {
-  std::vector<std::pair<envelope, std::string>> refused; // Their answers change the queues.
+  failed_messages refused;
   outgoing_.resolve(now, x, [&](envelope one, const std::string& reason, bool is_in_doubt) {
-    // An error tells the sender that its message wasn't executed, so none is sent in doubt.
-    if (is_in_doubt || one.message.on_error.name.empty())
+    // An error tells an actor that its message wasn't executed, so none is sent in doubt.
+    if ((is_in_doubt && !is_step(one)) || one.message.on_error.name.empty())
       return add_dead_letter(now, std::move(one), reason, is_in_doubt);
-    one.message.content = {};
-    refused.emplace_back(std::move(one), reason);
+    refused.add(std::move(one), reason, is_in_doubt);
   });
-  for (auto& [one, reason] : refused)
-    conclude(now, std::move(one), {.error = std::move(reason)});
+  refused.answer(*this, now);
 }
 
 bool message_state::is_held(const apply_context& now) const {

@@ -15,6 +15,7 @@ std::string objection_to(const handlers::addressed_message& x);
 struct execution {
   std::string result{};               ///< The value that the handler returned, as bytes.
   std::optional<std::string> error{}; ///< The handler's, or why it didn't run.
+  bool is_deferred = false;           ///< The receiver will send the answer itself.
 };
 
 /// A group's part of the messages between replicated actors: what it has sent, how far it has

@@ -137,7 +137,8 @@ result<std::string> shard_machine::execute(const invocation& x) {
     result = run_limited(x, state.get(), asked);
     if (is_undone(result))
       return result;
-    check_own_messages(asked);
+    if (!is_workflow(table_)) // Its messages are in the log, whatever this program would send.
+      check_own_messages(asked);
     if (asked.is_erased())
       elements.dropped = data_->reader.owned();
     else if (table_.model != nullptr)
@@ -411,7 +412,8 @@ result<void> shard_machine::restore(snapshot_source& from) {
 machine_factory make_shard_machine(const handler_table& table, machine_listener tells,
                                    const std::string& group) {
   return [table, tells = std::move(tells), group] {
-    return std::make_unique<shard_machine>(table, tells, group);
+    return is_workflow(table) ? table.model->make_shard(table, tells, group)
+                              : std::make_unique<shard_machine>(table, tells, group);
   };
 }
 

@@ -14,7 +14,7 @@ namespace caucus {
 /// Runs the named actors of one shard. An actor's state is its bytes in the table: each call loads
 /// an object from them, and a command stores it again (ADR 0038). So an exception or a refusal
 /// leaves nothing behind, and what a replica has in memory can't influence a result.
-class shard_machine final : public actor_machine {
+class shard_machine : public actor_machine {
 public:
   /// Throws unless `group` is the name of a shard.
   shard_machine(const handler_table& table, machine_listener tells, const std::string& group);
@@ -28,15 +28,28 @@ public:
   }
   void read_ahead(std::string_view request) const override;
 
+protected:
+  result<std::string> execute(const invocation& x) override;
+  [[nodiscard]] std::string evaluate(const invocation& x) const override;
+  [[nodiscard]] std::optional<std::string> stored_state(std::string_view actor) const override;
+  void on_version_change() override;
+  apply_result apply_data(std::string_view command) override;
+  int64_t add_to_agenda(agenda& due, const agenda_query& asked) const override;
+  [[nodiscard]] state_operations::pointer load(std::optional<std::string_view> stored) const;
+  /// Is called for each changed state of a kind with collections. Returns whether its keys in the
+  /// indexes may differ.
+  virtual bool track_change(std::string_view /*actor*/,
+                            const tables::record_table::value& /*before*/,
+                            const tables::record_table::value& /*after*/) {
+    return true;
+  }
+
 private:
   result<void> restore_records(snapshot_source& from);
   apply_result apply_request(std::string_view command) override;
   [[nodiscard]] apply_result answer_request(const shared_bytes& question) const override;
-  result<std::string> execute(const invocation& x) override;
-  [[nodiscard]] std::string evaluate(const invocation& x) const override;
   [[nodiscard]] state_operations::pointer find_state(std::string_view actor) const override;
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const override;
-  [[nodiscard]] std::optional<std::string> stored_state(std::string_view actor) const override;
   [[nodiscard]] std::optional<uint64_t> state_bytes(std::string_view actor) const override;
   [[nodiscard]] bool has_name(std::string_view actor) const override;
   result<void> erase_actor(const std::string& actor) override;
@@ -44,9 +57,7 @@ private:
   std::string forget_effect(uint64_t id) override;
   [[nodiscard]] uint64_t digest_format() const override { return format_history_; }
   void reset_new_fields(const type_versions& limits, bool is_first) override;
-  void on_version_change() override;
 
-  [[nodiscard]] state_operations::pointer load(std::optional<std::string_view> stored) const;
   /// `run_handler` within the limits for collections.
   [[nodiscard]] std::string run_limited(const invocation& x, void* state, effects& asked) const;
   /// Whether the outcome of a handler may become a part of the state.
@@ -62,9 +73,7 @@ private:
   [[nodiscard]] std::string list_names(std::string_view request) const;
 
   // shard_machine_data.cpp
-  apply_result apply_data(std::string_view command) override;
   [[nodiscard]] apply_result answer_data(std::string_view query) const override;
-  int64_t add_to_agenda(agenda& due, int64_t now_ns) const override;
   /// Updates the collections, the indexes and the feed for a new state.
   void commit_data(std::string_view actor, const tables::record_table::value& before,
                    const tables::record_table::value& after, data::element_changes elements);

@@ -46,9 +46,12 @@ void shard_machine::commit_data(std::string_view actor, const tables::record_tab
   if (!elements.dropped.empty())
     announce(data_->next_step_ns);
   if (before != after) { // A change of elements also changes their header.
-    const auto entries = index_entries(actor, before);
+    const bool may_change_keys = track_change(actor, before, after);
+    const auto entries =
+      may_change_keys ? index_entries(actor, before) : data::index_table::entry_list{};
     add_elements_to_trace(data_->elements.apply(std::move(elements)));
-    data_->indexes.update(actor, entries, index_entries(actor, after));
+    if (may_change_keys)
+      data_->indexes.update(actor, entries, index_entries(actor, after));
     data_->exporter.expire(last_.wall_ns);
   }
   // Also if the bytes are the same, because during an upgrade replicas can disagree on that.
@@ -59,13 +62,13 @@ void shard_machine::commit_data(std::string_view actor, const tables::record_tab
   }
 }
 
-int64_t shard_machine::add_to_agenda(agenda& due, int64_t now_ns) const {
+int64_t shard_machine::add_to_agenda(agenda& due, const agenda_query& asked) const {
   data::maintenance_step step{data_->indexes.find_unfilled()};
   const auto due_ns = std::max(
     data_->next_step_ns, step.filled_index != 0 || data_->elements.has_garbage()
                            ? 0
                            : std::min(data_->feed.next_trim_ns(), data_->imports.next_expiry_ns()));
-  if (due_ns > now_ns)
+  if (due_ns > asked.now_ns)
     return due_ns;
   size_t count = 0;
   size_t bytes = 0;

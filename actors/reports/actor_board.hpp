@@ -34,6 +34,7 @@ struct actor_gauge {
   std::atomic<uint64_t> dead_letters{0};
   std::atomic<uint64_t> timers{0};
   std::atomic<uint64_t> paused_actors{0};
+  std::atomic<uint64_t> troubled_workflows{0}; ///< Paused, or with a failed compensation.
   std::atomic<uint64_t> large_actors{0};       ///< Above half of the limit for a state.
   std::atomic<int64_t> next_due_ns{INT64_MAX}; ///< The agenda has nothing before this log time.
   /// Its log shows that all nodes have spoken the feature level of messages.

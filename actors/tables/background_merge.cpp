@@ -28,4 +28,12 @@ background_merge::background_merge(scratch_space& space, const table_content& so
   });
 }
 
+std::future<void> close_in_background(std::vector<run_ptr> runs) {
+  try {
+    return std::async(std::launch::async, [runs = std::move(runs)]() mutable { runs.clear(); });
+  } catch (const std::system_error&) {
+    return {};
+  }
+}
+
 } // namespace caucus::tables

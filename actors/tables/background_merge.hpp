@@ -37,4 +37,7 @@ private:
   std::future<result<run_ptr>> merged_;
 };
 
+/// Lets go of runs on another thread if there is one, because freeing a large file takes long.
+std::future<void> close_in_background(std::vector<run_ptr> runs);
+
 } // namespace caucus::tables

@@ -232,10 +232,13 @@ void record_table::begin_merge() {
 }
 
 void record_table::finish_merge() {
-  worker::step_aside(); // Closing large files takes time.
-  const auto merge = std::move(merge_);
+  worker::step_aside();
+  auto merge = std::move(merge_);
+  auto replaced = content_.runs;
   if (auto run = merge->take()) // Otherwise the disk is full, and the next flush tries again.
     replace_runs(merge->first(), merge->end(), *std::move(run));
+  merge.reset();
+  closing_ = close_in_background(std::move(replaced));
 }
 
 void record_table::replace_runs(size_t first, size_t end, run_ptr merged) {

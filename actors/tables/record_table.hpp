@@ -91,6 +91,7 @@ private:
   uint64_t changes_bytes_ = 0;   ///< Of memory, about.
   uint64_t unflushed_bytes_ = 0; ///< `changes_bytes_` when a flush has last failed.
   std::unique_ptr<background_merge> merge_;
+  std::future<void> closing_; ///< The files that the last merge has replaced.
   bool may_need_merge_ = false;
   uint64_t erased_bytes_ = 0;               ///< By `erase_front`, since all runs were last merged.
   mutable uint32_t quick_reads_needed_ = 0; ///< Until the table is no longer bound by the disk.

@@ -74,16 +74,13 @@ public:
     if constexpr (std::is_same_v<Body, raw_body>) {
       return {*this, add_request({method, destination, target, !std::is_void_v<Result>},
                                  classes::used_request<void>::name(), body)};
-    } else if constexpr (classes::is_storable<Body>() && !std::is_array_v<Body>) {
+    } else if constexpr (classes::check_body<Body>()) {
       std::string stored;
       classes::writer{stored}(body);
       return {*this, add_request({method, destination, target, !std::is_void_v<Result>},
                                  classes::used_request<Body>::name(),
                                  to_json_body(*classes::thunks_of<Body>, stored, type_limits()))};
     } else {
-      static_assert(sizeof(Body) == 0,
-                    "caucus: a request's body is a struct with a define function, another type "
-                    "that can be stored, or a caucus::raw_body");
       return {*this, 0};
     }
   }
@@ -123,13 +120,6 @@ private:
   template <class>
   friend class outside_call;
 
-  struct request_head {
-    std::string_view method;
-    std::string_view destination;
-    const url& target;
-    bool has_result;
-  };
-
   struct content {
     const classes::message_name& name;
     std::string arguments;
@@ -164,7 +154,8 @@ private:
   /// Returns the message's position among those of this call.
   size_t send(std::string_view to, content message);
   size_t send(const group_address& to, content message);
-  size_t add_request(const request_head& head, const std::string& request_name, raw_body body);
+  size_t add_request(const classes::request_head& head, const std::string& request_name,
+                     raw_body body);
   void set_request_key(size_t position, std::string_view key);
   void add_request_header(size_t position, std::string header, std::string value);
   void continue_with(size_t position, bool is_for_error, content message);

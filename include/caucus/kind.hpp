@@ -230,12 +230,24 @@ public:
   }
 };
 
+template <class T>
+class workflow_kind;
+
 namespace classes {
 
 template <class T, class Argument>
 concept is_defined_by = requires(Argument& argument) {
   T::define(argument);
 };
+
+template <class T, class Argument>
+void run_define(builder& made, Argument& argument) {
+  try {
+    T::define(argument);
+  } catch (...) {
+    made.note_exception();
+  }
+}
 
 template <class T>
 const definition& make_definition() {
@@ -251,19 +263,20 @@ const definition& make_definition() {
     if constexpr (is_actor)
       made.set_state(thunks_of_state<T>());
     std::conditional_t<is_actor, kind<T>, fields<T>> argument{made};
-    try {
-      T::define(argument);
-    } catch (...) {
-      made.note_exception();
-    }
+    run_define<T>(made, argument);
   }
   return made.finish();
 }
 
 template <class T>
 const definition& definition_of() {
-  static const definition& made = make_definition<T>();
-  return made;
+  if constexpr (requires { static_cast<void (*)(workflow_kind<T>&)>(+T::define); }) {
+    static const definition& made = workflow_kind<T>::make_definition();
+    return made;
+  } else {
+    static const definition& made = make_definition<T>();
+    return made;
+  }
 }
 
 } // namespace classes

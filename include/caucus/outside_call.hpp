@@ -30,7 +30,7 @@ public:
   static url absolute(std::string text);
 
 private:
-  friend class call;
+  friend struct request_builder;
 
   url() = default;
   void fill(std::string_view pattern, std::initializer_list<std::string> values);

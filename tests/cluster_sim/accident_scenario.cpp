@@ -1,4 +1,5 @@
 #include "tests/cluster_sim/accident_scenario.hpp"
+#include "testing/simulated_visit.hpp"
 
 namespace caucus::cluster_sim {
 
@@ -30,6 +31,14 @@ node accident_scenario::pick_node(size_t number) {
   const auto key = *std::next(cluster_.running().begin(),
                               static_cast<ptrdiff_t>(number % cluster_.running().size()));
   return node{cluster_.node_of(key).shared_from_this()};
+}
+
+unsigned accident_scenario::post_as_operator(const std::string& path, const std::string& query) {
+  const auto visit = std::make_shared<testing::simulated_visit>(
+    end_user{.is_trusted = true}, http::request{"POST", path, query}, "");
+  cluster_.node_of(1).pages().serve(visit);
+  cluster_.pass_until([&] { return visit->is_over(); }, std::chrono::seconds{60});
+  return visit->response ? visit->response->status : 0;
 }
 
 void accident_scenario::require_no_stopped_replica() const {

@@ -21,6 +21,8 @@ protected:
   void heal();
   /// One of the running nodes.
   node pick_node(size_t number);
+  /// Returns the status, or 0 without an answer. Node 1 must be running.
+  unsigned post_as_operator(const std::string& path, const std::string& query);
   void require_no_stopped_replica() const;
   template <class T>
   response<T> await(const future_response<T>& future) {

@@ -1,7 +1,5 @@
 #include "tests/cluster_sim/data_scenario.hpp"
 
-#include "testing/simulated_visit.hpp"
-
 namespace caucus::cluster_sim {
 
 namespace {
@@ -26,10 +24,7 @@ data_scenario::data_scenario(uint64_t seed, tally& counts)
   : accident_scenario{seed, counts, inventory_program(seed)} {}
 
 void data_scenario::start_feed() {
-  const auto visit = std::make_shared<testing::simulated_visit>(
-    end_user{.is_trusted = true}, http::request{"POST", "/v1/kinds/product/feed", "state=on"}, "");
-  cluster_.node_of(1).pages().serve(visit);
-  if (!cluster_.pass_until([&] { return visit->response && visit->response->status == 200; }, 60s))
+  if (post_as_operator("/v1/kinds/product/feed", "state=on") != 200)
     throw violation{"the feed doesn't start"};
 }
 

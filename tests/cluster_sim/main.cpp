@@ -6,6 +6,7 @@
 #include "tests/cluster_sim/mistake_scenario.hpp"
 #include "tests/cluster_sim/operator_scenario.hpp"
 #include "tests/cluster_sim/scenario.hpp"
+#include "tests/cluster_sim/shop_scenario.hpp"
 #include "tests/cluster_sim/transfer_scenario.hpp"
 
 #include <CLI/CLI.hpp>
@@ -39,6 +40,7 @@ int main(int argc, char** argv) {
   bool has_mistakes = false;
   bool has_calls = false;
   bool has_data = false;
+  bool has_shop = false;
   transfer_scenario::size transfers{.accounts = 0};
   std::map<std::string, caucus::sim::plant> plants;
   for (const auto& x : caucus::sim::plant_table)
@@ -53,6 +55,7 @@ int main(int argc, char** argv) {
                "instead: an operator trusts may-i-stop and readiness, while clocks and disks fail");
   app.add_flag("--mistakes", has_mistakes, "instead: faulty programs are deployed");
   app.add_flag("--calls", has_calls, "instead: orders charge an unreliable provider");
+  app.add_flag("--shop", has_shop, "instead: workflows");
   app.add_flag("--data", has_data, "instead: collections, an index and a feed");
   app.add_flag("--log", shows_log, "print what the nodes log");
   app.add_option("--plant", caucus::sim::planted, "a known bug; exit status 1 if no seed finds it")
@@ -63,6 +66,8 @@ int main(int argc, char** argv) {
   tally counts;
   uint64_t failures = 0;
   const auto run = [&](uint64_t seed) {
+    if (has_shop)
+      return run_seed(shop_scenario{seed, counts}, shows_log);
     if (has_data)
       return run_seed(data_scenario{seed, counts}, shows_log);
     if (has_calls)

@@ -102,7 +102,7 @@ caucus_e2e_test(member_rounds TIMEOUT 240 COMMAND ${member_rounds} --transfers $
 caucus_e2e_test(demo TIMEOUT 240 COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo.py --increments ${changes}000
                 --program $<TARGET_FILE:caucus-counter>)
 foreach(program bank_client poison_node two_counters fragile_counter placed_node accounts_load faulty_node undefined_message
-                checkout_node data_node)
+                checkout_node data_node next_shop workflow_node)
   add_executable(${program} ${program}.cpp)
   caucus_unit(${program} all UNOPTIMIZED)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
@@ -137,6 +137,12 @@ caucus_e2e_test(sign_in TIMEOUT 900 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_D
 caucus_allocate_across_threads(checkout_node) # token_speed.py measures it.
 caucus_e2e_test(data TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/data_test.py)
 caucus_allocate_across_threads(data_node) # data_speed.py measures it.
+caucus_e2e_test(workflows TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/workflows_test.py)
+caucus_e2e_test(shop_page TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shop_page_test.py)
+caucus_allocate_across_threads(workflow_node) # workflow_speed.py measures it.
+set(shop_rounds ${CMAKE_CURRENT_SOURCE_DIR}/shop_rounds.py)
+caucus_e2e_test(shop_rounds TIMEOUT 900 COMMAND ${shop_rounds} --orders 400 --rounds 4)
+caucus_e2e_test(shop_rounds_10000_orders TIMEOUT 1800 LABELS slow COMMAND ${shop_rounds})
 set(order_rounds ${CMAKE_CURRENT_SOURCE_DIR}/order_rounds.py)
 caucus_e2e_test(order_rounds TIMEOUT 900 COMMAND ${order_rounds} --orders 400 --rounds 2)
 caucus_e2e_test(order_rounds_10000_orders TIMEOUT 1800 LABELS slow COMMAND ${order_rounds})

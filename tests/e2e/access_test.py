@@ -329,7 +329,7 @@ class Origins(AccessTest):
         link, page = self.https(), {"Origin": SHOP, "Sec-Fetch-Site": "cross-site"}
         preflight = self.ask(link, BALANCE, {**page, **self.PREFLIGHT}, "OPTIONS")
         self.assertEqual((preflight.status, preflight.getheader("Access-Control-Allow-Headers")),
-                         (200, "Authorization, Content-Type, Idempotency-Key, Last-Event-ID"))
+                         (200, "Authorization, Content-Type, Idempotency-Key, Last-Event-ID, Prefer"))
         refused, admitted = self.ask(link, BALANCE, page), self.ask(link, BALANCE, {**page, **bearer(CALLER)})
         self.assertEqual((refused.status, admitted.status in (401, 403)), (401, False))
         for answer in (preflight, refused, admitted):

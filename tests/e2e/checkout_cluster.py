@@ -1,4 +1,4 @@
-"""Processes of checkout_node.cpp."""
+"""Processes of checkout_node.cpp, or of another program that makes outside calls."""
 import json
 
 from e2e import BUILD, QUICK_CAF, wait_until
@@ -12,10 +12,10 @@ def receipt_for(charge):
 
 
 class CheckoutCluster(ServiceCluster):
-    def __init__(self, directory, *options, **destinations):
+    def __init__(self, directory, *options, program="checkout_node", **destinations):
         self.file = directory / "destinations.json"
         super().__init__(directory, [*QUICK_CAF, f"--destinations-file={self.file}", *options],
-                         BUILD / "bin/checkout_node")
+                         BUILD / "bin" / program)
         self.configure(**destinations)
 
     def configure(self, **destinations):

@@ -13,7 +13,7 @@ class ServiceCluster(AccountsCluster):
     def __exit__(self, *_):
         self.end()
 
-    def call(self, path, body=None):
+    def respond(self, path, body=None):
         """As an operator, on any node, until the outcome is known."""
         key = random.randbytes(8).hex()
 
@@ -23,6 +23,9 @@ class ServiceCluster(AccountsCluster):
             except CONNECTION_ERRORS:
                 return None
             return response.status not in (503, 504) and response
-        response = wait_until(f"an outcome of {path}", attempt, TIMEOUT_SECONDS)
+        return wait_until(f"an outcome of {path}", attempt, TIMEOUT_SECONDS)
+
+    def call(self, path, body=None):
+        response = self.respond(path, body)
         assert response.status == 200, response
         return response.json()

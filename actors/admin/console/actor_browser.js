@@ -14,7 +14,7 @@ function kind_path(kind) {
 
 function kind_description(kind) {
   switch (kind.type) {
-    case "named": return `named actors in ${count(kind.groups, "shard")}`;
+    case "named": return `${kind.is_workflow ? "workflows" : "named actors"} in ${count(kind.groups, "shard")}`;
     case "placed": return count(kind.groups, "placed group");
     case "own": return `the program's own: ${count(kind.groups, "actor")}`;
     default: return count(kind.groups, "group");
@@ -69,11 +69,12 @@ class actor_browser {
     // A list of names takes a query to every shard, so it is refreshed less often.
     const refresh_names = poll(5000, () => this.#refresh_names());
     this.#pager = new pager(this.#names_section, actors_per_page, refresh_names);
-    part(this.#names_section, "prefix").addEventListener("input", () => {
-      this.#pager.restart();
-      refresh_names();
-    });
-    this.#choose();
+    for (const filter of ["prefix", "status"])
+      part(this.#names_section, filter).addEventListener("input", () => {
+        this.#pager.restart();
+        refresh_names();
+      });
+this.#choose();
   }
 
   #choose() {
@@ -83,12 +84,14 @@ class actor_browser {
       this.#pager.restart();
       this.#pager.hide();
       part(this.#names_section, "prefix").value = "";
+      part(this.#names_section, "status").value = "";
       part(this.#names_section, "search").hidden = kind === undefined;
       fill(this.#names_section, {notice: kind === undefined ? "Choose a kind." : "Loading\u2026"});
     }
     this.#chosen = {kind, name, next_read_ms: 0, next_inspection_ms: 0};
     set_list(part(this.#actor_section, "facts"), []);
     part(this.#actor_section, "state").hidden = true;
+    part(this.#actor_section, "workflow").hidden = true;
     fill(this.#actor_section, {
       title: name === undefined ? "State" : `${kind}/${name}`,
       notice: name === undefined ? "Choose an actor." : "Loading\u2026",
@@ -99,7 +102,12 @@ class actor_browser {
       this.#actor_section.firstElementChild.scrollIntoView({block: "nearest"});
   }
 
+  #shows_workflows() {
+    return this.#kinds.some(x => x.name === this.#chosen.kind && x.is_workflow);
+  }
+
   #show_lists() {
+    part(this.#names_section, "statuses").hidden = !this.#shows_workflows();
     const {kind, name} = this.#chosen;
     const kinds = this.#kinds.map(x => ({name: x.name, route: [x.name], detail: kind_description(x)}));
     show_choices(this.#kinds_section, this.#kind_rows, kinds, kind);
@@ -128,14 +136,17 @@ class actor_browser {
       return;
     const position = this.#pager.position;
     const prefix = encodeURIComponent(part(this.#names_section, "prefix").value);
-    const query = `limit=${actors_per_page}&prefix=${prefix}&after=${position.after}`;
-    const {body, problem} = await try_fetch_json(`${kind_path(kind)}/actors?${query}`, actor_request_timeout_ms);
-    if (position !== this.#pager.position)
+    const status = part(this.#names_section, "status").value;
+    part(this.#names_section, "prefix").disabled = status !== "";
+    const route = status ? `indexes/status?equal=${status}&cursor=` : `actors?prefix=${prefix}&after=`;
+    const {body, problem} = await try_fetch_json(
+      `${kind_path(kind)}/${route}${position.after}&limit=${actors_per_page}`, actor_request_timeout_ms);
+if (position !== this.#pager.position)
       return;
-    this.#names = body?.names ?? [];
+    this.#names = body?.names ?? body?.items ?? [];
     fill(this.#names_section, {notice: problem ?? ""});
     if (body)
-      this.#pager.show(this.#names.length, body.has_more ? encodeURIComponent(this.#names.at(-1)) : null);
+      this.#pager.show(this.#names.length, body.has_more ? body.cursor ?? encodeURIComponent(this.#names.at(-1)) : null);
     else
       this.#pager.hide();
     this.#show_lists();
@@ -154,10 +165,24 @@ class actor_browser {
       set_list(part(this.#actor_section, "facts"), body ? actor_facts(body) : [`Its timers and messages are unknown. ${problem}`]);
   }
 
+  async #refresh_workflow(chosen) {
+    const {body, problem} = await try_fetch_json(
+      `${kind_path(chosen.kind)}/workflow?name=${encodeURIComponent(chosen.name)}`, actor_request_timeout_ms);
+    if (chosen !== this.#chosen)
+      return;
+    part(this.#actor_section, "state").hidden = true;
+    part(this.#actor_section, "workflow").hidden = !body;
+    fill(this.#actor_section, {notice: problem ?? "", read_at: ""});
+    if (body)
+      show_workflow(this.#actor_section, body);
+  }
+
   async #refresh_state() {
     const chosen = this.#chosen;
     if (chosen.name === undefined || performance.now() < chosen.next_read_ms)
       return;
+    if (this.#shows_workflows())
+      return this.#refresh_workflow(chosen);
     const {body, problem} = await try_fetch_json(
       `${kind_path(chosen.kind)}/state?name=${encodeURIComponent(chosen.name)}`, actor_request_timeout_ms);
     if (chosen !== this.#chosen)

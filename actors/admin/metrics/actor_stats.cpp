@@ -56,6 +56,7 @@ struct kind_totals {
   uint64_t memory_bytes = 0;
   uint64_t file_bytes = 0;
   uint64_t large_actors = 0;
+  uint64_t troubled_workflows = 0;
 };
 
 } // namespace
@@ -102,6 +103,7 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
       auto& kind = kinds[kind_of(stats->group)];
       kind.actors += is_led ? stats->actors.load() : 0;
       kind.large_actors += is_led ? stats->large_actors.load() : 0;
+      kind.troubled_workflows += is_led ? stats->troubled_workflows.load() : 0;
       kind.memory_bytes += stats->memory_bytes;
       kind.file_bytes += stats->file_bytes;
     }
@@ -132,6 +134,10 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
   by_kind("caucus_large_actors",
           "Named actors above half of the limit for a state, in the shards that this node leads.",
           &kind_totals::large_actors);
+  by_kind(
+    "caucus_troubled_workflows",
+    "Workflows that are paused or have a failed compensation, in the shards that this node leads.",
+    &kind_totals::troubled_workflows);
   out.write("caucus_timers", gauge, "Pending timers of the groups led here.", timers);
   out.write("caucus_paused_actors", gauge, "Paused actors of the groups led here.", paused);
   write_comparison_stats(out, node);

@@ -70,6 +70,8 @@ void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
       warnings.emplace_back(text);
   };
   add(&actor_gauge::paused_actors, "actors are paused (see caucus actors)");
+  add(&actor_gauge::troubled_workflows,
+      "workflows are paused, or have failed compensations (see caucus workflows)");
   add(&actor_gauge::large_actors, "actors are near the limit for a state (see caucus actors)");
   add(&actor_gauge::dead_letters, "there are dead letters (see caucus dead-letters)");
   for (const auto& gauge : gauges)

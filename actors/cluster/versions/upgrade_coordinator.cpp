@@ -212,7 +212,8 @@ std::string upgrade_coordinator::why_node_cannot_decide(const key_status& x) con
     return "versions need " + feature_level::describe(feature_level::balance);
   if (x.program && x.program->handlers.contains(upgrades::data_model_id)
       && context_.peers.gate->level() < feature_level::shard_data)
-    return "collections and indexes need " + feature_level::describe(feature_level::shard_data);
+    return "collections, indexes and workflows need "
+           + feature_level::describe(feature_level::shard_data);
   for (const auto& [id, peer] : peers_)
     if (!peer.has_answered) // It may know of a later decision.
       return node_name(id) + " doesn't answer";

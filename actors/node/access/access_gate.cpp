@@ -60,7 +60,7 @@ http::response preflight_answer() {
   return {.type = "",
           .headers = {{"Access-Control-Allow-Methods", "GET, HEAD, POST"},
                       {"Access-Control-Allow-Headers",
-                       "Authorization, Content-Type, Idempotency-Key, Last-Event-ID"},
+                       "Authorization, Content-Type, Idempotency-Key, Last-Event-ID, Prefer"},
                       {"Access-Control-Max-Age", "600"}}};
 }
 

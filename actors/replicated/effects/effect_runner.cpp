@@ -71,6 +71,7 @@ void effect_runner::on_exit() {
 }
 
 void effect_runner::on_leader(const leader_changed& now) {
+  term_ = now.term;
   const bool leads = now.leader == how_.node->options.id.value();
   if (leads == is_leading_)
     return;

@@ -97,6 +97,7 @@ private:
 
   setup how_;
   bool is_leading_ = false;
+  uint64_t term_ = 0;
   uint64_t reign_ = 0; ///< Answers to what an earlier one asked are void.
   uint64_t begun_ = 0; ///< Effects up to here were begun.
   bool is_fetching_ = false;

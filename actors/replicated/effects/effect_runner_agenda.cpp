@@ -28,7 +28,10 @@ void effect_runner::read_agenda() {
   is_working_on_agenda_ = true;
   agenda_due_ns_ = messaging::never_ns;
   // A stale read doesn't wake the group, and the machine announces whatever comes later.
-  const agenda_query asked{log_time().count(), agenda_batch_size_};
+  const auto& options = how_.node->options;
+  const agenda_query asked{log_time().count(), agenda_batch_size_, term_,
+                           options.proposal_bytes_max,
+                           static_cast<int64_t>(options.idempotency_key_timeout_ms) * 1'000'000};
   request(how_.group, caf::infinite,
           query{.how = freshness::stale, .payload = encode_own(own_command::agenda, asked)})
     .then(

@@ -1,6 +1,7 @@
 #include "actors/replicated/handles/typed_handle.hpp"
 
 #include "actors/replicated/handles/command_check.hpp"
+#include "actors/replicated/handles/result_wait.hpp"
 #include "actors/replicated/machine/handler_kinds.hpp"
 #include "actors/replicated/machine/replicated_machine.hpp"
 #include "actors/replicated/subscriptions/subscription_hub.hpp"
@@ -224,8 +225,16 @@ void typed_handle::pass_on(caf::mailbox_element& asked, const handler_row& row, 
   const auto to = admit(row, bytes.size());
   if (!to)
     return reply.deliver(failed_outcome(to.reason().code, to.reason().what));
-  auto who =
-    std::make_shared<caller>(std::move(reply), room_, bytes.size() + admission::overhead_bytes);
+  const auto taken = bytes.size() + admission::overhead_bytes;
+  std::shared_ptr<caller> who;
+  if (row.awaited_query == 0) {
+    who = std::make_shared<caller>(std::move(reply), room_, taken);
+  } else {
+    auto done = awaiting_result(ctrl(), row, bytes, result_wait_default,
+                                [reply](const outcome& x) mutable { reply.deliver(x); });
+    who = std::make_shared<caller>(std::make_shared<callback_answer>(std::move(done)), 0, nullptr,
+                                   room_, taken);
+  }
   caf::anon_send(*to, typed_request{&row, std::move(bytes), sender, std::move(who), terms});
 }
 

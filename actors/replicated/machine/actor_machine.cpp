@@ -94,7 +94,7 @@ apply_result actor_machine::evaluate_request(const invocation& x) const {
 
 std::string actor_machine::run_handler(const invocation& x, void* state, effects& asked) const {
   std::string result;
-  const handlers::encoded_sender sender{x.visitor};
+  const handlers::encoded_sender sender{x.visitor, x.origin};
   asked.set_sender(&sender);
   x.row->run(state, asked, x.arguments, result);
   if (result.front() != 0 && !undoes_refusals()) // Replicas with the old program write no code.
@@ -290,7 +290,8 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
   const invocation call{.row = table_.find(handlers::hash_of(content.name)),
                         .arguments = content.arguments,
                         .actor = table_.is_sharded ? x.message.name : std::string_view{},
-                        .position = position};
+                        .position = position,
+                        .origin = &x};
   if (const auto refused = refusal_of_new(handlers::hash_of(content.name), content.name))
     return {.error = refused->what};
   if (call.row == nullptr)
@@ -306,6 +307,8 @@ messaging::execution actor_machine::execute_message(const messaging::envelope& x
   if (!reply)
     return {.error = reply.reason().what};
   const auto& written = *reply;
+  if (call.row->awaited_query != 0 && call.row->is_command && is_unfinished(written))
+    return {.is_deferred = true};
   if (written.front() != 0)
     return {.error =
               failure_argument(x.message.on_error.name,

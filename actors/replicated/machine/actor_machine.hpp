@@ -48,9 +48,10 @@ protected:
     /// Only commands from outside are refused because too many messages wait. Otherwise two groups
     /// that are full of messages for each other would stay so.
     bool is_from_outside = false;
-    uint64_t position = 0;      ///< In a delivery, from 1.
-    uint32_t message = 0;       ///< Its id, in a request.
-    std::string_view visitor{}; ///< Encoded. Empty for a trusted sender.
+    uint64_t position = 0;                       ///< In a delivery, from 1.
+    uint32_t message = 0;                        ///< Its id, in a request.
+    std::string_view visitor{};                  ///< Encoded. Empty for a trusted sender.
+    const messaging::envelope* origin = nullptr; ///< If an actor has sent it.
   };
 
   actor_machine(handler_table table, machine_listener tells, std::string group);
@@ -88,7 +89,7 @@ protected:
   virtual apply_result apply_data(std::string_view command);
   [[nodiscard]] virtual apply_result answer_data(std::string_view query) const;
   /// Adds the subclass's due commands, and returns when the next one is due.
-  virtual int64_t add_to_agenda(agenda& /*due*/, int64_t /*now_ns*/) const {
+  virtual int64_t add_to_agenda(agenda& /*due*/, const agenda_query& /*asked*/) const {
     return messaging::never_ns;
   }
 

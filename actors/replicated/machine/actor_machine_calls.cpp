@@ -1,8 +1,8 @@
 // Another part of actor_machine: outside calls (ADR 0066).
 
-#include "actors/json/parse.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/replicated/machine/machine_services.hpp"
+#include "actors/replicated/machine/read_answer.hpp"
 #include "actors/workers/thrown.hpp"
 #include "caucus/named_actors.hpp"
 
@@ -11,22 +11,13 @@ namespace caucus {
 result<std::string> actor_machine::read_answer(const std::string& continuation,
                                                std::string_view json) const {
   const auto* row = table_.find_command(continuation);
+  if (row != nullptr && row->takes_any_bytes)
+    return std::string{json};
   if (row == nullptr || !row->read_last_argument)
     return error{errc::malformed, "the program no longer has " + continuation};
-  const auto parsed = json_codec::parse(json.empty() ? "null" : json);
-  if (!parsed)
-    return parsed.reason();
-  json_codec::cursor from{*parsed};
-  from.ignore_unknown_fields();
-  std::string bytes;
-  try { // The application's constructors.
-    if (!row->read_last_argument(from, type_limits(), bytes))
-      return bytes;
-  } catch (...) {
-    return error{errc::malformed, describe_thrown()};
-  }
-  return error{errc::malformed, (from.error_path().empty() ? "it " : "'" + from.error_path() + "' ")
-                                  + from.error_message()};
+  return json_codec::read_answer(json, [&](json_codec::cursor& from, std::string& bytes) {
+    return !row->read_last_argument(from, type_limits(), bytes);
+  });
 }
 
 std::vector<messaging::attempt_report>

@@ -1,5 +1,6 @@
 // Another part of actor_machine: paused actors and dead letters (ADR 0056).
 
+#include "actors/data/data_model.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
@@ -40,7 +41,12 @@ apply_result actor_machine::apply_control(actor_control x) {
                      "a shard has at most " + std::to_string(messaging::paused_actors::actors_max)
                        + " paused actors"};
       break;
-    case actor_action::resume: messages().paused().resume(x.actor); break;
+    case actor_action::resume:
+      if (is_workflow(table_) && messages().paused().find(x.actor) == nullptr)
+        return error{errc::rejected_by_machine, "caucus pause hasn't paused this actor; a workflow "
+                                                "has 'caucus workflow KIND/NAME --resume'"};
+      messages().paused().resume(x.actor);
+      break;
     case actor_action::erase:
       if (const auto erased = erase_actor(x.actor); !erased)
         return erased.reason();

@@ -29,7 +29,7 @@ agenda actor_machine::read_agenda(const agenda_query& x) const {
   const auto sweep_ns = messaging::idempotency_keys{messages_->table()}.next_sweep_ns();
   if (sweep_ns <= x.now_ns)
     add(own_command::expire_keys, std::tuple{});
-  const auto other_ns = add_to_agenda(found, x.now_ns);
+  const auto other_ns = add_to_agenda(found, x);
   const auto& queues = messages_->paused().all();
   const auto working = static_cast<size_t>(
     std::ranges::count_if(queues, [](const auto& one) { return one.second.has_work(); }));

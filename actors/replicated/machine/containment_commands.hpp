@@ -9,11 +9,15 @@ namespace caucus {
 struct agenda_query {
   int64_t now_ns = 0; ///< By the log's time.
   uint64_t commands_max = 0;
+  // What workflows need to know of the leader.
+  uint64_t term = 0;
+  uint64_t command_bytes_max = UINT64_MAX;
+  int64_t key_timeout_ns = 0;
 };
 
 template <class F>
 auto inspect(F& f, agenda_query& x) {
-  return f(x.now_ns, x.commands_max);
+  return f(x.now_ns, x.commands_max, x.term, x.command_bytes_max, x.key_timeout_ns);
 }
 
 /// The work that a machine wants its leader to propose: due timers, expired keys, parked messages.

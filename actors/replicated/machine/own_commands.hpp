@@ -60,6 +60,8 @@ enum class own_command : char {
   read_feed = 38,      ///< A query: `data::feed_query`
   export_actors = 39,  ///< A query: `data::export_query`
   refill_indexes = 40,
+  decide = 41,       ///< `workflows::decision_list`
+  note_attempt = 42, ///< The key of a queued workflow
 };
 
 /// Which actor an effect that watches means.

@@ -212,8 +212,9 @@ result<void> check_message_names(const handler_table& table) {
   if (table.objection != nullptr)
     return error{errc::invalid_argument, table.objection};
   if (table.model != nullptr && !table.is_sharded)
-    return error{errc::invalid_argument,
-                 "only named actors have collections and indexes: use offer_actors"};
+    return error{
+      errc::invalid_argument,
+      "only named actors have collections and indexes, or are workflows: use offer_actors"};
   for (const auto& row : table.rows)
     if (row.id == 0 || row.id == upgrades::undoes_refusals_id || table.find(row.id) != &row)
       return error{errc::invalid_argument, "two messages of its interface have names with the same "

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/message_state/formats.hpp"
 #include "caucus/end_user.hpp"
 
 #include <cstdint>
@@ -29,13 +30,17 @@ auto inspect(F& f, visitor& x) {
 class encoded_sender {
 public:
   /// The bytes of a `visitor`, or none for a trusted sender.
-  explicit encoded_sender(std::string_view bytes) : bytes_{bytes} {}
+  explicit encoded_sender(std::string_view bytes, const messaging::envelope* message = nullptr)
+    : bytes_{bytes}, origin_{message} {}
 
   [[nodiscard]] uint32_t rule() const;
   [[nodiscard]] const end_user& user() const;
+  /// Null unless an actor has sent the message.
+  [[nodiscard]] const messaging::envelope* origin() const noexcept { return origin_; }
 
 private:
   std::string_view bytes_;
+  const messaging::envelope* origin_;
   mutable std::optional<end_user> user_;
 };
 

@@ -123,6 +123,14 @@ std::string failure_argument(std::string_view continuation, refusal reason) {
            : std::move(reason.message);
 }
 
+refusal unfinished() {
+  return {unfinished_code, "the workflow hasn't finished yet; ask again", 409};
+}
+
+bool is_unfinished(std::string_view result) {
+  return !result.starts_with('\0') && result.ends_with(refusal_trailer(unfinished()));
+}
+
 std::string classes::pack(const refusal& reason) {
   // The message has no length, because a long text is cut off on its way.
   return packed_refusal_mark + messaging::encode(reason.code, reason.status) + reason.message;

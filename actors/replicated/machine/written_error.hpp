@@ -23,4 +23,9 @@ std::string refusal_trailer(const refusal& reason);
 /// The text that is appended to the arguments of the `or_else` message `continuation`.
 std::string failure_argument(std::string_view continuation, refusal reason);
 
+/// The answer of a workflow that has no result yet.
+inline constexpr char unfinished_code[] = "workflow_unfinished";
+refusal unfinished();
+bool is_unfinished(std::string_view result);
+
 } // namespace caucus

@@ -45,6 +45,9 @@ public:
   /// No further result can come. It isn't called after `cancel` has reached the hub.
   virtual void on_end(const error& why) = 0;
 
+  /// A caller who waits for one result has a time limit, and is served sooner. Zero for all others.
+  [[nodiscard]] virtual std::chrono::milliseconds time_limit() const { return {}; }
+
   void request_next();
   void cancel();
   /// `handle` is kept until `cancel`, because the hub ends with it.

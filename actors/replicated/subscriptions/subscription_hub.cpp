@@ -14,6 +14,11 @@ constexpr uint64_t poll_wait_ms = 1000;
 /// pause grows while only actors without subscribers change.
 constexpr std::chrono::milliseconds poll_pause_min{50};
 constexpr std::chrono::milliseconds poll_pause_max{250};
+/// Many workflows end soon, so polls are more frequent for a while after a caller has begun to
+/// wait.
+constexpr std::chrono::milliseconds hurried_poll_pause{5};
+constexpr std::chrono::milliseconds hurry_time{500};
+constexpr size_t waiting_callers_max = 10'000;
 constexpr std::chrono::milliseconds failure_pause{100};
 /// A replica that is cut off sees no changes, and only a leader can tell that there are none.
 constexpr std::chrono::seconds confirmation_interval{5};
@@ -37,7 +42,7 @@ subscription_hub::behavior_type subscription_hub::make_behavior() {
   reported_idle_at_ = clock().now();
   return {
     [this](subscription_added& x) {
-      subscriptions_.add(std::move(x));
+      add(std::move(x));
       poll();
       evaluate();
     },
@@ -55,6 +60,17 @@ subscription_hub::behavior_type subscription_hub::make_behavior() {
       evaluate();
     },
   };
+}
+
+void subscription_hub::add(subscription_added x) {
+  const auto limit = x.who->time_limit();
+  if (limit.count() == 0)
+    return subscriptions_.add(std::move(x));
+  if (subscriptions_.count_with_deadline() >= waiting_callers_max)
+    return x.who->on_end({errc::proposal_dropped, "too many callers are waiting"});
+  const auto now = clock().now();
+  hurries_until_ = now + hurry_time;
+  subscriptions_.add(std::move(x), now + limit);
 }
 
 void subscription_hub::on_exit() {
@@ -82,6 +98,7 @@ void subscription_hub::poll() {
   }
   is_polling_ = true;
   const auto now = clock().now();
+  subscriptions_.end_overdue(now);
   if (now - reported_idle_at_ >= idle_report_interval) {
     reported_idle_at_ = now;
     subscriptions_.report_idle();
@@ -123,7 +140,7 @@ void subscription_hub::on_changes(const outcome& x, bool is_linearizable) {
   evaluate();
   poll_pause_ =
     is_relevant ? poll_pause_min : std::clamp(2 * poll_pause_, poll_pause_min, poll_pause_max);
-  pause_polling(poll_pause_);
+  pause_polling(clock().now() < hurries_until_ ? hurried_poll_pause : poll_pause_);
 }
 
 void subscription_hub::pause_polling(std::chrono::milliseconds duration) {

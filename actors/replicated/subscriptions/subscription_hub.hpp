@@ -25,6 +25,7 @@ public:
 private:
   using time_point = caf::actor_clock::time_point;
 
+  void add(subscription_added x);
   void poll();
   void on_changes(const outcome& x, bool is_linearizable);
   void pause_polling(std::chrono::milliseconds duration);
@@ -44,6 +45,7 @@ private:
   uint64_t seen_index_ = 0;   ///< The highest that any answer was based on.
   time_point confirmed_at_{}; ///< When a leader has last shown that the answers are current.
   time_point reported_idle_at_{};
+  time_point hurries_until_{};
   std::chrono::milliseconds poll_pause_{};
   std::optional<time_point> polls_fail_since_;
   std::optional<time_point> queries_fail_since_;

@@ -14,10 +14,12 @@ constexpr uint64_t failure_hash = 0;
 
 } // namespace
 
-void subscription_table::add(subscription_added x) {
+void subscription_table::add(subscription_added x, std::optional<time_point> deadline) {
+  if (deadline)
+    by_deadline_.emplace(*deadline, x.id);
   by_actor_.emplace(x.name_hash, x.id);
   const auto id = x.id;
-  queue_if_due(entries_.emplace(id, entry{std::move(x)}).first->second);
+  queue_if_due(entries_.emplace(id, entry{std::move(x), deadline}).first->second);
 }
 
 void subscription_table::remove(uint64_t id) {
@@ -25,6 +27,8 @@ void subscription_table::remove(uint64_t id) {
   if (!removed)
     return;
   by_actor_.erase({removed.mapped().what.name_hash, id});
+  if (const auto deadline = removed.mapped().deadline)
+    by_deadline_.erase({*deadline, id});
   if (const auto place = removed.mapped().place_in_queue)
     due_.erase(*place);
 }
@@ -131,7 +135,16 @@ void subscription_table::report_idle() {
       x.what.who->on_idle();
 }
 
+void subscription_table::end_overdue(time_point now) {
+  while (!by_deadline_.empty() && by_deadline_.begin()->first <= now) {
+    const auto id = by_deadline_.begin()->second;
+    entries_.at(id).what.who->on_end({errc::timeout, "the time limit has passed"});
+    remove(id);
+  }
+}
+
 void subscription_table::end_all(const error& why) {
+  by_deadline_.clear();
   by_actor_.clear();
   due_.clear();
   for (auto& [id, x] : std::exchange(entries_, {})) {

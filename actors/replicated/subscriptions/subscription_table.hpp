@@ -13,6 +13,8 @@ namespace caucus {
 /// no clock and sends nothing; the `subscription_hub` owns it.
 class subscription_table {
 public:
+  using time_point = std::chrono::steady_clock::time_point;
+
   /// Queries that are asked together. Equal ones are asked once.
   struct batch {
     std::vector<shared_bytes> queries;
@@ -23,7 +25,8 @@ public:
 
   [[nodiscard]] bool is_empty() const noexcept { return entries_.empty(); }
 
-  void add(subscription_added x);
+  [[nodiscard]] size_t count_with_deadline() const noexcept { return by_deadline_.size(); }
+  void add(subscription_added x, std::optional<time_point> deadline = {});
   void remove(uint64_t id);
   void set_ready(uint64_t id);
   /// @returns whether they concern any subscription.
@@ -38,11 +41,13 @@ public:
   /// Tells each subscriber once that its value may be out of date.
   void report_failure(const error& why);
   void report_idle();
+  void end_overdue(time_point now);
   void end_all(const error& why);
 
 private:
   struct entry {
     subscription_added what;
+    std::optional<time_point> deadline{};
     std::optional<uint64_t> result_hash{}; ///< Of the result that was delivered last.
     bool has_had_value = false;
     bool is_outdated = true;
@@ -55,6 +60,7 @@ private:
 
   std::map<uint64_t, entry> entries_;
   std::set<std::pair<uint32_t, uint64_t>> by_actor_; ///< The hash of its name, and the id.
+  std::set<std::pair<time_point, uint64_t>> by_deadline_;
   std::list<uint64_t> due_;
 };
 

@@ -1,5 +1,6 @@
 #include "apps/caucus/cluster/actor_command_line.hpp"
 
+#include "actors/shards/workflow_orders.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/serving/number_option.hpp"
 
@@ -125,6 +126,64 @@ void add_data_commands(command_builder& builder) {
   changes->add_flag("--no-wait", builder.options().no_wait, "end once all changes are printed");
 }
 
+void add_workflow_list_command(command_builder& builder) {
+  auto* subcommand = builder.add("workflows", "list workflows by their status", run_workflows);
+  auto& options = builder.options().workflow;
+  options.statuses.assign(caucus::workflows::statuses.begin(), caucus::workflows::statuses.end());
+  subcommand->add_option("KIND", builder.options().group, "only those of this kind");
+  subcommand->add_option("--status", options.statuses, "only those with this status")
+    ->check(CLI::IsMember(options.statuses))
+    ->allow_extra_args(false);
+  subcommand->add_option("--limit", options.limit, "so many of each kind and status [default: 20]")
+    ->transform(whole_number<uint64_t>(1));
+  builder.add_connection_options(catalog_timeout_ms);
+  builder.add_json_flag();
+}
+
+void add_workflow_command(command_builder& builder) {
+  auto* subcommand =
+    builder.add("workflow", "show a workflow's steps and what it waits for, or cancel or resume it",
+                run_workflow);
+  auto& options = builder.options().workflow;
+  subcommand->add_option("WORKFLOW", builder.options().actor, "KIND/NAME")->required();
+  std::vector exclusive{
+    subcommand
+      ->add_option("--from", options.first_event,
+                   "show the journal from this event on [default: its last page]")
+      ->transform(whole_number<uint64_t>(0))};
+  const auto add_action = [&](CLI::Option* added) {
+    for (auto* other : exclusive)
+      added->excludes(other);
+    exclusive.push_back(added);
+    return added->each(
+      [&options, name = added->get_single_name()](const std::string&) { options.action = name; });
+  };
+  add_action(
+    subcommand->add_flag("--cancel", "wait for its open steps, and undo those that have succeeded")
+      ->disable_flag_override());
+  add_action(
+    subcommand->add_flag("--resume", "run a paused workflow again")->disable_flag_override());
+  add_action(subcommand->add_flag("--dismiss", "stop reporting its failed compensations")
+               ->disable_flag_override());
+  auto* step =
+    subcommand->add_option("--step", options.step, "a step whose outcome is unknown or unreadable")
+      ->transform(whole_number<uint64_t>(1));
+  add_action(subcommand->add_flag("--retry", "send that step again")->disable_flag_override())
+    ->needs(step);
+  add_action(
+    subcommand->add_flag("--fail", "declare that it has had no effect")->disable_flag_override())
+    ->needs(step);
+  add_action(subcommand->add_option("--succeed", options.result,
+                                    "declare that it has this result; null if it has none"))
+    ->needs(step)
+    ->type_name("JSON");
+  subcommand
+    ->add_flag("--force", options.is_forced, "also if the step may still be executed, or twice")
+    ->needs(step);
+  builder.add_connection_options(catalog_timeout_ms);
+  builder.add_json_flag();
+}
+
 void add_delete_kind_command(command_builder& builder) {
   auto* subcommand = builder.add(
     "delete-kind", "delete all actors or groups of a kind on all nodes", run_delete_kind);
@@ -169,6 +228,8 @@ void add_actor_commands(command_builder& builder) {
   add_call_commands(builder);
   add_control_commands(builder);
   add_data_commands(builder);
+  add_workflow_list_command(builder);
+  add_workflow_command(builder);
   add_delete_kind_command(builder);
   add_snapshot_kind_command(builder);
   add_skip_command(builder);

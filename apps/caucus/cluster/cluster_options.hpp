@@ -5,6 +5,16 @@
 
 namespace caucus_tool {
 
+struct workflow_options {
+  std::vector<std::string> statuses;
+  uint64_t limit = 20; ///< For each kind and status.
+  std::optional<uint64_t> first_event;
+  std::string action; ///< Empty: the workflow is only shown.
+  uint64_t step = 0;
+  std::string result = "null";
+  bool is_forced = false;
+};
+
 /// The parsed arguments of a command that contacts the cluster. The first block of members is
 /// common to these commands; each command uses a few of the others.
 struct cluster_options {
@@ -58,6 +68,7 @@ struct cluster_options {
   bool resumes = false;
   bool is_anywhere = false;
   bool deletes_offered = false;
+  workflow_options workflow;
   std::string zone;
   std::vector<std::string> unset; ///< The names of the settings to reset.
 

@@ -61,6 +61,8 @@ int run_destinations(const cluster_options& options);
 /// Sends an exposed message to an actor, or subscribes to a query.
 int run_call(const cluster_options& options);
 int run_show_state(const cluster_options& options);
+int run_workflows(const cluster_options& options);
+int run_workflow(const cluster_options& options);
 int run_export(const cluster_options& options);
 int run_import(const cluster_options& options);
 /// Prints a kind's feed until the process is interrupted.

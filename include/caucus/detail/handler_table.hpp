@@ -56,6 +56,9 @@ struct handler_row {
   /// atoms.
   thunk<caf::error(json_codec::cursor& from, const type_versions* limits, std::string& to)>
     read_last_argument{};
+  /// The query that gives the result later, if the handler says that it is unfinished; or 0.
+  uint32_t awaited_query = 0;
+  bool takes_any_bytes = false; ///< It gets the answer to an outside call as JSON.
 };
 
 /// Which visitors may send a message. One part that holds is enough.

@@ -31,7 +31,8 @@ bool register_sent(message_description describe);
 
 } // namespace handlers
 
-/// The version in which a type is written. Null sets no limit. A template for the same reason.
+/// The version in which a type is written. Null sets no limit. It is a template so that only its
+/// callers compile the map.
 template <class Versions>
 uint32_t limited_version(const Versions* limits, const char* name, uint32_t newest) {
   if (limits == nullptr || limits->empty())

@@ -6,8 +6,6 @@
 
 TEST_SUITE_BEGIN("caucus/printable");
 
-using namespace caucus_tool;
-
 TEST_CASE("shows nothing that a terminal acts on") {
   CHECK(caucus::printable("orders") == "orders");
   CHECK(caucus::printable("Gr\u00f6\u00dfe \u4e2d \U0001F600")

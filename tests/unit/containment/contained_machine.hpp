@@ -21,7 +21,9 @@ public:
 
   [[nodiscard]] agenda read_agenda() const {
     return messaging::decode<agenda>(
-      machine->query(encode_own(own_command::agenda, agenda_query{now.wall_ns, 100}))->view());
+      machine
+        ->query(encode_own(own_command::agenda, agenda_query{now.wall_ns, 100, now.term.value()}))
+        ->view());
   }
   /// Lets time pass, and executes each due command twice, as two leaders might.
   void pass(std::chrono::nanoseconds time) {

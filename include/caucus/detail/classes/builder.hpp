@@ -84,8 +84,11 @@ public:
   /// The result lasts as long as the program.
   const definition& finish();
 
-private:
+  // For the library's workflows, whose handlers are no member functions.
+  [[nodiscard]] definition& unfinished() noexcept { return made_; }
   void note_mistake(const std::string& mistake);
+
+private:
   void check_members();
   void list_collections();
 

@@ -5,6 +5,21 @@
 
 namespace caucus::classes {
 
+struct request_head {
+  std::string_view method;
+  std::string_view destination;
+  const url& target;
+  bool has_result;
+};
+
+template <class Body>
+constexpr bool check_body() {
+  constexpr bool is_valid = is_storable<Body>() && !std::is_array_v<Body>;
+  static_assert(is_valid, "caucus: a request's body is a struct with a define function, another "
+                          "type that can be stored, or a caucus::raw_body");
+  return is_valid;
+}
+
 /// Adds the versioned types of a request's body, and returns the request's name in the log. `body`
 /// is null if it has no type.
 std::string describe_request(const value_thunks* body, type_versions& types);

@@ -1,0 +1,71 @@
+#include "actors/replicated/handles/result_wait.hpp"
+
+#include "actors/replicated/handles/actor_target.hpp"
+#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/replicated/machine/written_error.hpp"
+#include "actors/shards/shard_names.hpp"
+
+namespace caucus {
+
+namespace {
+
+outcome without_result(std::string why) {
+  return {.kind = outcome_kind::unknown, .reason = errc::timeout, .detail = std::move(why)};
+}
+
+class result_subscriber final : public subscriber {
+public:
+  result_subscriber(std::chrono::milliseconds limit, outcome_callback done)
+    : limit_{limit}, done_{std::move(done)} {}
+
+  void on_result(const outcome& x) override {
+    if (x.kind != outcome_kind::committed)
+      on_end({errc::no_leader, x.detail});
+    else if (is_unfinished(x.reply.view()))
+      request_next();
+    else
+      finish(x);
+  }
+  void on_end(const error& why) override {
+    finish(without_result(why.code == errc::timeout
+                            ? unfinished().message
+                            : "the workflow has started, but its result can't be awaited here: "
+                                + why.what));
+  }
+  [[nodiscard]] std::chrono::milliseconds time_limit() const override { return limit_; }
+
+private:
+  void finish(const outcome& x) {
+    cancel();
+    if (const auto done = std::exchange(done_, nullptr))
+      done(x);
+  }
+
+  const std::chrono::milliseconds limit_;
+  outcome_callback done_;
+};
+
+} // namespace
+
+outcome_callback awaiting_result(caf::strong_actor_ptr group, const handler_row& row,
+                                 const shared_bytes& request, std::chrono::milliseconds time_limit,
+                                 outcome_callback done) {
+  const auto named = split_named(request.view());
+  if (!named)
+    return done;
+  actor_target target{std::move(group), named_prefix(named->first), hash_actor_name(named->first)};
+  // A query keeps its visitor. The command's own rule has admitted its sender to the result.
+  auto query = row.is_command ? target.request(row.awaited_query, {}) : request;
+  return [target = std::move(target), query = std::move(query), time_limit,
+          done = std::move(done)](const outcome& first) {
+    if (first.kind != outcome_kind::committed || !is_unfinished(first.reply.view()))
+      done(first);
+    else if (time_limit.count() == 0)
+      done(without_result(unfinished().message));
+    else
+      target.group().subscribe(std::make_shared<result_subscriber>(time_limit, done), query,
+                               target.name_hash);
+  };
+}
+
+} // namespace caucus

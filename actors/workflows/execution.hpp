@@ -1,0 +1,140 @@
+#pragma once
+
+#include "actors/workflows/step_state.hpp"
+#include "base/rng.hpp"
+
+#include <list>
+
+namespace caucus::workflows {
+
+/// What a workflow knows from its start.
+struct identity {
+  std::string name;
+  uint64_t id = 0;
+  uint32_t version = 0;
+  end_user user{};
+};
+
+/// What the leader's node and group allow.
+struct decision_terms {
+  const version_scope* scope = nullptr;
+  size_t bytes_max = 0;
+  int64_t retention_min_ns = 0;
+};
+
+/// Runs a workflow's function over its journal (ADR 0069). Its state depends only on the events
+/// that it has read, so it can be dropped at any time.
+class execution {
+public:
+  execution(const program& code, identity of);
+  ~execution();
+  execution(const execution&) = delete;
+  execution& operator=(const execution&) = delete;
+
+  /// The one whose code runs on this thread. Throws `std::logic_error` if there is none.
+  static execution& current();
+
+  /// Takes the journal's next event.
+  void read(event next);
+  /// What the journal lacks. It changes nothing, because the decision may get lost.
+  [[nodiscard]] decision decide(const decision_terms& terms) const;
+
+  [[nodiscard]] uint64_t events_read() const noexcept { return events_read_; }
+  [[nodiscard]] bool has_open_calls() const noexcept { return open_calls_ != 0; }
+  /// An estimate, which assumes that the function keeps all its inputs.
+  [[nodiscard]] size_t memory_bytes() const noexcept;
+
+  // For the function's code.
+  [[nodiscard]] const program& code() const noexcept { return code_; }
+  [[nodiscard]] const identity& self() const noexcept { return self_; }
+  [[nodiscard]] int64_t time_ns() const noexcept { return time_ns_; }
+  [[nodiscard]] uint64_t random() noexcept { return random_.next(); }
+  [[nodiscard]] caucus::steps& context() noexcept { return context_; }
+  step_ptr begin(step_state added);
+  /// The function takes care of this step's outcome. Throws for a step of another workflow.
+  void observe(const step_ptr& step);
+  /// Whether the wait is over. If so, it sets `deciding`.
+  bool is_over(step_wait& wait);
+  void suspend(step_wait& wait) noexcept { wait_ = &wait; }
+  void enter(std::coroutine_handle<> callee) { stack_.push_back(callee); }
+  void add_compensation(const step_ptr& step, frame compensation);
+  /// Whether no decision can have this step yet.
+  [[nodiscard]] bool is_new(const step_state& step) const noexcept {
+    return step.number > steps_before_turn_;
+  }
+  /// Pauses the workflow. The first reason stays.
+  void pause(const std::string& reason, uint64_t unreadable_event = 0);
+
+private:
+  struct compensation_task {
+    step_ptr step;
+    frame task;
+  };
+
+  void start(const event& started);
+  void take_outcome(arrival outcome);
+  void take_cancellation();
+  /// Compares a decision in the journal with what the function has asked for.
+  void confirm(const event& recorded);
+  void confirm_withdrawal(uint32_t number);
+  [[nodiscard]] std::string describe(const event& decided) const;
+
+  /// Runs the function and its compensations until they have to wait.
+  void advance();
+  /// Ends a task that has returned. False if it still has calls that nobody has awaited.
+  bool join_task();
+  void begin_task(frame task);
+  void drop_task();
+  void fail_task(const std::string& failure);
+  void begin_next_compensation();
+  /// Forgets the steps after this number, which no journal has.
+  void drop_steps_after(uint32_t number);
+  void check_limits();
+  /// When the step has ended, or would if it took a signal. Null while it has to wait.
+  [[nodiscard]] const arrival* find_outcome(const step_state& step) const;
+  void take_signal(step_state& step);
+  [[nodiscard]] static bool is_needed(const step_ptr& open);
+
+  // execution_decisions.cpp
+  /// The events that record one item of `pending_`. Throws if this leader can't record it.
+  [[nodiscard]] std::vector<event> record(const event& wanted, const decision_terms& terms) const;
+  void fill(decision& made, const decision_terms& terms) const;
+
+  const program& code_;
+  const identity self_;
+  caucus::steps context_{*this};
+  rng random_;
+  int64_t time_ns_ = 0;
+  uint64_t events_read_ = 0;
+  uint64_t bytes_read_ = 0;
+  uint64_t input_bytes_ = 0;
+
+  uint32_t steps_ = 0;
+  uint32_t recorded_steps_ = 0;
+  uint32_t steps_before_turn_ = 0; ///< A turn is what one task does for one input.
+  size_t next_count_at_ =
+    open_steps_max + 1; ///< Until this step, there can't be too many open ones.
+  size_t open_calls_ = 0;
+  std::map<uint32_t, step_ptr> open_;       ///< The journal has neither ended nor withdrawn them.
+  std::map<uint32_t, step_ptr> unobserved_; ///< Calls that nothing has awaited.
+  std::map<std::string, std::list<arrival>> signals_; ///< By the label of their steps.
+  std::list<event>
+    pending_; ///< Decided, but not in the journal yet. A step's payload is made later.
+
+  std::string result_;
+  std::map<uint32_t, compensation_task> compensations_;
+  frame task_;                                 ///< The function, or one compensation.
+  uint32_t compensated_step_ = 0;              ///< 0 while the task is the function.
+  std::vector<std::coroutine_handle<>> stack_; ///< The task, and the coroutines that it awaits.
+  step_wait* wait_ = nullptr;
+  std::string exceeded_limit_; ///< Ends the task at its next wait.
+  pause_state pause_;
+  bool is_finished_ = false;
+};
+
+/// A signal's steps have its name but not its type, so that a changed type is noticed.
+inline std::string signal_label(const std::string& signature) {
+  return "signal " + signature.substr(0, signature.find('('));
+}
+
+} // namespace caucus::workflows

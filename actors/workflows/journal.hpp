@@ -1,0 +1,146 @@
+#pragma once
+
+// What logs and snapshots have of workflows (docs/reference/typed-values.md). Enumerations are
+// append only.
+
+#include "actors/message_state/call_formats.hpp"
+#include "caucus/workflow.hpp"
+
+namespace caucus::workflows {
+
+inline constexpr uint32_t steps_max = 50'000;
+inline constexpr size_t open_steps_max = 1000;
+/// Of the arguments, a signal, a step, its outcome, or the result.
+inline constexpr size_t payload_bytes_max = size_t{128} << 10;
+inline constexpr uint64_t journal_bytes_max = uint64_t{64} << 20;
+
+enum class event_type : uint8_t {
+  // Inputs of the function.
+  started, ///< The payload has the arguments.
+  signal,  ///< The label is its signature, and the payload its value.
+  cancel_requested,
+  succeeded, ///< The step's result in the bytes of the log.
+  answered,  ///< The step's result as JSON.
+  failed,    ///< See `encode_failure`.
+  timed_out, ///< A sleep is over, or a signal hasn't come.
+  // Decisions of the leader.
+  began,     ///< A `step_record`.
+  withdrawn, ///< Nothing needs this wait any longer.
+  completed, ///< The function's result.
+  aborted,   ///< The function's failure. Compensations follow.
+  cancelled, ///< Likewise.
+  compensation_failed,
+  compensated, ///< The last compensation has ended.
+  // Only for operators. The label is the text.
+  note,
+};
+
+struct event {
+  event_type type = event_type::note;
+  uint32_t step = 0; ///< Steps count from 1.
+  std::string label{};
+  std::string payload{};
+  int64_t time_ns = 0; ///< By the log's time.
+
+  [[nodiscard]] bool is_input() const noexcept { return type < event_type::began; }
+  [[nodiscard]] size_t bytes() const noexcept { return 24 + label.size() + payload.size(); }
+
+  static void define(fields<event>& all) {
+    all.name("caucus::workflow_event").field<&event::type>("type").field<&event::step>("step");
+    all.field<&event::label>("label").field<&event::payload>("payload");
+    all.field<&event::time_ns>("time_ns");
+  }
+};
+
+template <class F>
+auto inspect(F& f, event& x) {
+  return f(x.type, x.step, x.label, x.payload);
+}
+
+enum class step_type : uint8_t { ask, child, request, sleep, signal };
+
+/// Whether the step has an effect elsewhere, so that its outcome matters to a compensation.
+constexpr bool is_call(step_type type) { return type < step_type::sleep; }
+
+/// All that a replica needs to begin a step, and that a replay needs to recognize it.
+struct step_record {
+  step_type type = step_type::sleep;
+  int64_t due_ns = messaging::never_ns;
+  handlers::addressed_message message{};
+  uint64_t fingerprint = 0;
+  type_versions versions{}; ///< Of the arguments, when their fingerprint was taken.
+};
+
+template <class F>
+auto inspect(F& f, step_record& x) {
+  return f(x.type, x.due_ns, x.message, x.fingerprint, x.versions);
+}
+
+/// Cuts a text for people to a bounded length.
+inline std::string shortened(std::string_view text) {
+  return std::string{text.substr(0, messaging::failure_text_bytes_max)};
+}
+
+inline std::string encode_failure(const refusal& reason, const call_failure& request = {}) {
+  constexpr size_t code_bytes_max = 200;
+  return classes::encode_element(std::pair{
+    refusal{reason.code.substr(0, code_bytes_max), shortened(reason.message), reason.http_status()},
+    request});
+}
+
+inline step_failure decode_failure(std::string_view payload) {
+  step_failure failure;
+  std::tie(static_cast<refusal&>(failure), failure.request) =
+    classes::decode_element<std::pair<refusal, call_failure>>(payload);
+  return failure;
+}
+
+inline std::string describe_oversize(const std::string& what, size_t bytes) {
+  return what + " has " + std::to_string(bytes) + " bytes, and a workflow takes at most "
+         + std::to_string(payload_bytes_max);
+}
+
+enum class pause_cause : uint8_t {
+  none,
+  code,  ///< The leader's program can't go on. Each new leader and version tries again.
+  fault, ///< Only an operator can end it.
+};
+
+struct pause_state {
+  pause_cause cause = pause_cause::none;
+  std::string reason{};
+  uint64_t unreadable_event = 0; ///< The position of a call's result that is the reason, or 0.
+
+  [[nodiscard]] bool is_on() const noexcept { return cause != pause_cause::none; }
+
+  static void define(fields<pause_state>& all) {
+    all.name("caucus::workflow_pause").field<&pause_state::cause>("cause");
+    all.field<&pause_state::reason>("reason").field<&pause_state::unreadable_event>(
+      "unreadable_event");
+  }
+};
+
+template <class F>
+auto inspect(F& f, pause_state& x) {
+  return f(x.cause, x.reason, x.unreadable_event);
+}
+
+/// What the leader's code has made of a journal.
+struct decision {
+  uint64_t id = 0; ///< Of the workflow.
+  uint64_t events_read = 0;
+  std::vector<event> events{};
+  bool has_more = false; ///< Further events didn't fit into the entry.
+  pause_state pause{};
+  int64_t retention_ns = 0;
+};
+
+template <class F>
+auto inspect(F& f, decision& x) {
+  return f(x.id, x.events_read, x.events, x.has_more, x.pause, x.retention_ns);
+}
+
+/// The body of `own_command::decide`: names of workflows, each with an encoded `decision`.
+using decision_list = std::vector<std::pair<std::string, std::string>>;
+
+} // namespace caucus::workflows

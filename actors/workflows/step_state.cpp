@@ -1,0 +1,62 @@
+#include "actors/workflows/step_state.hpp"
+
+namespace caucus::workflows {
+
+namespace {
+
+uint64_t fingerprint_of(const step_state& step, std::string_view values) {
+  return tables::digest_of(
+    step.request ? step.request->target + step.request->key : step.result_type, values);
+}
+
+type_versions versions_in(const classes::value_list& types, std::string_view values) {
+  type_versions found;
+  classes::reader from{values, found};
+  types.copy(&from, nullptr);
+  return found;
+}
+
+} // namespace
+
+bool step_state::has_failed() const {
+  return outcome
+         && (outcome->content.type == event_type::failed
+             || (type == step_type::signal && outcome->content.type == event_type::timed_out));
+}
+
+step_failure step_state::failure() const {
+  return decode_failure(outcome && is_call(type)
+                          ? outcome->content.payload
+                          : encode_failure({"timeout", "the " + label + " hasn't come in time"}));
+}
+
+step_record step_state::to_record(const type_versions* limits,
+                                  const std::string& default_key) const {
+  if (!is_call(type))
+    return {type, due_ns};
+  auto stored = lowered(types, values, limits);
+  step_record record{type, due_ns, message, fingerprint_of(*this, stored),
+                     versions_in(types, stored)};
+  if (request) {
+    auto sent = *request;
+    sent.body = types.types.empty()
+                  ? values
+                  : classes::to_json_body(*types.types.front(), values, limits).bytes;
+    if (sent.key.empty())
+      sent.key = default_key;
+    stored = messaging::encode(sent);
+  }
+  record.message.content.arguments = std::move(stored);
+  return record;
+}
+
+bool step_state::matches(const step_record& recorded) const {
+  if (!is_call(type) || fingerprint_of(*this, values) == recorded.fingerprint)
+    return true;
+  const auto older = lowered(types, values, &recorded.versions);
+  // If this program can't write the old version any more, there is nothing to compare.
+  return fingerprint_of(*this, older) == recorded.fingerprint
+         || conversion{recorded.versions, versions_in(types, older)}.has_lowered();
+}
+
+} // namespace caucus::workflows

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "apps/examples/shop/order.hpp"
+
+namespace shop {
+
+/// The next version of `order`. Workflows that begin at it have a further step.
+struct next_order {
+  caucus::workflow_signal<std::string> shipped;
+
+  caucus::workflow<receipt> run(caucus::steps& step) {
+    if (step.version() >= 2)
+      co_await step.sleep(std::chrono::milliseconds{1});
+    const auto cents = co_await buy_cart(step);
+    const auto parcel = co_await step.signal<&next_order::shipped>(std::chrono::days{14});
+    co_return receipt{cents, parcel};
+  }
+
+  static void define(caucus::workflow_kind<next_order>& kind) {
+    kind.name("order").shards(6).version(2);
+    for (auto message : {kind.run(), kind.result(), kind.cancel(),
+                         kind.signal<&next_order::shipped>("shipped", "parcel")})
+      message.expose();
+  }
+};
+
+} // namespace shop
