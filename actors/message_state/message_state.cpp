@@ -109,6 +109,11 @@ void message_state::send(const apply_context& now, envelope x, bool is_in_doubt)
 void message_state::conclude(const apply_context& now, envelope x, const execution& outcome) {
   if (outcome.is_deferred)
     return;
+  if (is_step(x)
+      && x.message.on_result.arguments.size() + outcome.result.size() > actor_message_bytes_max)
+    return conclude(
+      now, std::move(x),
+      {.error = doubt_mark + std::string{"it was executed, but its result is too large"}});
   auto& answer = outcome.error ? x.message.on_error : x.message.on_result;
   if (answer.name.empty()) {
     if (outcome.error)

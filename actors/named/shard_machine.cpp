@@ -182,7 +182,8 @@ void shard_machine::commit(const invocation& x, const std::string& key,
   if (!changes_effects && asked.messages().empty())
     return;
   take_timers(asked, x);
-  pause_if_flooding(asked, x);
+  if (!is_workflow(table_)) // Its open steps are limited.
+    pause_if_flooding(asked, x);
   if (changes_effects)
     assign_effects(asked, std::string{x.actor});
   take_effects(asked, kind_, x.actor);

@@ -36,8 +36,8 @@ protected:
   apply_result apply_data(std::string_view command) override;
   int64_t add_to_agenda(agenda& due, const agenda_query& asked) const override;
   [[nodiscard]] state_operations::pointer load(std::optional<std::string_view> stored) const;
-  /// Is called for each changed state of a kind with collections. Returns whether its keys in the
-  /// indexes may differ.
+  /// Is called for each changed state of a kind with collections, indexes or a feed. Returns
+  /// whether its keys in the indexes may differ.
   virtual bool track_change(std::string_view /*actor*/,
                             const tables::record_table::value& /*before*/,
                             const tables::record_table::value& /*after*/) {

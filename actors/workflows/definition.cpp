@@ -14,6 +14,8 @@ using classes::message_definition;
 /// The bytes of a result, or a refusal.
 using raw_reply = reply<std::string>;
 
+/// Fewer than actors have, because steps are batched for each pair of shards.
+constexpr uint32_t default_shards = 6;
 constexpr char starter_rule_message[] = "@is_starter";
 
 /// One message for a workflow.
@@ -68,7 +70,10 @@ void handle(const message_definition& message, void* state, effects& out,
 
 bool repeats_start(const received& x) {
   const auto first = x.state.journal.at(0);
-  if ((!x.user().is_trusted && !x.is_from_starter()) || first.label != x.code().run().signature())
+  // An actor must not adopt a workflow that a user controls.
+  const bool may_join =
+    x.user().is_trusted ? x.state.user.empty() || x.sending_actor().empty() : x.is_from_starter();
+  if (!may_join || first.label != x.code().run().signature())
     return false;
   if (first.payload == x.arguments)
     return true;
@@ -114,7 +119,7 @@ reply<> on_signal(received& x) {
   return x.change.signal({event_type::signal, 0, x.message.signature(), std::string{x.arguments}});
 }
 
-reply<> on_parent_aborted(received& x) {
+reply<> on_parent_cancels(received& x) {
   const bool concerns_it =
     x.state.phase == status_code::running && x.state.parent == x.sending_actor();
   return concerns_it ? x.change.cancel() : reply<>{};
@@ -184,7 +189,7 @@ void add_internal_messages(classes::definition& kind) {
   add_internal(kind, step_timed_out_message, handle<on_outcome<plain_outcome<timed_out>>, ignore>);
   add_internal(kind, messaging::step_refused_message, handle<on_outcome<refused_outcome>, ignore>);
   add_internal(kind, request_failed_message, handle<on_outcome<failed_request_outcome>, ignore>);
-  add_internal(kind, parent_aborted_message, handle<on_parent_aborted, ignore>);
+  add_internal(kind, parent_cancels_message, handle<on_parent_cancels, ignore>);
   add_internal(kind, expire_message, handle<on_expire, ignore>);
   add_internal(kind, order_message, handle<on_order>);
   add_internal(kind, report_message, handle<on_report>, false);
@@ -208,6 +213,7 @@ void begin_definition(classes::builder& made, entry_function create,
   caucus::kind<instance> state{made};
   instance::define(state);
   made.set_name({});
+  made.set_shards(default_shards);
   auto& kind = made.unfinished();
   kind.model.workflow = std::make_shared<program>(program{&kind, create});
   kind.model.make_shard = make_workflow_machine;

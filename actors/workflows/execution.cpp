@@ -1,6 +1,5 @@
 #include "actors/workflows/execution.hpp"
 
-#include "actors/replicated/machine/visitor.hpp"
 #include "actors/workers/thrown.hpp"
 
 namespace caucus::workflows {
@@ -52,7 +51,7 @@ execution& execution::current() {
 
 size_t execution::memory_bytes() const noexcept {
   constexpr size_t frame_bytes = 4096;
-  return frame_bytes + input_bytes_
+  return frame_bytes + held_bytes_
          + 2 * sizeof(step_state) * (open_.size() + unobserved_.size() + compensations_.size());
 }
 
@@ -72,15 +71,15 @@ void execution::read(event next) {
   try {
     if (!next.is_input())
       return next.type == event_type::withdrawn ? confirm_withdrawal(next.step) : confirm(next);
-    time_ns_ = next.time_ns;
-    input_bytes_ += next.payload.size();
+    time_ = next.time();
+    held_bytes_ += next.payload.size();
     steps_before_turn_ = steps_;
     if (next.type == event_type::started) {
       start(next);
     } else if (next.type == event_type::cancel_requested) {
       take_cancellation();
     } else if (next.type == event_type::signal) {
-      input_bytes_ += sizeof(arrival);
+      held_bytes_ += sizeof(arrival);
       auto& queue = signals_[signal_label(next.label)];
       queue.push_back({std::move(next), position});
     } else {
@@ -121,8 +120,7 @@ void execution::take_cancellation() {
 
 std::string execution::describe(const event& decided) const {
   switch (decided.type) {
-    case event_type::began:
-      return "step " + std::to_string(decided.step) + " (" + decided.label + ")";
+    case event_type::began: return describe_step(decided.step, decided.label);
     case event_type::cancelled: return "the cancellation";
     case event_type::aborted:
     case event_type::compensation_failed:
@@ -250,12 +248,14 @@ void execution::begin_next_compensation() {
     return pending_.push_back({event_type::compensated});
   }
   auto last = compensations_.extract(std::prev(compensations_.end()));
-  compensated_step_ = last.key();
+  if (std::exchange(compensated_step_, last.key()) == 0)
+    bytes_read_ = 0;
   if (const auto& step = *last.mapped().step; step.outcome && !step.has_failed())
     begin_task(std::move(last.mapped().task));
 }
 
-void execution::add_compensation(const step_ptr& step, frame compensation) {
+void execution::add_compensation(const step_ptr& step, frame compensation, size_t argument_bytes) {
+  held_bytes_ += argument_bytes;
   if (compensated_step_ != 0)
     throw std::logic_error{"the steps of a compensation can't have an undo"};
   if (step->number != 0
@@ -270,7 +270,7 @@ void execution::check_limits() {
   const uint32_t factor = compensated_step_ != 0 ? 2 : 1; // Compensations have as much again.
   if (steps_ >= factor * steps_max) {
     exceeded_limit_ = std::to_string(steps_max) + " steps";
-  } else if (bytes_read_ > factor * journal_bytes_max) {
+  } else if (bytes_read_ > journal_bytes_max) {
     exceeded_limit_ = std::to_string(journal_bytes_max) + " bytes in its journal";
   } else if (steps_ + 1 >= next_count_at_) {
     const auto needed = static_cast<size_t>(
@@ -291,6 +291,7 @@ step_ptr execution::begin(step_state added) {
   if (!exceeded_limit_.empty()) // A loop could catch an exception for ever.
     return step;
   step->number = ++steps_;
+  held_bytes_ += step->values.size();
   open_.emplace(steps_, step);
   pending_.push_back({event_type::began, steps_, step->label});
   if (is_call(step->type)) {

@@ -41,13 +41,13 @@ public:
 
   [[nodiscard]] uint64_t events_read() const noexcept { return events_read_; }
   [[nodiscard]] bool has_open_calls() const noexcept { return open_calls_ != 0; }
-  /// An estimate, which assumes that the function keeps all its inputs.
+  /// An estimate, which assumes that the function keeps all that it gets and sends.
   [[nodiscard]] size_t memory_bytes() const noexcept;
 
   // For the function's code.
   [[nodiscard]] const program& code() const noexcept { return code_; }
   [[nodiscard]] const identity& self() const noexcept { return self_; }
-  [[nodiscard]] int64_t time_ns() const noexcept { return time_ns_; }
+  [[nodiscard]] call::time_point time() const noexcept { return time_; }
   [[nodiscard]] uint64_t random() noexcept { return random_.next(); }
   [[nodiscard]] caucus::steps& context() noexcept { return context_; }
   step_ptr begin(step_state added);
@@ -57,7 +57,7 @@ public:
   bool is_over(step_wait& wait);
   void suspend(step_wait& wait) noexcept { wait_ = &wait; }
   void enter(std::coroutine_handle<> callee) { stack_.push_back(callee); }
-  void add_compensation(const step_ptr& step, frame compensation);
+  void add_compensation(const step_ptr& step, frame compensation, size_t argument_bytes);
   /// Whether no decision can have this step yet.
   [[nodiscard]] bool is_new(const step_state& step) const noexcept {
     return step.number > steps_before_turn_;
@@ -104,10 +104,10 @@ private:
   const identity self_;
   caucus::steps context_{*this};
   rng random_;
-  int64_t time_ns_ = 0;
+  call::time_point time_{};
   uint64_t events_read_ = 0;
-  uint64_t bytes_read_ = 0;
-  uint64_t input_bytes_ = 0;
+  uint64_t bytes_read_ = 0; ///< Begins anew with the first compensation.
+  uint64_t held_bytes_ = 0;
 
   uint32_t steps_ = 0;
   uint32_t recorded_steps_ = 0;

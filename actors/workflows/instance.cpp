@@ -13,6 +13,7 @@ void open_step::define(fields<open_step>& all) {
   all.field<&open_step::timer>("timer");
   all.field<&open_step::unknown_event>("unknown_event");
   all.field<&open_step::was_unknown>("was_unknown");
+  all.field<&open_step::child>("child");
 }
 
 void instance::define(kind<instance>& all) {
@@ -30,6 +31,7 @@ void instance::define(kind<instance>& all) {
   all.field<&instance::journal_bytes>("journal_bytes");
   all.field<&instance::signals>("signals");
   all.field<&instance::revision>("revision");
+  all.field<&instance::replaced_event>("replaced_event");
   all.field<&instance::inputs_end>("inputs_end");
   all.field<&instance::must_read>("must_read");
   all.field<&instance::needs_decision>("needs_decision");
@@ -50,6 +52,7 @@ const open_step* instance::find_unknown_step() const {
 }
 
 std::string instance::status_name() const {
+  static_assert(statuses.size() == static_cast<size_t>(status_code::compensation_failed) + 1);
   return std::string{statuses.at(static_cast<size_t>(status))};
 }
 
@@ -60,14 +63,13 @@ std::optional<std::string> instance::known_starter() const {
 std::string instance::pause_reason() const {
   const auto* unknown = find_unknown_step();
   return unknown == nullptr ? pause.reason
-                            : "step " + std::to_string(unknown->number) + " ("
-                                + journal.at(unknown->began_event).label
-                                + "): " + journal.at(unknown->unknown_event).label;
+                            : describe_step(unknown->number, journal.at(unknown->began_event).label)
+                                + ": " + journal.at(unknown->unknown_event).label;
 }
 
 reply<std::string> instance::result() const {
   if (failed_compensations != 0)
-    return refusal{"compensation_failed",
+    return refusal{compensation_failed_code,
                    "the workflow hasn't completed, and not all of its steps could be undone", 409};
   const auto outcome = journal.at(outcome_event);
   if (outcome.type == event_type::completed)
@@ -82,8 +84,7 @@ summary summary::of(const std::optional<std::string>& stored) {
   summary found;
   uint32_t type_version = 0;
   if (stored)
-    classes::reader{*stored}(type_version, found.status.emplace(), found.queued_at, type_version,
-                             found.pause);
+    classes::reader{*stored}(type_version, found.status.emplace(), found.queued_at, found.pause);
   return found;
 }
 

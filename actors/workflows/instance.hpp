@@ -22,7 +22,8 @@ struct open_step {
   uint64_t timer = 0;
   uint64_t unknown_event =
     0; ///< The position of the note that says why its outcome is unknown, or 0.
-  bool was_unknown = false; ///< Then a later failure proves nothing.
+  bool was_unknown = false;                    ///< Then a later failure proves nothing.
+  std::pair<std::string, std::string> child{}; ///< The kind and name of an awaited workflow.
 
   static void define(fields<open_step>& all);
 };
@@ -45,9 +46,10 @@ struct instance {
   stored_list<event> journal;
   uint64_t journal_bytes = 0;
   uint32_t signals = 0;
-  uint32_t revision = 0;   ///< Counts the events that operators have replaced.
-  uint64_t inputs_end = 0; ///< The position after the last input.
-  uint64_t must_read = 0;  ///< A decision that has read fewer events is outdated.
+  uint32_t revision = 0;       ///< Counts the events that operators have replaced.
+  uint64_t replaced_event = 0; ///< The position of the last one, or 0.
+  uint64_t inputs_end = 0;     ///< The position after the last input.
+  uint64_t must_read = 0;      ///< A decision that has read fewer events is outdated.
   bool needs_decision = false;
   std::vector<open_step> open_steps;
 
@@ -74,7 +76,7 @@ struct instance {
 struct summary {
   std::optional<status_code> status; ///< Nothing if there is no workflow.
   uint64_t queued_at = 0;
-  pause_cause pause = pause_cause::none;
+  pause_state pause;
 
   static summary of(const std::optional<std::string>& stored);
 };

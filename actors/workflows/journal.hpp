@@ -4,6 +4,7 @@
 // append only.
 
 #include "actors/message_state/call_formats.hpp"
+#include "caucus/effects.hpp"
 #include "caucus/workflow.hpp"
 
 namespace caucus::workflows {
@@ -42,6 +43,9 @@ struct event {
   std::string payload{};
   int64_t time_ns = 0; ///< By the log's time.
 
+  [[nodiscard]] call::time_point time() const {
+    return handlers::due_time({}, std::chrono::nanoseconds{time_ns});
+  }
   [[nodiscard]] bool is_input() const noexcept { return type < event_type::began; }
   [[nodiscard]] size_t bytes() const noexcept { return 24 + label.size() + payload.size(); }
 
@@ -66,14 +70,28 @@ constexpr bool is_call(step_type type) { return type < step_type::sleep; }
 struct step_record {
   step_type type = step_type::sleep;
   int64_t due_ns = messaging::never_ns;
+  bool is_delay = false; ///< `due_ns` counts from the step's event, and not from 1970.
   handlers::addressed_message message{};
   uint64_t fingerprint = 0;
   type_versions versions{}; ///< Of the arguments, when their fingerprint was taken.
+
+  [[nodiscard]] call::time_point due_time(call::time_point began) const {
+    return handlers::due_time(is_delay ? began : call::time_point{},
+                              std::chrono::nanoseconds{due_ns});
+  }
 };
 
 template <class F>
 auto inspect(F& f, step_record& x) {
-  return f(x.type, x.due_ns, x.message, x.fingerprint, x.versions);
+  return f(x.type, x.due_ns, x.is_delay, x.message, x.fingerprint, x.versions);
+}
+
+// A workflow that ends with one of these codes may have left effects.
+inline constexpr char compensation_failed_code[] = "compensation_failed";
+inline constexpr char erased_code[] = "workflow_erased";
+
+inline std::string describe_step(uint32_t number, const std::string& label) {
+  return "step " + std::to_string(number) + " (" + label + ")";
 }
 
 /// Cuts a text for people to a bounded length.
@@ -110,6 +128,8 @@ struct pause_state {
   pause_cause cause = pause_cause::none;
   std::string reason{};
   uint64_t unreadable_event = 0; ///< The position of a call's result that is the reason, or 0.
+  uint64_t leader_stamp =
+    0; ///< A hash of the term and the version in which the leader has found it.
 
   [[nodiscard]] bool is_on() const noexcept { return cause != pause_cause::none; }
 
@@ -117,12 +137,13 @@ struct pause_state {
     all.name("caucus::workflow_pause").field<&pause_state::cause>("cause");
     all.field<&pause_state::reason>("reason").field<&pause_state::unreadable_event>(
       "unreadable_event");
+    all.field<&pause_state::leader_stamp>("leader_stamp");
   }
 };
 
 template <class F>
 auto inspect(F& f, pause_state& x) {
-  return f(x.cause, x.reason, x.unreadable_event);
+  return f(x.cause, x.reason, x.unreadable_event, x.leader_stamp);
 }
 
 /// What the leader's code has made of a journal.
@@ -130,7 +151,7 @@ struct decision {
   uint64_t id = 0; ///< Of the workflow.
   uint64_t events_read = 0;
   std::vector<event> events{};
-  bool has_more = false; ///< Further events didn't fit into the entry.
+  bool has_more = false; ///< Another decision has to follow.
   pause_state pause{};
   int64_t retention_ns = 0;
 };

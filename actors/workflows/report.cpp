@@ -29,6 +29,8 @@ constexpr std::array event_names{"started",
                                  "compensated",
                                  "note"};
 
+static_assert(event_names.size() == static_cast<size_t>(event_type::note) + 1);
+
 std::string describe_values(const classes::value_list& values, std::string_view bytes) {
   classes::reader from{bytes};
   std::string text;
@@ -88,7 +90,9 @@ std::string describe_workflow(const instance& state, const program& code, uint64
   for (const auto& open :
        std::span{state.open_steps}.first(std::min(state.open_steps.size(), listed_steps_max))) {
     const auto began = state.journal.at(open.began_event);
-    const auto due_ns = messaging::decode<step_record>(began.payload).due_ns;
+    const auto due_ns =
+      messaging::decode<step_record>(began.payload).due_time(began.time()).time_since_epoch()
+      / std::chrono::nanoseconds{1};
     page["open_steps"].push_back(
       {{"step", open.number},
        {"text", describe_event(began, code)},

@@ -33,10 +33,10 @@ step_failure step_state::failure() const {
 step_record step_state::to_record(const type_versions* limits,
                                   const std::string& default_key) const {
   if (!is_call(type))
-    return {type, due_ns};
+    return {type, due_ns, is_delay};
   auto stored = lowered(types, values, limits);
-  step_record record{type, due_ns, message, fingerprint_of(*this, stored),
-                     versions_in(types, stored)};
+  step_record record{
+    type, due_ns, is_delay, message, fingerprint_of(*this, stored), versions_in(types, stored)};
   if (request) {
     auto sent = *request;
     sent.body = types.types.empty()

@@ -22,14 +22,13 @@ struct step_state {
   std::string values{}; ///< The arguments or the body, in their newest versions.
   std::string result_type{};
   int64_t due_ns = messaging::never_ns;
+  bool is_delay = false;
 
   const execution* owner = nullptr;
   uint32_t number = 0;
   std::optional<arrival> outcome{};
 
-  [[nodiscard]] std::string describe() const {
-    return "step " + std::to_string(number) + " (" + label + ")";
-  }
+  [[nodiscard]] std::string describe() const { return describe_step(number, label); }
   [[nodiscard]] bool has_failed() const;
   [[nodiscard]] step_failure failure() const;
 

@@ -96,8 +96,8 @@ std::string read_result(const step_state& step, const classes::value_thunks& typ
   throw std::runtime_error{reason}; // Catching it doesn't end the pause.
 }
 
-void add_compensation(const step_ptr& step, frame compensation) {
-  execution::current().add_compensation(step, std::move(compensation));
+void add_compensation(const step_ptr& step, frame compensation, size_t argument_bytes) {
+  execution::current().add_compensation(step, std::move(compensation), argument_bytes);
 }
 
 void set_key(step_state& request, std::string_view key) {
@@ -130,9 +130,7 @@ const end_user& steps::user() const noexcept { return execution_.self().user; }
 uint32_t steps::version() const noexcept { return execution_.self().version; }
 uint64_t steps::random() noexcept { return execution_.random(); }
 
-steps::time_point steps::time() const noexcept {
-  return handlers::due_time({}, std::chrono::nanoseconds{execution_.time_ns()});
-}
+steps::time_point steps::time() const noexcept { return execution_.time(); }
 
 workflows::step_ptr steps::begin_ask(const std::string& to, content message) {
   return execution_.begin(workflows::make_ask(message.name->actor->name, to, *message.name,
@@ -159,19 +157,18 @@ workflows::step_ptr steps::begin_request(const classes::request_head& head,
      .values = std::move(body.bytes)});
 }
 
-workflows::step_ptr steps::begin_wait(const classes::message_name* awaited, time_point start,
-                                      std::chrono::nanoseconds delay) {
-  const auto due_ns =
-    handlers::due_time(start, delay).time_since_epoch() / std::chrono::nanoseconds{1};
+workflows::step_ptr steps::begin_wait(const classes::message_name* awaited,
+                                      std::chrono::nanoseconds due, bool is_delay) {
   if (awaited == nullptr)
-    return execution_.begin({.label = "sleep", .due_ns = due_ns});
+    return execution_.begin({.label = "sleep", .due_ns = due.count(), .is_delay = is_delay});
   if (awaited->actor != execution_.code().kind)
     throw std::logic_error{"the signal " + awaited->signature + " belongs to the workflow '"
                            + awaited->actor->name + "'"};
   return execution_.begin({.type = workflows::step_type::signal,
                            .label = workflows::signal_label(awaited->signature),
                            .message = {.content = {awaited->signature}},
-                           .due_ns = due_ns});
+                           .due_ns = due.count(),
+                           .is_delay = is_delay});
 }
 
 } // namespace caucus

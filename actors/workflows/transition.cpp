@@ -12,6 +12,21 @@ constexpr uint32_t signals_max = 10'000;
 constexpr size_t waiters_max = 100;
 constexpr size_t waiter_bytes_max = size_t{16} << 10;
 
+/// Why the function can't go on with this outcome; empty if it can.
+std::string doubt_about(const open_step& ended, const event& outcome) {
+  if (outcome.payload.size() > payload_bytes_max)
+    return describe_oversize("it has succeeded, but its result", outcome.payload.size());
+  if (outcome.type != event_type::failed)
+    return {};
+  const auto failure = decode_failure(outcome.payload);
+  if (ended.type == step_type::child
+      && (failure.code == compensation_failed_code || failure.code == erased_code))
+    return "it may have left effects: " + failure.message;
+  return ended.was_unknown
+           ? "the retry has failed, which says nothing about the first attempt: " + failure.message
+           : "";
+}
+
 refusal has_ended() { return {"workflow_ended", "the workflow's function has ended", 409}; }
 refusal wrong_order(std::string why) { return {"wrong_status", std::move(why), 409}; }
 
@@ -90,7 +105,9 @@ void transition::answer_waiters(const reply<std::string>& answer) {
 }
 
 reply<> transition::signal(event arrived) {
-  if (state_.is_finished())
+  // A compensation can wait for one, too.
+  if (state_.phase != status_code::running
+      && std::ranges::count(state_.open_steps, step_type::signal, &open_step::type) == 0)
     return has_ended();
   if (arrived.payload.size() > payload_bytes_max)
     return refusal{"too_large", describe_oversize("the signal", arrived.payload.size()), 413};
@@ -129,13 +146,8 @@ reply<> transition::end_step(event outcome) {
   if (ended == nullptr)
     return refusal{"step_settled",
                    "step " + std::to_string(outcome.step) + " has an outcome already"};
-  if (outcome.type == event_type::failed && ended->was_unknown)
-    outcome = {event_type::note, outcome.step,
-               "the retry has failed, which says nothing about the first attempt: "
-                 + decode_failure(outcome.payload).message};
-  else if (outcome.payload.size() > payload_bytes_max)
-    outcome = {event_type::note, outcome.step,
-               describe_oversize("it has succeeded, but its result", outcome.payload.size())};
+  if (const auto doubt = doubt_about(*ended, outcome); !doubt.empty())
+    outcome = {event_type::note, outcome.step, doubt};
   if (outcome.type != event_type::note) {
     close_step(*ended);
     append(std::move(outcome));
@@ -149,34 +161,29 @@ reply<> transition::end_step(event outcome) {
   return {};
 }
 
-step_record transition::record_of(const open_step& which) const {
-  return messaging::decode<step_record>(state_.journal.at(which.began_event).payload);
-}
-
 void transition::begin_step(open_step& which, step_record record) {
   const auto address = messaging::encode(state_.id, which.number);
   const bool is_request = record.type == step_type::request;
   if (record.due_ns != messaging::never_ns)
-    which.timer = out_.add_encoded(effect::kind::after, {},
-                                   handlers::due_time({}, std::chrono::nanoseconds{record.due_ns}),
+    which.timer = out_.add_encoded(effect::kind::after, {}, record.due_time(out_.time()),
                                    {step_timed_out_message, address});
   if (record.message.content.name.empty())
     return;
+  if (record.type == step_type::child)
+    which.child = {record.message.kind, record.message.name};
   record.message.on_result = {is_request ? step_answered_message : step_succeeded_message, address};
   record.message.on_error = {is_request ? request_failed_message : messaging::step_refused_message,
                              address};
   out_.messages().push_back(std::move(record.message));
 }
 
-void transition::abort_children() {
+void transition::cancel_children() {
   for (const auto& one : state_.open_steps)
-    if (one.type == step_type::child) {
-      const auto child = record_of(one).message;
-      out_.messages().push_back({child.kind, child.name, {parent_aborted_message}});
-    }
+    if (one.type == step_type::child)
+      out_.messages().push_back({one.child.first, one.child.second, {parent_cancels_message}});
 }
 
-void transition::plan_expiry() {
+void transition::retire() {
   const auto outcome = state_.journal.at(state_.outcome_event).type;
   state_.phase = outcome == event_type::completed   ? status_code::completed
                  : outcome == event_type::cancelled ? status_code::cancelled
@@ -190,7 +197,7 @@ void transition::finish() {
   if (state_.failed_compensations != 0)
     state_.phase = status_code::compensation_failed;
   else
-    plan_expiry();
+    retire();
   for (auto i = state_.open_steps.size(); i-- > 0;)
     if (!is_call(state_.open_steps[i].type))
       close_step(state_.open_steps[i]);
@@ -214,7 +221,7 @@ void transition::apply_event(event next) {
     case event_type::cancelled:
       state_.outcome_event = append(std::move(next));
       state_.phase = status_code::compensating;
-      return abort_children();
+      return cancel_children();
     case event_type::compensation_failed:
       append(std::move(next));
       ++state_.failed_compensations;
@@ -241,6 +248,24 @@ reply<> transition::apply(decision made) {
   return {};
 }
 
+reply<> transition::replace_result(uint64_t position, event outcome, const order& given) {
+  if (given.action == order_action::retry
+      || (given.action == order_action::fail && !given.is_forced))
+    return wrong_order("this step has succeeded, and only its result is unreadable; use --succeed, "
+                       "or undo it by hand and use --fail --force");
+  const auto replaced = state_.journal.at(position);
+  append(
+    {event_type::note, given.step,
+     "its result was replaced"
+       + (replaced.type == event_type::answered ? "; it was " + shortened(replaced.payload) : ""),
+     replaced.payload});
+  outcome.time_ns = replaced.time_ns;
+  state_.journal.set(position, outcome);
+  state_.replaced_event = position;
+  ++state_.revision;
+  return {};
+}
+
 reply<> transition::settle_step(const order& given) {
   const bool has_failed = given.action == order_action::fail;
   if (given.result.size() > payload_bytes_max)
@@ -251,15 +276,9 @@ reply<> transition::settle_step(const order& given) {
                 has_failed ? encode_failure(
                   {"failed_by_operator", "an operator has declared that a step has failed"})
                            : given.result};
-  if (const auto position = state_.pause.unreadable_event;
-      position != 0 && state_.journal.at(position).step == given.step) {
-    if (given.action == order_action::retry)
-      return wrong_order("this step has succeeded, and only its result is unreadable");
-    outcome.time_ns = state_.journal.at(position).time_ns;
-    state_.journal.set(position, outcome);
-    ++state_.revision;
-    return {};
-  }
+  for (const auto position : {state_.pause.unreadable_event, state_.replaced_event})
+    if (state_.pause.is_on() && position != 0 && state_.journal.at(position).step == given.step)
+      return replace_result(position, std::move(outcome), given);
   auto* open = find_step(given.step);
   if (open == nullptr || !is_call(open->type) || state_.is_finished())
     return wrong_order("the workflow isn't waiting for a message or a request with this number");
@@ -270,10 +289,10 @@ reply<> transition::settle_step(const order& given) {
   open->was_unknown = given.action == order_action::retry;
   if (given.action != order_action::retry)
     return end_step(std::move(outcome));
-  if (open->type == step_type::ask && !given.is_forced)
-    return wrong_order("the actor would execute this message a second time if it has got the "
+  if (open->type != step_type::request && !given.is_forced)
+    return wrong_order("the receiver could execute this message a second time if it has got the "
                        "first; look at it, and add --force");
-  begin_step(*open, record_of(*open));
+  begin_step(*open, messaging::decode<step_record>(state_.journal.at(open->began_event).payload));
   return {};
 }
 
@@ -291,7 +310,7 @@ reply<> transition::obey(const order& given) {
                                                       : status_code::compensation_failed)) {
     return wrong_order("the workflow's status is " + state_.status_name());
   } else if (given.action == order_action::dismiss) {
-    plan_expiry();
+    retire();
   } else if (const auto* unknown = state_.find_unknown_step()) {
     return wrong_order("say what has become of the open step: --step "
                        + std::to_string(unknown->number) + " with --retry, --fail or --succeed");

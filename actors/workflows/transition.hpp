@@ -12,7 +12,7 @@ inline constexpr char step_succeeded_message[] = "@step_succeeded";
 inline constexpr char step_answered_message[] = "@step_answered";
 inline constexpr char step_timed_out_message[] = "@step_timed_out";
 inline constexpr char request_failed_message[] = "@request_failed";
-inline constexpr char parent_aborted_message[] = "@parent_aborted";
+inline constexpr char parent_cancels_message[] = "@parent_cancels";
 inline constexpr char expire_message[] = "@expire";
 
 /// The rules by which one command changes a workflow. They run on every replica, and use none of
@@ -44,13 +44,14 @@ private:
   void close_step(open_step& which);
   void apply_event(event next);
   void begin_step(open_step& which, step_record record);
-  void abort_children();
+  void cancel_children();
   void finish();
-  void plan_expiry();
+  /// Sets the final status, and the timer that erases the workflow.
+  void retire();
   reply<> settle_step(const order& given);
+  reply<> replace_result(uint64_t position, event outcome, const order& given);
   /// Makes all decisions that are under way outdated, and asks for a new one.
   void decide_again();
-  [[nodiscard]] step_record record_of(const open_step& which) const;
 
   instance& state_;
   effects& out_;

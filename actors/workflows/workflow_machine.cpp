@@ -20,8 +20,8 @@ void run_decision(void* state, effects& out, std::string_view arguments, std::st
 }
 
 void run_erasure(void* state, effects& out, std::string_view /*arguments*/, std::string& result) {
-  transition{*static_cast<instance*>(state), out}.answer_waiters(refusal{
-    "workflow_erased", "an operator has erased the workflow, without its compensations", 409});
+  transition{*static_cast<instance*>(state), out}.answer_waiters(
+    refusal{erased_code, "an operator has erased the workflow, without its compensations", 409});
   out.erase();
   result.push_back(0);
 }
@@ -34,7 +34,8 @@ workflow_machine::workflow_machine(const handler_table& table, machine_listener 
 
 result<std::string> workflow_machine::execute(const invocation& x) {
   if (x.is_from_outside
-      && (queued_ >= queued_workflows_max || messages_->outgoing().has_full_queue())
+      && (queued_ >= queued_workflows_max || messages_->outgoing().has_full_queue()
+          || messages_->calls().has_full_queue())
       && !stored_state(x.actor))
     return error{errc::machine_busy,
                  "too many workflows are waiting for their next steps; try again later"};
@@ -80,7 +81,7 @@ void workflow_machine::apply_decision(const std::string& actor, std::string_view
 
 decision workflow_machine::pause_for_fault(const std::string& actor,
                                            std::string_view reason) const {
-  const auto state = std::static_pointer_cast<instance>(load(stored_state(actor)));
+  const auto state = load_instance(stored_state(actor));
   return {.id = state->id,
           .events_read = state->journal.size(),
           .pause = {pause_cause::fault, shortened(reason)}};
@@ -105,7 +106,8 @@ std::string workflow_machine::key_of(std::string_view actor, const summary& stat
     return messaging::with_number(prefix_of(list::queued), state.queued_at).append(actor);
   if (state.status != status_code::paused && state.status != status_code::compensation_failed)
     return {};
-  return prefix_of(state.pause == pause_cause::code ? list::paused_for_code : list::needs_operator)
+  return prefix_of(state.pause.cause == pause_cause::code ? list::paused_for_code
+                                                          : list::needs_operator)
     .append(actor);
 }
 
@@ -129,6 +131,8 @@ bool workflow_machine::track_change(std::string_view actor,
   if (old_key != new_key && !new_key.empty() && after) {
     records.replace(new_key, {}, messaging::encode(queue_entry{last_.term.value()}));
     count(new_key, true);
+    if (now.pause.cause == pause_cause::code && now.pause.leader_stamp != leader_stamp())
+      plan_retries();
     if (now.queued_at != 0)
       announce(0);
     else
@@ -142,7 +146,7 @@ bool workflow_machine::track_change(std::string_view actor,
 void workflow_machine::report_trouble(std::string_view actor, const std::string& stored) {
   if (!take_turn_to_warn(next_trouble_line_ns_))
     return;
-  const auto state = std::static_pointer_cast<instance>(load(stored));
+  const auto state = load_instance(stored);
   const auto reason = state->is_finished()   ? "a compensation has failed"
                       : state->pause.is_on() ? state->pause.reason
                                              : "the outcome of a step is unknown";
@@ -152,7 +156,11 @@ void workflow_machine::report_trouble(std::string_view actor, const std::string&
 
 void workflow_machine::on_version_change() {
   shard_machine::on_version_change();
-  leading_term_ = 0;
+  plan_retries();
+}
+
+void workflow_machine::plan_retries() {
+  next_retry_ = prefix_of(list::paused_for_code);
   announce(0);
 }
 

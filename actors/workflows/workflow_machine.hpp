@@ -42,22 +42,26 @@ private:
                     const tables::record_table::value& after) override;
   void on_version_change() override;
 
+  [[nodiscard]] std::shared_ptr<const instance>
+  load_instance(std::optional<std::string_view> stored) const {
+    return std::static_pointer_cast<instance>(load(stored));
+  }
   static std::string prefix_of(list which);
   /// The key that a workflow has in one of the lists. Empty if it is in none.
   static std::string key_of(std::string_view actor, const summary& state);
   void count(std::string_view key, bool is_added);
   void apply_decision(const std::string& actor, std::string_view encoded);
+  void plan_retries();
   void note_attempt(const std::string& key);
   void report_trouble(std::string_view actor, const std::string& stored);
 
   // workflow_machine_leader.cpp
   int64_t add_to_agenda(agenda& due, const agenda_query& asked) const override;
   void decide_queued(decision_batch& batch, uint64_t term) const;
-  /// Tries some of the workflows that are paused for their code.
+  /// Queues some of the workflows that another leader or version has paused for their code.
   void retry_paused(decision_batch& batch) const;
-  /// Nothing if the workflow would refuse any decision.
-  [[nodiscard]] std::optional<decision> decide(const std::string& actor,
-                                               decision_batch& batch) const;
+  [[nodiscard]] uint64_t leader_stamp() const;
+  [[nodiscard]] decision decide(const std::string& actor, decision_batch& batch) const;
   [[nodiscard]] decision pause_for_fault(const std::string& actor, std::string_view reason) const;
   [[nodiscard]] bool is_worth_caching(const execution& run, const decision& made) const;
 

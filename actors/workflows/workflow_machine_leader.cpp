@@ -104,8 +104,8 @@ void workflow_machine::decide_queued(decision_batch& batch, uint64_t term) const
       batch.add(actor, pause_for_fault(actor, std::to_string(attempts_max)
                                                 + " leaders in a row have stopped while they ran "
                                                   "it; its function may crash, or never wait"));
-    } else if (const auto made = decide(actor, batch)) {
-      batch.add(actor, *made);
+    } else {
+      batch.add(actor, decide(actor, batch));
     }
     if (is_suspect || batch.is_full())
       return;
@@ -121,8 +121,9 @@ void workflow_machine::retry_paused(decision_batch& batch) const {
     false; // A decision may get lost, so the next round must meet its workflow again.
   for (const auto& [key, value] : paused) {
     const auto actor = key.substr(prefix.size());
-    if (const auto made = decide(actor, batch); made && !made->pause.is_on()) {
-      batch.add(actor, *made);
+    const auto state = load_instance(stored_state(actor));
+    if (state->pause.leader_stamp != leader_stamp() && state->find_unknown_step() == nullptr) {
+      batch.add(actor, {.id = state->id, .events_read = state->journal.size(), .has_more = true});
       has_decided = true;
     } else if (!has_decided) {
       next_retry_ = key + '\0';
@@ -132,11 +133,13 @@ void workflow_machine::retry_paused(decision_batch& batch) const {
   }
 }
 
-std::optional<decision> workflow_machine::decide(const std::string& actor,
-                                                 decision_batch& batch) const {
-  const auto state = std::static_pointer_cast<instance>(load(stored_state(actor)));
-  if (state->find_unknown_step() != nullptr)
-    return std::nullopt;
+uint64_t workflow_machine::leader_stamp() const {
+  return rng::mix(leading_term_) + (terms_ ? terms_->id : 0);
+}
+
+decision workflow_machine::decide(const std::string& actor, decision_batch& batch) const {
+  const auto state = load_instance(stored_state(actor));
+
   const auto key = state->id + state->revision;
   auto run = cache_.take(key);
   if (!run || run->self().name != actor)
@@ -155,6 +158,8 @@ std::optional<decision> workflow_machine::decide(const std::string& actor,
     for (auto& next : state->journal.from(run->events_read(), short_journal_events))
       run->read(std::move(next));
   auto made = run->decide(batch.terms);
+  if (made.pause.is_on())
+    made.pause.leader_stamp = leader_stamp();
   if (is_worth_caching(*run, made))
     cache_.add(key, std::move(run),
                tells_.services ? tells_.services->scratch->share_bytes() / 2 : SIZE_MAX);

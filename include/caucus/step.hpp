@@ -2,6 +2,11 @@
 
 #include "caucus/detail/workflows/messages.hpp"
 
+#ifndef __clang__ // g++ warns of a coroutine's frame that holds a lambda.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wsubobject-linkage"
+#endif
+
 namespace caucus {
 
 /// What awaiting a failed step throws. The step has had no effect.
@@ -32,8 +37,9 @@ public:
                   "caucus: undo() copies values such as numbers, std::string and structs with a "
                   "define function, but no pointers or views");
     workflows::check_temporaries<Args...>();
+    const size_t bytes = (classes::encode_element(args).size() + ... + 0);
     workflows::add_compensation(
-      state_, compensate(*this, undo_with, std::forward<Args>(args)...).release());
+      state_, compensate(*this, undo_with, std::forward<Args>(args)...).release(), bytes);
     return *this;
   }
 
@@ -105,3 +111,7 @@ public:
 };
 
 } // namespace caucus
+
+#ifndef __clang__
+#pragma GCC diagnostic pop
+#endif

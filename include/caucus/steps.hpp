@@ -72,11 +72,11 @@ public:
 
   template <class Rep, class Period>
   step<> sleep(std::chrono::duration<Rep, Period> delay) {
-    return step<>{begin_wait(nullptr, time(), handlers::clamp_delay(delay))};
+    return step<>{begin_wait(nullptr, handlers::clamp_delay(delay), true)};
   }
   template <class Duration>
   step<> sleep_until(std::chrono::sys_time<Duration> due) {
-    return step<>{begin_wait(nullptr, {}, handlers::clamp_delay(due.time_since_epoch()))};
+    return step<>{begin_wait(nullptr, handlers::clamp_delay(due.time_since_epoch()), false)};
   }
   /// Awaiting it takes the oldest such signal that no step has taken. It fails with the code
   /// `timeout`.
@@ -84,7 +84,7 @@ public:
   auto signal(std::chrono::duration<Rep, Period> timeout = std::chrono::nanoseconds::max()) {
     if constexpr (workflows::check_signal<Signal>())
       return step<typename classes::shape_of<Signal>::signal_value>{begin_wait(
-        &classes::used_message<Signal>::name_in_handler(), time(), handlers::clamp_delay(timeout))};
+        &classes::used_message<Signal>::name_in_handler(), handlers::clamp_delay(timeout), true)};
     else
       return step<>{nullptr};
   }
@@ -154,8 +154,8 @@ private:
                                     const std::string& request_name, raw_body body,
                                     const classes::value_thunks* const* type);
   /// `awaited` is null for a sleep.
-  workflows::step_ptr begin_wait(const classes::message_name* awaited, time_point start,
-                                 std::chrono::nanoseconds delay);
+  workflows::step_ptr begin_wait(const classes::message_name* awaited, std::chrono::nanoseconds due,
+                                 bool is_delay);
 
   static const raw_body no_body;
 
@@ -174,9 +174,11 @@ public:
   template <auto Message, class... Args>
   step<Result> undo(Args&&... args) const {
     workflows::check_temporaries<Args...>();
-    if constexpr (classes::check_arguments<Message, std::remove_cvref_t<Args>...>())
-      workflows::add_compensation(this->state_,
-                                  ask_later(receiver_, steps::encode<Message>(args...)).release());
+    if constexpr (classes::check_arguments<Message, std::remove_cvref_t<Args>...>()) {
+      const auto message = steps::encode<Message>(args...);
+      workflows::add_compensation(this->state_, ask_later(receiver_, message).release(),
+                                  message.arguments.size());
+    }
     return *this;
   }
 

@@ -4,21 +4,13 @@
 
 namespace {
 
-uint32_t shard_count() {
-  const auto* given = ::secure_getenv("SHARDS");
-  return given != nullptr ? static_cast<uint32_t>(std::stoul(given)) : 3;
-}
-
 struct purse {
   int64_t cents = 0;
 
   int64_t deposit(int64_t amount) { return cents += amount; }
 
   static void define(caucus::kind<purse>& kind) {
-    kind.name("purse")
-      .shards(shard_count())
-      .field<&purse::cents>("cents")
-      .message<&purse::deposit>("deposit");
+    kind.name("purse").field<&purse::cents>("cents").message<&purse::deposit>("deposit");
   }
 };
 
@@ -31,7 +23,7 @@ struct payout {
   }
 
   static void define(caucus::workflow_kind<payout>& kind) {
-    kind.name("payout").shards(shard_count()).arguments("cents").run().expose();
+    kind.name("payout").arguments("cents").run().expose();
   }
 };
 
@@ -45,7 +37,7 @@ struct errand {
   }
 
   static void define(caucus::workflow_kind<errand>& kind) {
-    kind.name("errand").shards(shard_count()).arguments("deposits", "seconds").run().expose();
+    kind.name("errand").arguments("deposits", "seconds").run().expose();
     kind.start().expose();
   }
 };

@@ -40,6 +40,7 @@ class TroubledOrders(ProcessTest):
         self.assertEqual(len({x.headers["Idempotency-Key"] for x in self.service.requests}), 1)
         self.order("--step", 3, "--succeed", '{"id": 7}')
         self.await_text("can't read the result of step 3")
+        self.assertIn("only its result is unreadable", self.order("--step", 3, "--fail"))
         self.order("--step", 3, "--succeed", '{"id": "seven"}')
         self.await_text("waits for step 4: signal shipped, until")
         self.order("--cancel")

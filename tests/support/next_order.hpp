@@ -17,7 +17,7 @@ struct next_order {
   }
 
   static void define(caucus::workflow_kind<next_order>& kind) {
-    kind.name("order").shards(6).version(2);
+    kind.name("order").version(2);
     for (auto message : {kind.run(), kind.result(), kind.cancel(),
                          kind.signal<&next_order::shipped>("shipped", "parcel")})
       message.expose();

@@ -158,21 +158,17 @@ void add_workflow_command(command_builder& builder) {
     return added->each(
       [&options, name = added->get_single_name()](const std::string&) { options.action = name; });
   };
-  add_action(
-    subcommand->add_flag("--cancel", "wait for its open steps, and undo those that have succeeded")
-      ->disable_flag_override());
-  add_action(
-    subcommand->add_flag("--resume", "run a paused workflow again")->disable_flag_override());
-  add_action(subcommand->add_flag("--dismiss", "stop reporting its failed compensations")
-               ->disable_flag_override());
+  const auto add_flag = [&](const std::string& name, const std::string& help) {
+    return add_action(subcommand->add_flag(name, help)->disable_flag_override());
+  };
+  add_flag("--cancel", "wait for its open steps, and undo those that have succeeded");
+  add_flag("--resume", "run a paused workflow again");
+  add_flag("--dismiss", "stop reporting its failed compensations");
   auto* step =
     subcommand->add_option("--step", options.step, "a step whose outcome is unknown or unreadable")
       ->transform(whole_number<uint64_t>(1));
-  add_action(subcommand->add_flag("--retry", "send that step again")->disable_flag_override())
-    ->needs(step);
-  add_action(
-    subcommand->add_flag("--fail", "declare that it has had no effect")->disable_flag_override())
-    ->needs(step);
+  add_flag("--retry", "send that step again")->needs(step);
+  add_flag("--fail", "declare that it has had no effect")->needs(step);
   add_action(subcommand->add_option("--succeed", options.result,
                                     "declare that it has this result; null if it has none"))
     ->needs(step)

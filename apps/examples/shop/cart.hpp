@@ -14,14 +14,17 @@ struct cart {
   order_lines lines;
 
   caucus::reply<void> put(caucus::call& call, const std::string& product, uint16_t pieces) {
+    if (product.size() > 100)
+      return caucus::refusal{"no_such_product", "no product has such a long name"};
     if (lines.size() >= 50 && !lines.contains(product))
       return caucus::refusal{"cart_full", "a cart has at most 50 products"};
     lines.erase(product);
     put_back(call, pieces != 0 ? order_lines{{product, pieces}} : order_lines{});
     return {};
   }
-  void put_back(caucus::call& call, order_lines more) {
-    lines.merge(more);
+  void put_back(caucus::call& call, const order_lines& more) {
+    for (const auto& [product, pieces] : more)
+      lines[product] += pieces;
     call.timer("expiry").after<&cart::expire>(std::chrono::hours{1});
   }
   caucus::reply<order_lines> take(caucus::call& call) {

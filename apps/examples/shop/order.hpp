@@ -64,12 +64,13 @@ struct order {
   }
 
   static void define(caucus::workflow_kind<order>& kind) {
-    kind.name("order").shards(6).keep_for(std::chrono::days{90});
+    kind.name("order").keep_for(std::chrono::days{90});
     for (auto message : {kind.run(), kind.start(), kind.result(), kind.status()})
       message.allow_owner();
     kind.cancel().allow_role("staff");
     kind.signal<&order::shipped>("shipped", "parcel").allow_role("carrier");
     kind.search_by_starter().allow_owner();
+    kind.result().allow_starter(); // For that search, which has no single name with an owner.
   }
 };
 

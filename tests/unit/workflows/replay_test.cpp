@@ -11,14 +11,14 @@ using namespace data_test;
 const auto alive = std::make_shared<int>();
 uint64_t runs = 0;
 
-step<int32_t> any_step(steps& run, int32_t& last_number) {
+caucus::step<int32_t> any_step(steps& run, int32_t& last_number) {
   if (run.random() % 3 == 0)
     return run.signal<&scripted::number>(std::chrono::milliseconds{run.random() % 400});
   return note(run, ++last_number);
 }
 
 workflow<uint32_t> any_statement(steps& run, int32_t& last_number, uint64_t choice) {
-  std::vector<step<int32_t>> some;
+  std::vector<caucus::step<int32_t>> some;
   for (auto count = 1 + run.random() % 3; count > 0; --count)
     some.push_back(any_step(run, last_number));
   if (choice == 0)

@@ -15,11 +15,15 @@ struct notes {
     return number;
   }
   [[nodiscard]] std::vector<int32_t> list() const { return all; }
+  [[nodiscard]] std::string padding(int32_t bytes) const {
+    return std::string(all.size() + static_cast<size_t>(bytes), 0);
+  }
 
   static void define(caucus::kind<notes>& kind) {
     kind.name("notes").shards(2).field<&notes::all>("all");
     kind.message<&notes::add>("add");
     kind.message<&notes::list>("list");
+    kind.message<&notes::padding>("padding");
   }
 };
 

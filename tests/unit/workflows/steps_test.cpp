@@ -160,6 +160,7 @@ TEST_CASE(
   REQUIRE(x.flow().call<caucus::workflow_cancel<scripted>>());
   CHECK(x.result("child").code() == "cancelled");
   CHECK(x.status() == "compensating");
+  CHECK(x.flow().call<&scripted::poke>().code() == "workflow_ended");
   REQUIRE(x.flow("other").call<&scripted::number>(0));
   CHECK(x.result().code() == "cancelled");
   CHECK(x.noted() == numbers{2, 1, -1, 9});
@@ -180,6 +181,35 @@ TEST_CASE("code that doesn't fit pauses only those workflows, until fitting code
   CHECK(x.noted() == numbers{1, 2});
 }
 
+TEST_CASE("a step that has had an effect never counts as failed") {
+  scripted_cluster x{[](steps& step, int32_t number) -> task {
+    if (number == 0)
+      co_await step.ask<&scripted::run>("child", 1);
+    if (number == 1)
+      co_await step.all(note(step, -13), note(step, 13));
+    co_await step.ask<&notes::padding>("n", number);
+    co_return 0;
+  }};
+  for (const int32_t number : {0, 200'000, 300'000}) {
+    const auto name = std::to_string(number);
+    x.begin(number, name.c_str());
+    CHECK(x.status(name.c_str()) == "paused");
+  }
+}
+
+TEST_CASE("a timeout counts from its step, also after a pause") {
+  constexpr scripted::script waits_twice = [](steps& step, int32_t) -> task {
+    co_await step.sleep(1h);
+    co_return co_await step.signal<&scripted::number>(1h);
+  };
+  scripted_cluster x{waits_twice};
+  x.begin();
+  x.deploy(note_and_wait);
+  x.jump(5h);
+  x.deploy(waits_twice);
+  CHECK(x.status() == "running");
+}
+
 TEST_CASE("signals and results obey the rules for users") {
   scripted_cluster x{note_and_wait};
   CHECK(x.call_as({}, "scripted/carol:1/start", "1").status == 401);
@@ -191,6 +221,11 @@ TEST_CASE("signals and results obey the rules for users") {
   CHECK(x.call_as({"bob"}, "scripted/carol:1/run", "1").status == 409);
   CHECK(x.call_as({"carol"}, "scripted/carol:1/status").body == R"("completed")");
   CHECK(x.call_as({"carol"}, "scripted/carol:x:1/status").status == 403);
+  CHECK(x.call_as({"alice"}, "scripted/w/start", "1").status == 200);
+  x.offer_actors<launcher>();
+  REQUIRE(x.actor<launcher>("a").call<&launcher::launch>(1));
+  x.advance(5s);
+  CHECK(*x.actor<launcher>("a").call<&launcher::show>() == "name_taken");
 }
 
 TEST_CASE("limits fail a workflow clearly, and its steps are undone") {

@@ -68,7 +68,7 @@ public:
 void enter(const frame& callee);
 /// The result of a step that has succeeded. If it is no such value, the workflow pauses.
 std::string read_result(const step_state& step, const classes::value_thunks& type);
-void add_compensation(const step_ptr& step, frame compensation);
+void add_compensation(const step_ptr& step, frame compensation, size_t argument_bytes);
 void set_key(step_state& request, std::string_view key);
 void add_header(step_state& request, std::string name, std::string value);
 steps& current_steps();
