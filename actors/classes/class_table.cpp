@@ -26,12 +26,6 @@ void bind_to(thunk<Signature>& target, const Object& object) {
 
 // -- values -----------------------------------------------------------------------
 
-caf::error convert_values(const value_list& values, std::string_view bytes, conversion& how) {
-  reader from{bytes, how.found};
-  writer to{how.bytes, nullptr, &how.limits};
-  return to_caf(check_end(values.copy(&from, &to), from));
-}
-
 caf::error describe_values(const value_list& values, layout_sink& into) {
   return to_caf(writer::describe_layout_of(values, into));
 }
@@ -287,6 +281,12 @@ private:
 };
 
 } // namespace
+
+caf::error convert_values(const value_list& values, std::string_view bytes, conversion& how) {
+  reader from{bytes, how.found};
+  writer to{how.bytes, nullptr, &how.limits};
+  return to_caf(check_end(values.copy(&from, &to), from));
+}
 
 const handler_table& table_of(const definition& actor) {
   std::call_once(actor.table_made, [&] { actor.table = std::make_shared<class_table>(actor); });

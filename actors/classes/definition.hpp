@@ -32,6 +32,9 @@ struct value_list {
   codec_error visit(writer& to) const { return copy(nullptr, &to); }
 };
 
+/// Writes the values again, within the limits of `how`.
+caf::error convert_values(const value_list& values, std::string_view bytes, conversion& how);
+
 struct message_definition {
   using untyped_handler = void (*)(const message_definition& message, void* state, effects& out,
                                    std::string_view arguments, std::string& result);

@@ -109,6 +109,12 @@ std::optional<std::string> index_table::last_filled(uint32_t id) const {
                                                               : found->second.last_filled;
 }
 
+uint64_t index_table::count_outdated() const {
+  return static_cast<uint64_t>(std::ranges::count_if(indexes_, [this](const auto& x) {
+    return x.second.is_outdated && declaration_of(x.first) != nullptr;
+  }));
+}
+
 uint32_t index_table::find_unfilled() const {
   for (const auto& [id, index] : indexes_)
     if (last_filled(id))

@@ -41,6 +41,8 @@ public:
   /// An index that lacks one of these entries is outdated.
   void verify(const entry_list& entries);
 
+  /// Among those that this program declares.
+  [[nodiscard]] uint64_t count_outdated() const;
   /// The id of an index that has to be filled, or 0.
   [[nodiscard]] uint32_t find_unfilled() const;
   /// The last name that this index covers. Nothing if it isn't being filled.

@@ -87,7 +87,7 @@ void read_preferred_wait(actor_call& call) {
 }
 
 void answer_call(const actor_call& call, const outcome& x) {
-  if (call.row->awaited_query != 0 && x.detail == unfinished().message)
+  if (call.row->awaited_query != 0 && is_still_unfinished(x))
     return call.exchange->answer(
       to_response(failure{504, unfinished_code, x.detail, outcome_kind::unknown}));
   call.exchange->answer(to_response(*call.message, x, call.row->is_command,
@@ -139,7 +139,7 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
     refuse_call(*exchange, *failed);
   else if (is_subscription(*exchange))
     subscribe_to_one(exchange, *call, finder);
-  else
+  else if (call->row->awaited_query == 0 || finder.streams()->add_waiting(exchange))
     finder.reach(call->actor, std::bind_front(send_call, call));
 }
 

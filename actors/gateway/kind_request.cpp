@@ -1,6 +1,7 @@
 #include "actors/gateway/kind_request.hpp"
 
 #include "actors/admin/http/cross_site.hpp"
+#include "actors/data/data_model.hpp"
 #include "actors/gateway/actor_browser.hpp"
 #include "actors/gateway/actor_calls.hpp"
 #include "actors/gateway/paths.hpp"
@@ -28,7 +29,8 @@ kind_request open_kind(const http::exchange_ptr& exchange, const std::string& ki
     throw refused_request{
       failure_of(error{errc::not_member, "this node's program doesn't offer the kind '" + kind
                                            + "'; ask another node"})};
-  if (peers.gate->level() < feature_level::shard_data)
+  // No node with workflows lacks the level, even if its option names a lower one.
+  if (!is_workflow(*table) && peers.gate->level() < feature_level::shard_data)
     throw refused_request{failure_of(
       error{errc::version_mismatch, "this needs feature level 14, but "
                                       + why_level_is_lower(peers, feature_level::shard_data)})};
@@ -122,6 +124,8 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
     const auto request = open_kind(
       exchange, http::from_percent(path.substr(root.size(), slash - root.size())).value_or(""),
       finder, peers);
+    if (route == "changes" && !finder.streams()->add_waiting(exchange))
+      return true;
     if (route == "changes")
       serve_changes(request);
     else if (route == "workflow")

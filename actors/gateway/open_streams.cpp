@@ -12,8 +12,13 @@ constexpr size_t node_subscriptions_max = 200'000;
 constexpr size_t user_subscriptions_max = 256;
 constexpr size_t anonymous_subscriptions_max = 10'000;
 
-void end_for_stop(event_stream& stream) {
-  stream.end(failure_of(error{errc::stopping, "the node is stopping; ask another one"}));
+error node_stops() { return {errc::stopping, "the node is stopping; ask another one"}; }
+
+void turn_away(event_stream* stream, http::exchange& exchange, const error& why) {
+  if (stream != nullptr)
+    stream->end(failure_of(why));
+  else
+    exchange.answer(to_response(failure_of(why)));
 }
 
 } // namespace
@@ -36,7 +41,8 @@ bool open_streams::add(const std::shared_ptr<event_stream>& stream,
                        const http::exchange_ptr& exchange, size_t subscriptions) {
   const auto* session = users::visitor_of(*exchange);
   entry added{stream, exchange, subscriptions,
-              session != nullptr ? std::optional{session->user.subject} : std::nullopt};
+              session != nullptr ? std::optional{session->user.subject} : std::nullopt,
+              stream != nullptr};
   std::unique_lock guard{mutex_};
   if (all_.size() == all_.capacity() || lack_of_room(added) != nullptr) {
     forget_ended();
@@ -44,7 +50,7 @@ bool open_streams::add(const std::shared_ptr<event_stream>& stream,
   }
   if (const auto* lack = lack_of_room(added)) {
     guard.unlock();
-    stream->end(failure_of(error{errc::proposal_dropped, lack}));
+    turn_away(stream.get(), *exchange, {errc::proposal_dropped, lack});
     return false;
   }
   subscriptions_ += subscriptions;
@@ -54,7 +60,7 @@ bool open_streams::add(const std::shared_ptr<event_stream>& stream,
   if (!is_stopping_)
     return true;
   guard.unlock();
-  end_for_stop(*stream);
+  turn_away(stream.get(), *exchange, node_stops());
   return false;
 }
 
@@ -65,7 +71,10 @@ void open_streams::end_all() {
   guard.unlock();
   for (const auto& x : open)
     if (const auto stream = x.stream.lock())
-      end_for_stop(*stream);
+      stream->end(failure_of(node_stops()));
+    else if (const auto exchange = x.is_stream ? nullptr : x.exchange.lock())
+      exchange->answer(
+        to_response(failure{504, "stopping", node_stops().what, outcome_kind::unknown}));
 }
 
 void open_streams::end_expired() {

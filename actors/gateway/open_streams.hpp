@@ -11,12 +11,16 @@ namespace caucus::gateway {
 
 class event_stream;
 
-/// The node's event streams, so that a stop can end them in order. Thread-safe.
+/// The node's event streams and waiting requests, so that a stop can end them in order.
+/// Thread-safe.
 class open_streams {
 public:
   /// Returns false, and ends the stream, if the node is stopping or has too many subscriptions.
   bool add(const std::shared_ptr<event_stream>& stream, const http::exchange_ptr& exchange,
            size_t subscriptions);
+  /// The same for a request that may wait long for its answer. A stop tells it that the outcome is
+  /// unknown.
+  bool add_waiting(const http::exchange_ptr& exchange) { return add(nullptr, exchange, 1); }
   void end_all();
   /// Ends the streams of users whose tokens have expired.
   void end_expired();
@@ -29,6 +33,7 @@ private:
     std::weak_ptr<http::exchange> exchange;
     size_t subscriptions;
     std::optional<std::string> subject; ///< Of a visitor; empty for an anonymous one.
+    bool is_stream;
   };
 
   /// Null if there is room for the entry.

@@ -111,6 +111,7 @@ void shard_machine::on_version_change() {
   format_ = state_format();
   if (terms_)
     data_->indexes.switch_to(terms_->record.program.handlers, actors_ != 0);
+  publish_indexes();
   if (data_->indexes.find_unfilled() != 0)
     announce(0);
 }
@@ -403,6 +404,7 @@ result<void> shard_machine::restore(snapshot_source& from) {
   for (const auto& [id, actor] : owners_)
     owned_.emplace(actor, id);
   finish_restore();
+  publish_indexes();
   if (gauge_) {
     gauge_->actors = actors_;
     gauge_->large_actors = large_actors_;

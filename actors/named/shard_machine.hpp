@@ -81,6 +81,7 @@ private:
   dropping_collections(const tables::record_table::value& stored) const;
   [[nodiscard]] data::index_table::entry_list
   index_entries(std::string_view actor, std::optional<std::string_view> stored) const;
+  void publish_indexes();
   void maintain(const data::maintenance_step& step);
   [[nodiscard]] apply_result read_match(const data::match_query& query) const;
   [[nodiscard]] reply<data::shard_feed_page> read_feed(const data::feed_query& query) const;

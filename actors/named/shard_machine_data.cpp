@@ -53,6 +53,7 @@ void shard_machine::commit_data(std::string_view actor, const tables::record_tab
     if (may_change_keys)
       data_->indexes.update(actor, entries, index_entries(actor, after));
     data_->exporter.expire(last_.wall_ns);
+    publish_indexes();
   }
   // Also if the bytes are the same, because during an upgrade replicas can disagree on that.
   if (auto& feed = data_->feed; feed.settings().is_on && (before || after)) {
@@ -83,6 +84,11 @@ int64_t shard_machine::add_to_agenda(agenda& due, const agenda_query& asked) con
   step.freed_records = data_->elements.plan_freeing();
   due.commands.emplace_back(encode_own(own_command::maintain, step).view());
   return due_ns;
+}
+
+void shard_machine::publish_indexes() {
+  if (gauge_)
+    gauge_->outdated_indexes.store(data_->indexes.count_outdated(), std::memory_order_relaxed);
 }
 
 void shard_machine::maintain(const data::maintenance_step& step) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -34,6 +35,7 @@ struct actor_gauge {
   std::atomic<uint64_t> dead_letters{0};
   std::atomic<uint64_t> timers{0};
   std::atomic<uint64_t> paused_actors{0};
+  std::atomic<uint64_t> outdated_indexes{0};
   std::atomic<uint64_t> troubled_workflows{0}; ///< Paused, or with a failed compensation.
   std::atomic<uint64_t> large_actors{0};       ///< Above half of the limit for a state.
   std::atomic<int64_t> next_due_ns{INT64_MAX}; ///< The agenda has nothing before this log time.
@@ -77,6 +79,19 @@ struct actor_gauge {
     return backlogged_;
   }
 
+  void set_running_workflow(std::string_view name) {
+    const std::lock_guard guard{mutex_};
+    running_workflow_ = name;
+    running_since_ = std::chrono::steady_clock::now();
+  }
+  /// The workflow whose function has run for seconds. Empty if there is none.
+  [[nodiscard]] std::string stuck_workflow() const {
+    const std::lock_guard guard{mutex_};
+    return std::chrono::steady_clock::now() - running_since_ > std::chrono::seconds{5}
+             ? running_workflow_
+             : "";
+  }
+
   void set_calls(call_figures_map figures) {
     const std::lock_guard guard{mutex_};
     calls_.swap(figures);
@@ -92,6 +107,8 @@ private:
   call_figures_map calls_;
   std::vector<std::string> paused_names_;
   std::string backlogged_;
+  std::string running_workflow_;
+  std::chrono::steady_clock::time_point running_since_;
 };
 
 /// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.

@@ -80,7 +80,7 @@ bool repeats_start(const received& x) {
   // A type may have got a new version since.
   const auto before = convert(x.message.arguments, first.payload, x.out.type_limits());
   const auto now = convert(x.message.arguments, x.arguments, x.out.type_limits());
-  return before && now && before->bytes == now->bytes;
+  return before && before == now;
 }
 
 reply<> on_start(received& x) {

@@ -140,9 +140,13 @@ void execution::confirm(const event& recorded) {
                  + describe(wanted));
   if (recorded.type == event_type::began) {
     auto& step = *open_.at(recorded.step);
-    if (!step.matches(messaging::decode<step_record>(recorded.payload)))
+    const auto before = messaging::decode<step_record>(recorded.payload);
+    if (!step.matches(before))
       return pause("the journal has " + step.describe()
-                   + " with other arguments or types than the code");
+                   + " with other arguments or types than the code: "
+                   + step.describe_difference(before));
+    if (before.has_undo && !step.has_undo)
+      return pause("the journal has " + step.describe() + " with an undo, which the code lacks");
     std::string{}.swap(step.values);
     ++recorded_steps_;
   }
@@ -258,10 +262,12 @@ void execution::add_compensation(const step_ptr& step, frame compensation, size_
   held_bytes_ += argument_bytes;
   if (compensated_step_ != 0)
     throw std::logic_error{"the steps of a compensation can't have an undo"};
-  if (step->number != 0
-      && !compensations_.emplace(step->number, compensation_task{step, std::move(compensation)})
-            .second)
+  if (argument_bytes > payload_bytes_max)
+    throw std::length_error{describe_oversize("the undo of " + step->describe(), argument_bytes)};
+  if (std::exchange(step->has_undo, true))
     throw std::logic_error{step->describe() + " has an undo already"};
+  if (step->number != 0)
+    compensations_.emplace(step->number, compensation_task{step, std::move(compensation)});
 }
 
 // -- steps ------------------------------------------------------------------------

@@ -39,7 +39,12 @@ std::vector<event> execution::record(const event& wanted, const decision_terms& 
                                               + std::to_string(tables::checksum_of(self_.name))
                                               + "-" + std::to_string(step->number)
                                           : "");
-  if (const auto objection = objection_to_step(made); !objection.empty()) {
+  made.has_undo = step->has_undo;
+  const bool awaits_itself = made.type == step_type::child && made.message.kind == code_.kind->name
+                             && made.message.name == self_.name;
+  if (const auto objection =
+        awaits_itself ? "a workflow can't wait for itself" : objection_to_step(made);
+      !objection.empty()) {
     made.message = {};
     events.push_back(
       {event_type::failed, step->number, {}, encode_failure({"invalid_step", objection})});

@@ -74,6 +74,7 @@ struct step_record {
   handlers::addressed_message message{};
   uint64_t fingerprint = 0;
   type_versions versions{}; ///< Of the arguments, when their fingerprint was taken.
+  bool has_undo = false;
 
   [[nodiscard]] call::time_point due_time(call::time_point began) const {
     return handlers::due_time(is_delay ? began : call::time_point{},
@@ -83,7 +84,7 @@ struct step_record {
 
 template <class F>
 auto inspect(F& f, step_record& x) {
-  return f(x.type, x.due_ns, x.is_delay, x.message, x.fingerprint, x.versions);
+  return f(x.type, x.due_ns, x.is_delay, x.message, x.fingerprint, x.versions, x.has_undo);
 }
 
 // A workflow that ends with one of these codes may have left effects.

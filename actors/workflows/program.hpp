@@ -15,19 +15,12 @@ struct program {
 };
 
 /// Writes values again, in at most these versions. Nothing if they don't decode.
-inline std::optional<conversion> convert(const classes::value_list& types, std::string_view bytes,
-                                         const type_versions* limits) {
-  conversion made;
-  classes::reader from{bytes, made.found};
-  classes::writer to{made.bytes, nullptr, limits};
-  return types.copy(&from, &to) || !from.at_end() ? std::nullopt : std::optional{std::move(made)};
-}
-
+std::optional<std::string> convert(const classes::value_list& types, std::string_view bytes,
+                                   const type_versions* limits);
 /// The same for values that this program has written.
-inline std::string lowered(const classes::value_list& types, const std::string& bytes,
-                           const type_versions* limits) {
-  auto older = limits != nullptr && !limits->empty() ? convert(types, bytes, limits) : std::nullopt;
-  return older ? older->bytes : bytes;
-}
+std::string lowered(const classes::value_list& types, const std::string& bytes,
+                    const type_versions* limits);
+/// As JSON, for people.
+std::string values_as_text(const classes::value_list& values, std::string_view bytes);
 
 } // namespace caucus::workflows

@@ -1,7 +1,5 @@
 #include "actors/workflows/report.hpp"
 
-#include "actors/json/text_sink.hpp"
-
 #include <nlohmann/json.hpp>
 
 namespace caucus::workflows {
@@ -19,31 +17,17 @@ constexpr std::array event_names{"started",
                                  "succeeded",
                                  "succeeded",
                                  "failed",
-                                 "timed_out",
+                                 "due",
                                  "began",
-                                 "withdrawn",
+                                 "stopped_waiting",
                                  "completed",
                                  "aborted",
                                  "cancelled",
                                  "compensation_failed",
-                                 "compensated",
+                                 "ended",
                                  "note"};
 
 static_assert(event_names.size() == static_cast<size_t>(event_type::note) + 1);
-
-std::string describe_values(const classes::value_list& values, std::string_view bytes) {
-  classes::reader from{bytes};
-  std::string text;
-  for (const auto* type : values.types) {
-    json_codec::text_sink json{messaging::failure_text_bytes_max};
-    json.write_integers_as_numbers();
-    classes::json_writer to{json};
-    if (type->to_json(&from, to, nullptr) && !json.is_truncated())
-      return "(this program can't read it)";
-    text.append(text.empty() ? "" : ", ").append(json.take());
-  }
-  return text;
-}
 
 std::string describe_event(const event& x, const program& code) {
   switch (x.type) {
@@ -51,7 +35,7 @@ std::string describe_event(const event& x, const program& code) {
     case event_type::signal:
       for (const auto& message : code.run().actor->messages)
         if (message.signature() == x.label)
-          return message.name + "(" + describe_values(message.arguments, x.payload) + ")";
+          return message.name + "(" + values_as_text(message.arguments, x.payload) + ")";
       return x.label;
     case event_type::began: {
       const auto message = messaging::decode<step_record>(x.payload).message;
@@ -60,7 +44,7 @@ std::string describe_event(const event& x, const program& code) {
                   ? ", with the key " + messaging::request_in(message).key
                   : "");
     }
-    case event_type::completed: return describe_values(code.run().result, x.payload);
+    case event_type::completed: return values_as_text(code.run().result, x.payload);
     case event_type::answered: return shortened(x.payload);
     case event_type::failed:
     case event_type::aborted:

@@ -50,6 +50,15 @@ step_record step_state::to_record(const type_versions* limits,
   return record;
 }
 
+std::string step_state::describe_difference(const step_record& recorded) const {
+  constexpr size_t shown_bytes_max = 300;
+  const auto before = request ? messaging::request_in(recorded.message).body
+                              : values_as_text(types, recorded.message.content.arguments);
+  const auto now = types.types.empty() ? values : values_as_text(types, values);
+  return "(" + before.substr(0, shown_bytes_max) + ") and now (" + now.substr(0, shown_bytes_max)
+         + ")";
+}
+
 bool step_state::matches(const step_record& recorded) const {
   if (!is_call(type) || fingerprint_of(*this, values) == recorded.fingerprint)
     return true;

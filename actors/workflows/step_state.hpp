@@ -26,6 +26,7 @@ struct step_state {
 
   const execution* owner = nullptr;
   uint32_t number = 0;
+  bool has_undo = false;
   std::optional<arrival> outcome{};
 
   [[nodiscard]] std::string describe() const { return describe_step(number, label); }
@@ -37,6 +38,7 @@ struct step_state {
                                       const std::string& default_key) const;
   /// Whether it has the receiver, the arguments and the result type that were recorded.
   [[nodiscard]] bool matches(const step_record& recorded) const;
+  [[nodiscard]] std::string describe_difference(const step_record& recorded) const;
 };
 
 } // namespace caucus::workflows

@@ -20,6 +20,24 @@ constexpr uint32_t attempts_max = 3;
 /// The name and the other fields of a decision, and the head of its command.
 constexpr size_t decision_overhead_bytes = 700;
 
+/// Lets the node's status name a function that never waits.
+class running_workflow_note {
+public:
+  running_workflow_note(actor_gauge* gauge, std::string_view actor) : gauge_{gauge} {
+    if (gauge_ != nullptr)
+      gauge_->set_running_workflow(actor);
+  }
+  ~running_workflow_note() {
+    if (gauge_ != nullptr)
+      gauge_->set_running_workflow({});
+  }
+  running_workflow_note(const running_workflow_note&) = delete;
+  running_workflow_note& operator=(const running_workflow_note&) = delete;
+
+private:
+  actor_gauge* gauge_;
+};
+
 using record_list = std::vector<std::pair<std::string, std::string>>;
 
 record_list read_list(const tables::record_table& records, const std::string& from,
@@ -98,7 +116,11 @@ void workflow_machine::decide_queued(decision_batch& batch, uint64_t term) const
     const auto queued = messaging::decode<queue_entry>(value);
     // Two leaders have left it undecided. It runs alone, after the log has noted the attempt.
     const bool is_suspect = queued.attempts != 0 || queued.term + 2 <= term;
-    if (is_suspect && queued.term < term) {
+    if (const auto* paused = messages_->paused().find(actor);
+        paused != nullptr && paused->cause != messaging::pause_cause::resumed) {
+      batch.add(actor, pause_for_fault(
+                         actor, "its actor was paused; run caucus resume, and then use --resume"));
+    } else if (is_suspect && queued.term < term) {
       if (queued.attempts < attempts_max)
         return batch.add_attempt(key);
       batch.add(actor, pause_for_fault(actor, std::to_string(attempts_max)
@@ -140,6 +162,7 @@ uint64_t workflow_machine::leader_stamp() const {
 decision workflow_machine::decide(const std::string& actor, decision_batch& batch) const {
   const auto state = load_instance(stored_state(actor));
 
+  const running_workflow_note note{gauge_.get(), actor};
   const auto key = state->id + state->revision;
   auto run = cache_.take(key);
   if (!run || run->self().name != actor)

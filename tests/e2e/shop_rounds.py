@@ -11,6 +11,7 @@ import threading
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from urllib.parse import unquote
 
 from checkout_cluster import CheckoutCluster
 from e2e import BUILD, wait_until
@@ -28,7 +29,7 @@ class Provider:
 
     def execute(self, key, request):
         if request.path != "/charges":
-            charge = self.charges[request.path.split("/")[2]]
+            charge = self.charges[unquote(request.path.split("/")[2])]
             self.kept_cents[charge["order"]] -= charge["cents"]
             return Answer()
         if random.random() < 0.15:

@@ -1,6 +1,8 @@
-// Workflows for measurements. An errand with a negative number ends the process.
+// Workflows for measurements. An errand with negative deposits ends the process, and one with
+// negative seconds hangs.
 
 #include <caucus/workflow.hpp>
+#include <unistd.h>
 
 namespace {
 
@@ -31,6 +33,8 @@ struct errand {
   caucus::workflow<> run(caucus::steps& step, int32_t deposits, int32_t seconds) {
     if (deposits < 0)
       std::_Exit(1);
+    if (seconds < 0)
+      ::pause();
     for (int32_t i = 0; i < deposits; ++i)
       co_await step.ask<&purse::deposit>("common", 1).undo<&purse::deposit>(-1);
     co_await step.sleep(std::chrono::seconds{seconds});

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What operators do with workflows that can't go on."""
 import json
+from concurrent.futures import ThreadPoolExecutor
 
 from checkout_cluster import CheckoutCluster
 from e2e import BUILD, QUICK_CAF, ProcessTest, skips, wait_until
@@ -26,6 +27,14 @@ class TroubledOrders(ProcessTest):
 
     def await_text(self, text):
         wait_until(text, lambda: text in self.order(), TIMEOUT_SECONDS, poll=0.1)
+
+    def test_a_stop_answers_a_waiting_caller(self):
+        with ThreadPoolExecutor() as callers:
+            waiting = callers.submit(request, self.shop.nodes[0], "/v1/actors/order/alice:1/run", {})
+            self.await_text("waits for step")
+            self.assertIn("hadn't finished", self.shop.run_tool("call", "order/alice:1", "result").stderr)
+            self.shop.nodes[0].stop()
+        self.assertEqual((waiting.result().status, waiting.result().json()["outcome"]), (504, "unknown"))
 
     def test_an_unknown_charge_is_retried_with_its_key_and_settled(self):
         response = request(self.shop.nodes[0], "/v1/actors/order/alice:1/run", {}, headers={"Prefer": "wait=1"})
@@ -54,6 +63,19 @@ class TroubledOrders(ProcessTest):
 
 
 class Crashes(ProcessTest):
+    def test_a_function_that_hangs_is_named_and_can_be_paused(self):
+        cluster = ServiceCluster(self.directory, QUICK_CAF, BUILD / "bin/workflow_node")
+        self.clusters.append(cluster)
+        cluster.prepare(3).init().call("errand/stuck/start", {"deposits": 0, "seconds": -1})
+
+        def is_named_by(node):
+            return b"errand/stuck blocks its shard" in request(node, "/v1/status").body
+        leader = wait_until("the warning", lambda: next(filter(is_named_by, cluster.nodes), None), 120, poll=0.2)
+        cluster.tool("pause", "errand/stuck")
+        leader.kill()
+        leader.start()
+        wait_until("the pause", lambda: "status: paused" in cluster.run_tool("workflow", "errand/stuck").stdout, 120)
+
     def test_a_function_that_ends_the_process_is_paused(self):
         cluster = ServiceCluster(self.directory, QUICK_CAF, BUILD / "bin/workflow_node")
         self.clusters.append(cluster)

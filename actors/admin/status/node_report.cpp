@@ -4,6 +4,7 @@
 #include "actors/admin/status/destination_report.hpp"
 #include "actors/cluster/health/sentences.hpp"
 #include "actors/peers/clock_errors.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "caucus/port_policy.hpp"
 
 #include <nlohmann/json.hpp>
@@ -74,6 +75,15 @@ void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
       "workflows are paused, or have failed compensations (see caucus workflows)");
   add(&actor_gauge::large_actors, "actors are near the limit for a state (see caucus actors)");
   add(&actor_gauge::dead_letters, "there are dead letters (see caucus dead-letters)");
+  for (const auto& gauge : gauges)
+    if (const auto name = gauge->stuck_workflow(); !name.empty())
+      warnings.push_back("the workflow " + kind_of(gauge->group) + "/" + on_one_line(name)
+                         + " blocks its shard: give it to caucus pause, and restart this node");
+  if (const auto found =
+        std::ranges::find_if(gauges, [](const auto& x) { return x->outdated_indexes != 0; });
+      found != gauges.end())
+    warnings.push_back("an index is outdated (run caucus configure " + kind_of((*found)->group)
+                       + " --refill-indexes)");
   for (const auto& gauge : gauges)
     if (const auto sender = gauge->backlogged(); !sender.empty()) {
       warnings.push_back("too many messages of " + on_one_line(sender)

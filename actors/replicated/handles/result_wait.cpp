@@ -47,6 +47,10 @@ private:
 
 } // namespace
 
+bool is_still_unfinished(const outcome& x) {
+  return x.kind == outcome_kind::unknown && x.detail == unfinished().message;
+}
+
 outcome_callback awaiting_result(caf::strong_actor_ptr group, const handler_row& row,
                                  const shared_bytes& request, std::chrono::milliseconds time_limit,
                                  outcome_callback done) {

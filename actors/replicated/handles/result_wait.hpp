@@ -9,6 +9,9 @@ using outcome_callback = std::function<void(const outcome&)>;
 
 inline constexpr std::chrono::seconds result_wait_default{30};
 
+/// Whether a wait has ended only because of its time limit.
+bool is_still_unfinished(const outcome& x);
+
 /// Wraps the callback for a message with an `awaited_query`. If the answer says that the result is
 /// unfinished, it subscribes to that query. `done` gets the result, or an unknown outcome. `group`
 /// is the `typed_handle`.

@@ -86,7 +86,8 @@ int run_inspect(const cluster_options& options) {
 int run_actor_control(const cluster_options& options, const std::string& verb) {
   const auto actor = actor_address::parse(options.actor);
   if (verb == "erase" && !options.is_confirmed && !options.is_dry_run)
-    throw failure{2, "this erases the actor's state, timers and parked messages for good: add "
+    throw failure{2, "this erases the actor's state, timers and parked messages for good, and a "
+                     "workflow without its compensations: add "
                      "--yes, or see --dry-run"};
   auto client = options.make_client();
   const auto before = fetch_inspection(client, actor);

@@ -18,11 +18,19 @@ constexpr std::chrono::milliseconds pause_between_attempts{200};
 /// A node writes to each stream at least every 25 seconds.
 constexpr std::chrono::seconds stream_idle_timeout{30};
 
+/// How long a node should wait for a workflow's result. Its answer can come a second later.
+std::string preferred_wait(steady_clock::time_point deadline) {
+  return "wait="
+         + std::to_string(
+           std::max<int64_t>((deadline - steady_clock::now()) / std::chrono::seconds{1} - 2, 0));
+}
+
 } // namespace
 
 std::string message_caller::call(outgoing_request request, idempotency retry) {
   using enum attempt::outcome_kind;
   const auto deadline = steady_clock::now() + timeout_;
+  bool is_unfinished = false;
   bool may_be_executed = false;
   while (const auto node = next_node(deadline)) {
     request.headers.clear();
@@ -32,7 +40,9 @@ std::string message_caller::call(outgoing_request request, idempotency retry) {
       // Use only a third of the timeout, which leaves time to try other nodes.
       attempt_deadline = std::min(deadline, steady_clock::now() + timeout_ / 3);
     }
+    request.headers.emplace_back("Prefer", preferred_wait(attempt_deadline));
     auto last_attempt = send(*node, request, attempt_deadline);
+    is_unfinished = is_unfinished || last_attempt.code == "workflow_unfinished";
     if (last_attempt.outcome == accepted) {
       auto body = last_attempt.connection->read_all(attempt_deadline);
       if (body && json::accept(*body))
@@ -56,6 +66,9 @@ std::string message_caller::call(outgoing_request request, idempotency retry) {
     if (last_attempt.outcome == refused || (may_be_executed && retry.key.empty()))
       break;
   }
+  if (is_unfinished)
+    throw failure{3, "the workflow hadn't finished at the last answer; repeat the command, or see "
+                     "caucus workflow"};
   if (!may_be_executed)
     throw failure{1, describe_problems()};
   throw failure{3,

@@ -94,7 +94,7 @@ int give_order(const cluster_options& options, const std::string& path) {
                 {});
   std::cout << (options.as_json
                   ? answer
-                  : "accepted; the same command without options shows how the workflow goes on\n");
+                  : "recorded; a workflow can still be paused afterwards, so show it again\n");
   return 0;
 }
 
@@ -116,13 +116,17 @@ int run_workflows(const cluster_options& options) {
   terminal_table table{{"STATUS", "WORKFLOW"}};
   for (const auto& x : found)
     table.add({string_field(x, "status"), string_field(x, "kind") + "/" + string_field(x, "name")});
-  std::cout << (found.empty() ? "no such workflow\n" : table.text())
+  std::cout << (found.empty() ? "there are none\n" : table.text())
             << (has_more ? "there are more; see --status and --limit\n" : "");
   return 0;
 }
 
 int run_workflow(const cluster_options& options) {
-  auto path = actor_address::parse(options.actor).page_path("workflow");
+  const auto actor = actor_address::parse(options.actor);
+  auto path = actor.page_path("workflow");
+  auto of_kind = options;
+  of_kind.group = actor.kind;
+  find_workflow_kinds(of_kind); // Throws for other kinds, and for older releases.
   if (!options.workflow.action.empty())
     return give_order(options, path);
   if (options.workflow.step != 0)
@@ -130,10 +134,15 @@ int run_workflow(const cluster_options& options) {
   if (const auto first = options.workflow.first_event)
     path += "&first_event=" + std::to_string(*first);
   const auto page = value_or_throw(options.make_client().get(path, workflow_page_timeout));
-  if (options.as_json)
+  if (options.as_json) {
     std::cout << caucus::printable_json(page.text) << '\n';
-  else
-    print_workflow(page.fields);
+    return 0;
+  }
+  print_workflow(page.fields);
+  if (const auto inspected =
+        options.make_client().get(actor.page_path("inspect"), workflow_page_timeout);
+      inspected && bool_field(inspected->fields, "is_paused"))
+    std::cout << "its actor is paused, and takes no outcomes until caucus resume\n";
   return 0;
 }
 

@@ -49,7 +49,7 @@ inline caucus::workflow<int64_t> buy_cart(caucus::steps& step) {
   for (const auto& [name, pieces] : lines)
     bill.cents +=
       co_await step.ask<&product::reserve>(name, pieces).undo<&product::release>(pieces);
-  co_await step.post<payment>("payments", "/charges", bill).undo(refund);
+  co_await step.post<payment>("payments", "/charges", bill).key(step.name()).undo(refund);
   co_return bill.cents;
 }
 

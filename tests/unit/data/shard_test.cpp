@@ -112,9 +112,11 @@ TEST_CASE("a changed index refuses searches until it has a new version") {
   CHECK(raised.machine->digest() == first.machine->digest());
   first.take_over(raised); // The upgrade is withdrawn.
   CHECK_THROWS_WITH(first.entries(0), "index_outdated");
+  CHECK(first.gauge().outdated_indexes == 1);
   REQUIRE(first.apply(encode_own(own_command::refill_indexes, std::tuple{})).ok());
   first.finish_background_work();
   CHECK(first.entries(0).size() == 2);
+  CHECK(first.gauge().outdated_indexes == 0);
   raised.switch_to(raised.table);
   CHECK_FALSE(first.restore(raised.snapshot()).ok());
   raised.finish_background_work();

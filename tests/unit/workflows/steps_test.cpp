@@ -175,7 +175,10 @@ TEST_CASE("code that doesn't fit pauses only those workflows, until fitting code
     REQUIRE(x.flow(name).call<&scripted::number>(10));
   CHECK(x.result("v") == 12);
   CHECK(x.status() == "paused");
-  CHECK(x.log().find("step 1 (add(int32) to notes/n) with other arguments") != std::string::npos);
+  CHECK(
+    x.log().find(
+      "step 1 (add(int32) to notes/n) with other arguments or types than the code: (1) and now (2)")
+    != std::string::npos);
   x.deploy(note_and_wait);
   CHECK(x.result() == 11);
   CHECK(x.noted() == numbers{1, 2});
@@ -195,6 +198,18 @@ TEST_CASE("a step that has had an effect never counts as failed") {
     x.begin(number, name.c_str());
     CHECK(x.status(name.c_str()) == "paused");
   }
+}
+
+TEST_CASE("code that has lost an undo doesn't fit, and no workflow waits for itself") {
+  scripted_cluster x{note_and_wait};
+  x.begin(1);
+  x.deploy([](steps& step, int32_t number) -> task {
+    co_await step.ask<&notes::add>("n", number);
+    co_return co_await step.ask<&scripted::run>(step.name(), number);
+  });
+  x.jump(2h);
+  CHECK(x.log().find("with an undo, which the code lacks") != std::string::npos);
+  CHECK(x.flow("v").call<&scripted::run>(2).code() == "invalid_step");
 }
 
 TEST_CASE("a timeout counts from its step, also after a pause") {
