@@ -104,8 +104,8 @@ public:
     workflows::set_key(*this->state_, text);
     return *this;
   }
-  request_step header(std::string name, std::string value) const {
-    workflows::add_header(*this->state_, std::move(name), std::move(value));
+  request_step header(const std::string& name, const std::string& value) const {
+    workflows::add_header(*this->state_, name, value);
     return *this;
   }
 };

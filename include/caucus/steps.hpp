@@ -184,7 +184,7 @@ public:
 
 private:
   static workflow<> ask_later(Receiver to, steps::content message) {
-    const step<> asked{workflows::current_steps().begin_ask(to, std::move(message))};
+    const step<> asked{workflows::current_steps().begin_ask(to, message)};
     co_await asked;
   }
 

@@ -16,7 +16,7 @@ struct notes {
   }
   [[nodiscard]] std::vector<int32_t> list() const { return all; }
   [[nodiscard]] std::string padding(int32_t bytes) const {
-    return std::string(all.size() + static_cast<size_t>(bytes), 0);
+    return std::string{}.append(all.size() + static_cast<size_t>(bytes), 0);
   }
 
   static void define(caucus::kind<notes>& kind) {
