@@ -157,7 +157,7 @@ apply_result shard_machine::apply_data(std::string_view command) {
     case own_command::refill_indexes:
       data_->indexes.switch_to({}, false);
       on_version_change();
-      answer = data::encode_reply<std::tuple<>>({});
+      answer = data::encode_reply<uint64_t>(data_->indexes.all().size());
       break;
     case own_command::import_actors:
       answer = encode_reply(import_actors(read_own<data::import_batch>(command)));
