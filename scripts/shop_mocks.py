@@ -9,6 +9,7 @@ import subprocess
 import tempfile
 import threading
 import time
+import uuid
 from pathlib import Path
 from urllib.parse import parse_qs, quote, urlsplit
 
@@ -78,7 +79,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 return self.answer(402, "the card's limit is exceeded")
             self.server.charges.add(key)
             threading.Thread(target=self.server.ship, args=(charge["order"],), daemon=True).start()
-        self.answer(200, json.dumps({"id": key}))
+        self.answer(200, json.dumps({"id": uuid.uuid5(uuid.NAMESPACE_URL, key).hex}))
 
     def log_message(self, format: str, *arguments: object) -> None:
         pass

@@ -12,6 +12,9 @@ inline constexpr size_t key_bytes_max = 1024;
 inline constexpr size_t element_bytes_max = size_t{256} << 10;
 inline constexpr size_t page_items_max = 1000;
 
+/// The refusal of a search by a new shard, which has its indexes only with its first version.
+inline constexpr char kind_starting_code[] = "kind_starting";
+
 /// The first key after all that have this prefix. Empty if there is none.
 inline std::string end_of_prefix(std::string prefix) {
   while (prefix.ends_with('\xff'))

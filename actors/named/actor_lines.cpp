@@ -129,7 +129,8 @@ void actor_lines::parse_element(const json_codec::value& line, data::import_item
   read_member(line, "collection", [&](auto& from) { return !from.text(name); });
   const auto field = std::ranges::find(model_.collections, name, &data_model::collection::name);
   if (field == model_.collections.end())
-    throw invalid_line{"'collection' names none of this kind's collections"};
+    throw invalid_line{"'collection' names none of this kind's collections: "
+                       + json_codec::quoted(name.substr(0, actor_name_bytes_max))};
   into.collection = static_cast<uint32_t>(field - model_.collections.begin());
   if (field->thunks->key == nullptr) {
     refuse_other_members(line, {"name", "collection", "value"});

@@ -2,6 +2,7 @@
 
 #include "actors/shards/shard_names.hpp"
 #include "actors/workers/thrown.hpp"
+#include "base/printable.hpp"
 #include "persistence/disk/saved_text.hpp"
 
 namespace caucus {
@@ -21,7 +22,7 @@ void add_line(import_block& to, data::import_item line, uint64_t proposal_bytes_
   using part = data::import_item::part;
   auto& at = to.end;
   if (at.items != 0 && at.unfinished != line.actor)
-    throw invalid_line{"the line with the state of '" + at.unfinished
+    throw invalid_line{"the line with the state of '" + printable(at.unfinished)
                        + "' must directly follow its elements"};
   if (line.is != part::element || !line.key.empty())
     to.identities.insert(

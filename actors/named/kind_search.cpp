@@ -57,12 +57,22 @@ struct entry_search {
   data::index_query query;
   reply_handler<search_page> on_failure;
   std::function<void(found_entries)> on_entries;
+  int retries_left = 50;
+
+  void retry_or_fail(const std::vector<uint32_t>& hashes, size_t share, const refusal& why) const {
+    auto next = *this;
+    if (why.code != data::kind_starting_code || next.retries_left-- == 0)
+      return on_failure(why);
+    run_after(kind->system(), std::chrono::milliseconds{100},
+              [next, hashes, share] { next.ask(hashes, share); });
+  }
 
   void ask(const std::vector<uint32_t>& hashes, size_t share) const {
     auto part = query;
     part.limit = std::min(share, query.limit);
     ask_shards<found_entries>(kind, to_each_shard(hashes, encode_own(own_command::search, part)),
-                              on_failure, [self = *this, hashes, asked = part.limit](auto shards) {
+                              std::bind_front(&entry_search::retry_or_fail, *this, hashes, share),
+                              [self = *this, hashes, asked = part.limit](auto shards) {
                                 if (auto entries =
                                       merge_entries(std::move(shards), asked, self.query.limit))
                                   self.on_entries(*std::move(entries));

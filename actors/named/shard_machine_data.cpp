@@ -208,6 +208,10 @@ reply<data::shard_feed_page> shard_machine::read_feed(const data::feed_query& qu
 apply_result shard_machine::answer_data(std::string_view query) const {
   switch (static_cast<own_command>(query.front())) {
     case own_command::search:
+      if (!terms_)
+        return data::encode_reply<std::vector<data::index_entry>>(
+          refusal{data::kind_starting_code,
+                  "the kind hasn't recorded its first version yet (see caucus kinds)", 503});
       return encode_reply(data_->indexes.search(read_own<data::index_query>(query)));
     case own_command::read_match: return read_match(read_own<data::match_query>(query));
     case own_command::read_feed: return encode_reply(read_feed(read_own<data::feed_query>(query)));

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -82,14 +81,11 @@ struct actor_gauge {
   void set_running_workflow(std::string_view name) {
     const std::lock_guard guard{mutex_};
     running_workflow_ = name;
-    running_since_ = std::chrono::steady_clock::now();
   }
-  /// The workflow whose function has run for seconds. Empty if there is none.
-  [[nodiscard]] std::string stuck_workflow() const {
+  /// The workflow whose function is running. Empty if there is none.
+  [[nodiscard]] std::string running_workflow() const {
     const std::lock_guard guard{mutex_};
-    return std::chrono::steady_clock::now() - running_since_ > std::chrono::seconds{5}
-             ? running_workflow_
-             : "";
+    return running_workflow_;
   }
 
   void set_calls(call_figures_map figures) {
@@ -108,7 +104,6 @@ private:
   std::vector<std::string> paused_names_;
   std::string backlogged_;
   std::string running_workflow_;
-  std::chrono::steady_clock::time_point running_since_;
 };
 
 /// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.

@@ -263,7 +263,7 @@ void execution::add_compensation(const step_ptr& step, frame compensation, size_
   if (compensated_step_ != 0)
     throw std::logic_error{"the steps of a compensation can't have an undo"};
   if (argument_bytes > payload_bytes_max)
-    throw std::length_error{describe_oversize("the undo of " + step->describe(), argument_bytes)};
+    exceeded_limit_ = std::to_string(payload_bytes_max) + " bytes in the arguments of an undo";
   if (std::exchange(step->has_undo, true))
     throw std::logic_error{step->describe() + " has an undo already"};
   if (step->number != 0)

@@ -55,8 +55,13 @@ std::string step_state::describe_difference(const step_record& recorded) const {
   const auto before = request ? messaging::request_in(recorded.message).body
                               : values_as_text(types, recorded.message.content.arguments);
   const auto now = types.types.empty() ? values : values_as_text(types, values);
-  return "(" + before.substr(0, shown_bytes_max) + ") and now (" + now.substr(0, shown_bytes_max)
-         + ")";
+  const auto common = static_cast<size_t>(std::ranges::mismatch(before, now).in1 - before.begin());
+  const auto start = common - std::min(common, shown_bytes_max / 2);
+  const auto excerpt = [start](const std::string& text) {
+    return (start != 0 ? "(..." : "(") + text.substr(start, shown_bytes_max)
+           + (text.size() > start + shown_bytes_max ? "...)" : ")");
+  };
+  return excerpt(before) + " and now " + excerpt(now);
 }
 
 bool step_state::matches(const step_record& recorded) const {

@@ -297,9 +297,9 @@ reply<> transition::settle_step(const order& given) {
 }
 
 reply<> transition::obey(const order& given) {
-  append({event_type::note, given.step,
-          "an operator has chosen:  "
-            + std::string{action_names.at(static_cast<size_t>(given.action))}});
+  append(
+    {event_type::note, given.step,
+     "an operator has chosen: " + std::string{action_names.at(static_cast<size_t>(given.action))}});
   if (given.action == order_action::cancel)
     return cancel();
   if (given.concerns_step()) {

@@ -20,7 +20,7 @@ constexpr uint32_t attempts_max = 3;
 /// The name and the other fields of a decision, and the head of its command.
 constexpr size_t decision_overhead_bytes = 700;
 
-/// Lets the node's status name a function that never waits.
+/// Lets the node's log name a function that never waits.
 class running_workflow_note {
 public:
   running_workflow_note(actor_gauge* gauge, std::string_view actor) : gauge_{gauge} {

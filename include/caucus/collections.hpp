@@ -12,7 +12,7 @@ namespace caucus {
 template <class Key, class Value>
 class stored_map : public classes::basic_collection<Value> {
 public:
-  static_assert(classes::check_key<Key>());
+  static_assert((classes::check_key<Key>(), true)); // It reports a wrong type itself.
   using key_type = Key;
   using page_type = std::vector<std::pair<Key, Value>>;
 

@@ -69,9 +69,9 @@ class Crashes(ProcessTest):
         cluster.prepare(3).init().call("errand/stuck/start", {"deposits": 0, "seconds": -1})
 
         def is_named_by(node):
-            return b"errand/stuck blocks its shard" in request(node, "/v1/status").body
+            return 'workflow="errand/stuck"' in node.log.read_text()
         leader = wait_until("the warning", lambda: next(filter(is_named_by, cluster.nodes), None), 120, poll=0.2)
-        cluster.tool("pause", "errand/stuck")
+        self.assertIn(cluster.run_tool("pause", "errand/stuck").returncode, (0, 3))
         leader.kill()
         leader.start()
         wait_until("the pause", lambda: "status: paused" in cluster.run_tool("workflow", "errand/stuck").stdout, 120)

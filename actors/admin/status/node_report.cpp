@@ -75,10 +75,6 @@ void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
       "workflows are paused, or have failed compensations (see caucus workflows)");
   add(&actor_gauge::large_actors, "actors are near the limit for a state (see caucus actors)");
   add(&actor_gauge::dead_letters, "there are dead letters (see caucus dead-letters)");
-  for (const auto& gauge : gauges)
-    if (const auto name = gauge->stuck_workflow(); !name.empty())
-      warnings.push_back("the workflow " + kind_of(gauge->group) + "/" + on_one_line(name)
-                         + " blocks its shard: give it to caucus pause, and restart this node");
   if (const auto found =
         std::ranges::find_if(gauges, [](const auto& x) { return x->outdated_indexes != 0; });
       found != gauges.end())

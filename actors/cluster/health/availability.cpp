@@ -208,7 +208,7 @@ availability with_busy_leader(const group_facts& facts) {
           .next_step =
             std::string{"Find out what the handler waits for. "}
             + (facts.members.voters.size() > 1 ? "Until then, let another node lead. " : "")
-            + "If it never returns, see 'caucus skip'."};
+            + "If it never returns, see 'caucus skip', unless the leader's log names a workflow."};
 }
 
 availability with_loading_leader(const group_facts& facts) {

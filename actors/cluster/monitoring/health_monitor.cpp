@@ -1,6 +1,8 @@
 #include "actors/cluster/monitoring/health_monitor.hpp"
 
 #include "actors/cluster/monitoring/own_health.hpp"
+#include "actors/json/text_sink.hpp"
+#include "actors/shards/shard_names.hpp"
 
 namespace caucus::cluster {
 
@@ -70,6 +72,15 @@ void health_monitor::begin_round() {
   answer_waiters();
 }
 
+/// Further fields of a log line. Empty unless the group is in a workflow's function.
+static std::string describe_running_workflow(actor_board& board, const std::string& group) {
+  const auto gauge = board.find(group);
+  const auto name = gauge ? gauge->running_workflow() : "";
+  return name.empty() ? ""
+                      : " workflow=" + json_codec::quoted(kind_of(group) + "/" + name)
+                          + R"( action="give it to caucus pause, and kill this node")";
+}
+
 void health_monitor::look_for_stuck_handlers() {
   constexpr int64_t logged_after_ms = 10'000;
   auto before = context_.reports.replicas.stuck();
@@ -78,7 +89,8 @@ void health_monitor::look_for_stuck_handlers() {
     if (running_ms >= logged_after_ms && before[group] < logged_after_ms)
       context_.node.log().warning("group=" + group + " event=handler_stuck entry="
                                   + std::to_string(context_.host.running_entry(group))
-                                  + " running_ms=" + std::to_string(running_ms));
+                                  + " running_ms=" + std::to_string(running_ms)
+                                  + describe_running_workflow(*context_.reports.actors, group));
   context_.reports.replicas.set_stuck(std::move(stuck));
 }
 

@@ -92,9 +92,8 @@ int give_order(const cluster_options& options, const std::string& path) {
                    + (order.is_forced ? "&force=true" : ""),
                  order.result},
                 {});
-  std::cout << (options.as_json
-                  ? answer
-                  : "recorded; a workflow can still be paused afterwards, so show it again\n");
+  std::cout << (options.as_json ? answer
+                                : "recorded; show the workflow again to see its new status\n");
   return 0;
 }
 

@@ -38,7 +38,7 @@ inline auto refill(caucus::steps& step, const order_lines& lines, const std::str
 }
 
 inline auto refund(caucus::steps& step, const payment& paid) {
-  return step.post("payments", {"/charges/{}/refund", paid.id});
+  return step.post("payments", {"/charges/{}/refund", paid.id}).key("refund-" + paid.id);
 }
 
 /// Returns the cents that were charged.
