@@ -42,7 +42,8 @@ def routes_in_source():
 
 
 def is_for_callers(path):
-    return path.startswith("/v1/actors/") or path in ("/v1/subscriptions", "/v1/openapi.json", "/livez", "/readyz")
+    return (path.startswith(("/v1/actors/", "/v1/search/"))
+            or path in ("/v1/subscriptions", "/v1/openapi.json", "/livez", "/readyz"))
 
 
 class AccessTest(ProcessTest):

@@ -120,7 +120,7 @@ class EndUsers(ProcessTest):
 
     def check_closed_routes(self):
         paths = [x for x in routes_in_source()[0]
-                 if not x.startswith(("/v1/actors/", "/v1/subscriptions", "/livez", "/readyz"))]
+                 if not x.startswith(("/v1/actors/", "/v1/search/", "/v1/subscriptions", "/livez", "/readyz"))]
         self.assertIn("/v1/release-calls", paths)
         if self.tls:  # The frames inside that WebSocket need a certificate of their own.
             paths.remove("/v1/frames")
