@@ -1,4 +1,4 @@
-# Three nodes of caucus-kv on one machine. See docs/how-to/run-in-containers.md.
+# Three nodes of caucus-kv on one machine. See docs/store/run-in-containers.md.
 #   docker compose up --detach
 #   docker compose exec kv1 caucus init      once, when all three run
 

@@ -1,4 +1,4 @@
-# Three nodes of caucus-kv, in any namespace. See docs/how-to/run-in-kubernetes.md.
+# Three nodes of caucus-kv, in any namespace. See docs/store/run-in-kubernetes.md.
 #   kubectl apply -f kubernetes.yaml
 #   kubectl exec caucus-kv-0 -- caucus init      once, when all three pods run
 #   kubectl scale statefulset caucus-kv --replicas=5

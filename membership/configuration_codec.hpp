@@ -7,7 +7,7 @@
 
 namespace caucus::membership {
 
-// A configuration in bytes, as docs/reference/log-format.md says it. Equal configurations have
+// A configuration in bytes, as docs/internals/log-format.md says it. Equal configurations have
 // equal bytes.
 
 void encode(const configuration& x, byte_writer& out);

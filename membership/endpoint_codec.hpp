@@ -5,7 +5,7 @@
 
 namespace caucus::membership {
 
-// A member's address in bytes, as docs/reference/log-format.md says it.
+// A member's address in bytes, as docs/internals/log-format.md says it.
 
 void encode(const endpoint& x, byte_writer& out);
 

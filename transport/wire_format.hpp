@@ -37,7 +37,7 @@ struct frame_header {
 ///     | length | crc   | kind | flags | magic | header crc | body ...      little-endian
 ///
 /// The header has a CRC of its own, so that a flipped length closes the connection at once instead
-/// of swallowing what follows, and foreign bytes never pass. @see docs/reference/wire-format.md,
+/// of swallowing what follows, and foreign bytes never pass. @see docs/internals/wire-format.md,
 /// section 2
 void write_header(std::span<std::byte> out, frame_kind kind);
 

@@ -11,7 +11,7 @@
 namespace caucus {
 
 // Encodes and decodes the bodies of the frames `client_request` and `client_answer`
-// (docs/reference/wire-format.md, section 3).
+// (docs/internals/wire-format.md, section 3).
 
 /// The fields that all requests share: the number to respond to, and the target group.
 struct request_head {

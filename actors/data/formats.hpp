@@ -6,7 +6,7 @@
 
 namespace caucus::data {
 
-// The commands and queries for collections, indexes and feeds (docs/reference/typed-values.md).
+// The commands and queries for collections, indexes and feeds (docs/internals/typed-values.md).
 
 inline constexpr size_t key_bytes_max = 1024;
 inline constexpr size_t element_bytes_max = size_t{256} << 10;

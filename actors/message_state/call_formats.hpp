@@ -4,7 +4,7 @@
 
 namespace caucus::messaging {
 
-// What logs and snapshots have of outside calls (docs/reference/typed-values.md).
+// What logs and snapshots have of outside calls (docs/internals/typed-values.md).
 
 /// An outside call is a message to this kind. The receiver's name is the destination, and the
 /// arguments are a `stored_request`.

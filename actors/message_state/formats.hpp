@@ -1,7 +1,7 @@
 #pragma once
 
 // What replicated actors store and send for `tell` and `ask`. All of it is in logs or snapshots
-// (docs/reference/typed-values.md), so enumerations are append only.
+// (docs/internals/typed-values.md), so enumerations are append only.
 
 #include "actors/tables/record.hpp"
 #include "caucus/actor_address.hpp"

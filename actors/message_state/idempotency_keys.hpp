@@ -18,7 +18,7 @@ enum class key_verdict : char {
 };
 
 /// The results of a group's commands with idempotency keys, as records of its table
-/// (docs/reference/typed-values.md). Replicated and deterministic: keys expire by the log's time.
+/// (docs/internals/typed-values.md). Replicated and deterministic: keys expire by the log's time.
 class idempotency_keys {
 public:
   /// One use of a key.

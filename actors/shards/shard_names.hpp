@@ -1,7 +1,7 @@
 #pragma once
 
 // Which shard a named actor belongs to. The hash and the names of the groups are formats: they
-// never change (docs/reference/typed-values.md).
+// never change (docs/internals/typed-values.md).
 
 #include "base/result.hpp"
 #include "base/rng.hpp"

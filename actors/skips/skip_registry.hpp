@@ -8,7 +8,7 @@ namespace caucus::skips {
 inline constexpr std::string_view skip_file_name = "skipped-calls";
 
 /// The execution records of a node's replicas. It keeps their promises and decisions in a file
-/// (docs/reference/typed-values.md). Thread-safe.
+/// (docs/internals/typed-values.md). Thread-safe.
 class skip_registry {
 public:
   skip_registry(std::weak_ptr<persistence::directory> directory, const execution_file::setup& how)

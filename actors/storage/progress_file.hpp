@@ -28,7 +28,7 @@ struct machine_progress {
   uint32_t checksum = 0;
 };
 
-/// The file `progress` in the data directory (docs/reference/typed-values.md). It is never synced,
+/// The file `progress` in the data directory (docs/internals/typed-values.md). It is never synced,
 /// and its errors are ignored: a missing or outdated slot only means that less is checked.
 /// Thread-safe.
 class progress_file {

@@ -8,7 +8,7 @@
 
 namespace caucus {
 
-/// Which snapshot is offered, as its sender says it on the wire (docs/reference/wire-format.md):
+/// Which snapshot is offered, as its sender says it on the wire (docs/internals/wire-format.md):
 ///
 ///     0         8       16     24     32      40
 ///     | cluster | group | term | index | uid |      little-endian

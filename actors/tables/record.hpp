@@ -1,6 +1,6 @@
 #pragma once
 
-// One key and its value, as scratch files and snapshots have them (docs/reference/typed-values.md).
+// One key and its value, as scratch files and snapshots have them (docs/internals/typed-values.md).
 
 #include "base/crc32c.hpp"
 #include "base/rng.hpp"

@@ -10,7 +10,7 @@
 namespace caucus::upgrades {
 
 // The fields of the types that a program stores (ADR 0057). Pure. These types are on disk
-// (docs/reference/typed-values.md).
+// (docs/internals/typed-values.md).
 
 /// One stored value. The members of tuples and of types without a version count as fields of the
 /// type around them, because the bytes don't show such nesting.

@@ -1,7 +1,7 @@
 #pragma once
 
 // Versions of users' programs, and how they are ordered (ADR 0043). Pure. These types are on disk
-// and on the wire (docs/reference/typed-values.md).
+// and on the wire (docs/internals/typed-values.md).
 
 #include "caucus/detail/handler_table.hpp"
 

@@ -73,7 +73,7 @@ result<void> program_registry::enter(const std::string& key, const handler_table
       errc::version_mismatch,
       "this program lacks " + std::to_string(missing) + " of the messages that " + describe_key(key)
         + " has in the form with atoms: keep their names and parameter types "
-          "(docs/how-to/change-to-a-class.md), or raise the version to remove them on purpose"};
+          "(docs/other-ways/actors-with-atoms.md), or raise the version to remove them on purpose"};
   if (x.recorded_layout)
     if (auto checked = check_layout(key, *own, *x.recorded_layout); !checked)
       return checked;

@@ -5,7 +5,7 @@
 
 namespace caucus::upgrades {
 
-// The agreed versions in a node's data directory (docs/reference/typed-values.md). With them a
+// The agreed versions in a node's data directory (docs/internals/typed-values.md). With them a
 // program that is too old is refused before it opens a group. The file is only a copy: groups and
 // peers have the same records.
 

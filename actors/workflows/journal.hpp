@@ -1,6 +1,6 @@
 #pragma once
 
-// What logs and snapshots have of workflows (docs/reference/typed-values.md). Enumerations are
+// What logs and snapshots have of workflows (docs/internals/typed-values.md). Enumerations are
 // append only.
 
 #include "actors/message_state/call_formats.hpp"

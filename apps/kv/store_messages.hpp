@@ -65,7 +65,7 @@ auto inspect(F& f, store_limits& x) {
                               field("history_ms", x.history_ms));
 }
 
-/// The command that switches the store to version 2 of the rules (docs/reference/store.md). Earlier
+/// The command that switches the store to version 2 of the rules (docs/store/reference.md). Earlier
 /// log entries are executed by version 1, which is all that older nodes know. The command is sent
 /// again when one of its fields changes.
 struct adopt_rules {

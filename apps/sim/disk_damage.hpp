@@ -24,7 +24,7 @@ inline constexpr size_t damage_kinds = 5;
 
 /// What one node's disk was made to lie about, sector by sector, and which of the log's batches it
 /// hits: so that it can be told what a start may make of it. Reads what is written by the format's
-/// description alone (docs/reference/log-format.md, section 3), not by the code that is on trial.
+/// description alone (docs/internals/log-format.md, section 3), not by the code that is on trial.
 class disk_damage {
 public:
   /// A write to the file took effect.

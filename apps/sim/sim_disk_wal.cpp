@@ -171,7 +171,7 @@ bool sim_disk::is_found(const milestone& expected, contents& found) const {
 
 /// A disk that lies may leave an earlier state only where nothing on it can tell: a whole directory
 /// of old, or the newest batches, which no other one says to be durable
-/// (docs/reference/log-format.md, section 11). Else the start had to refuse.
+/// (docs/internals/log-format.md, section 11). Else the start had to refuse.
 bool sim_disk::is_explained(contents& found) {
   const auto& damage = wal_->damage();
   if (!damage.is_latent())

@@ -22,7 +22,7 @@ constexpr int64_t overlap_permille = 400;
 /// So many calls within an operation are enough to reach all of a rotation or a recovery.
 constexpr int64_t inner_calls_max = 16;
 
-/// Writes the header of a segment whose file was another one before (docs/reference/log-format.md,
+/// Writes the header of a segment whose file was another one before (docs/internals/log-format.md,
 /// section 2).
 bool begins_recycled_segment(const disk_call& x) {
   constexpr size_t header_bytes = 128;

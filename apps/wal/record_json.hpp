@@ -8,7 +8,7 @@ namespace caucus::wal_tool {
 
 using json = nlohmann::ordered_json;
 
-// What scripts read. docs/reference/log-format.md lists the fields; scripts/read_wal.py gives the
+// What scripts read. docs/internals/log-format.md lists the fields; scripts/read_wal.py gives the
 // same ones.
 
 json to_json(const persistence::surveyed_segment& x);

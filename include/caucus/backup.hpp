@@ -10,7 +10,7 @@
 namespace caucus {
 
 /// What a backup says of itself. A backup is one file: a snapshot of a group as its nodes make it
-/// (docs/reference/snapshot-format.md), with the machine's state and the sessions at one index of
+/// (docs/internals/snapshot-format.md), with the machine's state and the sessions at one index of
 /// the log.
 struct backup_info {
   cluster_id cluster; ///< Of the nodes it comes from: the hash of their cluster's name.

@@ -119,7 +119,7 @@ struct take_snapshot {};
 inline constexpr uint64_t snapshot_read_bytes_max = uint64_t{256} << 10;
 
 /// Reads a part of the file of the asked replica's snapshot that ends at `index`
-/// (docs/reference/snapshot-format.md). `committed` with the bytes from `offset` on in `reply`,
+/// (docs/internals/snapshot-format.md). `committed` with the bytes from `offset` on in `reply`,
 /// none at the file's end; `snapshot_failed` if there is no such snapshot, or not any more. One
 /// that is being read stays readable, unless nobody asks for a minute or four newer ones are read.
 struct read_snapshot {

@@ -161,7 +161,7 @@ public:
     return actors<Actor>()[name];
   }
 
-  // Groups that the cluster places (docs/how-to/create-groups-at-run-time.md). Their names are
+  // Groups that the cluster places (docs/other-ways/placed-groups.md). Their names are
   // KIND/NAME. All of these but `offer` block until the cluster's catalog has answered, at most
   // `proposal-timeout-ms`.
 

@@ -5,7 +5,7 @@
 namespace caucus::persistence {
 
 /// What the newest segment has behind the last batch that counts, from the first one on that
-/// doesn't (docs/reference/log-format.md, section 8).
+/// doesn't (docs/internals/log-format.md, section 8).
 struct log_end {
   /// The batch that should be there, and how the segment came to be.
   struct expected {

@@ -11,7 +11,7 @@ namespace caucus::persistence {
 
 /// Walks over a whole log in whatever state it is, and goes on behind what can't be read: for those
 /// who look at a log, while a start stops at the first thing it must refuse. Where the log ends it
-/// decides as a start does (docs/reference/log-format.md, section 8). Writes nothing.
+/// decides as a start does (docs/internals/log-format.md, section 8). Writes nothing.
 class log_survey {
 public:
   log_survey(directory& dir, log_visitor& visitor);

@@ -189,7 +189,7 @@ result<void> segment_writer::append(std::span<const std::byte> batch) {
     return done;
   offset_ += batch.size();
   // Small batches are bound by the sync, and that is faster over blocks that were written before;
-  // large ones by bandwidth, and for them it would be wasted (docs/reference/log-format.md, section
+  // large ones by bandwidth, and for them it would be wasted (docs/internals/log-format.md, section
   // 7).
   if (batch.size() * 4 > options_.zero_ahead_bytes)
     return {};

@@ -1,7 +1,7 @@
 // Segments at the front of the log go once nothing in them is needed; what is, is written again at
 // its end. Only what is current when it is staged is written, so that a record of moved entries is
 // a true statement about its group's log at its place in the order of records
-// (docs/reference/log-format.md, section 9).
+// (docs/internals/log-format.md, section 9).
 
 #include "base/assert.hpp"
 #include "persistence/log/wal_state.hpp"

@@ -11,7 +11,7 @@
 namespace caucus::persistence {
 
 // Bodies of the records about a group's snapshots and all that is known of it
-// (docs/reference/log-format.md, section 5). A decoder returns nothing unless the bytes are used up
+// (docs/internals/log-format.md, section 5). A decoder returns nothing unless the bytes are used up
 // exactly.
 
 /// The body of a `snapshot_mark`, or of a `small_snapshot`, which has the machine's bytes behind.

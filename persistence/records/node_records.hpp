@@ -13,7 +13,7 @@
 
 namespace caucus::persistence {
 
-// Bodies of the small records (docs/reference/log-format.md, section 5). The group's id and the
+// Bodies of the small records (docs/internals/log-format.md, section 5). The group's id and the
 // replica's uid are in the record's header. A decoder returns nothing unless the bytes are used up
 // exactly.
 

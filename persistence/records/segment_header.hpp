@@ -12,7 +12,7 @@
 
 namespace caucus::persistence {
 
-/// The newest disk format that this build writes and reads (docs/reference/log-format.md).
+/// The newest disk format that this build writes and reads (docs/internals/log-format.md).
 inline constexpr uint32_t wal_format_version = 1;
 
 /// What a segment file begins with.

@@ -9,7 +9,7 @@
 namespace caucus::persistence {
 
 /// The newest format of snapshot files that this build writes and reads
-/// (docs/reference/snapshot-format.md).
+/// (docs/internals/snapshot-format.md).
 inline constexpr uint32_t snapshot_format_version = 2;
 
 /// Of the content, a chunk each: what is checked before any of it is believed.

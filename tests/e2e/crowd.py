@@ -18,7 +18,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterator
 
-# The hello of docs/reference/wire-format.md, as far as it goes before it names anybody.
+# The hello of docs/internals/wire-format.md, as far as it goes before it names anybody.
 HALF_HELLO = bytes.fromhex("31000000 29105ac8 01004361 b45c39c7 9fa6636175637573 0201 00 cf01234567")
 GET = b"GET /livez HTTP/1.1\r\nHost: node\r\n\r\n"
 POST = b"POST /livez HTTP/1.1\r\nHost: node\r\nTransfer-Encoding: chunked\r\n\r\n"

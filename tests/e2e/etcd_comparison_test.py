@@ -166,7 +166,7 @@ class EtcdComparison(ServerTest):
             self.assertEqual(METHODS.keys() - never - (+self.succeeded).keys(), set())
 
     def test_the_manual_lists_each_difference(self) -> None:
-        page = (ROOT / "docs" / "reference" / "store.md").read_text()
+        page = (ROOT / "docs" / "store" / "reference.md").read_text()
         table = page.partition("# Differences from etcd\n")[2].partition("\n#")[0]
         self.assertEqual([x.name for x in DIFFERENCES if x.in_manual not in table], [])
 

@@ -49,7 +49,7 @@ class Comparison(NamedTuple):
 
 class Difference(NamedTuple):
     name: str
-    in_manual: str  # Words of its row under "Differences from etcd" in docs/reference/store.md.
+    in_manual: str  # Words of its row under "Differences from etcd" in docs/store/reference.md.
     applies: Callable[[Comparison], bool]
 
 

@@ -151,7 +151,7 @@ class Table(StoreTest):
         self.assertEqual(flags.difference(*self.sections()), set())
 
     def test_the_manual_has_the_same_table(self) -> None:
-        page = (ROOT / "docs/reference/etcd-flags.md").read_text()
+        page = (ROOT / "docs/store/etcd-flags.md").read_text()
         parts = [page.split(f"\n## {title} flags\n")[1].split("\n## ")[0] for title in ("Used", "Ignored", "Refused")]
         listed = [set(re.findall(FLAG, " ".join(re.findall(r"(?m)^\| ([^|]*)", part)))) for part in parts]
         self.assertEqual(listed, self.sections())

@@ -1,4 +1,4 @@
-"""Speaks the frames of docs/reference/wire-format.md, directly or through TLS and WebSockets."""
+"""Speaks the frames of docs/internals/wire-format.md, directly or through TLS and WebSockets."""
 import re
 import socket
 import ssl

@@ -20,7 +20,7 @@ OPTIONS = ["--peer-transport", "http", "--election-ticks", "30", "--snapshot-log
 
 
 def documented(language):
-    page = (ROOT / "docs" / "how-to" / "connect-through-a-proxy.md").read_text()
+    page = (ROOT / "docs" / "other-ways" / "connect-through-a-proxy.md").read_text()
     return re.search(rf"```{language}\n(.*?) *```", page, re.DOTALL)[1]
 
 

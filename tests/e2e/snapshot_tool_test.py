@@ -15,7 +15,7 @@ NAME = "snap-000000000000000a-0000000000000002-0000000000000005"
 
 def example():
     """The bytes of the document's example."""
-    text = (ROOT / "docs" / "reference" / "snapshot-format.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs" / "internals" / "snapshot-format.md").read_text(encoding="utf-8")
     block = text.split("<!-- snapshot -->\n```\n")[1].split("```")[0]
     lines = [re.sub(r"  #.*", "", line).split(": ")[1] for line in block.splitlines()]
     return bytes.fromhex(" ".join(lines))

@@ -45,7 +45,7 @@ class Monitoring(WithEtcdctl):
             self.assertGreater(found[name], 0, name)
 
         page = ask(node.client, "GET", "/metrics").body.decode()
-        manual = (ROOT / "docs/reference/store-monitoring.md").read_text()
+        manual = (ROOT / "docs/store/monitoring.md").read_text()
         self.assertEqual(set(re.findall(r"^# TYPE ((?:etcd|grpc)_\w+)", page, re.M)),
                          set(re.findall(r"^\| `((?:etcd|grpc)_\w+)`", manual, re.M)))
         if shutil.which("promtool"):  # Status 3 is for names that it dislikes, such as etcd's gauge `keys_total`.

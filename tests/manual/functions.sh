@@ -51,3 +51,10 @@ start_cluster() {
   caucus init --nodes host1:7101 || return
   for node in 1 2 3; do await_ready "$node" || return; done
 }
+
+# start_accounts [OPTION...]: such a cluster of example-accounts, in which alice has 100 cents. Exports CAUCUS_NODES.
+start_accounts() {
+  start_cluster example-accounts "$@" || return
+  export CAUCUS_NODES=host1:7101,host2:7101,host3:7101
+  eventually caucus call account/alice deposit '{"cents": 100}' --idempotency-key first
+}

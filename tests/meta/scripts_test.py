@@ -131,7 +131,8 @@ class DocumentsTest(unittest.TestCase):
         members = (ROOT / "include" / "caucus" / "options.hpp").read_text()
         named = re.findall(r'name\("([\w-]+)"\)', config)
         self.assertGreater(len(named), 10)
-        self.assertEqual(sorted(re.findall(r"(?m)^\| `--([\w-]+)", page)), sorted(named))
+        fixed_members = (ROOT / "docs" / "other-ways" / "fixed-members.md").read_text()
+        self.assertEqual(sorted(re.findall(r"(?m)^\| `--([\w-]+)", page + fixed_members)), sorted(named))
         defaults = dict(re.findall(r"(\w+) = ([^;]+);", members))
         known = {}
         for name, member, least, most in re.findall(

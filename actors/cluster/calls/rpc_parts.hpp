@@ -15,7 +15,7 @@ struct rpc_payload {
   std::string bytes{};
 };
 
-/// Cuts a payload into parts that fit into the smallest frame (docs/reference/wire-format.md).
+/// Cuts a payload into parts that fit into the smallest frame (docs/internals/wire-format.md).
 std::vector<std::string> to_parts(const rpc_payload& whole);
 
 /// Puts parts together. Each peer sends one payload after the other. Pure.

@@ -13,7 +13,7 @@
 
 namespace caucus::cluster {
 
-// What one node asks another (docs/reference/wire-format.md). The order of alternatives is on the
+// What one node asks another (docs/internals/wire-format.md). The order of alternatives is on the
 // wire.
 
 /// Answered with `committed_members`.

@@ -21,7 +21,7 @@ struct host_facts {
   friend bool operator==(const host_facts&, const host_facts&) = default;
 };
 
-/// A node's answer to a `health_query` (docs/reference/wire-format.md).
+/// A node's answer to a `health_query` (docs/internals/wire-format.md).
 struct health_page {
   host_facts host{};
   replica_table::stuck_handlers stuck{};

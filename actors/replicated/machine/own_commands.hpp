@@ -7,7 +7,7 @@
 namespace caucus {
 
 // Commands and questions of a replicated actor that are no message of its interface
-// (docs/reference/typed-values.md).
+// (docs/internals/typed-values.md).
 
 /// They begin like this: no message has 0 for a name.
 inline constexpr std::string_view own_prefix{"\0\0\0\0", 4};

@@ -99,7 +99,7 @@ int run_dry_run(etcd_flags::given_flags flags) {
   found.differences.emplace_back("the cluster and its members get new ids");
   found.differences.emplace_back(
     "the v2 API, Downgrade, compressed gRPC requests and CORS are missing; 'Differences from etcd' "
-    "in docs/reference/store.md lists the details of other calls");
+    "in docs/store/reference.md lists the details of other calls");
   print_findings("Refused", found.obstacles);
   print_findings("Different from etcd", found.differences);
   print_findings("Not checked", found.unchecked);

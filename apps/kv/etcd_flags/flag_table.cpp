@@ -190,7 +190,7 @@ std::string help_text() {
          "                 [--bump-revision N --mark-compacted] FLAG...\n"
          "       caucus-kv restore FILE --dry-run [--client-certs FILE,...] FLAG...\n"
          "--caucus-NAME=VALUE sets an option of the Caucus node, such as feature-level or admin.\n"
-         "The manual has the details, in docs/reference/etcd-flags.md.\n"
+         "The manual has the details, in docs/store/etcd-flags.md.\n"
          "\nUsed:\n"
          + list_flags(treatment::used) + "\nIgnored, with a warning:\n"
          + list_flags(treatment::ignored) + "\nRefused, unless they have etcd's default value:\n"

@@ -1,7 +1,7 @@
 #pragma once
 
 // The structures in a file of bbolt, etcd's storage engine. Numbers are in the machine's byte
-// order. docs/reference/etcd-snapshots.md describes the format.
+// order. docs/store/etcd-snapshots.md describes the format.
 
 #include <cstddef>
 #include <cstdint>

@@ -2,7 +2,7 @@
 
 // How states, commands and replies of replicated actors become bytes. Own bytes, not CAF's: a log
 // outlives CAF's versions, equal values must give equal bytes on every replica, and no length may
-// be believed before it is checked. Layout: docs/reference/typed-values.md.
+// be believed before it is checked. Layout: docs/internals/typed-values.md.
 //
 // A `Dialect` has the type of errors, and finds the fields of a record: `caf_dialect` by `inspect`,
 // and `classes::dialect` by `define`. Each file with an actor class includes this, so it does

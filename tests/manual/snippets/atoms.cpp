@@ -1,4 +1,4 @@
-// The code of docs/reference/actors-with-atoms.md. This file is compiled, but never run.
+// The code of docs/other-ways/actors-with-atoms.md. This file is compiled, but never run.
 
 #include "tests/unit/examples/counter.hpp"
 

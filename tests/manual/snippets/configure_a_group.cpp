@@ -1,4 +1,4 @@
-// The code of docs/how-to/configure-a-group.md.
+// The code of docs/how-to/place-replicas.md.
 
 #include <caucus/node.hpp>
 #include <iostream>

@@ -55,38 +55,9 @@ void listen_to_group(caf::actor_system& system, const caucus::result<caucus::nod
 
 // Placed groups and members.
 
-struct campaign {
-  int64_t count = 0;
-
-  int64_t add(int64_t n) { return count += n; }
-
-  static void define(caucus::kind<campaign>& kind) {
-    kind.name("campaign").field<&campaign::count>("count");
-    kind.message<&campaign::add>("add");
-  }
-};
-
-template <class T>
-void check(const caucus::result<T>& result) {
-  if (!result)
-    throw std::runtime_error{to_string(result.reason())};
-}
-
-void run_several_groups(caf::actor_system& system) {
-  auto node = caucus::node::start(system);
-  check(node);
-
+void open_own_actors(caucus::result<caucus::node>& node) {
   const auto orders = node->spawn_replicated<counter>("orders");
   const auto visits = node->spawn_replicated<counter>("visits");
-
-  check(node->offer<campaign>());
-  const auto spring = node->begin_group<campaign>("campaign/spring");
-  check(spring);
-
-  std::cout << orders.call<&counter::add>(1) << '\n';
-  std::cout << spring->call<&campaign::add>(100) << '\n';
-
-  check(node->delete_group("campaign/spring"));
 }
 
 struct tally {
@@ -181,23 +152,15 @@ void use_connector(caf::actor_system& system) {
 
 // A program's own HTTP pages.
 
-void serve_hello(caucus::result<caucus::node>& node) {
-  auto mounted = node->serve_http("/hello", [](const caucus::http::exchange_ptr& exchange) {
-    exchange->answer({.type = "text/plain", .body = "hello\n"});
-  });
-  if (!mounted) // For example, the path is already in use.
-    std::cerr << to_string(mounted.reason()) << '\n';
-}
-
-void serve_count(caucus::result<caucus::node>& node) {
-  const auto total = node->spawn_replicated<counter>("total");
+void add_count_page(caucus::node& node) {
+  const auto total = node.actor<counter>("total");
   const auto handler = [total](const caucus::http::exchange_ptr& exchange) {
     total.send<&counter::get>().then([exchange](const caucus::response<int64_t>& count) {
       const auto text = count ? std::to_string(*count) : count.message();
       exchange->answer({.status = count ? 200U : 503U, .type = "text/plain", .body = text + "\n"});
     });
   };
-  if (auto mounted = node->serve_http("/count", handler); !mounted)
+  if (auto mounted = node.serve_http("/count", handler); !mounted) // The path may be in use.
     std::cerr << to_string(mounted.reason()) << '\n';
 }
 

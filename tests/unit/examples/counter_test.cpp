@@ -1,4 +1,5 @@
-// The tests that docs/how-to/test-an-actor.md and docs/how-to/upgrade-your-program.md show.
+// The tests that docs/how-to/test-an-actor.md, docs/how-to/upgrade-your-program.md and
+// docs/other-ways/own-actors.md show.
 
 #include <caucus/options.hpp>
 
@@ -6,6 +7,18 @@
 
 #include <caucus/simulated_cluster.hpp>
 #include <doctest/doctest.h>
+
+TEST_CASE("a named counter survives a power failure") {
+  caucus::testing::simulated_cluster cluster{{.nodes = 3, .seed = 7}};
+  cluster.offer_actors<counter>({.shards = 4});
+  const auto on = [&](uint64_t node) { return cluster.actor<counter>("index", node); };
+  CHECK(on(1).call<&counter::add>(5) == 5);
+
+  cluster.crash(1);
+  CHECK(on(2).call<&counter::add>(1) == 6);
+  cluster.start(1);
+  CHECK(on(1).call<&counter::get>() == 6); // A restarted node needs a new handle.
+}
 
 TEST_CASE("the counter loses nothing during a network partition") {
   caucus::testing::simulated_cluster cluster{{.nodes = 3, .seed = 7}};
@@ -20,18 +33,6 @@ TEST_CASE("the counter loses nothing during a network partition") {
 
   cluster.heal();
   CHECK(on(1).call<&counter::get>() == 16);
-}
-
-TEST_CASE("a named counter survives a power failure") {
-  caucus::testing::simulated_cluster cluster{{.nodes = 3, .seed = 7}};
-  cluster.offer_actors<counter>({.shards = 4});
-  const auto on = [&](uint64_t node) { return cluster.actor<counter>("index", node); };
-  CHECK(on(1).call<&counter::add>(5) == 5);
-
-  cluster.crash(1);
-  CHECK(on(2).call<&counter::add>(1) == 6);
-  cluster.start(1);
-  CHECK(on(1).call<&counter::get>() == 6); // A restarted node needs a new handle.
 }
 
 namespace v2 {
@@ -78,4 +79,17 @@ TEST_CASE("the counter's second version runs beside the first, and can be rolled
   cluster.start(1);
   const auto total = cluster.group<counter>("total");
   CHECK(cluster.run_until([&] { return total.call<&counter::get>() == 6; }));
+}
+
+TEST_CASE("the named counter's second version runs beside the first") {
+  caucus::testing::simulated_cluster cluster;
+  cluster.offer_actors<counter>({.shards = 1});
+  CHECK(cluster.actor<counter>("index").call<&counter::add>(5) == 5);
+
+  cluster.offer_actors<v2::counter>({.shards = 1});
+  cluster.stop(1);
+  cluster.start(1); // The other nodes still run the first version.
+  const auto upgraded = cluster.actor<v2::counter>("index");
+  CHECK(upgraded.call<&v2::counter::add>(1) == 6);
+  CHECK(upgraded.call<&v2::counter::reset>().is_not_executed()); // A new message.
 }

@@ -1,5 +1,5 @@
 // A program's second version goes on with what its first one has written:
-// docs/reference/actors-with-atoms.md, as a user would test it.
+// docs/other-ways/actors-with-atoms.md, as a user would test it.
 
 #include <caucus/local_messages.hpp>
 #include <caucus/messages.hpp>

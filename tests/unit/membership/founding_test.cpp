@@ -32,7 +32,7 @@ TEST_CASE("who begins with something is of another cluster than who begins with 
   CHECK(from_backup.members == "1,2,3 from backup 77");
   CHECK(from_backup == founded_by(three, {0x77, "backup 77"}));
   CHECK(from_backup.id
-        == founding_id{0x510946bef9e0c39f}); // As docs/reference/log-format.md says it.
+        == founding_id{0x510946bef9e0c39f}); // As docs/internals/log-format.md says it.
   CHECK(from_backup.id != founded_by(three).id);
   CHECK(from_backup.id != founded_by(three, {0x78, "backup 77"}).id);
   CHECK(from_backup.id != founded_by({node_id{1}, node_id{2}}, {0x77, "backup 77"}).id);

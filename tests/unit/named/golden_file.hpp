@@ -1,6 +1,6 @@
 #pragma once
 
-// Golden files of replicated actors (docs/reference/typed-values.md). They never change: a new
+// Golden files of replicated actors (docs/internals/typed-values.md). They never change: a new
 // format gets new files. CAUCUS_WRITE_GOLDEN=1 writes those that are missing.
 
 #include <filesystem>

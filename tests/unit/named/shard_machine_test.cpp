@@ -6,7 +6,7 @@ namespace notebooks {
 const string only_shard = "book/@0-of-1";
 
 TEST_CASE("the hash of names and the names of shards never change") {
-  // Computed from docs/reference/typed-values.md with Python.
+  // Computed from docs/internals/typed-values.md with Python.
   CHECK(hash_actor_name("alice") == 0xc5d1556dU);
   CHECK(hash_actor_name("\xc3\xa4") == 0xe60a42a1U);
   CHECK(shard_name("account", shard_for(hash_actor_name("alice"), 32)) == "account/@24-of-32");

@@ -36,10 +36,10 @@ std::string hex(std::span<const std::byte> bytes) {
   return text;
 }
 
-/// The bytes of the example `name` in docs/reference/wire-format.md: pairs of hex digits up to the
+/// The bytes of the example `name` in docs/internals/wire-format.md: pairs of hex digits up to the
 /// comment.
 std::string documented(const std::string& name) {
-  const auto path = std::filesystem::path{CAUCUS_SOURCE_DIR} / "docs/reference/wire-format.md";
+  const auto path = std::filesystem::path{CAUCUS_SOURCE_DIR} / "docs/internals/wire-format.md";
   std::ifstream file{path};
   REQUIRE(file.is_open());
   std::string line;

@@ -5,7 +5,7 @@
 namespace caucus::classes {
 
 // Keys of maps and indexes, as bytes that have the order of their values. No key's bytes are a
-// prefix of another's (docs/reference/typed-values.md).
+// prefix of another's (docs/internals/typed-values.md).
 
 void append_key_number(std::string& to, uint64_t number, size_t bytes);
 void append_key_float(std::string& to, double number);

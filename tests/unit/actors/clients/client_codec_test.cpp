@@ -92,7 +92,7 @@ TEST_SUITE("actors/clients/client_codec") {
     check_flips([](client_samples& x) { return x.answer(); });
   }
 
-  TEST_CASE("what docs/reference/wire-format.md shows of clients is what they send") {
+  TEST_CASE("what docs/internals/wire-format.md shows of clients is what they send") {
     const command add{.session = 7,
                       .sequence = 3,
                       .lowest_unanswered = 2,

@@ -190,7 +190,7 @@ TEST_CASE("a snapshot of a replicated actor has its state as of its making") {
   REQUIRE(state.ok());
   using namespace std::string_view_literals;
   CHECK(state->view()
-        == "\2\0\0\0\x64\0\0\0\0\0\0\0\6nobody"sv); // As in docs/reference/typed-values.md.
+        == "\2\0\0\0\x64\0\0\0\0\0\0\0\6nobody"sv); // As in docs/internals/typed-values.md.
 }
 
 } // namespace caucus::testing

@@ -24,7 +24,7 @@ std::string hex(std::span<const std::byte> bytes) {
 /// The lines of the fenced block that follows `<!-- name -->` in the format's document, without
 /// offsets and remarks.
 std::string documented(const std::string& name) {
-  std::ifstream document{std::string{CAUCUS_SOURCE_DIR} + "/docs/reference/snapshot-format.md"};
+  std::ifstream document{std::string{CAUCUS_SOURCE_DIR} + "/docs/internals/snapshot-format.md"};
   REQUIRE(document.good());
   std::string line;
   while (std::getline(document, line) && line != "<!-- " + name + " -->") {
