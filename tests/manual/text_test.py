@@ -15,7 +15,9 @@ PROGRAMS = ("caucus", "caucus-kv", "caucus-counter", "caucus-wal", "caucus-bench
 # The build compiles these sources.
 COMPILED = ("tests/manual/snippets/*.?pp", "apps/examples/*.?pp", "include/caucus/*.hpp", "tests/unit/examples/*.?pp",
             "tests/meta/outside/*/*.cpp")
-API_REFERENCE = ROOT / "docs" / "api"  # scripts/site generates it.
+FIRST_BOOK = ("index.md", "tutorials/**/*.md", "how-to/**/*.md", "reference/**/*.md", "explanation/**/*.md")
+FIRST_BOOK_WORDS_MAX = 60_000
+GLOSSARY_TERMS_MAX = 50
 
 
 def anchors(page):
@@ -27,7 +29,7 @@ def broken_links(page):
     text = re.sub(r"`[^`\n]*`", "", prose(page))  # Lambdas look like links.
     for path, anchor in re.findall(r"\]\(([^)#:]*)(?:#([^)]*))?\)", text):
         target = (page.parent / path).resolve() if path else page
-        if API_REFERENCE not in target.parents and (not target.exists() or anchor and anchor not in anchors(target)):
+        if not target.exists() or anchor and anchor not in anchors(target):
             yield f"{page.name}: {path}#{anchor}"
 
 
@@ -68,6 +70,17 @@ class Manual(unittest.TestCase):
 
     def test_links_lead_to_pages_and_headings(self):
         self.assertEqual([x for page in all_pages() for x in broken_links(page)], [])
+
+    def test_the_first_book_is_short(self):
+        """Counts as `wc -w` does, so code, tables and hidden commands count too."""
+        pages = [x for pattern in FIRST_BOOK for x in (ROOT / "docs").glob(pattern)]
+        self.assertGreater(len(pages), 30)
+        self.assertLessEqual(sum(len(x.read_text(encoding="utf-8").split()) for x in pages), FIRST_BOOK_WORDS_MAX)
+
+    def test_the_glossary_is_short(self):
+        terms = re.findall(r"\*\*[^*]+\*\*", prose("docs/reference/glossary.md"))  # A row may have several.
+        self.assertGreater(len(terms), 20)
+        self.assertLessEqual(len(terms), GLOSSARY_TERMS_MAX)
 
     def test_pages_that_the_code_names_exist(self):
         folders = ("actors", "apps", "cmake", "debian", "deploy", "include", "persistence", "raft", "scripts",
