@@ -2,6 +2,7 @@
 
 #include "actors/message_state/formats.hpp"
 #include "actors/tables/record_table.hpp"
+#include "caucus/effects.hpp"
 
 namespace caucus::messaging {
 

@@ -79,6 +79,7 @@ set(wipe_rounds ${CMAKE_CURRENT_SOURCE_DIR}/wipe_rounds.py $<TARGET_FILE:caucus-
 caucus_e2e_test(wipe_rounds TIMEOUT 240 COMMAND ${wipe_rounds} --rounds ${rounds} --seed 1)
 caucus_e2e_test(upgrade_rounds TIMEOUT 3600 LABELS slow COMMAND
                 ${CMAKE_CURRENT_SOURCE_DIR}/upgrade_rounds.py $<TARGET_FILE:caucus-counter>)
+caucus_e2e_test(releases TIMEOUT 5400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/releases_test.py)
 caucus_e2e_test(store_upgrade TIMEOUT 3600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/store_upgrade_test.py)
 caucus_e2e_test(speed_of_pages TIMEOUT 600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/store_pages.py)
 caucus_judge_speed("e2e: speed_of_pages")

@@ -4,11 +4,12 @@
 Stock and money must be exact, and each waiting caller must get the true result.
 """
 import argparse
+import contextlib
 import json
 import random
 import tempfile
 import threading
-from collections import Counter
+from collections import Counter, deque
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import unquote
@@ -76,22 +77,18 @@ class Shop:
             assert "its outcome is unknown" in shown["pause_reason"] and name not in self.provider.kept_cents, shown
             self.cluster.tool("workflow", f"order/{name}", "--step", shown["open_steps"][0]["step"], "--fail")
 
-    def run_round(self, callers, customers, wipes, upgrades):
+        def run_round(self, callers, customers, cause_accident):
         self.supply(len(customers) // 4)
         started = len(self.orders) + len(customers) // 10
         bought = [callers.submit(self.buy, x) for x in customers]
         wait_until("checkouts", lambda: len(self.orders) >= started, 300)
-        victim = upgrades or random.choice(self.cluster.nodes)
-        victim.wipe() if wipes else victim.kill()
-        if upgrades:
-            victim.program = BUILD / "bin/next_shop"
-        victim.start()
+        cause_accident()
         wait_until("the repair", self.cluster.is_repaired, 300, poll=0.2)
         wait_until("all results", lambda: self.settle_unknown_charges() or all(x.done() for x in bought), 600, poll=0.2)
         for done in bought:
             done.result()
 
-    def check_order(self, name):
+def check_order(self, name):
         """Returns the pieces that it has bought."""
         lines, result = self.orders[name]
         assert self.cluster.respond(f"order/{name}/result").json() == result, name
@@ -108,13 +105,31 @@ class Shop:
         return json.loads(self.cluster.tool("workflow", order, "--json"))["version"] == 2
 
     def check(self, callers):
+        """Returns how many orders have ended in each way."""
         self.stock.subtract(sum(callers.map(self.check_order, self.orders), Counter()))
         assert dict(self.stock) == {x: self.cluster.call(f"product/{x}/show")["stock"] for x in PRICES}, self.stock
         ends = Counter(result.get("code", "sold") for _, result in self.orders.values())
         assert set(ends) - {"failed_by_operator"} == {"sold", "out_of_stock", "request_failed", "cancelled"}, ends
         assert self.cluster.actors()["dead_letters"] == 0
-        wait_until("the new version", self.begins_at_new_version, 120, poll=0.2)
-        print(f"stock and money are exact after {len(self.orders)} checkouts: {dict(ends)}")
+                return ends
+
+
+@contextlib.contextmanager
+def open_shop(nodes, *options):
+    provider = Provider()
+    with (tempfile.TemporaryDirectory(prefix="caucus-shop-") as folder, MockService(provider) as service,
+          CheckoutCluster(Path(folder), *options, program="example-shop",
+                          payments={"url": service.url, "timeout-ms": 2000}) as cluster,
+          ThreadPoolExecutor(8) as carriers):
+        service.requests = deque(maxlen=0)
+        shop = Shop(cluster.prepare(nodes).init(), provider)
+        provider.on_charge = lambda order: carriers.submit(shop.ship_or_cancel, order)
+        yield shop
+
+
+def restart(node, wipes=False):
+    node.wipe() if wipes else node.kill()
+    node.start()
 
 
 def main():
@@ -122,17 +137,16 @@ def main():
     parser.add_argument("--orders", type=int, default=10000)
     parser.add_argument("--rounds", type=int, default=10, help="at least 4")
     arguments = parser.parse_args()
-    provider = Provider()
-    with (tempfile.TemporaryDirectory(prefix="caucus-shop-") as folder, MockService(provider) as service,
-          CheckoutCluster(Path(folder), program="example-shop",
-                          payments={"url": service.url, "timeout-ms": 2000}) as cluster,
-          ThreadPoolExecutor(64) as callers, ThreadPoolExecutor(8) as carriers):
-        shop = Shop(cluster.prepare(3).init(), provider)
-        provider.on_charge = lambda order: carriers.submit(shop.ship_or_cancel, order)
-        upgrades = dict(enumerate(cluster.nodes, (arguments.rounds - 4) // 2))
+        with open_shop(3) as shop, ThreadPoolExecutor(64) as callers:
+        upgrades = dict(enumerate(shop.cluster.nodes, (arguments.rounds - 4) // 2))
         for number in range(arguments.rounds):
-            shop.run_round(callers, range(number, arguments.orders, arguments.rounds), number % 2, upgrades.get(number))
-        shop.check(callers)
+            victim = upgrades.get(number, random.choice(shop.cluster.nodes))
+            if number in upgrades:
+                victim.program = BUILD / "bin/next_shop"
+            shop.run_round(callers, range(number, arguments.orders, arguments.rounds),
+                           lambda: restart(victim, wipes=number % 2 == 1))
+        print(f"stock and money are exact after {len(shop.orders)} checkouts: {dict(shop.check(callers))}")
+        wait_until("the new version", shop.begins_at_new_version, 120, poll=0.2)
 
 
 if __name__ == "__main__":
