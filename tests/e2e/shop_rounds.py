@@ -77,7 +77,7 @@ class Shop:
             assert "its outcome is unknown" in shown["pause_reason"] and name not in self.provider.kept_cents, shown
             self.cluster.tool("workflow", f"order/{name}", "--step", shown["open_steps"][0]["step"], "--fail")
 
-        def run_round(self, callers, customers, cause_accident):
+    def run_round(self, callers, customers, cause_accident):
         self.supply(len(customers) // 4)
         started = len(self.orders) + len(customers) // 10
         bought = [callers.submit(self.buy, x) for x in customers]
@@ -88,7 +88,7 @@ class Shop:
         for done in bought:
             done.result()
 
-def check_order(self, name):
+    def check_order(self, name):
         """Returns the pieces that it has bought."""
         lines, result = self.orders[name]
         assert self.cluster.respond(f"order/{name}/result").json() == result, name
@@ -111,7 +111,7 @@ def check_order(self, name):
         ends = Counter(result.get("code", "sold") for _, result in self.orders.values())
         assert set(ends) - {"failed_by_operator"} == {"sold", "out_of_stock", "request_failed", "cancelled"}, ends
         assert self.cluster.actors()["dead_letters"] == 0
-                return ends
+        return ends
 
 
 @contextlib.contextmanager
@@ -137,7 +137,7 @@ def main():
     parser.add_argument("--orders", type=int, default=10000)
     parser.add_argument("--rounds", type=int, default=10, help="at least 4")
     arguments = parser.parse_args()
-        with open_shop(3) as shop, ThreadPoolExecutor(64) as callers:
+    with open_shop(3) as shop, ThreadPoolExecutor(64) as callers:
         upgrades = dict(enumerate(shop.cluster.nodes, (arguments.rounds - 4) // 2))
         for number in range(arguments.rounds):
             victim = upgrades.get(number, random.choice(shop.cluster.nodes))
