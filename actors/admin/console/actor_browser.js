@@ -74,7 +74,7 @@ class actor_browser {
         this.#pager.restart();
         refresh_names();
       });
-this.#choose();
+    this.#choose();
   }
 
   #choose() {
@@ -141,7 +141,7 @@ this.#choose();
     const route = status ? `indexes/status?equal=${status}&cursor=` : `actors?prefix=${prefix}&after=`;
     const {body, problem} = await try_fetch_json(
       `${kind_path(kind)}/${route}${position.after}&limit=${actors_per_page}`, actor_request_timeout_ms);
-if (position !== this.#pager.position)
+    if (position !== this.#pager.position)
       return;
     this.#names = body?.names ?? body?.items ?? [];
     fill(this.#names_section, {notice: problem ?? ""});
