@@ -112,7 +112,9 @@ void serve_refill(const kind_request& request) {
   const auto refuse = std::bind_front(refuse_change, request);
   find_shards(request.kind, refuse, [request, refuse](const auto& hashes) {
     ask_shards<uint64_t>(
-      request.kind, to_each_shard(hashes, encode_own(own_command::refill_indexes, std::tuple{})),
+      request.kind,
+      to_each_shard(hashes, encode_own(own_command::refill_indexes, std::tuple{}),
+                    request_type::command),
       refuse, [request](const auto&) {
         request.exchange->answer(to_response(std::string{R"({"is_filling":true})"}));
       });

@@ -14,11 +14,11 @@ constexpr size_t anonymous_subscriptions_max = 10'000;
 
 error node_stops() { return {errc::stopping, "the node is stopping; ask another one"}; }
 
-void turn_away(event_stream* stream, http::exchange& exchange, const error& why) {
-  if (stream != nullptr)
-    stream->end(failure_of(why));
-  else
-    exchange.answer(to_response(failure_of(why)));
+std::function<void()> ending(std::weak_ptr<event_stream> stream, failure (*why)()) {
+  return [stream = std::move(stream), why] {
+    if (const auto open = stream.lock())
+      open->end(why());
+  };
 }
 
 } // namespace
@@ -39,29 +39,40 @@ const char* open_streams::lack_of_room(const entry& added) const {
 
 bool open_streams::add(const std::shared_ptr<event_stream>& stream,
                        const http::exchange_ptr& exchange, size_t subscriptions) {
-  const auto* session = users::visitor_of(*exchange);
-  entry added{stream, exchange, subscriptions,
-              session != nullptr ? std::optional{session->user.subject} : std::nullopt,
-              stream != nullptr};
-  std::unique_lock guard{mutex_};
+  const auto admitted =
+    admit({exchange, subscriptions, ending(stream, [] { return failure_of(node_stops()); }),
+           ending(stream, token_expired)});
+  if (!admitted)
+    stream->end(failure_of(admitted.reason()));
+  return static_cast<bool>(admitted);
+}
+
+bool open_streams::add_waiting(const http::exchange_ptr& exchange) {
+  const auto on_stop = [waiting = std::weak_ptr{exchange}] {
+    if (const auto open = waiting.lock())
+      open->answer(to_response(failure{504, "stopping", node_stops().what, outcome_kind::unknown}));
+  };
+  const auto admitted = admit({exchange, 1, on_stop});
+  if (!admitted)
+    exchange->answer(to_response(failure_of(admitted.reason())));
+  return static_cast<bool>(admitted);
+}
+
+result<void> open_streams::admit(entry added) {
+  if (const auto* session = users::visitor_of(*added.exchange.lock()))
+    added.subject = session->user.subject;
+  const std::lock_guard guard{mutex_};
   if (all_.size() == all_.capacity() || lack_of_room(added) != nullptr) {
     forget_ended();
     all_.reserve(2 * all_.size());
   }
-  if (const auto* lack = lack_of_room(added)) {
-    guard.unlock();
-    turn_away(stream.get(), *exchange, {errc::proposal_dropped, lack});
-    return false;
-  }
-  subscriptions_ += subscriptions;
+  if (const auto* lack = lack_of_room(added))
+    return error{errc::proposal_dropped, lack};
+  subscriptions_ += added.subscriptions;
   if (added.subject)
-    by_subject_[*added.subject] += subscriptions;
-  all_.push_back(std::move(added));
-  if (!is_stopping_)
-    return true;
-  guard.unlock();
-  turn_away(stream.get(), *exchange, node_stops());
-  return false;
+    by_subject_[*added.subject] += added.subscriptions;
+  all_.push_back(std::move(added)); // A stop also waits until its refusal has been sent.
+  return is_stopping_ ? node_stops() : result<void>{};
 }
 
 void open_streams::end_all() {
@@ -70,24 +81,19 @@ void open_streams::end_all() {
   const auto open = all_;
   guard.unlock();
   for (const auto& x : open)
-    if (const auto stream = x.stream.lock())
-      stream->end(failure_of(node_stops()));
-    else if (const auto exchange = x.is_stream ? nullptr : x.exchange.lock())
-      exchange->answer(
-        to_response(failure{504, "stopping", node_stops().what, outcome_kind::unknown}));
+    x.on_stop();
 }
 
 void open_streams::end_expired() {
-  std::vector<std::weak_ptr<event_stream>> expired;
+  std::vector<std::function<void()>> expired;
   std::unique_lock guard{mutex_};
   for (auto& x : all_)
-    if (const auto exchange = x.subject ? x.exchange.lock() : nullptr;
+    if (const auto exchange = x.subject && x.on_expiry ? x.exchange.lock() : nullptr;
         exchange && users::has_expired(*exchange))
-      expired.push_back(std::exchange(x.stream, {}));
+      expired.push_back(std::exchange(x.on_expiry, nullptr));
   guard.unlock();
-  for (const auto& x : expired)
-    if (const auto stream = x.lock())
-      stream->end(token_expired());
+  for (const auto& end : expired)
+    end();
 }
 
 bool open_streams::have_ended() {

@@ -1,7 +1,9 @@
 #pragma once
 
+#include "base/result.hpp"
 #include "transport/http/exchange.hpp"
 
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -20,7 +22,7 @@ public:
            size_t subscriptions);
   /// The same for a request that may wait long for its answer. A stop tells it that the outcome is
   /// unknown.
-  bool add_waiting(const http::exchange_ptr& exchange) { return add(nullptr, exchange, 1); }
+  bool add_waiting(const http::exchange_ptr& exchange);
   void end_all();
   /// Ends the streams of users whose tokens have expired.
   void end_expired();
@@ -29,13 +31,14 @@ public:
 
 private:
   struct entry {
-    std::weak_ptr<event_stream> stream;
     std::weak_ptr<http::exchange> exchange;
     size_t subscriptions;
-    std::optional<std::string> subject; ///< Of a visitor; empty for an anonymous one.
-    bool is_stream;
+    std::function<void()> on_stop;
+    std::function<void()> on_expiry{};    ///< Of the user's token. Null once it has been called.
+    std::optional<std::string> subject{}; ///< Of a visitor; empty for an anonymous one.
   };
 
+  result<void> admit(entry added);
   /// Null if there is room for the entry.
   [[nodiscard]] const char* lack_of_room(const entry& added) const;
   void forget_ended();

@@ -38,7 +38,7 @@ private:
   tables::table_content records_;
 };
 
-/// Their answers change the queues, so they are collected first.
+/// Collects messages during a pass over a queue, because answering one may add to that queue.
 class failed_messages {
 public:
   void add(envelope x, const std::string& reason, bool is_in_doubt) {

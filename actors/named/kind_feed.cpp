@@ -99,8 +99,9 @@ void configure_feed(const kind_ptr& kind, const data::feed_settings& wanted,
                     const reply_handler<data::feed_settings>& done) {
   find_shards(kind, done, [kind, wanted, done](const auto& hashes) {
     ask_shards<data::feed_settings>(
-      kind, to_each_shard(hashes, encode_own(own_command::configure_feed, wanted)), done,
-      [done](const auto& all) { done(all.front()); });
+      kind,
+      to_each_shard(hashes, encode_own(own_command::configure_feed, wanted), request_type::command),
+      done, [done](const auto& all) { done(all.front()); });
   });
 }
 

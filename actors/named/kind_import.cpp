@@ -73,7 +73,8 @@ struct import_rounds : std::enable_shared_from_this<import_rounds> {
       for (size_t bytes = 0; !items.empty() && bytes < command_bytes; items.pop_front())
         bytes += item_bytes(batch.items.emplace_back(std::move(items.front())));
       if (!batch.items.empty())
-        commands.push_back({hash, encode_own(own_command::import_actors, batch)});
+        commands.push_back(
+          {hash, encode_own(own_command::import_actors, batch), request_type::command});
     }
     if (commands.empty())
       return done(counts);

@@ -70,15 +70,15 @@ struct entry_search {
   void ask(const std::vector<uint32_t>& hashes, size_t share) const {
     auto part = query;
     part.limit = std::min(share, query.limit);
-    ask_shards<found_entries>(kind, to_each_shard(hashes, encode_own(own_command::search, part)),
-                              std::bind_front(&entry_search::retry_or_fail, *this, hashes, share),
-                              [self = *this, hashes, asked = part.limit](auto shards) {
-                                if (auto entries =
-                                      merge_entries(std::move(shards), asked, self.query.limit))
-                                  self.on_entries(*std::move(entries));
-                                else
-                                  self.ask(hashes, self.query.limit);
-                              });
+    ask_shards<found_entries>(
+      kind, to_each_shard(hashes, encode_own(own_command::search, part), request_type::query),
+      std::bind_front(&entry_search::retry_or_fail, *this, hashes, share),
+      [self = *this, hashes, asked = part.limit](auto shards) {
+        if (auto entries = merge_entries(std::move(shards), asked, self.query.limit))
+          self.on_entries(*std::move(entries));
+        else
+          self.ask(hashes, self.query.limit);
+      });
   }
 };
 

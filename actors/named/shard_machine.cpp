@@ -138,8 +138,7 @@ result<std::string> shard_machine::execute(const invocation& x) {
     result = run_limited(x, state.get(), asked);
     if (is_undone(result))
       return result;
-    if (!is_workflow(table_)) // Its messages are in the log, whatever this program would send.
-      check_own_messages(asked);
+    check_own_messages(asked);
     if (asked.is_erased())
       elements.dropped = data_->reader.owned();
     else if (table_.model != nullptr)
@@ -183,8 +182,7 @@ void shard_machine::commit(const invocation& x, const std::string& key,
   if (!changes_effects && asked.messages().empty())
     return;
   take_timers(asked, x);
-  if (!is_workflow(table_)) // Its open steps are limited.
-    pause_if_flooding(asked, x);
+  pause_if_flooding(asked, x);
   if (changes_effects)
     assign_effects(asked, std::string{x.actor});
   take_effects(asked, kind_, x.actor);

@@ -81,12 +81,10 @@ void gather_answers(const kind_ptr& kind, const std::vector<shard_request>& requ
   const auto finish = std::make_shared<const decltype(done)>(std::move(done));
   answers->all.resize(requests.size());
   for (size_t i = 0; i < requests.size(); ++i) {
-    const auto& bytes = requests[i].bytes;
-    const bool is_command = is_own(bytes, own_command::configure_feed)
-                            || is_own(bytes, own_command::import_actors)
-                            || is_own(bytes, own_command::refill_indexes);
-    actor_target{kind->shard_for(requests[i].hash)}.group().submit(
-      is_command ? command_row : query_row, bytes, [kind, answers, finish, i](const outcome& x) {
+    const auto& [hash, bytes, type] = requests[i];
+    actor_target{kind->shard_for(hash)}.group().submit(
+      type == request_type::command ? command_row : query_row, bytes,
+      [kind, answers, finish, i](const outcome& x) {
         if (auto all = answers->add(i, x))
           run_after(kind->system(), {}, [finish, all = *std::move(all)] { (*finish)(all); });
       });
@@ -94,11 +92,11 @@ void gather_answers(const kind_ptr& kind, const std::vector<shard_request>& requ
 }
 
 std::vector<shard_request> to_each_shard(const std::vector<uint32_t>& hashes,
-                                         const shared_bytes& request) {
+                                         const shared_bytes& request, request_type type) {
   std::vector<shard_request> requests;
   requests.reserve(hashes.size());
   for (const auto hash : hashes)
-    requests.push_back({hash, request});
+    requests.push_back({hash, request, type});
   return requests;
 }
 

@@ -13,9 +13,12 @@ using kind_ptr = std::shared_ptr<kind_client>;
 template <class T>
 using reply_handler = std::function<void(const reply<T>&)>;
 
+enum class request_type { query, command };
+
 struct shard_request {
   uint32_t hash = 0; ///< Of any name in the shard.
   shared_bytes bytes{};
+  request_type type = request_type::query;
 };
 
 /// Runs `next` with one hash of each shard, as soon as they are known.
@@ -45,7 +48,7 @@ void ask_shards(const kind_ptr& kind, const std::vector<shard_request>& requests
 }
 
 std::vector<shard_request> to_each_shard(const std::vector<uint32_t>& hashes,
-                                         const shared_bytes& request);
+                                         const shared_bytes& request, request_type type);
 
 // A cursor has a checksum, and needs no escaping in a URL.
 std::string encode_cursor(std::string bytes);

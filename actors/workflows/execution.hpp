@@ -58,7 +58,7 @@ public:
   void suspend(step_wait& wait) noexcept { wait_ = &wait; }
   void enter(std::coroutine_handle<> callee) { stack_.push_back(callee); }
   void add_compensation(const step_ptr& step, frame compensation, size_t argument_bytes);
-  /// Whether no decision can have this step yet.
+  /// Whether the function has started this step in the current turn, so that it is in no decision.
   [[nodiscard]] bool is_new(const step_state& step) const noexcept {
     return step.number > steps_before_turn_;
   }

@@ -51,6 +51,14 @@ result<void> workflow_machine::erase_actor(const std::string& actor) {
   return erased ? result<void>{} : erased.reason();
 }
 
+result<void> workflow_machine::resume_actor(const std::string& actor) {
+  if (messages().paused().find(actor) == nullptr)
+    return error{
+      errc::rejected_by_machine,
+      "caucus pause hasn't paused this actor; a workflow has 'caucus workflow KIND/NAME --resume'"};
+  return shard_machine::resume_actor(actor);
+}
+
 apply_result workflow_machine::apply_data(std::string_view command) {
   switch (static_cast<own_command>(command.front())) {
     case own_command::decide:

@@ -37,6 +37,11 @@ private:
 
   result<std::string> execute(const invocation& x) override;
   result<void> erase_actor(const std::string& actor) override;
+  result<void> resume_actor(const std::string& actor) override;
+  /// A decision's messages are in the log, so they hold whatever this program would send.
+  void check_own_messages(effects& /*asked*/) const override {}
+  /// The limit on open steps prevents floods.
+  void pause_if_flooding(effects& /*asked*/, const invocation& /*x*/) override {}
   apply_result apply_data(std::string_view command) override;
   bool track_change(std::string_view actor, const tables::record_table::value& before,
                     const tables::record_table::value& after) override;

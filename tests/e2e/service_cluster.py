@@ -10,8 +10,18 @@ class ServiceCluster(AccountsCluster):
     def __enter__(self):
         return self
 
-    def __exit__(self, *_):
-        self.end()
+    def __exit__(self, failure, *_):
+        try:
+            if failure:
+                self.print_diagnosis()
+        finally:
+            self.end()
+
+    def print_diagnosis(self):
+        for node in self.running():
+            print(f"{node.log.name}, exit status {node.process.poll()}:", node.log.read_text()[-10000:], sep="\n")
+        for command in "nodes", "status":
+            print(self.tool(command, status=None), flush=True)
 
     def respond(self, path, body=None):
         """As an operator, on any node, until the outcome is known."""

@@ -10,7 +10,7 @@ struct request {
   std::string method;
   std::string path;  ///< As it was sent: percent-encoded.
   std::string query; ///< What follows the question mark.
-  std::string body;
+  std::string body{};
   /// Why who asks may see only what everybody may, such as `/livez`; empty: it may see all.
   std::string refusal{};
 };

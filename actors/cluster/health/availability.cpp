@@ -206,9 +206,10 @@ availability with_busy_leader(const group_facts& facts) {
             as_sentence(format_nodes({facts.leader})
                         + " leads, but its state machine doesn't answer: a command takes too long"),
           .next_step =
-            std::string{"Find out what the handler waits for. "}
+            std::string{"If the leader's log names a workflow, follow its advice. Otherwise find "
+                        "out what the handler waits for. "}
             + (facts.members.voters.size() > 1 ? "Until then, let another node lead. " : "")
-            + "If it never returns, see 'caucus skip', unless the leader's log names a workflow."};
+            + "If it never returns, see 'caucus skip'."};
 }
 
 availability with_loading_leader(const group_facts& facts) {

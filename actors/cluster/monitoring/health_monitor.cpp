@@ -2,6 +2,7 @@
 
 #include "actors/cluster/monitoring/own_health.hpp"
 #include "actors/json/text_sink.hpp"
+#include "actors/message_state/formats.hpp"
 #include "actors/shards/shard_names.hpp"
 
 namespace caucus::cluster {
@@ -76,9 +77,10 @@ void health_monitor::begin_round() {
 static std::string describe_running_workflow(actor_board& board, const std::string& group) {
   const auto gauge = board.find(group);
   const auto name = gauge ? gauge->running_workflow() : "";
-  return name.empty() ? ""
-                      : " workflow=" + json_codec::quoted(kind_of(group) + "/" + name)
-                          + R"( action="give it to caucus pause, and kill this node")";
+  return name.empty()
+           ? ""
+           : " workflow=" + json_codec::quoted(messaging::actor_path(kind_of(group), name))
+               + R"( action="run caucus pause for this workflow, then kill this node")";
 }
 
 void health_monitor::look_for_stuck_handlers() {

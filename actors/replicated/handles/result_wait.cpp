@@ -9,14 +9,18 @@ namespace caucus {
 
 namespace {
 
-outcome without_result(std::string why) {
-  return {.kind = outcome_kind::unknown, .reason = errc::timeout, .detail = std::move(why)};
+/// Its reply is the workflow's own refusal, which tells it from other timeouts.
+outcome timed_out(shared_bytes reply) {
+  return {.kind = outcome_kind::unknown,
+          .reason = errc::timeout,
+          .detail = unfinished().message,
+          .reply = std::move(reply)};
 }
 
 class result_subscriber final : public subscriber {
 public:
-  result_subscriber(std::chrono::milliseconds limit, outcome_callback done)
-    : limit_{limit}, done_{std::move(done)} {}
+  result_subscriber(std::chrono::milliseconds limit, outcome at_limit, outcome_callback done)
+    : limit_{limit}, at_limit_{std::move(at_limit)}, done_{std::move(done)} {}
 
   void on_result(const outcome& x) override {
     if (x.kind != outcome_kind::committed)
@@ -27,10 +31,12 @@ public:
       finish(x);
   }
   void on_end(const error& why) override {
-    finish(without_result(why.code == errc::timeout
-                            ? unfinished().message
-                            : "the workflow has started, but its result can't be awaited here: "
-                                + why.what));
+    if (why.code == errc::timeout)
+      return finish(at_limit_);
+    finish(
+      {.kind = outcome_kind::unknown,
+       .reason = errc::timeout,
+       .detail = "the workflow has started, but its result can't be awaited here: " + why.what});
   }
   [[nodiscard]] std::chrono::milliseconds time_limit() const override { return limit_; }
 
@@ -42,13 +48,14 @@ private:
   }
 
   const std::chrono::milliseconds limit_;
+  const outcome at_limit_;
   outcome_callback done_;
 };
 
 } // namespace
 
 bool is_still_unfinished(const outcome& x) {
-  return x.kind == outcome_kind::unknown && x.detail == unfinished().message;
+  return x.kind == outcome_kind::unknown && is_unfinished(x.reply.view());
 }
 
 outcome_callback awaiting_result(caf::strong_actor_ptr group, const handler_row& row,
@@ -65,10 +72,11 @@ outcome_callback awaiting_result(caf::strong_actor_ptr group, const handler_row&
     if (first.kind != outcome_kind::committed || !is_unfinished(first.reply.view()))
       done(first);
     else if (time_limit.count() == 0)
-      done(without_result(unfinished().message));
+      done(timed_out(first.reply));
     else
-      target.group().subscribe(std::make_shared<result_subscriber>(time_limit, done), query,
-                               target.name_hash);
+      target.group().subscribe(
+        std::make_shared<result_subscriber>(time_limit, timed_out(first.reply), done), query,
+        target.name_hash);
   };
 }
 

@@ -73,6 +73,8 @@ protected:
   [[nodiscard]] virtual bool has_name(std::string_view /*actor*/) const { return true; }
   /// Removes the state, timers and watches of a named actor.
   virtual result<void> erase_actor(const std::string& actor) = 0;
+  /// Ends an actor's pause, if it has one.
+  virtual result<void> resume_actor(const std::string& actor);
   /// Whether the receiver of a message is an actor of this group.
   [[nodiscard]] virtual bool is_receiver(const handlers::addressed_message& x) const = 0;
   /// Notes whose the new effects are, and cancels only those of this actor.
@@ -127,14 +129,14 @@ protected:
   void look_for_discarded_write(const void* state, std::string_view stored) const;
   /// Adds a state or result, and the requested effects, to the trace.
   void add_to_trace(std::string_view produced, effects& asked);
-  /// After that, the hash of the elements that the command has written.
+  /// Adds the hash of the elements that a command has written. Call it after `add_to_trace`.
   void add_elements_to_trace(uint64_t hash);
   /// Tells the leader's runner of an item on the agenda, unless it knows an earlier one.
   void announce(int64_t due_ns);
   /// Moves the new timers of a handler into the table, and removes those that it has cancelled.
   void take_timers(effects& asked, const invocation& x);
   /// Pauses an actor that answers a message with several although it has a huge backlog.
-  void pause_if_flooding(effects& asked, const invocation& x);
+  virtual void pause_if_flooding(effects& asked, const invocation& x);
   /// The leader logs this line, unless the entry is being replayed.
   void warn(std::string line) const;
   /// Limits one sort of warning to one in ten seconds of the log's time.
@@ -145,7 +147,7 @@ protected:
   static void require_command(const handler_row* row);
   /// Throws if the handler wants to be sent something that isn't a command of its interface. Drops
   /// the messages that the group's version doesn't have.
-  void check_own_messages(effects& asked) const;
+  virtual void check_own_messages(effects& asked) const;
   /// Within a `catch` block: the result that tells a caller of the exception. Failures of this
   /// replica alone are thrown on.
   static std::string result_of_thrown(const handler_row& row);

@@ -1,6 +1,5 @@
 // Another part of actor_machine: paused actors and dead letters (ADR 0056).
 
-#include "actors/data/data_model.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/message_state/idempotency_keys.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
@@ -29,6 +28,11 @@ apply_result actor_machine::apply_containment(own_command kind, std::string_view
   return shared_bytes{};
 }
 
+result<void> actor_machine::resume_actor(const std::string& actor) {
+  messages().paused().resume(actor);
+  return {};
+}
+
 apply_result actor_machine::apply_control(actor_control x) {
   if (!table_.is_sharded)
     x.actor.clear();
@@ -42,10 +46,8 @@ apply_result actor_machine::apply_control(actor_control x) {
                        + " paused actors"};
       break;
     case actor_action::resume:
-      if (is_workflow(table_) && messages().paused().find(x.actor) == nullptr)
-        return error{errc::rejected_by_machine, "caucus pause hasn't paused this actor; a workflow "
-                                                "has 'caucus workflow KIND/NAME --resume'"};
-      messages().paused().resume(x.actor);
+      if (const auto resumed = resume_actor(x.actor); !resumed)
+        return resumed.reason();
       break;
     case actor_action::erase:
       if (const auto erased = erase_actor(x.actor); !erased)

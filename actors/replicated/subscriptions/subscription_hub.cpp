@@ -16,8 +16,8 @@ constexpr std::chrono::milliseconds poll_pause_min{50};
 constexpr std::chrono::milliseconds poll_pause_max{250};
 /// Many workflows end soon, so polls are more frequent for a while after a caller has begun to
 /// wait.
-constexpr std::chrono::milliseconds hurried_poll_pause{5};
-constexpr std::chrono::milliseconds hurry_time{500};
+constexpr std::chrono::milliseconds fast_poll_pause{5};
+constexpr std::chrono::milliseconds fast_polling_time{500};
 constexpr size_t waiting_callers_max = 10'000;
 constexpr std::chrono::milliseconds failure_pause{100};
 /// A replica that is cut off sees no changes, and only a leader can tell that there are none.
@@ -69,7 +69,7 @@ void subscription_hub::add(subscription_added x) {
   if (subscriptions_.count_with_deadline() >= waiting_callers_max)
     return x.who->on_end({errc::proposal_dropped, "too many callers are waiting"});
   const auto now = clock().now();
-  hurries_until_ = now + hurry_time;
+  fast_polling_ends_ = now + fast_polling_time;
   subscriptions_.add(std::move(x), now + limit);
 }
 
@@ -140,7 +140,7 @@ void subscription_hub::on_changes(const outcome& x, bool is_linearizable) {
   evaluate();
   poll_pause_ =
     is_relevant ? poll_pause_min : std::clamp(2 * poll_pause_, poll_pause_min, poll_pause_max);
-  pause_polling(clock().now() < hurries_until_ ? hurried_poll_pause : poll_pause_);
+  pause_polling(clock().now() < fast_polling_ends_ ? fast_poll_pause : poll_pause_);
 }
 
 void subscription_hub::pause_polling(std::chrono::milliseconds duration) {

@@ -45,7 +45,7 @@ private:
   uint64_t seen_index_ = 0;   ///< The highest that any answer was based on.
   time_point confirmed_at_{}; ///< When a leader has last shown that the answers are current.
   time_point reported_idle_at_{};
-  time_point hurries_until_{};
+  time_point fast_polling_ends_{};
   std::chrono::milliseconds poll_pause_{};
   std::optional<time_point> polls_fail_since_;
   std::optional<time_point> queries_fail_since_;

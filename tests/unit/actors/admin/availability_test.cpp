@@ -254,8 +254,9 @@ TEST_CASE("a leader whose state machine doesn't get on serves nobody") {
   auto x = facts({1, 2, 3}, 2);
   x.is_leader_busy = true;
   expect(x, false, "Node 2 leads, but its state machine doesn't answer: a command takes too long.",
-         "Find out what the handler waits for. Until then, let another node lead. If it never "
-         "returns, see 'caucus skip', unless the leader's log names a workflow.");
+         "If the leader's log names a workflow, follow its advice. Otherwise find out what the "
+         "handler waits for. Until then, let another node lead. If it never "
+         "returns, see 'caucus skip'.");
 }
 
 TEST_CASE("reasons from programs are cut between characters and have one line") {
