@@ -75,9 +75,12 @@ reply<std::string> instance::result() const {
   if (outcome.type == event_type::completed)
     return outcome.payload;
   const auto failure = decode_failure(outcome.payload);
-  // It may be another workflow's answer, and must not look like this one's.
-  return refusal{failure.code == unfinished_code ? "step_unfinished" : failure.code,
-                 failure.message, failure.status};
+  // A step's refusal must not say that this workflow is unfinished, missing or somebody else's.
+  if (failure.code == unfinished_code || failure.code == "not_found"
+      || failure.code == "name_taken")
+    return refusal{"step_" + (failure.code == unfinished_code ? "unfinished" : failure.code),
+                   "the workflow has failed with this refusal:  " + failure.message, 422};
+  return refusal{failure.code, failure.message, failure.status};
 }
 
 summary summary::of(const std::optional<std::string>& stored) {

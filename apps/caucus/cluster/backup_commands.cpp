@@ -131,12 +131,12 @@ int run_restore(const cluster_options& options) {
                 << ".\nThe new cluster reports them as lost, and 'caucus why' says what to do.\n";
     std::cout << (summary.missing.empty() ? "The backup is" : "The other files are")
               << " whole; groups: " << summary.groups
-              << ".\nStart your program once for each node, with an empty directory and the same "
-                 "folder:\n\n"
+              << ".\nTo restore it, start nodes with --join-at and empty directories, and "
+                 "run\n'caucus init --restore FOLDER'.\n\nIf your nodes have --id and --members "
+                 "instead, start each once like this:\n\n"
               << caucus::printable_lines(commands)
               << "\nFrom then on start it without --restore. For other nodes or addresses, "
-                 "add\n--members 1=HOST:PORT,... to this command. If your nodes have --join-at, "
-                 "start them\nas ever, and run 'caucus init --restore FOLDER' instead.\n";
+                 "add\n--members 1=HOST:PORT,... to this command.\n";
     return 0;
   }
   auto table = make_backup_table();

@@ -86,6 +86,17 @@ TEST_CASE("a name starts one workflow, whose result stays for the stated time") 
   CHECK(x.result().code() == "not_found");
 }
 
+TEST_CASE("a failed workflow doesn't look missing, taken or unfinished") {
+  scripted_cluster x{[](steps& step, int32_t) -> task {
+    caucus::refusal reason{step.name(), "", 404};
+    co_return reason;
+  }};
+  CHECK(x.flow("not_found").call<&scripted::run>(0).code() == "step_not_found");
+  CHECK(x.flow("name_taken").call<&scripted::run>(0).code() == "step_name_taken");
+  CHECK(x.flow("workflow_unfinished").call<&scripted::run>(0).code() == "step_unfinished");
+  CHECK(x.call_as({"alice"}, "scripted/not_found/result", "").status == 422);
+}
+
 TEST_CASE("a timeout fails the workflow, and tells the actors that wait") {
   scripted_cluster x{note_and_wait};
   x.offer_actors<launcher>();
