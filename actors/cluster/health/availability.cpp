@@ -226,8 +226,10 @@ availability without_members(const group_facts& facts) {
 }
 
 std::string ways_out_of_loss(const group_facts& facts) {
-  const std::string survivors =
-    facts.members.voters.empty() ? "" : "'caucus recover --group GROUP' shows what is left of it. ";
+  const std::string survivors = facts.members.voters.empty()
+                                  ? ""
+                                  : "'caucus recover --group GROUP' shows what is left of it, and "
+                                    "with --yes continues from that.  ";
   return survivors + "'caucus restore FILE' brings a backup in. Otherwise delete it.";
 }
 

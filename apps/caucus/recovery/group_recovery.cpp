@@ -23,7 +23,8 @@ std::string describe_plan(const json& plan) {
               + " has the newest log that is left. What only the nodes "
               + join_with_commas(array_field(plan, "lost"))
               + " had is lost, even if it was acknowledged. Nobody can tell how much that is.\n";
-  text += "If one of their old directories is still there, it may have more. Never start a node "
+  text += "If a directory that one of them no longer runs on is still there, it may have more. "
+          "Never start a node "
           "with it after this recovery.\n";
   if (const auto& removed = array_field(plan, "removes"); !removed.empty())
     text += "These nodes are silent, and get removed for good: " + join_with_commas(removed)
