@@ -91,10 +91,10 @@ TEST_CASE("a failed workflow doesn't look missing, taken or unfinished") {
     caucus::refusal reason{step.name(), "", 404};
     co_return reason;
   }};
-  CHECK(x.flow("not_found").call<&scripted::run>(0).code() == "step_not_found");
+  CHECK(x.call_as({"alice"}, "scripted/not_found/run", "0").status == 422);
+  CHECK(x.flow("not_found").call<caucus::workflow_result<scripted>>().code() == "step_not_found");
   CHECK(x.flow("name_taken").call<&scripted::run>(0).code() == "step_name_taken");
   CHECK(x.flow("workflow_unfinished").call<&scripted::run>(0).code() == "step_unfinished");
-  CHECK(x.call_as({"alice"}, "scripted/not_found/result", "").status == 422);
 }
 
 TEST_CASE("a timeout fails the workflow, and tells the actors that wait") {
