@@ -79,7 +79,7 @@ reply<std::string> instance::result() const {
   if (failure.code == unfinished_code || failure.code == "not_found"
       || failure.code == "name_taken")
     return refusal{"step_" + (failure.code == unfinished_code ? "unfinished" : failure.code),
-                   "the workflow has failed with this refusal:  " + failure.message, 422};
+                   "the workflow has failed with this refusal: " + failure.message, 422};
   return refusal{failure.code, failure.message, failure.status};
 }
 

@@ -15,15 +15,15 @@ RELEASES = "e40f6d8", "90746fe", "f08542fe"
 PROJECT = """cmake_minimum_required(VERSION 3.25)
 project(released_programs CXX)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+foreach(name pure group replicated)
+  add_subdirectory(tests/meta/outside/${name})
+endforeach()
 find_package(caucus REQUIRED)
 file(GLOB examples apps/examples/*.cpp)
 foreach(source ${examples})
   get_filename_component(name ${source} NAME_WE)
   add_executable(example-${name} ${source})
   target_link_libraries(example-${name} caucus::caucus)
-endforeach()
-foreach(name pure group replicated)
-  add_subdirectory(tests/meta/outside/${name})
 endforeach()
 """
 

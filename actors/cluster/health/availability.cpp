@@ -229,7 +229,7 @@ std::string ways_out_of_loss(const group_facts& facts) {
   const std::string survivors = facts.members.voters.empty()
                                   ? ""
                                   : "'caucus recover --group GROUP' shows what is left of it, and "
-                                    "with --yes continues from that.  ";
+                                    "with --yes continues from that. ";
   return survivors + "'caucus restore FILE' brings a backup in. Otherwise delete it.";
 }
 

@@ -100,7 +100,7 @@ std::optional<error> actor_machine::refusal_of_paused(std::string_view actor) co
                  "the actor is executing what was parked during its pause; try again later"};
   return error{errc::rejected_by_machine, "the actor is paused, because "
                                             + std::string{explain_pause(queue->cause)}
-                                            + " (see caucus inspect)"};
+                                            + " (see caucus inspect and caucus resume)"};
 }
 
 bool actor_machine::pause(std::string_view actor, messaging::pause_cause cause) {
