@@ -39,20 +39,22 @@ const char* open_streams::lack_of_room(const entry& added) const {
 
 bool open_streams::add(const std::shared_ptr<event_stream>& stream,
                        const http::exchange_ptr& exchange, size_t subscriptions) {
-  const auto admitted =
-    admit({exchange, subscriptions, ending(stream, [] { return failure_of(node_stops()); }),
-           ending(stream, token_expired)});
+  entry added{exchange, subscriptions};
+  added.on_stop = ending(stream, [] { return failure_of(node_stops()); });
+  added.on_expiry = ending(stream, token_expired);
+  const auto admitted = admit(std::move(added));
   if (!admitted)
     stream->end(failure_of(admitted.reason()));
   return static_cast<bool>(admitted);
 }
 
 bool open_streams::add_waiting(const http::exchange_ptr& exchange) {
-  const auto on_stop = [waiting = std::weak_ptr{exchange}] {
+  entry added{exchange, 1};
+  added.on_stop = [waiting = std::weak_ptr{exchange}] {
     if (const auto open = waiting.lock())
       open->answer(to_response(failure{504, "stopping", node_stops().what, outcome_kind::unknown}));
   };
-  const auto admitted = admit({exchange, 1, on_stop});
+  const auto admitted = admit(std::move(added));
   if (!admitted)
     exchange->answer(to_response(failure_of(admitted.reason())));
   return static_cast<bool>(admitted);

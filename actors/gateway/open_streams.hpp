@@ -33,7 +33,7 @@ private:
   struct entry {
     std::weak_ptr<http::exchange> exchange;
     size_t subscriptions;
-    std::function<void()> on_stop;
+    std::function<void()> on_stop{};
     std::function<void()> on_expiry{};    ///< Of the user's token. Null once it has been called.
     std::optional<std::string> subject{}; ///< Of a visitor; empty for an anonymous one.
   };
