@@ -14,7 +14,7 @@ constexpr size_t anonymous_subscriptions_max = 10'000;
 
 error node_stops() { return {errc::stopping, "the node is stopping; ask another one"}; }
 
-std::function<void()> ending(std::weak_ptr<event_stream> stream, failure (*why)()) {
+std::function<void()> make_end_callback(std::weak_ptr<event_stream> stream, failure (*why)()) {
   return [stream = std::move(stream), why] {
     if (const auto open = stream.lock())
       open->end(why());
@@ -40,8 +40,8 @@ const char* open_streams::lack_of_room(const entry& added) const {
 bool open_streams::add(const std::shared_ptr<event_stream>& stream,
                        const http::exchange_ptr& exchange, size_t subscriptions) {
   entry added{exchange, subscriptions};
-  added.on_stop = ending(stream, [] { return failure_of(node_stops()); });
-  added.on_expiry = ending(stream, token_expired);
+  added.on_stop = make_end_callback(stream, [] { return failure_of(node_stops()); });
+  added.on_expiry = make_end_callback(stream, token_expired);
   const auto admitted = admit(std::move(added));
   if (!admitted)
     stream->end(failure_of(admitted.reason()));

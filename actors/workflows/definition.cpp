@@ -47,7 +47,7 @@ void handle(const message_definition& message, void* state, effects& out,
             std::string_view arguments, std::string& result) {
   if (!out.exists() && Missing == if_missing::refuse)
     return classes::write_refusal(
-      {"not_found", "no workflow has this name: it hasn't been started, or it has been erased",
+      {not_found_code, "no workflow has this name: it hasn't been started, or it has been erased",
        404},
       result);
   if (!out.exists() && Missing == if_missing::ignore) {
@@ -89,7 +89,7 @@ reply<> on_start(received& x) {
       {event_type::started, 0, x.code().run().signature(), std::string{x.arguments}}, x.user(),
       x.sending_actor());
   if (!repeats_start(x))
-    return refusal{"name_taken",
+    return refusal{name_taken_code,
                    "a workflow with this name has other arguments, or another user has started it",
                    409};
   return {};

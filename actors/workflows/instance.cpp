@@ -76,8 +76,8 @@ reply<std::string> instance::result() const {
     return outcome.payload;
   const auto failure = decode_failure(outcome.payload);
   // A step's refusal must not say that this workflow is unfinished, missing or somebody else's.
-  if (failure.code == unfinished_code || failure.code == "not_found"
-      || failure.code == "name_taken")
+  if (failure.code == unfinished_code || failure.code == not_found_code
+      || failure.code == name_taken_code)
     return refusal{"step_" + (failure.code == unfinished_code ? "unfinished" : failure.code),
                    "the workflow has failed with this refusal: " + failure.message, 422};
   return refusal{failure.code, failure.message, failure.status};

@@ -20,8 +20,8 @@ struct open_step {
   step_type type = step_type::sleep;
   uint64_t began_event = 0; ///< A position in the journal.
   uint64_t timer = 0;
-  uint64_t unknown_event =
-    0; ///< The position of the note that says why its outcome is unknown, or 0.
+  /// The position of the note that says why its outcome is unknown, or 0.
+  uint64_t unknown_event = 0;
   bool was_unknown = false;                    ///< Then a later failure proves nothing.
   std::pair<std::string, std::string> child{}; ///< The kind and name of an awaited workflow.
 

@@ -38,7 +38,7 @@ private:
   result<std::string> execute(const invocation& x) override;
   result<void> erase_actor(const std::string& actor) override;
   result<void> resume_actor(const std::string& actor) override;
-  /// A decision's messages are in the log, so they hold whatever this program would send.
+  /// The log records a decision's messages, so no version of the program may refuse or drop them.
   void check_own_messages(effects& /*asked*/) const override {}
   /// The limit on open steps prevents floods.
   void pause_if_flooding(effects& /*asked*/, const invocation& /*x*/) override {}

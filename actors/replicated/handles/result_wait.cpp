@@ -9,7 +9,7 @@ namespace caucus {
 
 namespace {
 
-/// Its reply is the workflow's own refusal, which tells it from other timeouts.
+/// Keeps the workflow's reply, by which `is_still_unfinished` recognizes this kind of timeout.
 outcome timed_out(shared_bytes reply) {
   return {.kind = outcome_kind::unknown,
           .reason = errc::timeout,
@@ -19,8 +19,9 @@ outcome timed_out(shared_bytes reply) {
 
 class result_subscriber final : public subscriber {
 public:
-  result_subscriber(std::chrono::milliseconds limit, outcome at_limit, outcome_callback done)
-    : limit_{limit}, at_limit_{std::move(at_limit)}, done_{std::move(done)} {}
+  result_subscriber(std::chrono::milliseconds limit, shared_bytes first_reply,
+                    outcome_callback done)
+    : limit_{limit}, first_reply_{std::move(first_reply)}, done_{std::move(done)} {}
 
   void on_result(const outcome& x) override {
     if (x.kind != outcome_kind::committed)
@@ -32,7 +33,7 @@ public:
   }
   void on_end(const error& why) override {
     if (why.code == errc::timeout)
-      return finish(at_limit_);
+      return finish(timed_out(first_reply_));
     finish(
       {.kind = outcome_kind::unknown,
        .reason = errc::timeout,
@@ -48,7 +49,7 @@ private:
   }
 
   const std::chrono::milliseconds limit_;
-  const outcome at_limit_;
+  const shared_bytes first_reply_;
   outcome_callback done_;
 };
 
@@ -74,9 +75,8 @@ outcome_callback awaiting_result(caf::strong_actor_ptr group, const handler_row&
     else if (time_limit.count() == 0)
       done(timed_out(first.reply));
     else
-      target.group().subscribe(
-        std::make_shared<result_subscriber>(time_limit, timed_out(first.reply), done), query,
-        target.name_hash);
+      target.group().subscribe(std::make_shared<result_subscriber>(time_limit, first.reply, done),
+                               query, target.name_hash);
   };
 }
 

@@ -23,6 +23,10 @@ std::string refusal_trailer(const refusal& reason);
 /// The text that is appended to the arguments of the `or_else` message `continuation`.
 std::string failure_argument(std::string_view continuation, refusal reason);
 
+/// No workflow has the name.
+inline constexpr char not_found_code[] = "not_found";
+/// A workflow with other arguments has the name.
+inline constexpr char name_taken_code[] = "name_taken";
 /// The answer of a workflow that has no result yet.
 inline constexpr char unfinished_code[] = "workflow_unfinished";
 refusal unfinished();

@@ -133,7 +133,7 @@ int run_restore(const cluster_options& options) {
               << " whole; groups: " << summary.groups
               << ".\nTo restore it, start nodes with --join-at and empty directories, and "
                  "run\n'caucus init --restore FOLDER'.\n\nIf your nodes have --id and --members "
-                 "instead, start each once like this:\n\n"
+                 "instead, start each once with an empty directory:\n\n"
               << caucus::printable_lines(commands)
               << "\nFrom then on start it without --restore. For other nodes or addresses, "
                  "add\n--members 1=HOST:PORT,... to this command.\n";

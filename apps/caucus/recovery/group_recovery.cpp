@@ -24,8 +24,7 @@ std::string describe_plan(const json& plan) {
               + join_with_commas(array_field(plan, "lost"))
               + " had is lost, even if it was acknowledged. Nobody can tell how much that is.\n";
   text += "If a directory that one of them no longer runs on is still there, it may have more. "
-          "Never start a node "
-          "with it after this recovery.\n";
+          "Never start a node with it after this recovery.\n";
   if (const auto& removed = array_field(plan, "removes"); !removed.empty())
     text += "These nodes are silent, and get removed for good: " + join_with_commas(removed)
             + ". If they still have their data, start them instead.\n";
