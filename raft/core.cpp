@@ -183,6 +183,7 @@ void core::set_leader(node_id leader) {
     if (leader_of_term_ != node_id{} && leader_of_term_ != leader)
       stop_at_second_leader();
     leader_of_term_ = leader;
+    state_due_tick_ = ticks_; // A new leader must learn soon who lacks the state.
     settle_handover(leader);
   }
 }

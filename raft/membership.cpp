@@ -3,6 +3,7 @@
 #include "membership/quorum.hpp"
 #include "raft/core.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace caucus::raft {
@@ -92,6 +93,10 @@ result<configuration> core::plan_change(const change_request& x) const {
     return error{errc::configuration_mismatch,
                  "configuration " + std::to_string(latest_id().value()) + " is in force"};
   auto next = membership::plan_change(members(), x);
+  if (next && drops_last_state(*next))
+    return error{
+      errc::change_too_early,
+      "the voters that would stay have lost the group's state: wait until one has it back"};
   if (!next || x.even_if_behind)
     return next;
   if (auto lag = find_lagging(*next); lag.code != errc::none)
@@ -119,6 +124,24 @@ error core::find_lagging(const configuration& next) const {
                                         "once it has caught up"};
   }
   return {errc::none, {}};
+}
+
+bool core::drops_last_state(const configuration& next) const {
+  const auto is_stateless = [this](node_id id) {
+    if (id == options_.self)
+      return lacks_state();
+    const auto* peer = std::get<leader_role>(role_).peers.find(id);
+    return peer != nullptr && ticks_ < peer->stateless_until_tick;
+  };
+  const auto has_state = [&](node_id id) {
+    return !is_stateless(id) && heard_lately(id) == membership::vote::granted;
+  };
+  const auto may_take_state = [&](node_id id) {
+    return !next.voters.contains(id) && !is_stateless(id);
+  };
+  return std::ranges::any_of(next.voters, is_stateless)
+         && std::ranges::none_of(next.voters, has_state)
+         && std::ranges::any_of(members().voters, may_take_state);
 }
 
 entry_id core::append_configuration(configuration next) {

@@ -52,6 +52,7 @@ struct progress {
   uint32_t lives = 0;                  ///< How often it began anew.
   index_t leaves_at;                   ///< The configuration that removed it; 0: it is a member.
   uint32_t leaving_ticks = 0;          ///< Since that was committed.
+  uint64_t stateless_until_tick = 0;   ///< Each request for a lost state extends it.
 
   /// In this check-quorum round or the one before: so a round's end makes nobody silent.
   [[nodiscard]] bool answered_lately() const noexcept { return is_active || was_active; }

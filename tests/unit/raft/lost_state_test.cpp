@@ -29,6 +29,27 @@ snapshot_installed snapshot(uint64_t index, uint64_t term = 2) {
   return {.at = {at(index, term), {index_t{}, members}}, .wall_ns = 900};
 }
 
+void acknowledge_all(lone_core& leader, uint64_t from) {
+  leader.receive(
+    from,
+    append_reply{.term = leader.status().term, .accepted = true, .match = leader.status().last});
+}
+
+void lead_with_both_followers(lone_core& x) {
+  x.lead();
+  x.sync();
+  acknowledge_all(x, 2);
+  acknowledge_all(x, 3);
+  x.sync();
+}
+
+errc try_to_remove(lone_core& leader, uint64_t node) {
+  const auto out =
+    leader.propose_change(1, {.changes = {{membership::member_change::kind::remove, node_id{node}}},
+                              .even_if_behind = true});
+  return out.refused.empty() ? errc::none : out.refused[0].reason;
+}
+
 } // namespace
 
 TEST_SUITE("raft/core: lost state") {
@@ -185,6 +206,44 @@ TEST_SUITE("raft/core: lost state") {
     CHECK(asked == std::set<uint64_t>{2, 3});
     CHECK(x.step(snapshot(7)).restore);
     CHECK(x.status().role == role::leader);
+  }
+
+  TEST_CASE("E-11 the last voter with the state isn't removed until another has it back") {
+    lone_core x{{}};
+    lead_with_both_followers(x);
+    x.receive(2, request_snapshot{index_t{1}});
+    x.receive(3, request_snapshot{index_t{1}});
+    for (int i = 0; i < 90; ++i) { // Two intervals between requests, and an election timeout.
+      REQUIRE(try_to_remove(x, 1) == errc::change_too_early);
+      x.tick();
+      acknowledge_all(x, 2);
+      x.receive(3, request_snapshot{index_t{1}});
+    }
+    CHECK(try_to_remove(x, 1) == errc::none);
+  }
+
+  TEST_CASE("E-11 a leader without a state keeps the only follower that has it") {
+    lone_core x{without_state()};
+    lead_with_both_followers(x);
+    x.receive(2, request_snapshot{index_t{5}});
+    CHECK(try_to_remove(x, 3) == errc::change_too_early);
+    CHECK(try_to_remove(x, 2) == errc::none);
+  }
+
+  TEST_CASE("E-11 a silent voter doesn't count as one that has the state") {
+    lone_core x{{}};
+    lead_with_both_followers(x);
+    x.receive(2, request_snapshot{index_t{1}});
+    x.step(unreachable{node_id{3}});
+    CHECK(try_to_remove(x, 1) == errc::change_too_early);
+  }
+
+  TEST_CASE("E-11 a replica without a state asks each new leader at its next tick") {
+    lone_core x{without_state()};
+    for (const uint64_t leader : {2, 3}) {
+      x.receive(leader, heartbeat{term_t{leader}, index_t{7}});
+      CHECK(sent<request_snapshot>(x.tick()).at(0).first == leader);
+    }
   }
 
   TEST_CASE("E-11 a member that asks has a snapshot sent, and nobody else") {
