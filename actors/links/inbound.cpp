@@ -139,13 +139,8 @@ void inbound::become_first() {
                                               if (founding.id)
                                                 peers_.links->adopt(founding);
                                               peers_.past->become_first();
-                                              tell_groups();
+                                              routing_.routes.broadcast_news();
                                             }});
-}
-
-void inbound::tell_groups() {
-  routing_.routes.for_each(
-    [](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
 }
 
 result<void> inbound::on_hello(const transport::node_identity& peer) {

@@ -75,7 +75,6 @@ private:
   void agree(const transport::node_identity& with);
   void become_first();
   void replace_directory(directory_id before);
-  void tell_groups();
   [[nodiscard]] bool has_other_catalog(const transport::node_identity& peer) const;
   /// Whether the peer proves that this node has founded a second cluster.
   [[nodiscard]] bool shows_older_cluster(const transport::node_identity& peer) const;

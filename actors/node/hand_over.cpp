@@ -24,7 +24,7 @@ void hand_over(const node_context& node, const routing_table& routes, led_groups
   routes.for_each([&](const replica_actor&) { ++replicas; });
   if (!led.begin(replicas))
     return;
-  routes.for_each([](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
+  routes.broadcast_news();
   const auto is_done = [&] {
     for (const auto group : led.give_turns(groups_at_a_time))
       if (const auto replica = routes.find(group))

@@ -164,8 +164,7 @@ void node_supervisor::choose_level() {
          {{}, directory_id{level}}, {}, [node = node_, peers = peers_, routing = routing_, level] {
            peers->gate->set(level);
            node->log().info("event=feature_level level=" + std::to_string(level));
-           routing->routes.for_each(
-             [](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
+           routing->routes.broadcast_news();
          }});
 }
 

@@ -93,6 +93,13 @@ public:
     return known == directories_.end() ? directory_id{} : known->second;
   }
 
+  /// The directory that the peer is connected from, even if it isn't durably known yet.
+  [[nodiscard]] std::optional<directory_id> connected_directory(node_id peer) const {
+    std::lock_guard guard{mutex_};
+    const auto found = connected_.find(peer);
+    return found == connected_.end() ? std::nullopt : std::optional{found->second};
+  }
+
   /// The group's log says that the peer has another directory now.
   /// @returns whether the peer is connected from the old one.
   bool replace(node_id peer, directory_id directory) {

@@ -4,7 +4,10 @@
 #include "actors/routing/message_runs.hpp"
 #include "base/prefetch.hpp"
 
+#include <caf/send.hpp>
+
 #include <array>
+#include <atomic>
 #include <mutex>
 #include <shared_mutex>
 #include <span>
@@ -16,8 +19,12 @@ namespace caucus {
 /// written when groups come and go.
 class routing_table {
 public:
-  void add(group_id group, replica_actor replica) {
+  /// A replica starts before it is added, and may miss news in between. So it gets the news here if
+  /// `news_count` has changed since before it was spawned.
+  void add(group_id group, replica_actor replica, uint64_t news_count_at_spawn = 0) {
     std::unique_lock guard{mutex_};
+    if (news_count_ != news_count_at_spawn)
+      caf::anon_send(replica, group_node_news{});
     replicas_.insert_or_assign(group, std::move(replica));
   }
 
@@ -69,6 +76,13 @@ public:
       visit(group, replica);
   }
 
+  /// Makes all replicas read the node's state again. Call it after changing that state.
+  void broadcast_news() const {
+    ++news_count_;
+    for_each([](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
+  }
+  [[nodiscard]] uint64_t news_count() const noexcept { return news_count_; }
+
 private:
   /// Also asks the CPU to load the replica's reference count.
   [[nodiscard]] const replica_actor* locate(group_id group) const {
@@ -81,6 +95,7 @@ private:
 
   mutable std::shared_mutex mutex_;
   std::unordered_map<group_id, replica_actor> replicas_;
+  mutable std::atomic<uint64_t> news_count_ = 0;
 };
 
 } // namespace caucus

@@ -44,9 +44,8 @@ std::string describe_wiped(const node_view& node, const cluster::node_list& all)
   for (const auto& [id, record] : all.nodes) {
     const auto actual_disk = node_id{id} == node.options.id
                                ? node.peers.past->own()
-                               : node.peers.registry->directory_of(node_id{id});
-    if (record.storage.id != 0 && cluster::is_alive(node.peers, id)
-        && actual_disk.value() != record.storage.id)
+                               : node.peers.registry->connected_directory(node_id{id});
+    if (record.storage.id != 0 && actual_disk && actual_disk->value() != record.storage.id)
       wiped.insert(id);
   }
   return wiped.empty() ? ""

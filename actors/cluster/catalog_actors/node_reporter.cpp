@@ -184,8 +184,7 @@ void node_reporter::follow_nodes() {
   if (!before)
     return;
   if (before->skipped != all->skipped) // The catalog may have forgotten what was reported.
-    context_.routing.routes.for_each(
-      [this](const replica_actor& x) { send(x, group_node_news{}); });
+    context_.routing.routes.broadcast_news();
   for (const auto& [id, was] : before->nodes) {
     const auto* is = all->find(id);
     if (all->removed.contains(id))

@@ -159,8 +159,9 @@ result<open_group*> local_groups::add_group(group_parts parts) {
     return error{errc::stopping, "group '" + name + "' can't be opened because the node is out of "
                                    + "service: " + failure_};
   try {
+    const auto news_count = parts_.routing->routes.news_count();
     auto opened = spawner_.spawn(std::move(parts));
-    parts_.routing->routes.add(opened.group, opened.replica);
+    parts_.routing->routes.add(opened.group, opened.replica, news_count);
     caf::anon_send(parts_.node->supervisor, node_watch_replica{opened.replica, opened.group});
     return &groups_.emplace(name, std::move(opened)).first->second;
   } catch (const std::exception& broken) {
