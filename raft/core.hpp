@@ -287,7 +287,7 @@ private:
   plan_change(const membership::change_request& x) const;
   /// Of the new voters, one that lacks too much of the log; `none` if there is none.
   [[nodiscard]] error find_lagging(const membership::configuration& next) const;
-  /// Whether `next` drops a voter that may have the last copy of the state.
+  /// Whether `next` drops a member that may have the last copy of the state.
   [[nodiscard]] bool drops_last_state(const membership::configuration& next) const;
   entry_id append_configuration(membership::configuration next);
   /// Leader, after each step: what a configuration that is committed now makes due.
@@ -376,10 +376,6 @@ private:
   void ask_for_snapshot(progress& peer, ready& out);
   void restore(snapshot_installed& x);
   void ask_for_state();
-  /// The interval at which a replica repeats its request for a lost state.
-  [[nodiscard]] uint64_t state_request_ticks() const noexcept {
-    return 4 * uint64_t{options_.election_ticks};
-  }
   /// To lead: who has no state, or retires, does so only if nobody else can, and until somebody
   /// can; who has forgotten its votes, never.
   [[nodiscard]] uint8_t priority() const noexcept {

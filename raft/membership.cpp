@@ -3,7 +3,6 @@
 #include "membership/quorum.hpp"
 #include "raft/core.hpp"
 
-#include <algorithm>
 #include <array>
 
 namespace caucus::raft {
@@ -94,9 +93,8 @@ result<configuration> core::plan_change(const change_request& x) const {
                  "configuration " + std::to_string(latest_id().value()) + " is in force"};
   auto next = membership::plan_change(members(), x);
   if (next && drops_last_state(*next))
-    return error{
-      errc::change_too_early,
-      "the voters that would stay have lost the group's state: wait until one has it back"};
+    return error{errc::change_too_early, "no voter that would stay is known to have the group's "
+                                         "state: start all members and wait, or restore a backup"};
   if (!next || x.even_if_behind)
     return next;
   if (auto lag = find_lagging(*next); lag.code != errc::none)
@@ -127,21 +125,25 @@ error core::find_lagging(const configuration& next) const {
 }
 
 bool core::drops_last_state(const configuration& next) const {
-  const auto is_stateless = [this](node_id id) {
-    if (id == options_.self)
-      return lacks_state();
-    const auto* peer = std::get<leader_role>(role_).peers.find(id);
-    return peer != nullptr && ticks_ < peer->stateless_until_tick;
-  };
-  const auto has_state = [&](node_id id) {
-    return !is_stateless(id) && heard_lately(id) == membership::vote::granted;
-  };
-  const auto may_take_state = [&](node_id id) {
-    return !next.voters.contains(id) && !is_stateless(id);
-  };
-  return std::ranges::any_of(next.voters, is_stateless)
-         && std::ranges::none_of(next.voters, has_state)
-         && std::ranges::any_of(members().voters, may_take_state);
+  const bool leader_stays = next.voters.contains(options_.self);
+  if (leader_stays && !lacks_state())
+    return false;
+  bool stateless_voter_stays = leader_stays;
+  bool state_may_leave = !lacks_state();
+  for (const auto& peer : std::get<leader_role>(role_).peers) {
+    const bool may_have_state = !peer.lacks_state && peer.state != progress_state::snapshot;
+    if (next.voters.contains(peer.id)) {
+      // Only a replica with a state tells a priority above 0.
+      if (may_have_state && peer.priority > 0 && peer.is_in_touch()
+          && peer.match >= log_.before().index)
+        return false;
+      stateless_voter_stays = stateless_voter_stays || peer.lacks_state;
+    } else if (members().is_voter(peer.id)
+               || (members().is_member(peer.id) && !next.is_member(peer.id))) {
+      state_may_leave = state_may_leave || may_have_state;
+    }
+  }
+  return stateless_voter_stays && state_may_leave;
 }
 
 entry_id core::append_configuration(configuration next) {

@@ -96,6 +96,7 @@ void core::on(node_id from, const append_reply& x) {
   }
   peer->note_heard();
   peer->priority = x.priority;
+  peer->lacks_state = peer->lacks_state && x.priority == 0;
   if (x.accepted && x.match == index_t{} && is_handing_over() && handover_->target == from) {
     on_declined(*peer);
     return;

@@ -62,8 +62,8 @@ void core::on(const snapshot_sent& x) {
 /// Whoever has one may help: it holds nothing but what is committed.
 void core::on(node_id from, const request_snapshot& x) {
   if (auto* leading = as<leader_role>())
-    if (auto* peer = leading->peers.find(from)) // This outlasts one lost request.
-      peer->stateless_until_tick = ticks_ + 2 * state_request_ticks() + options_.election_ticks;
+    if (auto* peer = leading->peers.find(from))
+      peer->lacks_state = true;
   if (!members().is_member(from))
     ++noise_.not_member;
   else if (x.at_least <= apply_.applied()) // Else ours wouldn't help. It asks again in any case.
@@ -88,7 +88,7 @@ void core::on(const discard_state&) {
 void core::ask_for_state() {
   if (!lacks_state() || leader_ == node_id{} || ticks_ < state_due_tick_)
     return;
-  const auto patience = state_request_ticks();
+  const auto patience = 4 * uint64_t{options_.election_ticks};
   state_due_tick_ = ticks_ + patience;
   auto whom = leader_;
   if (auto* leading = as<leader_role>()) { // Nobody could take over: one peer after the other.

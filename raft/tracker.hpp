@@ -41,6 +41,7 @@ struct progress {
   entry_stamp last_stamp;         ///< Of the entry sent last, or read from the disk for a probe.
   uint8_t priority = 0;           ///< Its own, to lead; 0 also until it has told.
   bool has_declined = false;      ///< To lead, or it didn't when it was told to.
+  bool lacks_state = false;       ///< It has asked for the state, and told no priority since.
   uint64_t snapshot_due_tick = 0; ///< From then on another snapshot may be asked for.
   read_context echoed;            ///< The newest round of heartbeats that it answered.
   read_context promised;          ///< The newest in whose answer it promised what a lease needs.
@@ -52,7 +53,6 @@ struct progress {
   uint32_t lives = 0;                  ///< How often it began anew.
   index_t leaves_at;                   ///< The configuration that removed it; 0: it is a member.
   uint32_t leaving_ticks = 0;          ///< Since that was committed.
-  uint64_t stateless_until_tick = 0;   ///< Each request for a lost state extends it.
 
   /// In this check-quorum round or the one before: so a round's end makes nobody silent.
   [[nodiscard]] bool answered_lately() const noexcept { return is_active || was_active; }

@@ -21,7 +21,7 @@ class routing_table {
 public:
   /// A replica starts before it is added, and may miss news in between. So it gets the news here if
   /// `news_count` has changed since before it was spawned.
-  void add(group_id group, replica_actor replica, uint64_t news_count_at_spawn = 0) {
+  void add(group_id group, replica_actor replica, uint64_t news_count_at_spawn) {
     std::unique_lock guard{mutex_};
     if (news_count_ != news_count_at_spawn)
       caf::anon_send(replica, group_node_news{});
@@ -78,7 +78,7 @@ public:
 
   /// Makes all replicas read the node's state again. Call it after changing that state.
   void broadcast_news() const {
-    ++news_count_;
+    ++news_count_; // First, so that `add` sees it if the loop misses a replica.
     for_each([](const replica_actor& replica) { caf::anon_send(replica, group_node_news{}); });
   }
   [[nodiscard]] uint64_t news_count() const noexcept { return news_count_; }

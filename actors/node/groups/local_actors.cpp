@@ -136,7 +136,7 @@ caf::strong_actor_ptr local_groups::open_replicated(const std::string& name,
                               .name = name,
                               .node = parts_.node->options.id.value()});
   }
-  std::lock_guard guard{mutex_};
+  std::unique_lock guard{mutex_};
   if (is_stopped_)
     return make_typed_handle({.table = table});
   auto& opened = typed_[name];
@@ -146,9 +146,15 @@ caf::strong_actor_ptr local_groups::open_replicated(const std::string& name,
                              + "\"");
     return make_typed_handle({.table = table, .fault = taken});
   }
-  if (!opened.handle)
-    add_typed(name, table, parts_.node->options);
-  return opened.handle;
+  if (opened.handle)
+    return opened.handle;
+  add_typed(name, table, parts_.node->options);
+  auto handle = opened.handle;
+  const auto failure = groups_.at(name).failure; // The replica has been running meanwhile.
+  guard.unlock();
+  if (failure)
+    static_cast<typed_handle*>(handle->get())->fail(*failure);
+  return handle;
 }
 
 void local_groups::end_replicated(group_id group, const error& reason) {
@@ -157,9 +163,13 @@ void local_groups::end_replicated(group_id group, const error& reason) {
     std::lock_guard guard{mutex_};
     if (is_stopped_)
       return;
-    for (const auto& [name, one] : groups_)
-      if (const auto found = typed_.find(name); one.group == group && found != typed_.end())
+    for (auto& [name, one] : groups_) {
+      if (one.group != group)
+        continue;
+      one.failure = reason;
+      if (const auto found = typed_.find(name); found != typed_.end())
         handle = found->second.handle;
+    }
   }
   if (handle)
     static_cast<typed_handle*>(handle->get())->fail(reason);

@@ -37,6 +37,7 @@ struct open_group {
   replica_actor replica;
   uint64_t generation = 0;
   spelling::run_queue* own_thread = nullptr; ///< Of its machine, if the group can be closed.
+  std::optional<error> failure{};            ///< Kept for a typed handle that is added later.
 };
 
 /// Spawns the actors of groups: a dispatcher for each worker, and for each group a handle, a

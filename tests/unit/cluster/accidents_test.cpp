@@ -61,6 +61,20 @@ TEST_SUITE("cluster/accidents") {
     CHECK(x.run_until([&] { return x.books(1).find("tally/a")->voters().size() == 3; }));
   }
 
+  TEST_CASE("a recovery passes over a replica that has a log but no state") {
+    placed_cluster x{7};
+    x.add(x.begin(1, "tally/a", {3, 4, 5, 6, 7}));
+    x.pass(1s);
+    for (const uint64_t id : {5U, 6U, 7U})
+      x.crash(id);
+    for (const uint64_t id : {5U, 6U, 7U})
+      x.replace_disk(id);
+    REQUIRE(x.must(recover(x, 1, "tally/a", false)).survivor == 3);
+    std::const_pointer_cast<group_gauge>(x.node_of(3).parts().reports->board.find("tally/a"))
+      ->lacks_state = true;
+    CHECK(x.must(recover(x, 1, "tally/a", false)).survivor == 4);
+  }
+
   TEST_CASE("a handle ends with a recovery that its node's catalog hasn't heard of") {
     placed_cluster x{7};
     const auto old = x.begin(7, "tally/a", {4, 5, 6});

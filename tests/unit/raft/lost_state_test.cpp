@@ -29,10 +29,11 @@ snapshot_installed snapshot(uint64_t index, uint64_t term = 2) {
   return {.at = {at(index, term), {index_t{}, members}}, .wall_ns = 900};
 }
 
-void acknowledge_all(lone_core& leader, uint64_t from) {
-  leader.receive(
-    from,
-    append_reply{.term = leader.status().term, .accepted = true, .match = leader.status().last});
+void acknowledge_all(lone_core& leader, uint64_t from, uint8_t priority = priority_max) {
+  leader.receive(from, append_reply{.term = leader.status().term,
+                                    .accepted = true,
+                                    .match = leader.status().last,
+                                    .priority = priority});
 }
 
 void lead_with_both_followers(lone_core& x) {
@@ -213,28 +214,39 @@ TEST_SUITE("raft/core: lost state") {
     lead_with_both_followers(x);
     x.receive(2, request_snapshot{index_t{1}});
     x.receive(3, request_snapshot{index_t{1}});
-    for (int i = 0; i < 90; ++i) { // Two intervals between requests, and an election timeout.
-      REQUIRE(try_to_remove(x, 1) == errc::change_too_early);
-      x.tick();
-      acknowledge_all(x, 2);
-      x.receive(3, request_snapshot{index_t{1}});
-    }
+    CHECK(try_to_remove(x, 1) == errc::change_too_early);
+    acknowledge_all(x, 2, 0);
+    CHECK(try_to_remove(x, 1) == errc::change_too_early);
+    acknowledge_all(x, 2);
     CHECK(try_to_remove(x, 1) == errc::none);
   }
 
   TEST_CASE("E-11 a leader without a state keeps the only follower that has it") {
     lone_core x{without_state()};
     lead_with_both_followers(x);
+    acknowledge_all(x, 2, 0); // Its request for the state hasn't arrived yet.
+    CHECK(try_to_remove(x, 3) == errc::change_too_early);
     x.receive(2, request_snapshot{index_t{5}});
     CHECK(try_to_remove(x, 3) == errc::change_too_early);
     CHECK(try_to_remove(x, 2) == errc::none);
+  }
+
+  TEST_CASE("E-11 a learner stays while no voter has the state") {
+    auto how = without_state();
+    how.learners = {4};
+    lone_core x{how};
+    lead_with_both_followers(x);
+    acknowledge_all(x, 4);
+    x.receive(2, request_snapshot{index_t{5}});
+    x.receive(3, request_snapshot{index_t{5}});
+    CHECK(try_to_remove(x, 4) == errc::change_too_early);
   }
 
   TEST_CASE("E-11 a silent voter doesn't count as one that has the state") {
     lone_core x{{}};
     lead_with_both_followers(x);
     x.receive(2, request_snapshot{index_t{1}});
-    x.step(unreachable{node_id{3}});
+    x.step(peer_unreachable{node_id{3}});
     CHECK(try_to_remove(x, 1) == errc::change_too_early);
   }
 

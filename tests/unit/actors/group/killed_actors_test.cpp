@@ -1,6 +1,8 @@
 // Any actor of a node may die: the node goes out of service loudly and stops cleanly; it never
 // hangs, and never acknowledges what isn't durable. The others go on.
 
+#include "caucus/node.hpp"
+#include "tests/support/account.hpp"
 #include "tests/support/elected_cluster.hpp"
 
 namespace caucus::testing {
@@ -133,6 +135,18 @@ TEST_CASE("A-01 a group that sleeps finds another leader when its leader's repli
     caf::anon_send(victim, group_fault{{errc::invariant_violated, "the test says so"}});
   }
   CHECK(cluster.run_until([&] { return cluster.leader() != 0 && cluster.leader() != leader; }));
+}
+
+TEST_CASE("a typed handle ends if its group has failed before the handle was made") {
+  bool has_ended = false;
+  elected_cluster cluster;
+  caf::anon_send(replicas_of(cluster, 1).front(),
+                 group_fault{{errc::invariant_violated, "the test says so"}});
+  cluster.settle();
+  const auto handle = node{cluster.node_of(1).shared_from_this()}.spawn_replicated(
+    "tally", account_example::make_account());
+  handle->attach_functor([&] { has_ended = true; });
+  CHECK(has_ended);
 }
 
 TEST_CASE(

@@ -73,13 +73,13 @@ TEST_CASE("groups that were closed are forgotten, however many there have been")
   const auto replica = x.parts.routing->routes.find(x.group);
   x.receive(raft::heartbeat{}, 2000); // Deliveries are counted only while the workers are late.
   for (uint64_t id = 1; id <= 1000; ++id) {
-    x.parts.routing->routes.add(group_id{id}, replica);
+    x.parts.routing->routes.add(group_id{id}, replica, x.parts.routing->routes.news_count());
     x.listener.on_messages(node_id{2}, {{group_id{id}, raft::heartbeat{}}});
     x.parts.routing->routes.remove(group_id{id});
   }
   CHECK(x.listener.counted_groups() <= 64);
   for (uint64_t id = 1; id <= 200; ++id) // Who is open stays.
-    x.parts.routing->routes.add(group_id{id}, replica);
+    x.parts.routing->routes.add(group_id{id}, replica, x.parts.routing->routes.news_count());
   for (uint64_t id = 1; id <= 200; ++id)
     x.listener.on_messages(node_id{2}, {{group_id{id}, raft::heartbeat{}}});
   CHECK(x.listener.counted_groups() >= 200);

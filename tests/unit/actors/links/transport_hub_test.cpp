@@ -25,7 +25,7 @@ struct hub_fixture {
           }};
         },
         told, group);
-      parts.routing->routes.add(group_id{group}, caf::actor_cast<replica_actor>(replica));
+      parts.routing->routes.add(group_id{group}, caf::actor_cast<replica_actor>(replica), 0);
       replicas.push_back(replica);
     }
     hub = world.system().spawn<transport_hub>(static_cast<spelling::run_queue*>(nullptr),
