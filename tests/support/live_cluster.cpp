@@ -86,7 +86,7 @@ uint64_t live_cluster::wait_for_leader() {
     std::map<std::pair<uint64_t, uint64_t>, size_t> followers;
     for (auto& [id, running] : nodes_) {
       auto seen = status(id);
-      if (seen.leader != 0 && ++followers[{seen.term, seen.leader}] > disks_.size() / 2)
+      if (seen.leader != 0 && ++followers[{seen.term, seen.leader}] == nodes_.size())
         leader = seen.leader;
     }
     return leader != 0;

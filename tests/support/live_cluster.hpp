@@ -27,7 +27,7 @@ public:
   [[nodiscard]] node& node_of(uint64_t id) { return nodes_.at(id); }
   [[nodiscard]] memory_disk& disk(uint64_t id) { return *disks_.at(id); }
   [[nodiscard]] group_status status(uint64_t id);
-  /// Waits until a majority follows one leader; 0 if that takes longer than 60 s.
+  /// Waits until all running nodes follow one leader; 0 if that takes longer than 60 s.
   [[nodiscard]] uint64_t wait_for_leader();
   /// None if no answer came within `limit`.
   std::optional<outcome> propose(uint64_t id, std::string_view payload,

@@ -57,6 +57,8 @@ TEST_CASE(
   auto follower = leader == 1 ? 2u : 1u;
   auto other = 6 - leader - follower;
   auto commit_before = cluster.status(leader).commit;
+  for (const uint64_t id : {1U, 2U, 3U}) // Both followers will be needed.
+    REQUIRE(live_cluster::wait_until([&] { return cluster.status(id).applied >= commit_before; }));
 
   cluster.disk(leader).hold_syncs(true);
   // Answered by the follower's own apply, while the leader's disk still owes the entry.
