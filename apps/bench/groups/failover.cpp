@@ -68,6 +68,18 @@ struct round_result {
   double ms = 0;
 };
 
+/// A founder with a slow disk is a learner at first. Until it votes, no other node may be killed.
+result<void> start_with_all_voters(cluster& nodes) {
+  if (auto started = nodes.start(); !started)
+    return started;
+  // The second pass sees a demotion that a later node of the first pass has caused.
+  for (int pass = 0; pass < 2; ++pass)
+    for (uint64_t node = 1; node <= nodes.size(); ++node)
+      if (auto done = nodes.demand(node, "await-voters", "done", round_limit); !done)
+        return done.reason();
+  return {};
+}
+
 result<round_result> run_round(cluster& nodes, persistent_writer& writer) {
   // All caught up: else the round measures a slow restart.
   if (auto settled = nodes.wait_until_applied(0); !settled)
@@ -109,7 +121,7 @@ result<round_result> run_round_of_groups(const bench_options& options, const nod
   auto nodes = cluster::prepare(options, path);
   if (!nodes)
     return nodes.reason();
-  if (auto started = nodes->start(); !started)
+  if (auto started = start_with_all_voters(*nodes); !started)
     return started.reason();
   const auto order = [&](uint64_t node, const std::string& what) {
     return nodes->demand(node, what + ' ' + std::to_string(options.payload_bytes), "done",
@@ -158,7 +170,7 @@ result<bool> measure_failover(const bench_options& options) {
   auto nodes = cluster::prepare(options, directory->path());
   if (!nodes)
     return nodes.reason();
-  if (auto started = options.groups == 0 ? nodes->start() : result<void>{}; !started)
+  if (auto started = options.groups == 0 ? start_with_all_voters(*nodes) : result<void>{}; !started)
     return started.reason();
   persistent_writer writer{*nodes};
   std::vector<double> gaps;

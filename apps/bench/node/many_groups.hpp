@@ -26,6 +26,7 @@ public:
                                         size_t payload_bytes);
   /// Blocks until every group's machine has applied at least `count` commands.
   void wait_until_applied(uint64_t count) const;
+  [[nodiscard]] const std::vector<group_actor>& handles() const noexcept { return handles_; }
   /// How many of the groups this node leads.
   [[nodiscard]] uint64_t count_led(caf::actor_system& system) const;
 

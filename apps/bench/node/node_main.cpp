@@ -6,6 +6,7 @@
 #include "apps/bench/node/actor_node.hpp"
 #include "apps/bench/node/many_groups.hpp"
 #include "apps/bench/node/named_groups.hpp"
+#include "apps/bench/node/voter_wait.hpp"
 #include "caucus/node.hpp"
 
 #include <caf/scoped_actor.hpp>
@@ -118,6 +119,9 @@ void obey(caf::actor_system& system, const node& owner, const group_actor& group
       say(status_line(self, group));
     } else if (verb == "load") {
       say(load_line(system, owner, group, words));
+    } else if (verb == "await-voters") {
+      wait_until_all_vote(system, group);
+      say("done");
     } else if (verb == "put") {
       uint64_t number = 0;
       words >> number;
@@ -142,6 +146,10 @@ void obey(caf::actor_system& system, many_groups& groups) {
       const auto writers = groups.start_writers(system, count, payload);
       if (const caf::scoped_actor self{system}; verb == "write")
         self->wait_for(writers);
+      say("done");
+    } else if (verb == "await-voters") {
+      for (const auto& group : groups.handles())
+        wait_until_all_vote(system, group);
       say("done");
     } else if (verb == "led") {
       say("led " + std::to_string(groups.count_led(system)));

@@ -7,6 +7,7 @@ namespace caucus::bench {
 /// One node, commanded through stdin, answering on stdout, a line each:
 ///
 ///     status                               status ROLE TERM LEADER APPLIED COUNT DIGEST
+///     await-voters                         done
 ///     load CLIENTS PAYLOAD SECONDS PIDS    loaded OPS P50 P99 P999 CPU_US SYNCS RSS ERRORS ACKED
 ///     put NUMBER                           put NUMBER ok|REASON   (when known; may overtake)
 ///
