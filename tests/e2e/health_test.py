@@ -30,6 +30,8 @@ class Health(OperatorCase):
             node.launch()
         for node in nodes:
             told = self.await_health(node, "lost", "no_state")
+            listed = request(node, "/v1/groups").json()["groups"]
+            self.assertEqual([x["group"] for x in listed if x["lacks_state"]], [ALICE_SHARD])
             wait_until("the counts", lambda x=node: metric(x, "caucus_groups_lost") == 1
                        == request(x, "/v1/status").json()["health"]["lost"], TIMEOUT_SECONDS)
         self.await_output(ALICE_SHARD, "status")
@@ -40,6 +42,19 @@ class Health(OperatorCase):
             why = json.loads(self.bank.tool("why", ALICE_SHARD, "--json", status=None))
             return (why["is_available"], why["health"], why["next_step"]) == (False, "lost", told["next_step"])
         wait_until("why to give the same verdict", why_agrees, TIMEOUT_SECONDS, poll=0.1)
+
+    def test_a_recovery_passes_over_a_survivor_without_a_readable_snapshot(self) -> None:
+        nodes = self.found()
+        self.grow_shard(nodes)
+        for node in nodes:
+            node.kill()
+        damaged, sound = nodes[:2]
+        for file in damaged.data.glob("snap-*"):
+            flip_bit(file)
+        compared = run_offline("recover", damaged.data, sound.data, "--json", check=False)
+        losses = json.loads(compared)["survivors"][0]["losses"]
+        self.assertEqual([(x["group"], x["newest_on"]) for x in losses if x["is_damaged"]], [(ALICE_SHARD, sound.id)])
+        self.assertIn("is damaged", run_offline("recover", damaged.data, "--yes"))
 
     def test_a_starting_node_is_never_taken_for_an_empty_one(self) -> None:
         nodes = self.found()

@@ -82,6 +82,16 @@ class Recovery(ProcessTest):
                 200, {"node": i, "groups": [{"group": "orders", "last": 7 * (i - 1), "last_term": i - 1}]})
         self.assertIn("To go on with node 2", self.recover("--nodes", nodes[0].address))
 
+    def test_a_longer_log_without_a_state_is_passed_over(self) -> None:
+        nodes = [FakeNode(), FakeNode(), FakeNode()]
+        listed = [{"node": i, "address": x.address} for i, x in enumerate(nodes, 1)]
+        for i, node in enumerate(nodes, 1):
+            self.addCleanup(node.end)
+            node.answers["/v1/status"] = (200, {"node": i, "nodes": listed})
+            group = {"group": "orders", "last": 7 * (i - 1), "last_term": 1, "lacks_state": i == 3}
+            node.answers["/v1/groups?limit=1000"] = (200, {"node": i, "groups": [group]})
+        self.assertIn("To go on with node 2", self.recover("--nodes", nodes[0].address))
+
     def test_what_is_no_data_directory_is_refused(self) -> None:
         for name in ("missing", "empty"):
             directory = self.directory / name

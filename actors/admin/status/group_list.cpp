@@ -26,7 +26,8 @@ group_list::group describe_gauge(const std::string& name, const group_gauge& gau
           .applied = gauge.applied,
           .last = gauge.last,
           .last_term = gauge.last_term,
-          .executed = gauge.executed};
+          .executed = gauge.executed,
+          .lacks_state = gauge.lacks_state};
 }
 
 } // namespace
@@ -88,6 +89,7 @@ std::string group_list::to_json() const {
                     {"last", row.last},
                     {"last_term", row.last_term},
                     {"executed", row.executed},
+                    {"lacks_state", row.lacks_state},
                     {"problem", row.problem}});
     add_verdict(rows.back(), row.verdict);
   }

@@ -27,8 +27,9 @@ struct group_list {
     uint64_t applied = 0;
     uint64_t last = 0;
     uint64_t last_term = 0;
-    uint64_t executed = 0; ///< A count of entries since the node started, not an index.
-    std::string problem{}; ///< A phrase to follow the name, such as "has no leader".
+    uint64_t executed = 0;    ///< A count of entries since the node started, not an index.
+    bool lacks_state = false; ///< The replica waits for a snapshot from a peer.
+    std::string problem{};    ///< A phrase to follow the name, such as "has no leader".
     std::optional<health_verdict> verdict{};
   };
 

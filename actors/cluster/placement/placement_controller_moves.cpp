@@ -60,7 +60,7 @@ void placement_controller::on_members(const move_ptr& x, const result<committed_
   const auto& now = answer->now;
   if (!answer->is_committed || now.is_joint
       || (!x->group->is_moving() && now.configuration != x->group->configuration))
-    return wait(*x, "its members are changing");
+    return wait(*x, "its members are changing; if that lasts, keep all disks and see 'caucus why'");
   if (has_plan(x, voters_of(now)))
     take_step(x, now);
 }

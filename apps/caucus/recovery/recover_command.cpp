@@ -58,6 +58,7 @@ survivor read_groups(uint64_t node, const node_response& response, known_leaders
                           .last_term = number(group, "last_term"),
                           .committed = number(group, "committed"),
                           .is_usable = string_field(group, "role") != "quarantined",
+                          .lacks_state = bool_field(group, "lacks_state"),
                           .generation = number(group, "generation")};
   }
   return state;
@@ -164,7 +165,7 @@ remaining_nodes read_directories(const cluster_options& options) {
 }
 
 std::string format_log_end(const survivor::replica& log, const survivor::replica& newest) {
-  if (!log.is_usable)
+  if (log.is_damaged())
     return "damaged";
   if (log.last != 0 && log.is_superseded_by(newest))
     return "replaced";
@@ -180,7 +181,7 @@ json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
       losses.push_back({{"group", loss.group},
                         {"last", loss.local.last},
                         {"last_term", loss.local.last_term},
-                        {"is_damaged", !loss.local.is_usable},
+                        {"is_damaged", loss.local.is_damaged()},
                         {"is_replaced", loss.local.is_superseded_by(loss.newest)},
                         {"newest", loss.newest.last},
                         {"newest_term", loss.newest.last_term},
@@ -208,6 +209,19 @@ std::string describe_missing_shards(const recovery_plan& plan) {
     return "";
   return "There is no replica here of " + format_group_names(plan.missing_shards)
          + ".\nOnly other nodes or a backup can have that data.\n";
+}
+
+/// Empty if no replica is damaged.
+std::string describe_damage(const survivor& node) {
+  std::set<std::string> damaged;
+  for (const auto& [group, replica] : node.groups)
+    if (replica.is_damaged())
+      damaged.insert(group);
+  if (damaged.empty())
+    return "";
+  return "Its data is damaged for " + format_group_names(damaged)
+         + ".\nFetch that from another node's directory: see "
+           "docs/how-to/recover-a-lost-group.md.\n";
 }
 
 std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan) {
@@ -309,7 +323,7 @@ int run_recover(const cluster_options& options) {
     throw failure{1, done.reason().what};
   if (!options.as_json)
     std::cout << "Node " << best.node << " is the only member of its groups now.\n"
-              << describe_missing_shards(plan) << steps_after_recovery;
+              << describe_damage(best) << describe_missing_shards(plan) << steps_after_recovery;
   return 0;
 }
 
