@@ -54,6 +54,7 @@ class Health(OperatorCase):
         compared = run_offline("recover", damaged.data, sound.data, "--json", check=False)
         losses = json.loads(compared)["survivors"][0]["losses"]
         self.assertEqual([(x["group"], x["newest_on"]) for x in losses if x["is_damaged"]], [(ALICE_SHARD, sound.id)])
+        self.assertRegex(run_offline("recover", damaged.data), "damaged +none")
         self.assertIn("is damaged", run_offline("recover", damaged.data, "--yes"))
 
     def test_a_starting_node_is_never_taken_for_an_empty_one(self) -> None:

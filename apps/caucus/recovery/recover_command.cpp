@@ -186,6 +186,7 @@ json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
                         {"newest", loss.newest.last},
                         {"newest_term", loss.newest.last_term},
                         {"newest_on", loss.holder},
+                        {"can_be_fetched", loss.newest.can_serve()},
                         {"committed_lost", loss.committed_lost}});
     const auto& node = remaining.survivors[i];
     survivors.push_back({{"node", node.node},
@@ -220,8 +221,8 @@ std::string describe_damage(const survivor& node) {
   if (damaged.empty())
     return "";
   return "Its data is damaged for " + format_group_names(damaged)
-         + ".\nFetch that from another node's directory: see "
-           "docs/how-to/recover-a-lost-group.md.\n";
+         + ".\nFetch that from a sound directory of another node, or restore a backup:\n"
+           "see docs/how-to/recover-a-lost-group.md.\n";
 }
 
 std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan) {
@@ -249,10 +250,14 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     terminal_table table{{"GROUP", "ENDS AT ENTRY", "ELSEWHERE AT", "ON NODE"}};
     for (const auto& loss : losses)
       table.add({loss.group, format_log_end(loss.local, loss.newest),
-                 format_log_end(loss.newest, loss.newest), std::to_string(loss.holder)});
+                 format_log_end(loss.newest, loss.newest),
+                 loss.newest.can_serve() ? std::to_string(loss.holder) : "none"});
     text += table.text()
             + "Keep this table, and all directories. Each of these groups can be fetched later\n"
               "from the node in its row: see docs/how-to/recover-a-lost-group.md.\n";
+    if (!std::ranges::all_of(losses, [](const auto& x) { return x.newest.can_serve(); }))
+      text += "A row with 'none' has no sound replica here: that group needs another node, or a "
+              "backup.\n";
   }
   if (std::ranges::any_of(plan.choices, [&](const auto& other) {
         return &other.losses != &losses && !other.losses.empty();

@@ -13,12 +13,11 @@ namespace {
 using replica = survivor::replica;
 
 bool has_entries(const replica& log) { return log.is_usable && log.last != 0; }
-bool can_serve(const replica& log) { return has_entries(log) && !log.lacks_state; }
 
 /// Orders replicas by generation, and then as Raft's voters do: by the last term, then by length.
 bool is_older(const replica& log, const replica& other) {
-  if (!can_serve(log) || !can_serve(other))
-    return can_serve(other);
+  if (!log.can_serve() || !other.can_serve())
+    return other.can_serve();
   if (log.is_superseded_by(other) || other.is_superseded_by(log))
     return log.is_superseded_by(other);
   return std::tie(log.last_term, log.last) < std::tie(other.last_term, other.last);
@@ -91,8 +90,7 @@ recovery_plan recovery_plan::of(const std::vector<survivor>& survivors) {
     present.insert(group);
     if (state.newest.is_usable && state.newest.members) {
       ++plan.groups_with_known_members;
-      plan.groups_without_majority +=
-        !state.newest.lacks_state && has_majority(group, state.newest, survivors) ? 0 : 1;
+      plan.groups_without_majority += has_majority(group, state.newest, survivors) ? 0 : 1;
     }
   }
   plan.missing_shards = caucus::find_missing_shards(present);

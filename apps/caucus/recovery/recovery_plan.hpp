@@ -23,6 +23,7 @@ struct survivor {
     uint64_t generation = 0;
 
     [[nodiscard]] bool is_damaged() const { return !is_usable || lacks_state; }
+    [[nodiscard]] bool can_serve() const { return !is_damaged() && last != 0; }
     /// Whether `other` belongs to a later group of this name. Their logs are then unrelated.
     [[nodiscard]] bool is_superseded_by(const replica& other) const {
       return generation != 0 && generation < other.generation;

@@ -2,10 +2,9 @@
 
 #include "actors/node/startup/lone_survivor.hpp"
 #include "apps/wal/opened_log.hpp"
+#include "apps/wal/snapshot_files.hpp"
 #include "base/generation.hpp"
-#include "persistence/log/leading_snapshot.hpp"
 #include "persistence/log/segment_catalog.hpp"
-#include "persistence/snapshots/snapshot_reader.hpp"
 
 #include <algorithm>
 #include <sys/stat.h>
@@ -70,19 +69,6 @@ result<void> check_recoverable(const wal_recovery& recovered, node_id self,
   return {};
 }
 
-/// Whether the log is compacted, and no snapshot that leads to it can be read.
-bool lacks_state(directory& dir, const recovered_group& group) {
-  const auto can_load = [&](const kept_snapshot& x) {
-    if (!leads_to_log(group, x.at.last))
-      return false;
-    if (x.is_small) // It is in the log.
-      return true;
-    auto file = snapshot_reader::open(dir, {group.descriptor.group, x.at.last});
-    return file && file->verify();
-  };
-  return group.begins_after.last.index && std::ranges::none_of(group.snapshots, can_load);
-}
-
 } // namespace
 
 result<survivor> read_survivor(const std::string& path) {
@@ -98,6 +84,7 @@ result<survivor> read_survivor(const std::string& path) {
   survivor state{.node = self->node.value(),
                  .location = path,
                  .founding = log_contents->recovery.founding.id.value()};
+  const auto snapshots = caucus::wal_tool::check_snapshots(**dir, log_contents->recovery);
   for (const auto& group : log_contents->recovery.groups) {
     const auto generation = group.descriptor.generation;
     if (caucus::is_catalog(generation)
@@ -110,7 +97,7 @@ result<survivor> read_survivor(const std::string& path) {
       .last_term = last.term.value(),
       .committed = group.hard.commit.value(),
       .is_usable = caucus::can_go_on(group),
-      .lacks_state = lacks_state(**dir, group),
+      .lacks_state = snapshots.lost.contains(name),
       .members = std::make_shared<const caucus::membership::configuration>(group.latest_members()),
       .generation = caucus::revision_of(generation)};
     const auto key = name.empty() ? caucus::wal_tool::to_hex(group.descriptor.group.value()) : name;
