@@ -133,7 +133,7 @@ bool core::drops_last_state(const configuration& next) const {
   for (const auto& peer : std::get<leader_role>(role_).peers) {
     const bool may_have_state = !peer.lacks_state && peer.state != progress_state::snapshot;
     if (next.voters.contains(peer.id)) {
-      // Only a replica with a state tells a priority above 0.
+      // Only a replica with a state reports a priority above 0.
       if (may_have_state && peer.priority > 0 && peer.is_in_touch()
           && peer.match >= log_.before().index)
         return false;

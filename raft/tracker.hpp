@@ -41,7 +41,7 @@ struct progress {
   entry_stamp last_stamp;         ///< Of the entry sent last, or read from the disk for a probe.
   uint8_t priority = 0;           ///< Its own, to lead; 0 also until it has told.
   bool has_declined = false;      ///< To lead, or it didn't when it was told to.
-  bool lacks_state = false;       ///< It has asked for the state, and told no priority since.
+  bool lacks_state = false;       ///< Set by its snapshot request; a priority above 0 clears it.
   uint64_t snapshot_due_tick = 0; ///< From then on another snapshot may be asked for.
   read_context echoed;            ///< The newest round of heartbeats that it answered.
   read_context promised;          ///< The newest in whose answer it promised what a lease needs.
