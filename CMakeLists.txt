@@ -45,6 +45,7 @@ include(find_lz4)
 include(allocator)
 include(unity)
 include(link_first)
+include(linker)
 include(layers)
 
 caucus_layer(base)

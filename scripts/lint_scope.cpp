@@ -6,6 +6,7 @@
 #include <clang/AST/ASTConsumer.h>
 #include <clang/AST/ASTContext.h>
 #include <clang/Basic/SourceManager.h>
+#include <clang/Frontend/CompilerInstance.h>
 #include <clang/Frontend/FrontendPluginRegistry.h>
 
 #include <cstdlib>
@@ -26,6 +27,13 @@ std::set<const clang::FileEntry*> find_linted_files(clang::SourceManager& source
 
 class scope_setter : public clang::ASTConsumer {
 public:
+  /// Saves instantiating the functions of libraries. Clang keeps those that are `constexpr` or
+  /// `auto`.
+  bool shouldSkipFunctionBody(clang::Decl* function) override {
+    const auto& sources = function->getASTContext().getSourceManager();
+    return sources.isInSystemHeader(sources.getExpansionLoc(function->getLocation()));
+  }
+
   void HandleTranslationUnit(clang::ASTContext& context) override {
     auto& sources = context.getSourceManager();
     const auto linted = find_linted_files(sources);
@@ -41,8 +49,9 @@ public:
 
 class scope_action : public clang::PluginASTAction {
 public:
-  std::unique_ptr<clang::ASTConsumer> CreateASTConsumer(clang::CompilerInstance&,
+  std::unique_ptr<clang::ASTConsumer> CreateASTConsumer(clang::CompilerInstance& compiler,
                                                         llvm::StringRef) override {
+    compiler.getFrontendOpts().SkipFunctionBodies = true;
     return std::make_unique<scope_setter>();
   }
   bool ParseArgs(const clang::CompilerInstance&, const std::vector<std::string>&) override {

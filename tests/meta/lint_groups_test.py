@@ -17,6 +17,7 @@ FILES = {
     "header.hpp": "#pragma once\nnamespace a {\ntypedef long number;\n}\n",
     "macro.cpp": "#define CASE(name) void name()\nCASE(third) { char text[2]; (void)sizeof(sizeof(text)); }\n",
     "analyzer.cpp": "int fourth(int* x) { return x == nullptr ? *x : 0; }\n",
+    "library.cpp": "#include <vector>\nauto sixth(std::vector<int> x) { auto y = std::move(x); return x.size(); }\n",
     "broken.cpp": "int fifth() { return missing; }\n",
 }
 
@@ -49,7 +50,7 @@ class LintGroupsTest(unittest.TestCase):
     def test_each_kind_of_finding_fails(self):
         for name, check in {"source.cpp": "modernize-use-using", "header.hpp": "modernize-use-using",
                             "macro.cpp": "bugprone-sizeof-expression", "analyzer.cpp": "core.NullDereference",
-                            "broken.cpp": "clang-diagnostic-error"}.items():
+                            "library.cpp": "bugprone-use-after-move", "broken.cpp": "clang-diagnostic-error"}.items():
             result = self.lint("clean.cpp", name)
             self.assertEqual(result.returncode, 1, name)
             self.assertRegex(result.stdout, f"{name}:.*{check}")
