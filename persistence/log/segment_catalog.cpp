@@ -123,7 +123,7 @@ error damaged_log(const directory& dir, std::string_view where_and_what) {
   return {errc::wal_corrupt,
           "the log in " + dir.path() + " is damaged: " + std::string{where_and_what}
             + "; move the directory away and let this node rejoin with an empty one, or see what "
-              "caucus-wal repair can save"};
+              "'caucus log repair' can save"};
 }
 
 result<segment_catalog> segment_catalog::read(directory& dir, const wal_identity& self) {

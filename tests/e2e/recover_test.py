@@ -8,6 +8,10 @@ from typing import Any
 from e2e import BUILD, ProcessTest, wait_until
 from fake_node import FakeNode
 
+WIPED = {"last": 0, "last_term": 0}
+SOUND = {"last": 7, "last_term": 1}
+STATELESS = {"last": 14, "last_term": 1, "committed": 14, "lacks_state": True}
+
 
 def run(*arguments: Any) -> subprocess.CompletedProcess[str]:
     return subprocess.run([BUILD / "bin" / "caucus", "recover", *map(str, arguments)], capture_output=True, text=True,
@@ -43,6 +47,7 @@ class Recovery(ProcessTest):
         self.assertEqual([x["node"] for x in told["silent"]], [1, 2, 3])
         self.assertEqual((told["best"], [x["node"] for x in told["survivors"]]), (4, [4, 5]))
         self.assertEqual(told["survivors"][0]["losses"], [])
+        self.assertFalse(told["is_done"])
         lost = told["survivors"][1]["losses"]
         self.assertEqual([(x["group"], x["newest_on"]) for x in lost], [("counter", 4)])
         self.assertLess(lost[0]["last"], lost[0]["newest"])
@@ -61,38 +66,39 @@ class Recovery(ProcessTest):
         self.assertIn("--yes needs one DIRECTORY", self.recover("--yes", status=2))
         self.assertIn("Node 4 is the only member", self.recover(last.directory, "--yes"))
         self.assertIn("is the only member already", self.recover(last.directory, "--yes", status=1))
+        self.assertTrue(json.loads(self.recover(behind.directory, "--yes", "--json"))["is_done"])
         last.start()  # With the list of members from before the loss.
         alone = cluster.shell(last.client)
         self.assertEqual(self.ask_until(alone, "add 1", lambda x: x.startswith("ok ")), "ok 9")
 
+        def fake_cluster(self, *replicas: dict[str, Any]) -> str:
+        """Starts a node for each replica of one group, and returns the address of the first."""
+        nodes = [FakeNode() for _ in replicas]
+        listed = [{"node": i, "address": x.address} for i, x in enumerate(nodes, 1)]
+        for i, (node, replica) in enumerate(zip(nodes, replicas), 1):
+            self.addCleanup(node.end)
+            node.answers["/v1/status"] = (200, {"node": i, "nodes": listed})
+            node.answers["/v1/groups?limit=1000"] = (200, {"node": i, "groups": [{"group": "orders", **replica}]})
+        return nodes[0].address
+
     def test_nothing_is_recovered_while_all_nodes_answer(self) -> None:
-        node = FakeNode()
-        self.addCleanup(node.end)
-        node.answers["/v1/status"] = (200, {"node": 1, "nodes": [{"node": 1, "address": node.address}]})
-        node.answers["/v1/groups?limit=1000"] = (200, {"node": 1, "groups": [{"group": "orders", "leader": 0}]})
-        self.assertIn("all nodes answer, and none reports a loss", self.recover("--nodes", node.address, status=1))
+        address = self.fake_cluster({"leader": 0})
+        self.assertIn("all nodes answer, and none reports a loss", self.recover("--nodes", address, status=1))
 
     def test_nodes_that_answer_may_have_lost_their_data(self) -> None:
-        nodes = [FakeNode(), FakeNode()]
-        listed = [{"node": i, "address": x.address} for i, x in enumerate(nodes, 1)]
-        for i, node in enumerate(nodes, 1):
-            self.addCleanup(node.end)
-            node.answers["/v1/status"] = (200, {"node": i, "nodes": listed})
-            node.answers["/v1/groups?limit=1000"] = (
-                200, {"node": i, "groups": [{"group": "orders", "last": 7 * (i - 1), "last_term": i - 1}]})
-        self.assertIn("To go on with node 2", self.recover("--nodes", nodes[0].address))
+        self.assertIn("To go on with node 2", self.recover("--nodes", self.fake_cluster(WIPED, SOUND)))
 
     def test_a_longer_log_without_a_state_is_passed_over(self) -> None:
-        nodes = [FakeNode(), FakeNode(), FakeNode()]
-        listed = [{"node": i, "address": x.address} for i, x in enumerate(nodes, 1)]
-        for i, node in enumerate(nodes, 1):
-            self.addCleanup(node.end)
-            node.answers["/v1/status"] = (200, {"node": i, "nodes": listed})
-            group = {"group": "orders", "last": 7 * (i - 1), "last_term": 1, "lacks_state": i == 3}
-            node.answers["/v1/groups?limit=1000"] = (200, {"node": i, "groups": [group]})
-        self.assertIn("To go on with node 2", self.recover("--nodes", nodes[0].address))
+        self.assertIn("To go on with node 2", self.recover("--nodes", self.fake_cluster(WIPED, SOUND, STATELESS)))
 
-    def test_what_is_no_data_directory_is_refused(self) -> None:
+    def test_a_group_without_a_sound_replica_is_not_offered_for_fetching(self) -> None:
+        text = self.recover("--nodes", self.fake_cluster(WIPED, STATELESS))
+        self.assertIn("has no sound replica here", text)
+        self.assertNotIn("can be fetched", text)
+        self.assertIn("To go on with node 2", text)
+        self.assertRegex(text, r"(?m)^1 .* 14$")  # The wiped node has lost all committed entries, too.
+
+def test_what_is_no_data_directory_is_refused(self) -> None:
         for name in ("missing", "empty"):
             directory = self.directory / name
             if name == "empty":

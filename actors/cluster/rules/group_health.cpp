@@ -55,7 +55,7 @@ std::string describe_loss(const node_list& all, const std::string& name,
            + (group.places.empty() ? ", or the cluster's backup lacked it" : "");
   return "group '" + name + "' is lost: of its " + std::to_string(group.voters().size())
          + " replicas, only " + list_nodes(left) + " still " + (left.size() == 1 ? "has" : "have")
-         + " the data";
+         + " its log";
 }
 
 bool is_deletion_done(const node_list& all, const group_record& group) {

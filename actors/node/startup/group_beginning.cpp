@@ -93,7 +93,7 @@ std::string permission_to_begin_anew(const persistence::group_descriptor& x,
 std::string how_to_begin_anew(const persistence::group_descriptor& x, const std::string& name) {
   return "if a majority of the other members has the group, start this node once with --begin-anew "
          + permission_to_begin_anew(x, name)
-         + ", which brings everything back; if none has it, see what caucus-wal repair can save";
+         + ", which brings everything back; if none has it, see what 'caucus log repair' can save";
 }
 
 result<void> remove_unknown_snapshots(persistence::directory& dir,

@@ -57,7 +57,7 @@ survivor read_groups(uint64_t node, const node_response& response, known_leaders
     state.groups[name] = {.last = number(group, "last"),
                           .last_term = number(group, "last_term"),
                           .committed = number(group, "committed"),
-                          .is_usable = string_field(group, "role") != "quarantined",
+                          .has_sound_log = string_field(group, "role") != "quarantined",
                           .lacks_state = bool_field(group, "lacks_state"),
                           .generation = number(group, "generation")};
   }
@@ -252,10 +252,12 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
       table.add({loss.group, format_log_end(loss.local, loss.newest),
                  format_log_end(loss.newest, loss.newest),
                  loss.newest.can_serve() ? std::to_string(loss.holder) : "none"});
-    text += table.text()
-            + "Keep this table, and all directories. Each of these groups can be fetched later\n"
-              "from the node in its row: see docs/how-to/recover-a-lost-group.md.\n";
-    if (!std::ranges::all_of(losses, [](const auto& x) { return x.newest.can_serve(); }))
+    text += table.text() + "Keep this table, and all directories.\n";
+    const auto can_be_fetched = [](const auto& loss) { return loss.newest.can_serve(); };
+    if (std::ranges::any_of(losses, can_be_fetched))
+      text += "A group can be fetched later from the node in its row: see "
+              "docs/how-to/recover-a-lost-group.md.\n";
+    if (!std::ranges::all_of(losses, can_be_fetched))
       text += "A row with 'none' has no sound replica here: that group needs another node, or a "
               "backup.\n";
   }
@@ -310,25 +312,26 @@ int run_recover(const cluster_options& options) {
   const auto plan = recovery_plan::of(remaining.survivors);
   const auto& best = remaining.survivors[plan.best];
   const bool can_restart = remaining.survivors.size() > 1 && plan.has_all_majorities();
-  if (options.as_json)
-    std::cout << caucus::printable_json(
-      to_json(remaining, plan).dump(-1, ' ', false, json::error_handler_t::replace))
+  if (options.is_confirmed)
+    if (const auto done = make_sole_member(best.location); !done)
+      throw failure{1, done.reason().what};
+  if (options.as_json) {
+    auto report = to_json(remaining, plan);
+    report["is_done"] = options.is_confirmed;
+    std::cout << caucus::printable_json(report.dump(-1, ' ', false, json::error_handler_t::replace))
               << '\n';
-  else if (!options.is_confirmed)
+  } else if (options.is_confirmed) {
+    std::cout << "Node " << best.node << " is the only member of its groups now.\n"
+              << describe_damage(best) << describe_missing_shards(plan) << steps_after_recovery;
+  } else {
     std::cout << to_text(remaining, plan)
               << (can_restart ? "" : caucus::printable_lines(next_steps(options, remaining, best)));
+  }
   if (can_restart)
     throw failure{1, "these nodes are a majority of the members of every group: start them, and "
                      "nothing is lost. Only if they refuse each other, or groups stay lost, go on "
                      "with one node alone, at the loss shown above: caucus recover "
                        + shell_quote(best.location) + " --yes"};
-  if (!options.is_confirmed)
-    return 0;
-  if (const auto done = make_sole_member(best.location); !done)
-    throw failure{1, done.reason().what};
-  if (!options.as_json)
-    std::cout << "Node " << best.node << " is the only member of its groups now.\n"
-              << describe_damage(best) << describe_missing_shards(plan) << steps_after_recovery;
   return 0;
 }
 

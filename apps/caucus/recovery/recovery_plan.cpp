@@ -12,7 +12,7 @@ namespace {
 
 using replica = survivor::replica;
 
-bool has_entries(const replica& log) { return log.is_usable && log.last != 0; }
+bool has_entries(const replica& log) { return log.has_sound_log && log.last != 0; }
 
 /// Orders replicas by generation, and then as Raft's voters do: by the last term, then by length.
 bool is_older(const replica& log, const replica& other) {
@@ -41,7 +41,7 @@ std::map<std::string, best_replica> find_best_replicas(const std::vector<survivo
         best.holder = &node;
         best.newest = log;
       }
-      if (log.is_usable && !log.is_superseded_by(best.newest))
+      if (log.has_sound_log && !log.is_superseded_by(best.newest))
         best.committed = std::max(best.committed, log.committed);
     }
   return found;
@@ -69,7 +69,9 @@ recovery_plan::choice evaluate_choice(const survivor& node,
   for (const auto& [group, best] : best_replicas) {
     const auto found = node.groups.find(group);
     const auto local = found == node.groups.end() ? replica{} : found->second;
-    const bool has_none = found == node.groups.end() || local.is_damaged();
+    const bool is_empty_beside_entries = local.last == 0 && best.committed != 0;
+    const bool has_none =
+      found == node.groups.end() || local.is_damaged() || is_empty_beside_entries;
     if (!has_none && !is_older(local, best.newest))
       continue;
     const auto kept = has_none || local.is_superseded_by(best.newest) ? 0 : local.last;
@@ -80,6 +82,13 @@ recovery_plan::choice evaluate_choice(const survivor& node,
   return choice;
 }
 
+/// Among equal losses, a damaged log is better than an empty one: it shows that there was data.
+auto cost_of(const recovery_plan::choice& choice) {
+  const auto empty_logs =
+    std::ranges::count_if(choice.losses, [](const auto& x) { return x.local.last == 0; });
+  return std::tuple{choice.committed_lost, choice.losses.size(), empty_logs};
+}
+
 } // namespace
 
 recovery_plan recovery_plan::of(const std::vector<survivor>& survivors) {
@@ -88,7 +97,7 @@ recovery_plan recovery_plan::of(const std::vector<survivor>& survivors) {
   std::set<std::string> present;
   for (const auto& [group, state] : best_replicas) {
     present.insert(group);
-    if (state.newest.is_usable && state.newest.members) {
+    if (state.newest.has_sound_log && state.newest.members) {
       ++plan.groups_with_known_members;
       plan.groups_without_majority += has_majority(group, state.newest, survivors) ? 0 : 1;
     }
@@ -101,11 +110,7 @@ recovery_plan recovery_plan::of(const std::vector<survivor>& survivors) {
   }
   foundings.erase(0);
   plan.has_several_clusters = foundings.size() > 1;
-  const auto best = std::min_element(plan.choices.begin(), plan.choices.end(),
-                                     [](const choice& a, const choice& b) {
-                                       return std::tuple{a.committed_lost, a.losses.size()}
-                                              < std::tuple{b.committed_lost, b.losses.size()};
-                                     });
+  const auto best = std::ranges::min_element(plan.choices, {}, cost_of);
   plan.best = static_cast<size_t>(best - plan.choices.begin());
   return plan;
 }

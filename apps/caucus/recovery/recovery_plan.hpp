@@ -15,14 +15,14 @@ struct survivor {
   struct replica {
     uint64_t last = 0; ///< The index of the last entry, or 0 if the log is empty.
     uint64_t last_term = 0;
-    uint64_t committed = 0;   ///< The commit index, as far as this node knows.
-    bool is_usable = true;    ///< False if its log is damaged.
+    uint64_t committed = 0; ///< The commit index, as far as this node knows.
+    bool has_sound_log = true;
     bool lacks_state = false; ///< It has no readable snapshot, so it can vote but not serve.
     caucus::membership::configuration_ptr members{}; ///< Null if the members are unknown.
     /// Rises when the group is restored or created again. 0 if an older node doesn't tell.
     uint64_t generation = 0;
 
-    [[nodiscard]] bool is_damaged() const { return !is_usable || lacks_state; }
+    [[nodiscard]] bool is_damaged() const { return !has_sound_log || lacks_state; }
     [[nodiscard]] bool can_serve() const { return !is_damaged() && last != 0; }
     /// Whether `other` belongs to a later group of this name. Their logs are then unrelated.
     [[nodiscard]] bool is_superseded_by(const replica& other) const {

@@ -96,7 +96,7 @@ result<survivor> read_survivor(const std::string& path) {
       .last = last.index.value(),
       .last_term = last.term.value(),
       .committed = group.hard.commit.value(),
-      .is_usable = caucus::can_go_on(group),
+      .has_sound_log = caucus::can_go_on(group),
       .lacks_state = snapshots.lost.contains(name),
       .members = std::make_shared<const caucus::membership::configuration>(group.latest_members()),
       .generation = caucus::revision_of(generation)};

@@ -58,7 +58,8 @@ TEST_CASE("a replica whose generation is unknown is compared by its log") {
 
 TEST_CASE("a group that a node lacks or has damaged is lost with it") {
   const survivor::replica intact{.last = 10, .last_term = 2, .committed = 9};
-  const survivor::replica damaged{.last = 50, .last_term = 7, .committed = 50, .is_usable = false};
+  const survivor::replica damaged{
+    .last = 50, .last_term = 7, .committed = 50, .has_sound_log = false};
   const auto plan = recovery_plan::of({{.node = 1, .groups = {{"a", damaged}}},
                                        {.node = 2, .groups = {{"a", intact}, {"b", intact}}}});
   CHECK(plan.best == 1);
@@ -68,7 +69,7 @@ TEST_CASE("a group that a node lacks or has damaged is lost with it") {
 }
 
 TEST_CASE("a group that is damaged on the only node left is told as lost") {
-  const auto plan = recovery_plan::of({{.node = 1, .groups = {{"a", {.is_usable = false}}}}});
+  const auto plan = recovery_plan::of({{.node = 1, .groups = {{"a", {.has_sound_log = false}}}}});
   CHECK(plan.best == 0);
   CHECK(plan.choices[0].losses.size() == 1);
 }

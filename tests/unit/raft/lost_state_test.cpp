@@ -2,6 +2,7 @@
 // (E-11): its leader sends one.
 
 #include "raft/history_conflict.hpp"
+#include "tests/support/changing_cluster.hpp"
 #include "tests/support/lone_core.hpp"
 
 namespace caucus::test {
@@ -45,9 +46,7 @@ void lead_with_both_followers(lone_core& x) {
 }
 
 errc try_to_remove(lone_core& leader, uint64_t node) {
-  const auto out =
-    leader.propose_change(1, {.changes = {{membership::member_change::kind::remove, node_id{node}}},
-                              .even_if_behind = true});
+  const auto out = leader.propose_change(1, only(kind::remove, node));
   return out.refused.empty() ? errc::none : out.refused[0].reason;
 }
 
