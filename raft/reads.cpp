@@ -2,6 +2,7 @@
 // read was asked, and have known then all that was committed.
 
 #include "base/assert.hpp"
+#include "base/feature_level.hpp"
 #include "membership/quorum.hpp"
 #include "raft/core.hpp"
 
