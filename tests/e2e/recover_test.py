@@ -71,7 +71,7 @@ class Recovery(ProcessTest):
         alone = cluster.shell(last.client)
         self.assertEqual(self.ask_until(alone, "add 1", lambda x: x.startswith("ok ")), "ok 9")
 
-        def fake_cluster(self, *replicas: dict[str, Any]) -> str:
+    def fake_cluster(self, *replicas: dict[str, Any]) -> str:
         """Starts a node for each replica of one group, and returns the address of the first."""
         nodes = [FakeNode() for _ in replicas]
         listed = [{"node": i, "address": x.address} for i, x in enumerate(nodes, 1)]
@@ -98,7 +98,7 @@ class Recovery(ProcessTest):
         self.assertIn("To go on with node 2", text)
         self.assertRegex(text, r"(?m)^1 .* 14$")  # The wiped node has lost all committed entries, too.
 
-def test_what_is_no_data_directory_is_refused(self) -> None:
+    def test_what_is_no_data_directory_is_refused(self) -> None:
         for name in ("missing", "empty"):
             directory = self.directory / name
             if name == "empty":
