@@ -7,6 +7,8 @@
 #include "apps/wal/snapshot_files.hpp"
 #include "persistence/disk/checked_file.hpp"
 #include "persistence/log/log_survey.hpp"
+#include "persistence/log/missing_tail.hpp"
+#include "persistence/log/segment_catalog.hpp"
 #include "persistence/log/skipped_commands.hpp"
 
 #include <iostream>
@@ -27,11 +29,13 @@ void show(const log_problem& x, bool as_json) {
 
 /// What a start does with the log: "usable", "usable without some groups" or "refused".
 json verdict_of(const result<recovered_log>& found, const result<skipped_commands>& skipped,
-                const checked_snapshots& snapshots) {
+                const checked_snapshots& snapshots, const result<void>& log_end) {
   if (!found)
     return {{"start", "refused"}, {"reason", found.reason().what}};
   if (!skipped)
     return {{"start", "refused"}, {"reason", skipped.reason().what}};
+  if (!log_end)
+    return {{"start", "refused"}, {"reason", log_end.reason().what}};
   json lost = json::array();
   for (const auto& group : found->recovery.groups)
     if (group.damaged)
@@ -41,6 +45,22 @@ json verdict_of(const result<recovered_log>& found, const result<skipped_command
   if (lost.empty())
     return {{"start", "usable"}};
   return {{"start", "usable without some groups"}, {"quarantined", std::move(lost)}};
+}
+
+/// Adds a problem for each snapshot that is newer than the log. Fails if a start would.
+result<void> verify_log_end(directory& dir, const wal_recovery& log,
+                            std::vector<log_problem>& problems) {
+  const auto found = find_missing_tail(dir, log, identity_of(dir).node);
+  if (!found)
+    return found.reason();
+  const auto& tail = *found;
+  if (!tail)
+    return {};
+  for (const auto& file : tail->snapshot_files)
+    problems.push_back({file, 0, "snapshot",
+                        "it is newer than the log, which may have lost its newest part",
+                        tail->is_certain});
+  return tail->is_certain ? tail->refusal(dir.path()) : result<void>{};
 }
 
 void show_verdict(const json& verdict) {
@@ -67,8 +87,9 @@ int run_verify(const settings& x) {
     return 2;
   }
   const auto recovered = recover(*dir, std::make_shared<log_index>());
-  const auto snapshots =
-    recovered ? check_snapshots(*dir, recovered->recovery) : checked_snapshots{};
+  auto snapshots = recovered ? check_snapshots(*dir, recovered->recovery) : checked_snapshots{};
+  const auto log_end =
+    recovered ? verify_log_end(*dir, recovered->recovery, snapshots.problems) : result<void>{};
   auto malformed = check_skipped_commands(*dir);
   auto skipped = read_skipped_commands(*dir);
   if (const auto calls = read_checked_file(*dir, skips::skip_file_name);
@@ -78,12 +99,13 @@ int run_verify(const settings& x) {
     skipped = calls.reason();
   }
   size_t damages = 0;
-  for (const auto* problems : {&counted.problems(), &snapshots.problems, &std::as_const(malformed)})
+  for (const auto* problems :
+       {&counted.problems(), &std::as_const(snapshots.problems), &std::as_const(malformed)})
     for (const auto& problem : *problems) {
       damages += problem.is_damage ? 1 : 0;
       show(problem, x.as_json);
     }
-  auto verdict = verdict_of(recovered, skipped, snapshots);
+  auto verdict = verdict_of(recovered, skipped, snapshots, log_end);
   uint64_t batches = 0;
   uint64_t bytes = 0;
   for (const auto& segment : counted.segments()) {

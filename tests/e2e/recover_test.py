@@ -96,7 +96,7 @@ class Recovery(ProcessTest):
         self.assertIn("has no sound replica here", text)
         self.assertNotIn("can be fetched", text)
         self.assertIn("To go on with node 2", text)
-        self.assertRegex(text, r"(?m)^1 .* 14$")  # The wiped node has lost all committed entries, too.
+        self.assertRegex(text, r"(?m)^1 .* 14 or more$")  # The wiped node lacks the entries, too.
 
     def test_what_is_no_data_directory_is_refused(self) -> None:
         for name in ("missing", "empty"):

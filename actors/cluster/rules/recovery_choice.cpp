@@ -14,7 +14,8 @@ result<recovery_plan> plan_recovery(recovery_plan plan) {
   }
   if (plan.survivor == 0)
     return error{errc::invalid_change,
-                 "no node that answers has any of its data; restore it from a backup"};
+                 "no node that answers has a usable replica: the logs are empty or damaged, or "
+                 "their snapshots can't be read; restore it from a backup"};
   const auto& newest = plan.replicas.at(plan.survivor);
   bool can_elect = true;
   for (const auto* voters : {&newest.voters, &newest.outgoing}) {

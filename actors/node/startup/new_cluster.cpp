@@ -7,6 +7,7 @@
 #include "actors/node/startup/required_state.hpp"
 #include "actors/peers/disowning.hpp"
 #include "actors/storage/backup_reader.hpp"
+#include "persistence/log/missing_tail.hpp"
 #include "persistence/log/wal.hpp"
 
 #include <algorithm>
@@ -261,7 +262,11 @@ result<bool> force_new_cluster(persistence::directory& dir, const node_options& 
     done_at = start_that_forced(found.founding, options.id);
     if (done_at == options.force_again)
       done_at = 0;
-    return done_at != 0 ? was_done_before() : check_forced(found, options, dir.path());
+    if (done_at != 0)
+      return was_done_before();
+    if (auto whole = persistence::check_no_missing_tail(dir, found, options.id); !whole)
+      return whole;
+    return check_forced(found, options, dir.path());
   };
   auto opened =
     persistence::wal::open(dir, {hash_cluster_name(options.cluster), options.id}, how, {}, accept);

@@ -11,6 +11,7 @@
 #include "actors/peers/founding_origin.hpp"
 #include "actors/storage/backup_reader.hpp"
 #include "actors/tables/scratch_space.hpp"
+#include "persistence/log/missing_tail.hpp"
 
 namespace caucus {
 
@@ -25,6 +26,20 @@ void report_stored(const persistence::recovered_group& x, member_news& to) {
       committed = later;
   if (!x.damaged && !committed.members->voters.empty())
     to.tell(x.descriptor.name, {x.descriptor.generation, committed});
+}
+
+/// Where other members have the state, a warning is enough.
+result<void> check_log_end(persistence::directory& dir, const persistence::wal_recovery& log,
+                           node_id self, logger& lines) {
+  const auto found = persistence::find_missing_tail(dir, log, self);
+  if (!found)
+    return found.reason();
+  if (const auto& tail = *found) {
+    if (tail->is_certain)
+      return tail->refusal(dir.path());
+    lines.warning("event=recovery_warning " + tail->describe(dir.path()));
+  }
+  return {};
 }
 
 } // namespace
@@ -87,6 +102,8 @@ result<void> stored_state::open_log(const persistence::wal_options& how, bool ha
     },
     [&](const persistence::wal_recovery& found) {
       if (auto whole = check_not_half_restored(found, directory->path()); !whole)
+        return whole;
+      if (auto whole = check_log_end(*directory, found, options.id, lines); !whole)
         return whole;
       return has_just_begun ? result<void>{}
                             : check_required_state(found, options, directory->path());

@@ -173,6 +173,14 @@ std::string format_log_end(const survivor::replica& log, const survivor::replica
                        : std::to_string(log.last) + " of term " + std::to_string(log.last_term);
 }
 
+bool can_be_fetched(const recovery_plan::loss& loss) { return loss.newest.can_serve(); }
+
+/// A damaged replica may not tell how much it had committed.
+std::string format_committed_lost(const recovery_plan::choice& choice) {
+  return std::to_string(choice.committed_lost)
+         + (std::ranges::all_of(choice.losses, can_be_fetched) ? "" : " or more");
+}
+
 json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
   auto survivors = json::array();
   for (size_t i = 0; i < remaining.survivors.size(); ++i) {
@@ -186,12 +194,13 @@ json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
                         {"newest", loss.newest.last},
                         {"newest_term", loss.newest.last_term},
                         {"newest_on", loss.holder},
-                        {"can_be_fetched", loss.newest.can_serve()},
+                        {"can_be_fetched", can_be_fetched(loss)},
                         {"committed_lost", loss.committed_lost}});
     const auto& node = remaining.survivors[i];
     survivors.push_back({{"node", node.node},
                          {"place", node.location},
                          {"groups", node.groups.size()},
+                         {"problem", node.problem},
                          {"losses", std::move(losses)}});
   }
   auto unresponsive = json::array();
@@ -236,9 +245,12 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     const auto& node = remaining.survivors[i];
     nodes_summary.add({std::to_string(node.node), node.location, std::to_string(node.groups.size()),
                        std::to_string(plan.choices[i].losses.size()),
-                       std::to_string(plan.choices[i].committed_lost)});
+                       format_committed_lost(plan.choices[i])});
   }
   text += nodes_summary.text() + '\n';
+  for (const auto& node : remaining.survivors)
+    if (!node.problem.empty())
+      text += caucus::printable("Warning: " + node.problem) + "\n\n";
   const auto& best = remaining.survivors[plan.best];
   const auto& losses = plan.choices[plan.best].losses;
   if (losses.empty()) {
@@ -251,9 +263,8 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     for (const auto& loss : losses)
       table.add({loss.group, format_log_end(loss.local, loss.newest),
                  format_log_end(loss.newest, loss.newest),
-                 loss.newest.can_serve() ? std::to_string(loss.holder) : "none"});
+                 can_be_fetched(loss) ? std::to_string(loss.holder) : "none"});
     text += table.text() + "Keep this table, and all directories.\n";
-    const auto can_be_fetched = [](const auto& loss) { return loss.newest.can_serve(); };
     if (std::ranges::any_of(losses, can_be_fetched))
       text += "A group can be fetched later from the node in its row: see "
               "docs/how-to/recover-a-lost-group.md.\n";

@@ -28,6 +28,7 @@ struct best_replica {
   const survivor* holder = nullptr;
   replica newest{};
   uint64_t committed = 0; ///< The highest commit index that any survivor knows.
+  bool is_damaged_somewhere = false;
 };
 
 std::map<std::string, best_replica> find_best_replicas(const std::vector<survivor>& survivors) {
@@ -41,6 +42,7 @@ std::map<std::string, best_replica> find_best_replicas(const std::vector<survivo
         best.holder = &node;
         best.newest = log;
       }
+      best.is_damaged_somewhere |= log.is_damaged();
       if (log.has_sound_log && !log.is_superseded_by(best.newest))
         best.committed = std::max(best.committed, log.committed);
     }
@@ -69,9 +71,8 @@ recovery_plan::choice evaluate_choice(const survivor& node,
   for (const auto& [group, best] : best_replicas) {
     const auto found = node.groups.find(group);
     const auto local = found == node.groups.end() ? replica{} : found->second;
-    const bool is_empty_beside_entries = local.last == 0 && best.committed != 0;
     const bool has_none =
-      found == node.groups.end() || local.is_damaged() || is_empty_beside_entries;
+      found == node.groups.end() || (!local.can_serve() && best.is_damaged_somewhere);
     if (!has_none && !is_older(local, best.newest))
       continue;
     const auto kept = has_none || local.is_superseded_by(best.newest) ? 0 : local.last;

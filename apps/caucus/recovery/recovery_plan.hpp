@@ -33,6 +33,7 @@ struct survivor {
   std::string location{}; ///< The node's address or data directory.
   std::map<std::string, replica> groups{};
   uint64_t founding = 0; ///< Tells clusters of one name apart. 0 if unknown.
+  std::string problem{}; ///< Why a recovery from this node would be refused, or empty.
 };
 
 /// Compares the survivors from which a cluster could be recovered, by what each choice would lose.

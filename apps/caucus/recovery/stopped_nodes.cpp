@@ -4,6 +4,7 @@
 #include "apps/wal/opened_log.hpp"
 #include "apps/wal/snapshot_files.hpp"
 #include "base/generation.hpp"
+#include "persistence/log/missing_tail.hpp"
 #include "persistence/log/segment_catalog.hpp"
 
 #include <algorithm>
@@ -84,6 +85,8 @@ result<survivor> read_survivor(const std::string& path) {
   survivor state{.node = self->node.value(),
                  .location = path,
                  .founding = log_contents->recovery.founding.id.value()};
+  if (const auto whole = check_no_missing_tail(**dir, log_contents->recovery, self->node); !whole)
+    state.problem = whole.reason().what;
   const auto snapshots = caucus::wal_tool::check_snapshots(**dir, log_contents->recovery);
   for (const auto& group : log_contents->recovery.groups) {
     const auto generation = group.descriptor.generation;
@@ -118,6 +121,8 @@ result<void> make_sole_member(const std::string& path) {
   if (!self)
     return self.reason();
   auto opened = wal::open(**dir, *self, {}, {}, [&](const wal_recovery& recovered) {
+    if (auto whole = check_no_missing_tail(**dir, recovered, self->node); !whole)
+      return whole;
     return check_recoverable(recovered, self->node, path);
   });
   if (!opened)
