@@ -50,17 +50,18 @@ json verdict_of(const result<recovered_log>& found, const result<skipped_command
 /// Adds a problem for each snapshot that is newer than the log. Fails if a start would.
 result<void> verify_log_end(directory& dir, const wal_recovery& log,
                             std::vector<log_problem>& problems) {
-  const auto found = find_missing_tail(dir, log, identity_of(dir).node);
+  const auto found = find_newer_snapshots(dir, log, identity_of(dir).node);
   if (!found)
     return found.reason();
-  const auto& tail = *found;
-  if (!tail)
-    return {};
-  for (const auto& file : tail->snapshot_files)
-    problems.push_back({file, 0, "snapshot",
+  result<void> start;
+  for (const auto& snapshot : *found) {
+    problems.push_back({snapshot.file, 0, "snapshot of group " + snapshot.group,
                         "it is newer than the log, which may have lost its newest part",
-                        tail->is_certain});
-  return tail->is_certain ? tail->refusal(dir.path()) : result<void>{};
+                        snapshot.is_only_voter});
+    if (start && snapshot.is_only_voter)
+      start = snapshot.refusal(dir.path());
+  }
+  return start;
 }
 
 void show_verdict(const json& verdict) {

@@ -1,47 +1,46 @@
 #include "persistence/log/missing_tail.hpp"
 
+#include "base/generation.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
 
 namespace caucus::persistence {
 
-std::string missing_tail::describe(const std::string& path) const {
-  const auto others = snapshot_files.size() - 1;
-  return "the log in " + path + (is_certain ? " has" : " may have")
-         + " lost its newest part: it ends before the snapshot " + snapshot_files.front()
-         + (others == 0 ? "" : " and " + std::to_string(others) + " more");
+std::string newer_snapshot::describe(const std::string& path) const {
+  return "the log in " + path + " may have lost its newest part: group '" + group
+         + "' has the newer snapshot " + file;
 }
 
-error missing_tail::refusal(const std::string& path) const {
-  return {errc::wal_corrupt,
-          describe(path)
-            + "; put the missing log files back, or move such snapshots to another directory and "
-              "keep them: see docs/how-to/repair-a-group.md"};
+error newer_snapshot::refusal(const std::string& path) const {
+  return {errc::wal_corrupt, describe(path)
+                               + "; put the missing log files back, or else see "
+                                 "docs/how-to/repair-a-group.md#a-snapshot-is-newer-than-the-log"};
 }
 
-result<std::optional<missing_tail>> find_missing_tail(directory& dir, const wal_recovery& log,
-                                                      node_id self) {
-  const auto catalog = snapshot_catalog::read(dir);
-  if (!catalog)
-    return catalog.reason();
-  missing_tail found;
+result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const wal_recovery& log,
+                                                         node_id self) {
+  const auto files = snapshot_catalog::read(dir);
+  if (!files)
+    return files.reason();
+  std::vector<newer_snapshot> found;
   for (const auto& group : log.groups) {
-    if (group.damaged || !group.last) // An empty group may have been waiting for a restore.
+    // An empty group may have been waiting for a restore. A damaged catalog begins again by itself,
+    // and leaves its old files behind.
+    if (group.damaged || !group.last || is_catalog(group.descriptor.generation))
       continue;
-    for (const auto& name : catalog->of(group.descriptor.group)) {
-      if (name.last.index <= group.last || find(group.snapshots, name.last) != nullptr)
-        continue;
-      found.snapshot_files.push_back(file_name(name));
-      found.is_certain |= group.latest_members().members() == std::vector{self};
-    }
+    const auto& members = group.latest_members();
+    for (const auto& name : files->of(group.descriptor.group))
+      if (name.last.index > group.last && find(group.snapshots, name.last) == nullptr)
+        found.push_back({file_name(name), group.descriptor.name,
+                         !members.is_joint() && members.voters == std::set{self}});
   }
-  return found.snapshot_files.empty() ? std::nullopt : std::optional{std::move(found)};
+  return found;
 }
 
 result<void> check_no_missing_tail(directory& dir, const wal_recovery& log, node_id self) {
-  const auto found = find_missing_tail(dir, log, self);
+  const auto found = find_newer_snapshots(dir, log, self);
   if (!found)
     return found.reason();
-  return *found ? (*found)->refusal(dir.path()) : result<void>{};
+  return found->empty() ? result<void>{} : found->front().refusal(dir.path());
 }
 
 } // namespace caucus::persistence

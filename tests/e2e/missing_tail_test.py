@@ -32,7 +32,7 @@ class MissingTail(ProcessTest):
 
     def test_a_lone_node_refuses_to_start_until_the_files_are_back(self):
         node = self.node_without_newest_files(1)
-        with self.assertRaisesRegex(Refused, "has lost its newest part"):
+        with self.assertRaisesRegex(Refused, "may have lost its newest part: group 'tally/0'"):
             node.start()
         verified = tool("log", "verify", node.data)
         self.assertEqual(verified.returncode, 1)

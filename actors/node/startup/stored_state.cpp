@@ -28,16 +28,16 @@ void report_stored(const persistence::recovered_group& x, member_news& to) {
     to.tell(x.descriptor.name, {x.descriptor.generation, committed});
 }
 
-/// Where other members have the state, a warning is enough.
+/// Where other voters have the state, a warning is enough.
 result<void> check_log_end(persistence::directory& dir, const persistence::wal_recovery& log,
                            node_id self, logger& lines) {
-  const auto found = persistence::find_missing_tail(dir, log, self);
+  const auto found = persistence::find_newer_snapshots(dir, log, self);
   if (!found)
     return found.reason();
-  if (const auto& tail = *found) {
-    if (tail->is_certain)
-      return tail->refusal(dir.path());
-    lines.warning("event=recovery_warning " + tail->describe(dir.path()));
+  for (const auto& snapshot : *found) {
+    if (snapshot.is_only_voter)
+      return snapshot.refusal(dir.path());
+    lines.warning("event=recovery_warning " + snapshot.describe(dir.path()));
   }
   return {};
 }
