@@ -74,7 +74,7 @@ public:
   /// @returns whether that is news.
   bool note_use(uint16_t level) {
     const std::lock_guard guard{mutex_};
-    return std::exchange(used_by_peer_, level) != level;
+    return std::exchange(used_by_peer_, std::max(used_by_peer_, level)) < level;
   }
   void set(uint16_t level) {
     const std::lock_guard guard{mutex_};

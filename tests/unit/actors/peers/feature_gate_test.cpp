@@ -40,6 +40,14 @@ TEST_CASE("an option holds the level, also where a higher one was in force") {
   CHECK(gate.decide(peers) == 1);
 }
 
+TEST_CASE("the use of an older feature doesn't take back that of a newer one") {
+  feature_gate gate{feature_level::newest, feature_level::first};
+  CHECK(gate.note_use(feature_level::containment));
+  CHECK_FALSE(gate.note_use(feature_level::health));
+  const std::map<node_id, int> absent{{node_id{2}, 0}};
+  CHECK(gate.decide(absent) == feature_level::containment);
+}
+
 TEST_CASE("a node alone needs nobody's consent") {
   const feature_gate gate{2, 1};
   CHECK(gate.decide(std::map<node_id, int>{}) == 2);
