@@ -55,9 +55,11 @@ result<void> verify_log_end(directory& dir, const wal_recovery& log,
     return found.reason();
   result<void> start;
   for (const auto& snapshot : *found) {
-    problems.push_back({snapshot.file, 0, "snapshot of group " + snapshot.group,
-                        "it is newer than the log, which may have lost its newest part",
-                        snapshot.is_only_voter});
+    problems.push_back(
+      {snapshot.file, 0, "snapshot of group " + snapshot.group,
+       std::string{"it is newer than the log, which may have lost its newest part"}
+         + (snapshot.is_only_voter ? "" : "; a start deletes it, so copy it first"),
+       snapshot.is_only_voter});
     if (start && snapshot.is_only_voter)
       start = snapshot.refusal(dir.path());
   }

@@ -102,6 +102,7 @@ class Founding(ProcessTest):
         self.assertIn("delete it first", x.tool("restore", backup, "--yes", status=1))
         x.tool("delete", "tally/0", "--yes")
         self.assertIn("Nothing was changed", x.tool("restore", backup, "--dry-run"))
+        self.assertIn("name only one", x.tool("restore", backup, backup, "--yes", status=2))
         self.assertEqual(x.groups(), {})
         self.assertIn("restored tally/0", x.tool("restore", backup, "--yes"))
         self.assertEqual(add(x.nodes[1], "tally/0"), "2")

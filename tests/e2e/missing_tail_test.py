@@ -43,7 +43,7 @@ class MissingTail(ProcessTest):
 
     def test_a_recovery_is_refused_until_the_snapshot_is_moved_away(self):
         node = self.node_without_newest_files(3)
-        self.assertRegex(tool("recover", node.data).stdout, "Warning: .* may have lost its newest part")
+        self.assertRegex(tool("recover", node.data).stdout, "(?s)0 or more.*Warning: .* may have lost.*Copy ")
         self.assertEqual(tool("recover", node.data, "--yes").returncode, 1)
         node.options = ["--id=1", f"--members=1={node.address}", "--force-new-cluster"]
         with self.assertRaisesRegex(Refused, "may have lost its newest part"):

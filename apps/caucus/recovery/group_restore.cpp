@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <map>
 #include <random>
 #include <thread>
 
@@ -80,10 +81,24 @@ void upload(cluster_client& client, const caucus::endpoint& receiver, const std:
   }
 }
 
-void restore_group(const cluster_options& options, cluster_client& client,
-                   const std::string& file) {
+/// Throws `failure` if a file is damaged, or if two are of one group.
+std::vector<caucus::backup_info> inspect_backups(const std::vector<std::string>& files) {
+  std::vector<caucus::backup_info> backups;
+  std::map<std::string, std::string> sources;
+  for (const auto& file : files) {
+    const auto& backup = backups.emplace_back(value_or_throw(caucus::inspect_backup(file)));
+    const auto source = file + " (entry " + std::to_string(backup.index.value()) + ")";
+    if (const auto [other, is_first] = sources.emplace(backup.group_name, source); !is_first)
+      throw failure{2, "nothing was restored: " + other->second + " and " + source
+                         + " are both of the group '" + caucus::printable(backup.group_name)
+                         + "'; name only one of them"};
+  }
+  return backups;
+}
+
+void restore_group(const cluster_options& options, cluster_client& client, const std::string& file,
+                   const caucus::backup_info& backup) {
   using namespace std::chrono;
-  const auto backup = value_or_throw(caucus::inspect_backup(file));
   const auto& group = backup.group_name;
   const auto receiver = choose_receiver(client, group);
   const auto old_record = find_record(client, group);
@@ -115,9 +130,10 @@ int run_group_restore(const cluster_options& options) {
     if (std::error_code ignored; std::filesystem::is_directory(file, ignored))
       throw failure{2, "a cluster that runs takes single groups: name their files in " + file
                          + ". 'caucus init --restore' begins a new cluster with the whole folder"};
+  const auto backups = inspect_backups(options.files);
   auto client = options.make_client();
-  for (const auto& file : options.files)
-    restore_group(options, client, file);
+  for (size_t i = 0; i < backups.size(); ++i)
+    restore_group(options, client, options.files[i], backups[i]);
   if (!options.is_confirmed)
     std::cout << "Nothing was changed. To do it, add --yes.\n";
   return 0;

@@ -176,9 +176,9 @@ std::string format_log_end(const survivor::replica& log, const survivor::replica
 bool can_be_fetched(const recovery_plan::loss& loss) { return loss.newest.can_serve(); }
 
 /// A damaged replica may not tell how much it had committed.
-std::string format_committed_lost(const recovery_plan::choice& choice) {
-  return std::to_string(choice.committed_lost)
-         + (std::ranges::all_of(choice.losses, can_be_fetched) ? "" : " or more");
+std::string format_committed_lost(const survivor& node, const recovery_plan::choice& choice) {
+  const bool is_exact = node.problem.empty() && std::ranges::all_of(choice.losses, can_be_fetched);
+  return std::to_string(choice.committed_lost) + (is_exact ? "" : " or more");
 }
 
 json to_json(const remaining_nodes& remaining, const recovery_plan& plan) {
@@ -245,7 +245,7 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     const auto& node = remaining.survivors[i];
     nodes_summary.add({std::to_string(node.node), node.location, std::to_string(node.groups.size()),
                        std::to_string(plan.choices[i].losses.size()),
-                       format_committed_lost(plan.choices[i])});
+                       format_committed_lost(node, plan.choices[i])});
   }
   text += nodes_summary.text() + '\n';
   for (const auto& node : remaining.survivors)
@@ -294,6 +294,9 @@ std::string next_steps(const cluster_options& options, const remaining_nodes& re
   text += "Nothing was changed. ";
   if (options.files.size() == 1)
     text += "If other nodes are left, compare them first: name all their directories.\n";
+  if (!best.problem.empty())
+    return text + "Copy " + best.location
+           + " before you start its node, and follow the warning above.\n";
   return text + "To go on with " + node_label(best.node)
          + (options.files.empty()
               ? ", stop it. Then run this on its machine, with its data directory:\n"
