@@ -66,7 +66,8 @@ class Recovery(ProcessTest):
         self.assertIn("--yes needs one DIRECTORY", self.recover("--yes", status=2))
         self.assertIn("Node 4 is the only member", self.recover(last.directory, "--yes"))
         self.assertIn("is the only member already", self.recover(last.directory, "--yes", status=1))
-        self.assertTrue(json.loads(self.recover(behind.directory, "--yes", "--json"))["is_done"])
+        for is_first in (True, False):
+            self.assertEqual(json.loads(run(behind.directory, "--yes", "--json").stdout)["is_done"], is_first)
         last.start()  # With the list of members from before the loss.
         alone = cluster.shell(last.client)
         self.assertEqual(self.ask_until(alone, "add 1", lambda x: x.startswith("ok ")), "ok 9")

@@ -326,21 +326,23 @@ int run_recover(const cluster_options& options) {
   const auto plan = recovery_plan::of(remaining.survivors);
   const auto& best = remaining.survivors[plan.best];
   const bool can_restart = remaining.survivors.size() > 1 && plan.has_all_majorities();
-  if (options.is_confirmed)
-    if (const auto done = make_sole_member(best.location); !done)
-      throw failure{1, done.reason().what};
+  const auto outcome =
+    options.is_confirmed ? make_sole_member(best.location) : caucus::result<void>{};
+  const bool is_done = options.is_confirmed && outcome;
   if (options.as_json) {
     auto report = to_json(remaining, plan);
-    report["is_done"] = options.is_confirmed;
+    report["is_done"] = is_done;
     std::cout << caucus::printable_json(report.dump(-1, ' ', false, json::error_handler_t::replace))
               << '\n';
-  } else if (options.is_confirmed) {
+  } else if (is_done) {
     std::cout << "Node " << best.node << " is the only member of its groups now.\n"
               << describe_damage(best) << describe_missing_shards(plan) << steps_after_recovery;
-  } else {
+  } else if (!options.is_confirmed) {
     std::cout << to_text(remaining, plan)
               << (can_restart ? "" : caucus::printable_lines(next_steps(options, remaining, best)));
   }
+  if (!outcome)
+    throw failure{1, outcome.reason().what};
   if (can_restart)
     throw failure{1, "these nodes are a majority of the members of every group: start them, and "
                      "nothing is lost. Only if they refuse each other, or groups stay lost, go on "
