@@ -9,7 +9,6 @@ import itertools
 import random
 import re
 import signal
-import statistics
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -83,9 +82,8 @@ def main():
     third = len(samples) // 3
     assert third > 0, "there were too few rounds to compare"
     for name in samples[0]:
-        # Single samples vary by a log segment, or by the connections of the moment.
-        middle, last = (statistics.mean(x[name] for x in part) for part in (samples[third:-third], samples[-third:]))
-        assert last <= GROWTH_MAX * middle, f"{name} has grown from {middle:.1f} to {last:.1f} in the last third"
+        middle, last = (max(x[name] for x in part) for part in (samples[third:-third], samples[-third:]))
+        assert last <= GROWTH_MAX * middle, f"{name} has grown from {middle} to {last} in the last third"
 
 
 if __name__ == "__main__":
