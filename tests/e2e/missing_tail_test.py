@@ -48,8 +48,10 @@ class MissingTail(ProcessTest):
         node.options = ["--id=1", f"--members=1={node.address}", "--force-new-cluster"]
         with self.assertRaisesRegex(Refused, "may have lost its newest part"):
             node.start()
-        snapshot, = node.data.glob("snap-*")
-        snapshot.rename(self.directory / snapshot.name)
+        snapshots = list(node.data.glob("snap-*"))
+        self.assertTrue(snapshots, "a refusal has deleted the snapshot")
+        for snapshot in snapshots:
+            snapshot.rename(self.directory / snapshot.name)
         self.assertEqual(tool("recover", node.data, "--yes").returncode, 0)
 
     def test_a_node_with_peers_warns(self):
