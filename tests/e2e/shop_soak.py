@@ -20,9 +20,10 @@ from gateway_client import request
 from shop_rounds import open_shop, restart
 
 ORDERS_IN_ROUND = 1000
-# These budgets are small, so that they are used up early in the run.
+# These budgets are small, so that they are used up early in the run. So are the segments: disk space changes by
+# whole ones, and one more must not look like growth.
 OPTIONS = ["--caucus.actor-memory-bytes=8388608", "--caucus.idempotency-key-timeout-ms=180000",
-           "--caucus.snapshot-entries=2000", "--caucus.segment-bytes=4194304"]
+           "--caucus.snapshot-entries=2000", "--caucus.segment-bytes=1048576"]
 GROWTH_MAX = 1.15
 
 
