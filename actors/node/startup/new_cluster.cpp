@@ -1,5 +1,6 @@
 #include "actors/node/startup/new_cluster.hpp"
 
+#include "actors/node/startup/backup_generation.hpp"
 #include "actors/node/startup/backup_index.hpp"
 #include "actors/node/startup/cluster_restore.hpp"
 #include "actors/node/startup/group_founding.hpp"
@@ -19,16 +20,6 @@ namespace caucus {
 namespace {
 
 using persistence::wal_recovery;
-
-/// A group that was made anew more often than this is none that anybody backs up.
-constexpr uint64_t generations_max = 1000;
-
-uint64_t generation_of(group_id group, const std::string& name) {
-  for (uint64_t generation = 1; generation <= generations_max; ++generation)
-    if (hash_group(name, generation) == group)
-      return generation;
-  return 0;
-}
 
 // What the founding says that a cluster began with. On disk: later starts look for it.
 constexpr std::string_view backup_word = "backup ";
@@ -70,8 +61,7 @@ result<persistence::snapshot_reader> open_backup(const std::string& path,
                    + ": the file doesn't say which replicated actor it is a backup of: add "
                      "--restore-group=NAME"};
   const bool has_other_name = !header.group_name.empty() && header.group_name != group;
-  if (!has_other_name && header.group_name.find('/') != std::string::npos
-      && generation_of(header.group, group) == 0)
+  if (!has_other_name && is_backup_of_placed_group(header.group, header.group_name))
     return error{
       errc::invalid_option,
       "--restore " + path

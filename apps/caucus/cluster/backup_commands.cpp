@@ -1,13 +1,13 @@
-#include "actors/node/startup/backup_index.hpp"
+#include "actors/node/startup/backup_generation.hpp"
 #include "apps/caucus/cluster/backup_gaps.hpp"
 #include "apps/caucus/cluster/cluster_backup.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
+#include "apps/caucus/cluster/inspect_backups.hpp"
 #include "apps/caucus/nodes/member_address.hpp"
 #include "apps/caucus/text/shell_quote.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/serving/remove_at_signal.hpp"
-#include "apps/wal/opened_log.hpp"
 #include "base/printable.hpp"
 #include "persistence/snapshots/backup_file.hpp"
 
@@ -28,10 +28,8 @@ terminal_table make_backup_table() {
 }
 
 void add_backup_row(terminal_table& table, const std::string& file, const backup_info& backup) {
-  table.add(
-    {backup.group_name.empty() ? caucus::wal_tool::to_hex(backup.group.value()) : backup.group_name,
-     std::to_string(backup.index.value()), std::to_string(backup.term.value()),
-     std::to_string(backup.file_bytes), file});
+  table.add({name_or_id(backup), std::to_string(backup.index.value()),
+             std::to_string(backup.term.value()), std::to_string(backup.file_bytes), file});
 }
 
 /// The members of the new cluster: those on the command line, or else those in the backup.
@@ -142,22 +140,26 @@ int run_restore(const cluster_options& options) {
   auto table = make_backup_table();
   std::string files;
   std::vector<member_address> members;
-  for (const auto& file : options.files) {
-    if (std::filesystem::path{file}.filename() == caucus::backup_index_name)
-      throw failure{2, "name the folder of " + file};
-    const auto backup = caucus::inspect_backup(file);
-    if (!backup)
-      throw failure{1, backup.reason().what};
-    add_backup_row(table, file, *backup);
+  const auto backups = inspect_backups(options.files);
+  bool has_placed_group = false;
+  for (size_t i = 0; i < backups.size(); ++i) {
+    const auto& file = options.files[i];
+    add_backup_row(table, file, backups[i]);
+    has_placed_group |= caucus::is_backup_of_placed_group(backups[i].group, backups[i].group_name);
     if (members.empty())
-      members = new_members(options, *backup);
+      members = new_members(options, backups[i]);
     std::error_code ignored;
     files += (files.empty() ? "" : ",") + std::filesystem::absolute(file, ignored).string();
   }
+  std::cout << table.text() << (options.files.size() == 1 ? "\nThe backup is" : "\nThe backups are")
+            << " whole. With --yes, a placed group goes into the cluster that runs.\n";
+  if (has_placed_group) {
+    std::cout << "A new cluster takes one only with the folder of a whole backup: 'caucus init "
+                 "--restore FOLDER'.\n";
+    return 0;
+  }
   std::cout
-    << table.text() << (options.files.size() == 1 ? "\nThe backup is" : "\nThe backups are")
-    << " whole. With --yes, a placed group goes into the cluster that runs.\n"
-       "For a new cluster, start your program once for each node, with an empty directory and the "
+    << "For a new cluster, start your program once for each node, with an empty directory and the "
        "same files:"
        "\n\n"
     << caucus::printable_lines(restore_commands(members, files))

@@ -1,5 +1,6 @@
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/commands.hpp"
+#include "apps/caucus/cluster/inspect_backups.hpp"
 #include "base/printable.hpp"
 #include "caucus/backup.hpp"
 #include "transport/http/percent.hpp"
@@ -8,7 +9,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <map>
 #include <random>
 #include <thread>
 
@@ -79,21 +79,6 @@ void upload(cluster_client& client, const caucus::endpoint& receiver, const std:
     if (!sent)
       throw failure{1, "nothing was restored: " + sent.reason().what};
   }
-}
-
-/// Throws `failure` if a file is damaged, or if two are of one group.
-std::vector<caucus::backup_info> inspect_backups(const std::vector<std::string>& files) {
-  std::vector<caucus::backup_info> backups;
-  std::map<std::string, std::string> sources;
-  for (const auto& file : files) {
-    const auto& backup = backups.emplace_back(value_or_throw(caucus::inspect_backup(file)));
-    const auto source = file + " (entry " + std::to_string(backup.index.value()) + ")";
-    if (const auto [other, is_first] = sources.emplace(backup.group_name, source); !is_first)
-      throw failure{2, "nothing was restored: " + other->second + " and " + source
-                         + " are both of the group '" + caucus::printable(backup.group_name)
-                         + "'; name only one of them"};
-  }
-  return backups;
 }
 
 void restore_group(const cluster_options& options, cluster_client& client, const std::string& file,
