@@ -53,17 +53,18 @@ result<void> verify_log_end(directory& dir, const wal_recovery& log,
   const auto found = find_newer_snapshots(dir, log, identity_of(dir).node);
   if (!found)
     return found.reason();
-  result<void> start;
+  result<void> outcome;
   for (const auto& snapshot : *found) {
-    problems.push_back(
-      {snapshot.file, 0, "snapshot of group " + snapshot.group,
-       std::string{"it is newer than the log, which may have lost its newest part"}
-         + (snapshot.is_only_voter ? "" : "; a start deletes it, so copy it first"),
-       snapshot.is_only_voter});
-    if (start && snapshot.is_only_voter)
-      start = snapshot.refusal(dir.path());
+    problems.push_back({snapshot.file, 0, "snapshot of group " + snapshot.group,
+                        std::string{"it is newer than the log, which may have lost its newest part"}
+                          + (snapshot.is_only_voter
+                               ? ""
+                               : "; a start keeps the group's newest as " + snapshot.backup_file),
+                        snapshot.is_only_voter});
+    if (snapshot.is_only_voter)
+      outcome = snapshot.refusal(dir.path());
   }
-  return start;
+  return outcome;
 }
 
 void show_verdict(const json& verdict) {

@@ -3,6 +3,8 @@
 #include "base/generation.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
 
+#include <algorithm>
+
 namespace caucus::persistence {
 
 std::string newer_snapshot::describe(const std::string& path) const {
@@ -11,9 +13,10 @@ std::string newer_snapshot::describe(const std::string& path) const {
 }
 
 error newer_snapshot::refusal(const std::string& path) const {
-  return {errc::wal_corrupt, describe(path)
-                               + "; put the missing log files back, or else see "
-                                 "docs/how-to/repair-a-group.md#a-snapshot-is-newer-than-the-log"};
+  return {errc::wal_corrupt,
+          describe(path)
+            + " ('caucus log verify' lists all); put the missing log files back, or else see "
+              "docs/how-to/repair-a-group.md#a-snapshot-is-newer-than-the-log"};
 }
 
 result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const wal_recovery& log,
@@ -31,8 +34,10 @@ result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const w
     for (const auto& name : files->of(group.descriptor.group))
       if (name.last.index > group.last && find(group.snapshots, name.last) == nullptr)
         found.push_back({file_name(name), group.descriptor.name,
+                         "newer-" + std::to_string(name.group.value()) + ".backup",
                          !members.is_joint() && members.voters == std::set{self}});
   }
+  std::reverse(found.begin(), found.end());
   return found;
 }
 
@@ -40,7 +45,7 @@ result<void> check_no_missing_tail(directory& dir, const wal_recovery& log, node
   const auto found = find_newer_snapshots(dir, log, self);
   if (!found)
     return found.reason();
-  return found->empty() ? result<void>{} : found->front().refusal(dir.path());
+  return found->empty() ? result<void>{} : found->back().refusal(dir.path());
 }
 
 } // namespace caucus::persistence

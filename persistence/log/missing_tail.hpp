@@ -10,15 +10,16 @@ namespace caucus::persistence {
 struct newer_snapshot {
   std::string file;
   std::string group;
+  std::string backup_file;    ///< Its name once it is set aside; the same for all of a group.
   bool is_only_voter = false; ///< No leader could send this node the state again.
 
-  /// For people. `path` is that of the directory.
+  /// The text of a warning. `path` is that of the directory.
   [[nodiscard]] std::string describe(const std::string& path) const;
-  /// For an action that would delete the file.
+  /// The error of an action that would go on from the shorter log.
   [[nodiscard]] error refusal(const std::string& path) const;
 };
 
-/// Looks only at the names of the files.
+/// Looks only at the names of the files. Each group's oldest comes first.
 result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const wal_recovery& log,
                                                          node_id self);
 

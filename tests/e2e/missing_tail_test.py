@@ -54,11 +54,18 @@ class MissingTail(ProcessTest):
             snapshot.rename(self.directory / snapshot.name)
         self.assertEqual(tool("recover", node.data, "--yes").returncode, 0)
 
-    def test_a_node_with_peers_warns(self):
+    def test_a_node_with_peers_warns_and_keeps_the_snapshot(self):
         node = self.node_without_newest_files(3)
         self.assertEqual(tool("log", "verify", node.data).returncode, 0)
+        newest = max(x for x in node.data.glob("snap-*") if x.suffix != ".tmp")
+        contents, index = newest.read_bytes(), int(newest.name[-16:], 16)
+        newest.with_name(f"{newest.name[:-16]}{index - 1:016x}").write_text("an older snapshot")
         node.launch()
-        wait_until("the warning", lambda: "may have lost its newest part" in node.log.read_text(), 60)
+        wait_until("the warning", lambda: f"has the newer snapshot {newest.name}" in node.log.read_text(), 60)
+        [kept] = node.data.glob("newer-*.backup")
+        self.assertEqual(kept.read_bytes(), contents)
+        self.assertRegex(tool("restore", kept).stdout, "(?s)The backup is whole.*caucus init --restore")
+        self.assertIn("are both of the group 'tally/0'", tool("restore", kept, kept).stdout)
 
 
 if __name__ == "__main__":

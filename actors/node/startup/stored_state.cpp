@@ -28,16 +28,24 @@ void report_stored(const persistence::recovered_group& x, member_news& to) {
     to.tell(x.descriptor.name, {x.descriptor.generation, committed});
 }
 
-/// Where other voters have the state, a warning is enough.
-result<void> check_log_end(persistence::directory& dir, const persistence::wal_recovery& log,
-                           node_id self, logger& lines) {
+/// Fails if no other voter can have the state in such a snapshot. Otherwise each group's newest
+/// stays as a backup, because the other voters may be lost.
+result<void> set_aside_newer_snapshots(persistence::directory& dir,
+                                       const persistence::wal_recovery& log, node_id self,
+                                       logger& lines) {
   const auto found = persistence::find_newer_snapshots(dir, log, self);
   if (!found)
     return found.reason();
-  for (const auto& snapshot : *found) {
+  for (const auto& snapshot : *found)
     if (snapshot.is_only_voter)
       return snapshot.refusal(dir.path());
-    lines.warning("event=recovery_warning " + snapshot.describe(dir.path()));
+  for (const auto& snapshot : *found) {
+    if (auto renamed = dir.rename(snapshot.file, snapshot.backup_file); !renamed)
+      return renamed;
+    if (auto synced = dir.sync(); !synced) // An older one must never replace a newer one.
+      return synced;
+    lines.warning("event=recovery_warning " + snapshot.describe(dir.path())
+                  + "; the group's newest is kept as " + snapshot.backup_file);
   }
   return {};
 }
@@ -103,8 +111,8 @@ result<void> stored_state::open_log(const persistence::wal_options& how, bool ha
     [&](const persistence::wal_recovery& found) {
       if (auto whole = check_not_half_restored(found, directory->path()); !whole)
         return whole;
-      if (auto whole = check_log_end(*directory, found, options.id, lines); !whole)
-        return whole;
+      if (auto kept = set_aside_newer_snapshots(*directory, found, options.id, lines); !kept)
+        return kept;
       return has_just_begun ? result<void>{}
                             : check_required_state(found, options, directory->path());
     });
