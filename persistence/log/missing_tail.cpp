@@ -1,11 +1,28 @@
 #include "persistence/log/missing_tail.hpp"
 
 #include "base/generation.hpp"
+#include "base/hex.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
+#include "persistence/snapshots/snapshot_reader.hpp"
 
 #include <algorithm>
 
 namespace caucus::persistence {
+
+namespace {
+
+/// The last entry in a snapshot that was set aside; 0 if it is damaged, and so of no use.
+result<index_t> read_backup_end(directory& dir, const std::string& name) {
+  auto content = dir.open(name);
+  if (!content)
+    return content.reason();
+  const auto backup = snapshot_reader::open(*std::move(content), dir.path() + "/" + name);
+  if (!backup && backup.reason().code != errc::malformed)
+    return backup.reason();
+  return backup ? backup->header().at.last.index : index_t{};
+}
+
+} // namespace
 
 std::string newer_snapshot::describe(const std::string& path) const {
   return "the log in " + path + " may have lost its newest part: group '" + group
@@ -24,6 +41,10 @@ result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const w
   const auto files = snapshot_catalog::read(dir);
   if (!files)
     return files.reason();
+  auto names = dir.list();
+  if (!names)
+    return names.reason();
+  std::sort(names->begin(), names->end());
   std::vector<newer_snapshot> found;
   for (const auto& group : log.groups) {
     // An empty group may have been waiting for a restore. A damaged catalog begins again by itself,
@@ -31,11 +52,19 @@ result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const w
     if (group.damaged || !group.last || is_catalog(group.descriptor.generation))
       continue;
     const auto& members = group.latest_members();
+    const bool is_only_voter = !members.is_joint() && members.voters == std::set{self};
+    const auto backup = "newer-" + to_hex(group.descriptor.group.value()) + ".backup";
+    const auto backup_end = std::binary_search(names->begin(), names->end(), backup)
+                              ? read_backup_end(dir, backup)
+                              : index_t{};
+    if (!backup_end)
+      return backup_end.reason();
     for (const auto& name : files->of(group.descriptor.group))
-      if (name.last.index > group.last && find(group.snapshots, name.last) == nullptr)
-        found.push_back({file_name(name), group.descriptor.name,
-                         "newer-" + std::to_string(name.group.value()) + ".backup",
-                         !members.is_joint() && members.voters == std::set{self}});
+      if (name.last.index > std::max(group.last, *backup_end)
+          && find(group.snapshots, name.last) == nullptr)
+        found.push_back({file_name(name), group.descriptor.name, backup, is_only_voter});
+    if (*backup_end > group.last)
+      found.push_back({backup, group.descriptor.name, backup, is_only_voter});
   }
   std::reverse(found.begin(), found.end());
   return found;

@@ -19,7 +19,8 @@ struct newer_snapshot {
   [[nodiscard]] error refusal(const std::string& path) const;
 };
 
-/// Looks only at the names of the files. Each group's oldest comes first.
+/// Includes those that a start has set aside, until the log has caught up. Each group's oldest
+/// comes first.
 result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const wal_recovery& log,
                                                          node_id self);
 

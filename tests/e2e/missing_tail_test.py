@@ -25,6 +25,8 @@ class MissingTail(ProcessTest):
         cluster.tool("snapshot", "tally/0")
         wait_until("the snapshot file", lambda: [x for x in node.data.glob("snap-*") if x.suffix != ".tmp"], 60)
         node.stop()
+        for peer in cluster.nodes[1:]:
+            peer.kill()
         self.assertNotIn("newer than the log", tool("log", "verify", node.data).stdout)
         for segment in sorted(node.data.glob("wal-*.log"))[1:]:
             segment.rename(self.directory / segment.name)
@@ -66,6 +68,11 @@ class MissingTail(ProcessTest):
         self.assertEqual(kept.read_bytes(), contents)
         self.assertRegex(tool("restore", kept).stdout, "(?s)The backup is whole.*caucus init --restore")
         self.assertIn("are both of the group 'tally/0'", tool("restore", kept, kept).stdout)
+        node.kill()
+        self.assertIn(kept.name, tool("log", "verify", node.data).stdout)
+        refused = tool("recover", node.data, "--yes")
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn(kept.name, refused.stdout)
 
 
 if __name__ == "__main__":

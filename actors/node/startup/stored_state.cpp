@@ -40,10 +40,12 @@ result<void> set_aside_newer_snapshots(persistence::directory& dir,
     if (snapshot.is_only_voter)
       return snapshot.refusal(dir.path());
   for (const auto& snapshot : *found) {
-    if (auto renamed = dir.rename(snapshot.file, snapshot.backup_file); !renamed)
-      return renamed;
-    if (auto synced = dir.sync(); !synced) // An older one must never replace a newer one.
-      return synced;
+    if (snapshot.file != snapshot.backup_file) {
+      if (auto renamed = dir.rename(snapshot.file, snapshot.backup_file); !renamed)
+        return renamed;
+      if (auto synced = dir.sync(); !synced) // An older one must never replace a newer one.
+        return synced;
+    }
     lines.warning("event=recovery_warning " + snapshot.describe(dir.path())
                   + "; the group's newest is kept as " + snapshot.backup_file);
   }

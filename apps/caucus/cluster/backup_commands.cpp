@@ -154,8 +154,8 @@ int run_restore(const cluster_options& options) {
   std::cout << table.text() << (options.files.size() == 1 ? "\nThe backup is" : "\nThe backups are")
             << " whole. With --yes, a placed group goes into the cluster that runs.\n";
   if (has_placed_group) {
-    std::cout << "A new cluster takes one only with the folder of a whole backup: 'caucus init "
-                 "--restore FOLDER'.\n";
+    std::cout << "For a new cluster, run 'caucus init' first. 'caucus init --restore FOLDER' takes "
+                 "the backup of a whole cluster.\n";
     return 0;
   }
   std::cout
