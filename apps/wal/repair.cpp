@@ -125,7 +125,10 @@ void show(const log_rescue& x) {
                      std::to_string(group.damaged_records)});
   std::cout << aligned(lines);
   if (x.orphans() != 0)
-    std::cout << x.orphans() << " records are lost: the creation of their groups can't be read\n";
+    std::cout << x.orphans()
+              << " records are lost: the creation of their groups can't be read\n"
+                 "Keep the snap-* files, from which such groups can be restored: "
+                 "docs/how-to/repair-a-group.md#a-snapshot-is-newer-than-the-log\n";
 }
 
 /// Each is told: whether all of them could be copied.

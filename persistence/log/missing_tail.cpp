@@ -11,15 +11,21 @@ namespace caucus::persistence {
 
 namespace {
 
-/// The last entry in a snapshot that was set aside; 0 if it is damaged, and so of no use.
-result<index_t> read_backup_end(directory& dir, const std::string& name) {
+/// The id has 16 digits, as in the names of snapshots.
+std::string set_aside_name(group_id group) {
+  const auto id = to_hex(group.value());
+  return "newer-" + std::string(16 - id.size(), '0') + id + ".backup";
+}
+
+/// The last entry in a snapshot that was set aside. A damaged one counts as newer than the log.
+result<index_t> read_backup_end(directory& dir, const std::string& name, index_t log_end) {
   auto content = dir.open(name);
   if (!content)
     return content.reason();
   const auto backup = snapshot_reader::open(*std::move(content), dir.path() + "/" + name);
   if (!backup && backup.reason().code != errc::malformed)
     return backup.reason();
-  return backup ? backup->header().at.last.index : index_t{};
+  return backup ? backup->header().at.last.index : log_end + 1;
 }
 
 } // namespace
@@ -53,9 +59,9 @@ result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const w
       continue;
     const auto& members = group.latest_members();
     const bool is_only_voter = !members.is_joint() && members.voters == std::set{self};
-    const auto backup = "newer-" + to_hex(group.descriptor.group.value()) + ".backup";
+    const auto backup = set_aside_name(group.descriptor.group);
     const auto backup_end = std::binary_search(names->begin(), names->end(), backup)
-                              ? read_backup_end(dir, backup)
+                              ? read_backup_end(dir, backup, group.last)
                               : index_t{};
     if (!backup_end)
       return backup_end.reason();

@@ -64,7 +64,7 @@ class MissingTail(ProcessTest):
         newest.with_name(f"{newest.name[:-16]}{index - 1:016x}").write_text("an older snapshot")
         node.launch()
         wait_until("the warning", lambda: f"has the newer snapshot {newest.name}" in node.log.read_text(), 60)
-        [kept] = node.data.glob("newer-*.backup")
+        kept = node.data / f"newer-{newest.name.split('-')[1]}.backup"
         self.assertEqual(kept.read_bytes(), contents)
         self.assertRegex(tool("restore", kept).stdout, "(?s)The backup is whole.*caucus init --restore")
         self.assertIn("are both of the group 'tally/0'", tool("restore", kept, kept).stdout)
@@ -73,6 +73,8 @@ class MissingTail(ProcessTest):
         refused = tool("recover", node.data, "--yes")
         self.assertEqual(refused.returncode, 1)
         self.assertIn(kept.name, refused.stdout)
+        kept.write_bytes(contents[:100])
+        self.assertIn(kept.name, tool("recover", node.data, "--yes").stdout)
 
 
 if __name__ == "__main__":

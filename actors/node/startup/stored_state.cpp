@@ -47,7 +47,8 @@ result<void> set_aside_newer_snapshots(persistence::directory& dir,
         return synced;
     }
     lines.warning("event=recovery_warning " + snapshot.describe(dir.path())
-                  + "; the group's newest is kept as " + snapshot.backup_file);
+                  + "; if the other voters are lost, see docs/how-to/repair-a-group.md and restore "
+                  + snapshot.backup_file);
   }
   return {};
 }
