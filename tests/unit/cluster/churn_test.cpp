@@ -62,7 +62,7 @@ public:
                 });
     };
     REQUIRE_MESSAGE(x_.run_until(is_settled, 120s), x_.books(witness()).all()->obstacle);
-    x_.advance(15s); // The balancer has its turn.
+    wait_for_balancer();
     size_t replicas = 0;
     for (const auto key : running_)
       replicas += x_.books(witness()).all()->find(x_.at(key).id().value()) != nullptr
@@ -136,6 +136,17 @@ private:
     REQUIRE(x_.run_until([&] { return missing == 0; }));
     MESSAGE("all answered after ", (now() - began) / 1ms, " ms");
     CHECK((now() - began) / 1ms <= 4000); // An election timeout is 1 to 2 s.
+  }
+
+  /// A group has an extra replica while it moves. The balancer moves 20 replicas a second, so the
+  /// limit lets it move each of them once.
+  void wait_for_balancer() {
+    const auto deadline = now() + 30s + std::chrono::seconds{3 * groups_.size() / 20};
+    const auto& catalog = x_.books(witness());
+    for (uint64_t version = 0; version != catalog.version(); x_.advance(15s)) {
+      REQUIRE_MESSAGE((now() < deadline), "the balancer doesn't come to rest");
+      version = catalog.version();
+    }
   }
 
   void restart(uint64_t key) {
