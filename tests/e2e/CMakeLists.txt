@@ -31,6 +31,7 @@ caucus_e2e_test(status_tls TIMEOUT 300 LABELS slow COMMAND ${CMAKE_CURRENT_SOURC
 set_property(TEST "e2e: status_tls" APPEND PROPERTY ENVIRONMENT CAUCUS_TEST_TLS=1)
 caucus_e2e_test(recover TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/recover_test.py)
 caucus_e2e_test(missing_tail TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/missing_tail_test.py)
+caucus_e2e_test(catalog_listing TIMEOUT 120 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/catalog_listing_test.py)
 caucus_e2e_test(why TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/why_test.py)
 # What needs data that isn't in the tree is a test of its own: without them it alone is skipped.
 caucus_e2e_test(datadriven TIMEOUT 60 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/datadriven_test.py Datadriven)

@@ -1,6 +1,7 @@
 #include "apps/caucus/cluster/actor_stats.hpp"
 
 #include "actors/shards/shard_names.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/node_addresses.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
@@ -42,7 +43,7 @@ actor_stats actor_stats::gather(cluster_client& client) {
 
 group_coverage group_coverage::gather(cluster_client& client) {
   group_coverage coverage;
-  const auto listed = value_or_throw(list_catalog_groups(client));
+  const auto listed = value_or_throw(list_catalog_groups(client, fetch_cluster_info(client).from));
   for (const auto& group : array_field(listed.fields, "groups")) {
     const auto state = string_field(group, "state");
     if (state == "deleting")

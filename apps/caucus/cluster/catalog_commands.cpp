@@ -1,7 +1,7 @@
 #include "apps/caucus/cluster/cluster_health.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
-#include "apps/caucus/cluster/target_nodes.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "base/printable.hpp"
 
@@ -88,22 +88,6 @@ json group_request_body(const cluster_options& options, const std::string& verb)
     body["settings"][caucus::printable(setting.substr(0, equals))] = setting.substr(equals + 1);
   }
   return body;
-}
-
-/// Fetches `/v1/cluster`, preferring a response that lists the nodes. A single node creates its
-/// catalog only on demand, which `fresh=true` triggers.
-node_response fetch_cluster_info(cluster_client& client) {
-  auto response = value_or_throw(client.get("/v1/cluster"));
-  if (!array_field(response.fields, "nodes").empty())
-    return response;
-  if (string_field(response.fields, "problem").empty())
-    return value_or_throw(client.get("/v1/cluster?fresh=true"));
-  for (const auto& other : target_nodes({}, client)) // The first node may have lost its disk.
-    if (auto candidate =
-          other.address ? client.get_from(*other.address, "/v1/cluster") : other.address.reason();
-        candidate && !array_field(candidate->fields, "nodes").empty())
-      return *std::move(candidate);
-  return response;
 }
 
 /// A removed node may never learn of its removal. If `response` comes from node `id` itself and
@@ -206,11 +190,18 @@ int run_nodes(const cluster_options& options) {
 int run_all_groups(const cluster_options& options) {
   auto client = options.make_client();
   const auto cluster = fetch_cluster_info(client);
+  const auto problem = string_field(cluster.fields, "problem");
   if (array_field(cluster.fields, "nodes").empty())
-    throw failure{1, string_field(cluster.fields, "problem")};
-  const auto response = value_or_throw(list_catalog_groups(client, cluster.from));
-  std::cout << (options.as_json ? caucus::printable_json(response.fields.dump()) + '\n'
-                                : all_groups_table(array_field(response.fields, "groups")).text());
+    throw failure{1, problem};
+  auto listing = value_or_throw(list_catalog_groups(client, cluster.from)).fields;
+  if (options.as_json) {
+    listing["problem"] = problem;
+    std::cout << caucus::printable_json(listing.dump()) << '\n';
+    return 0;
+  }
+  std::cout << all_groups_table(array_field(listing, "groups")).text();
+  if (!problem.empty())
+    std::cerr << "caucus: warning: " << caucus::printable(problem) << '\n';
   return 0;
 }
 

@@ -1,0 +1,42 @@
+#include "apps/caucus/cluster/cluster_info.hpp"
+
+#include "apps/caucus/cluster/cluster_options.hpp"
+#include "apps/caucus/cluster/target_nodes.hpp"
+#include "base/printable.hpp"
+
+namespace caucus_tool {
+
+namespace {
+
+/// A node that is catching up has a past state of the catalog, such as a loss that was recovered
+/// long ago. A node that reports a problem can't catch up, so it isn't asked to.
+node_response refresh_cluster_info(cluster_client& client, node_response response) {
+  if (!string_field(response.fields, "problem").empty())
+    return response;
+  auto current = client.get_from(response.from, "/v1/cluster?fresh=true");
+  if (current)
+    return *std::move(current);
+  response.fields["problem"] =
+    "this list may be out of date: " + caucus::printable(current.reason().what);
+  response.text = response.fields.dump();
+  return response;
+}
+
+} // namespace
+
+node_response fetch_cluster_info(cluster_client& client) {
+  auto response = value_or_throw(client.get("/v1/cluster"));
+  if (!array_field(response.fields, "nodes").empty())
+    return refresh_cluster_info(client, std::move(response));
+  // A single node creates its catalog only on demand, which `fresh=true` triggers.
+  if (string_field(response.fields, "problem").empty())
+    return value_or_throw(client.get("/v1/cluster?fresh=true"));
+  for (const auto& other : target_nodes({}, client)) // The first node may have lost its disk.
+    if (auto candidate =
+          other.address ? client.get_from(*other.address, "/v1/cluster") : other.address.reason();
+        candidate && !array_field(candidate->fields, "nodes").empty())
+      return refresh_cluster_info(client, *std::move(candidate));
+  return response;
+}
+
+} // namespace caucus_tool

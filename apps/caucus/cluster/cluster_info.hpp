@@ -1,0 +1,11 @@
+#pragma once
+
+#include "apps/caucus/nodes/cluster_client.hpp"
+
+namespace caucus_tool {
+
+/// Fetches `/v1/cluster` from a node whose copy of the catalog is up to date. If that isn't
+/// possible, returns what a node knows, and the field `problem` says why. Throws `failure`.
+node_response fetch_cluster_info(cluster_client& client);
+
+} // namespace caucus_tool

@@ -1,0 +1,44 @@
+#!/usr/bin/env python3
+"""`caucus nodes` and `caucus groups --all` ask a node whose copy of the catalog is behind."""
+import json
+import unittest
+
+from tool_test import FakeNodes, run
+
+PAST = {"nodes": [{"node": 1, "state": "draining"}], "problem": ""}
+CURRENT = {"nodes": [{"node": 1, "state": "active"}], "problem": ""}
+REFRESH = "/v1/cluster?fresh=true"
+GROUPS = "/v1/cluster/groups?limit=1000"
+
+
+class CatalogListing(FakeNodes):
+    def setUp(self):
+        super().setUp()
+        self.behind = self.node()
+        self.behind.answers.update({"/v1/cluster": (200, PAST), REFRESH: (200, CURRENT),
+                                    GROUPS: (200, {"groups": [{"group": "tally/4", "state": "open"}]})})
+
+    def listing(self, *words):
+        return json.loads(self.done(*words, "--json", "--nodes", self.behind.address))
+
+    def test_the_node_catches_up_first(self):
+        self.assertEqual(self.listing("groups", "--all")["problem"], "")
+        self.assertEqual(self.behind.paths()[-2:], [REFRESH, GROUPS])
+        self.assertEqual(self.listing("nodes"), CURRENT)
+
+    def test_a_list_that_may_be_out_of_date_says_so(self):
+        self.behind.answers[REFRESH] = (503, {"error": "no_leader", "message": "the catalog has no leader"})
+        for words in (["nodes"], ["groups", "--all"]):
+            self.assertRegex(self.listing(*words)["problem"], "may be out of date.*has no leader")
+        printed = run("groups", "--all", "--nodes", self.behind.address)
+        self.assertIn("tally/4", printed.stdout)
+        self.assertIn("may be out of date", printed.stderr)
+
+    def test_a_catalog_without_a_majority_is_not_waited_for(self):
+        self.behind.answers["/v1/cluster"] = (200, {**PAST, "problem": "the catalog needs a majority"})
+        self.assertEqual(self.listing("groups", "--all")["problem"], "the catalog needs a majority")
+        self.assertNotIn(REFRESH, self.behind.paths())
+
+
+if __name__ == "__main__":
+    unittest.main()
