@@ -48,7 +48,9 @@ group_coverage group_coverage::gather(cluster_client& client) {
     const auto state = string_field(group, "state");
     if (state == "deleting")
       continue;
-    coverage.unavailable += state == "lost" || bool_field(group, "lacks_majority") ? 1 : 0;
+    // A catalog without a majority can't record a loss, so that only `health` shows it.
+    const bool is_lost = state == "lost" || string_field(group, "health") == "lost";
+    coverage.unavailable += is_lost || bool_field(group, "lacks_majority") ? 1 : 0;
     const auto name = string_field(group, "group");
     if (const auto shard = caucus::parse_shard_name(name)) {
       auto& [present, total] = coverage.shards[caucus::kind_of(name)];

@@ -201,7 +201,8 @@ int run_all_groups(const cluster_options& options) {
   }
   std::cout << all_groups_table(array_field(listing, "groups")).text();
   if (!problem.empty())
-    std::cerr << "caucus: warning: " << caucus::printable(problem) << '\n';
+    std::cerr << "caucus: warning: the list may be out of date: " << caucus::printable(problem)
+              << '\n';
   return 0;
 }
 

@@ -13,12 +13,16 @@ namespace {
 node_response refresh_cluster_info(cluster_client& client, node_response response) {
   if (!string_field(response.fields, "problem").empty())
     return response;
-  auto current = client.get_from(response.from, "/v1/cluster?fresh=true");
+  auto current =
+    client.get_once(response.from, "/v1/cluster?fresh=true", cluster_client::diagnosis_timeout);
   if (current)
     return *std::move(current);
-  response.fields["problem"] =
-    "this list may be out of date: " + caucus::printable(current.reason().what);
-  response.text = response.fields.dump();
+  response = value_or_throw(client.get("/v1/cluster")); // By now, the node may know the cause.
+  if (string_field(response.fields, "problem").empty()) {
+    response.fields["problem"] =
+      "reading the current catalog failed: " + caucus::printable(current.reason().what);
+    response.text = response.fields.dump();
+  }
   return response;
 }
 

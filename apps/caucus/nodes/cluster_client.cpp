@@ -111,6 +111,14 @@ result<node_response> cluster_client::get_from(const endpoint& node, const std::
   return fetch_json({{path}, node_timeout, {node}});
 }
 
+result<node_response> cluster_client::get_once(const endpoint& node, const std::string& path,
+                                               milliseconds node_timeout) {
+  return fetch_json({.request = {path},
+                     .node_timeout = std::min(node_timeout, timeout_),
+                     .targets = {node},
+                     .retries_slow_nodes = false});
+}
+
 result<node_response> cluster_client::post(const std::string& path, const json& body) {
   return fetch_json({{path, body.dump()}, default_node_timeout, {}, true});
 }
@@ -200,7 +208,7 @@ cluster_client::send_with_failover(const request_plan& plan, endpoint& responder
     if (last_attempt.is_refusal && (!refusal || refusal->code == errc::no_such_group))
       refusal = last_attempt.reason;
     rotation.record_problem(last_attempt.reason.what);
-    if (last_attempt.outcome == attempt::outcome_kind::timed_out)
+    if (last_attempt.outcome == attempt::outcome_kind::timed_out && plan.retries_slow_nodes)
       slow_nodes.push_back(node);
     if (may_discover)
       rotation.add(nodes_);

@@ -36,6 +36,9 @@ public:
   /// Like `get`, but tries only `node`.
   caucus::result<node_response> get_from(const caucus::endpoint& node, const std::string& path,
                                          milliseconds node_timeout = default_node_timeout);
+  /// Like `get_from`, but a node that times out doesn't get the rest of the client's timeout.
+  caucus::result<node_response> get_once(const caucus::endpoint& node, const std::string& path,
+                                         milliseconds node_timeout);
 
   /// Sends a request that changes state. It goes to another node only if it certainly wasn't
   /// executed. If the outcome is unknown, `may_be_executed` is true for the error's code.
@@ -81,6 +84,7 @@ private:
     /// Set if the request may take the whole timeout or can't be repeated. It is then sent only to
     /// a node that has just answered a status probe, and `node_timeout` applies to that probe.
     bool needs_probe = false;
+    bool retries_slow_nodes = true;
   };
   /// The result of sending a request to one node.
   struct attempt {
