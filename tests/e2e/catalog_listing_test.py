@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
-"""`caucus nodes` and `caucus groups --all` ask a node whose copy of the catalog is behind."""
+"""The commands that list from the catalog ask a node whose copy of it is stale."""
 import json
 import threading
 import unittest
 
 from tool_test import FakeNodes, run
 
-PAST = {"nodes": [{"node": 1, "state": "draining"}], "problem": ""}
-CURRENT = {"nodes": [{"node": 1, "state": "active"}], "problem": ""}
+STALE = {"node": 1, "nodes": [{"node": 1, "state": "draining", "is_connected": True}], "problem": ""}
+CURRENT = {"node": 1, "nodes": [{"node": 1, "state": "active", "is_connected": True}], "problem": ""}
+NO_LEADER = (503, {"error": "no_leader", "message": "the catalog has no leader"})
 REFRESH = "/v1/cluster?fresh=true"
 GROUPS = "/v1/cluster/groups?limit=1000"
 
@@ -16,11 +17,24 @@ class CatalogListing(FakeNodes):
     def setUp(self):
         super().setUp()
         self.behind = self.node()
-        self.behind.answers.update({"/v1/cluster": (200, PAST), REFRESH: (200, CURRENT),
+        self.behind.answers.update({"/v1/cluster": (200, STALE), REFRESH: (200, CURRENT),
+                                    "/v1/actor-stats": (200, {"node": 1, "groups": []}),
                                     GROUPS: (200, {"groups": [{"group": "tally/4", "state": "open"}]})})
 
     def listing(self, *words):
         return json.loads(self.done(*words, "--json", "--nodes", self.behind.address))
+
+    def warning_of_dead_letters(self):
+        printed = run("dead-letters", "--nodes", self.behind.address)
+        self.assertEqual(printed.returncode, 1)
+        self.assertIn("may be incomplete", printed.stderr)
+        return printed.stderr
+
+    def add_node_to_current_catalog(self):
+        joined = self.node()
+        record = {"node": 2, "address": joined.address, "is_connected": True}
+        self.behind.answers[REFRESH] = (200, {**CURRENT, "nodes": [*CURRENT["nodes"], record]})
+        return joined
 
     def test_the_node_catches_up_first(self):
         self.assertEqual(self.listing("groups", "--all")["problem"], "")
@@ -28,15 +42,16 @@ class CatalogListing(FakeNodes):
         self.assertEqual(self.listing("nodes"), CURRENT)
 
     def test_a_list_that_may_be_out_of_date_says_so(self):
-        self.behind.answers[REFRESH] = (503, {"error": "no_leader", "message": "the catalog has no leader"})
-        for words in (["nodes"], ["groups", "--all"]):
+        self.behind.answers[REFRESH] = NO_LEADER
+        for words in (["nodes"], ["groups", "--all"], ["actors"]):
             self.assertRegex(self.listing(*words)["problem"], "current catalog failed.*has no leader")
         printed = run("groups", "--all", "--nodes", self.behind.address)
         self.assertIn("tally/4", printed.stdout)
         self.assertIn("may be out of date", printed.stderr)
+        self.assertIn("has no leader", self.warning_of_dead_letters())
 
     def test_a_catalog_without_a_majority_is_not_waited_for(self):
-        self.behind.answers["/v1/cluster"] = (200, {**PAST, "problem": "the catalog needs a majority"})
+        self.behind.answers["/v1/cluster"] = (200, {**STALE, "problem": "the catalog needs a majority"})
         self.assertEqual(self.listing("groups", "--all")["problem"], "the catalog needs a majority")
         self.assertNotIn(REFRESH, self.behind.paths())
 
@@ -49,7 +64,7 @@ class CatalogListing(FakeNodes):
             if request.path != REFRESH:
                 return serve(request, body)
             refreshes.append(request.path)
-            self.behind.answers["/v1/cluster"] = (200, {**PAST, "problem": "the catalog needs a majority"})
+            self.behind.answers["/v1/cluster"] = (200, {**STALE, "problem": "the catalog needs a majority"})
             return ended.wait(60)
         self.behind.serve = hang_in_refresh
         self.assertEqual(self.listing("nodes")["problem"], "the catalog needs a majority")
@@ -57,9 +72,28 @@ class CatalogListing(FakeNodes):
 
     def test_dead_letters_reports_a_loss_that_the_catalog_has_not_recorded(self):
         self.behind.answers[GROUPS] = (200, {"groups": [{"group": "tally/4", "state": "open", "health": "lost"}]})
-        printed = run("dead-letters", "--nodes", self.behind.address)
-        self.assertEqual(printed.returncode, 1)
-        self.assertIn("incomplete", printed.stderr)
+        self.assertIn("1 groups are lost", self.warning_of_dead_letters())
+
+    def test_a_node_that_the_stale_copy_lacks_is_asked(self):
+        joined = self.add_node_to_current_catalog()
+        joined.answers["/v1/actor-stats"] = (200, {"node": 2, "groups": [{"group": "tally/4", "dead_letters": 3}]})
+        summary = self.listing("actors")
+        self.assertEqual((summary["dead_letters"], summary["problem"]), (3, ""))
+        self.assertEqual(self.behind.paths().count(REFRESH), 1)
+
+    def test_dead_letters_reports_groups_whose_nodes_do_not_answer(self):
+        self.add_node_to_current_catalog().hangs_up = True
+        groups = [{"group": "tally/4", "state": "open", "nodes": [1, 2]},
+                  {"group": "tally/5", "state": "closed", "nodes": [2]}]
+        self.behind.answers[GROUPS] = (200, {"groups": groups})
+        self.assertEqual(self.listing("dead-letters")["dead_letters"], [])
+        groups.append({"group": "tally/6", "state": "open", "nodes": [2]})
+        self.assertIn("1 groups are only on nodes that didn't answer", self.warning_of_dead_letters())
+
+    def test_a_node_without_a_catalog_is_not_taken_for_an_empty_cluster(self):
+        self.behind.answers["/v1/cluster"] = (200, {"nodes": [], "problem": "this node hasn't found the catalog"})
+        for words in (["groups", "--all"], ["actors"], ["dead-letters"], ["skip", "tally/4", "--dry-run"]):
+            self.assertIn("hasn't found the catalog", self.refused(1, *words, "--nodes", self.behind.address))
 
 
 if __name__ == "__main__":

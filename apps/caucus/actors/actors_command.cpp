@@ -2,6 +2,7 @@
 
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/actor_stats.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/caucus/text/time_format.hpp"
@@ -168,16 +169,18 @@ void print_actors(const json& summary, const group_coverage& coverage) {
 
 int run_actors(const cluster_options& options) {
   auto client = options.make_client();
+  const auto cluster = require_cluster_info(client);
   const auto start = std::chrono::steady_clock::now();
-  const auto before = actor_stats::gather(client);
+  const auto before = actor_stats::gather(client, cluster);
   std::this_thread::sleep_for(sample_interval);
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
-  const auto now = actor_stats::gather(client);
+  const auto now = actor_stats::gather(client, cluster);
   auto summary = summarize_messages(now);
   add_totals(summary, now);
-  const auto coverage = group_coverage::gather(client);
+  const auto coverage = group_coverage::gather(client, cluster, now);
   summary["kinds"] = summarize_kinds(now, coverage);
   summary["unavailable_groups"] = coverage.unavailable;
+  summary["problem"] = coverage.warning();
   summary["older_nodes"] = now.older_nodes;
   summary["busiest_shards"] = find_busiest_shards(before, now, elapsed.count());
   summary["silent_nodes"] = now.unresponsive_nodes;

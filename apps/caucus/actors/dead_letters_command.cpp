@@ -1,6 +1,7 @@
 // `caucus dead-letters`: lists, retries and discards messages that couldn't be executed.
 
 #include "apps/caucus/cluster/actor_stats.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/caucus/text/time_format.hpp"
@@ -33,12 +34,7 @@ node_response response_or_throw(const std::string& group, caucus::result<node_re
   return value_or_throw(caucus::result<node_response>{reason});
 }
 
-/// The group that the command line names, or else all groups that have dead letters.
-std::vector<std::string> groups_with_dead_letters(const cluster_options& options,
-                                                  cluster_client& client) {
-  if (!options.group.empty())
-    return {options.group};
-  const auto stats = actor_stats::gather(client);
+std::vector<std::string> groups_with_dead_letters(const actor_stats& stats) {
   std::vector<std::string> names;
   for (const auto& [name, group] : stats.groups)
     if (int_field(group, "dead_letters") != 0)
@@ -66,9 +62,10 @@ failure no_such_letter(const cluster_options& options) {
                + std::to_string(options.dead_letter_id)};
 }
 
-void list_dead_letters(const cluster_options& options, cluster_client& client) {
+void list_dead_letters(const cluster_options& options, cluster_client& client,
+                       const std::vector<std::string>& groups) {
   auto listed = json::array();
-  for (const auto& group : groups_with_dead_letters(options, client))
+  for (const auto& group : groups)
     for_each_dead_letter(client, group, options.dead_letter_id, [&](const json& letter) {
       if (listed.size() > dead_letters_shown
           || (options.dead_letter_id != 0
@@ -123,9 +120,10 @@ int64_t retry_or_discard(const cluster_options& options, cluster_client& client,
   }
 }
 
-void change_dead_letters(const cluster_options& options, cluster_client& client) {
+void change_dead_letters(const cluster_options& options, cluster_client& client,
+                         const std::vector<std::string>& groups) {
   int64_t count = 0;
-  for (const auto& group : groups_with_dead_letters(options, client))
+  for (const auto& group : groups)
     count += retry_or_discard(options, client, group);
   if (count == 0 && options.dead_letter_id != 0)
     throw no_such_letter(options);
@@ -141,12 +139,16 @@ int run_dead_letters(const cluster_options& options) {
   if ((options.retries || options.discards) && options.dead_letter_id == 0 && !options.selects_all)
     throw failure{2, "name a GROUP and an ID, or say --all"};
   auto client = options.make_client();
-  if (options.retries || options.discards)
-    change_dead_letters(options, client);
-  else
-    list_dead_letters(options, client);
-  // An unavailable group may have dead letters that we didn't see.
-  if (const auto warning = options.group.empty() ? group_coverage::gather(client).warning() : "";
+  const auto run = options.retries || options.discards ? change_dead_letters : list_dead_letters;
+  if (!options.group.empty()) {
+    run(options, client, {options.group});
+    return 0;
+  }
+  const auto cluster = require_cluster_info(client);
+  const auto stats = actor_stats::gather(client, cluster);
+  run(options, client, groups_with_dead_letters(stats));
+  // A group that the statistics don't cover may have dead letters, too.
+  if (const auto warning = group_coverage::gather(client, cluster, stats).warning();
       !warning.empty())
     throw failure{1, warning};
   return 0;

@@ -1,6 +1,7 @@
 // `caucus delete-kind`: deletes all shards or placed groups of a kind.
 
 #include "apps/caucus/cluster/actor_stats.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
@@ -25,7 +26,7 @@ json nodes_that_offer(cluster_client& client, const std::string& kind) {
 
 /// A group that isn't open, or has neither named actors nor messages, has no figures.
 void print_contents(cluster_client& client, const std::vector<std::string>& groups) {
-  const auto stats = actor_stats::gather(client);
+  const auto stats = actor_stats::gather(client, require_cluster_info(client));
   terminal_table table{{"GROUP", "ACTORS", "TIMERS", "UNDELIVERED", "DEAD LETTERS"}};
   for (const auto& name : groups) {
     const auto found = stats.groups.find(name);

@@ -1,6 +1,7 @@
 // `caucus snapshot-kind`: makes sure that no replica of a kind executes its present log again.
 
 #include "apps/caucus/cluster/actor_stats.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/node_addresses.hpp"
@@ -62,7 +63,8 @@ snapshot_all_replicas(cluster_client& client, const node_addresses& nodes, const
 
 /// These are part of the state, so a snapshot keeps their messages.
 void print_pending_work(cluster_client& client, const std::set<std::string>& groups) {
-  for (const auto& [name, stats] : actor_stats::gather(client).groups) {
+  const auto cluster = require_cluster_info(client);
+  for (const auto& [name, stats] : actor_stats::gather(client, cluster).groups) {
     const auto timers = int_field(stats, "timers");
     const auto paused = int_field(stats, "paused_actors");
     if (groups.contains(name) && timers + paused != 0)

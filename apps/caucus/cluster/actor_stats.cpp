@@ -1,17 +1,27 @@
 #include "apps/caucus/cluster/actor_stats.hpp"
 
 #include "actors/shards/shard_names.hpp"
-#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/node_addresses.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
+#include "base/printable.hpp"
 
 namespace caucus_tool {
 
-actor_stats actor_stats::gather(cluster_client& client) {
+namespace {
+
+bool has_only_unresponsive_replicas(const json& group, const actor_stats& stats) {
+  const auto& nodes = array_field(group, "nodes");
+  return !nodes.empty() && std::ranges::all_of(nodes, [&](const json& node) {
+    return std::ranges::any_of(stats.unresponsive_nodes, [&](uint64_t id) { return node == id; });
+  });
+}
+
+} // namespace
+
+actor_stats actor_stats::gather(cluster_client& client, const node_response& cluster) {
   constexpr std::chrono::seconds node_timeout{5};
   actor_stats stats;
-  const auto cluster = read_node_list(client);
   for (const auto& node : array_field(cluster.fields, "nodes")) {
     const auto id = static_cast<uint64_t>(int_field(node, "node"));
     if (!bool_field(node, "is_connected")) {
@@ -41,16 +51,21 @@ actor_stats actor_stats::gather(cluster_client& client) {
   return stats;
 }
 
-group_coverage group_coverage::gather(cluster_client& client) {
+group_coverage group_coverage::gather(cluster_client& client, const node_response& cluster,
+                                      const actor_stats& stats) {
   group_coverage coverage;
-  const auto listed = value_or_throw(list_catalog_groups(client, fetch_cluster_info(client).from));
+  coverage.catalog_problem = string_field(cluster.fields, "problem");
+  const auto listed = value_or_throw(list_catalog_groups(client, cluster.from));
   for (const auto& group : array_field(listed.fields, "groups")) {
     const auto state = string_field(group, "state");
     if (state == "deleting")
       continue;
-    // A catalog without a majority can't record a loss, so that only `health` shows it.
+    // A catalog without a majority can't record a loss, so only `health` shows it.
     const bool is_lost = state == "lost" || string_field(group, "health") == "lost";
-    coverage.unavailable += is_lost || bool_field(group, "lacks_majority") ? 1 : 0;
+    if (is_lost || bool_field(group, "lacks_majority"))
+      ++coverage.unavailable;
+    else if (state != "closed" && has_only_unresponsive_replicas(group, stats))
+      ++coverage.unreachable;
     const auto name = string_field(group, "group");
     if (const auto shard = caucus::parse_shard_name(name)) {
       auto& [present, total] = coverage.shards[caucus::kind_of(name)];
@@ -62,9 +77,14 @@ group_coverage group_coverage::gather(cluster_client& client) {
 }
 
 std::string group_coverage::warning() const {
-  return unavailable == 0 ? ""
-                          : "this may be incomplete: " + std::to_string(unavailable)
-                              + " groups are lost or have no majority (see caucus groups --all)";
+  const std::string prefix = "this may be incomplete: ";
+  if (unavailable != 0)
+    return prefix + std::to_string(unavailable)
+           + " groups are lost or have no majority (see caucus groups --all)";
+  if (unreachable != 0)
+    return prefix + std::to_string(unreachable)
+           + " groups are only on nodes that didn't answer (see caucus groups --all)";
+  return catalog_problem.empty() ? "" : prefix + caucus::printable(catalog_problem);
 }
 
 } // namespace caucus_tool

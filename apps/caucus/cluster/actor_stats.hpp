@@ -18,20 +18,25 @@ struct actor_stats {
   bool has_unqueried_replicas = false;
   int64_t feature_level = 0; ///< The highest level in force on any node.
 
-  /// Queries every connected node. Throws `failure` if the list of nodes can't be read.
-  static actor_stats gather(cluster_client& client);
+  /// Queries every connected node in `cluster`, which comes from `require_cluster_info`.
+  static actor_stats gather(cluster_client& client, const node_response& cluster);
 };
 
 /// What the catalog knows about groups that may be missing from `actor_stats`.
 struct group_coverage {
   /// The number of groups that are lost or have no majority. Their statistics are missing or stale.
   int64_t unavailable = 0;
+  /// The number of other open groups whose replicas are all on nodes that didn't respond.
+  int64_t unreachable = 0;
+  /// Why the copy of the catalog may be stale. Empty if it is current.
+  std::string catalog_problem;
   /// For each kind of named actors, how many shards the catalog has and how many it should have.
   std::map<std::string, std::pair<int64_t, int64_t>> shards;
 
-  /// Throws `failure` if the catalog can't be read.
-  static group_coverage gather(cluster_client& client);
-  /// A warning that the output may be incomplete. Empty if all groups are available.
+  /// Lists the groups on the node that `cluster` came from. Throws `failure` if that fails.
+  static group_coverage gather(cluster_client& client, const node_response& cluster,
+                               const actor_stats& stats);
+  /// A warning that the output may be incomplete. Empty if the statistics cover all open groups.
   [[nodiscard]] std::string warning() const;
 };
 

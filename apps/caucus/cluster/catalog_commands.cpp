@@ -189,10 +189,8 @@ int run_nodes(const cluster_options& options) {
 
 int run_all_groups(const cluster_options& options) {
   auto client = options.make_client();
-  const auto cluster = fetch_cluster_info(client);
+  const auto cluster = require_cluster_info(client);
   const auto problem = string_field(cluster.fields, "problem");
-  if (array_field(cluster.fields, "nodes").empty())
-    throw failure{1, problem};
   auto listing = value_or_throw(list_catalog_groups(client, cluster.from)).fields;
   if (options.as_json) {
     listing["problem"] = problem;

@@ -8,8 +8,9 @@ namespace caucus_tool {
 
 namespace {
 
-/// A node that is catching up has a past state of the catalog, such as a loss that was recovered
-/// long ago. A node that reports a problem can't catch up, so it isn't asked to.
+/// A node that is catching up has a stale copy of the catalog, which may show a loss that was
+/// recovered long ago. If the node already reports a problem, the refresh would probably time out,
+/// so it is skipped.
 node_response refresh_cluster_info(cluster_client& client, node_response response) {
   if (!string_field(response.fields, "problem").empty())
     return response;
@@ -40,6 +41,13 @@ node_response fetch_cluster_info(cluster_client& client) {
           other.address ? client.get_from(*other.address, "/v1/cluster") : other.address.reason();
         candidate && !array_field(candidate->fields, "nodes").empty())
       return refresh_cluster_info(client, *std::move(candidate));
+  return response;
+}
+
+node_response require_cluster_info(cluster_client& client) {
+  auto response = fetch_cluster_info(client);
+  if (array_field(response.fields, "nodes").empty())
+    throw failure{1, string_field(response.fields, "problem")};
   return response;
 }
 

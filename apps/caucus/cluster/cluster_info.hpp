@@ -8,4 +8,7 @@ namespace caucus_tool {
 /// possible, returns what a node knows, and the field `problem` says why. Throws `failure`.
 node_response fetch_cluster_info(cluster_client& client);
 
+/// Like `fetch_cluster_info`, but also throws if no node has a list of the cluster's nodes.
+node_response require_cluster_info(cluster_client& client);
+
 } // namespace caucus_tool

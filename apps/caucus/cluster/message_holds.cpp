@@ -2,6 +2,7 @@
 
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/actor_stats.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "base/feature_level.hpp"
 #include "base/printable.hpp"
@@ -50,7 +51,7 @@ bool message_holds::needs_hold(const json& group) const {
 }
 
 bool message_holds::are_messages_used() {
-  const auto stats = actor_stats::gather(client_);
+  const auto stats = actor_stats::gather(client_, require_cluster_info(client_));
   return std::ranges::any_of(
            stats.groups,
            [](const auto& entry) { return bool_field(entry.second, "is_delivering"); })
