@@ -72,7 +72,7 @@ class CatalogListing(FakeNodes):
 
     def test_dead_letters_reports_a_loss_that_the_catalog_has_not_recorded(self):
         self.behind.answers[GROUPS] = (200, {"groups": [{"group": "tally/4", "state": "open", "health": "lost"}]})
-        self.assertIn("1 groups are lost", self.warning_of_dead_letters())
+        self.assertIn("1 group is lost", self.warning_of_dead_letters())
 
     def test_a_node_that_the_stale_copy_lacks_is_asked(self):
         joined = self.add_node_to_current_catalog()
@@ -88,7 +88,16 @@ class CatalogListing(FakeNodes):
         self.behind.answers[GROUPS] = (200, {"groups": groups})
         self.assertEqual(self.listing("dead-letters")["dead_letters"], [])
         groups.append({"group": "tally/6", "state": "open", "nodes": [2]})
-        self.assertIn("1 groups are only on nodes that didn't answer", self.warning_of_dead_letters())
+        self.assertIn("1 group is not open on any node that has answered", self.warning_of_dead_letters())
+
+    def test_dead_letters_reports_shards_that_their_node_has_not_opened_yet(self):
+        shards = [{"group": f"tally/@{i}-of-3", "state": "open", "nodes": [1], "has_begun": True} for i in range(3)]
+        self.behind.answers[GROUPS] = (200, {"groups": shards})
+        self.behind.answers["/v1/actor-stats"] = (200, {"node": 1, "groups": [{"group": "tally/@0-of-3"}]})
+        self.assertIn("2 groups are not open", self.warning_of_dead_letters())
+        shards[1]["has_begun"] = False
+        shards[2]["state"] = "closed"
+        self.assertEqual(self.listing("dead-letters")["dead_letters"], [])
 
     def test_a_node_without_a_catalog_is_not_taken_for_an_empty_cluster(self):
         self.behind.answers["/v1/cluster"] = (200, {"nodes": [], "problem": "this node hasn't found the catalog"})

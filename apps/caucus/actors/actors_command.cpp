@@ -169,9 +169,11 @@ void print_actors(const json& summary, const group_coverage& coverage) {
 
 int run_actors(const cluster_options& options) {
   auto client = options.make_client();
-  const auto cluster = require_cluster_info(client);
+  auto cluster = require_cluster_info(client);
   const auto start = std::chrono::steady_clock::now();
   const auto before = actor_stats::gather(client, cluster);
+  if (before.has_unqueried_replicas) // By now, the cluster may know that such a node is gone.
+    cluster = require_cluster_info(client);
   std::this_thread::sleep_for(sample_interval);
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
   const auto now = actor_stats::gather(client, cluster);

@@ -10,7 +10,14 @@ namespace caucus_tool {
 
 namespace {
 
-bool has_only_unresponsive_replicas(const json& group, const actor_stats& stats) {
+/// Whether `stats` may lack the group. Every running shard has statistics, but another group has
+/// them only if it exchanges messages.
+bool is_unreported(const json& group, const actor_stats& stats) {
+  const auto name = string_field(group, "group");
+  if (string_field(group, "state") == "closed" || stats.groups.contains(name))
+    return false;
+  if (caucus::parse_shard_name(name))
+    return bool_field(group, "has_begun");
   const auto& nodes = array_field(group, "nodes");
   return !nodes.empty() && std::ranges::all_of(nodes, [&](const json& node) {
     return std::ranges::any_of(stats.unresponsive_nodes, [&](uint64_t id) { return node == id; });
@@ -64,8 +71,8 @@ group_coverage group_coverage::gather(cluster_client& client, const node_respons
     const bool is_lost = state == "lost" || string_field(group, "health") == "lost";
     if (is_lost || bool_field(group, "lacks_majority"))
       ++coverage.unavailable;
-    else if (state != "closed" && has_only_unresponsive_replicas(group, stats))
-      ++coverage.unreachable;
+    else if (is_unreported(group, stats))
+      ++coverage.unreported;
     const auto name = string_field(group, "group");
     if (const auto shard = caucus::parse_shard_name(name)) {
       auto& [present, total] = coverage.shards[caucus::kind_of(name)];
@@ -78,12 +85,14 @@ group_coverage group_coverage::gather(cluster_client& client, const node_respons
 
 std::string group_coverage::warning() const {
   const std::string prefix = "this may be incomplete: ";
+  const auto about_groups = [&](int64_t count, const char* state) {
+    return prefix + std::to_string(count) + (count == 1 ? " group is " : " groups are ") + state
+           + " (see caucus groups --all)";
+  };
   if (unavailable != 0)
-    return prefix + std::to_string(unavailable)
-           + " groups are lost or have no majority (see caucus groups --all)";
-  if (unreachable != 0)
-    return prefix + std::to_string(unreachable)
-           + " groups are only on nodes that didn't answer (see caucus groups --all)";
+    return about_groups(unavailable, "lost or without a majority");
+  if (unreported != 0)
+    return about_groups(unreported, "not open on any node that has answered");
   return catalog_problem.empty() ? "" : prefix + caucus::printable(catalog_problem);
 }
 

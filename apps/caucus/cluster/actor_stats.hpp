@@ -26,8 +26,8 @@ struct actor_stats {
 struct group_coverage {
   /// The number of groups that are lost or have no majority. Their statistics are missing or stale.
   int64_t unavailable = 0;
-  /// The number of other open groups whose replicas are all on nodes that didn't respond.
-  int64_t unreachable = 0;
+  /// The number of other open groups that no node has reported on, as just after a restart.
+  int64_t unreported = 0;
   /// Why the copy of the catalog may be stale. Empty if it is current.
   std::string catalog_problem;
   /// For each kind of named actors, how many shards the catalog has and how many it should have.
