@@ -8,9 +8,9 @@ from tool_test import FakeNodes, run
 
 STALE = {"node": 1, "nodes": [{"node": 1, "state": "draining", "is_connected": True}], "problem": ""}
 CURRENT = {"node": 1, "nodes": [{"node": 1, "state": "active", "is_connected": True}], "problem": ""}
-NO_LEADER = (503, {"error": "no_leader", "message": "the catalog has no leader"})
 REFRESH = "/v1/cluster?fresh=true"
 GROUPS = "/v1/cluster/groups?limit=1000"
+NO_LEADER = (503, {"error": "no_leader", "message": "the catalog has no leader"})
 
 
 class CatalogListing(FakeNodes):
@@ -24,7 +24,7 @@ class CatalogListing(FakeNodes):
     def listing(self, *words):
         return json.loads(self.done(*words, "--json", "--nodes", self.behind.address))
 
-    def warning_of_dead_letters(self):
+    def dead_letters_warning(self):
         printed = run("dead-letters", "--nodes", self.behind.address)
         self.assertEqual(printed.returncode, 1)
         self.assertIn("may be incomplete", printed.stderr)
@@ -48,7 +48,7 @@ class CatalogListing(FakeNodes):
         printed = run("groups", "--all", "--nodes", self.behind.address)
         self.assertIn("tally/4", printed.stdout)
         self.assertIn("may be out of date", printed.stderr)
-        self.assertIn("has no leader", self.warning_of_dead_letters())
+        self.assertIn("has no leader", self.dead_letters_warning())
 
     def test_a_catalog_without_a_majority_is_not_waited_for(self):
         self.behind.answers["/v1/cluster"] = (200, {**STALE, "problem": "the catalog needs a majority"})
@@ -72,7 +72,7 @@ class CatalogListing(FakeNodes):
 
     def test_dead_letters_reports_a_loss_that_the_catalog_has_not_recorded(self):
         self.behind.answers[GROUPS] = (200, {"groups": [{"group": "tally/4", "state": "open", "health": "lost"}]})
-        self.assertIn("1 group is lost", self.warning_of_dead_letters())
+        self.assertIn("1 group is lost", self.dead_letters_warning())
 
     def test_a_node_that_the_stale_copy_lacks_is_asked(self):
         joined = self.add_node_to_current_catalog()
@@ -88,16 +88,31 @@ class CatalogListing(FakeNodes):
         self.behind.answers[GROUPS] = (200, {"groups": groups})
         self.assertEqual(self.listing("dead-letters")["dead_letters"], [])
         groups.append({"group": "tally/6", "state": "open", "nodes": [2]})
-        self.assertIn("1 group is not open on any node that has answered", self.warning_of_dead_letters())
+        self.assertIn("1 group is not open on any node that has answered", self.dead_letters_warning())
 
     def test_dead_letters_reports_shards_that_their_node_has_not_opened_yet(self):
         shards = [{"group": f"tally/@{i}-of-3", "state": "open", "nodes": [1], "has_begun": True} for i in range(3)]
         self.behind.answers[GROUPS] = (200, {"groups": shards})
         self.behind.answers["/v1/actor-stats"] = (200, {"node": 1, "groups": [{"group": "tally/@0-of-3"}]})
-        self.assertIn("2 groups are not open", self.warning_of_dead_letters())
+        self.assertIn("2 groups are not open", self.dead_letters_warning())
         shards[1]["has_begun"] = False
         shards[2]["state"] = "closed"
         self.assertEqual(self.listing("dead-letters")["dead_letters"], [])
+
+    def test_commands_for_a_kind_refresh_the_catalog_once(self):
+        self.behind.answers[GROUPS] = (200, {"groups": [{"group": "tally/4", "state": "open", "is_placed": True}]})
+        self.assertIn("would delete", self.done("delete-kind", "tally", "--dry-run", "--nodes", self.behind.address))
+        self.assertEqual(self.behind.paths().count(REFRESH), 1)
+        self.assertIn("groups: 1", self.done("snapshot-kind", "tally", "--nodes", self.behind.address))
+        self.assertEqual(self.behind.paths().count(REFRESH), 2)
+
+    def test_commands_for_a_kind_refuse_a_stale_catalog(self):
+        self.behind.answers[REFRESH] = NO_LEADER
+        for words in (["delete-kind", "tally", "--yes"], ["snapshot-kind", "tally"]):
+            printed = run(*words, "--timeout", "200", "--nodes", self.behind.address)
+            self.assertNotEqual(printed.returncode, 0)
+            self.assertIn("has no leader", printed.stderr)
+        self.assertNotIn(GROUPS, self.behind.paths())
 
     def test_a_node_without_a_catalog_is_not_taken_for_an_empty_cluster(self):
         self.behind.answers["/v1/cluster"] = (200, {"nodes": [], "problem": "this node hasn't found the catalog"})

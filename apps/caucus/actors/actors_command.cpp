@@ -172,9 +172,10 @@ int run_actors(const cluster_options& options) {
   auto cluster = require_cluster_info(client);
   const auto start = std::chrono::steady_clock::now();
   const auto before = actor_stats::gather(client, cluster);
-  if (before.has_unqueried_replicas) // By now, the cluster may know that such a node is gone.
-    cluster = require_cluster_info(client);
   std::this_thread::sleep_for(sample_interval);
+  // By now, the cluster may know that an unresponsive node is gone.
+  if (before.has_unqueried_replicas)
+    cluster = require_cluster_info(client);
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
   const auto now = actor_stats::gather(client, cluster);
   auto summary = summarize_messages(now);

@@ -139,14 +139,15 @@ int run_dead_letters(const cluster_options& options) {
   if ((options.retries || options.discards) && options.dead_letter_id == 0 && !options.selects_all)
     throw failure{2, "name a GROUP and an ID, or say --all"};
   auto client = options.make_client();
-  const auto run = options.retries || options.discards ? change_dead_letters : list_dead_letters;
+  const auto list_or_change =
+    options.retries || options.discards ? change_dead_letters : list_dead_letters;
   if (!options.group.empty()) {
-    run(options, client, {options.group});
+    list_or_change(options, client, {options.group});
     return 0;
   }
   const auto cluster = require_cluster_info(client);
   const auto stats = actor_stats::gather(client, cluster);
-  run(options, client, groups_with_dead_letters(stats));
+  list_or_change(options, client, groups_with_dead_letters(stats));
   // A group that the statistics don't cover may have dead letters, too.
   if (const auto warning = group_coverage::gather(client, cluster, stats).warning();
       !warning.empty())

@@ -14,9 +14,8 @@ namespace caucus_tool {
 
 namespace {
 
-json nodes_that_offer(cluster_client& client, const std::string& kind) {
+json nodes_that_offer(const node_response& cluster, const std::string& kind) {
   auto ids = json::array();
-  const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
   for (const auto& node : array_field(cluster.fields, "nodes"))
     if (const auto& kinds = array_field(node, "kinds");
         std::find(kinds.begin(), kinds.end(), kind) != kinds.end())
@@ -25,8 +24,9 @@ json nodes_that_offer(cluster_client& client, const std::string& kind) {
 }
 
 /// A group that isn't open, or has neither named actors nor messages, has no figures.
-void print_contents(cluster_client& client, const std::vector<std::string>& groups) {
-  const auto stats = actor_stats::gather(client, require_cluster_info(client));
+void print_contents(cluster_client& client, const node_response& cluster,
+                    const std::vector<std::string>& groups) {
+  const auto stats = actor_stats::gather(client, cluster);
   terminal_table table{{"GROUP", "ACTORS", "TIMERS", "UNDELIVERED", "DEAD LETTERS"}};
   for (const auto& name : groups) {
     const auto found = stats.groups.find(name);
@@ -50,12 +50,13 @@ int run_delete_kind(const cluster_options& options) {
     throw failure{
       2, "this deletes all actors of the kind on all nodes, for good: add --yes, or see --dry-run"};
   auto client = options.make_client();
-  const auto groups = list_groups_of_kind(client, kind);
+  const auto cluster = require_current_cluster_info(client);
+  const auto groups = find_groups_of_kind(list_catalog_groups(client, cluster), kind);
   if (groups.empty())
     throw no_such_kind(kind);
-  const auto offering = nodes_that_offer(client, kind);
+  const auto offering = nodes_that_offer(cluster, kind);
   if (options.is_dry_run && !options.as_json)
-    print_contents(client, groups);
+    print_contents(client, cluster, groups);
   if (!offering.empty() && !options.deletes_offered)
     throw failure{1,
                   "the programs of these nodes still offer the kind: " + join_with_commas(offering)

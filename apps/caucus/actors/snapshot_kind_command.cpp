@@ -62,8 +62,8 @@ snapshot_all_replicas(cluster_client& client, const node_addresses& nodes, const
 }
 
 /// These are part of the state, so a snapshot keeps their messages.
-void print_pending_work(cluster_client& client, const std::set<std::string>& groups) {
-  const auto cluster = require_cluster_info(client);
+void print_pending_work(cluster_client& client, const node_response& cluster,
+                        const std::set<std::string>& groups) {
   for (const auto& [name, stats] : actor_stats::gather(client, cluster).groups) {
     const auto timers = int_field(stats, "timers");
     const auto paused = int_field(stats, "paused_actors");
@@ -81,10 +81,11 @@ void print_pending_work(cluster_client& client, const std::set<std::string>& gro
 int run_snapshot_kind(const cluster_options& options) {
   const auto& kind = options.group;
   auto client = options.make_client();
-  const auto nodes = list_connected_nodes(client);
+  const auto cluster = require_current_cluster_info(client);
+  const auto nodes = find_connected_nodes(cluster);
   std::set<std::string> groups;
   size_t failures = 0;
-  for (const auto& group : list_current_groups(client)) {
+  for (const auto& group : list_catalog_groups(client, cluster)) {
     const auto name = string_field(group, "group");
     if (bool_field(group, "is_placed") ? !name.starts_with(kind + "/") : kind != "_/" + name)
       continue;
@@ -97,7 +98,7 @@ int run_snapshot_kind(const cluster_options& options) {
   }
   if (groups.empty())
     throw no_such_kind(kind);
-  print_pending_work(client, groups);
+  print_pending_work(client, cluster, groups);
   if (failures != 0)
     throw failure{1, "replicas that may execute old commands again: " + std::to_string(failures)};
   std::cout << "all replicas have a snapshot; groups: " << groups.size() << '\n';

@@ -1,6 +1,7 @@
 #include "apps/caucus/cluster/actor_stats.hpp"
 
 #include "actors/shards/shard_names.hpp"
+#include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/node_addresses.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
@@ -62,8 +63,7 @@ group_coverage group_coverage::gather(cluster_client& client, const node_respons
                                       const actor_stats& stats) {
   group_coverage coverage;
   coverage.catalog_problem = string_field(cluster.fields, "problem");
-  const auto listed = value_or_throw(list_catalog_groups(client, cluster.from));
-  for (const auto& group : array_field(listed.fields, "groups")) {
+  for (const auto& group : list_catalog_groups(client, cluster)) {
     const auto state = string_field(group, "state");
     if (state == "deleting")
       continue;
@@ -86,7 +86,7 @@ group_coverage group_coverage::gather(cluster_client& client, const node_respons
 std::string group_coverage::warning() const {
   const std::string prefix = "this may be incomplete: ";
   const auto about_groups = [&](int64_t count, const char* state) {
-    return prefix + std::to_string(count) + (count == 1 ? " group is " : " groups are ") + state
+    return prefix + format_group_count(count) + (count == 1 ? " is " : " are ") + state
            + " (see caucus groups --all)";
   };
   if (unavailable != 0)

@@ -18,7 +18,7 @@ struct actor_stats {
   bool has_unqueried_replicas = false;
   int64_t feature_level = 0; ///< The highest level in force on any node.
 
-  /// Queries every connected node in `cluster`, which comes from `require_cluster_info`.
+  /// Queries every connected node in `cluster`, which is a response to `/v1/cluster`.
   static actor_stats gather(cluster_client& client, const node_response& cluster);
 };
 

@@ -191,7 +191,7 @@ int run_all_groups(const cluster_options& options) {
   auto client = options.make_client();
   const auto cluster = require_cluster_info(client);
   const auto problem = string_field(cluster.fields, "problem");
-  auto listing = value_or_throw(list_catalog_groups(client, cluster.from)).fields;
+  auto listing = fetch_catalog_pages(client, cluster);
   if (options.as_json) {
     listing["problem"] = problem;
     std::cout << caucus::printable_json(listing.dump()) << '\n';
@@ -241,7 +241,7 @@ int run_group_operation(const cluster_options& options, const std::string& verb)
   auto posted = client.post(options.group_path() + "/" + verb, body);
   if (verb == "delete" && !posted && posted.reason().code == caucus::errc::no_such_group
       && options.group.find('/') == std::string::npos
-      && !list_groups_of_kind(client, options.group).empty())
+      && !find_groups_of_kind(list_current_groups(client), options.group).empty())
     return run_delete_kind(options);
   const auto response = value_or_throw(std::move(posted));
   if (options.as_json)

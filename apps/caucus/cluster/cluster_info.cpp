@@ -35,7 +35,7 @@ node_response fetch_cluster_info(cluster_client& client) {
     return refresh_cluster_info(client, std::move(response));
   // A single node creates its catalog only on demand, which `fresh=true` triggers.
   if (string_field(response.fields, "problem").empty())
-    return value_or_throw(client.get("/v1/cluster?fresh=true"));
+    return require_current_cluster_info(client);
   for (const auto& other : target_nodes({}, client)) // The first node may have lost its disk.
     if (auto candidate =
           other.address ? client.get_from(*other.address, "/v1/cluster") : other.address.reason();
@@ -49,6 +49,10 @@ node_response require_cluster_info(cluster_client& client) {
   if (array_field(response.fields, "nodes").empty())
     throw failure{1, string_field(response.fields, "problem")};
   return response;
+}
+
+node_response require_current_cluster_info(cluster_client& client) {
+  return value_or_throw(client.get("/v1/cluster?fresh=true"));
 }
 
 } // namespace caucus_tool

@@ -2,6 +2,7 @@
 
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/cluster_health.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/cluster_options.hpp"
 #include "base/printable.hpp"
 #include "transport/http/percent.hpp"
@@ -58,20 +59,22 @@ result<node_response> list_node_groups(cluster_client& client, bool only_unhealt
   return fetch_all_pages(client, path, groups_max, from);
 }
 
-result<node_response> list_catalog_groups(cluster_client& client,
-                                          const std::optional<caucus::endpoint>& from) {
-  return fetch_all_pages(client, "/v1/cluster/groups?limit=" + std::to_string(groups_per_page),
-                         SIZE_MAX, from);
+json fetch_catalog_pages(cluster_client& client, const node_response& cluster) {
+  const auto path = "/v1/cluster/groups?limit=" + std::to_string(groups_per_page);
+  return value_or_throw(fetch_all_pages(client, path, SIZE_MAX, cluster.from)).fields;
+}
+
+json list_catalog_groups(cluster_client& client, const node_response& cluster) {
+  return array_field(fetch_catalog_pages(client, cluster), "groups");
 }
 
 json list_current_groups(cluster_client& client) {
-  const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
-  return array_field(value_or_throw(list_catalog_groups(client, cluster.from)).fields, "groups");
+  return list_catalog_groups(client, require_current_cluster_info(client));
 }
 
-std::vector<std::string> list_groups_of_kind(cluster_client& client, const std::string& kind) {
+std::vector<std::string> find_groups_of_kind(const json& groups, const std::string& kind) {
   std::vector<std::string> names;
-  for (const auto& group : list_current_groups(client))
+  for (const auto& group : groups)
     if (auto name = string_field(group, "group");
         bool_field(group, "is_placed") && name.starts_with(kind + "/"))
       names.push_back(std::move(name));

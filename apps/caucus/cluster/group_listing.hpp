@@ -15,15 +15,18 @@ caucus::result<node_response> list_node_groups(cluster_client& client, bool only
                                                size_t groups_max,
                                                const std::optional<caucus::endpoint>& from = {});
 
-/// Like `list_node_groups`, but lists all groups in the cluster's catalog.
-caucus::result<node_response> list_catalog_groups(cluster_client& client,
-                                                  const std::optional<caucus::endpoint>& from = {});
+/// Fetches all pages of `/v1/cluster/groups` from the node that has sent `cluster`, and merges
+/// them into one. Throws `failure`.
+json fetch_catalog_pages(cluster_client& client, const node_response& cluster);
+
+/// The array of all groups, from the node that has sent `cluster`. Throws `failure`.
+json list_catalog_groups(cluster_client& client, const node_response& cluster);
 
 /// The array of all groups, from a node whose catalog is up to date. Throws `failure`.
 json list_current_groups(cluster_client& client);
 
-/// The names of a kind's shards or placed groups. Throws `failure`.
-std::vector<std::string> list_groups_of_kind(cluster_client& client, const std::string& kind);
+/// The names of a kind's shards or placed groups, in a list of the catalog's groups.
+std::vector<std::string> find_groups_of_kind(const json& groups, const std::string& kind);
 
 /// For a kind that has no groups.
 failure no_such_kind(const std::string& kind);

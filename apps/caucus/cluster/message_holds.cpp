@@ -50,8 +50,8 @@ bool message_holds::needs_hold(const json& group) const {
          && !left_out_.contains(string_field(group, "group"));
 }
 
-bool message_holds::are_messages_used() {
-  const auto stats = actor_stats::gather(client_, require_cluster_info(client_));
+bool message_holds::are_messages_used(const node_response& cluster) {
+  const auto stats = actor_stats::gather(client_, cluster);
   return std::ranges::any_of(
            stats.groups,
            [](const auto& entry) { return bool_field(entry.second, "is_delivering"); })
@@ -60,11 +60,12 @@ bool message_holds::are_messages_used() {
 }
 
 json message_holds::hold_all() {
-  auto listed = list_current_groups(client_);
+  const auto cluster = require_current_cluster_info(client_);
+  auto listed = list_catalog_groups(client_, cluster);
   const auto is_shard = [](const json& group) {
     return caucus::parse_shard_name(string_field(group, "group")).has_value();
   };
-  is_needed_ = std::ranges::any_of(listed, is_shard) || are_messages_used();
+  is_needed_ = std::ranges::any_of(listed, is_shard) || are_messages_used(cluster);
   duration_ = hold_duration_min + hold_duration_per_group * listed.size();
   renewals_ = renewal_schedule<clock>{duration_ / 4};
   for (int listings = 1; is_needed_; ++listings) {
@@ -82,8 +83,8 @@ json message_holds::hold_all() {
       break;
     if (listings == listings_max)
       throw failure{1, "no backup: groups are created faster than their messages can be held"};
-    listed = list_current_groups(
-      client_); // A new group may have received messages before their sender was held.
+    // A new group may have received messages before their sender was held.
+    listed = list_current_groups(client_);
   }
   return listed;
 }
@@ -153,7 +154,7 @@ void message_holds::check_closed(const json& listed) {
 }
 
 void message_holds::check_still_unneeded() {
-  if (!is_needed_ && are_messages_used())
+  if (!is_needed_ && are_messages_used(require_cluster_info(client_)))
     throw failure{1,
                   "the backup is incomplete: groups have begun to exchange messages meanwhile, or "
                   "a node doesn't say whether they have; try again"};

@@ -40,7 +40,7 @@ private:
   using clock = std::chrono::steady_clock;
 
   [[nodiscard]] bool needs_hold(const json& group) const;
-  [[nodiscard]] bool are_messages_used();
+  [[nodiscard]] bool are_messages_used(const node_response& cluster);
   /// Places or renews a hold, according to `verb`. Returns false if the group is no longer open.
   /// Throws if the hold has expired or can't be placed.
   bool request_hold(const std::string& encoded, const std::string& name, const char* verb);

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/cluster_options.hpp"
 #include "apps/caucus/cluster/target_nodes.hpp"
 
@@ -19,10 +18,8 @@ inline caucus::result<caucus::endpoint> address_in_list(const node_response& clu
   return caucus::parse_endpoint(string_field(node, "address"));
 }
 
-/// Throws `failure`.
-inline node_addresses list_connected_nodes(cluster_client& client) {
+inline node_addresses find_connected_nodes(const node_response& cluster) {
   node_addresses found;
-  const auto cluster = require_cluster_info(client);
   for (const auto& node : array_field(cluster.fields, "nodes"))
     if (const auto address = address_in_list(cluster, node);
         address && bool_field(node, "is_connected"))

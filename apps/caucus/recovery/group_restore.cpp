@@ -1,4 +1,5 @@
 #include "actors/shards/shard_names.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/inspect_backups.hpp"
 #include "base/printable.hpp"
@@ -33,7 +34,7 @@ json find_record(cluster_client& client, const std::string& group) {
 /// Chooses the node to upload to: an active node that offers the group's kind and isn't full.
 caucus::endpoint choose_receiver(cluster_client& client, const std::string& group) {
   const auto kind = caucus::kind_of(group);
-  const auto cluster = value_or_throw(client.get("/v1/cluster"));
+  const auto cluster = require_cluster_info(client);
   std::optional<caucus::endpoint> receiver;
   for (const auto& node : array_field(cluster.fields, "nodes")) {
     const auto& kinds = array_field(node, "kinds");

@@ -1,6 +1,7 @@
 // `caucus skip`: lets the call that has stopped a group fail on all replicas (ADR 0059).
 
 #include "actors/skips/skip_json.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/node_addresses.hpp"
 #include "base/printable.hpp"
@@ -60,7 +61,7 @@ int run_skip(const cluster_options& options) {
     throw failure{2, "the command that has stopped the group then never takes effect: add --yes, "
                      "or see --dry-run"};
   auto client = options.make_client();
-  const auto nodes = list_connected_nodes(client);
+  const auto nodes = find_connected_nodes(require_cluster_info(client));
   const auto reports = read_execution_reports(client, options, nodes);
   if (std::ranges::all_of(reports, [](const auto& x) { return x.second.members.empty(); }))
     throw failure{1, "no node that answers has opened a group '" + caucus::printable(options.group)
