@@ -51,16 +51,18 @@ inline void append_record(std::string& to, const record& x) {
 
 /// Removes the first record from the bytes. Nothing: they don't begin with a whole one.
 [[gnu::always_inline]] inline std::optional<record> take_record(std::string_view& from) {
+  // Every path returns this variable, so that it isn't copied: that would stall the processor.
+  std::optional<record> found;
   const auto key_bytes = take_length(from);
   const auto tagged_bytes = take_length(from);
   if (!key_bytes || !tagged_bytes)
-    return std::nullopt;
+    return found;
   const auto value_bytes = *tagged_bytes == 0 ? 0 : *tagged_bytes - 1;
   if (from.size() < *key_bytes + value_bytes)
-    return std::nullopt;
-  record found{from.substr(0, *key_bytes), std::nullopt};
+    return found;
+  found.emplace().key = {from.data(), *key_bytes};
   if (*tagged_bytes != 0)
-    found.value = from.substr(*key_bytes, value_bytes);
+    found->value.emplace(from.data() + *key_bytes, value_bytes);
   from.remove_prefix(*key_bytes + value_bytes);
   return found;
 }
