@@ -10,8 +10,14 @@ constexpr size_t filtered_ordered_keys_max = 65'536;
 constexpr uint64_t unfiltered_block_bytes = 8192;
 constexpr size_t run_blocks_read_max = 64;
 constexpr uint64_t run_write_bytes = uint64_t{256} << 10;
+constexpr uint64_t run_shrink_bytes = uint64_t{4} << 20;
 
 } // namespace
+
+sorted_run::~sorted_run() {
+  for (auto left = file_bytes(); left > run_shrink_bytes; left -= run_shrink_bytes)
+    file_->shrink(left - run_shrink_bytes);
+}
 
 uint64_t sorted_run::abbreviate(std::string_view key) const {
   uint64_t number = 0;

@@ -24,6 +24,12 @@ public:
   class builder;
   class cursor;
 
+  sorted_run() = default;
+  sorted_run(sorted_run&&) = default;
+  /// Frees the file in steps. On a file system that is mounted with `discard`, freeing a large file
+  /// at once would delay the log's syncs until that is done.
+  ~sorted_run();
+
   /// False if the run certainly has no record with this key.
   [[nodiscard]] bool may_contain(std::string_view key, uint32_t checksum) const {
     return (has_unfiltered_keys_ && is_ordered(key)) || filter_.may_contain(checksum);

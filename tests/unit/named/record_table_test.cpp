@@ -167,6 +167,25 @@ TEST_CASE("a copy of a table's content stays as it was") {
   CHECK(bytes_of(x.table.content()) != before);
 }
 
+TEST_CASE("a large scratch file is freed in steps, and only after its last reader has finished") {
+  constexpr uint64_t mib = 1 << 20;
+  table_on_disk x;
+  sorted_run::builder builder{x.space.get()};
+  REQUIRE(builder.add({"key", std::string(13 * mib, 'x')}).ok());
+  auto run = *builder.finish();
+  auto reader = run;
+  std::vector<uint64_t> sizes_mib;
+  x.disk.on_call([&](const testing::disk_call& call) -> std::optional<error> {
+    if (call.kind == testing::disk_call::kind::shrink)
+      sizes_mib.push_back(call.offset / mib);
+    return std::nullopt;
+  });
+  run.reset();
+  CHECK(sizes_mib.empty());
+  reader.reset();
+  CHECK(sizes_mib == std::vector<uint64_t>{9, 5, 1});
+}
+
 TEST_CASE("on a full disk a table keeps its changes in memory, and writes them later") {
   table_on_disk x;
   x.fail_at(testing::disk_call::kind::write, errc::no_space);
