@@ -93,13 +93,23 @@ class Founding(ProcessTest):
         self.assertEqual(add(one, "tally/0"), "2")
         wait_until("three replicas", lambda: x.groups()["tally/0"]["nodes"] == [1, 2, 3], 60)
 
+    def test_no_group_is_restored_if_one_of_them_is_in_use(self):
+        x = self.cluster().prepare(1).init()
+        self.assertEqual(x.nodes[0].ask("begin 0 2 1"), "0")
+        backups = [self.directory / f"{i}.backup" for i in range(2)]
+        for i, backup in enumerate(backups):
+            x.tool("backup", f"tally/{i}", backup)
+        x.tool("delete", "tally/0", "--yes")
+        self.assertIn("1.backup: the cluster has the group 'tally/1'", x.tool("restore", *backups, "--yes", status=1))
+        self.assertEqual(list(x.groups()), ["tally/1"])
+
     def test_a_deleted_group_is_restored_into_the_cluster_that_runs(self):
         x = self.cluster().prepare(3).init()
         backup = self.directory / "a.backup"
         self.assertEqual(x.nodes[0].ask("begin 0 1 1"), "0")
         x.nodes[0].ask("put tally/0 700000")  # Several parts.
         x.tool("backup", "tally/0", backup)
-        self.assertIn("delete it first", x.tool("restore", backup, "--yes", status=1))
+        self.assertIn("delete its group first", x.tool("restore", backup, "--yes", status=1))
         x.tool("delete", "tally/0", "--yes")
         self.assertIn("Nothing was changed", x.tool("restore", backup, "--dry-run"))
         self.assertIn("name only one", x.tool("restore", backup, backup, "--yes", status=2))

@@ -32,9 +32,8 @@ json find_record(cluster_client& client, const std::string& group) {
 }
 
 /// Chooses the node to upload to: an active node that offers the group's kind and isn't full.
-caucus::endpoint choose_receiver(cluster_client& client, const std::string& group) {
+caucus::endpoint choose_receiver(const node_response& cluster, const std::string& group) {
   const auto kind = caucus::kind_of(group);
-  const auto cluster = require_cluster_info(client);
   std::optional<caucus::endpoint> receiver;
   for (const auto& node : array_field(cluster.fields, "nodes")) {
     const auto& kinds = array_field(node, "kinds");
@@ -53,16 +52,41 @@ caucus::endpoint choose_receiver(cluster_client& client, const std::string& grou
   return *receiver;
 }
 
-/// Describes what the restore would do. Throws `failure` if the group exists and must not be
-/// replaced.
+/// Whether the group exists and must not be replaced.
+bool is_in_use(const json& record) {
+  const auto state = string_field(record, "state");
+  return state != "deleting" && state != "lost" && bool_field(record, "has_begun");
+}
+
+std::string describe_conflict(const std::string& file, const std::string& group) {
+  return caucus::printable(file) + ": the cluster has the group '" + caucus::printable(group)
+         + "', and it isn't lost";
+}
+
+/// Throws `failure` if any of the files can't be restored.
+void check_restorable(cluster_client& client, const std::vector<std::string>& files,
+                      const std::vector<caucus::backup_info>& backups) {
+  const auto cluster = require_cluster_info(client);
+  std::string conflicts;
+  for (size_t i = 0; i < backups.size(); ++i) {
+    const auto& group = backups[i].group_name;
+    choose_receiver(cluster, group); // Throws if no node can take the group.
+    if (is_in_use(find_record(client, group)))
+      conflicts += "  " + describe_conflict(files[i], group) + '\n';
+  }
+  if (!conflicts.empty())
+    throw failure{1, "nothing was restored:\n" + conflicts
+                       + "Leave these files out. To return to a backup, delete its group first, "
+                         "which loses the newer writes"};
+}
+
+/// Describes what the restore would do.
 std::string describe_effect(const json& record, const caucus::backup_info& backup) {
   const auto group = "group '" + caucus::printable(backup.group_name) + "'";
   const auto state = string_field(record, "state");
   const auto source = "the backup, which ends at entry " + std::to_string(backup.index.value());
   if (record.is_null() || state == "deleting")
     return "The " + group + " begins with " + source + ".";
-  if (state != "lost" && bool_field(record, "has_begun"))
-    throw failure{1, "the cluster has the " + group + ", and it isn't lost: delete it first"};
   return "The " + group + " is replaced by " + source
          + ". What it acknowledged later is lost, also if a replica still has it (see 'caucus "
            "recover --group').";
@@ -86,8 +110,10 @@ void restore_group(const cluster_options& options, cluster_client& client, const
                    const caucus::backup_info& backup) {
   using namespace std::chrono;
   const auto& group = backup.group_name;
-  const auto receiver = choose_receiver(client, group);
+  const auto receiver = choose_receiver(require_cluster_info(client), group);
   const auto old_record = find_record(client, group);
+  if (is_in_use(old_record)) // It was created after `check_restorable`.
+    throw failure{1, describe_conflict(file, group)};
   std::cout << describe_effect(old_record, backup) << std::endl;
   if (!options.is_confirmed)
     return;
@@ -118,6 +144,7 @@ int run_group_restore(const cluster_options& options) {
                          + ". 'caucus init --restore' begins a new cluster with the whole folder"};
   const auto backups = inspect_backups(options.files);
   auto client = options.make_client();
+  check_restorable(client, options.files, backups);
   for (size_t i = 0; i < backups.size(); ++i)
     restore_group(options, client, options.files[i], backups[i]);
   if (!options.is_confirmed)
