@@ -114,6 +114,25 @@ class CatalogListing(FakeNodes):
             self.assertIn("has no leader", printed.stderr)
         self.assertNotIn(GROUPS, self.behind.paths())
 
+    def test_snapshot_kind_tries_a_node_that_does_not_answer_only_once(self):
+        joined = self.add_node_to_current_catalog()
+        joined.hangs_up = True
+        groups = [{"group": f"tally/{i}", "state": "open", "is_placed": True, "nodes": [2]} for i in range(3)]
+        self.behind.answers[GROUPS] = (200, {"groups": groups})
+        printed = run("snapshot-kind", "tally", "--nodes", self.behind.address)
+        self.assertEqual(printed.returncode, 1)
+        self.assertIn("may execute old commands again: 3", printed.stderr)
+        self.assertEqual(sum(x.endswith("/execution") for x in joined.paths()), 1)
+
+    def test_skip_names_the_members_that_are_not_connected(self):
+        self.behind.answers["/v1/groups/orders/execution"] = (200, {
+            "node": 1, "members": [1, 2], "configuration": 1, "finished": 5, "unknown_until": 0, "since_ns": 0,
+            "stopped_in": {"index": 0, "time_ns": 0, "position": 0}, "promised": [], "decided": [], "problem": "",
+            "needs_restart": False})
+        warning = self.refused(1, "skip", "orders", "--dry-run", "--nodes", self.behind.address)
+        self.assertIn("node 2 isn't connected", warning)
+        self.assertNotIn("node 1 isn't connected", warning)
+
     def test_a_node_without_a_catalog_is_not_taken_for_an_empty_cluster(self):
         self.behind.answers["/v1/cluster"] = (200, {"nodes": [], "problem": "this node hasn't found the catalog"})
         for words in (["groups", "--all"], ["actors"], ["dead-letters"], ["skip", "tally/4", "--dry-run"]):

@@ -65,10 +65,10 @@ int run_delete_kind(const cluster_options& options) {
     if (const auto deleted = client.post(
           "/v1/groups/" + caucus::http::to_percent(groups[done]) + "/delete", json::object());
         !deleted)
-      throw failure_of({deleted.reason().code, std::to_string(done) + " of "
-                                                 + std::to_string(groups.size())
-                                                 + " groups are deleted; run this again. '"
-                                                 + groups[done] + "': " + deleted.reason().what});
+      throw failure_of({deleted.reason().code,
+                        std::to_string(done) + " of " + std::to_string(groups.size())
+                          + " groups are deleted. Run this again after fixing the problem with '"
+                          + groups[done] + "': " + deleted.reason().what});
   if (options.as_json)
     std::cout << caucus::printable_json(
       json{{"groups", groups}, {"is_deleted", !options.is_dry_run}}.dump())

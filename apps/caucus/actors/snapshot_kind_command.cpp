@@ -15,17 +15,21 @@ namespace caucus_tool {
 
 namespace {
 
-/// The last entry in the replica's new snapshot.
-caucus::result<int64_t> snapshot_replica(cluster_client& client, const node_addresses& nodes,
+/// Returns the last entry in the replica's new snapshot. Removes the node from `nodes` if it
+/// doesn't answer, so that the other groups don't wait for it again.
+caucus::result<int64_t> snapshot_replica(cluster_client& client, node_addresses& nodes,
                                          uint64_t node, const std::string& group) {
   if (!nodes.contains(node))
-    return caucus::error{caucus::errc::unreachable, "the node isn't connected"};
+    return caucus::error{caucus::errc::unreachable, "the node isn't reachable"};
   const auto path = "/v1/groups/" + caucus::http::to_percent(group);
   // This fails at once for a replica that doesn't run, while a request for a snapshot is repeated.
   const auto status = require_from_node(
     node, client.get_from(nodes.at(node), path + "/execution", cluster_client::diagnosis_timeout));
-  if (!status)
+  if (!status) {
+    if (status.reason().code == caucus::errc::unreachable)
+      nodes.erase(node);
     return status.reason();
+  }
   if (auto problem = string_field(status->fields, "problem"); !problem.empty())
     return caucus::error{caucus::errc::machine_failed, std::move(problem)};
   const auto made = client.post_to(nodes.at(node), path + "/snapshot", json::object());
@@ -35,8 +39,8 @@ caucus::result<int64_t> snapshot_replica(cluster_client& client, const node_addr
 }
 
 /// Returns why replicas may still execute old entries, by node.
-std::map<uint64_t, std::string>
-snapshot_all_replicas(cluster_client& client, const node_addresses& nodes, const json& group) {
+std::map<uint64_t, std::string> snapshot_all_replicas(cluster_client& client, node_addresses& nodes,
+                                                      const json& group) {
   constexpr int attempts_max = 25;
   constexpr std::chrono::milliseconds pause{200};
   const auto name = string_field(group, "group");
@@ -82,7 +86,7 @@ int run_snapshot_kind(const cluster_options& options) {
   const auto& kind = options.group;
   auto client = options.make_client();
   const auto cluster = require_current_cluster_info(client);
-  const auto nodes = find_connected_nodes(cluster);
+  auto nodes = find_connected_nodes(cluster);
   std::set<std::string> groups;
   size_t failures = 0;
   for (const auto& group : list_catalog_groups(client, cluster)) {

@@ -31,6 +31,17 @@ skips::replica_reports read_execution_reports(cluster_client& client,
   return reports;
 }
 
+void print_disconnected_members(const skips::replica_reports& reports,
+                                const node_addresses& connected) {
+  std::set<uint64_t> members;
+  for (const auto& [id, report] : reports)
+    members.insert(report.members.begin(), report.members.end());
+  for (const auto id : members)
+    if (!connected.contains(id))
+      std::cerr << "caucus: node " << id
+                << " isn't connected, so the state of its replica is unknown\n";
+}
+
 void send_skip_requests(cluster_client& client, const cluster_options& options,
                         const node_addresses& nodes, const skips::skip_plan& plan) {
   for (const auto& [node, step, call] : plan.requests) {
@@ -69,6 +80,7 @@ int run_skip(const cluster_options& options) {
   for (const auto& [id, report] : reports)
     if (!report.problem.empty())
       std::cout << "node " << id << ": " << caucus::printable(report.problem) << '\n';
+  print_disconnected_members(reports, nodes);
   const auto plan = skips::plan_skip(reports);
   if (!options.is_dry_run)
     send_skip_requests(client, options, nodes, plan);
