@@ -107,11 +107,12 @@ class CatalogListing(FakeNodes):
         self.assertEqual(self.behind.paths().count(REFRESH), 2)
 
     def test_commands_for_a_kind_refuse_a_stale_catalog(self):
-        self.behind.answers[REFRESH] = NO_LEADER
+        # Unlike a missing leader, this error isn't retried until the timeout.
+        self.behind.answers[REFRESH] = (500, {"error": "machine_failed", "message": "the catalog has failed"})
         for words in (["delete-kind", "tally", "--yes"], ["snapshot-kind", "tally"]):
-            printed = run(*words, "--timeout", "200", "--nodes", self.behind.address)
+            printed = run(*words, "--nodes", self.behind.address)
             self.assertNotEqual(printed.returncode, 0)
-            self.assertIn("has no leader", printed.stderr)
+            self.assertIn("the catalog has failed", printed.stderr)
         self.assertNotIn(GROUPS, self.behind.paths())
 
     def test_snapshot_kind_tries_a_node_that_does_not_answer_only_once(self):

@@ -2,6 +2,7 @@
 
 #include "actors/node/startup/backup_index.hpp"
 #include "apps/caucus/cluster/backup_gaps.hpp"
+#include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
 #include "apps/caucus/cluster/message_holds.hpp"
@@ -139,7 +140,7 @@ int run_cluster_backup(const cluster_options& options) {
       std::filesystem::exists(path, ignored) && !std::filesystem::is_empty(path, ignored))
     throw failure{1, "no backup: " + path + " isn't empty; name a new folder"};
   auto client = options.make_client();
-  const auto cluster = value_or_throw(client.get("/v1/cluster?fresh=true"));
+  const auto cluster = require_current_cluster_info(client);
   const auto left_out = find_groups_to_leave_out(options, client);
   refuse_gaps_unless_accepted(options, left_out);
   std::set<std::string> differing;

@@ -72,9 +72,9 @@ json list_current_groups(cluster_client& client) {
   return list_catalog_groups(client, require_current_cluster_info(client));
 }
 
-std::vector<std::string> find_groups_of_kind(const json& groups, const std::string& kind) {
+std::vector<std::string> find_groups_of_kind(const json& catalog_groups, const std::string& kind) {
   std::vector<std::string> names;
-  for (const auto& group : groups)
+  for (const auto& group : catalog_groups)
     if (auto name = string_field(group, "group");
         bool_field(group, "is_placed") && name.starts_with(kind + "/"))
       names.push_back(std::move(name));
@@ -86,9 +86,9 @@ failure no_such_kind(const std::string& kind) {
                       + "' (see caucus groups --all)"};
 }
 
-std::set<std::string> find_missing_shards(const json& groups) {
+std::set<std::string> find_missing_shards(const json& catalog_groups) {
   std::set<std::string> present;
-  for (const auto& group : groups)
+  for (const auto& group : catalog_groups)
     if (string_field(group, "state") != "deleting")
       present.insert(string_field(group, "group"));
   return caucus::find_missing_shards(present);

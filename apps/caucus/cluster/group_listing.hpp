@@ -25,15 +25,14 @@ json list_catalog_groups(cluster_client& client, const node_response& cluster);
 /// The array of all groups, from a node whose catalog is up to date. Throws `failure`.
 json list_current_groups(cluster_client& client);
 
-/// The names of a kind's shards or placed groups, in a list of the catalog's groups.
-std::vector<std::string> find_groups_of_kind(const json& groups, const std::string& kind);
+/// The names of a kind's shards or placed groups.
+std::vector<std::string> find_groups_of_kind(const json& catalog_groups, const std::string& kind);
 
 /// For a kind that has no groups.
 failure no_such_kind(const std::string& kind);
 
-/// The shards that a list of the catalog's groups lacks, or is deleting, although it has others of
-/// their kind.
-std::set<std::string> find_missing_shards(const json& groups);
+/// The shards that the catalog lacks, or is deleting, although it has others of their kind.
+std::set<std::string> find_missing_shards(const json& catalog_groups);
 
 /// Such as "2 groups: 'a/x', 'a/y'". Names only the first few.
 std::string format_group_names(const std::set<std::string>& groups);
