@@ -78,8 +78,8 @@ service::service(const setup& how)
     comparer_actor{spawn(std::type_identity<replica_comparer>{}, how.comparer_thread)};
   *coordinator = caf::actor_cast<caf::weak_actor_ptr>(context_.upgrade);
 
-  context_.reports.replicas.set_epoch(rng::mix(context_.peers.past->own().value())
-                                      ^ rng::mix(context_.boot.value()));
+  context_.reports.replicas.set_first_epoch(rng::mix(context_.peers.past->own().value())
+                                            ^ rng::mix(context_.boot.value()));
 }
 
 void service::on_elected(const std::string& group, uint64_t generation) {

@@ -1,17 +1,19 @@
 #include "actors/reports/replica_table.hpp"
 
+#include <algorithm>
+
 namespace caucus {
 
-void replica_table::set_epoch(uint64_t epoch) {
+void replica_table::set_first_epoch(uint64_t epoch) {
   const std::lock_guard guard{mutex_};
-  now_.epoch = epoch;
+  first_epoch_ = epoch;
 }
 
 void replica_table::change(row_map::iterator which, std::optional<replica_facts> facts) {
   auto& changed = which->second;
-  erased_ += (facts ? 0 : 1) - (changed.facts || changed.version == 0 ? 0 : 1);
+  erased_versions_.erase(changed.version);
   by_version_.erase(changed.version);
-  changed = {std::move(facts), ++now_.version};
+  changed = {std::move(facts), ++version_};
   by_version_.emplace_hint(by_version_.end(), changed.version, which);
 }
 
@@ -52,12 +54,11 @@ void replica_table::erase(const std::string& group) {
   if (known == rows_.end() || !known->second.facts)
     return;
   change(known, std::nullopt);
-  if (erased_ <= erased_max)
+  erased_versions_.insert(version_);
+  if (erased_versions_.size() <= erased_max)
     return;
-  std::erase_if(by_version_, [](const auto& x) { return !x.second->second.facts; });
-  std::erase_if(rows_, [](const auto& x) { return !x.second.facts; });
-  erased_ = 0;
-  ++now_.epoch;
+  dropped_version_ = erased_versions_.extract(erased_versions_.begin()).value();
+  rows_.erase(by_version_.extract(dropped_version_).mapped());
 }
 
 void replica_table::set_stuck(stuck_handlers now) {
@@ -71,11 +72,21 @@ std::optional<replica_facts> replica_table::find(const std::string& group) const
   return known == rows_.end() ? std::nullopt : known->second.facts;
 }
 
+bool replica_table::can_continue(position after) const {
+  // For the epoch of another process, this is far above the table's version.
+  const auto begun_version = after.epoch - first_epoch_;
+  // A reader has never seen the rows that were erased before it began.
+  const auto known_version = std::max(begun_version, after.version);
+  return known_version >= dropped_version_ && known_version <= version_;
+}
+
 replica_table::changes replica_table::read(position after, size_t bytes_max) const {
   const std::lock_guard guard{mutex_};
-  changes found{.reached = now_};
+  if (!can_continue(after))
+    after = {.epoch = first_epoch_ + version_};
+  changes found{.reached = {after.epoch, version_}};
   size_t bytes = 0;
-  auto next = by_version_.upper_bound(after.epoch == now_.epoch ? after.version : 0);
+  auto next = by_version_.upper_bound(after.version);
   for (; next != by_version_.end() && bytes < bytes_max; ++next) {
     const auto& [group, known] = *next->second;
     found.rows.emplace_back(group, known.facts);

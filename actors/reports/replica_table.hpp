@@ -5,6 +5,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 
 namespace caucus {
 
@@ -12,7 +13,9 @@ namespace caucus {
 /// since their last look, so idle groups cost them nothing. Thread-safe.
 class replica_table {
 public:
-  /// How far a reader has come. With another epoch it has to begin again.
+  /// How far a reader has come. If a read returns another epoch, it has begun again with the first
+  /// row, and the reader must discard what it has. Each reader has its own epoch, which encodes the
+  /// table's version when that reader began.
   struct position {
     uint64_t epoch = 0;
     uint64_t version = 0;
@@ -28,8 +31,11 @@ public:
   /// By group, for how many milliseconds one handler has been running.
   using stuck_handlers = std::map<std::string, int64_t>;
 
-  /// `epoch` tells this process from the node's earlier ones.
-  void set_epoch(uint64_t epoch);
+  /// The erased rows that are kept for readers. A reader that misses an older one begins again.
+  static constexpr size_t erased_max = 4096;
+
+  /// `epoch` tells this process from the node's earlier ones, so it must be far from theirs.
+  void set_first_epoch(uint64_t epoch);
   void set(const std::string& group, replica_facts facts);
   /// Marks the replica as stopped, unless it has done so itself.
   void set_fault(const std::string& group, replica_fault fault, uint64_t generation);
@@ -44,9 +50,6 @@ public:
   [[nodiscard]] stuck_handlers stuck() const;
 
 private:
-  /// Erased rows are kept for readers up to this number. One more begins a new epoch.
-  static constexpr size_t erased_max = 4096;
-
   struct row {
     std::optional<replica_facts> facts;
     uint64_t version = 0;
@@ -54,12 +57,15 @@ private:
   using row_map = std::map<std::string, row>;
 
   void change(row_map::iterator which, std::optional<replica_facts> facts);
+  [[nodiscard]] bool can_continue(position after) const;
 
   mutable std::mutex mutex_;
-  position now_{.epoch = 1};
+  uint64_t first_epoch_ = 1;
+  uint64_t version_ = 0;
   row_map rows_;
   std::map<uint64_t, row_map::const_iterator> by_version_;
-  size_t erased_ = 0;
+  std::set<uint64_t> erased_versions_;
+  uint64_t dropped_version_ = 0; ///< The version of the newest erased row that is no longer kept.
   stuck_handlers stuck_;
 };
 

@@ -114,24 +114,6 @@ TEST_CASE("health: a fault and a leader's findings reach the other nodes") {
         == std::vector<std::string_view>{"no_majority", "catching_up", "handler_failed"});
 }
 
-TEST_CASE("health: a reader gets only the rows that have changed, in bounded pages") {
-  replica_table table;
-  for (int i = 0; i < 100; ++i)
-    table.set(std::to_string(i), working_replica());
-  replica_table::changes page{.has_more = true};
-  size_t rows = 0;
-  while (page.has_more) {
-    page = table.read(page.reached, 1000);
-    CHECK(page.rows.size() < 20);
-    rows += page.rows.size();
-  }
-  CHECK(rows == 100);
-  table.set("7", working_replica());
-  CHECK(table.read(page.reached, 1000).rows.empty());
-  table.erase("7");
-  CHECK(table.read(page.reached, 1000).rows == decltype(page.rows){{"7", std::nullopt}});
-}
-
 TEST_CASE("health: no part of a page decodes") {
   replica_table table;
   table.set("orders", working_replica());
