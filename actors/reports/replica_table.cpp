@@ -74,9 +74,9 @@ std::optional<replica_facts> replica_table::find(const std::string& group) const
 
 bool replica_table::can_continue(position after) const {
   // For the epoch of another process, this is far above the table's version.
-  const auto begun_version = after.epoch - first_epoch_;
-  // A reader has never seen the rows that were erased before it began.
-  const auto known_version = std::max(begun_version, after.version);
+  const auto start_version = after.epoch - first_epoch_;
+  // A reader has never seen the rows that were erased before it started.
+  const auto known_version = std::max(start_version, after.version);
   return known_version >= dropped_version_ && known_version <= version_;
 }
 

@@ -13,9 +13,9 @@ namespace caucus {
 /// since their last look, so idle groups cost them nothing. Thread-safe.
 class replica_table {
 public:
-  /// How far a reader has come. If a read returns another epoch, it has begun again with the first
-  /// row, and the reader must discard what it has. Each reader has its own epoch, which encodes the
-  /// table's version when that reader began.
+  /// How far a reader has come. If a read returns another epoch, the reader starts over: it must
+  /// discard what it has, and gets all rows again. Each reader has its own epoch, which encodes the
+  /// table's version when that reader started.
   struct position {
     uint64_t epoch = 0;
     uint64_t version = 0;
@@ -31,10 +31,11 @@ public:
   /// By group, for how many milliseconds one handler has been running.
   using stuck_handlers = std::map<std::string, int64_t>;
 
-  /// The erased rows that are kept for readers. A reader that misses an older one begins again.
+  /// The maximum number of erased rows that are kept. A reader that misses an older one starts
+  /// over.
   static constexpr size_t erased_max = 4096;
 
-  /// `epoch` tells this process from the node's earlier ones, so it must be far from theirs.
+  /// `epoch` tells this process from the node's earlier ones, so it must be a random value.
   void set_first_epoch(uint64_t epoch);
   void set(const std::string& group, replica_facts facts);
   /// Marks the replica as stopped, unless it has done so itself.

@@ -112,7 +112,7 @@ void restore_group(const cluster_options& options, cluster_client& client, const
   const auto& group = backup.group_name;
   const auto receiver = choose_receiver(require_cluster_info(client), group);
   const auto old_record = find_record(client, group);
-  if (is_in_use(old_record)) // The group has begun since `check_restorable`.
+  if (is_in_use(old_record)) // The group has come into use since `check_restorable`.
     throw failure{1, describe_conflict(file, group)};
   std::cout << describe_effect(old_record, backup) << std::endl;
   if (!options.is_confirmed)

@@ -12,13 +12,15 @@ using terms_by_group = std::map<std::string, uint64_t>;
 
 /// Keeps a copy of a table, as a peer does.
 struct replica_table_reader {
+  static constexpr size_t page_bytes = 4096;
+
   replica_table::position position;
   terms_by_group terms;
   int epochs = 0;
 
   /// Returns whether more pages follow.
   bool read_page(const replica_table& table) {
-    const auto page = table.read(position, 4096);
+    const auto page = table.read(position, page_bytes);
     if (page.reached.epoch != position.epoch) {
       terms.clear();
       ++epochs;
@@ -58,7 +60,7 @@ TEST_CASE("replica table: a reader gets only the rows that have changed, in boun
   CHECK(table.read(page.reached, 1000).rows == decltype(page.rows){{"7", std::nullopt}});
 }
 
-TEST_CASE("replica table: during a long drain, only a reader that falls behind begins again") {
+TEST_CASE("replica table: during a long drain, only a reader that falls behind starts over") {
   constexpr size_t drained = 3 * replica_table::erased_max;
   replica_table table;
   table.set("stays", {.term = 1});
@@ -82,7 +84,7 @@ TEST_CASE("replica table: during a long drain, only a reader that falls behind b
   CHECK(table.read({}, SIZE_MAX).rows.size() == 1 + replica_table::erased_max);
 }
 
-TEST_CASE("replica table: a reader begins again at the limit of erased rows, and not before") {
+TEST_CASE("replica table: a reader starts over at the limit of erased rows, and not before") {
   for (const auto erased : {replica_table::erased_max, replica_table::erased_max + 1}) {
     replica_table table;
     for (size_t i = 0; i < erased; ++i)
@@ -97,7 +99,7 @@ TEST_CASE("replica table: a reader begins again at the limit of erased rows, and
   }
 }
 
-TEST_CASE("replica table: a reader begins again after the node has restarted") {
+TEST_CASE("replica table: a reader starts over after the node has restarted") {
   replica_table_reader reader;
   for (const uint64_t boot : {1U, 2U, 3U}) {
     replica_table table;
