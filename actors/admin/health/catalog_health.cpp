@@ -17,6 +17,15 @@ cluster::node_set present_voters(const cluster::node_list& nodes,
   return present;
 }
 
+std::set<std::string> list_lost_or_unavailable(const node_view& node) {
+  std::set<std::string> names;
+  if (node.health)
+    for (const auto health : {health_state::lost, health_state::unavailable})
+      for (const auto& [name, verdict] : node.health->list(health, "", SIZE_MAX))
+        names.insert(name);
+  return names;
+}
+
 /// Adds a risk to `found` if stopping the nodes takes away a present voter and leaves the group
 /// without a majority.
 void add_stop_risk(const node_view& node, const cluster::node_set& stopping,
@@ -99,12 +108,7 @@ unhealthy_groups unhealthy_groups::of(const node_view& node) {
     return found;
   const auto nodes = node.catalog->all();
   const auto connected = cluster::alive_nodes(node.peers, *nodes);
-  const auto verdicts = node.health ? node.health->summarize() : cluster::health_board::summary{};
-  if (connected.size() == nodes->nodes.size() && nodes->repairing == 0 && nodes->deleting == 0
-      && nodes->skipped.empty() && verdicts.count(health_state::lost) == 0
-      && verdicts.count(health_state::unavailable) == 0)
-    return found;
-  node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
+  const auto check_group = [&](const std::string& name, const cluster::group_record& group) {
     if (!is_placed(group.generation))
       return;
     if (group.state == cluster::group_state::deleting)
@@ -121,7 +125,17 @@ unhealthy_groups unhealthy_groups::of(const node_view& node) {
       found.without_majority.add(name);
     if (group.needs_repair())
       found.repairing.add(name);
-  });
+  };
+  if (connected.size() == nodes->nodes.size() && nodes->repairing == 0 && nodes->deleting == 0
+      && nodes->skipped.empty()) {
+    // The catalog knows of no problem, so the verdicts name all candidates. During a drain, some
+    // group is nearly always between two leaders, and that must not cost a pass over all records.
+    for (const auto& name : list_lost_or_unavailable(node))
+      if (const auto group = node.catalog->find(name))
+        check_group(name, *group);
+  } else {
+    node.catalog->for_each(check_group);
+  }
   if (node.health)
     for (const auto& [name, verdict] : node.health->list(health_state::lost, "", SIZE_MAX))
       if (parse_shard_name(name) && !node.catalog->find(name))
