@@ -360,7 +360,12 @@ void group_replica::on_tick(group_tick x) {
   make_snapshot_if_due();
   answer_if_full();
   note_lag();
-  report_facts();
+  if (reported_.election_ticks) {
+    ++*reported_.election_ticks;
+    note_lack();
+  } else {
+    report_facts();
+  }
   acknowledge_applied();
   tell_events(true);
   look_for_silent_peers();

@@ -223,6 +223,8 @@ private:
   void publish(term_t term, node_id leader);
   /// Tells the node whether the group can serve anybody here.
   void note_lack();
+  /// Whether this replica looks for a leader, or leads and waits for a majority to catch up.
+  [[nodiscard]] bool awaits_leader(const raft::core_standing& core) const;
   /// Tells the node what the health of the group is judged by, if that has changed.
   void report_facts();
   /// Tells who listens what isn't known to them yet, if they have heard the last.

@@ -7,6 +7,17 @@
 
 namespace caucus {
 
+namespace {
+
+bool has_majority_without(const membership::configuration& members, const auto& is_absent) {
+  using membership::vote;
+  return membership::tally_votes(
+           members, [&](node_id id) { return is_absent(id) ? vote::refused : vote::granted; })
+         == membership::vote_result::won;
+}
+
+} // namespace
+
 void group_replica::on_listener(const leader_listener& listener) {
   how_.room->give_question_back();
   if (!listeners_.insert(listener).second)
@@ -21,13 +32,10 @@ void group_replica::note_lack() {
   if (!is_shown())
     return;
   const auto has_majority = [this] {
-    return membership::tally_votes(*members_,
-                                   [this](node_id id) {
-                                     return peers_->lost.contains(id) ? membership::vote::refused
-                                                                      : membership::vote::granted;
-                                   })
-           == membership::vote_result::won;
+    return has_majority_without(*members_,
+                                [this](node_id id) { return peers_->lost.contains(id); });
   };
+  const bool has_leader = reported_.facts.leader != node_id{};
   const bool leads = soft_.role == raft::role::leader;
   // A placed replica is an outsider only while it moves, and its callers go to other nodes.
   const auto outside = is_placed(how_.descriptor.generation) ? nothing : membership;
@@ -37,10 +45,18 @@ void group_replica::note_lack() {
     && (how_.core.is_newcomer() || members_->staging.contains(node_->options.id));
   reports_->unready.tell(how_.descriptor.name, fault_                             ? service
                                                : how_.core.describe().is_outsider ? outside
-                                               : soft_.leader == node_id{}        ? leader
+                                               : !has_leader                      ? leader
                                                : leads && !has_majority()         ? majority
                                                : catches_up                       ? state
                                                                                   : nothing);
+}
+
+bool group_replica::awaits_leader(const raft::core_standing& core) const {
+  if (soft_.leader == node_id{})
+    return how_.core.needs_ticks(); // A removed replica gets no ticks, and waits for nothing.
+  return !core.behind.empty() && !has_majority_without(*members_, [&](node_id id) {
+    return std::ranges::count(core.behind, id) + std::ranges::count(core.silent, id) != 0;
+  });
 }
 
 void group_replica::report_facts() {
@@ -62,6 +78,13 @@ void group_replica::report_facts() {
                     .is_replaying = executed < reported_.replay_end,
                     .is_configuration_committed = core.configuration_id <= core.commit};
   needs_report_ = now.is_replaying || !core.behind.empty();
+  if (reported_.follow_election(soft_.term, awaits_leader(core), node_->options.election_ticks)) {
+    now.term = reported_.facts.term;
+    now.leader = reported_.facts.leader;
+    core.silent = reported_.facts.get_troubles().silent;
+    core.behind = reported_.facts.get_troubles().behind;
+    needs_report_ = true;
+  }
   gauge_->has_replayed.store(!how_.loaded
                                && executed >= std::min(how_.recovered_last.index, core.last),
                              std::memory_order_relaxed);
