@@ -79,7 +79,7 @@ std::string catalog_problem(const node_view& node) {
   const auto gauge = node.reports.catalog_gauge();
   if (!gauge || !gauge->members())
     return node.peers.known.all().empty() ? ""
-           : node.peers.past->is_first()
+           : node.peers.past->is_first() && node.context.catalog_facts.mark() == 0
              ? "the cluster has no catalog yet: it gets one when all its "
                "nodes run this release and are connected"
              : "this node hasn't found the cluster's catalog yet";

@@ -171,7 +171,7 @@ void catalog_client::finish(uint64_t number, const result<uint64_t>& answer) {
 }
 
 std::string catalog_client::why_silent() const {
-  return context_.copy->status()->mark == 0
+  return context_.node.catalog_facts.mark() == 0
            ? "the cluster has no catalog yet: it gets one when all its nodes run this release and "
              "are connected"
            : "the cluster's catalog doesn't answer on " + node_name(context_.self())

@@ -77,7 +77,7 @@ void recovery_coordinator::recover_group(const recovery_request& x,
   if (is_whole(*all, *group))
     return on_done(error{errc::invalid_change,
                          context_.can_reach_catalog()
-                           ? "group '" + x.name + "' isn't lost (see caucus why)"
+                           ? "group '" + x.name + "' has lost none of its logs (see caucus why)"
                            : "the catalog has no majority, so it can't record a loss of group '"
                                + x.name
                                + "': start its voters, or run 'caucus recover --catalog'"});

@@ -103,7 +103,7 @@ result<void> check_replaceable(const node_list& all, const std::string& name,
     return {};
   return error{errc::invalid_change,
                is_placed(group->generation)
-                 ? "group '" + name + "' exists and isn't lost; to replace it, delete it first"
+                 ? "group '" + name + "' exists; to replace it, delete it first"
                  : "the nodes' programs open the group '" + name + "' themselves"};
 }
 

@@ -59,8 +59,7 @@ bool is_in_use(const json& record) {
 }
 
 std::string describe_conflict(const std::string& file, const std::string& group) {
-  return caucus::printable(file) + ": the cluster has the group '" + caucus::printable(group)
-         + "', and it isn't lost";
+  return caucus::printable(file) + ": the cluster has the group '" + caucus::printable(group) + "'";
 }
 
 /// Throws `failure` if any of the files can't be restored.
