@@ -58,6 +58,26 @@ TEST_SUITE("cluster/node_changes") {
     CHECK(x.books(2).all()->obstacle.empty());
   }
 
+  TEST_CASE("a drain stops blaming a node as soon as that node is back") {
+    placed_cluster x{4, 1, [](node_options& options) {
+                       options.balance = false;
+                       options.moves_per_second = 1;
+                     }};
+    for (int i = 0; i < 20; ++i)
+      x.add(x.begin(1, "tally/" + std::to_string(i), {1, 2, 3}));
+    const auto blames_node = [&] {
+      return x.books(1).all()->obstacle.find("but is away") != std::string::npos;
+    };
+    x.crash(4);
+    x.pass(5s);
+    REQUIRE(x.at(1).drain(node_id{3}));
+    REQUIRE(x.run_until(blames_node));
+    x.run(4);
+    x.pass(3s);
+    CHECK(!blames_node());
+    CHECK(x.replicas_on(3) > 10);
+  }
+
   TEST_CASE("a removed node stays out, and its id isn't given again") {
     placed_cluster x{3};
     x.add(x.begin(1, "tally/a"));
