@@ -105,7 +105,8 @@ void rpc_endpoint::expire_calls() {
       over.emplace_back(number, error{errc::leadership_lost,
                                       "the connection to " + node_name(x.to) + " has ended"});
     else if (x.deadline_ns <= now)
-      over.emplace_back(number, error{errc::timeout, node_name(x.to) + " doesn't answer"});
+      over.emplace_back(
+        number, error{errc::timeout, node_name(x.to) + " hasn't answered this request in time"});
   for (const auto& [number, why] : over)
     finish_call(number, why);
   if (!pending_.empty())

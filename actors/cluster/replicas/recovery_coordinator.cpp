@@ -9,8 +9,24 @@ namespace caucus::cluster {
 
 namespace {
 
-error needs_upgrade() {
-  return {errc::invalid_change, "this needs feature level 5: upgrade all nodes first"};
+error catalog_not_read() {
+  return {errc::no_leader,
+          "this node hasn't read the cluster's catalog yet; try again, or ask another node"};
+}
+
+/// The catalog records which replicas are lost, so a node can't judge a group without it.
+error catalog_not_reached() {
+  return {errc::invalid_change,
+          "this node doesn't reach a leader of the catalog; try again. If too many of its voters "
+          "have lost their data, run 'caucus recover --catalog' first"};
+}
+
+result<void> check_catalog_format(const node_list& all) {
+  if (all.format >= 2)
+    return {};
+  return all.nodes.empty()
+           ? catalog_not_read()
+           : error{errc::invalid_change, "this needs feature level 5: upgrade all nodes first"};
 }
 
 /// Refused voters still run. They may form a majority, and would keep serving after a recovery.
@@ -39,11 +55,8 @@ callback<uint64_t> then_tell(recovery_plan plan, callback<recovery_plan> on_done
 recovery_coordinator::behavior_type recovery_coordinator::make_behavior() {
   return {[this](const recovery_request& x) -> replies<recovery_plan> {
             const auto on_done = responder<recovery_plan>();
-            if (context_.copy->all()->format < 2)
-              on_done(
-                context_.copy->all()->nodes.empty()
-                  ? error{errc::no_leader, "this node has none of the catalog; ask another one"}
-                  : needs_upgrade());
+            if (auto supported = check_catalog_format(*context_.copy->all()); !supported)
+              on_done(supported.reason());
             else if (x.name == directory_name)
               recover_catalog(x.is_confirmed, on_done);
             else
@@ -65,7 +78,9 @@ void recovery_coordinator::recover_group(const recovery_request& x,
   const auto all = context_.copy->all();
   const auto group = context_.copy->find(x.name);
   if (!group || group->state == group_state::deleting)
-    return on_done(error{errc::no_such_group, "the cluster has no group '" + x.name + "'"});
+    return on_done(context_.can_reach_catalog()
+                     ? error{errc::no_such_group, "the cluster has no group '" + x.name + "'"}
+                     : catalog_not_reached());
   if (!is_placed(group->generation))
     return on_done(
       error{errc::invalid_change, "the nodes' programs open the group '" + x.name
@@ -75,12 +90,10 @@ void recovery_coordinator::recover_group(const recovery_request& x,
   if (auto fenced = check_fenced(*all, *group, alive_nodes(context_.peers, *all)); !fenced)
     return on_done(fenced.reason());
   if (is_whole(*all, *group))
-    return on_done(error{errc::invalid_change,
-                         context_.can_reach_catalog()
-                           ? "group '" + x.name + "' has lost none of its logs (see caucus why)"
-                           : "the catalog has no majority, so it can't record a loss of group '"
-                               + x.name
-                               + "': start its voters, or run 'caucus recover --catalog'"});
+    return on_done(context_.can_reach_catalog()
+                     ? error{errc::invalid_change,
+                             "group '" + x.name + "' has lost none of its logs (see caucus why)"}
+                     : catalog_not_reached());
   node_set nodes;
   for (const auto& at : group->places)
     if (!all->is_gone(at.node))
@@ -102,7 +115,7 @@ void recovery_coordinator::recover_catalog(bool is_confirmed,
                                            const callback<recovery_plan>& on_done) {
   const auto members = context_.reports.catalog_members();
   if (!members || members->voters.empty())
-    return on_done(error{errc::no_leader, "this node has none of the catalog; ask another one"});
+    return on_done(catalog_not_read());
   node_set nodes{context_.self()};
   const auto all = context_.copy->all();
   for (const auto id :
@@ -199,8 +212,8 @@ void recovery_coordinator::import(import_request x, const callback<uint64_t>& on
   const auto all = context_.copy->all();
   const auto known = context_.copy->find(x.group.name);
   const auto* own = all->find(context_.self());
-  if (all->format < 2)
-    return refuse(needs_upgrade());
+  if (auto supported = check_catalog_format(*all); !supported)
+    return refuse(supported.reason());
   if (own == nullptr || !own->kinds.contains(kind_of(x.group.name)))
     return refuse({errc::invalid_change, "the program of this node doesn't offer the kind '"
                                            + kind_of(x.group.name) + "'; ask another node"});

@@ -51,10 +51,12 @@ const error& version_gate::obstacle_or(const error& other) const {
 }
 
 outcome version_gate::refusal_for_now() const {
-  const error switching{
-    version_->is_stalled() ? errc::no_leader : errc::proposal_dropped,
-    "the group is switching to another version of its program (see caucus kinds)"};
-  const auto& why = obstacle_or(switching);
+  static const error stalled{
+    errc::no_leader, "the group hasn't confirmed the version of its program (see caucus why)"};
+  static const error switching{
+    errc::proposal_dropped,
+    "the group is checking or switching the version of its program (see caucus kinds)"};
+  const auto& why = obstacle_or(version_->is_stalled() ? stalled : switching);
   return failed_outcome(why.code, why.what);
 }
 

@@ -188,6 +188,17 @@ TEST_SUITE("cluster/accidents") {
     CHECK(is_refused_with(recover(x, 1, directory_name, true), "has a leader"));
   }
 
+  TEST_CASE("a node that doesn't reach the catalog denies no group, and claims no loss") {
+    placed_cluster x{5};
+    x.add(x.begin(4, "tally/a", {4}));
+    CHECK(is_refused_with(recover(x, 4, "tally/b", false), "the cluster has no group"));
+    for (const uint64_t id : {1U, 2U, 3U})
+      x.crash(id);
+    x.pass(5s);
+    for (const auto* name : {"tally/a", "tally/b"})
+      CHECK(is_refused_with(recover(x, 4, name, false), "doesn't reach a leader of the catalog"));
+  }
+
   TEST_CASE("the catalog is recovered, and groups that are whole keep their data") {
     placed_cluster x{5};
     x.add(x.begin(1, "tally/a", {3, 4, 5}));

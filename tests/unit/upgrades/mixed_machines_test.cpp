@@ -102,6 +102,21 @@ TEST_CASE("a group with newer data is reported, and doesn't switch the other gro
   CHECK(programs->find("shop")->agreed->record.serial == 0);
 }
 
+TEST_CASE("callers of a group that doesn't answer aren't told of a switch") {
+  const auto table = make_first().table();
+  const auto programs =
+    std::make_shared<upgrades::program_registry>(upgrades::program_registry::setup{});
+  REQUIRE(programs->enter("shop", table).ok());
+  const auto version = programs->open("shop", "shop/main");
+  const version_gate gate{table.rows, version};
+  CHECK(gate.refusal_for_now().reason == errc::proposal_dropped);
+  version->set_stalled(true);
+  const auto refusal = gate.refusal_for_now();
+  CHECK(refusal.reason == errc::no_leader);
+  CHECK(refusal.detail.ends_with("(see caucus why)"));
+  CHECK(refusal.detail.find("switch") == std::string::npos);
+}
+
 TEST_CASE("requests fit the version in force, although the next one has just been agreed") {
   const mixed_group x{"shop/main"};
   const auto table = make_second().table();
