@@ -16,6 +16,17 @@ bool is_lost(const error& why) {
   return why.code == errc::malformed || why.code == errc::not_found;
 }
 
+/// Reads the files to their ends. False if the log lists no snapshot.
+bool are_all_unreadable(persistence::directory& dir, const persistence::recovered_group& known) {
+  const auto is_readable = [&](const persistence::kept_snapshot& x) {
+    if (x.is_small)
+      return true;
+    auto opened = persistence::snapshot_reader::open(dir, {known.descriptor.group, x.at.last});
+    return opened && opened->verify();
+  };
+  return !known.snapshots.empty() && std::ranges::none_of(known.snapshots, is_readable);
+}
+
 bool has_other_voters(const persistence::recovered_group& known, node_id self) {
   const auto& voters = known.latest_members().voters;
   return std::any_of(voters.begin(), voters.end(), [&](node_id id) { return id != self; });
@@ -113,11 +124,13 @@ result<void> remove_unknown_snapshots(persistence::directory& dir,
     } else if (!known->damaged) {
       const auto& listed = known->snapshots;
       const auto oldest = listed.empty() ? index_t{} : listed.back().at.last.index;
+      auto unlisted = catalog->surplus(group, oldest, spare_files);
       for (const auto& name : names)
         if (name.last.index >= oldest && persistence::find(listed, name.last) == nullptr)
-          unknown.push_back(name);
-      const auto surplus = catalog->surplus(group, oldest, spare_files);
-      unknown.insert(unknown.end(), surplus.begin(), surplus.end());
+          unlisted.push_back(name);
+      // One of them may be the last sound copy of the group's state.
+      if (!unlisted.empty() && !are_all_unreadable(dir, *known))
+        unknown.insert(unknown.end(), unlisted.begin(), unlisted.end());
     }
   }
   return persistence::remove_snapshots(dir, unknown);

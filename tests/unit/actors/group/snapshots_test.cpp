@@ -92,6 +92,32 @@ TEST_CASE("snapshots-kept says how many files stay, also across a crash") {
   }
 }
 
+TEST_CASE("a start keeps an older file while the group's own snapshots are all damaged") {
+  for (const size_t damaged : {1U, 2U}) {
+    CAPTURE(damaged);
+    uint64_t kept = 3;
+    auto how = with_large_machines();
+    how.adjust = [&kept](node_options& x) { x.snapshots_kept = kept; };
+    snapshot_cluster cluster{how};
+    const auto id = cluster.follower();
+    for (int i = 0; i < 3; ++i) {
+      cluster.propose(3);
+      REQUIRE(cluster.run_until([&] { return cluster.is_level(id); }));
+      REQUIRE(cluster.take(id).kind == outcome_kind::committed);
+    }
+    cluster.settle();
+    const auto files = cluster.snapshot_files(id);
+    REQUIRE(files.size() == 3);
+    cluster.stop(id);
+    const std::byte wrong{'!'};
+    for (size_t i = 1; i <= damaged; ++i)
+      cluster.disk(id).overwrite(files[files.size() - i], 500'000, {&wrong, 1});
+    kept = 2;
+    REQUIRE(cluster.start(id).ok());
+    CHECK(std::ranges::count(cluster.snapshot_files(id), files.front()) == (damaged == 2 ? 1 : 0));
+  }
+}
+
 TEST_CASE("with one snapshot kept, a node that was away catches up from it") {
   auto how = with_large_machines();
   how.adjust = [](node_options& x) { x.snapshots_kept = 1; };
