@@ -91,8 +91,8 @@ void recovery_coordinator::recover_group(const recovery_request& x,
     return on_done(fenced.reason());
   if (is_whole(*all, *group))
     return on_done(context_.can_reach_catalog()
-                     ? error{errc::invalid_change,
-                             "group '" + x.name + "' has lost none of its logs (see caucus why)"}
+                     ? error{errc::invalid_change, "the catalog has recorded no loss of group '"
+                                                     + x.name + "' (see caucus why)"}
                      : catalog_not_reached());
   node_set nodes;
   for (const auto& at : group->places)

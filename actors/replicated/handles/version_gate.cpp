@@ -51,8 +51,7 @@ const error& version_gate::obstacle_or(const error& other) const {
 }
 
 outcome version_gate::refusal_for_now() const {
-  static const error stalled{
-    errc::no_leader, "the group hasn't confirmed the version of its program (see caucus why)"};
+  static const error stalled{errc::no_leader, "the group isn't serving requests (see caucus why)"};
   static const error switching{
     errc::proposal_dropped,
     "the group is checking or switching the version of its program (see caucus kinds)"};

@@ -184,7 +184,7 @@ TEST_SUITE("cluster/accidents") {
   TEST_CASE("a group that works is neither recovered nor is the catalog") {
     placed_cluster x{3};
     x.add(x.begin(1, "tally/a"));
-    CHECK(is_refused_with(recover(x, 1, "tally/a", true), "has lost none of its logs"));
+    CHECK(is_refused_with(recover(x, 1, "tally/a", true), "has recorded no loss"));
     CHECK(is_refused_with(recover(x, 1, directory_name, true), "has a leader"));
   }
 
