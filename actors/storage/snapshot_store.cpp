@@ -102,14 +102,15 @@ result<snapshot_reader> snapshot_store::open_file(const snapshot_group& group,
   return snapshot_reader::open(scratch, {group.id, from.at.last});
 }
 
-snapshot_store::sound_snapshot
-snapshot_store::find_sound(group_id group, const std::vector<kept_snapshot>& known) const {
+snapshot_store::sound_snapshot snapshot_store::find_sound(persistence::directory& dir,
+                                                          group_id group,
+                                                          const std::vector<kept_snapshot>& known) {
   sound_snapshot found;
   for (const auto& x : known) {
     result<void> verdict;
     found.bytes = x.bytes.size();
     if (!x.is_small) {
-      auto opened = snapshot_reader::open(directory_, {group, x.at.last});
+      auto opened = snapshot_reader::open(dir, {group, x.at.last});
       found.bytes = opened ? opened->content_bytes() : 0;
       verdict = opened ? opened->verify() : result<void>{std::move(opened).reason()};
     }

@@ -42,8 +42,9 @@ public:
     uint64_t bytes = 0; ///< Of its content.
     std::vector<error> damaged;
   };
-  [[nodiscard]] sound_snapshot
-  find_sound(group_id group, const std::vector<persistence::kept_snapshot>& known) const;
+  [[nodiscard]] static sound_snapshot
+  find_sound(persistence::directory& dir, group_id group,
+             const std::vector<persistence::kept_snapshot>& known);
 
   /// What the log has of a group behind this entry, about.
   [[nodiscard]] uint64_t log_bytes(group_id group, index_t after) const {

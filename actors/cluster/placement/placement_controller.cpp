@@ -29,16 +29,17 @@ void placement_controller::on_tick() {
   if (!leading_)
     leading_ = leadership{};
   const auto all = context_.copy->all();
-  const auto ended_silences = std::erase_if(leading_->silent_since_ns, [&](const auto& x) {
-    return all->find(x.first) == nullptr || is_alive(context_.peers, x.first);
-  });
+  const auto returned_or_removed_nodes =
+    std::erase_if(leading_->silent_since_ns, [&](const auto& x) {
+      return all->find(x.first) == nullptr || is_alive(context_.peers, x.first);
+    });
   for (const auto& [id, node] : all->nodes)
     if (!is_alive(context_.peers, id))
       leading_->silent_since_ns.try_emplace(id, now_ns());
   find_needy(*all);
   schedule_moves();
   // The obstacle may name a node that is back, and its group's next turn can be minutes away.
-  if (ended_silences != 0)
+  if (returned_or_removed_nodes != 0)
     leading_->obstacle = {};
   retire_nodes(*all);
   inspect_catalog();

@@ -77,10 +77,11 @@ void recovery_coordinator::recover_group(const recovery_request& x,
                                          const callback<recovery_plan>& on_done) {
   const auto all = context_.copy->all();
   const auto group = context_.copy->find(x.name);
+  const auto refuse_by_catalog = [&](const error& why) {
+    on_done(context_.can_reach_catalog() ? why : catalog_not_reached());
+  };
   if (!group || group->state == group_state::deleting)
-    return on_done(context_.can_reach_catalog()
-                     ? error{errc::no_such_group, "the cluster has no group '" + x.name + "'"}
-                     : catalog_not_reached());
+    return refuse_by_catalog({errc::no_such_group, "the cluster has no group '" + x.name + "'"});
   if (!is_placed(group->generation))
     return on_done(
       error{errc::invalid_change, "the nodes' programs open the group '" + x.name
@@ -90,10 +91,8 @@ void recovery_coordinator::recover_group(const recovery_request& x,
   if (auto fenced = check_fenced(*all, *group, alive_nodes(context_.peers, *all)); !fenced)
     return on_done(fenced.reason());
   if (is_whole(*all, *group))
-    return on_done(context_.can_reach_catalog()
-                     ? error{errc::invalid_change, "the catalog has recorded no loss of group '"
-                                                     + x.name + "' (see caucus why)"}
-                     : catalog_not_reached());
+    return refuse_by_catalog({errc::invalid_change, "the catalog has recorded no loss of group '"
+                                                      + x.name + "' (see caucus why)"});
   node_set nodes;
   for (const auto& at : group->places)
     if (!all->is_gone(at.node))

@@ -18,13 +18,8 @@ bool is_lost(const error& why) {
 
 /// Reads the files to their ends. False if the log lists no snapshot.
 bool are_all_unreadable(persistence::directory& dir, const persistence::recovered_group& known) {
-  const auto is_readable = [&](const persistence::kept_snapshot& x) {
-    if (x.is_small)
-      return true;
-    auto opened = persistence::snapshot_reader::open(dir, {known.descriptor.group, x.at.last});
-    return opened && opened->verify();
-  };
-  return !known.snapshots.empty() && std::ranges::none_of(known.snapshots, is_readable);
+  return !known.snapshots.empty()
+         && !snapshot_store::find_sound(dir, known.descriptor.group, known.snapshots).newest;
 }
 
 bool has_other_voters(const persistence::recovered_group& known, node_id self) {
@@ -38,7 +33,8 @@ result<group_beginning> choose_beginning(const persistence::recovered_group& kno
                                          const snapshot_store& store, node_id self) {
   group_beginning begin{.snapshots = known.snapshots};
   std::erase_if(begin.snapshots, [&](const auto& x) { return !leads_to_log(known, x.at.last); });
-  auto found = store.find_sound(known.descriptor.group, begin.snapshots);
+  auto found =
+    snapshot_store::find_sound(store.directory(), known.descriptor.group, begin.snapshots);
   for (const auto& x : found.damaged)
     if (x.code == errc::version_mismatch) // An older one would hide that newer builds have written.
       return error{x.code, "group '" + known.descriptor.name + "': " + x.what};
@@ -128,7 +124,7 @@ result<void> remove_unknown_snapshots(persistence::directory& dir,
       for (const auto& name : names)
         if (name.last.index >= oldest && persistence::find(listed, name.last) == nullptr)
           unlisted.push_back(name);
-      // One of them may be the last sound copy of the group's state.
+      // An unlisted file may be the last sound copy of the group's state.
       if (!unlisted.empty() && !are_all_unreadable(dir, *known))
         unknown.insert(unknown.end(), unlisted.begin(), unlisted.end());
     }

@@ -39,7 +39,8 @@ std::string permission_to_begin_anew(const persistence::group_descriptor& x,
 std::string how_to_begin_anew(const persistence::group_descriptor& x, const std::string& name);
 
 /// Removes what a start finds of snapshots that the log knows nothing of: unfinished, or not told
-/// it before the end came. Up to `spare_files` older snapshots of each group stay.
+/// it before the end came. Up to `spare_files` older snapshots of each group stay. All of a group's
+/// complete files stay while every snapshot that the log lists for it is unreadable.
 result<void> remove_unknown_snapshots(persistence::directory& dir,
                                       const persistence::wal_recovery& found, size_t spare_files);
 

@@ -188,7 +188,7 @@ TEST_SUITE("cluster/accidents") {
     CHECK(is_refused_with(recover(x, 1, directory_name, true), "has a leader"));
   }
 
-  TEST_CASE("a node that doesn't reach the catalog denies no group, and claims no loss") {
+  TEST_CASE("without the catalog, recover doesn't say that a group is missing or intact") {
     placed_cluster x{5};
     x.add(x.begin(4, "tally/a", {4}));
     CHECK(is_refused_with(recover(x, 4, "tally/b", false), "the cluster has no group"));
@@ -197,6 +197,19 @@ TEST_SUITE("cluster/accidents") {
     x.pass(5s);
     for (const auto* name : {"tally/a", "tally/b"})
       CHECK(is_refused_with(recover(x, 4, name, false), "doesn't reach a leader of the catalog"));
+  }
+
+  TEST_CASE("a node that hasn't read the catalog refuses to recover or restore a group") {
+    placed_cluster x{3};
+    x.add(x.begin(1, "tally/a"));
+    x.run(4);
+    REQUIRE(x.books(4).all()->nodes.empty());
+    const auto* const refusal = "hasn't read the cluster's catalog";
+    SUBCASE("recover") { CHECK(is_refused_with(recover(x, 4, "tally/a", true), refusal)); }
+    SUBCASE("restore") {
+      const cluster::import_request restore{.group = {.name = "tally/a"}, .upload = 1};
+      CHECK(is_refused_with(x.submit<uint64_t>(4, restore), refusal));
+    }
   }
 
   TEST_CASE("the catalog is recovered, and groups that are whole keep their data") {
