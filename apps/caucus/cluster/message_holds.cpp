@@ -14,9 +14,6 @@ namespace caucus_tool {
 
 namespace {
 
-constexpr std::chrono::milliseconds hold_duration_min{15'000};
-/// Renewing all holds must take a small part of their duration.
-constexpr std::chrono::milliseconds hold_duration_per_group{30};
 constexpr std::chrono::milliseconds hold_retry_timeout_max{20'000};
 constexpr std::chrono::milliseconds hold_retry_pause{100};
 constexpr int listings_max = 20;
@@ -39,8 +36,9 @@ message_holds::message_holds(const cluster_options& options, cluster_client& cli
     id_{random_hold_id()} {}
 
 message_holds::~message_holds() {
-  // Stop after `duration_`, when the remaining holds have expired anyway.
-  for (const auto deadline = clock::now() + duration_; !held_.empty() && clock::now() < deadline;)
+  // Stop when the remaining holds have expired anyway.
+  const auto deadline = clock::now() + duration_.for_held_groups(held_.size());
+  while (!held_.empty() && clock::now() < deadline)
     release_hold(held_.begin()->first);
 }
 
@@ -66,8 +64,8 @@ json message_holds::hold_all() {
     return caucus::parse_shard_name(string_field(group, "group")).has_value();
   };
   is_needed_ = std::ranges::any_of(listed, is_shard) || are_messages_used(cluster);
-  duration_ = hold_duration_min + hold_duration_per_group * listed.size();
-  renewals_ = renewal_schedule<clock>{duration_ / 4};
+  duration_ = hold_duration{listed.size()};
+  renewals_ = renewal_schedule<clock>{duration_.pause_between_renewals()};
   for (int listings = 1; is_needed_; ++listings) {
     bool has_new = false;
     for (const auto& group : listed) {
@@ -92,12 +90,15 @@ json message_holds::hold_all() {
 bool message_holds::request_hold(const std::string& encoded, const std::string& name,
                                  const char* verb) {
   const auto incomplete = "the backup is incomplete: group '" + caucus::printable(name) + "': ";
-  for (const auto deadline = clock::now() + timeout_;;
-       std::this_thread::sleep_for(hold_retry_pause)) {
+  const auto began_at = clock::now();
+  const auto duration = duration_.for_held_groups(held_.size());
+  for (;; std::this_thread::sleep_for(hold_retry_pause)) {
     const auto response = client_.post("/v1/groups/" + encoded + "/" + verb,
-                                       {{"id", id_}, {"milliseconds", duration_.count()}});
-    if (response && bool_field(response->fields, "is_held"))
+                                       {{"id", id_}, {"milliseconds", duration.count()}});
+    if (response && bool_field(response->fields, "is_held")) {
+      duration_.record_request(clock::now() - began_at);
       return true;
+    }
     if (response)
       throw failure{1, incomplete
                          + "the hold on its messages has expired, or too many backups run; "
@@ -109,7 +110,7 @@ bool message_holds::request_hold(const std::string& encoded, const std::string& 
           }))
         return false;
     }
-    if (clock::now() >= deadline)
+    if (clock::now() - began_at >= timeout_)
       throw failure{1, incomplete + "its messages can't be held: " + response.reason().what
                          + "; 'caucus why' says what the group needs"};
   }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/caucus/cluster/cluster_options.hpp"
+#include "apps/caucus/cluster/hold_duration.hpp"
 #include "apps/caucus/cluster/renewal_schedule.hpp"
 
 #include <map>
@@ -51,7 +52,7 @@ private:
   std::chrono::milliseconds timeout_;
   uint64_t id_;
   bool is_needed_ = false;
-  std::chrono::milliseconds duration_{0};
+  hold_duration duration_{0}; ///< `hold_all` sets the number of groups.
   renewal_schedule<clock> renewals_{std::chrono::milliseconds{0}}; ///< `hold_all` sets the pause.
   /// Maps the percent-encoded name of each held group to its plain name.
   std::map<std::string, std::string> held_;
