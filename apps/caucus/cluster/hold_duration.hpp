@@ -28,8 +28,9 @@ public:
     return minimum + std::max(renewal_allowance_, renewal_time * safety_factor);
   }
 
-  [[nodiscard]] milliseconds pause_between_renewals() const {
-    return (minimum + renewal_allowance_) / safety_factor;
+  /// Longer than a renewal of all holds, so that most of the time is left for copying.
+  [[nodiscard]] milliseconds pause_between_renewals(size_t held_groups) const {
+    return for_held_groups(held_groups) / safety_factor;
   }
 
 private:

@@ -65,7 +65,7 @@ json message_holds::hold_all() {
   };
   is_needed_ = std::ranges::any_of(listed, is_shard) || are_messages_used(cluster);
   duration_ = hold_duration{listed.size()};
-  renewals_ = renewal_schedule<clock>{duration_.pause_between_renewals()};
+  renewals_ = renewal_schedule<clock>{duration_.pause_between_renewals(0)};
   for (int listings = 1; is_needed_; ++listings) {
     bool has_new = false;
     for (const auto& group : listed) {
@@ -118,8 +118,11 @@ bool message_holds::request_hold(const std::string& encoded, const std::string& 
 
 void message_holds::renew_if_due() {
   renewals_.run_if_due([this] {
+    // Computed first, because it must fit the duration that the first hold gets.
+    const auto pause = duration_.pause_between_renewals(held_.size());
     for (const auto& [encoded, name] : held_)
       request_hold(encoded, name, "renew-hold");
+    return pause;
   });
 }
 

@@ -12,10 +12,11 @@ public:
   /// The first pause begins now.
   explicit renewal_schedule(std::chrono::milliseconds pause) : pause_{pause} {}
 
+  /// `renew` returns the length of the next pause.
   void run_if_due(const auto& renew) {
     if (Clock::now() - pause_began_at_ < pause_)
       return;
-    renew();
+    pause_ = renew();
     pause_began_at_ = Clock::now();
   }
 

@@ -13,13 +13,15 @@ TEST_CASE("in a fast cluster, a hold lasts 15 s plus 30 ms for each group") {
   CHECK(duration.for_held_groups(1000) == 45s);
 }
 
-TEST_CASE("in a slow cluster, a hold outlasts a pause and the renewal of all holds") {
-  for (const int groups : {1, 32, 1000}) {
-    hold_duration duration{static_cast<size_t>(groups)};
+TEST_CASE("in a slow cluster, holds outlast their renewal, and leave time for copying") {
+  for (const size_t groups : {1U, 32U, 1000U}) {
+    hold_duration duration{groups};
     duration.record_request(400ms);
     duration.record_request(1200ms);
-    CHECK(duration.for_held_groups(static_cast<size_t>(groups))
-          > 2 * (duration.pause_between_renewals() + groups * 800ms));
+    const auto renewal_time = 800ms * static_cast<int64_t>(groups);
+    const auto pause = duration.pause_between_renewals(groups);
+    CHECK(pause > renewal_time);
+    CHECK(duration.for_held_groups(groups) >= 2 * (pause + renewal_time));
   }
 }
 
