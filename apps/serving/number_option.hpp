@@ -11,16 +11,17 @@ namespace serving {
 
 /// CLI11 alone takes what doesn't fit for the largest number, and -1 for the largest unsigned one.
 template <class Number>
-CLI::Validator whole_number(Number least = std::numeric_limits<Number>::min()) {
-  return {[least](std::string& text) {
+CLI::Validator whole_number(Number least = std::numeric_limits<Number>::min(),
+                            Number most = std::numeric_limits<Number>::max()) {
+  const auto range = "from " + std::to_string(least) + " to " + std::to_string(most);
+  return {[least, most, range](std::string& text) {
             auto number = parse_whole_number<Number>(text);
-            if (!number || *number < least)
-              return "'" + text + "' is not a whole number from " + std::to_string(least) + " to "
-                     + std::to_string(std::numeric_limits<Number>::max());
+            if (!number || *number < least || *number > most)
+              return "'" + text + "' is not a whole number " + range;
             text = std::to_string(*number); // 010 is eight for CLI11.
             return std::string{};
           },
-          ""};
+          most == std::numeric_limits<Number>::max() ? "" : range};
 }
 
 } // namespace serving

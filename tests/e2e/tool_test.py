@@ -249,6 +249,8 @@ class Addresses(FakeNodes):
         self.assertIn(f"{saved}, line 2: there is no option 'tls'", self.refused(2, "status", **home))
         self.assertIn("missing can't be read", self.refused(2, "status", "--config", self.directory / "missing"))
         self.assertIn("--nodes: 'a:b' is not an address", self.refused(2, "status", "--nodes", "a:b"))
+        for timeout in 0, 3_600_001:
+            self.assertIn("from 1 to 3600000", self.refused(2, "status", "--timeout", timeout))
 
     def test_an_empty_list_of_nodes_is_refused(self) -> None:
         node = self.node()  # A command that ignored the empty option would fall back to this node.

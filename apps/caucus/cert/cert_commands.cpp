@@ -208,8 +208,7 @@ void add_output_options(CLI::App& app, cert_options& options, int days) {
     .add_option("--days", options.days,
                 "how long the certificate is valid [default " + std::to_string(days) + "]")
     ->type_name("N")
-    ->transform(serving::whole_number<int>(1))
-    ->check(CLI::Range(1, days_max));
+    ->transform(serving::whole_number<int>(1, days_max));
   app.add_flag("--force", options.may_replace, "replace files that exist");
 }
 

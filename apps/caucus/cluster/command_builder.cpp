@@ -50,11 +50,10 @@ void add_connection_options_to(CLI::App& subcommand, cluster_options& options) {
     ->type_name("NAME:PASSWORD");
   subcommand
     .add_option("--timeout", options.timeout_ms,
-                "milliseconds until the command gives up [default "
+                "milliseconds to wait for each answer [default "
                   + std::to_string(options.timeout_ms) + "]")
     ->type_name("MS")
-    ->transform(whole_number<uint64_t>(1))
-    ->check(CLI::Range(1, 3'600'000));
+    ->transform(whole_number<uint64_t>(1, 3'600'000));
 }
 
 } // namespace

@@ -37,8 +37,7 @@ void add_may_stop_command(command_builder& builder) {
   may_stop
     ->add_option("--for", options.reserved_seconds, "when the reservation expires [default 60]")
     ->type_name("SECONDS")
-    ->transform(whole_number<uint64_t>(1))
-    ->check(CLI::Range(1, 3600))
+    ->transform(whole_number<uint64_t>(1, 3600))
     ->needs(reserves);
   may_stop->add_flag("--cancel", options.cancels, "end the reservation of NODE")
     ->excludes(waits, zone, reserves);

@@ -272,8 +272,7 @@ void describe_serve(CLI::App& app, serve_arguments& arguments) {
     .add_option("--answer-mib", arguments.answer_mib,
                 "size limit of one answer of this node [default 256]")
     ->type_name("N")
-    ->transform(whole_number<uint64_t>(2))
-    ->check(CLI::Range(2, 2047));
+    ->transform(whole_number<uint64_t>(2, 2047));
   describe_etcd_named_options(app);
   describe_other_spellings(app, arguments);
   serving::describe_node(app, arguments.node);
