@@ -18,7 +18,8 @@ endfunction()
 foreach(name startup_errors client_limits harness sessions leaders directories backup beginnings members wal_tool
              snapshot_tool skip sim_dump clocks pauses slow_sync bad_disk full_disk limits bench examples descriptors
              links volumes store store_clients store_options store_recovery stops quarantine cert http metrics steering compression service
-             accounts proxy tls_authorities tls_renewal health stop_advice self_recovery partial_backup lone_voter new_project)
+             accounts proxy tls_authorities tls_renewal health stop_advice self_recovery partial_backup backup_folder
+             lone_voter new_project)
   caucus_e2e_test(${name} TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 caucus_e2e_test(tool TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tool_test.py)

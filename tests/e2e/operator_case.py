@@ -133,12 +133,15 @@ class OperatorCase(ProcessTest):
     def may_stop(self, node: AccountsNode) -> Any:
         return json.loads(self.bank.tool("may-i-stop", node.id, "--json", status=None))
 
-    def give_small_disk(self, node: AccountsNode) -> None:
-        disk = node.data.with_name(node.data.name + "-disk")
+    def mount_disk(self, disk: Path, size: str) -> None:
         disk.mkdir()
-        if problem := mount(disk, "size=32m"):
+        if problem := mount(disk, f"size={size}"):
             self.skipTest(problem)
         self.disks.append(disk)
+
+    def give_small_disk(self, node: AccountsNode) -> None:
+        disk = node.data.with_name(node.data.name + "-disk")
+        self.mount_disk(disk, "32m")
         node.data = disk / "data"
 
     def fill_disk(self, node: AccountsNode) -> None:

@@ -43,6 +43,17 @@ std::vector<caucus::endpoint> replica_addresses(const json& group, const json& c
   return addresses;
 }
 
+/// What to add to the reason why a group wasn't copied. Errors of a disk have their own advice.
+std::string advice_for_failed_copy(const cluster_options& options, const json& group, errc cause) {
+  if (cause == errc::no_space || cause == errc::io_failed || cause == errc::storage_full)
+    return {};
+  return "; it must run on a majority of the nodes " + array_field(group, "nodes").dump()
+         + ", or be deleted"
+         + (bool_field(group, "is_placed") && !options.accepts_partial
+              ? ". --partial saves the other groups"
+              : "");
+}
+
 /// Downloads a group's backup under the name `unfinished_name`. Returns nothing if the group has
 /// been deleted in the meantime.
 std::optional<backup_info> fetch_group(const cluster_options& options, cluster_client& client,
@@ -77,11 +88,8 @@ std::optional<backup_info> fetch_group(const cluster_options& options, cluster_c
   if (!written)
     throw failure{1, "the backup is incomplete: group '"
                        + caucus::printable(string_field(group, "group"))
-                       + "': " + written.reason().what + "; it must run on a majority of the nodes "
-                       + array_field(group, "nodes").dump() + ", or be deleted"
-                       + (bool_field(group, "is_placed") && !options.accepts_partial
-                            ? ". --partial saves the other groups"
-                            : "")};
+                       + "': " + written.reason().what
+                       + advice_for_failed_copy(options, group, written.reason().code)};
   return *written;
 }
 
@@ -148,7 +156,10 @@ int run_cluster_backup(const cluster_options& options) {
     if (has_differing_replicas(group))
       differing.insert(string_field(group, "group"));
   warn_of_differing_replicas(differing);
-  const auto folder = value_or_throw(caucus::persistence::open_posix_directory(path));
+  auto opened = caucus::persistence::open_posix_directory(path);
+  if (!opened && opened.reason().code == errc::in_use)
+    throw failure{1, "no backup: another process is using " + path + "; name a new folder"};
+  const auto folder = value_or_throw(std::move(opened));
   check_backup_step(folder->remove("lock")); // The lock on the folder itself remains.
   std::vector<backed_up_group> groups;
   uint64_t bytes = 0;
