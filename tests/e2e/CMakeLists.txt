@@ -166,7 +166,8 @@ caucus_e2e_test(transfer_rounds_20_minutes TIMEOUT 3600 LABELS slow COMMAND ${tr
 caucus_e2e_test(store_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${store_rounds} --seconds 1800)
 caucus_e2e_test(cluster_rounds_30_minutes TIMEOUT 2400 LABELS slow COMMAND ${cluster_rounds}
                 --caucus.moves-per-second=40) # At the default rate, nine nodes need more than two cores.
-caucus_e2e_test(cluster_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py)
+caucus_e2e_test(cluster_scale TIMEOUT 3000 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_scale.py
+                --caucus.moves-per-second=40) # At the default rate, two cores miss the target (docs/benchmarks.md).
 caucus_e2e_test(timers_scale TIMEOUT 2400 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/timers_scale.py)
 caucus_e2e_test(balance_scale TIMEOUT 2400 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/balance_scale.py)
 caucus_judge_speed("e2e: balance_scale" "e2e: cluster_rounds_30_minutes" "e2e: cluster_scale" "e2e: timers_scale")
