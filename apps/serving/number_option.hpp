@@ -21,7 +21,7 @@ CLI::Validator whole_number(Number least = std::numeric_limits<Number>::min(),
             text = std::to_string(*number); // 010 is eight for CLI11.
             return std::string{};
           },
-          most == std::numeric_limits<Number>::max() ? "" : range};
+          most == std::numeric_limits<Number>::max() ? "" : "a number " + range};
 }
 
 } // namespace serving

@@ -22,7 +22,7 @@ class BackupFolder(OperatorCase):
         disk = self.directory / "disk"
         self.mount_disk(disk, "16k")
         self.found()
-        refusal = self.bank.tool("backup-cluster", disk / "backup", "--timeout", 2000, status=1)
+        refusal = self.bank.tool("backup-cluster", disk / "backup", status=1)
         self.assertRegex(refusal, "make room on that file system$")
         self.assertFalse((disk / "backup/cluster.json").exists())
 

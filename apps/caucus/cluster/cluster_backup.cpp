@@ -43,9 +43,11 @@ std::vector<caucus::endpoint> replica_addresses(const json& group, const json& c
   return addresses;
 }
 
+bool is_disk_error(errc code) { return code == errc::no_space || code == errc::io_failed; }
+
 /// What to add to the reason why a group wasn't copied. Errors of a disk have their own advice.
 std::string advice_for_failed_copy(const cluster_options& options, const json& group, errc cause) {
-  if (cause == errc::no_space || cause == errc::io_failed || cause == errc::storage_full)
+  if (is_disk_error(cause))
     return {};
   return "; it must run on a majority of the nodes " + array_field(group, "nodes").dump()
          + ", or be deleted"
@@ -72,7 +74,8 @@ std::optional<backup_info> fetch_group(const cluster_options& options, cluster_c
   bool is_held = false;
   auto written = attempt();
   // The group may be closed, have moved, or be electing a leader.
-  while (!written && !bool_field(group, "lacks_majority") && steady_clock::now() < deadline) {
+  while (!written && !is_disk_error(written.reason().code) && !bool_field(group, "lacks_majority")
+         && steady_clock::now() < deadline) {
     if (bool_field(group, "is_placed")) {
       const auto held = client.post(path + "/hold", json::object());
       if (!held && held.reason().code == errc::no_such_group)
