@@ -114,6 +114,15 @@ void refuse_gaps_unless_accepted(const cluster_options& options,
                          "--partial saves the other groups"};
 }
 
+std::unique_ptr<caucus::persistence::directory> open_backup_folder(const std::string& path) {
+  auto opened = caucus::persistence::open_posix_directory(path);
+  if (!opened && opened.reason().code == errc::in_use)
+    throw failure{1, "no backup: another process is using " + path + "; name a new folder"};
+  auto folder = value_or_throw(std::move(opened));
+  check_backup_step(folder->remove("lock")); // The lock on the folder itself remains.
+  return folder;
+}
+
 /// The index is written last, so that a folder with an index is a complete backup.
 void write_index(caucus::persistence::directory& folder,
                  const std::vector<backed_up_group>& groups) {
@@ -159,11 +168,7 @@ int run_cluster_backup(const cluster_options& options) {
     if (has_differing_replicas(group))
       differing.insert(string_field(group, "group"));
   warn_of_differing_replicas(differing);
-  auto opened = caucus::persistence::open_posix_directory(path);
-  if (!opened && opened.reason().code == errc::in_use)
-    throw failure{1, "no backup: another process is using " + path + "; name a new folder"};
-  const auto folder = value_or_throw(std::move(opened));
-  check_backup_step(folder->remove("lock")); // The lock on the folder itself remains.
+  const auto folder = open_backup_folder(path);
   std::vector<backed_up_group> groups;
   uint64_t bytes = 0;
   message_holds holds{options, client, left_out};
