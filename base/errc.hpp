@@ -87,4 +87,10 @@ constexpr bool is_not_executed(errc code) noexcept {
   return code != errc::none && static_cast<uint8_t>(code) < 32;
 }
 
+/// Whether a file operation failed for lack of space or with an I/O error. Unlike a failure of the
+/// log (`wal_io_failed`), it can be retried once the disk works again.
+constexpr bool is_disk_error(errc code) noexcept {
+  return code == errc::no_space || code == errc::io_failed;
+}
+
 } // namespace caucus

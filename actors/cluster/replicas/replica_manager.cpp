@@ -159,7 +159,7 @@ bool replica_manager::take_retry(const std::string& group_name) {
   const auto code = reported ? reported->get_troubles().fault.code : errc::none;
   if (code == errc::machine_failed && granted_retries_.erase(group_name) != 0)
     return true;
-  if (code != errc::no_space && code != errc::io_failed) {
+  if (!is_disk_error(code)) {
     if (const auto known = retries_.find(group_name); known != retries_.end())
       known->second.due_ns = 0;
     return false;

@@ -162,7 +162,7 @@ void replica_manager::complain(const std::string& group_name, uint64_t generatio
         group_name)) // Nothing of it is on the disk, so it is reported as missing.
     return;
   context_.reports.replicas.set_fault(group_name, replica_fault::of(why), generation);
-  if (why.code == errc::no_space || why.code == errc::io_failed)
+  if (is_disk_error(why.code))
     watched_.insert(group_name);
 }
 

@@ -43,9 +43,7 @@ std::vector<caucus::endpoint> replica_addresses(const json& group, const json& c
   return addresses;
 }
 
-bool is_disk_error(errc code) { return code == errc::no_space || code == errc::io_failed; }
-
-/// What to add to the reason why a group wasn't copied. Errors of a disk have their own advice.
+/// Advice to append to the error. Disk errors already include theirs.
 std::string advice_for_failed_copy(const cluster_options& options, const json& group, errc cause) {
   if (is_disk_error(cause))
     return {};

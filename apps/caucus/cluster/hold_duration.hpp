@@ -22,6 +22,7 @@ public:
     ++requests_;
   }
 
+  /// The duration to request for each hold while `count` groups are held.
   [[nodiscard]] milliseconds for_held_groups(size_t count) const {
     const auto mean = total_request_time_ / std::max<int64_t>(requests_, 1);
     const auto renewal_time = std::chrono::ceil<milliseconds>(mean * static_cast<int64_t>(count));
