@@ -34,7 +34,6 @@ target_link_libraries(cluster_sim PRIVATE caucus::testing CLI11::CLI11 caucus_wa
 
 if(CAUCUS_SANITIZE)
   set(seeds 10)
-  set(plants)
 else()
   set(seeds 100)
 endif()
