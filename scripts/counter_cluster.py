@@ -2,9 +2,11 @@
 
 Standard library only. Everything started here is ended here, by its own process id.
 """
+import http.client
 import json
 import os
 import queue
+import shutil
 import signal
 import socket
 import subprocess
@@ -68,13 +70,22 @@ def wait_until(what, condition, seconds, poll=0.02):
         time.sleep(poll)
 
 
-def wait_until_all_vote(logs):
-    """`logs`: a node's id -> its log. A founder votes once it has met all others, any of which could know that its
-    directory was lost. Before that it can't take the place of one that is killed or sleeps."""
-    def have_met():
-        return all(f"event=peer_up peer={other} " in log.read_text(errors="replace")
-                   for one, log in logs.items() for other in logs if other != one)
-    wait_until("all nodes to meet", have_met, 60)
+def wait_until_all_vote(members):
+    """Waits until the nodes of a new cluster without TLS are ready. `members` is their option `--members`.
+
+    A founder that misses the first election is demoted, and then promoted again. Until then it isn't ready, and can't
+    take the place of a node that is killed."""
+    def is_ready(address):
+        connection = http.client.HTTPConnection(address, timeout=10)
+        try:
+            connection.request("GET", "/readyz")
+            return connection.getresponse().status == 200
+        except (OSError, http.client.HTTPException):
+            return False
+        finally:
+            connection.close()
+    addresses = [member.partition("=")[2] for member in members.split(",")]
+    wait_until("all nodes to vote", lambda: all(map(is_ready, addresses)), 60)
 
 
 def tls_options(programs, directory):
@@ -294,20 +305,40 @@ class Cluster:
         return next(node for node in self.nodes if node.id == node_id)
 
     def start(self):
+        """Starts all nodes. The first time, it also waits until all of them vote."""
+        is_first_start = all(node.process is None for node in self.nodes)
         for node in self.nodes:
             node.start()
-        wait_until_all_vote({node.id: node.log for node in self.nodes})
+        if is_first_start and len(self.nodes) > 1:
+            self._wait_for_founding()
 
     def start_together(self):
-        """Starts three new nodes, for a test that counts log entries. If the third is slow to start, the other two
-        would found the group alone, and then add it with changes of the configuration."""
-        first, *others = self.nodes
-        first.start()
-        first.pause()
-        for node in others:
-            node.start()
-        first.resume()
-        wait_until_all_vote({node.id: node.log for node in self.nodes})
+        """Starts new nodes, for a test that counts log entries or expects configuration 0. A founder that misses the
+        first election is demoted and promoted, which adds entries. If that happens, the cluster is founded again."""
+        for _ in range(10):
+            for node in self.nodes:
+                node.start()
+            if self._wait_for_founding() == 0:
+                return
+            self.kill_all()
+            for node in self.nodes:
+                shutil.rmtree(node.directory)
+                node.log.unlink()
+        raise RuntimeError("a node missed the first election in each of ten attempts")
+
+    def _wait_for_founding(self):
+        """Waits until all nodes vote, and returns the number of the configuration. It asks through the clients'
+        port, because `wait_until_all_vote` works neither with TLS nor with the first release."""
+        def settled_group():
+            result = self.command("members", "--json")
+            if result.returncode != 0:
+                return None
+            group = json.loads(result.stdout)
+            # A founder that has missed the election acknowledges no entry until it is demoted.
+            needed = max(group["configuration"], 1)
+            all_vote = all(x["role"] == "voter" and x.get("match", 0) >= needed for x in group["members"])
+            return group if all_vote else None
+        return wait_until("all nodes to vote", settled_group, 60, poll=0.1)["configuration"]
 
     def kill_all(self):
         """SIGKILL to all at once: no node notices the death of another."""

@@ -65,9 +65,12 @@ class StoreCluster:
             node.options += ["--grpc", address]
 
     def start(self) -> None:
+        """Starts all nodes. The first time, it also waits until all of them vote."""
+        is_first_start = all(node.process is None for node in self.nodes)
         for node in self.nodes:
             node.start()
-        wait_until_all_vote({node.id: node.log for node in self.nodes})
+        if is_first_start and len(self.nodes) > 1:
+            wait_until_all_vote(self.nodes[0].members)
 
     def status(self, node: Node) -> dict[str, Any] | None:
         """What the node says of itself; None if it doesn't answer."""

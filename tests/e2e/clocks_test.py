@@ -74,7 +74,7 @@ class Clocks(ProcessTest):
                 holder.process.send_signal(signal.SIGCONT)
             return holder if holder is newest()[1] and holder is not leader() else None
 
-        wait_until_all_vote({i + 1: node.log for i, node in enumerate(nodes)})
+        wait_until_all_vote(members)
         wait_until("the first holder", lambda: newest()[1], 60)
         # Of a leader that sleeps the next one notices by another way that it is gone.
         holder = wait_until("a holder that doesn't lead", holder_that_follows, 60)

@@ -77,7 +77,7 @@ class Examples(ProcessTest):
             newest = max(tokens())
             return newest, tokens()[newest]
 
-        wait_until_all_vote({i + 1: node.log for i, node in enumerate(nodes)})
+        wait_until_all_vote(members)
         token, holder = next_holder(0)
         holder.process.send_signal(signal.SIGSTOP)
         later, other = next_holder(token)
@@ -94,7 +94,7 @@ class Examples(ProcessTest):
         doors = [f"127.0.0.1:{port}" for port in free_ports(3)]
         members = ",".join(f"{i + 1}={door}" for i, door in enumerate(doors))
         nodes = [Example("chat", i + 1, members, self.directory) for i in range(3)]
-        wait_until_all_vote({i + 1: node.log for i, node in enumerate(nodes)})
+        wait_until_all_vote(members)
         # Each begins with the first that it is told.
         ann = Client("chat", self.directory / "ann", "--name=ann", "--connect=" + ",".join(doors))
         bob = Client("chat", self.directory / "bob", "--name=bob", "--connect=" + ",".join(doors[1:] + doors[:1]))

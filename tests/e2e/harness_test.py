@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """What the tests of processes stand on: `scripts/counter_cluster.py`."""
+import json
 import os
 import unittest
 
@@ -13,6 +14,30 @@ class Harness(ProcessTest):
         node = cluster.nodes[0].process.pid
         self.assertEqual(os.getsid(node), os.getsid(0), "another session gets its time apart")
         self.assertNotEqual(os.getpgid(node), os.getpgid(0))
+
+    def cluster_with_late_founder(self):
+        """At its first start, node 3 waits until the other two have elected a leader."""
+        cluster = self.cluster()
+        late = cluster.node(3)
+
+        def start_after_election():
+            cluster.leader()
+            del late.start
+            late.start()
+        late.start = start_after_election
+        return cluster
+
+    def test_a_start_waits_until_a_late_founder_votes(self):
+        cluster = self.cluster_with_late_founder()
+        cluster.start()
+        group = json.loads(cluster.ask("members", "--json"))
+        self.assertGreater(group["configuration"], 0)
+        self.assertEqual([x["role"] for x in group["members"]], ["voter"] * 3)
+
+    def test_starting_together_gives_configuration_0_despite_a_late_founder(self):
+        cluster = self.cluster_with_late_founder()
+        cluster.start_together()
+        self.assertEqual(json.loads(cluster.ask("members", "--json"))["configuration"], 0)
 
 
 if __name__ == "__main__":

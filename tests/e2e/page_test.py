@@ -19,7 +19,7 @@ class Page(PageCase):
         members = ",".join(f"{i + 1}=127.0.0.1:{port}" for i, port in enumerate(ports))
         nodes = [Example("web_counter", i, members, self.directory) for i in (1, 2, 3)]
         self.addCleanup(lambda: [x.kill() for x in nodes])
-        wait_until_all_vote({i + 1: node.log for i, node in enumerate(nodes)})
+        wait_until_all_vote(members)
         self.browser.open(f"http://127.0.0.1:{ports[0]}/")
         self.wait_for("All is well: 3 nodes, 1 group.", "#verdict")
         nodes[1].kill()
