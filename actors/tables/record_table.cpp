@@ -299,21 +299,20 @@ result<void> record_table::restore(snapshot_source& from, const record_visitor& 
     if (records.size() > small_table_bytes)
       take_share();
     std::string_view previous{last_key};
-    for (std::string_view rest{records}; !rest.empty();) {
-      const auto* begin = rest.data();
-      const auto next = take_record(rest);
-      if (!next || !next->value || next->key <= previous)
-        return error{errc::malformed, "its records don't decode, or aren't in order"};
-      if (auto added = builder.add(*next, {begin, rest.data()}); !added)
-        return added;
+    auto added = builder.add_encoded(records, [&](const record& x) {
+      if (!x.value || x.key <= previous)
+        return false;
+      previous = x.key;
       if (visit)
-        visit(*next);
-      previous = next->key;
-      if (is_derived(next->key))
-        continue;
-      ++size_;
-      digest_ += digest_of(next->key, *next->value);
-    }
+        visit(x);
+      if (!is_derived(x.key)) {
+        ++size_;
+        digest_ += digest_of(x.key, *x.value);
+      }
+      return true;
+    });
+    if (!added)
+      return added;
     last_key = std::string{previous};
   } while (!records.empty());
   auto run = builder.finish();

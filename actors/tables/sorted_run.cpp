@@ -74,24 +74,27 @@ void sorted_run::read_ahead(std::string_view key) const {
   file_->begin_reading(offset_of(number), offset_of(number + 1) - offset_of(number));
 }
 
-result<void> sorted_run::builder::add(const record& x, std::string_view encoded) {
+result<void> sorted_run::builder::add(const record& x) {
+  const auto before = run_.unwritten_.size();
+  append_record(run_.unwritten_, x);
+  return index_record(x.key, run_.unwritten_.size() - before) ? end_full_block() : result<void>{};
+}
+
+bool sorted_run::builder::index_record(std::string_view key, uint64_t record_bytes) {
   if (!std::exchange(is_block_open_, true)) {
     run_.blocks_.push_back(
-      {run_.bytes_, run_.first_keys_.size(), static_cast<uint32_t>(x.key.size())});
-    run_.first_keys_.append(x.key);
+      {run_.bytes_, run_.first_keys_.size(), static_cast<uint32_t>(key.size())});
+    run_.first_keys_.append(key);
   }
-  const auto before = run_.unwritten_.size();
-  if (encoded.empty())
-    append_record(run_.unwritten_, x);
-  else
-    run_.unwritten_.append(encoded);
-  run_.bytes_ += run_.unwritten_.size() - before;
-  run_.has_unfiltered_keys_ = is_ordered(x.key) && ++ordered_keys_ > filtered_ordered_keys_max;
+  run_.bytes_ += record_bytes;
+  run_.has_unfiltered_keys_ = is_ordered(key) && ++ordered_keys_ > filtered_ordered_keys_max;
   if (!run_.has_unfiltered_keys_)
-    keys_.push_back(checksum_of(x.key));
-  if (run_.bytes_ - run_.blocks_.back().offset
-      < (run_.has_unfiltered_keys_ ? unfiltered_block_bytes : run_block_bytes))
-    return {};
+    keys_.push_back(checksum_of(key));
+  return run_.bytes_ - run_.blocks_.back().offset
+         >= (run_.has_unfiltered_keys_ ? unfiltered_block_bytes : run_block_bytes);
+}
+
+result<void> sorted_run::builder::end_full_block() {
   end_block();
   const bool is_due =
     space_ != nullptr

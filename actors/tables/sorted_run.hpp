@@ -87,11 +87,36 @@ public:
   /// Without a scratch space the run stays in memory.
   explicit builder(scratch_space* space) : space_{space} {}
 
-  /// Keys must ascend. `encoded` saves work if the caller has the record's bytes.
-  result<void> add(const record& x, std::string_view encoded = {});
+  /// Keys must ascend.
+  result<void> add(const record& x);
+
+  /// Adds records that are already encoded, and copies them a block at a time. `accept` is called
+  /// for each record, and must return false unless its key ascends.
+  template <class Accept>
+  result<void> add_encoded(std::string_view records, const Accept& accept) {
+    for (auto rest = records; !rest.empty();) {
+      const auto bytes_before = rest.size();
+      const auto next = take_record(rest);
+      if (!next || !accept(*next))
+        return error{errc::malformed, "its records don't decode, or aren't in order"};
+      if (!index_record(next->key, bytes_before - rest.size()))
+        continue;
+      run_.unwritten_.append(records.substr(0, records.size() - rest.size()));
+      records = rest;
+      if (auto ended = end_full_block(); !ended)
+        return ended;
+    }
+    run_.unwritten_.append(records);
+    return {};
+  }
+
   result<run_ptr> finish();
 
 private:
+  /// Enters the next record in the index and the filter. Returns whether its block is now full.
+  bool index_record(std::string_view key, uint64_t record_bytes);
+  /// Also writes the blocks so far to the file, if there are enough of them.
+  result<void> end_full_block();
   void end_block();
   result<void> write();
 

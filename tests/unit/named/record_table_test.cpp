@@ -207,6 +207,26 @@ TEST_CASE("a scratch file that can't be read is a failure, never an absent key")
   CHECK_FALSE(x.table.content().write(sink).ok());
 }
 
+TEST_CASE("a table restores a snapshot of many chunks, unless its disk is full") {
+  constexpr size_t count = 20'000;
+  table_on_disk original{1 << 30};
+  original.fill(count);
+  const auto bytes = bytes_of(original.table.content());
+
+  table_on_disk x{64 << 10};
+  x.fail_at(testing::disk_call::kind::write, errc::no_space);
+  testing::memory_source refused{bytes};
+  CHECK(x.table.restore(refused).reason().code == errc::no_space);
+
+  x.disk.on_call({});
+  testing::memory_source source{bytes};
+  REQUIRE(x.table.restore(source).ok());
+  CHECK(x.table.file_bytes() > count * 100);
+  CHECK(bytes_of(x.table.content()) == bytes);
+  for (size_t i = 0; i < count; ++i)
+    REQUIRE(x.table.find("key" + std::to_string(i)) == std::string(100, 'x'));
+}
+
 TEST_CASE("a table refuses a snapshot that is cut short or out of order") {
   table_on_disk x;
   x.set("a", "1");
