@@ -2,7 +2,6 @@
 
 Standard library only. Everything started here is ended here, by its own process id.
 """
-import http.client
 import json
 import os
 import queue
@@ -68,24 +67,6 @@ def wait_until(what, condition, seconds, poll=0.02):
         if time.monotonic() >= deadline:
             raise TimeoutError(f"waited {seconds} s for {what}")
         time.sleep(poll)
-
-
-def wait_until_all_vote(members):
-    """Waits until the nodes of a new cluster without TLS are ready. `members` is their option `--members`.
-
-    A founder that misses the first election is demoted, and then promoted again. Until then it isn't ready, and can't
-    take the place of a node that is killed."""
-    def is_ready(address):
-        connection = http.client.HTTPConnection(address, timeout=10)
-        try:
-            connection.request("GET", "/readyz")
-            return connection.getresponse().status == 200
-        except (OSError, http.client.HTTPException):
-            return False
-        finally:
-            connection.close()
-    addresses = [member.partition("=")[2] for member in members.split(",")]
-    wait_until("all nodes to vote", lambda: all(map(is_ready, addresses)), 60)
 
 
 def tls_options(programs, directory):
@@ -312,7 +293,7 @@ class Cluster:
         if is_first_start and len(self.nodes) > 1:
             self._wait_for_founding()
 
-    def start_together(self):
+    def start_with_all_founders(self):
         """Starts new nodes, for a test that counts log entries or expects configuration 0. A founder that misses the
         first election is demoted and promoted, which adds entries. If that happens, the cluster is founded again."""
         for _ in range(10):
@@ -328,7 +309,7 @@ class Cluster:
 
     def _wait_for_founding(self):
         """Waits until all nodes vote, and returns the number of the configuration. It asks through the clients'
-        port, because `wait_until_all_vote` works neither with TLS nor with the first release."""
+        port, because the first release has no `/readyz`, and a run over TLS doesn't serve it in plain HTTP."""
         def settled_group():
             result = self.command("members", "--json")
             if result.returncode != 0:

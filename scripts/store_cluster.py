@@ -11,7 +11,7 @@ import signal
 from pathlib import Path
 from typing import Any, Sequence
 
-from counter_cluster import Node, free_ports, wait_until, wait_until_all_vote
+from counter_cluster import Node, free_ports, wait_until
 
 LOOPBACK = "127.0.0.1"
 
@@ -42,6 +42,20 @@ def ask(client: str, method: str, path: str, body: Any = None, timeout: float = 
         return Answer(link.getresponse())
     finally:
         link.close()
+
+
+def wait_until_all_vote(members: str) -> None:
+    """Waits until the nodes of a new cluster without TLS are ready. `members` is their option `--members`.
+
+    A founder that misses the first election is demoted, and then promoted again. Until then it isn't ready, and can't
+    take the place of a node that is killed."""
+    def is_ready(address: str) -> bool:
+        try:
+            return ask(address, "GET", "/readyz").status == 200
+        except (OSError, http.client.HTTPException):
+            return False
+    addresses = [member.partition("=")[2] for member in members.split(",")]
+    wait_until("all nodes to vote", lambda: all(map(is_ready, addresses)), 60)
 
 
 class StoreCluster:

@@ -115,7 +115,7 @@ public:
 private:
   /// Enters the next record in the index and the filter. Returns whether its block is now full.
   bool index_record(std::string_view key, uint64_t record_bytes);
-  /// Also writes the blocks so far to the file, if there are enough of them.
+  /// Ends the block, and writes the blocks so far to the file if there are enough of them.
   result<void> end_full_block();
   void end_block();
   result<void> write();

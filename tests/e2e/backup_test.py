@@ -52,7 +52,7 @@ class Backups(NewClusters):
 
     def test_a_backup_says_what_it_is_of_and_replaces_nothing_unasked(self):
         cluster = self.cluster()
-        cluster.start_together()
+        cluster.start_with_all_founders()
         self.assertEqual(cluster.shell().ask("add 5"), "ok 5")
         file, told = self.backup(cluster)
         leader = cluster.status_of(cluster.leader())

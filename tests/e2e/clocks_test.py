@@ -5,10 +5,11 @@ import re
 import signal
 import time
 
-from e2e import ProcessTest, QUICK, free_ports, skips, wait_until, wait_until_all_vote
+from e2e import ProcessTest, QUICK, free_ports, skips, wait_until
 from examples_test import Example
 from faked_clock import FakedClock
 from gate import Gate
+from store_cluster import wait_until_all_vote
 
 YEAR_MS = 365 * 24 * 3600 * 1000
 HOUR_MS = 3600 * 1000

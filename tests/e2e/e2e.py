@@ -8,7 +8,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "scripts"), str(ROOT / "tests" / "support")]
-from counter_cluster import Cluster, Node, Shell, free_ports, wait_until, wait_until_all_vote  # noqa: E402,F401
+from counter_cluster import Cluster, Node, Shell, free_ports, wait_until  # noqa: E402,F401
 import skips  # noqa: E402,F401
 
 BUILD = Path(os.environ.get("CAUCUS_BUILD_DIR", ROOT / "build" / "dev"))

@@ -6,7 +6,8 @@ import signal
 import subprocess
 import unittest
 
-from e2e import BUILD, ProcessTest, QUICK_CAF, free_ports, wait_until, wait_until_all_vote
+from e2e import BUILD, ProcessTest, QUICK_CAF, free_ports, wait_until
+from store_cluster import wait_until_all_vote
 
 
 class Client:

@@ -16,15 +16,19 @@ class Harness(ProcessTest):
         self.assertNotEqual(os.getpgid(node), os.getpgid(0))
 
     def cluster_with_late_founder(self):
-        """At its first start, node 3 waits until the other two have elected a leader."""
+        """Node 3 first starts when the other two have elected a leader and the cluster has answered one command.
+        So whoever asks only once doesn't see it vote."""
         cluster = self.cluster()
         late = cluster.node(3)
 
-        def start_after_election():
+        def answer_then_start(*words, **options):
+            del cluster.command, late.start
             cluster.leader()
-            del late.start
+            result = cluster.command(*words, **options)
             late.start()
-        late.start = start_after_election
+            return result
+        late.start = lambda: None
+        cluster.command = answer_then_start
         return cluster
 
     def test_a_start_waits_until_a_late_founder_votes(self):
@@ -34,9 +38,10 @@ class Harness(ProcessTest):
         self.assertGreater(group["configuration"], 0)
         self.assertEqual([x["role"] for x in group["members"]], ["voter"] * 3)
 
-    def test_starting_together_gives_configuration_0_despite_a_late_founder(self):
+    def test_a_start_with_all_founders_founds_again_after_a_late_one(self):
         cluster = self.cluster_with_late_founder()
-        cluster.start_together()
+        cluster.start_with_all_founders()
+        self.assertTrue(cluster.node(3).is_running())
         self.assertEqual(json.loads(cluster.ask("members", "--json"))["configuration"], 0)
 
 

@@ -71,7 +71,7 @@ class Members(ProcessTest):
 
     def test_who_joins_saves_nothing_before_it_knows_the_members(self):
         cluster = self.cluster()
-        cluster.start_together()
+        cluster.start_with_all_founders()
         cluster.leader()
         shell = cluster.shell()
         for count in range(1, 30001):
@@ -217,7 +217,7 @@ class Members(ProcessTest):
 
     def test_a_change_that_expects_the_first_configuration_is_made_once(self):
         cluster = self.cluster()
-        cluster.start_together()
+        cluster.start_with_all_founders()
         cluster.leader()
         cluster.ask("demote", 3, "--expect", 0)
         second = cluster.command("remove-member", 2, "--expect", 0)
@@ -273,7 +273,7 @@ class Members(ProcessTest):
 
     def test_reads_of_each_consistency_on_each_node(self):
         cluster = self.cluster(options=[*QUICK, "--lease", "true", "--clock-drift-max-ms", "20"])
-        cluster.start_together()
+        cluster.start_with_all_founders()
         shell = cluster.shell()
         count = 0
         for consistency in ("linearizable", "lease"):
@@ -320,7 +320,7 @@ class Members(ProcessTest):
 
     def test_the_shell_reads_in_order_and_writes_nothing(self):
         cluster = self.cluster()
-        cluster.start_together()
+        cluster.start_with_all_founders()
         shell = cluster.shell()
         self.assertEqual(self.ask_until(shell, "add 1", lambda x: x.startswith("ok ")), "ok 1")
         for line in ("add 1", "get linearizable", "add 1", "get lease", "get stale"):

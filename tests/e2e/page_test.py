@@ -3,11 +3,12 @@
 import time
 from typing import Any
 
-from e2e import BUILD, free_ports, skips, wait_until, wait_until_all_vote
+from e2e import BUILD, free_ports, skips, wait_until
 from examples_test import Example
 from page_case import MARKUP, PageCase
 from page_server import ImaginedCluster, now_ms
 from placed_cluster import PlacedCluster
+from store_cluster import wait_until_all_vote
 
 
 class Page(PageCase):

@@ -70,7 +70,7 @@ class Releases(ProcessTest):
                 old, backup = self.cluster(), self.directory / release
                 for user in old, *old.nodes:
                     user.program = self.released(release, "caucus-counter")
-                old.start_together()
+                old.start_with_all_founders()
                 self.assertEqual(old.shell().ask("add 5"), "ok 5")
                 old.ask("backup", backup)
                 self.assertEqual(old.shell().ask("add 2"), "ok 7")

@@ -123,7 +123,7 @@ class Sessions(ProcessTest):
 
     def test_who_finds_no_room_for_a_session_hears_so_and_fills_no_log(self):
         cluster = self.cluster(options=[*QUICK, "--sessions-max", "2"])
-        cluster.start_together()
+        cluster.start_with_all_founders()
         cluster.leader()
         shell = cluster.shell()
         for _ in range(2):

@@ -19,7 +19,7 @@ class Steering(TransferTest):
     def setUp(self) -> None:
         super().setUp()
         self.nodes = self.cluster()
-        self.nodes.start_together()
+        self.nodes.start_with_all_founders()
         self.ports = {i + 1: port_of(x) for i, x in enumerate(self.nodes.member_list)}
 
     def post(self, node: int, path: str, body: Any, **headers: str) -> tuple[int, Any]:
