@@ -11,7 +11,8 @@ sys.path[:0] = [str(ROOT / "scripts"), str(ROOT / "tests" / "support")]
 from counter_cluster import Cluster, Node, Shell, free_ports, wait_until  # noqa: E402,F401
 import skips  # noqa: E402,F401
 
-BUILD = Path(os.environ.get("CAUCUS_BUILD_DIR", ROOT / "build" / "dev"))
+BUILD = Path(os.environ.get("CAUCUS_BUILD_DIR", ROOT / "build" / "dev")).resolve()
+os.environ["CAUCUS_BUILD_DIR"] = str(BUILD)  # Child processes may run in another directory.
 PROGRAM = BUILD / "bin" / "caucus-counter"
 JUDGES_SPEED = "CAUCUS_TEST_SPEED" in os.environ  # Only in slow tests that run alone.
 HAS_SANITIZER = os.environ.get("CAUCUS_SANITIZE") == "ON"

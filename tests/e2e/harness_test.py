@@ -1,13 +1,22 @@
 #!/usr/bin/env python3
-"""What the tests of processes stand on: `scripts/counter_cluster.py`."""
+"""What the tests of processes stand on: `e2e.py` and `scripts/counter_cluster.py`."""
 import json
 import os
+import subprocess
+import sys
 import unittest
 
-from e2e import ProcessTest
+from e2e import ROOT, ProcessTest
 
 
 class Harness(ProcessTest):
+    def test_a_relative_build_directory_becomes_absolute_also_for_child_processes(self):
+        script = "import e2e, os; print(e2e.BUILD); print(os.environ['CAUCUS_BUILD_DIR'])"
+        environment = {**os.environ, "CAUCUS_BUILD_DIR": "build/release", "PYTHONPATH": str(ROOT / "tests/e2e")}
+        output = subprocess.check_output([sys.executable, "-B", "-c", script], cwd=self.directory, env=environment,
+                                         text=True)
+        self.assertEqual(output.splitlines(), [str(self.directory.resolve() / "build/release")] * 2)
+
     def test_a_node_shares_the_time_of_its_test_and_not_its_ctrl_c(self):
         cluster = self.cluster(1)
         cluster.start()
