@@ -48,9 +48,9 @@ struct reporting_nodes {
 
   void report(uint64_t id, const replica_facts& facts, uint64_t storage = 0) {
     tables[id].set(reported_shard, facts);
-    const health_page sent{.host = {.storage = storage == 0 ? id : storage},
-                           .replicas =
-                             tables[id].read(evidence.host_of(node_id{id}).position, SIZE_MAX)};
+    health_page sent;
+    sent.host.storage = storage == 0 ? id : storage;
+    sent.replicas = tables[id].read(evidence.host_of(node_id{id}).position, SIZE_MAX);
     auto received = decode_health_page(encode_health_page(sent));
     REQUIRE(received.ok());
     evidence.add_page(node_id{id}, *std::move(received));
@@ -83,8 +83,10 @@ TEST_CASE("health: what a node has said doesn't count once it is silent") {
 TEST_CASE("health: a node that has gone back to an older release doesn't count") {
   reporting_nodes x;
   x.tables[1].set(reported_shard, working_replica());
-  x.evidence.add_page(node_id{1}, {.host = {.storage = 1, .connected = {node_id{2}, node_id{3}}},
-                                   .replicas = x.tables[1].read({}, SIZE_MAX)});
+  health_page page;
+  page.host = {.storage = 1, .connected = {node_id{2}, node_id{3}}};
+  page.replicas = x.tables[1].read({}, SIZE_MAX);
+  x.evidence.add_page(node_id{1}, std::move(page));
   x.evidence.set_link(node_id{3}, {.problem = voter_problem::outdated});
   CHECK(x.judge().health == health_state::degraded);
   CHECK(x.judge().reasons == std::vector<std::string_view>{"node_outdated"});
@@ -117,8 +119,10 @@ TEST_CASE("health: a fault and a leader's findings reach the other nodes") {
 TEST_CASE("health: no part of a page decodes") {
   replica_table table;
   table.set("orders", working_replica());
-  const auto bytes =
-    encode_health_page({.stuck = {{"orders", 5}}, .replicas = table.read({}, 1000)});
+  health_page page;
+  page.stuck = {{"orders", 5}};
+  page.replicas = table.read({}, 1000);
+  const auto bytes = encode_health_page(page);
   for (size_t size = 0; size < bytes.size(); ++size)
     CHECK_FALSE(decode_health_page(bytes.substr(0, size)).ok());
 }

@@ -32,9 +32,12 @@ struct transferring_cluster : placed_cluster {
   /// The verdict of a node that has all reports of this moment.
   health_verdict judge() {
     cluster::health_evidence evidence;
-    for (const auto id : ids)
-      evidence.add_page(node_id{id}, {.host = {.storage = books(1).all()->find(id)->storage.id},
-                                      .replicas = reports(id).replicas.read({}, SIZE_MAX)});
+    for (const auto id : ids) {
+      cluster::health_page page;
+      page.host.storage = books(1).all()->find(id)->storage.id;
+      page.replicas = reports(id).replicas.read({}, SIZE_MAX);
+      evidence.add_page(node_id{id}, std::move(page));
+    }
     const cluster::health_view view{node_id{1}, 0, evidence, books(1)};
     return judge_health(view.facts_of(group).value_or(group_facts{}));
   }
