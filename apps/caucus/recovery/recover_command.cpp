@@ -234,6 +234,16 @@ std::string describe_damage(const survivor& node) {
            "see docs/how-to/recover-a-lost-group.md.\n";
 }
 
+/// Empty if the node has a vote in all its groups.
+std::string describe_lost_votes(const survivor& node) {
+  const auto count =
+    std::ranges::count_if(node.groups, [](const auto& entry) { return !entry.second.has_vote; });
+  if (count == 0)
+    return "";
+  return "Node " + std::to_string(node.node) + " has no vote in " + format_group_count(count)
+         + ", as after a repair or a lost disk, so it adds nothing to a majority there.\n\n";
+}
+
 std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan) {
   std::string text;
   for (const auto& [node, reason] : remaining.unresponsive)
@@ -248,9 +258,11 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
                        format_committed_lost(node, plan.choices[i])});
   }
   text += nodes_summary.text() + '\n';
-  for (const auto& node : remaining.survivors)
+  for (const auto& node : remaining.survivors) {
     if (!node.problem.empty())
       text += caucus::printable("Warning: " + node.problem) + "\n\n";
+    text += describe_lost_votes(node);
+  }
   const auto& best = remaining.survivors[plan.best];
   const auto& losses = plan.choices[plan.best].losses;
   if (losses.empty()) {
@@ -305,6 +317,19 @@ std::string next_steps(const cluster_options& options, const remaining_nodes& re
          + " --yes\n";
 }
 
+/// The refusal because the stopped nodes can elect leaders without a recovery.
+failure refuse_for_majority(const survivor& best, const recovery_plan::choice& choice) {
+  const std::string advice =
+    std::ranges::all_of(choice.losses, can_be_fetched)
+      ? "every group: start them, and nothing is lost"
+      : "every group with a sound replica: start them, and only the groups in rows with 'none' "
+        "need another node or a backup";
+  return {1, "these nodes are a majority of the members of " + advice
+               + ". Only if they refuse each other, or groups stay lost, go on with one node "
+                 "alone, at the loss shown above: caucus recover "
+               + shell_quote(best.location) + " --yes"};
+}
+
 constexpr const char* steps_after_recovery =
   "Start it without --restore. If it is a caucus-kv with --members, list only this node there.\n"
   "Move the directories of the other nodes aside, and keep them: they may have groups\n"
@@ -344,10 +369,7 @@ int run_recover(const cluster_options& options) {
   if (!outcome)
     throw failure{1, outcome.reason().what};
   if (can_restart)
-    throw failure{1, "these nodes are a majority of the members of every group: start them, and "
-                     "nothing is lost. Only if they refuse each other, or groups stay lost, go on "
-                     "with one node alone, at the loss shown above: caucus recover "
-                       + shell_quote(best.location) + " --yes"};
+    throw refuse_for_majority(best, plan.choices[plan.best]);
   return 0;
 }
 

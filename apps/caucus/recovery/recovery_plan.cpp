@@ -49,17 +49,17 @@ std::map<std::string, best_replica> find_best_replicas(const std::vector<survivo
   return found;
 }
 
-/// A member counts only if it has data of the group. Without any, it doesn't vote.
+/// A member counts only if it has data of the group, and hasn't lost its vote.
 bool has_majority(const std::string& group, const replica& newest,
                   const std::vector<survivor>& survivors) {
   using caucus::membership::vote;
   const auto vote_of = [&](caucus::node_id id) {
-    const auto has_data = [&](const survivor& node) {
+    const auto can_vote = [&](const survivor& node) {
       const auto log = node.groups.find(group);
       return node.node == id.value() && log != node.groups.end() && has_entries(log->second)
-             && !log->second.is_superseded_by(newest);
+             && log->second.has_vote && !log->second.is_superseded_by(newest);
     };
-    return std::ranges::any_of(survivors, has_data) ? vote::granted : vote::refused;
+    return std::ranges::any_of(survivors, can_vote) ? vote::granted : vote::refused;
   };
   return tally_votes(*newest.members, vote_of) == caucus::membership::vote_result::won;
 }

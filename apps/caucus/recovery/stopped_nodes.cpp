@@ -6,6 +6,7 @@
 #include "base/generation.hpp"
 #include "persistence/log/missing_tail.hpp"
 #include "persistence/log/segment_catalog.hpp"
+#include "raft/newcomer.hpp"
 
 #include <algorithm>
 #include <sys/stat.h>
@@ -101,6 +102,7 @@ result<survivor> read_survivor(const std::string& path) {
       .committed = group.hard.commit.value(),
       .has_sound_log = caucus::can_go_on(group),
       .lacks_state = snapshots.lost.contains(name),
+      .has_vote = group.hard.voted_for != caucus::raft::forgotten_vote,
       .members = std::make_shared<const caucus::membership::configuration>(group.latest_members()),
       .generation = caucus::revision_of(generation)};
     const auto key = name.empty() ? caucus::wal_tool::to_hex(group.descriptor.group.value()) : name;

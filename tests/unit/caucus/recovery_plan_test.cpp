@@ -99,6 +99,9 @@ TEST_CASE("a member that has lost its data doesn't count toward a majority") {
   CHECK(recovery_plan::of({intact, {.node = 2, .groups = intact.groups}}).has_all_majorities());
   CHECK_FALSE(recovery_plan::of({intact, {.node = 2}}).has_all_majorities());
   CHECK_FALSE(recovery_plan::of({intact, {.node = 2, .groups = {{"a", {}}}}}).has_all_majorities());
+  survivor repaired{.node = 2, .groups = intact.groups};
+  repaired.groups.at("a").has_vote = false;
+  CHECK_FALSE(recovery_plan::of({intact, repaired}).has_all_majorities());
 }
 
 TEST_CASE("the shards that no survivor has are missing") {
