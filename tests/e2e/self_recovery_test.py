@@ -130,7 +130,8 @@ class SelfRecovery(OperatorCase):
     def test_recover_says_that_nothing_is_lost_only_for_a_sound_majority(self) -> None:
         first, second, _ = self.found()
         self.bank.end()
-        self.assertIn("start them, and nothing is lost", compare(first.data, second.data).stderr)
+        self.assertIn("start them, and nothing is lost. Never start them from copies.",
+                      compare(first.data, second.data).stderr)
 
         damage_log(second.data, ALICE_SHARD)
         with_repaired = compare(first.data, repair_log(second.data))

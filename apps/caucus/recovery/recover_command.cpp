@@ -293,7 +293,8 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     text += "These nodes belong to several clusters, as after an earlier recovery or restore.\n"
             "Their logs may be unrelated, so check the choice above, and keep all directories.\n";
   return text + describe_missing_shards(plan)
-         + "What only the lost nodes had is lost as well. Nobody can tell how much that is.\n";
+         + "A recovery also loses what only the lost nodes had. Nobody can tell how much that "
+           "is.\n";
 }
 
 std::string next_steps(const cluster_options& options, const remaining_nodes& remaining,
@@ -319,15 +320,17 @@ std::string next_steps(const cluster_options& options, const remaining_nodes& re
 
 /// The refusal because the stopped nodes can elect leaders without a recovery.
 failure refuse_for_majority(const survivor& best, const recovery_plan::choice& choice) {
-  const std::string advice =
-    std::ranges::all_of(choice.losses, can_be_fetched)
-      ? "every group: start them, and nothing is lost"
-      : "every group with a sound replica: start them, and only the groups in rows with 'none' "
-        "need another node or a backup";
-  return {1, "these nodes are a majority of the members of " + advice
-               + ". Only if they refuse each other, or groups stay lost, go on with one node "
-                 "alone, at the loss shown above: caucus recover "
-               + shell_quote(best.location) + " --yes"};
+  const bool are_all_sound = std::ranges::all_of(choice.losses, can_be_fetched);
+  return {1,
+          std::string{"these nodes are a majority of the members of every group"}
+            + (are_all_sound ? "" : " with a sound replica")
+            + ". If they still have the directories that they last ran with, start them, and "
+            + (are_all_sound ? "nothing is lost"
+                             : "only the groups in rows with 'none' need another node or a backup")
+            + ". Never start them from copies. Only if they can't start, refuse each other, or "
+              "groups stay lost, go on with one node alone, at the loss shown above: "
+              "caucus recover "
+            + shell_quote(best.location) + " --yes"};
 }
 
 constexpr const char* steps_after_recovery =
