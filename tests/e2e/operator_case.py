@@ -25,9 +25,14 @@ def flip_bit(file: Path, offset: int | None = None) -> None:
     file.write_bytes(content)
 
 
-def run_offline(*words: object, check: bool = True) -> str:
+def run_tool_offline(*words: object, check: bool = False) -> subprocess.CompletedProcess[str]:
     return subprocess.run([BUILD / "bin/caucus", *map(str, words)], check=check, capture_output=True, text=True,
-                          timeout=TIMEOUT_SECONDS).stdout
+                          timeout=TIMEOUT_SECONDS)
+
+
+def run_offline(*words: object, check: bool = True) -> str:
+    """Returns the tool's standard output."""
+    return run_tool_offline(*words, check=check).stdout
 
 
 def status_of(node: AccountsNode, path: str) -> int:

@@ -2,18 +2,17 @@
 """What a cluster of named actors withstands or mends without an operator, and what a lone survivor still serves."""
 import shutil
 import signal
-import subprocess
 from pathlib import Path
 
-from e2e import BUILD, free_ports, skips, wait_until
+from e2e import free_ports, skips, wait_until
 from faked_clock import FakedClock
 from gateway_client import TIMEOUT_SECONDS, balance, call, path_of, request
 from operator_case import (ALICE_SHARD, CUSTOMERS, OPENING_CENTS, OperatorCase, flip_bit, metric,
-                           run_offline)
+                           run_offline, run_tool_offline)
 
 
 def damage_log(data: Path, group: str) -> None:
-    """Corrupts a record with entries of the group that isn't its last one."""
+    """Corrupts the group's second-to-last record of entries."""
     records = run_offline("log", "dump", data).splitlines()
     offset = int([x for x in records if f"entries of {group}" in x][-2].split(":")[0])
     flip_bit(next(data.glob("wal-*1.log")), offset + 50)
@@ -24,11 +23,6 @@ def repair_log(data: Path) -> Path:
     repaired = data.with_name("repaired")
     run_offline("log", "repair", data, "--into", repaired, "--accept-loss")
     return repaired
-
-
-def compare(*directories: Path) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([BUILD / "bin/caucus", "recover", *directories], check=False, capture_output=True, text=True,
-                          timeout=TIMEOUT_SECONDS)
 
 
 class SelfRecovery(OperatorCase):
@@ -131,16 +125,16 @@ class SelfRecovery(OperatorCase):
         first, second, _ = self.found()
         self.bank.end()
         self.assertIn("start them, and nothing is lost. Never start them from copies.",
-                      compare(first.data, second.data).stderr)
+                      run_tool_offline("recover", first.data, second.data).stderr)
 
         damage_log(second.data, ALICE_SHARD)
-        with_repaired = compare(first.data, repair_log(second.data))
+        with_repaired = run_tool_offline("recover", first.data, repair_log(second.data))
         self.assertEqual(with_repaired.returncode, 0, with_repaired.stderr)
         self.assertIn(f"Node {second.id} has no vote in 32 groups", with_repaired.stdout)
         self.assertIn("Nothing was changed. To go on with node", with_repaired.stdout)
 
         damage_log(first.data, ALICE_SHARD)
-        both_damaged = compare(first.data, second.data)
+        both_damaged = run_tool_offline("recover", first.data, second.data)
         self.assertRegex(both_damaged.stdout, rf"(?m)^{ALICE_SHARD} .* none$")
         self.assertIn("start them, and only the groups in rows with 'none' need", both_damaged.stderr)
 

@@ -175,9 +175,13 @@ std::string format_log_end(const survivor::replica& log, const survivor::replica
 
 bool can_be_fetched(const recovery_plan::loss& loss) { return loss.newest.can_serve(); }
 
+bool can_fetch_all(const std::vector<recovery_plan::loss>& losses) {
+  return std::ranges::all_of(losses, can_be_fetched);
+}
+
 /// A damaged replica may not tell how much it had committed.
 std::string format_committed_lost(const survivor& node, const recovery_plan::choice& choice) {
-  const bool is_exact = node.problem.empty() && std::ranges::all_of(choice.losses, can_be_fetched);
+  const bool is_exact = node.problem.empty() && can_fetch_all(choice.losses);
   return std::to_string(choice.committed_lost) + (is_exact ? "" : " or more");
 }
 
@@ -280,7 +284,7 @@ std::string to_text(const remaining_nodes& remaining, const recovery_plan& plan)
     if (std::ranges::any_of(losses, can_be_fetched))
       text += "A group can be fetched later from the node in its row: see "
               "docs/how-to/recover-a-lost-group.md.\n";
-    if (!std::ranges::all_of(losses, can_be_fetched))
+    if (!can_fetch_all(losses))
       text += "A row with 'none' has no sound replica here: that group needs another node, or a "
               "backup.\n";
   }
@@ -320,7 +324,7 @@ std::string next_steps(const cluster_options& options, const remaining_nodes& re
 
 /// The refusal because the stopped nodes can elect leaders without a recovery.
 failure refuse_for_majority(const survivor& best, const recovery_plan::choice& choice) {
-  const bool are_all_sound = std::ranges::all_of(choice.losses, can_be_fetched);
+  const bool are_all_sound = can_fetch_all(choice.losses);
   return {1,
           std::string{"these nodes are a majority of the members of every group"}
             + (are_all_sound ? "" : " with a sound replica")

@@ -18,7 +18,7 @@ struct survivor {
     uint64_t committed = 0; ///< The commit index, as far as this node knows.
     bool has_sound_log = true;
     bool lacks_state = false; ///< It has no readable snapshot, so it can vote but not serve.
-    bool has_vote = true;     ///< False after a repair or a lost disk, until a leader takes it in.
+    bool has_vote = true;     ///< False after a repair or a lost disk, until it has caught up.
     caucus::membership::configuration_ptr members{}; ///< Null if the members are unknown.
     /// Rises when the group is restored or created again. 0 if an older node doesn't tell.
     uint64_t generation = 0;
