@@ -141,7 +141,6 @@ private:
   void on(const reached& x);
   void on(const original& x);
   void on(const found_group& x);
-  void on(const known_level& x);
   void on(const retire& x);
   void on(const discard_state& x);
 
@@ -221,7 +220,6 @@ private:
   [[nodiscard]] bool awaits_clocks() const;
   /// Candidate, just before it leads.
   void settle_time();
-  void note_time_lag();
 
   // -- history.cpp -------------------------------------------------------------
   [[noreturn]] void stop_at_conflict(index_t at) const;
@@ -479,7 +477,6 @@ private:
   uint64_t time_due_tick_ = 0; ///< From then on the leader is asked for an entry that tells it.
 
   boxed<newcomer> newcomer_; ///< Until it votes like any other.
-  uint16_t level_ = 1;       ///< The feature level in force.
 
   bool was_outsider_ = false; ///< After the last step.
   index_t told_removed_by_;   ///< By a member; counts while it is newer than what our log says.

@@ -15,7 +15,7 @@ enum class entry_kind : uint8_t {
   configuration = 2, ///< A membership configuration, encoded.
   session = 3,       ///< Opens or closes a client session.
   internal = 4,      ///< Caucus's own commands to every replica.
-  compressed = 5,    ///< A command whose payload is compressed; from feature level 4 on.
+  compressed = 5,    ///< A command whose payload is compressed.
 };
 inline constexpr uint8_t entry_kind_count = 6;
 

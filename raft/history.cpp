@@ -5,7 +5,6 @@
 // the last entry that it seems to share with its leader. By induction that covers all entries
 // before it.
 
-#include "base/feature_level.hpp"
 #include "raft/core.hpp"
 #include "raft/history_conflict.hpp"
 
@@ -35,14 +34,13 @@ std::optional<int64_t> core::stamp_at(index_t index, const entry_stamp& looked_u
 // -- leader ---------------------------------------------------------------------
 
 int64_t core::stamp_to_send(index_t index, const entry_stamp& looked_up) const {
-  return level_ < feature_level::health ? 0 : stamp_at(index, looked_up).value_or(0);
+  return stamp_at(index, looked_up).value_or(0);
 }
 
 /// Precondition: the entry before the peer's next one isn't compacted.
 bool core::lacks_stamp_for_probe(const progress& peer) const noexcept {
   const auto prev = peer.next - 1;
-  return level_ >= feature_level::health && prev > peer.match
-         && !stamp_at(prev, peer.last_stamp).has_value();
+  return prev > peer.match && !stamp_at(prev, peer.last_stamp).has_value();
 }
 
 bool core::wants_stamp_read(const progress& peer) const noexcept {
@@ -64,7 +62,7 @@ bool core::compare_stamp(node_id leader, const entry_stamp& theirs) {
       stop_at_conflict(index);
     return true;
   }
-  if (level_ < feature_level::health || index <= matched_)
+  if (index <= matched_)
     return true;
   if (!is_reading_for(leader))
     read_log(leader, index, index, options_.append_bytes_max, output());
@@ -97,7 +95,7 @@ void core::compare_snapshot(const snapshot_installed& x) const {
     return;
   if (log_.terms().contains(last)) {
     const auto ours_ns = log_.stamp_at(last.index).value_or(0);
-    if (ours_ns != 0 && x.wall_ns != 0 && ours_ns != x.wall_ns && level_ >= feature_level::health)
+    if (ours_ns != 0 && x.wall_ns != 0 && ours_ns != x.wall_ns)
       stop_at_conflict(last.index);
   } else if (last.index <= commit_ || last.term < log_.terms().term_at(commit_)) {
     stop_at_conflict(std::min(last.index, commit_));
@@ -116,7 +114,7 @@ void core::note_match(index_t upto) {
 /// Whether our state will be the leader's once it has reached `index`. To commit more takes a
 /// match.
 bool core::shares_history_at(index_t index) const noexcept {
-  return level_ < feature_level::health || index > commit_ || matched_ >= commit_;
+  return index > commit_ || matched_ >= commit_;
 }
 
 } // namespace caucus::raft

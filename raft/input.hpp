@@ -144,15 +144,9 @@ struct found_group {
 /// This node has had no other data directory: a newcomer has forgotten nothing.
 struct original {};
 
-/// The feature level that is in force: all members know its rules.
-struct known_level {
-  uint16_t level = 1;
-};
-
-using input =
-  std::variant<tick, received, propose, propose_change, persisted, applied, log_read_done,
-               peer_unreachable, campaign, read, transfer, step_down, compact, snapshot_sent,
-               snapshot_installed, storage, peer_reachable, reached, original, known_level, retire,
-               found_group, discard_state, peer_gone>;
+using input = std::variant<tick, received, propose, propose_change, persisted, applied,
+                           log_read_done, peer_unreachable, campaign, read, transfer, step_down,
+                           compact, snapshot_sent, snapshot_installed, storage, peer_reachable,
+                           reached, original, retire, found_group, discard_state, peer_gone>;
 
 } // namespace caucus::raft

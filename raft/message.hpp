@@ -26,7 +26,6 @@ struct vote_reply {
   /// Refused: the number of a committed configuration that doesn't name the asker, who was removed
   /// and may not know; 0: none.
   index_t removed_by;
-  // From feature level 11 on; else 0.
   int64_t wall_ns = 0; ///< The voter's wall clock.
   int64_t log_time_ns =
     0; ///< The log's time, if the voter has counted it from the asker's last entry.
@@ -38,9 +37,8 @@ struct append_entries {
   entry_id prev;
   index_t leader_commit;
   std::vector<entry_ptr> entries; ///< Contiguous from prev.index + 1.
-  // From feature level 11 on; else 0.
-  int64_t prev_wall_ns = 0; ///< The stamp of `prev`; 0: unknown.
-  int64_t time_lag_ns = 0;  ///< The leader's `hard_state::time_lag_ns`.
+  int64_t prev_wall_ns = 0;       ///< The stamp of `prev`; 0: unknown.
+  int64_t time_lag_ns = 0;        ///< The leader's `hard_state::time_lag_ns`.
 };
 
 /// Accepted: everything up to `match` is durable there and equals the leader's. Rejected: `prev` is
@@ -79,7 +77,7 @@ struct timeout_now {
 struct quiesce {
   term_t term;
   entry_id last;
-  int64_t last_wall_ns = 0; ///< Its stamp, from feature level 11 on; 0: unknown.
+  int64_t last_wall_ns = 0; ///< Its stamp; 0: unknown.
 };
 
 /// What came before the sender's log is lost: its snapshot is damaged (E-11). One that

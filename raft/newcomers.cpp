@@ -15,7 +15,6 @@
 // new group among themselves. That is only for nodes that were started with a list of founders, and
 // have no catalog to tell them whether the group is new (docs/adr/0034).
 
-#include "base/feature_level.hpp"
 #include "raft/core.hpp"
 
 #include <algorithm>
@@ -188,13 +187,9 @@ void core::on(const found_group& x) {
 
 // -- leader ---------------------------------------------------------------------
 
-void core::on(const known_level& x) { level_ = x.level; }
-
 /// The group goes on without this voter until it has caught up; what it had acknowledged counts no
 /// more.
 errc core::demote(node_id voter) {
-  if (level_ < feature_level::healing)
-    return errc::invalid_change;
   if (!has_committed_in_term())
     return errc::change_too_early;
   if (is_change_in_flight())

@@ -12,7 +12,7 @@ struct hard_state {
   term_t term;
   node_id voted_for; ///< 0: nobody in `term`.
   index_t commit;
-  /// How far the log's time is behind the right wall clocks (ADR 0022). 0 below feature level 11.
+  /// How far the log's time is behind the right wall clocks (ADR 0022).
   int64_t time_lag_ns = 0;
 
   friend bool operator==(const hard_state&, const hard_state&) = default;

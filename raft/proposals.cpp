@@ -33,7 +33,7 @@ entry_id core::append_own(command body) {
   leading.idle_ticks = 0;
   auto x = std::make_shared<const entry>(
     entry{.id = {log_.last() + 1, term_}, .wall_ns = time_.stamp(now_), .body = std::move(body)});
-  note_time_lag();
+  time_lag_ns_ = time_.lag_ns();
   leading.proposed.add(*x);
   const auto id = x->id;
   log_.append(std::move(x));

@@ -23,7 +23,6 @@ struct is_news {
   bool operator()(const applied&) const noexcept { return false; }
   bool operator()(const log_read_done&) const noexcept { return false; }
   bool operator()(const compact&) const noexcept { return false; }
-  bool operator()(const known_level&) const noexcept { return false; }
   bool operator()(const read& x) const noexcept { return x.consistency != consistency::stale; }
   template <class Input>
   bool operator()(const Input&) const noexcept {

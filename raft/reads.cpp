@@ -2,7 +2,6 @@
 // read was asked, and have known then all that was committed.
 
 #include "base/assert.hpp"
-#include "base/feature_level.hpp"
 #include "membership/quorum.hpp"
 #include "raft/core.hpp"
 
@@ -145,14 +144,13 @@ void core::confirm_reads() {
 }
 
 /// The asker drops its reads when its term changes, so its request shows what its answer to a
-/// heartbeat would: after those reads came, it was in no later term than ours. Older nodes also ask
-/// while they may have forgotten a later term.
+/// heartbeat would: after those reads came, it was in no later term than ours.
 bool core::is_confirmed_by_asker(node_id asker) const {
   const auto confirms = [&](node_id id) {
     return id == asker || id == options_.self ? membership::vote::granted
                                               : membership::vote::missing;
   };
-  return level_ >= feature_level::containment && has_committed_in_term()
+  return has_committed_in_term()
          && membership::tally_votes(members(), confirms) == membership::vote_result::won;
 }
 

@@ -1,5 +1,4 @@
 #include "base/assert.hpp"
-#include "base/feature_level.hpp"
 #include "membership/quorum.hpp"
 #include "raft/core.hpp"
 
@@ -228,13 +227,12 @@ void core::send_append(progress& peer, std::vector<entry_ptr> entries, uint64_t 
     peer.window.add(proves, bytes);
     peer.next = proves + 1;
   }
-  out.messages.push_back(
-    {peer.id, append_entries{.term = term_,
-                             .prev = {prev, log_.terms().term_at(prev)},
-                             .leader_commit = commit_,
-                             .entries = std::move(entries),
-                             .prev_wall_ns = prev_wall_ns,
-                             .time_lag_ns = level_ < feature_level::health ? 0 : time_lag_ns_}});
+  out.messages.push_back({peer.id, append_entries{.term = term_,
+                                                  .prev = {prev, log_.terms().term_at(prev)},
+                                                  .leader_commit = commit_,
+                                                  .entries = std::move(entries),
+                                                  .prev_wall_ns = prev_wall_ns,
+                                                  .time_lag_ns = time_lag_ns_}});
 }
 
 } // namespace caucus::raft

@@ -1,6 +1,5 @@
 // How a new leader learns what time it is by the log, without trusting any one clock (ADR 0022).
 
-#include "base/feature_level.hpp"
 #include "raft/core.hpp"
 
 #include <algorithm>
@@ -15,8 +14,6 @@ constexpr uint32_t clock_wait_ticks = 2;
 } // namespace
 
 vote_reply core::with_clocks(vote_reply reply, const request_vote& asked) const {
-  if (level_ < feature_level::health)
-    return reply;
   reply.wall_ns = std::clamp<int64_t>(now_.wall_ns, 1, voter_clocks::wall_ns_max);
   if (time_.is_running() && asked.last == log_.last_entry())
     reply.log_time_ns = std::clamp<int64_t>(time_.counted(now_), 0, voter_clocks::wall_ns_max);
@@ -43,8 +40,7 @@ voter_clocks core::clocks_of_election() const {
 }
 
 bool core::awaits_clocks() const {
-  if (level_ < feature_level::health || time_.is_running()
-      || elapsed_ >= std::min(clock_wait_ticks, options_.election_ticks / 2))
+  if (time_.is_running() || elapsed_ >= std::min(clock_wait_ticks, options_.election_ticks / 2))
     return false;
   const auto clocks = clocks_of_election();
   const auto range = clocks.range(members(), now_);
@@ -52,13 +48,7 @@ bool core::awaits_clocks() const {
 }
 
 void core::settle_time() {
-  if (level_ >= feature_level::health)
-    time_.begin_leading(time_lag_ns_, clocks_of_election().range(members(), now_), now_);
-}
-
-void core::note_time_lag() {
-  if (level_ >= feature_level::health)
-    time_lag_ns_ = time_.lag_ns();
+  time_.begin_leading(time_lag_ns_, clocks_of_election().range(members(), now_), now_);
 }
 
 } // namespace caucus::raft

@@ -316,7 +316,7 @@ class Cluster:
 
     def _wait_for_founding(self):
         """Waits until all nodes vote, and returns the number of the configuration. It asks through the clients'
-        port, because the first release has no `/readyz`, and a run over TLS doesn't serve it in plain HTTP."""
+        port, because a run over TLS doesn't serve `/readyz` in plain HTTP."""
         def settled_group():
             result = self.command("members", "--json")
             if result.returncode != 0:

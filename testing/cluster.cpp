@@ -252,7 +252,7 @@ http_result simulated_cluster::visit(const end_user& user, const http::request& 
   state_->check(through_node, true);
   auto& node = state_->nodes.node_of(through_node);
   run_until(
-    [&] { return node.parts().peers->gate->level() == node.parts().peers->gate->speaks(); });
+    [&] { return node.parts().peers->gate->agreed() == node.parts().peers->gate->speaks(); });
   const auto exchange = std::make_shared<simulated_visit>(user, request, idempotency_key);
   node.pages().serve(exchange);
   run_until([&] { return exchange->is_over(); });

@@ -146,6 +146,7 @@ std::shared_ptr<node_environment> virtual_nodes::make_environment(uint64_t id) {
   environment->new_directory = directory_id{
     how_.seed * 1000 + directories_[id] * (how_.has_directory ? 1'000'000'007 : 10) + id};
   environment->is_cooperative = true;
+  environment->has_cluster_layer = how_.has_directory;
   environment->network = outside_;
   environment->probe = how_.make_probe ? how_.make_probe() : nullptr;
   environment->wait_until = [this](const std::function<bool()>& done,
@@ -204,7 +205,6 @@ result<shared_bytes> virtual_nodes::call_service(uint64_t at, std::string_view s
 
 result<void> virtual_nodes::start_with(uint64_t id, node_options with) {
   with.data_directory = "memory";
-  with.feature_level = how_.has_directory ? feature_level::newest : feature_level::healing;
   with.segment_bytes = 1 << 20;
   if (how_.adjust)
     how_.adjust(with);

@@ -27,7 +27,7 @@ public:
     bool is_one_cluster = true;
     /// Hears how long threads that only do slow work would be blocked; else they aren't.
     std::function<void(std::chrono::nanoseconds)> on_pause;
-    /// Off: the nodes stay below the directory's feature level, and have only the owner's groups.
+    /// Off: the nodes have no catalog, and only the owner's groups.
     bool has_directory = false;
     /// Called for each start of a node. May be null.
     std::function<std::shared_ptr<handler_probe>()> make_probe{};

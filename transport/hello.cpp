@@ -1,5 +1,6 @@
 #include "transport/hello.hpp"
 
+#include "base/feature_level.hpp"
 #include "transport/frame_writer.hpp"
 #include "transport/msgpack_reader.hpp"
 
@@ -16,14 +17,9 @@ using packer = msgpack::packer<frame_writer>;
 
 constexpr std::string_view magic = "caucus";
 constexpr size_t hello_reason_bytes_max = 600;
-constexpr uint32_t hello_fields = 11; ///< Of version 1.
+constexpr uint32_t hello_fields = 11; ///< Those that every version has.
 constexpr uint32_t hello_reply_fields = 12;
-constexpr uint32_t introduction_fields = 4; ///< What version 2 adds to both.
-constexpr uint32_t catalog_fields = 3;      ///< What version 3 adds.
-
-constexpr uint32_t fields_in(uint16_t version, uint32_t at_first) {
-  return at_first + (version < 2 ? 0 : introduction_fields) + (version < 3 ? 0 : catalog_fields);
-}
+constexpr uint32_t introduction_fields = 7; ///< They follow in both.
 
 void pack_text(packer& out, std::string_view text) {
   out.pack_str(static_cast<uint32_t>(text.size()));
@@ -31,7 +27,7 @@ void pack_text(packer& out, std::string_view text) {
 }
 
 void pack_start(packer& out, uint32_t fields, uint16_t version, uint16_t oldest_version) {
-  out.pack_array(fields_in(version, fields));
+  out.pack_array(fields + introduction_fields);
   pack_text(out, magic);
   out.pack_uint16(version);
   out.pack_uint16(oldest_version);
@@ -47,9 +43,7 @@ void pack_identity(packer& out, const node_identity& x) {
             std::string_view{x.founding.members}.substr(0, membership::founding_text_bytes_max));
 }
 
-void pack_introduction(packer& out, uint16_t version, const introduction& x) {
-  if (version < 2)
-    return;
+void pack_introduction(packer& out, const introduction& x) {
   out.pack_uint16(x.speaks);
   out.pack_uint64(x.replaces.value());
   if (x.is_blank)
@@ -57,8 +51,6 @@ void pack_introduction(packer& out, uint16_t version, const introduction& x) {
   else
     out.pack_false();
   out.pack_uint64(x.knows.value());
-  if (version < 3)
-    return;
   out.pack_uint64(x.catalog);
   out.pack_uint64(x.recorded.value());
   out.pack_uint64(x.recorded_version);
@@ -84,23 +76,21 @@ node_identity read_identity(msgpack_reader& in) {
   return x;
 }
 
-/// False if it is none.
+/// Reads the rest of a hello or reply; false if it is malformed. An older version's rest is
+/// skipped, so that its sender can be told why it is refused.
 bool read_introduction(msgpack_reader& in, uint16_t version, introduction& x) {
-  if (version < 2)
-    return true;
+  if (version < oldest_protocol_version)
+    return in.ok();
   const auto speaks = in.read_uint();
-  x.replaces = directory_id{in.read_uint()};
-  x.is_blank = in.read_bool();
-  x.knows = directory_id{in.read_uint()};
-  if (version >= 3) {
-    x.catalog = in.read_uint();
-    x.recorded = directory_id{in.read_uint()};
-    x.recorded_version = in.read_uint();
-  }
-  if (speaks == 0 || speaks > UINT16_MAX)
-    return false;
-  x.speaks = static_cast<uint16_t>(speaks);
-  return true;
+  x = {.speaks = static_cast<uint16_t>(speaks),
+       .replaces = directory_id{in.read_uint()},
+       .is_blank = in.read_bool(),
+       .knows = directory_id{in.read_uint()},
+       .catalog = in.read_uint(),
+       .recorded = directory_id{in.read_uint()},
+       .recorded_version = in.read_uint()};
+  return speaks != 0 && speaks <= UINT16_MAX
+         && (version > protocol_version ? in.ok() : in.at_end());
 }
 
 /// Reads the part that is the same in every version; false if this is something else.
@@ -114,12 +104,10 @@ bool read_start(msgpack_reader& in, uint32_t fields, uint16_t& version, uint16_t
     return false;
   version = static_cast<uint16_t>(newest);
   oldest_version = static_cast<uint16_t>(oldest);
-  const auto expected = fields_in(version, fields);
-  return in.ok() && count >= expected && (count == expected || version > protocol_version);
-}
-
-bool is_complete(const msgpack_reader& in, uint16_t version) {
-  return version > protocol_version ? in.ok() : in.at_end();
+  const auto expected = fields + introduction_fields;
+  return in.ok()
+         && (version < oldest_protocol_version || count == expected
+             || (count > expected && version > protocol_version));
 }
 
 error malformed(const char* what) {
@@ -163,7 +151,7 @@ frame encode(const hello& x) {
   out.pack_uint8(static_cast<uint8_t>(x.role));
   pack_identity(out, x.from);
   out.pack_uint64(x.to.value());
-  pack_introduction(out, x.version, x.from.said);
+  pack_introduction(out, x.from.said);
   return std::move(buffer).finish(frame_kind::hello, false);
 }
 
@@ -178,7 +166,7 @@ frame encode(const hello_reply& x) {
   out.pack_uint8(static_cast<uint8_t>(x.refused));
   pack_text(out, std::string_view{x.reason}.substr(0, hello_reason_bytes_max));
   pack_identity(out, x.from);
-  pack_introduction(out, x.version, x.from.said);
+  pack_introduction(out, x.from.said);
   return std::move(buffer).finish(frame_kind::hello_reply, false);
 }
 
@@ -190,7 +178,7 @@ result<hello> decode_hello(std::span<const std::byte> body) {
   const auto role = in.read_uint();
   x.from = read_identity(in);
   x.to = node_id{in.read_uint()};
-  if (!read_introduction(in, x.version, x.from.said) || !is_complete(in, x.version)
+  if (!read_introduction(in, x.version, x.from.said)
       || role > static_cast<uint8_t>(peer_role::bulk))
     return malformed("a hello");
   x.role = static_cast<peer_role>(role);
@@ -206,8 +194,8 @@ result<hello_reply> decode_hello_reply(std::span<const std::byte> body) {
   const auto refused = in.read_uint();
   x.reason = cleaned(in.read_str(), hello_reason_bytes_max);
   x.from = read_identity(in);
-  if (!read_introduction(in, x.version, x.from.said) || !is_complete(in, x.version)
-      || refused > UINT8_MAX || is_accepted != (refused == 0))
+  if (!read_introduction(in, x.version, x.from.said) || refused > UINT8_MAX
+      || is_accepted != (refused == 0))
     return malformed("a hello's reply");
   x.refused = static_cast<errc>(refused);
   return x;
@@ -220,7 +208,8 @@ result<void> check_versions(uint16_t newest, uint16_t oldest, const std::string&
   return error{errc::version_mismatch,
                peer + " speaks protocol version " + describe_versions(newest, oldest) + ", " + self
                  + " speaks " + describe_versions(protocol_version, oldest_protocol_version)
-                 + ": run the same release on both"};
+                 + ": run the same release on both. To upgrade nodes older than 0.3.0, "
+                 + feature_level::how_to_upgrade};
 }
 
 result<void> check_hello(const hello& x, const node_identity& self) {

@@ -11,7 +11,7 @@ namespace caucus::transport {
 
 /// The version that this code speaks, and the oldest that it still understands.
 inline constexpr uint16_t protocol_version = 3;
-inline constexpr uint16_t oldest_protocol_version = 1;
+inline constexpr uint16_t oldest_protocol_version = 3;
 
 /// Why somebody connects.
 enum class peer_role : uint8_t {

@@ -111,11 +111,10 @@ void service::open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordina
                + boot.value(),
     .defers = node.options.defer_upgrades,
     .accepted_changes = node.options.accepted_changes};
-  if (context_.peers.gate->speaks() >= feature_level::balance)
-    how.on_demand = [coordinator](const std::string& group) {
-      if (const auto to = caf::actor_cast<upgrade_actor>(*coordinator))
-        caf::anon_send(to, version_demanded{group, !group.empty()});
-    };
+  how.on_demand = [coordinator](const std::string& group) {
+    if (const auto to = caf::actor_cast<upgrade_actor>(*coordinator))
+      caf::anon_send(to, version_demanded{group, !group.empty()});
+  };
   context_.programs = std::make_shared<upgrades::program_registry>(std::move(how));
   if (const auto loaded = upgrades::load_versions(
         context_.directory, context_.peers.registry->founding().id.value(), *context_.programs);
@@ -341,11 +340,7 @@ void service::submit(backup_part what, const callback<uint64_t>& done) {
 
 void service::submit(import_request what, const callback<uint64_t>& done) {
   what.group.verb = group_verb::import;
-  what.group.holds_calls = supports_calls_and_users();
-  if (!what.group.holds_calls && !context_.node.options.destinations_file.empty())
-    return done(
-      error{errc::version_mismatch, "holding the group's outside calls needs "
-                                      + feature_level::describe(feature_level::outside_world)});
+  what.group.holds_calls = true;
   if (const auto sound = check(what.group); !sound)
     return done(sound.reason());
   post<uint64_t>(context_.recovery, std::move(what), done);

@@ -95,9 +95,6 @@ public:
                                             const skips::handler_call& call) const;
 
   [[nodiscard]] const catalog_copy& copy() const noexcept { return *context_.copy; }
-  [[nodiscard]] bool supports_calls_and_users() const {
-    return context_.supports_calls_and_users();
-  }
   /// Nothing until this node knows it. A copy from before the node's start doesn't count.
   [[nodiscard]] std::optional<issuer_record> issuer_in_force() const;
   [[nodiscard]] const health_board& verdicts() const noexcept { return *context_.verdicts; }
@@ -119,7 +116,6 @@ private:
 
   void answer_join(const join_request& x, const callback<shared_bytes>& done);
   void answer_entry(const entry_request& x, const callback<shared_bytes>& done);
-  void give_new_id(const std::string& address, const callback<uint64_t>& done);
   [[nodiscard]] result<void> check_cluster_name(const std::string& name) const;
   [[nodiscard]] address_book known_addresses() const;
   [[nodiscard]] join_answer admission_of(uint64_t id) const;

@@ -51,14 +51,9 @@ void service::answer_join(const join_request& x, const callback<shared_bytes>& d
     return done(refusal_to_join(
       node_name(x.node)
       + " was removed from the cluster for good: wipe its data directory to join as a new node"));
-  if (x.node != 0)
-    return done(encoded(admission_of(x.node)));
-  if (copy().all()->format >= 2) // Nodes that can read that format ask the other service.
-    return done(refusal_to_join("this cluster uses feature level 5: run a newer release on the new "
-                                "node, and don't give it a lower --feature-level"));
-  give_new_id(x.address, [this, done](const result<uint64_t>& id) {
-    done(id ? result{encoded(admission_of(*id))} : id.reason());
-  });
+  if (x.node == 0)
+    return done(refusal_to_join("the new node needs release 0.3.0 or later"));
+  done(encoded(admission_of(x.node)));
 }
 
 void service::answer_entry(const entry_request& x, const callback<shared_bytes>& done) {
@@ -80,20 +75,16 @@ void service::answer_entry(const entry_request& x, const callback<shared_bytes>&
                         node_name(id) + " has the address " + address + ", and is connected"});
     return done(encoded(entry_answer{.admission = admission_of(id), .is_replacement = true}));
   }
-  give_new_id(x.address, [this, done](const result<uint64_t>& id) {
-    done(id ? result{encoded(entry_answer{.admission = admission_of(*id)})} : id.reason());
-  });
-}
-
-void service::give_new_id(const std::string& address, const callback<uint64_t>& done) {
-  const auto where = parse_endpoint(address);
+  const auto where = parse_endpoint(x.address);
   if (!where || is_unspecified(*where) || where->port == 0
       || where->host.size() > membership::host_bytes_max)
     return done(refusal_to_join("the others couldn't reach the new node at its address"));
   post({node_command{node_verb::join, context_.peers.registry->highest_id().value(),
                      to_string(*where)},
         join_timeout_ns},
-       done);
+       [this, done](const result<uint64_t>& id) {
+         done(id ? result{encoded(entry_answer{.admission = admission_of(*id)})} : id.reason());
+       });
 }
 
 address_book service::known_addresses() const {

@@ -33,9 +33,6 @@ skips::replica_report service::report_execution(const std::string& group) const 
 result<void> service::take_skip_step(const std::string& group, skips::skip_step asked,
                                      const skips::handler_call& call) const {
   using enum skips::skip_step;
-  if (context_.peers.gate->level() < feature_level::containment)
-    return error{errc::version_mismatch,
-                 "this needs " + feature_level::describe(feature_level::containment)};
   const auto facts = context_.reports.replicas.find(group);
   const auto id = hash_group(group, facts ? facts->generation : 0).value();
   if (auto taken = context_.storage.skips->take_step(id, asked, call); !taken)

@@ -6,6 +6,8 @@
 
 #include <caf/send.hpp>
 
+#include <format>
+
 namespace caucus {
 
 namespace {
@@ -18,16 +20,13 @@ constexpr uint32_t unlooked_max = 2;
 /// Stands for an earlier directory of this node that no peer remembers.
 constexpr directory_id forgotten_directory{~uint64_t{0}};
 
-/// Whether the peer has lost its directory and begun with the cluster's backup once more. It takes
-/// itself for a founder then, and never says that it is a replacement.
-bool has_restored_again(const transport::node_identity& x, const peer_context& here) {
-  const auto& peers = *here.registry;
-  const auto known = peers.directory_of(x.node);
-  const bool has_met_nobody = x.said.knows == directory_id{} && x.said.replaces == directory_id{};
-  return here.gate->heals() && x.said.speaks < feature_level::founding && has_met_nobody
-         && !membership::origin_name(x.founding).empty() && peers.is_of_our_cluster(x)
-         && known != directory_id{} && known != x.directory && !peers.is_connected(x.node)
-         && !peers.is_banned(x.node);
+result<void> check_level(const transport::node_identity& peer, node_id self) {
+  if (peer.said.speaks >= feature_level::oldest)
+    return {};
+  return error{errc::version_mismatch,
+               std::format("node {} speaks feature level {}, but node {} needs {}: {}",
+                           peer.node.value(), peer.said.speaks, self.value(), feature_level::oldest,
+                           feature_level::how_to_upgrade)};
 }
 
 } // namespace
@@ -59,8 +58,7 @@ bool inbound::has_other_catalog(const transport::node_identity& peer) const {
 bool inbound::shows_older_cluster(const transport::node_identity& peer) const {
   const auto& past = *peers_.past;
   const auto founding = peers_.registry->founding();
-  if (peers_.gate->speaks() < feature_level::founding || !founding.id || !peer.said.knows
-      || peer.said.knows == past.own())
+  if (!founding.id || !peer.said.knows || peer.said.knows == past.own())
     return false;
   // The list of members doesn't say that their cluster began with a backup or a survivor. So a
   // member that has lost its disk records another founding, with which it could never return.
@@ -69,7 +67,7 @@ bool inbound::shows_older_cluster(const transport::node_identity& peer) const {
   if (peer.founding.id != founding.id && !lacks_origin)
     return false;
   if (past.is_news(peer.said.knows))
-    return lacks_origin || (past.has_founded() && !has_other_catalog(peer));
+    return lacks_origin || past.has_founded();
   // A node that has founded its cluster alone has a catalog of its own, too.
   return past.is_first() && !node_.options.join && node_.options.members.size() == 1
          && !peers_.registry->has_met_anybody();
@@ -88,7 +86,7 @@ void inbound::hear_of_past(const transport::node_identity& from) {
   }
   const auto before = from.said.knows;
   if (!peers_.past->is_news(before) || !peers_.past->why_disowned().empty()
-      || (peers_.past->has_founded() && peers_.gate->speaks() >= feature_level::founding))
+      || peers_.past->has_founded())
     return;
   replace_directory(before);
 }
@@ -113,8 +111,7 @@ void inbound::agree(const transport::node_identity& with) {
   const auto known = with.said.knows;
   const bool knows_no_other = known == directory_id{} || !peers_.past->is_news(known);
   // This peer may have only just begun to listen. `node_supervisor::listen` ends it on both.
-  if (peers_.gate->speaks() >= feature_level::founding && !node_.options.join
-      && !peers_.past->has_founded())
+  if (!node_.options.join && !peers_.past->has_founded())
     peers_.past->begin_listening();
   if (!knows_no_other || !peers_.past->agree(with.node))
     return;
@@ -145,7 +142,9 @@ void inbound::become_first() {
 
 result<void> inbound::on_hello(const transport::node_identity& peer) {
   hear_of_past(peer);
-  auto verdict = peers_.registry->judge(peer, peers_.gate->heals(), now_ns());
+  auto verdict = check_level(peer, node_.options.id);
+  if (verdict)
+    verdict = peers_.registry->judge(peer, now_ns());
   if ((verdict || peers_.registry->is_of_our_cluster(peer)) && has_other_catalog(peer))
     verdict = error{errc::identity_mismatch,
                     "node " + std::to_string(peer.node.value()) + " and node "
@@ -158,12 +157,6 @@ result<void> inbound::on_hello(const transport::node_identity& peer) {
   if (const auto why = peers_.past->why_disowned(); !why.empty())
     verdict = error{errc::identity_mismatch,
                     "node " + std::to_string(node_.options.id.value()) + " says: " + why};
-  if (!verdict && has_restored_again(peer, peers_))
-    verdict = error{errc::identity_mismatch,
-                    "node " + std::to_string(peer.node.value())
-                      + " began with the cluster's backup a second time: stop it, remove "
-                        "--restore, and "
-                      + how_to_rejoin};
   if (!verdict)
     caf::anon_send(link_of(peer.node), link_refused{peer.node, verdict.reason()});
   return verdict;
@@ -186,7 +179,7 @@ void inbound::on_peer_up(const transport::node_identity& peer) {
     peers_.links->confirm_peer(peer.node, peer.directory);
     return;
   }
-  auto unknown = peers_.registry->claim(peer, peers_.gate->heals());
+  auto unknown = peers_.registry->claim(peer);
   if (!unknown)
     return; // Another came first since this one's hello: nothing of it is delivered.
   // Not one vote of it counts before its directory is durably known: a wiped one could vote twice.

@@ -28,8 +28,7 @@ void answer_while_starting(const http::exchange_ptr& x) {
 
 result<cluster::service*> require_cluster(cluster::service* cluster) {
   if (cluster == nullptr)
-    return error{errc::invalid_option,
-                 "this node has no catalog of the cluster: its feature-level is below 3"};
+    return error{errc::invalid_option, "this node runs without its cluster layer"};
   return cluster;
 }
 

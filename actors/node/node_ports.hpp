@@ -24,7 +24,7 @@ public:
   result<void> bind();
   /// Blocks while a process without an id answers on the ports; see `waiting_node`.
   result<cluster::entry_answer> wait_for_id(const std::string& objection = {});
-  /// Sets up all routes. `cluster` is null below feature level 3.
+  /// Sets up all routes. `cluster` is null without `has_cluster_layer`.
   transport::visitors serve(std::shared_ptr<cluster::service> cluster, control_handle control,
                             uint64_t http_threads);
   /// Until this is called, the admin port says that the node is starting.
@@ -70,7 +70,7 @@ private:
   node_credentials credentials_{*parts_.node, *parts_.reports};
 };
 
-/// An error if `cluster` is null, because the options keep the node below feature level 3.
+/// An error if `cluster` is null, as it is without `has_cluster_layer`.
 result<cluster::service*> require_cluster(cluster::service* cluster);
 
 } // namespace caucus

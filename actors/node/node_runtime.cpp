@@ -135,9 +135,8 @@ void node_runtime::remember_peers(const peer_places& peers) {
   auto members = ids_of(options.members);
   for (const auto& [id, places] : peers)
     members.insert(id);
-  parts_.peers->registry =
-    std::make_unique<peer_registry>(options.id, members, stored_.recovery.peers,
-                                    stored_.recovery.founding, options.accept_directories);
+  parts_.peers->registry = std::make_unique<peer_registry>(
+    options.id, members, stored_.recovery.peers, stored_.recovery.founding);
   parts_.peers->past = std::make_unique<own_past>(
     stored_.recovery.directory, stored_.own.before,
     who_may_know(stored_.recovery.founding, options, stored_.recovery.groups),
@@ -145,13 +144,9 @@ void node_runtime::remember_peers(const peer_places& peers) {
   parts_.peers->past->set_storage_version(stored_.own.storage_version);
   if (stored_.has_founded)
     parts_.peers->past->note_founding();
-  if (spoken_level(options) >= feature_level::founding && !options.join)
+  if (!options.join)
     parts_.peers->past->begin_listening();
   parts_.peers->gate = std::make_unique<feature_gate>(spoken_level(options), stored_.own.level);
-  // `caucus init` has checked all nodes. So a disk that is lost before they have all met heals,
-  // too.
-  if (membership::origin_name(stored_.recovery.founding) == init_origin_name)
-    parts_.peers->gate->assume(feature_level::founding);
 }
 
 void node_runtime::spawn_supervisor(const peer_places& peers) {
@@ -223,7 +218,7 @@ result<void> node_runtime::open_execution_files() {
 }
 
 void node_runtime::spawn_cluster() {
-  if (parts_.peers->gate->speaks() < feature_level::directory)
+  if (!parts_.node->environment->has_cluster_layer)
     return;
   const auto on_spawn = [this](const caf::actor& who) {
     threads_.census().add(who);

@@ -72,7 +72,7 @@ private:
   stored_state stored_{*parts_.node, parts_.reports->news};
   node_threads threads_{system_, parts_.node->environment->is_cooperative};
   inbound inbound_{*parts_.node, *parts_.peers, *parts_.routing, *parts_.storage};
-  std::shared_ptr<cluster::service> cluster_; ///< Null below feature level 3.
+  std::shared_ptr<cluster::service> cluster_; ///< Null without `has_cluster_layer`.
   replica_spawner spawner_{parts_, threads_, stored_};
   local_groups groups_{parts_, threads_, stored_, spawner_};
   node_ports ports_{system_, parts_, groups_, [this] { return health(); }};

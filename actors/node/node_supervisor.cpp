@@ -31,7 +31,7 @@ node_supervisor::node_supervisor(caf::actor_config& cfg, spelling::run_queue* ho
   for (const auto& [id, addresses] : places_)
     for (const auto& x : addresses)
       warn_of_address(id, x);
-  chosen_level_ = peers_->gate->level();
+  chosen_level_ = peers_->gate->agreed();
 }
 
 node_actor::behavior_type node_supervisor::make_behavior() {
@@ -162,7 +162,7 @@ void node_supervisor::choose_level() {
   send(storage_->wal,
        wal_pin_peer{
          {{}, directory_id{level}}, {}, [node = node_, peers = peers_, routing = routing_, level] {
-           peers->gate->set(level);
+           peers->gate->set_agreed(level);
            node->log().info("event=feature_level level=" + std::to_string(level));
            routing->routes.broadcast_news();
          }});

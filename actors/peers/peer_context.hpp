@@ -31,6 +31,10 @@ struct peer_context {
   [[nodiscard]] bool hears_all_replicas() const {
     return hung_up_ns == 0 && (gate->asks_for_health() || known.all().empty());
   }
+  /// Whether this is a peer that the node has never met, and can't reach.
+  [[nodiscard]] bool is_unmet(node_id id) const {
+    return id != node->options.id && !registry->directory_of(id) && !past->reached().contains(id);
+  }
   /// Where the others reach this node.
   [[nodiscard]] endpoint own_address() const {
     auto address = node->options.members.at(node->options.id);

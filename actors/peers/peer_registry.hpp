@@ -1,6 +1,5 @@
 #pragma once
 
-#include "base/feature_level.hpp"
 #include "base/ids.hpp"
 #include "base/result.hpp"
 #include "persistence/records/peer_identity.hpp"
@@ -21,7 +20,7 @@ inline constexpr const char* how_to_rejoin =
 
 /// Which data directory each peer is known to have, and which cluster this node belongs to. A
 /// member whose directory was wiped has forgotten its votes and what it acknowledged: it gets in
-/// once all members know how to take it in, or an operator says so (O-08, S-68). A node of a
+/// once it knows that, and so votes nowhere before it has been taken in (O-08, S-68). A node of a
 /// cluster that others founded has logs of its own under our groups' ids: it is refused for good.
 /// Thread-safe.
 class peer_registry {
@@ -30,10 +29,9 @@ public:
 
   peer_registry(node_id self, std::set<node_id> members,
                 const std::vector<persistence::peer_identity>& known,
-                membership::founding founding = {}, std::set<node_id> accepted = {})
+                membership::founding founding = {})
     : self_{self},
       members_{std::move(members)},
-      accepted_{std::move(accepted)},
       founding_{std::move(founding)},
       is_founding_durable_{bool{founding_.id}} {
     for (auto& peer : known)
@@ -45,8 +43,8 @@ public:
   static constexpr int64_t second_wait_ns = 15'000'000'000;
 
   /// Whether this peer may connect; the error is for people, here and in the peer's own log, so it
-  /// names both nodes. `heals`: all members know how to take a replacement in.
-  [[nodiscard]] result<void> judge(const identity& x, bool heals = false, int64_t now_ns = 0) {
+  /// names both nodes.
+  [[nodiscard]] result<void> judge(const identity& x, int64_t now_ns = 0) {
     std::lock_guard guard{mutex_};
     auto self = std::to_string(self_.value());
     auto peer = std::to_string(x.node.value());
@@ -68,7 +66,7 @@ public:
       return error{errc::identity_mismatch, "node " + self
                                               + " is recording another data directory of node "
                                               + peer + ": are there two nodes " + peer + "?"};
-    return is_of_another_directory(x) ? judge_replacement(x, heals, now_ns) : result<void>{};
+    return is_of_another_directory(x) ? judge_replacement(x, now_ns) : result<void>{};
   }
 
   [[nodiscard]] bool is_of_our_cluster(const identity& x) const {
@@ -213,9 +211,9 @@ public:
 
   /// What has to be written before `pin`; until it is durable, no other directory of this node gets
   /// in, and no node of another cluster. Nothing if such a one came first since this one's hello.
-  [[nodiscard]] std::optional<membership::founding> claim(const identity& x, bool heals = false) {
+  [[nodiscard]] std::optional<membership::founding> claim(const identity& x) {
     std::lock_guard guard{mutex_};
-    if (is_of_another_cluster(x) || (is_of_another_directory(x) && !is_replacement(x, heals))
+    if (is_of_another_cluster(x) || (is_of_another_directory(x) && !is_replacement(x))
         || claimed_.try_emplace(x.node, x.directory).first->second != x.directory)
       return std::nullopt;
     if (!x.founding.id || is_founding_durable_)
@@ -248,17 +246,10 @@ private:
   }
   /// Its lost directory is the one that is known here, or it votes in no group, so that nothing it
   /// has forgotten can do harm.
-  [[nodiscard]] bool is_replacement(const identity& x, bool heals) const {
-    const auto& said = x.said;
-    if (accepted_.contains(x.node) && said.speaks < feature_level::healing)
-      return true; // It can't say so, and an operator did.
-    return (heals || accepted_.contains(x.node))
-           && (said.is_blank || said.replaces == directories_.at(x.node));
+  [[nodiscard]] bool is_replacement(const identity& x) const {
+    return x.said.is_blank || x.said.replaces == directories_.at(x.node);
   }
-  [[nodiscard]] bool may_replace(const identity& x, bool heals) const {
-    return is_replacement(x, heals) && !connected_.contains(x.node);
-  }
-  result<void> judge_replacement(const identity& x, bool heals, int64_t now_ns) {
+  result<void> judge_replacement(const identity& x, int64_t now_ns) {
     const auto self = std::to_string(self_.value());
     const auto peer = std::to_string(x.node.value());
     if (connected_.contains(x.node))
@@ -268,24 +259,20 @@ private:
                    "node " + peer + " ran beside another node " + peer + ", which node " + self
                      + " has lost only lately: stop one of the two. If the other one doesn't come "
                        "back, this one takes its place soon"};
-    if (may_replace(x, heals))
+    if (is_replacement(x) && !connected_.contains(x.node))
       return {};
     return error{errc::identity_mismatch, "node " + self + " knows node " + peer
-                                            + " with another data directory"
-                                            + how_it_gets_in(x, heals)};
+                                            + " with another data directory" + how_it_gets_in(x)};
   }
   /// Two nodes had this id at a time, and the one that is known may come back.
   [[nodiscard]] bool is_second(node_id peer, int64_t now_ns) const {
     const auto beside = seconds_.find(peer);
     return beside != seconds_.end() && now_ns < beside->second;
   }
-  [[nodiscard]] std::string how_it_gets_in(const identity& x, bool heals) const {
+  [[nodiscard]] std::string how_it_gets_in(const identity& x) const {
     const auto peer = std::to_string(x.node.value());
     if (connected_.contains(x.node))
       return ", which is connected: are there two nodes " + peer + "?";
-    if (!heals && !accepted_.contains(x.node))
-      return ": if that one is lost for good, restart node " + std::to_string(self_.value())
-             + ", not node " + peer + ", once with --accept-directory=" + peer;
     if (said_nothing_yet(x))
       return ": node " + peer + " says hello again as its replacement";
     return ", which took the place of this one. Stop node " + peer
@@ -301,7 +288,6 @@ private:
   node_id self_;
   std::set<node_id> members_;
   std::set<node_id> banned_;
-  std::set<node_id> accepted_; ///< May come with another directory, as an operator says.
   std::map<node_id, directory_id> connected_;
   /// Of whom another directory came while one was connected, and until when it must wait.
   std::map<node_id, int64_t> seconds_;

@@ -13,11 +13,11 @@ constexpr std::array<string_view, std::variant_size_v<raft::message>> message_na
   "heartbeat_reply",  "timeout_now", "forward_proposal", "forward_reply", "read_index",
   "read_index_reply", "quiesce",     "request_snapshot"};
 constexpr std::array<string_view, std::variant_size_v<raft::input>> input_names{
-  "tick",     "received",       "propose",          "propose_change", "persisted",
-  "applied",  "log_read_done",  "peer_unreachable", "campaign",       "read",
-  "transfer", "step_down",      "compact",          "snapshot_sent",  "snapshot_installed",
-  "storage",  "peer_reachable", "reached",          "original",       "known_level",
-  "retire",   "found_group",    "discard_state",    "peer_gone"};
+  "tick",        "received",       "propose",          "propose_change", "persisted",
+  "applied",     "log_read_done",  "peer_unreachable", "campaign",       "read",
+  "transfer",    "step_down",      "compact",          "snapshot_sent",  "snapshot_installed",
+  "storage",     "peer_reachable", "reached",          "original",       "retire",
+  "found_group", "discard_state",  "peer_gone"};
 constexpr std::array<string_view, change_step_count> step_names{
   "voter_added",   "learner_added",  "staging_added",   "learner_promoted", "staging_promoted",
   "voter_demoted", "member_removed", "address_changed", "simple",           "joint_entered",

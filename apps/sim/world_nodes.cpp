@@ -1,5 +1,4 @@
 #include "apps/sim/world.hpp"
-#include "base/feature_level.hpp"
 
 #include <algorithm>
 
@@ -72,7 +71,6 @@ void world::start(sim_node& n) {
   say(n, "starts with log ", n.log.last(), " term ", n.hard.term, " commit ", n.hard.commit, ", ",
       trace_.is_read() ? to_string(*n.log.members()) : "");
   plan(event_kind::tick, now_us_ + 1 + timing_.below(options_.tick_us), n);
-  step(n, raft::known_level{feature_level::newest});
   if (n.wipes == 0) {
     if (n.number % 2 == 0) // An empty replica may hear it from the catalog first.
       step(n, raft::found_group{});

@@ -58,7 +58,6 @@ private:
   std::string join_at_;
   std::string advertise_;
   std::string listen_;
-  uint64_t accept_directory_ = 0;
   std::string begin_anew_;
   std::string accept_change_;
   std::string restore_;

@@ -58,11 +58,8 @@ struct node_environment {
   /// Waits until `done` holds; a simulation runs its scheduler meanwhile. False at the deadline.
   std::function<bool(const std::function<bool()>& done, std::chrono::milliseconds limit)>
     wait_until;
-  /// For `join_at`: brings a request to the member at this address, and waits for its answer. Null:
-  /// over TCP.
-  std::function<result<shared_bytes>(const endpoint&, const shared_bytes&)> ask_to_join{};
-  /// The same for all requests of a process that has no id yet; `service_name` says which kind it
-  /// is. Precedes `ask_to_join`.
+  /// For `join_at`: brings a request to the node at this address, and waits for its answer.
+  /// `service_name` says which kind of request it is. Null: over TCP.
   std::function<result<shared_bytes>(const endpoint&, std::string_view service_name,
                                      const shared_bytes&)>
     call_service{};
@@ -74,6 +71,8 @@ struct node_environment {
   std::shared_ptr<handler_probe> probe{};
   /// Set by `caucus::testing` to answer outside calls. Leave it null.
   std::shared_ptr<outside::network> network{};
+  /// Cleared by Caucus's own tests of single groups: then the node has no catalog. Leave it set.
+  bool has_cluster_layer = true;
 };
 
 /// Real files, sockets, clocks and threads. All of it writes to `log`; null: to standard error. The

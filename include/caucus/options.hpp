@@ -52,8 +52,6 @@ struct node_options {
   /// Groups that may begin anew here, as what this node has of them is damaged: `NAME@N`, as the
   /// refusal to run them says. Their other members give it back what it had.
   std::set<std::string> begin_anew{};
-  /// Peers, never this node itself, that may come with another data directory than before.
-  std::set<node_id> accept_directories{};
   /// PEM files: this node's certificate, its key, and the authorities that certify the cluster.
   /// With them the node's port is encrypted. They are read again when they change.
   std::string tls_cert{};

@@ -17,7 +17,7 @@ class ClassUpgrade(unittest.TestCase):
         self.upgrade_from(BUILD / "bin/example-accounts_with_atoms")
 
     def test_from_the_release(self):
-        self.upgrade_from(released_program("f08542fe", "example-accounts", "CAUCUS_OLD_ACCOUNTS"))
+        self.upgrade_from(released_program("example-accounts_with_atoms"))
 
     def upgrade_from(self, old_program):
         directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="caucus-classes-")))

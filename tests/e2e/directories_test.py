@@ -65,16 +65,6 @@ class Directories(ProcessTest):
         cluster.node(1).kill()
         self.assertEqual(self.ask_until(shell, "get", lambda x: x.startswith("ok ")), "ok 5")
         cluster.node(1).start()
-        # Again, with the flag that an operator has left in place.
-        for node in cluster.nodes[:2]:
-            node.stop()
-            node.start(["--accept-directory", "3"])
-        wiped.kill()
-        shutil.rmtree(wiped.directory)
-        wiped.log.unlink()
-        wiped.start()
-        self.wait_for_vote(cluster, wiped)
-        self.assertEqual(shell.ask("get"), "ok 5")
 
     def wait_for_vote(self, cluster, node):
         wait_until(f"node {node.id} to vote again",
@@ -112,47 +102,6 @@ class Directories(ProcessTest):
         node.start(["--join"])
         cluster.ask("add-member", cluster.member_list[2])
         wait_until("node 3 to vote", lambda: cluster.members().get(3) == "voter", 30)
-        cluster.wait_for_equal_replicas()
-
-    def test_until_all_know_how_a_wiped_directory_is_refused_unless_accepted(self):
-        cluster = self.cluster(options=[*QUICK, "--feature-level", "1"])
-        cluster.start()
-        shell = cluster.shell()
-        self.assertEqual(shell.ask("add 5"), "ok 5")
-        cluster.wait_for_equal_replicas()
-        wiped = cluster.node(3)
-        wiped.stop()
-        shutil.rmtree(wiped.directory)
-        wiped.log.unlink()
-        wiped.start()
-        others = cluster.nodes[:2]
-        for node in others:
-            wait_until(f"node {node.id} to refuse the blank voter",
-                       lambda: "peer_refused peer=3" in node.log.read_text(), 20)
-            # The same words in both logs, so they must say which node is to be restarted.
-            advice = f"restart node {node.id}, not node 3, once with --accept-directory=3"
-            self.assertIn(advice, node.log.read_text())
-            wait_until("the blank voter to be told", lambda: advice in wiped.log.read_text(), 20)
-        # Nobody greeted it, and it doesn't say otherwise; each refusal is told once.
-        self.assertNotIn("event=peer_up", wiped.log.read_text())
-        for node in others:
-            self.assertEqual(node.log.read_text().count("event=peer_refused peer=3"), 1)
-        # It takes no part: with one of the others gone there is no majority.
-        others[0].kill()
-        blocked = cluster.shell(timeout_ms=2000)
-        self.assertFalse(blocked.ask("add 1000").startswith("ok"))
-        self.assertEqual(cluster.status_of(wiped)["applied"], 0)
-        others[0].start(["--accept-directory", "3"])
-        others[1].stop()
-        others[1].start(["--accept-directory", "3"])
-        self.ask_until(shell, "get", lambda x: x.startswith("ok "))
-        statuses = cluster.wait_for_equal_replicas()
-        self.assertIn(statuses[2]["count"], (5, 1005))
-        # From now on its directory is the known one: no flag is needed any more.
-        for node in cluster.nodes:
-            node.stop()
-        cluster.start()
-        self.ask_until(shell, "get", lambda x: x.startswith("ok "))
         cluster.wait_for_equal_replicas()
 
     def test_a_node_that_joined_later_votes_again_as_well(self):

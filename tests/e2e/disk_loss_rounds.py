@@ -3,7 +3,7 @@
 
 Sometimes two disks are wiped while a third node is down. Every group must have all that it acknowledged, unless a
 majority of its replicas was wiped. Then it must count as lost. It is recovered, and checked again for the writers
-that start later. With --old, the cluster and its groups begin with that placed_node of an earlier release, and are
+that start later. With --old, the cluster and its groups begin with that placed_node of release 0.3.0, and are
 upgraded under load first.
 """
 import argparse
@@ -55,7 +55,7 @@ class DiskLoss(Rounds):
             self.cluster.wait_until_active(5)
             assert node.ask("add tally/1").isdigit()
         wait_until("the groups to be protected", lambda: all(
-            "event=feature_level level=6" in Path(f"{x.data}.log").read_text() for x in self.cluster.nodes), 60)
+            "event=feature_level level=15" in Path(f"{x.data}.log").read_text() for x in self.cluster.nodes), 60)
 
     def await_load(self):
         def written():

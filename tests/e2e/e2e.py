@@ -35,14 +35,11 @@ QUICK = ["--tick-ms", "20", "--election-ticks", "50", "--quiesce-ticks", "50"]
 QUICK_CAF = [f"--caucus.{name[2:]}={value}" for name, value in zip(QUICK[::2], QUICK[1::2])]  # For `caucus::config`.
 
 
-def released_program(commit, name, variable):
-    """The path of an earlier release's program. It is built from the history unless the variable names it."""
-    if os.environ.get(variable):
-        return os.environ[variable]
-    built = subprocess.run([ROOT / "scripts/build_first_release", commit, name], stdout=subprocess.PIPE, text=True,
-                           check=False)
+def released_program(name):
+    """The path of a program of release 0.3.0, which is built from the history once."""
+    built = subprocess.run([ROOT / "scripts/build_last_release", name], stdout=subprocess.PIPE, text=True, check=False)
     if built.returncode == skips.SKIPPED:
-        raise unittest.SkipTest(f"the history doesn't have {commit}")
+        raise unittest.SkipTest("the history doesn't have release 0.3.0")
     built.check_returncode()
     return built.stdout.strip()
 

@@ -85,7 +85,7 @@ class Journals(ProcessTest):
                 self.shop.end()
 
     def test_workflows_of_0_3_0_finish_and_one_with_a_step_too_many_pauses(self):
-        release = Path(released_program("344d47dc", "example-accounts", "CAUCUS_ACCOUNTS_0_3")).parents[1]
+        release = Path(released_program("example-accounts")).parents[1]
         subprocess.run(["cmake", "--build", release, "--target", "caucus_testing"], check=True, capture_output=True)
         self.begin_with(self.compile(release, "g++", "-DRELEASE_0_3"))
         self.assertEqual(self.shop.call("notes/forms/list"), [1, 1])

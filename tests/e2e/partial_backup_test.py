@@ -24,13 +24,6 @@ class PartialBackup(OperatorCase):
         self.assertEqual(json.loads((partial / "cluster.json").read_text())["format"], 2)
         self.assertIn("account/@", self.bank.tool("restore", partial, status=1))
         self.assertIn("account/@", run_offline("restore", partial, "--partial"))
-        self.bank.end()
-
-        nodes = self.prepare()
-        for node in nodes:
-            self.await_status(node.launch(f"--caucus.feature-level={10 if node is nodes[2] else 0}"), "/livez")
-        self.assertIn(f"nothing was founded: {nodes[2].address} can't begin with a partial backup",
-                      self.bank.tool("init", "--restore", partial, status=1))
 
     def test_a_restored_cluster_keeps_saying_that_a_shard_is_missing(self) -> None:
         nodes = self.found()

@@ -74,7 +74,7 @@ class Secrets(SecretMoveTest):
 
 class FromTheRelease(SecretMoveTest):
     def test_a_cluster_of_0_3_0_is_upgraded_and_gets_a_secret_in_the_same_restarts(self):
-        program = released_program("344d47dc", "example-accounts", "CAUCUS_ACCOUNTS_0_3")
+        program = released_program("example-accounts")
         for node in self.accounts.nodes:
             node.program = program
         self.accounts.init()

@@ -53,9 +53,7 @@ class StartupErrors(ProcessTest):
         self.refused("--id 7 is missing in --members or the cluster file", node_id=7)
         self.refused("--id", node_id="one")
         self.refused("--client", client="127.0.0.1")
-        self.refused("--accept-directory 1 is for the nodes that refuse node 1",
-                     "--accept-directory", "1")
-        self.refused("--accept-directory 0 names no node", "--accept-directory", "0")
+        self.refused("give 14 to keep the way back to release 0.3.0", "--feature-level", "13")
         self.refused("clients need a separate one", client=f"127.0.0.1:{self.ports[0]}")
 
     def test_unspecified_advertise_address(self):

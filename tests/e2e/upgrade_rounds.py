@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""A cluster is upgraded node by node under load, and back, in every order.
+"""A cluster of release 0.3.0 is upgraded node by node under load, and back, in every order.
 
 usage: upgrade_rounds.py PROGRAM [OLD_PROGRAM] [--rounds 6] [--seed N]
 
 Each round restarts the nodes with the new release in a random order, then with the old one in
 another. At least one new node holds the feature level. The last round ends with all nodes new, and
 none holds it. What was acknowledged is counted as in kill_rounds.py. Then disks are lost. Without
-OLD_PROGRAM, scripts/build_first_release builds it.
+OLD_PROGRAM, scripts/build_last_release builds it.
 """
 import argparse
 import random
@@ -19,7 +19,7 @@ from e2e import QUICK
 from kill_rounds import Load, check_end, judge
 from counter_cluster import Cluster, wait_until
 
-BUILD_OLD = Path(__file__).resolve().parents[2] / "scripts" / "build_first_release"
+BUILD_OLD = Path(__file__).resolve().parents[2] / "scripts" / "build_last_release"
 
 
 def restart(cluster, load, node, program, options, kills):
@@ -76,10 +76,10 @@ def run(arguments, rng, directory):
             is_last = number == arguments.rounds
             there = rng.sample(cluster.nodes, 3)
             back = [] if is_last else rng.sample(cluster.nodes, 3)
-            # Unless a node is pinned to level 1, the level rises, and the old release can't read the new data.
+            # Unless a node is pinned to level 14, the level rises, and the old release can't read the new data.
             pinned = [] if is_last else rng.sample(cluster.nodes, rng.randint(1, 3))
             for node in there:
-                options = ["--feature-level", "1"] if node in pinned else []
+                options = ["--feature-level", "14"] if node in pinned else []
                 restart(cluster, load, node, new, options, rng.random() < 0.5)
             for node in back:
                 restart(cluster, load, node, old, [], rng.random() < 0.5)
@@ -87,7 +87,7 @@ def run(arguments, rng, directory):
                   f"acknowledged {load.counts()[0]}", flush=True)
         for node in cluster.nodes:
             wait_until(f"node {node.id} to use the newest level",
-                       lambda node=node: "event=feature_level" in node.log.read_text(errors="replace"), 20)
+                       lambda node=node: "event=feature_level level=15" in node.log.read_text(errors="replace"), 20)
         cluster.wait_for_directory(Path(new).with_name("caucus"), 20)
         load.end()
         wrong, count = check_end(cluster, load)
@@ -107,7 +107,7 @@ def main():
     parser.add_argument("--seed", type=int, default=int(time.time()))
     arguments = parser.parse_args()
     if arguments.old_program is None:
-        built = subprocess.run([BUILD_OLD], stdout=subprocess.PIPE, text=True, check=False)
+        built = subprocess.run([BUILD_OLD, "caucus-counter"], stdout=subprocess.PIPE, text=True, check=False)
         if built.returncode != 0:
             return built.returncode
         arguments.old_program = built.stdout.strip()

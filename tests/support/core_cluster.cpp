@@ -1,7 +1,6 @@
 #include "tests/support/core_cluster.hpp"
 
 #include "base/assert.hpp"
-#include "base/feature_level.hpp"
 #include "membership/configuration_codec.hpp"
 #include "membership/quorum.hpp"
 
@@ -68,7 +67,6 @@ void core_cluster::start(uint64_t id, index_t applied) {
     options_.adjust(id, settings);
   r.core.emplace(settings, std::move(found));
   invariants::check(*r.core);
-  step(id, known_level{feature_level::newest});
 }
 
 void core_cluster::step(uint64_t id, input in) {

@@ -150,18 +150,11 @@ void rpc_endpoint::serve(uint64_t from, call x, const callback<call_answer>& on_
     return ask<call_answer>(context_.balance, *load, on_done);
   if (const auto* programs = std::get_if<upgrades::program_query>(&x.what))
     return on_done(call_answer{context_.programs->answer(*programs)});
-  if (const auto* health = std::get_if<health_query>(&x.what)) {
-    // A node that has lost its disk would otherwise wait until it has met all others.
-    if (context_.peers.gate->note_use(feature_level::health))
-      send(context_.node.supervisor, node_level_heard{});
+  if (const auto* health = std::get_if<health_query>(&x.what))
     return on_done(call_answer{health_answer{
       encode_health_page(read_own_health(context_, {health->epoch, health->version}))}});
-  }
-  if (const auto* traces = std::get_if<trace_query>(&x.what)) {
-    if (context_.peers.gate->note_use(feature_level::containment))
-      send(context_.node.supervisor, node_level_heard{});
+  if (const auto* traces = std::get_if<trace_query>(&x.what))
     return on_done(call_answer{read_traces(context_.reports, *traces)});
-  }
   const auto replica = context_.host.find_replica(x.group, x.generation);
   const auto not_open = [this] {
     return error{errc::no_such_group, "the group isn't open on " + node_name(context_.self())};

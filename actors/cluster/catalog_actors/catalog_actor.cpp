@@ -1,7 +1,6 @@
 #include "actors/cluster/catalog_actors/catalog_actor.hpp"
 
 #include "actors/cluster/catalog/catalog.hpp"
-#include "actors/cluster/records/verb_format.hpp"
 #include "base/assert.hpp"
 #include "caucus/replicated.hpp"
 #include "caucus/versioned.hpp"
@@ -10,11 +9,10 @@ namespace caucus::cluster {
 
 namespace {
 
-/// A type keeps the bytes that older nodes can read while its newer fields have their default
-/// values. `needed`: the lowest version that has all other values.
+/// Saves a type in version `needed`, the lowest that has all its values. Nodes of release 0.3.0
+/// must read the commands, and get the same bytes for the state, because replicas compare those.
 template <uint32_t Newest, class F, class... Fields>
 auto lowest_version(F& f, const char* name, uint32_t needed, Fields... fields) {
-  // Older nodes would misread a value that is saved with a lower version than it needs.
   if constexpr (spelling::is_saving<F>)
     CAUCUS_ASSERT_MSG(needed <= Newest, name);
   if constexpr (spelling::is_saving<F> && Newest > 1)
@@ -115,8 +113,7 @@ auto inspect(F& f, found_cluster& x) {
 }
 template <class F>
 auto inspect(F& f, node_command& x) {
-  const uint32_t older = x.traits ? 3 : x.storage != storage_record{} ? 2 : 1;
-  const uint32_t needed = format_of(x.verb) >= 4 ? format_of(x.verb) : older;
+  const uint32_t needed = x.verb >= node_verb::declare_issuer ? 6 : 5;
   return lowest_version<6>(f, "node_command", needed, field("verb", x.verb), field("node", x.node),
                            field("text", x.text), field("kinds", x.kinds),
                            since<2>("storage", x.storage), since<3>("traits", x.traits),
@@ -139,15 +136,13 @@ auto inspect(F& f, catalog_recovered& x) {
 }
 template <class F>
 auto inspect(F& f, group_command& x) {
-  // Version 3 has no new field. It keeps older nodes from skipping a verb that they don't know.
-  const uint32_t older = x.verb == group_verb::configure ? 2 : 1;
-  const uint32_t needed = x.verb == group_verb::restore_as_lost ? 3 : older;
-  return lowest_version<4>(
-    f, "group_command", x.holds_calls ? 4 : needed, field("verb", x.verb), field("name", x.name),
+  return lowest_version<5>(
+    f, "group_command", x.omits_unheard ? 5 : 4, field("verb", x.verb), field("name", x.name),
     field("mark", x.mark), field("revision", x.revision), field("replicas", x.replicas),
     field("configuration", x.configuration), field("nodes", x.nodes), field("silent", x.silent),
     field("settings", x.settings), since<2>("unset", x.unset),
-    since<2>("replaces_nodes", x.replaces_nodes), since<4>("holds_calls", x.holds_calls));
+    since<2>("replaces_nodes", x.replaces_nodes), since<4>("holds_calls", x.holds_calls),
+    since<5>("omits_unheard", x.omits_unheard));
 }
 template <class F>
 auto inspect(F& f, member_report& x) {

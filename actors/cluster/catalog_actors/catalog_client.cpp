@@ -1,21 +1,9 @@
 #include "actors/cluster/catalog_actors/catalog_client.hpp"
 
-#include "actors/cluster/records/verb_format.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "base/feature_level.hpp"
 
 namespace caucus::cluster {
-
-namespace {
-
-bool needs_format_3(const catalog_request& x) {
-  const auto* of_node = std::get_if<node_command>(&x.what);
-  const auto* of_group = std::get_if<group_command>(&x.what);
-  return (of_node != nullptr && format_of(of_node->verb) >= 3)
-         || (of_group != nullptr && of_group->verb == group_verb::configure);
-}
-
-} // namespace
 
 catalog_client::behavior_type catalog_client::make_behavior() {
   return {[this](catalog_request& x) -> replies<uint64_t> {
@@ -77,12 +65,6 @@ void catalog_client::advance(uint64_t number) {
                           : x.obstacle.code != errc::none ? x.obstacle
                                                           : error{errc::no_leader, why_silent()});
   const auto* of_node = std::get_if<node_command>(&x.request.what);
-  if (context_.copy->all()->format < 3 && needs_format_3(x.request)) {
-    if (context_.can_reach_catalog())
-      x.obstacle = {errc::change_too_early,
-                    "this needs " + feature_level::describe(feature_level::balance)};
-    return;
-  }
   const bool concerns_all_groups = of_node != nullptr
                                      ? of_node->verb != node_verb::join
                                      : std::holds_alternative<lookup>(x.request.what) && !group;
@@ -107,20 +89,17 @@ void catalog_client::submit(uint64_t number, pending_request& x) {
   const auto all = context_.copy->all();
   catalog_command next{revision_query{}};
   if (const auto* of_node = std::get_if<node_command>(&x.request.what)) {
-    auto node = *of_node;
-    if (node.verb == node_verb::remove && all->format < 2)
-      node.verb = node_verb::leave;
-    next.what = std::move(node);
+    next.what = *of_node;
   } else if (x.may_be_executed) {
     auto group = std::get<group_command>(x.request.what);
     group.mark = context_.copy->status()->mark;
     // A deletion that arrives after its caller has given up mustn't hit a later group of that name.
-    if (const auto known = context_.copy->find(group.name);
-        group.verb == group_verb::erase && all->format >= 2)
+    if (const auto known = context_.copy->find(group.name); group.verb == group_verb::erase)
       group.revision = known ? revision_of(known->generation) : UINT64_MAX;
     for (const auto& [id, node] : all->nodes) // A node that has just been wiped can't found.
       if (!is_alive(context_.peers, id) || context_.peers.registry->is_blank(node_id{id}))
         group.silent.insert(id);
+    group.omits_unheard = context_.peers.gate->level() >= feature_level::release_0_4;
     next.what = std::move(group);
   }
   command(std::move(next),
@@ -172,8 +151,9 @@ void catalog_client::finish(uint64_t number, const result<uint64_t>& answer) {
 
 std::string catalog_client::why_silent() const {
   return context_.node.catalog_facts.mark() == 0
-           ? "the cluster has no catalog yet: it gets one when all its nodes run this release and "
-             "are connected"
+           ? "the cluster has no catalog yet: it gets one when a majority of its nodes are "
+             "connected, and all "
+             "that have ever run"
            : "the cluster's catalog doesn't answer on " + node_name(context_.self())
                + ": try again if it is electing a leader; it needs a majority of its voters (see "
                  "caucus nodes)";

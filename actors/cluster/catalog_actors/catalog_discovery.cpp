@@ -1,6 +1,6 @@
 #include "actors/cluster/catalog_actors/catalog_discovery.hpp"
 
-#include "actors/cluster/rules/placement.hpp"
+#include "actors/cluster/rules/catalog_founding.hpp"
 
 namespace caucus::cluster {
 
@@ -24,7 +24,7 @@ discovery_answer catalog_discovery::answer(const discovery_call& x) {
   if (!status->is_loaded || is_found_ || context_.peers.past->is_listening()
       || !context_.node.options.join_at.empty())
     return {};
-  return {.nodes = known_nodes(), .grants = x.what.claims && promise(x.from)};
+  return {.nodes = told_nodes(), .grants = x.what.claims && promise(x.from)};
 }
 
 address_book catalog_discovery::known_nodes() const {
@@ -32,6 +32,17 @@ address_book catalog_discovery::known_nodes() const {
   for (const auto& [id, peer] : context_.peers.known.all())
     if (!peer.places.empty())
       nodes.emplace(id.value(), to_string(peer.places.front()));
+  return nodes;
+}
+
+address_book catalog_discovery::told_nodes() const {
+  constexpr int64_t waiting_timeouts = 3; // As long as the founders of any other group wait.
+  auto nodes = known_nodes();
+  if (now_ns() < listened_until_ns_ + context_.timeouts_ns(waiting_timeouts))
+    return nodes;
+  for (auto& [id, address] : nodes)
+    if (context_.peers.is_unmet(node_id{id}))
+      address.clear();
   return nodes;
 }
 
@@ -44,6 +55,8 @@ bool catalog_discovery::promise(uint64_t to) {
 }
 
 void catalog_discovery::begin_round() {
+  if (listened_until_ns_ == 0 || context_.peers.past->is_listening())
+    listened_until_ns_ = now_ns();
   const auto status = context_.copy->status();
   if (missing_ != 0 || is_found_ || status->mark != 0 || !status->is_loaded)
     return;
@@ -59,8 +72,7 @@ void catalog_discovery::ask_all(discovery_request what) {
   answers_.clear();
   for (const auto& node : nodes_) {
     const auto id = node.first;
-    if (id != context_.self()
-        && context_.peers.gate->spoken_by(node_id{id}) < feature_level::directory)
+    if (!is_alive(context_.peers, id))
       continue;
     ++missing_;
     ask<call_answer>(context_.rpc, rpc_request{id, {.what = what}, context_.timeouts_ns(3)},
@@ -85,37 +97,40 @@ void catalog_discovery::on_answer(uint64_t from, discovery_answer x) {
     return; // It will know in a moment.
   if (is_listed && ((!past.is_first() && promised_to_ == 0) || x.voters.size() == 1))
     x = {.mark = x.mark};
-  if (is_catalog(x.mark) && !std::exchange(is_found_, true))
-    send(context_.catalog, catalog_found{std::move(x)});
+  if (is_catalog(x.mark) && !is_found_)
+    take(std::move(x));
+}
+
+void catalog_discovery::take(discovery_answer first) {
+  is_found_ = true;
+  if (promised_to_ != 0 && first.voters.contains(context_.self()))
+    context_.peers.past->note_founding(); // So it stops if a missing founder has an older cluster.
+  send(context_.catalog, catalog_found{std::move(first)});
 }
 
 void catalog_discovery::decide(discovery_request asked) {
   const auto& node = context_.node;
   const auto self = context_.self();
-  if (is_found_ || answers_.size() != nodes_.size() || nodes_.size() > membership::members_max
-      || !context_.peers.registry->founding().id || context_.peers.past->is_blank()
-      || (nodes_.size() > 1 && context_.peers.gate->level() < feature_level::directory))
+  if (is_found_ || !context_.peers.registry->founding().id || context_.peers.past->is_blank())
     return;
-  discovery_answer founded;
+  founding_round round{.self = self, .known = nodes_};
   for (const auto& [id, x] : answers_) {
-    const auto is_known = [this](const auto& other) { return nodes_.contains(other.first); };
-    const bool comes_first = id < self && x.nodes.size() == nodes_.size()
-                             && !context_.peers.registry->is_blank(node_id{id});
-    if (!x.nodes.contains(self) || !x.nodes.contains(id)
-        || !std::all_of(x.nodes.begin(), x.nodes.end(), is_known) || comes_first
-        || x.grants != asked.claims)
+    if (x.grants != asked.claims)
       return;
-    founded.nodes.emplace(id, x.nodes.at(id));
-    if (founded.voters.size() < catalog_voters_max)
-      founded.voters.insert(id);
+    round.answers.emplace(id, x.nodes);
+    if (context_.peers.registry->is_blank(node_id{id}))
+      round.blank.insert(id);
   }
+  const auto plan = plan_catalog(round);
+  if (!plan)
+    return;
   if (!asked.claims)
     return ask_all({.claims = true});
+  discovery_answer founded{.nodes = *plan, .voters = first_catalog_voters(*plan)};
   founded.mark = make_directory_mark(
     rng::mix(node.environment->seed ^ rng::mix(self ^ context_.peers.past->own().value())
              ^ static_cast<uint64_t>(node.environment->wall_clock_ns())));
-  is_found_ = true;
-  send(context_.catalog, catalog_found{std::move(founded)});
+  take(std::move(founded));
 }
 
 } // namespace caucus::cluster

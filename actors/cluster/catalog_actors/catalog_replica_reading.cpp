@@ -60,7 +60,9 @@ void catalog_replica::read_first() {
           own != nullptr
           && context_.own().disown_if_old_copy(directory_id{own->storage.id}, own->storage.version))
         return;
-      status_.first_read = revision_;
+      status_.has_older_rules = all->format < node_list::format_of_todays_rules;
+      status_.first_read = status_.has_older_rules ? 0 : revision_;
+      tell_gate(*all);
       mark_loaded();
     });
 }
@@ -129,19 +131,25 @@ void catalog_replica::take(changes& found) {
 
 void catalog_replica::take_nodes(node_list all) {
   auto& node = context_.node;
-  if (all.format >= 2 && all.founding == context_.peers.registry->founding().id.value()) {
+  if (all.founding == context_.peers.registry->founding().id.value()) {
     catalog_facts::storage_map storages;
     for (const auto& [id, record] : all.nodes)
       storages[node_id{id}] = {directory_id{record.storage.id}, record.storage.version};
     node.catalog_facts.set_storages(std::move(storages));
-    if (context_.peers.gate->assume(all.format >= 6   ? feature_level::release_0_4
-                                    : all.format == 5 ? feature_level::outside_world
-                                    : all.format == 4 ? feature_level::health
-                                    : all.format == 3 ? feature_level::balance
-                                                      : feature_level::founding))
-      send(node.supervisor, node_level_heard{});
+    tell_gate(all);
   }
   context_.copy->set(std::move(all));
+}
+
+void catalog_replica::tell_gate(const node_list& all) {
+  feature_gate::catalog_evidence evidence;
+  if (all.format >= 6)
+    evidence.level = feature_level::release_0_4;
+  for (const auto& [id, record] : all.nodes)
+    if (status_.is_fresh() && record.state == node_state::joining) // An older copy may be wrong.
+      evidence.unheard.insert(node_id{id});
+  if (context_.peers.gate->take(evidence))
+    send(context_.node.supervisor, node_level_heard{});
 }
 
 void catalog_replica::publish(const catalog_changed& x) {

@@ -64,7 +64,8 @@ node_reporter::behavior_type node_reporter::make_behavior() {
 }
 
 void node_reporter::report() {
-  if (!context_.can_reach_catalog())
+  const auto status = context_.copy->status();
+  if (!(status->is_fresh() || status->has_older_rules) || !context_.reaches_catalog_leader())
     return;
   const bool were_reported = are_groups_reported_;
   report_members();
@@ -140,23 +141,22 @@ void node_reporter::announce() {
   const auto* known = all->find(context_.self());
   if (known == nullptr || is_announcing_)
     return;
-  node_command now{node_verb::announce, context_.self(), to_string(context_.peers.own_address()),
-                   kinds_};
-  if (all->format >= 2 || context_.peers.gate->level() >= feature_level::founding) {
-    advance_storage_version(known->storage);
-    if (context_.peers.past->storage_version() == 0) // Not before the first version is durable.
-      return;
-    now.storage = {context_.peers.past->own().value(), context_.peers.past->storage_version(),
-                   !context_.storage.room.is_there()};
-  }
-  if (all->format >= 3 || context_.peers.gate->level() >= feature_level::balance)
-    now.traits = {to_lower_case(node.options.zone),
-                  is_short_of_space(node, known->traits.is_short_of_space),
-                  node.options.defer_upgrades};
-  const bool are_traits_known = !now.traits || (all->format >= 3 && known->traits == *now.traits);
-  if (known->state != node_state::joining && known->absence == node_absence::none
-      && are_traits_known && known->address == now.text && known->kinds == now.kinds
-      && known->storage == now.storage)
+  advance_storage_version(known->storage);
+  const auto& past = *context_.peers.past;
+  if (past.storage_version() == 0) // Not before the first version is durable.
+    return;
+  node_command now{
+    .verb = node_verb::announce,
+    .node = context_.self(),
+    .text = to_string(context_.peers.own_address()),
+    .kinds = kinds_,
+    .storage = {past.own().value(), past.storage_version(), !context_.storage.room.is_there()},
+    .traits = node_traits{to_lower_case(node.options.zone),
+                          is_short_of_space(node, known->traits.is_short_of_space),
+                          node.options.defer_upgrades}};
+  if (context_.copy->status()->is_fresh() && known->state != node_state::joining
+      && known->absence == node_absence::none && known->traits == now.traits
+      && known->address == now.text && known->kinds == now.kinds && known->storage == now.storage)
     return;
   is_announcing_ = true;
   command({std::move(now)}, [this](const auto&) { is_announcing_ = false; });

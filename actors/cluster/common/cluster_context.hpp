@@ -75,21 +75,19 @@ struct cluster_context {
     return copy->status()->is_fresh() && gauge && gauge->role == raft::role::leader
            && !gauge->has_failed;
   }
-  /// Once a cluster has outside calls or end users, an old node that connects doesn't end them.
-  [[nodiscard]] bool supports_calls_and_users() const {
-    return peers.gate->level() >= feature_level::outside_world || copy->all()->format >= 5;
-  }
   /// Whether a command for the catalog has a chance now.
   [[nodiscard]] bool can_reach_catalog() const {
+    return copy->status()->is_fresh() && reaches_catalog_leader();
+  }
+  [[nodiscard]] bool reaches_catalog_leader() const {
     const auto gauge = reports.catalog_gauge();
-    return copy->status()->is_fresh() && gauge && is_alive(peers, gauge->leader);
+    return gauge && is_alive(peers, gauge->leader);
   }
   [[nodiscard]] node_facts facts() const {
     const auto status = copy->status();
     return {.self = self(),
             .storage = peers.past->own().value(),
             .catalog_mark = status->mark,
-            .catalog_format = copy->all()->format,
             .first_read = status->first_read,
             .is_first_storage = peers.past->is_first()};
   }

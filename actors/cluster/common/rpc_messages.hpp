@@ -28,21 +28,23 @@ struct discovery_request {
   bool claims = false; ///< It wants to found one.
 };
 struct discovery_answer {
-  uint64_t mark = 0;    ///< Of the catalog that the asked node has; 0: none.
-  address_book nodes{}; ///< The catalog's first members; without one, the nodes that it knows.
-  node_set voters{};    ///< Of the first members.
-  bool grants = false;  ///< The claim.
+  uint64_t mark = 0; ///< Of the catalog that the asked node has; 0: none.
+  /// The catalog's first members. Without a catalog, the nodes that it knows; those that it has
+  /// never met have an empty address.
+  address_book nodes{};
+  node_set voters{};   ///< Of the first members.
+  bool grants = false; ///< The claim.
 };
 
-/// Answered with `log_summary`. Only sent in catalog format 2.
+/// Answered with `log_summary`.
 struct log_inspection {};
 
-/// Answered with `node_load`. Like `program_query`, only sent from feature level 9 on.
+/// Answered with `node_load`.
 struct load_query {
   bool wants_groups = false;
 };
 
-/// Answered with `health_answer`. Only sent from feature level 11 on.
+/// Answered with `health_answer`.
 struct health_query {
   uint64_t epoch = 0; ///< With `version`, how far the sender has read the node's replicas.
   uint64_t version = 0;
@@ -51,7 +53,7 @@ struct health_answer {
   std::string page{}; ///< An encoded `health_page`.
 };
 
-/// Answered with `trace_answer`. Only sent from feature level 12 on.
+/// Answered with `trace_answer`.
 struct trace_query {
   std::vector<uint64_t> groups{}; ///< Their ids.
 };
@@ -73,11 +75,11 @@ struct call {
   call_request what{};
 };
 
-/// A process that isn't a node yet sends this as a client's command, to this name.
+/// A node with `--join-at` sends this at each later start, as a client's command to this name.
 inline constexpr std::string_view join_service_name = "caucus/join";
 struct join_request {
   std::string cluster{};
-  uint64_t node = 0; ///< Its id, if it has joined before.
+  uint64_t node = 0; ///< Its id.
   uint64_t founding = 0;
   std::string address{};
 };
@@ -88,12 +90,9 @@ struct join_answer {
   address_book nodes{};
 };
 
-/// Nodes of feature level 5 send this first, in the same way. Also those that wait for
+/// A process that isn't a node yet sends this in the same way. Also those that wait for
 /// `caucus init` answer it.
 inline constexpr std::string_view entry_service_name = "caucus/enter";
-/// The same, but only waiting nodes of feature level 11 answer: they can begin with a partial
-/// backup.
-inline constexpr std::string_view partial_entry_service_name = "caucus/enter-partial";
 struct entry_request {
   std::string cluster{};
   std::string address{};

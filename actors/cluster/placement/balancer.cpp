@@ -1,7 +1,6 @@
 #include "actors/cluster/placement/balancer.hpp"
 
 #include "actors/cluster/rules/group_health.hpp"
-#include "base/feature_level.hpp"
 
 namespace caucus::cluster {
 
@@ -77,7 +76,7 @@ node_load balancer::own_load(bool wants_groups) const {
 
 void balancer::on_tick() {
   const auto all = context_.copy->all();
-  if (!context_.leads_catalog() || all->format < 3 || all->is_balance_paused) {
+  if (!context_.leads_catalog() || all->is_balance_paused) {
     replicas_.steps.clear();
     leaders_.steps.clear();
     nodes_digest_ = 0;
@@ -111,9 +110,7 @@ void balancer::watch_nodes(const node_list& all) {
 }
 
 void balancer::survey(bool wants_groups, const std::function<void(const load_map&)>& then) {
-  auto nodes = context_.copy->all()->format >= 3
-                 ? alive_nodes(context_.peers, *context_.copy->all())
-                 : node_set{};
+  auto nodes = alive_nodes(context_.peers, *context_.copy->all());
   nodes.insert(context_.self());
   const auto loads = std::make_shared<load_map>();
   const auto missing = std::make_shared<size_t>(nodes.size());
@@ -130,8 +127,6 @@ void balancer::survey(bool wants_groups, const std::function<void(const load_map
 
 std::string balancer::obstacle(const load_map& loads) const {
   const auto all = context_.copy->all();
-  if (all->format < 3)
-    return "balancing needs " + feature_level::describe(feature_level::balance);
   node_set unwilling;
   for (const auto& [id, load] : loads)
     if (!load.balances)

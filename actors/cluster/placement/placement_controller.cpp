@@ -136,7 +136,7 @@ void placement_controller::retire_nodes(const node_list& all) {
       tell_catalog({node_verb::leave, id});
     } else if (is_dead && may_presume_dead(all, id)) {
       // Unlike a node that leaves, a drained one keeps the replicas that no other node can take.
-      tell_catalog({all.format >= 2 ? node_verb::presume_dead : node_verb::drain, id});
+      tell_catalog({node_verb::presume_dead, id});
     }
   }
   if (all.obstacle != leading_->obstacle.second)

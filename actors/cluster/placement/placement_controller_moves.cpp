@@ -47,7 +47,7 @@ void placement_controller::advance(const move_ptr& x) {
 void placement_controller::on_members(const move_ptr& x, const result<committed_members>& answer) {
   // Whether a group without a leader is lost depends on how far its move has come.
   if (answer && answer->now.leader == 0 && is_placed(x->group->generation) && x->group->is_moving()
-      && answer->now.configuration > x->group->configuration && context_.copy->all()->format >= 2)
+      && answer->now.configuration > x->group->configuration)
     return record(x, {.verb = group_verb::note_voters,
                       .configuration = answer->now.configuration,
                       .nodes = voters_of(answer->now)});

@@ -16,9 +16,11 @@ struct catalog_status {
   node_set first_voters{};
   /// The copy has what this node knew before its start, or won't get it.
   bool is_loaded = false;
-  /// The revision of the first linearizable read since the start; 0: none yet. From then on it is
-  /// safe to create and delete replicas by the copy.
+  /// The revision of the first linearizable read since the start that found today's rules in force;
+  /// 0: none yet. From then on it is safe to create and delete replicas by the copy.
   uint64_t first_read = 0;
+  /// A linearizable read has found older rules. The first node that announces itself raises them.
+  bool has_older_rules = false;
 
   [[nodiscard]] bool is_fresh() const { return first_read != 0; }
 };

@@ -64,15 +64,13 @@ enum class group_verb : uint8_t {
   move,
   settle,
   // Format 2:
-  record,      ///< Chooses the founders of a group that the nodes' programs open themselves.
-  recover,     ///< A lost group goes on from the survivor in `nodes`.
-  import,      ///< A new generation begins with a backup on the node in `nodes`.
-  note_voters, ///< A move has stopped halfway, with these voters.
-  // From feature level 7 on:
+  record,       ///< Chooses the founders of a group that the nodes' programs open themselves.
+  recover,      ///< A lost group goes on from the survivor in `nodes`.
+  import,       ///< A new generation begins with a backup on the node in `nodes`.
+  note_voters,  ///< A move has stopped halfway, with these voters.
   begin_shards, ///< Creates all shards of a kind that has no group. The name is that of the first.
   // Format 3:
-  configure, ///< Changes a group, or with the name of a kind all of its groups.
-  // From feature level 11 on:
+  configure,       ///< Changes a group, or with the name of a kind all of its groups.
   restore_as_lost, ///< Records a group that the cluster's backup lacks, without replicas.
 };
 
@@ -91,8 +89,10 @@ struct group_command {
   // `configure`:
   std::set<std::string> unset{};
   bool replaces_nodes = false; ///< `nodes` are the chosen ones from now on.
-  /// `import`, from feature level 13 on: the group's outside calls wait for `release_calls`.
+  /// `import`: the group's outside calls wait for `release_calls`.
   bool holds_calls = false;
+  /// From feature level 15 on: a new group doesn't wait for `silent` nodes that have never run.
+  bool omits_unheard = false;
 };
 
 /// A committed configuration of a group.

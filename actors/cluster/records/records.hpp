@@ -13,9 +13,8 @@
 namespace caucus::cluster {
 
 // The catalog's records. All of them are on disk, so enumerations are append only. Members that are
-// marked "format 2" keep their default values until all nodes speak feature level 5, those of
-// format 3 until level 9, those of format 4 until level 11, those of format 5 until level 13, and
-// those of format 6 until level 15.
+// marked "format 2" keep their default values until a command has raised the catalog to that
+// format, and so on. Format 6 needs feature level 15.
 
 using node_set = std::set<uint64_t>;
 using address_book = std::map<uint64_t, std::string>;
@@ -193,6 +192,9 @@ struct stop_reservation {
 
 /// All of the catalog but the groups: small enough to be passed around as a whole.
 struct node_list {
+  /// Commands had other rules in the formats below it. Those above it only add members.
+  static constexpr uint32_t format_of_todays_rules = 3;
+
   uint64_t founding = 0; ///< Of the cluster that these are the nodes of.
   std::map<uint64_t, node_record> nodes{};
   node_set removed{};

@@ -49,16 +49,6 @@ void call_runner::on_exit() {
   attempts_.clear();
 }
 
-void call_runner::switch_catalog() {
-  // The nodes' announcements have to switch it to format 3 first.
-  const auto format = context_.copy->all()->format;
-  if (format < 3 || format >= 5 || !context_.supports_calls_and_users()
-      || !context_.can_reach_catalog() || std::exchange(is_switching_, true))
-    return;
-  command({node_command{node_verb::use_outside_world}},
-          [this](const auto&) { is_switching_ = false; });
-}
-
 void call_runner::look_for_restorations() {
   next_survey_ns_ = now_ns() + context_.timeouts_ns(1);
   for (const auto& gauge : context_.reports.actors->all()) {
@@ -74,8 +64,6 @@ void call_runner::on_tick() {
   if (context_.node.network)
     destinations_ = context_.node.network->destinations();
   // With end users, `node_reporter` switches it, because format 5 would say that they are old ones.
-  if (!destinations_.empty() && context_.node.options.oidc_issuer.empty())
-    switch_catalog();
   if (destinations_.empty() && groups_.empty())
     return;
   std::erase_if(groups_, [this](const auto& x) {
@@ -193,7 +181,7 @@ void call_runner::add_claims(calling_group& group, messaging::call_step& step) {
   if (!hold || context_.reports.is_ending_calls)
     return;
   gauge->are_calls_held = hold->is_held;
-  if (hold->restoration != gauge->restoration && context_.supports_calls_and_users()) {
+  if (hold->restoration != gauge->restoration) {
     if (group.running != 0 || !group.raw_reports.empty()) // The group would repeat these attempts.
       return;
     step.restoration = hold->restoration;

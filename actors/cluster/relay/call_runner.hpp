@@ -48,7 +48,6 @@ private:
   };
 
   void on_tick();
-  void switch_catalog();
   /// Finds restored groups, also those that have no calls yet.
   void look_for_restorations();
   void add_group(const actor_board::gauge_ptr& gauge);
@@ -81,7 +80,6 @@ private:
   uint64_t last_claim_ = 0;
   int64_t next_warning_ns_ = INT64_MIN;
   int64_t next_survey_ns_ = INT64_MIN;
-  bool is_switching_ = false;
   bool is_armed_ = false;
 };
 

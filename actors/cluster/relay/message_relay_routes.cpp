@@ -71,10 +71,7 @@ std::optional<messaging::resolution> message_relay::look_up(const shipment& x) c
 }
 
 void message_relay::resolve(const shipment& x) {
-  const auto gauge = x.from->gauge.lock();
-  const bool has_level =
-    gauge && (gauge->has_level || context_.peers.gate->level() >= feature_level::named_actors);
-  const auto found = has_level ? look_up(x) : std::nullopt;
+  const auto found = x.from->gauge.expired() ? std::nullopt : look_up(x);
   const auto commit = [this, x](const messaging::resolution& resolved) {
     propose(x.from, encode_own(own_command::resolve, resolved), [this, x](bool is_committed) {
       release(x, !is_committed);

@@ -4,8 +4,6 @@ namespace caucus::cluster {
 
 namespace {
 
-constexpr auto level_text = "named actors need feature level 7, which is in force once all nodes "
-                            "are connected, run this release, and have no lower feature-level";
 constexpr auto after_recovery_text =
   "since the catalog was recovered, a new kind waits until all nodes are connected";
 /// While a cluster starts, a kind waits for so many election timeouts without a warning.
@@ -36,14 +34,12 @@ void kind_founder::create_missing() {
     return;
   // Once only: shards that an operator deletes don't come back before the program's next start.
   std::erase_if(wanted_, [this](const auto& x) { return is_created(x.first); });
-  const bool has_level = context_.peers.gate->level() >= feature_level::named_actors
-                         && context_.copy->all()->format >= 2;
-  const bool may_create = !wanted_.empty() && has_level && !may_lack_shards();
+  const bool may_create = !wanted_.empty() && !may_lack_shards();
   for (auto& [kind, x] : wanted_)
     if (may_create && !x.is_sent && !expects_offers(kind, x))
       create(kind, x);
     else if (!may_create && now_ns() - x.since_ns > context_.timeouts_ns(unremarkable_timeouts))
-      note_obstacle(kind, x, has_level ? after_recovery_text : level_text);
+      note_obstacle(kind, x, after_recovery_text);
 }
 
 bool kind_founder::is_created(const std::string& kind) const {
@@ -122,8 +118,6 @@ std::string kind_founder::why_missing(const std::string& kind) const {
   const auto wanted = wanted_.find(kind);
   if (!context_.can_reach_catalog())
     return missing + "it can't read the cluster's catalog (see caucus nodes)";
-  if (context_.peers.gate->level() < feature_level::named_actors)
-    return missing + level_text;
   if (wanted != wanted_.end() && !wanted->second.obstacle.empty())
     return missing + wanted->second.obstacle;
   return missing + "enough nodes must call offer_actors (caucus nodes lists their kinds)";

@@ -21,14 +21,6 @@ error catalog_not_reached() {
           "have lost their data, run 'caucus recover --catalog' first"};
 }
 
-result<void> check_catalog_format(const node_list& all) {
-  if (all.format >= 2)
-    return {};
-  return all.nodes.empty()
-           ? catalog_not_read()
-           : error{errc::invalid_change, "this needs feature level 5: upgrade all nodes first"};
-}
-
 /// Refused voters still run. They may form a majority, and would keep serving after a recovery.
 result<void> check_none_refused(const peer_context& peers, const node_set& voters) {
   for (const auto id : voters)
@@ -55,8 +47,8 @@ callback<uint64_t> then_tell(recovery_plan plan, callback<recovery_plan> on_done
 recovery_coordinator::behavior_type recovery_coordinator::make_behavior() {
   return {[this](const recovery_request& x) -> replies<recovery_plan> {
             const auto on_done = responder<recovery_plan>();
-            if (auto supported = check_catalog_format(*context_.copy->all()); !supported)
-              on_done(supported.reason());
+            if (context_.copy->all()->nodes.empty())
+              on_done(catalog_not_read());
             else if (x.name == directory_name)
               recover_catalog(x.is_confirmed, on_done);
             else
@@ -211,8 +203,8 @@ void recovery_coordinator::import(import_request x, const callback<uint64_t>& on
   const auto all = context_.copy->all();
   const auto known = context_.copy->find(x.group.name);
   const auto* own = all->find(context_.self());
-  if (auto supported = check_catalog_format(*all); !supported)
-    return refuse(supported.reason());
+  if (all->nodes.empty())
+    return refuse(catalog_not_read());
   if (own == nullptr || !own->kinds.contains(kind_of(x.group.name)))
     return refuse({errc::invalid_change, "the program of this node doesn't offer the kind '"
                                            + kind_of(x.group.name) + "'; ask another node"});

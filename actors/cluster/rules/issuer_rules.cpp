@@ -21,14 +21,11 @@ std::string describe_issuer(const issuer_record& x) {
 } // namespace
 
 std::optional<node_command> next_issuer_command(const node_list& all, const issuer_facts& node) {
-  if (all.format < 3) // The nodes' announcements have to switch the catalog first.
-    return std::nullopt;
   const bool has_issuer = !node.configured.issuer.empty();
   const bool is_recorded = !all.users.issuer.empty();
   const bool can_record = node.level >= feature_level::release_0_4 || all.format >= 6;
   // Format 5 without a record says that the cluster may have users who are known by `sub`.
-  const bool needs_format_5 = can_record ? node.is_restored && !is_recorded
-                                         : has_issuer && node.level >= feature_level::outside_world;
+  const bool needs_format_5 = can_record ? node.is_restored && !is_recorded : has_issuer;
   if (all.format < 5 && needs_format_5)
     return node_command{node_verb::use_outside_world};
   const bool is_awaited = all.format == 5 || all.undeclared_nodes.contains(node.self);

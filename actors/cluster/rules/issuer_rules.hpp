@@ -15,7 +15,7 @@ struct issuer_facts {
   bool is_restored = false;    ///< The cluster has begun with the data of another one.
 };
 
-/// The command that this node owes the catalog, if any.
+/// The command that this node owes the catalog, if any. Precondition: today's rules are in force.
 std::optional<node_command> next_issuer_command(const node_list& all, const issuer_facts& node);
 
 /// The catalog's record, or what stands for it below feature level 15. Nothing: it isn't known yet.

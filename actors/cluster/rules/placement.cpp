@@ -123,11 +123,17 @@ result<std::vector<uint64_t>> choose_founders(const node_list& all, const group_
   }
   std::vector<uint64_t> others;
   uint64_t staying = 0;
+  uint64_t unheard = 0;
   for (const auto& [id, node] : all.nodes) {
-    staying += node.stays() && !node.is_expected() ? 1 : 0;
+    if (node.stays() && !node.is_expected()) {
+      ++staying;
+      unheard += node.state == node_state::joining && begun.silent.contains(id) ? 1 : 0;
+    }
     if ((is_restored || takes(node, kind)) && !begun.nodes.contains(id))
       others.push_back(id);
   }
+  if (begun.omits_unheard && 2 * unheard < staying) // The group grows when they come.
+    staying -= unheard;
   sort_by_load(all, others);
   std::stable_partition(others.begin(), others.end(),
                         [&](uint64_t id) { return !begun.silent.contains(id); });

@@ -17,8 +17,8 @@ replica_action action_for_unwanted(const local_replica& here, const group_record
   if (here.since == 0)
     return replica_action::none;
   if (all.has_skipped(here.since) || is_gathered(here.since))
-    return at == nullptr && all.format >= 2 && !group->history.is_unverified ? replica_action::empty
-                                                                             : replica_action::none;
+    return at == nullptr && !group->history.is_unverified ? replica_action::empty
+                                                          : replica_action::none;
   return at == nullptr || at->since != here.since ? replica_action::empty : replica_action::none;
 }
 
@@ -45,8 +45,7 @@ bool may_found(const group_record& group, const node_facts& node) {
   if (is_unmarked && founders.size() == 1) // There is no other voter to mislead.
     return true;
   if (at->founder_storage == 0) // Recorded before this node announced its storage.
-    return at->since > node.first_read
-           || ((is_unmarked || node.catalog_format < 2) && node.is_first_storage);
+    return at->since > node.first_read || (is_unmarked && node.is_first_storage);
   return at->founder_storage == node.storage
          && (is_unmarked || group.history.founded_at > node.first_read);
 }

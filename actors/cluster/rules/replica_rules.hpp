@@ -13,7 +13,6 @@ struct node_facts {
   uint64_t self = 0;
   uint64_t storage = 0;
   uint64_t catalog_mark = 0;
-  uint32_t catalog_format = 1;
   /// The revision of this process's first linearizable read of the catalog; 0: none yet. Whatever
   /// has a later revision happened while this process ran, so it hasn't forgotten a part in that.
   uint64_t first_read = 0;

@@ -1,7 +1,6 @@
 #include "actors/cluster/versions/upgrade_coordinator.hpp"
 
 #include "actors/upgrades/version_file.hpp"
-#include "base/feature_level.hpp"
 
 namespace caucus::cluster {
 
@@ -47,8 +46,6 @@ void upgrade_coordinator::on_exit() {
 }
 
 void upgrade_coordinator::on_tick() {
-  if (context_.peers.gate->speaks() < feature_level::balance)
-    return;
   const auto tick_ns = static_cast<int64_t>(context_.node.options.tick_ms) * 1'000'000;
   const auto pause_ns = !context_.programs->has_undecided()
                           ? context_.timeouts_ns(idle_round_timeouts)
@@ -65,9 +62,7 @@ void upgrade_coordinator::begin_round() {
     return;
   round_began_ns_ = now_ns();
   requests_ = std::exchange(next_requests_, {});
-  const auto connected = context_.peers.gate->level() >= feature_level::balance
-                           ? context_.peers.registry->connected()
-                           : std::set<node_id>{};
+  const auto connected = context_.peers.registry->connected();
   std::erase_if(peers_, [&](const auto& x) { return !connected.contains(node_id{x.first}); });
   answers_missing_ = connected.size();
   for (const auto id : connected)
@@ -153,10 +148,7 @@ void upgrade_coordinator::decide(key_status x) {
   context_.programs->set_unproven(x.key, x.unproven);
   const auto verdict = judge(x, false);
   has_waiting_commands_ = has_waiting_commands_ || (is_recent && !verdict.is_certain);
-  // Version 1 acts the same without a record, so its commands don't wait for the feature level.
-  const bool needs_verdict = x.agreed->record.serial != 0 || x.program->version > 1
-                             || context_.peers.gate->level() >= feature_level::balance;
-  context_.programs->take_verdict(x.key, verdict, is_recent && needs_verdict);
+  context_.programs->take_verdict(x.key, verdict, is_recent);
   if (x.agreed->record.serial == 0)
     return;
   refuse_if_outdated(x);
@@ -175,12 +167,14 @@ void upgrade_coordinator::decide(key_status x) {
 upgrades::upgrade_verdict upgrade_coordinator::judge(const key_status& x, bool is_requested) const {
   const bool waits = !is_requested && is_deferred();
   auto nodes = nodes_of(x.key);
+  if (x.agreed->record.serial == 0)
+    omit_missing_founders(nodes);
   auto verdict = upgrades::decide_upgrade(x.agreed->record, programs_on(nodes, x), waits);
-  // Without the level no peer was asked, so the verdict says nothing.
-  if (verdict.next || context_.peers.gate->level() < feature_level::balance)
-    if (auto why = why_node_cannot_decide(x); !why.empty())
-      return {.obstacle = std::move(why), .is_certain = false};
-  if (!verdict.next || upgrades::is_own_actor_key(x.key))
+  if (!verdict.next)
+    return verdict;
+  if (auto why = why_node_cannot_decide(x); !why.empty())
+    return {.obstacle = std::move(why), .is_certain = false};
+  if (upgrades::is_own_actor_key(x.key))
     return verdict;
   // A node that starts may announce itself before its program has offered the kind.
   const auto all = context_.copy->all();
@@ -190,6 +184,13 @@ upgrades::upgrade_verdict upgrade_coordinator::judge(const key_status& x, bool i
         nodes.insert(at.node);
   });
   return upgrades::decide_upgrade(x.agreed->record, programs_on(nodes, x), waits);
+}
+
+void upgrade_coordinator::omit_missing_founders(node_set& nodes) const {
+  const auto is_missing = [this](uint64_t id) { return context_.peers.is_unmet(node_id{id}); };
+  const auto missing = static_cast<size_t>(std::ranges::count_if(nodes, is_missing));
+  if (context_.peers.past->may_found() && 2 * missing < nodes.size())
+    std::erase_if(nodes, is_missing);
 }
 
 bool upgrade_coordinator::is_deferred() const {
@@ -208,12 +209,6 @@ bool upgrade_coordinator::has_answered(uint64_t id) const {
 }
 
 std::string upgrade_coordinator::why_node_cannot_decide(const key_status& x) const {
-  if (context_.peers.gate->level() < feature_level::balance)
-    return "versions need " + feature_level::describe(feature_level::balance);
-  if (x.program && x.program->handlers.contains(upgrades::data_model_id)
-      && context_.peers.gate->level() < feature_level::shard_data)
-    return "collections, indexes and workflows need "
-           + feature_level::describe(feature_level::shard_data);
   for (const auto& [id, peer] : peers_)
     if (!peer.has_answered) // It may know of a later decision.
       return node_name(id) + " doesn't answer";

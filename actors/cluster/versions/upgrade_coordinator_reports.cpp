@@ -62,9 +62,7 @@ kind_report upgrade_coordinator::report(const key_status& x) const {
                    .version = agreed.serial == 0 ? 0 : agreed.program.version,
                    .obstacle = judge(x, false).obstacle,
                    .warnings = warnings_of(x)};
-  const bool has_asked_peers = context_.peers.gate->level() >= feature_level::balance;
-  for (const auto& one :
-       programs_on(has_asked_peers ? nodes_of(x.key) : node_set{context_.self()}, x))
+  for (const auto& one : programs_on(nodes_of(x.key), x))
     made.programs.push_back(
       {one.node, one.program != nullptr ? one.program->version : 0, state_of_program(one, agreed),
        one.program != nullptr && x.own

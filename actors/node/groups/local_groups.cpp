@@ -132,7 +132,7 @@ result<group_actor> local_groups::create_group(const std::string& name,
   auto stored =
     known ? *known : persistence::recovered_group{.descriptor = records_.describe_new(name)};
   const bool is_new = stored.descriptor.uid.value() == stored_.recovery.boot.value();
-  if (!is_new && has_only_descriptor(stored) && parts_.peers->gate->heals())
+  if (!is_new && has_only_descriptor(stored))
     stored.hard.voted_for = raft::forgotten_vote;
   const bool has_members =
     !stored.descriptor.members.voters.empty() && stored.hard.voted_for != raft::forgotten_vote;

@@ -21,7 +21,7 @@ public:
   local_groups(const node_parts& parts, node_threads& threads, stored_state& stored,
                replica_spawner& spawner);
 
-  /// Call this before the first group opens. `cluster` is null below feature level 3.
+  /// Call this before the first group opens. `cluster` is null without `has_cluster_layer`.
   void start(cluster::service* cluster);
 
   // For the program.

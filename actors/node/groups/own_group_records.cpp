@@ -37,10 +37,8 @@ bool own_group_records::begins_anew(const std::string& name, const error& why) {
 }
 
 bool own_group_records::leaves_founding_to_catalog() const {
-  return peers_.gate->speaks() >= feature_level::founding
-         && (!node_.options.join_at.empty() || peers_.past->replaces()
-             || (node_.catalog_facts.mark() != 0
-                 && peers_.gate->level() >= feature_level::founding));
+  return !node_.options.join_at.empty() || peers_.past->replaces()
+         || node_.catalog_facts.mark() != 0;
 }
 
 persistence::group_descriptor own_group_records::describe_new(const std::string& name) const {

@@ -105,7 +105,6 @@ replica_spawner::prepare_machine(const group_parts& from,
       .group_id = group.value(),
       .traces = parts_.reports->traces,
       .progress = parts_.storage->progress,
-      .marks_replay = parts_.peers->gate->level() >= feature_level::containment,
       .log_error = [lines = parts_.node->lines](const std::string& line) { lines->error(line); },
       .record = open_record(from),
       .pause = parts_.node->environment->pause};
@@ -146,8 +145,7 @@ open_group replica_spawner::spawn(group_parts from) {
   auto state = core_state(from_disk);
   state.applied = begin.loaded ? begin.loaded->at.last.index : index_t{};
   state.lacks_state = begin.lost.code != errc::none;
-  const bool is_successor =
-    from.awaits_catalog || may_be_successor(from_disk, parts_.peers->gate->heals());
+  const bool is_successor = from.awaits_catalog || may_be_successor(from_disk);
   state.is_newcomer = !from.is_founder && (!parts_.peers->past->is_first() || is_successor);
   const auto core_of_group = options_of_core(options, group, from.life, from_disk.descriptor.uid);
   const auto time = std::make_shared<group_time>();

@@ -65,10 +65,8 @@ const char* objection_to_users(const node_options& x) {
     return "this node's port gives rights to requests without credentials: give end users a port "
            "of their own with --user-listen, or use --secret-file or --tls-cert without "
            "--tls-optional";
-  if (x.feature_level != 0 && x.feature_level < feature_level::outside_world)
-    return "--oidc-issuer needs feature-level 13 or higher";
-  if (x.feature_level != 0 && x.feature_level < feature_level::release_0_4
-      && !x.oidc_user_claim.empty() && x.oidc_user_claim != "sub")
+  if (x.feature_level == feature_level::oldest && !x.oidc_user_claim.empty()
+      && x.oidc_user_claim != "sub")
     return "--oidc-user-claim needs feature-level 15 or higher";
   return nullptr;
 }
@@ -142,9 +140,6 @@ result<void> check_access_options(const node_options& options) {
     return refuse(objection);
   if (const auto* objection = objection_to_users(options))
     return refuse(objection);
-  if (!options.destinations_file.empty() && options.feature_level != 0
-      && options.feature_level < feature_level::outside_world)
-    return refuse("--destinations-file needs feature-level 13 or higher");
   for (const auto& text : options.allow_origins)
     if (const auto origin = canonical_origin(text); !origin)
       return origin.reason();

@@ -151,8 +151,6 @@ config::config() {
     .add(advertise_, name("advertise"),
          "with --join-at: where others reach this node, if not where it listens")
     .add(listen_, name("listen"), "where to listen for peers, if not at this member's address")
-    .add(accept_directory_, name("accept-directory"),
-         "accept a new data directory of the node with this id; for one start only")
     .add(begin_anew_, name("begin-anew"), "forget a damaged group, NAME@N as the error says")
     .add(accept_change_, name("accept-change"),
          "accept changes of the program that were refused: CODE,CODE as the errors say")
@@ -380,8 +378,6 @@ result<node_options> config::node() const {
     x.begin_anew.insert(begin_anew_);
   if (const auto set = set_option(x, "accept-change", accept_change_); !set)
     return set.reason();
-  if (accept_directory_ != 0)
-    x.accept_directories.insert(node_id{accept_directory_});
   if (auto done = add_lone_member(x, content.find("id") != content.end()); !done)
     return done.reason();
   take_numbers(own_part(content), x);

@@ -1,6 +1,5 @@
 #include "actors/node/options/join_options.hpp"
 
-#include "base/feature_level.hpp"
 #include "persistence/disk/saved_text.hpp"
 
 namespace caucus {
@@ -42,8 +41,6 @@ result<void> check_join_options(const node_options& options) {
   if (!options.restore_file.empty() || options.force_new_cluster)
     return refuse("--restore and --force-new-cluster begin a new cluster, --join-at enters an "
                   "existing one: give only one of them, or use 'caucus init --restore'");
-  if (options.feature_level != 0 && options.feature_level < feature_level::directory)
-    return refuse("--join-at needs --feature-level 3 or more");
   return {};
 }
 

@@ -100,7 +100,8 @@ constexpr auto table = std::to_array<option_description>({
    "replicas of an actor compare their states every n entries; 0: never, but every 1000 in debug "
    "builds of Caucus",
    &o::compare_entries, 0, 1'000'000'000},
-  {"feature-level", "newest feature level that the cluster may use; 0: all that its members speak",
+  {"feature-level",
+   "newest feature level that the cluster may use, 14 or 15; 0: all that its members speak",
    &o::feature_level, 0, 15},
   {"moves-per-second", "replicas that begin to move each second; balancing uses a fifth of it",
    &o::moves_per_second, 1, 10000},
@@ -124,7 +125,7 @@ constexpr auto table = std::to_array<option_description>({
    &o::user_requests_per_second, 0, 1'000'000},
 });
 
-static_assert(feature_level::newest == 15, "so says the table");
+static_assert(feature_level::oldest == 14 && feature_level::newest == 15, "so say the texts");
 
 /// No numbers, and given as `data` is.
 constexpr auto text_options = std::to_array<std::pair<std::string_view, std::string o::*>>(
@@ -257,16 +258,11 @@ result<void> check_sizes(const node_options& x) {
   return {};
 }
 
-result<void> check_accepted(const node_options& options) {
-  for (auto peer : options.accept_directories) {
-    if (peer == options.id)
-      return error{errc::invalid_option, "--accept-directory " + std::to_string(peer.value())
-                                           + " is for the nodes that refuse node "
-                                           + std::to_string(peer.value())
-                                           + ": restart them with it, and this one without"};
-    if (peer == node_id{}) // Any other may be one that joined later.
-      return error{errc::invalid_option, "--accept-directory 0 names no node: ids start at 1"};
-  }
+result<void> check_feature_level(uint64_t level) {
+  if (level != 0 && level < feature_level::oldest)
+    return error{errc::invalid_option,
+                 "--feature-level is 14 or 15, or 0 for the newest. Levels below 14 are gone: "
+                 "leave the option out, or give 14 to keep the way back to release 0.3.0"};
   return {};
 }
 
@@ -450,7 +446,7 @@ result<void> validate(const node_options& options) {
   if (options.priority == 0 && options.members.size() == 1 && !options.join)
     return error{errc::invalid_option, "--priority 0 leaves leading to others, and --members names "
                                        "only this node: nobody would lead"};
-  if (auto accepted = check_accepted(options); !accepted)
+  if (auto accepted = check_feature_level(options.feature_level); !accepted)
     return accepted.reason();
   if (auto mode = check_mode(options); !mode)
     return mode.reason();

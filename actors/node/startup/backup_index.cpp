@@ -40,13 +40,10 @@ bool read_field(const json_part& x, backed_up_group& into) {
 
 } // namespace
 
-bool lists_missing_groups(const std::vector<backed_up_group>& groups) {
-  return std::ranges::any_of(groups, &backed_up_group::is_missing);
-}
-
 std::string write_backup_index(const backup_index& index) {
   const auto& groups = index.groups;
-  std::string text = lists_missing_groups(groups) ? R"({"format":2,)" : R"({"format":1,)";
+  const bool is_partial = std::ranges::any_of(groups, &backed_up_group::is_missing);
+  std::string text = is_partial ? R"({"format":2,)" : R"({"format":1,)";
   if (!index.users.issuer.empty())
     text += R"("issuer":)" + nlohmann::json(index.users.issuer).dump() + R"(,"user_claim":)"
             + nlohmann::json(index.users.user_claim).dump() + ",";

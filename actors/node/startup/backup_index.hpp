@@ -36,7 +36,4 @@ result<backup_index> read_backup_index(const std::string& folder);
 /// The names of the missing groups, and of all other shards that the kinds in the backup lack.
 std::set<std::string> find_missing_groups(const std::vector<backed_up_group>& groups);
 
-/// Whether the index needs format 2, and its restore feature level 11.
-bool lists_missing_groups(const std::vector<backed_up_group>& groups);
-
 } // namespace caucus

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/catalog/catalog.hpp"
 #include "actors/cluster/catalog_actors/catalog_actor.hpp"
+#include "actors/cluster/rules/catalog_founding.hpp"
 #include "actors/cluster/rules/group_settings.hpp"
 #include "actors/cluster/rules/next_step.hpp"
 #include "actors/cluster/rules/placement.hpp"
@@ -25,12 +26,9 @@ public:
       options_{options},
       into_{into},
       mark_{make_directory_mark(rng::mix(founding.id.value()))} {
-    cluster::node_set voters;
-    for (const auto& [id, address] : options.members) {
+    for (const auto& [id, address] : options.members)
       nodes_.emplace(id.value(), to_string(address));
-      if (voters.size() < cluster::catalog_voters_max)
-        voters.insert(id.value());
-    }
+    const auto voters = cluster::first_catalog_voters(nodes_);
     into.log->add(
       membership::founded_by(ids_of(options.members), {1, std::string{unfinished_restore}}));
     into.log->add(persistence::group_descriptor{hash_group(directory_name, mark_), mark_,
@@ -132,9 +130,6 @@ result<bool> restore_cluster(persistence::directory& dir, const node_options& op
   if (!index->users.issuer.empty() && spoken_level(options) < feature_level::release_0_4)
     return error{errc::invalid_argument,
                  "--restore: the backup has an issuer, which needs a feature-level of 15 or more"};
-  if (lists_missing_groups(groups) && spoken_level(options) < feature_level::health)
-    return error{errc::invalid_argument,
-                 "--restore: the backup is partial, which needs a feature-level of 11 or more"};
   const auto origin = origin_of({hash_group(write_backup_index(*index), 0).value()}, seed);
   auto begun = begin_restored(
     dir, origin, options, how, log,

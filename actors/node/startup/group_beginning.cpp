@@ -84,12 +84,9 @@ raft::recovered_state core_state(persistence::recovered_group& from_disk) {
           .compacted_wall_ns = compacted == nullptr ? 0 : compacted->wall_ns};
 }
 
-bool may_be_successor(const persistence::recovered_group& x, bool cluster_heals) {
-  if (!x.descriptor.members.voters.empty())
-    return false;
-  // A leader that can't heal would never let it vote. There the operator has removed it before.
-  return is_managed(x.descriptor.generation)
-         || (cluster_heals && x.hard.voted_for == raft::forgotten_vote);
+bool may_be_successor(const persistence::recovered_group& x) {
+  return x.descriptor.members.voters.empty()
+         && (is_managed(x.descriptor.generation) || x.hard.voted_for == raft::forgotten_vote);
 }
 
 std::string permission_to_begin_anew(const persistence::group_descriptor& x,

@@ -29,7 +29,7 @@ raft::recovered_state core_state(persistence::recovered_group& from_disk);
 
 /// Whether an earlier replica in this data directory may have voted: the group has begun anew, or
 /// the cluster has moved it here, perhaps not for the first time.
-bool may_be_successor(const persistence::recovered_group& x, bool cluster_heals);
+bool may_be_successor(const persistence::recovered_group& x);
 
 /// What an operator says to let what this node has of a damaged group be forgotten. It names the
 /// replica, so that an option that is left in place does no harm to the next one.

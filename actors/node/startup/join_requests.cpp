@@ -1,5 +1,6 @@
 #include "actors/node/startup/join_requests.hpp"
 
+#include "base/feature_level.hpp"
 #include "caucus/peer_client.hpp"
 
 namespace caucus {
@@ -12,10 +13,6 @@ result<shared_bytes> call_service(const node_context& node, const endpoint& wher
   const auto payload = shared_bytes::copy_of(request);
   if (node.environment->call_service)
     return node.environment->call_service(where, service_name, payload);
-  if (node.environment->ask_to_join)
-    return service_name == cluster::join_service_name
-             ? node.environment->ask_to_join(where, payload)
-             : error{errc::no_such_group, "there is no such service"};
   const auto client = peer_client::open(node.options, timeout);
   const auto ended = client ? client->send_command(where, service_name, payload) : client.reason();
   if (!ended)
@@ -27,9 +24,8 @@ result<shared_bytes> call_service(const node_context& node, const endpoint& wher
 } // namespace
 
 result<cluster::entry_answer> ask_to_enter(const node_context& node, const endpoint& where,
-                                           const cluster::entry_request& request,
-                                           std::string_view service) {
-  const auto answer = call_service(node, where, service, to_bytes(request));
+                                           const cluster::entry_request& request) {
+  const auto answer = call_service(node, where, cluster::entry_service_name, to_bytes(request));
   return answer ? cluster::read_entry_answer(answer->view()) : answer.reason();
 }
 
@@ -40,8 +36,9 @@ result<cluster::join_answer> ask_to_join(const node_context& node, const endpoin
 }
 
 void add_join_failure(error& all, const endpoint& where, error why) {
-  if (why.code == errc::no_such_group || why.code == errc::version_mismatch)
-    why.what = "that node keeps no catalog of its cluster: upgrade all nodes first, or use --join";
+  if (why.code == errc::no_such_group)
+    why.what =
+      std::string{"that node is older than release 0.3.0: "} + feature_level::how_to_upgrade;
   const auto place = to_string(where) + ": ";
   all.code = why.code;
   all.what.append(all.what.empty() ? "can't join at " : "; nor at ")

@@ -8,9 +8,8 @@ namespace caucus {
 // How a process asks the nodes of `--join-at`. Each call blocks for at most a second.
 
 result<cluster::entry_answer> ask_to_enter(const node_context& node, const endpoint& where,
-                                           const cluster::entry_request& request,
-                                           std::string_view service = cluster::entry_service_name);
-/// Also nodes below feature level 5 answer this.
+                                           const cluster::entry_request& request);
+/// For a node that has its id already.
 result<cluster::join_answer> ask_to_join(const node_context& node, const endpoint& where,
                                          const cluster::join_request& request);
 

@@ -129,10 +129,8 @@ result<backups> open_backups(const node_options& options) {
   std::error_code ignored;
   opened.is_folder = std::filesystem::is_directory(options.restore_file, ignored);
   if (opened.is_folder) {
-    const auto index = read_backup_index(options.restore_file);
-    if (!index)
+    if (const auto index = read_backup_index(options.restore_file); !index)
       return error{index.reason().code, "--restore: " + index.reason().what};
-    opened.is_partial = lists_missing_groups(index->groups);
     return opened;
   }
   std::map<std::string, std::string> paths;

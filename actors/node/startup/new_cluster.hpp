@@ -22,8 +22,7 @@ struct backups {
   std::vector<persistence::snapshot_reader> files;
   /// Set if one of them isn't there any more. A node that has begun with a backup needs none.
   error missing;
-  bool is_folder = false;  ///< Of a whole cluster (cluster_restore.hpp); `files` is empty.
-  bool is_partial = false; ///< The folder's index lists groups as missing.
+  bool is_folder = false; ///< Of a whole cluster (cluster_restore.hpp); `files` is empty.
   uint64_t seed = 0; ///< From `caucus init`: tells this cluster from others with the same backups.
 };
 

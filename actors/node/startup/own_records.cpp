@@ -12,8 +12,8 @@ own_records take_own_records(persistence::wal_recovery& found, node_id self) {
   own_records own;
   std::erase_if(found.peers, [&](const persistence::peer_identity& x) {
     if (x.node == node_id{})
-      own.level = static_cast<uint16_t>(
-        std::clamp<uint64_t>(x.directory.value(), feature_level::first, feature_level::newest));
+      own.level =
+        static_cast<uint16_t>(std::min<uint64_t>(x.directory.value(), feature_level::newest));
     else if (x.node == self)
       own.before = x.directory;
     else if (x.node == storage_version_key)

@@ -7,11 +7,11 @@
 namespace caucus {
 
 /// What a node's log says of the node itself. It is kept as identities of peers that there can't
-/// be, so that older releases open the log: node 0 has the feature level in force, the node's own
+/// be: node 0 has the feature level that the members have agreed on, the node's own
 /// id the directory that this one took the place of, and `storage_version_key` the directory's
 /// version.
 struct own_records {
-  uint16_t level = 1;
+  uint16_t level = 0;
   /// As `own_past` has it.
   std::optional<directory_id> before;
   bool is_blank = false;        ///< No group here has a vote that counts.

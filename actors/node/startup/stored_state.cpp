@@ -1,7 +1,7 @@
 #include "actors/node/startup/stored_state.hpp"
 
+#include "actors/cluster/rules/catalog_founding.hpp"
 #include "actors/cluster/rules/next_step.hpp"
-#include "actors/cluster/rules/placement.hpp"
 #include "actors/node/startup/cluster_restore.hpp"
 #include "actors/node/startup/disowned_directory.hpp"
 #include "actors/node/startup/group_beginning.hpp"
@@ -157,13 +157,12 @@ void stored_state::stage_founding(bool begins_empty, bool has_just_begun) {
   const auto& options = node_.options;
   if (plan.seed != 0)
     return stage_initialized_cluster();
-  const bool has_level = spoken_level(options) >= feature_level::founding;
-  const bool is_restored = has_just_begun && !options.restore_file.empty() && has_level;
+  const bool is_restored = has_just_begun && !options.restore_file.empty();
   // Nodes may have joined this one, before it lost its disk.
-  const bool may_have_joiners = has_level && !options.join && options.members.size() == 1
-                                && options.members.begin()->second.port != 0;
+  const bool may_have_joiners =
+    !options.join && options.members.size() == 1 && options.members.begin()->second.port != 0;
   const bool has_lost_its_answer = !options.join_at.empty() && options.members.empty();
-  if ((begins_empty || is_restored) && spoken_level(options) != feature_level::first
+  if ((begins_empty || is_restored)
       && (options.members.size() > 1 || may_have_joiners || has_lost_its_answer || is_rejoining_)) {
     own.before = recovery.directory; // The others may know better.
     log->add(persistence::peer_identity{options.id, recovery.directory});
@@ -185,10 +184,7 @@ void stored_state::stage_initialized_cluster() {
   if (std::any_of(recovery.groups.begin(), recovery.groups.end(),
                   [](const auto& x) { return is_catalog(x.descriptor.generation); }))
     return;
-  cluster::node_set voters;
-  for (const auto& node : plan.nodes)
-    if (voters.size() < cluster::catalog_voters_max)
-      voters.insert(node.first);
+  const auto voters = cluster::first_catalog_voters(plan.nodes);
   const auto mark = make_directory_mark(rng::mix(plan.seed));
   recovery.groups.push_back(
     {.descriptor = {hash_group(directory_name, mark), mark, std::string{directory_name},

@@ -5,7 +5,6 @@
 #include "actors/clients/client_connection.hpp"
 #include "actors/cluster/calls/group_proxy.hpp"
 #include "actors/gateway/gateway.hpp"
-#include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/join_requests.hpp"
 #include "actors/node/startup/new_cluster.hpp"
 #include "base/one_line.hpp"
@@ -114,9 +113,7 @@ result<void> waiting_node::open_port() {
         return cluster::group_proxy::make_handler(
           system_,
           [this](std::string_view request, const auto& done) { done(refuse_join(request)); });
-      const bool has_level = spoken_level(node_.options) >= feature_level::health;
-      if (name != cluster::entry_service_name
-          && (name != cluster::partial_entry_service_name || !has_level))
+      if (name != cluster::entry_service_name)
         return error{errc::stopping, why_waiting()};
       return cluster::group_proxy::make_handler(
         system_, [this](std::string_view request, const auto& done) { done(answer(request)); });
@@ -177,18 +174,10 @@ result<entry_answer> waiting_node::look_for_own_past() {
 
 result<entry_answer> waiting_node::ask_for_id() {
   const auto& options = node_.options;
-  const bool has_level = spoken_level(options) >= feature_level::founding;
-  may_wait_ = may_wait_ || (has_level && self_.join_at.contains(self_.address));
+  may_wait_ = may_wait_ || self_.join_at.contains(self_.address);
   error failures;
   for (const auto& where : options.join_at) {
-    auto answer = has_level
-                    ? ask_to_enter(node_, where, {options.cluster, self_.address, process(), true})
-                    : error{errc::no_such_group, {}};
-    if (!answer && answer.reason().code == errc::no_such_group) { // One of the two is older.
-      const auto admission =
-        ask_to_join(node_, where, {.cluster = options.cluster, .address = self_.address});
-      answer = admission ? result{entry_answer{.admission = *admission}} : admission.reason();
-    }
+    auto answer = ask_to_enter(node_, where, {options.cluster, self_.address, process(), true});
     if (answer && answer->state == entry_state::member)
       return answer;
     may_wait_ = may_wait_ || answer;
@@ -217,14 +206,12 @@ result<cluster::founding_plan> waiting_node::plan_founding(const init_body& init
   const auto& options = node_.options;
   const auto& restore = init.restore;
   cluster::founding_plan plan{.seed = rng::mix(process()) | 1, .restore = restore};
-  bool is_partial = false;
   if (!restore.empty()) {
     auto with_backup = options;
     with_backup.restore_file = restore;
     const auto found = open_backups(with_backup);
     if (!found || found->missing.code != errc::none)
       return found ? found->missing : found.reason();
-    is_partial = found->is_partial;
   }
   auto callers = calls_.all();
   const cluster::entry_request request{options.cluster, self_.address, process(), false, restore};
@@ -241,8 +228,6 @@ result<cluster::founding_plan> waiting_node::plan_founding(const init_body& init
       return refuse("is taking another 'caucus init'");
     if (answer->join_at != self_.join_at)
       return refuse("has another --join-at; give all nodes the same list");
-    if (is_partial && !ask_to_enter(node_, where, request, cluster::partial_entry_service_name))
-      return refuse("can't begin with a partial backup, which needs feature level 11 on all nodes");
     const auto is_taken = [&](const auto& x) { return x.second == answer->address; };
     if (std::any_of(plan.nodes.begin(), plan.nodes.end(), is_taken))
       return refuse("has the same address as another node of --join-at, " + answer->address);

@@ -1,7 +1,6 @@
 #include "tests/support/golden/trace_session.hpp"
 
 #include "base/assert.hpp"
-#include "base/feature_level.hpp"
 #include "tests/support/golden/trace_text.hpp"
 
 namespace caucus::golden {
@@ -22,7 +21,6 @@ const std::map<std::string, trace_session::handler>& trace_session::handlers() {
     {"elect", &trace_session::elect},
     {"drop", &trace_session::drop},
     {"expect", &trace_session::expect},
-    {"level", &trace_session::set_level},
     {"log", &trace_session::show_log},
     {"machine", &trace_session::show_machine},
     {"pass", &trace_session::pass_time},
@@ -159,13 +157,6 @@ void trace_session::crash(trace_command& x) {
     else if (disk == "cut")
       at(id).lose_newest();
   }
-}
-
-void trace_session::set_level(trace_command& x) {
-  const auto ids = x.numbers();
-  x.finish();
-  for (auto id : ids)
-    running(id).step(raft::known_level{feature_level::newest}, clock_of(id));
 }
 
 void trace_session::restart(trace_command& x) {

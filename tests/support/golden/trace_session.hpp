@@ -44,7 +44,6 @@ private:
   void add(trace_command& x);
   void compact(trace_command& x);
   void crash(trace_command& x);
-  void set_level(trace_command& x);
   void restart(trace_command& x);
   void set_automatic(trace_command& x);
 

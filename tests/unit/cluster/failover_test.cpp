@@ -18,21 +18,16 @@ TEST_CASE("a dead process is replaced at once, and a silent machine after the el
   }
 }
 
-TEST_CASE("a leader doesn't let an older node's query confirm it before the level has fallen") {
+TEST_CASE("with three voters, a follower's query needs no heartbeat") {
   placed_cluster x{3};
   x.add(x.begin(1, "tally/a"));
   x.advance(std::chrono::seconds{5});
   const uint64_t leader = x.node_of(1).parts().reports->board.find("tally/a")->leader;
-  const node_id asker{leader % 3 + 1};
-  const auto group = x.find(asker.value(), "tally/a");
-  for (const auto level : {feature_level::containment, feature_level::health}) {
-    x.node_of(leader).parts().peers->gate->hear(asker, level);
-    bool is_answered = false;
-    x.send(group, caf::get_atom_v, uint64_t{0}, [&](const auto&) { is_answered = true; });
-    x.settle();
-    CHECK(is_answered == (level == feature_level::containment));
-    REQUIRE(x.run_until([&] { return is_answered; }));
-  }
+  const auto group = x.find(leader % 3 + 1, "tally/a");
+  bool is_answered = false;
+  x.send(group, caf::get_atom_v, uint64_t{0}, [&](const auto&) { is_answered = true; });
+  x.settle();
+  CHECK(is_answered);
 }
 
 } // namespace caucus::testing

@@ -113,23 +113,14 @@ TEST_SUITE("cluster/node_changes") {
     }
   }
 
-  TEST_CASE("a cluster gets its catalog when the last node is upgraded, and its groups move only "
-            "when asked") {
-    uint64_t level = feature_level::healing;
-    placed_cluster x{3, 1, [&](node_options& with) { with.feature_level = level; }};
+  TEST_CASE("a program's own groups move only when asked") {
+    placed_cluster x{3};
     const auto open = [&](uint64_t id) {
       return x.at(id).spawn_replicated("own", make_writers_tally());
     };
-    for (uint64_t id = 1; id <= 3; ++id)
-      open(id);
-    level = feature_level::directory;
-    for (uint64_t id = 1; id <= 3; ++id) {
-      x.advance(3s);
-      CHECK(x.node_of(1).parts().reports->catalog_board.size() == 0);
-      x.stop(id);
-      x.run(id);
-      CHECK(x.add(open(id)) == id);
-    }
+    const std::array handles{open(1), open(2), open(3)};
+    for (uint64_t count = 0; const auto& handle : handles)
+      CHECK(x.add(handle) == ++count);
     REQUIRE(x.comes_to(1, "own", {1, 2, 3}));
     x.run(4); // Its program doesn't open the group.
     x.run(5);

@@ -14,11 +14,13 @@ namespace caucus::testing {
 class placed_cluster : public virtual_nodes {
 public:
   explicit placed_cluster(uint64_t founders, uint64_t seed = 1,
-                          std::function<void(node_options&)> adjust = {})
+                          std::function<void(node_options&)> adjust = {},
+                          const cluster::node_set& missing = {})
     : virtual_nodes{
       {.nodes = founders, .seed = seed, .adjust = std::move(adjust), .has_directory = true}} {
     for (uint64_t id = 1; id <= founders; ++id)
-      run(id);
+      if (!missing.contains(id))
+        run(id);
   }
 
   ~placed_cluster() {
@@ -41,8 +43,7 @@ public:
   result<void> try_run(uint64_t key, uint64_t via = 1) {
     keys_.insert(key);
     const auto started = key <= size() ? start(key) : join(key, via);
-    return started && node_of(key).cluster_service() ? at(key).offer("tally", make_writers_tally())
-                                                     : started;
+    return started ? at(key).offer("tally", make_writers_tally()) : started;
   }
   void wipe(uint64_t key) {
     const auto files = must(disk(key).open());

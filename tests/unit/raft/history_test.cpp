@@ -1,6 +1,5 @@
 // A disk that was set back can vote twice in one term. Then only their stamps tell entries apart.
 
-#include "base/feature_level.hpp"
 #include "raft/history_conflict.hpp"
 #include "tests/support/lone_core.hpp"
 
@@ -14,11 +13,9 @@ raft::entry_ptr stamped_entry(uint64_t index, int64_t wall_ns) {
 
 /// Node 1 has three committed entries of term 2, with the stamps 10, 20 and 30.
 lone_core follower_with_history() {
-  lone_core x{{.term = 2,
-               .commit = 3,
-               .log = {stamped_entry(1, 10), stamped_entry(2, 20), stamped_entry(3, 30)}}};
-  x.step(raft::known_level{feature_level::health});
-  return x;
+  return lone_core{{.term = 2,
+                    .commit = 3,
+                    .log = {stamped_entry(1, 10), stamped_entry(2, 20), stamped_entry(3, 30)}}};
 }
 
 raft::append_entries append_behind(uint64_t index, int64_t prev_wall_ns) {
@@ -49,19 +46,15 @@ TEST_CASE("a follower stops if a committed entry has another stamp on the leader
 TEST_CASE("a follower doesn't fall asleep with a leader of another history") {
   lone_core x{
     {.term = 2, .commit = 1, .log = {stamped_entry(1, 10)}, .options = {.quiesce_ticks = 2}}};
-  x.step(raft::known_level{feature_level::health});
   const raft::quiesce word{.term = term_t{2}, .last = at(1, 2), .last_wall_ns = 11};
   CHECK_THROWS_AS(x.feed(raft::received{node_id{2}, word}), raft::history_conflict);
 }
 
-TEST_CASE("a leader tells stamps only once all nodes can read them") {
-  for (const uint16_t level : {feature_level::store_users, feature_level::health}) {
-    lone_core x{{.term = 2, .commit = 1, .log = {stamped_entry(1, 10)}}};
-    x.step(raft::known_level{level});
-    const auto appends = appends_to(2, x.lead());
-    REQUIRE_FALSE(appends.empty());
-    CHECK(appends.front().prev_wall_ns == (level == feature_level::health ? 10 : 0));
-  }
+TEST_CASE("a leader tells the stamp of the entry before those that it sends") {
+  lone_core x{{.term = 2, .commit = 1, .log = {stamped_entry(1, 10)}}};
+  const auto appends = appends_to(2, x.lead());
+  REQUIRE_FALSE(appends.empty());
+  CHECK(appends.front().prev_wall_ns == 10);
 }
 
 TEST_CASE("a leader knows who is silent, and who lacks what it should have") {

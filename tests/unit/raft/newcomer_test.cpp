@@ -1,6 +1,5 @@
 // Voters that have forgotten what they promised: with a new disk, or with one that lost its end.
 
-#include "base/feature_level.hpp"
 #include "membership/configuration_codec.hpp"
 #include "tests/support/changing_cluster.hpp"
 
@@ -65,10 +64,9 @@ raft::newcomer_notice take_in(lone_core& x, uint64_t leader, uint64_t term) {
   return raft::find_notice(asked.front().second.body).value();
 }
 
-/// Of three with some entries; all members know how to heal, unless told otherwise.
-lone_core healing_leader(uint16_t level = feature_level::healing) {
+/// Of three with some entries.
+lone_core healing_leader() {
   lone_core x{{}};
-  x.step(raft::known_level{level});
   x.lead();
   for (uint64_t i = 1; i <= 5; ++i) {
     x.sync();
@@ -230,15 +228,6 @@ TEST_SUITE("raft/core: newcomers") {
     CHECK(x.status().configuration_id == index_t{last + 1});
     CHECK(x.status().last == index_t{last + 2}); // The notice comes behind it.
     CHECK(peer(x, 3).match == index_t{});
-  }
-
-  TEST_CASE("S-68 until all members know the rule a notice changes nothing") {
-    auto x = healing_leader(feature_level::first);
-    const auto last = x.status().last;
-    const auto replies = sent<raft::forward_reply>(give_notice(x, 3));
-    REQUIRE(replies.size() == 1);
-    CHECK(replies.front().second.refused == errc::invalid_change);
-    CHECK(x.status().last == last);
   }
 
   TEST_CASE("of two notices the second waits until the first change is committed") {

@@ -1,6 +1,5 @@
 // Where a new leader takes the log's time from.
 
-#include "base/feature_level.hpp"
 #include "tests/support/lone_core.hpp"
 
 namespace caucus::test {
@@ -20,7 +19,6 @@ struct told_clock {
 lone_core elected_with_clock(int64_t own_ns, const std::vector<told_clock>& voters) {
   lone_core x{{.term = 1}};
   x.now.wall_ns = own_ns;
-  x.step(raft::known_level{feature_level::health});
   x.step(raft::campaign{});
   x.receive(2, raft::vote_reply{.term = term_t{2}, .is_pre_vote = true, .granted = true});
   x.sync();

@@ -115,32 +115,21 @@ TEST_SUITE("transport/hello") {
     REQUIRE_FALSE(verdict.ok());
     CHECK(verdict.reason().code == errc::version_mismatch);
     CHECK(has(verdict, "node 2 of cluster 46 speaks protocol version 4 to 5"));
-    CHECK(has(verdict, "node 1 of cluster 46 speaks 1 to 3"));
+    CHECK(has(verdict, "node 1 of cluster 46 speaks 3"));
   }
 
-  TEST_CASE("a node of the first version says nothing of what came later") {
+  TEST_CASE("an older version's shorter hello is refused with the way to upgrade") {
     auto x = good_hello();
-    x.version = 1;
-    const auto got = decode_hello(body_of(encode(x)));
+    x.version = x.oldest_version = 1;
+    x.from.said = {};
+    auto body = body_of(encode(x));
+    body.resize(body.size() - 7); // Each field of this introduction has one byte.
+    body[2] = std::byte{11};
+    const auto got = decode_hello(body);
     REQUIRE(got.ok());
-    CHECK(got->from.directory == peer.directory);
-    CHECK(got->to == self.node);
-    CHECK(got->from.said == introduction{});
-    CHECK(check_hello(*got, self).ok());
-    auto y = good_reply();
-    y.version = 1;
-    const auto reply = decode_hello_reply(body_of(encode(y)));
-    REQUIRE(reply.ok());
-    CHECK(reply->from.said == introduction{});
-  }
-
-  TEST_CASE("a node of the second version says nothing of its catalog") {
-    auto x = good_hello();
-    x.version = 2;
-    const auto got = decode_hello(body_of(encode(x)));
-    REQUIRE(got.ok());
-    CHECK(got->from.said.knows == peer.said.knows);
-    CHECK(got->from.said.catalog == 0);
+    const auto verdict = check_hello(*got, self);
+    CHECK(has(verdict, "node 2 of cluster 46 speaks protocol version 1,"));
+    CHECK(has(verdict, "stop all nodes and start them with the new release"));
   }
 
   TEST_CASE("a newer version that still speaks ours is welcome") {

@@ -20,17 +20,15 @@ void redial_for(virtual_cluster& cluster, std::chrono::seconds time) {
 } // namespace
 
 TEST_CASE("a peer that is refused again and again has one line, then one a minute") {
-  elected_cluster cluster{{.adjust = [](node_options& x) { x.feature_level = 1; }}};
-  auto wiped = cluster.follower();
-  auto other = 3 - wiped;
-  auto about = "peer=" + std::to_string(wiped) + " ";
-  cluster.crash(wiped);
-  for (auto& name : cluster.disk(wiped).names())
-    cluster.disk(wiped).erase(name);
-  cluster.change_directory_of(wiped);
+  elected_cluster cluster;
+  auto banned = cluster.follower();
+  auto other = 3 - banned;
+  auto about = "peer=" + std::to_string(banned) + " ";
+  cluster.crash(banned);
+  cluster.node_of(other).parts().peers->registry->ban(node_id{banned});
   cluster.settle();
   auto before = cluster.log(other).count(about);
-  REQUIRE(cluster.start(wiped).ok());
+  REQUIRE(cluster.start(banned).ok());
   redial_for(cluster, 50s);
   CHECK(cluster.log(other).count("event=peer_refused " + about) == 1);
   CHECK(cluster.log(other).count(about) == before + 1);

@@ -65,7 +65,8 @@ struct pinning_fixture {
   }
   static transport::node_identity peer(uint64_t directory, uint64_t id = 2,
                                        const membership::founding& founding = {}) {
-    return {cluster_id{1}, node_id{id}, directory_id{directory}, boot_count{1}, founding};
+    return {cluster_id{1}, node_id{id}, directory_id{directory},
+            boot_count{1}, founding,    {.speaks = feature_level::oldest}};
   }
   void sync() {
     world.settle();
@@ -119,6 +120,16 @@ TEST_CASE_FIXTURE(pinning_fixture,
   CHECK(links->confirmed == std::vector{directory_id{21}});
   CHECK_FALSE(listener.on_hello(peer(22)).ok());
   CHECK(listener.on_hello(peer(21)).ok());
+}
+
+TEST_CASE_FIXTURE(pinning_fixture, "a peer below level 14 is refused with the way to upgrade") {
+  auto old = peer(21);
+  old.said.speaks = 13;
+  const auto refused = listener.on_hello(old);
+  REQUIRE_FALSE(refused.ok());
+  CHECK(refused.reason().code == errc::version_mismatch);
+  CHECK(refused.reason().what.starts_with("node 2 speaks feature level 13"));
+  CHECK(refused.reason().what.contains("first upgrade all of them to release 0.3.0"));
 }
 
 // -- whose cluster it is
@@ -198,20 +209,15 @@ TEST_CASE_FIXTURE(pinning_fixture,
 namespace {
 transport::node_identity blank_peer(uint64_t directory) {
   auto x = pinning_fixture::peer(directory);
-  x.said = {.speaks = feature_level::healing, .replaces = directory_id{20}, .is_blank = true};
+  x.said.replaces = directory_id{20};
+  x.said.is_blank = true;
   return x;
 }
 } // namespace
 
-TEST_CASE_FIXTURE(pinning_fixture, "O-08 a peer's new directory gets in once all know how") {
+TEST_CASE_FIXTURE(pinning_fixture, "O-08 a peer's new directory gets in") {
   remember({{node_id{2}, directory_id{21}}}, ours);
-  SUBCASE("not before") {
-    parts.peers->gate->set(feature_level::first);
-    auto refused = listener.on_hello(blank_peer(22));
-    REQUIRE_FALSE(refused.ok());
-    CHECK(refused.reason().what.find("once with --accept-directory=2") != std::string::npos);
-  }
-  SUBCASE("nor while the one that is known is connected") {
+  SUBCASE("but not while the one that is known is connected") {
     listener.on_peer_up(peer(21));
     auto refused = listener.on_hello(blank_peer(22));
     REQUIRE_FALSE(refused.ok());

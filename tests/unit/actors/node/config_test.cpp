@@ -260,9 +260,8 @@ TEST_CASE("what is told precedes the cluster's file, also if it is the default")
 }
 
 TEST_CASE("a program's node can be mended as one of caucus-counter") {
-  const auto told = told_by({"--accept-directory=3", "--listen=127.0.0.1:7"});
+  const auto told = told_by({"--listen=127.0.0.1:7"});
   REQUIRE(told.ok());
-  CHECK(told->accept_directories == std::set{node_id{3}});
   CHECK(told->listen == endpoint{"127.0.0.1", 7});
   CHECK(told_by({"--force-new-cluster"})->force_new_cluster);
   CHECK(told_by({"--force-new-cluster", "--force-again=7"})->force_again == 7);

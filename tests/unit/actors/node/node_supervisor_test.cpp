@@ -31,7 +31,7 @@ struct moved_peer {
     parts.node->environment = std::make_shared<node_environment>();
     parts.node->environment->log = std::make_shared<recording_logger>();
     parts.node->environment->wall_clock_ns = [] { return int64_t{0}; };
-    parts.peers->gate = std::make_unique<feature_gate>(feature_level::newest, feature_level::first);
+    parts.peers->gate = std::make_unique<feature_gate>(feature_level::newest, 0);
     parts.peers->registry = std::make_unique<peer_registry>(
       parts.node->options.id, std::set<node_id>{}, std::vector<persistence::peer_identity>{});
     auto made = std::make_unique<recording_links>();

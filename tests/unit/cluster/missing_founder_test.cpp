@@ -1,0 +1,82 @@
+#include "actors/cluster/rules/catalog_founding.hpp"
+#include "tests/unit/cluster/placed_cluster.hpp"
+
+namespace caucus::testing {
+
+using namespace std::chrono_literals;
+
+TEST_SUITE("cluster/missing_founder") {
+
+  TEST_CASE("a majority founds the catalog unless one of it has met a node that is silent") {
+    const cluster::address_book all{{1, "a:1"}, {2, "b:1"}, {3, "c:1"}};
+    const cluster::address_book without_1{{1, ""}, {2, "b:1"}, {3, "c:1"}};
+    const auto plan = [&](uint64_t self, std::map<uint64_t, cluster::address_book> answers) {
+      return cluster::plan_catalog({.self = self, .known = all, .answers = std::move(answers)});
+    };
+    CHECK(plan(1, {{1, all}, {2, all}, {3, all}}) == all);
+    CHECK(plan(2, {{2, without_1}, {3, without_1}}) == all);
+    CHECK_FALSE(plan(3, {{2, without_1}, {3, without_1}})); // The lowest id founds it.
+    CHECK_FALSE(plan(2, {{2, without_1}, {3, all}}));       // Node 1 may have founded one with 3.
+    CHECK_FALSE(plan(2, {{2, {{1, ""}, {2, "b:1"}, {3, ""}}}}));
+  }
+
+  TEST_CASE("two of three founders begin under today's rules, and the third joins them later") {
+    for (uint64_t late = 1; late <= 3; ++late) {
+      CAPTURE(late);
+      placed_cluster x{3, late, {}, {late}};
+      const auto early = late % 3 + 1;
+      REQUIRE(x.run_until([&] { return x.at(early).feature_level() == feature_level::newest; }));
+      const auto tally = x.begin(early, "tally/a");
+      CHECK(x.add(tally) == 1);
+      CHECK(x.books(early).find("tally/a")->voters().size() == 2);
+      x.run(late);
+      x.pass(5s);
+      REQUIRE(x.comes_to(late, "tally/a", {1, 2, 3}));
+      x.crash(early);
+      CHECK(x.add(x.find(late, "tally/a")) == 2);
+    }
+  }
+
+  TEST_CASE("no second catalog arises, whenever its founder is cut off") {
+    for (uint64_t seed = 1; seed <= 12; ++seed) {
+      CAPTURE(seed);
+      placed_cluster x{3, seed, {}, {3}};
+      const auto mark_on = [&](uint64_t id) { return x.books(id).status()->mark; };
+      while (mark_on(1) == 0 && x.elapsed() < 60s)
+        if (!x.step())
+          x.advance(1ms);
+      REQUIRE(mark_on(1) != 0);
+      for (uint64_t steps = (seed - 1) * (seed - 1); steps > 0; --steps)
+        x.step();
+      x.network().cut(node_id{1}, node_id{2});
+      x.network().cut(node_id{1}, node_id{3});
+      x.run(3);
+      x.pass(25s);
+      x.network().heal_all();
+      x.pass(5s);
+      CHECK(mark_on(2) == mark_on(1));
+      CHECK(mark_on(3) == mark_on(1));
+      CHECK(x.add(x.begin(3, "tally/a")) == 1);
+    }
+  }
+
+  TEST_CASE("wiped founders that began anew stop when the founder with the data returns") {
+    placed_cluster x{3};
+    CHECK(x.add(x.begin(1, "tally/a")) == 1);
+    for (uint64_t id = 1; id <= 3; ++id)
+      x.crash(id);
+    x.wipe(2);
+    x.wipe(3);
+    x.run(2);
+    x.run(3);
+    REQUIRE(x.run_until([&] { return x.books(2).status()->is_fresh(); }));
+    x.pass(2s);
+    x.run(1);
+    x.pass(5s);
+    CHECK(x.health(1).healthy);
+    CHECK_FALSE(x.health(2).healthy);
+    CHECK_FALSE(x.health(3).healthy);
+  }
+}
+
+} // namespace caucus::testing
