@@ -122,11 +122,13 @@ class AccessTest(ProcessTest):
                     self.assertEqual(self.ask(link, path, headers, method).status, status, (method, path, headers))
 
     def answer_to(self, layers, data):
-        """The first frame that the node sends, and what came with it; nothing if it hangs up."""
+        """The first frame that the node sends, and what came with it; nothing if it hangs up. Each layer is "tunnel",
+        "grpc" or a context for TLS."""
         link = frames.Plain(self.port, self.host)
         with contextlib.closing(link.socket):
             for layer in layers:
-                link = frames.Tunnel(link, CALLER) if layer == "tunnel" else frames.Encrypted(link, layer)
+                link = (frames.Tunnel(link, CALLER) if layer == "tunnel" else frames.GrpcCall(link) if layer == "grpc"
+                        else frames.Encrypted(link, layer))
             link.send(data)
             head = link.read(16)
             return head and head + link.read(16 + int.from_bytes(head[:4], "little") - len(head))
@@ -134,15 +136,20 @@ class AccessTest(ProcessTest):
     def check_frames(self, roles):
         caller, nobody = self.context("caller-shop"), self.context()
         as_client = frames.hello(frames.ROLES["client"])
-        for layers in ([self.context("client-anna")], ["tunnel", self.context("client-anna")]):
+        anna = self.context("client-anna")
+        for layers in ([anna], ["tunnel", anna], ["grpc", anna]):
             is_accepted, reason, cluster, _ = frames.parse_reply(self.answer_to(layers, as_client))
             self.assertTrue(is_accepted, reason)
+        for layers in (["grpc"], ["grpc", nobody], ["grpc", caller], ["grpc", anna]):  # It leads to no route at all.
+            self.assertEqual(self.answer_to(layers, b"GET /livez HTTP/1.1\r\nHost: node\r\n\r\n"), b"", layers)
         others = [frames.frame(x, b"" if name == "keep_alive" else b"\x90")
                   for name, x in frames.KINDS.items() if name != "hello"]
         self.assertGreaterEqual(len(others), 6)
         for layers, why in (([], "only encrypted"), ([nobody], "no certificate"), ([caller], "is for callers"),
                             (["tunnel"], "only encrypted"), ([caller, "tunnel"], "only encrypted"),
-                            (["tunnel", caller], "is for callers"), ([nobody, "tunnel", nobody], "no certificate")):
+                            (["tunnel", caller], "is for callers"), ([nobody, "tunnel", nobody], "no certificate"),
+                            (["grpc"], "only encrypted"), (["grpc", nobody], "no certificate"),
+                            (["grpc", caller], "is for callers")):
             for other in others:
                 self.assertEqual(self.answer_to(layers, other), b"", (layers, other))
             for role in roles:

@@ -1,4 +1,4 @@
-"""Speaks the frames of docs/internals/wire-format.md, directly or through TLS and WebSockets."""
+"""Speaks the frames of docs/internals/wire-format.md, directly or through TLS, WebSockets and gRPC."""
 import re
 import socket
 import ssl
@@ -109,9 +109,21 @@ class Encrypted(Layer):
         return self.pump(lambda: self.tls.read(65536))
 
 
-class Tunnel(Layer):
-    def __init__(self, below, token):
+class Framed(Layer):
+    """A layer that has frames of its own."""
+
+    def __init__(self, below):
         self.below, self.unread = below, b""
+
+    def take(self, count):
+        self.unread += self.below.read(count - len(self.unread))
+        taken, self.unread = self.unread[:count], self.unread[count:]
+        return taken
+
+
+class Tunnel(Framed):
+    def __init__(self, below, token):
+        super().__init__(below)
         below.send(f"GET /v1/frames HTTP/1.1\r\nHost: node\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
                    f"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {'A' * 22}==\r\n"
                    f"Authorization: Bearer {token}\r\n\r\n".encode())
@@ -119,11 +131,6 @@ class Tunnel(Layer):
         while not head.endswith(b"\r\n\r\n") and (byte := self.take(1)):
             head += byte
         assert head.startswith(b"HTTP/1.1 101"), head
-
-    def take(self, count):
-        self.unread += self.below.read(count - len(self.unread))
-        taken, self.unread = self.unread[:count], self.unread[count:]
-        return taken
 
     def send(self, data):
         size = bytes([0x80 | len(data)]) if len(data) < 126 else b"\xfe" + struct.pack(">H", len(data))
@@ -134,3 +141,41 @@ class Tunnel(Layer):
         if len(head) < 2 or head[0] & 15 == 8:  # A frame that closes the WebSocket.
             return b""
         return self.take(head[1] if head[1] < 126 else int.from_bytes(self.take(2 if head[1] == 126 else 8), "big"))
+
+
+class GrpcCall(Framed):
+    """The one call of an HTTP/2 connection (RFC 9113). It needs no library, so another user can make it, too."""
+    DATA, HEADERS, RESET, SETTINGS, WINDOW_UPDATE = 0, 1, 3, 4, 8
+    END_STREAM, END_HEADERS, INITIAL_WINDOW_SIZE, WINDOW = 1, 4, 4, 1 << 30
+
+    def __init__(self, below):
+        super().__init__(below)
+        self.messages = b""
+        fields = {":method": "POST", ":scheme": "http", ":path": "/caucus.v1.Frames/Exchange", ":authority": "node",
+                  "content-type": "application/grpc", "te": "trailers"}
+        literals = b"".join(b"\0%c%b%c%b" % (len(name), name.encode(), len(value), value.encode())
+                            for name, value in fields.items())
+        below.send(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+                   + self.frame(self.SETTINGS, struct.pack(">HI", self.INITIAL_WINDOW_SIZE, self.WINDOW), stream=0)
+                   + self.frame(self.WINDOW_UPDATE, struct.pack(">I", self.WINDOW), stream=0)
+                   + self.frame(self.HEADERS, literals, self.END_HEADERS))
+
+    @staticmethod
+    def frame(kind, body, flags=0, stream=1):
+        return len(body).to_bytes(3, "big") + struct.pack(">BBI", kind, flags, stream) + body
+
+    def send(self, data):
+        for at in range(0, len(data), 127):  # So a chunk's length has one byte.
+            chunk = b"\x0a%c%b" % (len(data[at:at + 127]), data[at:at + 127])
+            self.below.send(self.frame(self.DATA, struct.pack(">BI", 0, len(chunk)) + chunk))
+
+    def receive(self):
+        while len(self.messages) < (end := 5 + int.from_bytes(self.messages[1:5], "big")):
+            head = self.take(9)
+            if len(head) < 9 or head[3] == self.RESET or (head[3] == self.HEADERS and head[4] & self.END_STREAM):
+                return b""
+            body = self.take(int.from_bytes(head[:3], "big"))
+            self.messages += body if head[3] == self.DATA else b""
+        chunk, self.messages = self.messages[6:end], self.messages[end:]
+        last_of_length = next(i for i, byte in enumerate(chunk) if byte < 128)
+        return chunk[last_of_length + 1:]

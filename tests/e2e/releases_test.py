@@ -15,7 +15,7 @@ foreach(name pure group replicated)
 endforeach()
 find_package(caucus REQUIRED)
 file(GLOB examples apps/examples/*.cpp)
-list(FILTER examples EXCLUDE REGEX "/checkout.cpp$") # Its workflow needs the step in the changelog.
+list(FILTER examples EXCLUDE REGEX "/shop.cpp$") # Its workflow needs the step in the changelog.
 foreach(source ${examples})
   get_filename_component(name ${source} NAME_WE)
   add_executable(example-${name} ${source})
