@@ -139,7 +139,6 @@ nav:
           - other-ways/placed-groups.md
           - other-ways/state-machines.md
           - other-ways/fixed-members.md
-          - other-ways/clusters-of-0-1-0.md
           - other-ways/cluster-file.md
           - other-ways/connect-through-a-proxy.md
           - other-ways/own-certificates.md
