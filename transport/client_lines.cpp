@@ -26,8 +26,6 @@ constexpr uint64_t short_bytes_max = 4096;
 /// Includes the last long answer, which may have many frames and is in memory already.
 constexpr uint64_t queue_bytes_max = uint64_t{256} << 20;
 
-/// Nodes of release 0.1.0 speak version 1, and refuse all but members.
-constexpr uint16_t first_version_with_clients = 2;
 /// Shortest interval between warnings about clients without TLS.
 constexpr std::chrono::minutes plain_pause{1};
 
@@ -189,10 +187,7 @@ void client_lines::on_reply(const connection_ptr& from, std::span<const std::byt
   const auto x = decode_hello_reply(body);
   auto verdict = x ? check_versions(x->version, x->oldest_version, name(x->from), "this program")
                    : result<void>{x.reason()};
-  if (x && x->refused != errc::none && x->version < first_version_with_clients)
-    verdict = error{errc::version_mismatch,
-                    name(x->from) + " runs release 0.1.0, which serves no programs by this port"};
-  else if (x && x->refused != errc::none)
+  if (x && x->refused != errc::none)
     verdict = error{x->refused, x->reason};
   auto& of = lines_.at(from);
   if (verdict && !of.done)

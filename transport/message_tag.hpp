@@ -36,8 +36,7 @@ inline constexpr uint32_t read_index_fields = 3;
 inline constexpr uint32_t read_index_reply_fields = 5;
 inline constexpr uint32_t quiesce_fields = 5;
 inline constexpr uint32_t request_snapshot_fields = 3;
-/// From feature level 11 on, these items have more elements at their end, unless all of those are
-/// 0.
+/// These items have more elements at their end, unless all of those are 0.
 inline constexpr uint32_t vote_reply_time_fields = 2;
 inline constexpr uint32_t append_entries_time_fields = 2;
 inline constexpr uint32_t quiesce_time_fields = 1;

@@ -18,14 +18,13 @@
 
 namespace caucus::transport {
 
-/// What a node says of itself besides, to one peer. A node of the first version says none of it.
+/// What a node says of itself besides, to one peer.
 struct introduction {
   uint16_t speaks = 1;   ///< The newest feature level that it would use.
   directory_id replaces; ///< Its directory took the place of this one, which is lost; 0: of none.
   bool is_blank = false; ///< It replaces another one and votes in no group yet.
   directory_id knows; ///< The peer's directory as the speaker knows it; 0: it never met the peer.
 
-  // From version 3 on.
   uint64_t catalog = 0; ///< The random mark of the speaker's catalog; 0: it has none.
   /// The peer's directory as that catalog has it, and the newest version that it has announced.
   directory_id recorded{};

@@ -15,15 +15,11 @@ std::string describe_connect_error(const error& failure, const endpoint& where) 
   auto text = failure.what;
   if (const auto prefix = to_string(where) + ": "; text.starts_with(prefix))
     text.erase(0, prefix.size());
-  switch (failure.code) {
-    case errc::version_mismatch:
-      return text + ": publish the actor, and connect to that port without the actor's name";
-    case errc::malformed:
-      return "this isn't a node's port; if a program has published the actor there, connect "
-             "without the actor's name ("
-             + text + ")";
-    default: return text;
-  }
+  if (failure.code != errc::malformed)
+    return text;
+  return "this isn't a node's port; if a program has published the actor there, connect without "
+         "the actor's name ("
+         + text + ")";
 }
 
 } // namespace

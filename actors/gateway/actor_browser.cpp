@@ -42,19 +42,18 @@ nlohmann::json describe_kind(const std::string& name, const char* type, size_t g
 
 void list_kinds(const http::exchange_ptr& exchange, const actor_finder& finder) {
   auto kinds = nlohmann::json::array();
-  if (const auto* cluster = finder.cluster()) {
-    std::map<std::string, size_t> groups;
-    for (const auto& offered : cluster->offered())
-      groups[offered.first] = 0;
-    cluster->copy().for_each([&](const std::string& name, const auto& group) {
-      if (is_placed(group.generation))
-        ++groups[kind_of(name)];
-    });
-    for (const auto& [kind, count] : groups)
-      if (const auto type = finder.type_of(kind); type && *type != kind_type::own)
-        kinds.push_back(describe_kind(kind, *type == kind_type::named ? "named" : "placed", count,
-                                      cluster->find_offered(kind).get()));
-  }
+  const auto& cluster = finder.cluster();
+  std::map<std::string, size_t> groups;
+  for (const auto& offered : cluster.offered())
+    groups[offered.first] = 0;
+  cluster.copy().for_each([&](const std::string& name, const auto& group) {
+    if (is_placed(group.generation))
+      ++groups[kind_of(name)];
+  });
+  for (const auto& [kind, count] : groups)
+    if (const auto type = finder.type_of(kind); type && *type != kind_type::own)
+      kinds.push_back(describe_kind(kind, *type == kind_type::named ? "named" : "placed", count,
+                                    cluster.find_offered(kind).get()));
   if (const auto own = finder.own().list("", "", SIZE_MAX); !own.empty())
     kinds.push_back(describe_kind(std::string{own_actors_kind}, "own", own.size(), nullptr));
   answer_json(exchange, {{"kinds", std::move(kinds)}});
@@ -83,13 +82,13 @@ void list_actors(const admin_request& visit, const actor_finder& finder, const s
   if (*type == kind_type::placed) {
     std::vector<std::string> names;
     const auto stem = kind + "/";
-    for (const auto& group : finder.cluster()->copy().list(stem + prefix, stem + after, limit + 1))
+    for (const auto& group : finder.cluster().copy().list(stem + prefix, stem + after, limit + 1))
       names.push_back(group.first.substr(stem.size()));
     return answer_names(exchange, std::move(names), limit);
   }
-  const auto table = finder.cluster()->find_offered(kind);
+  const auto table = finder.cluster().find_offered(kind);
   list_names(
-    finder.cluster()->reach_kind(kind, table ? table->rows : std::span<const handler_row>{}),
+    finder.cluster().reach_kind(kind, table ? table->rows : std::span<const handler_row>{}),
     {prefix, after, limit + 1}, [exchange, limit](const auto& names) {
       if (names)
         answer_names(exchange, {names->begin(), names->end()}, limit);

@@ -62,10 +62,6 @@ check read_idempotency_key(actor_call& call, const peer_context& peers) {
   if (call.actor.table->state.applied_index != nullptr)
     return failure{409, "idempotency_unsupported",
                    "this actor keeps its own state (applied_index), so it can't remember keys"};
-  if (peers.gate->level() < feature_level::idempotency_keys)
-    return failure{503, "version_mismatch",
-                   "an Idempotency-Key needs feature level 8, but "
-                     + why_level_is_lower(peers, feature_level::idempotency_keys)};
   call.key_prefix =
     keyed_prefix(scoped_key(*call.exchange, key), peers.node->options.idempotency_key_timeout_ms);
   return std::nullopt;
@@ -129,7 +125,7 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
       return exchange->answer(method_not_allowed("GET, HEAD, POST", "a query takes GET or POST"));
   }
   if (!failed)
-    failed = admit_sender(*call, *exchange, finder);
+    failed = admit_sender(*call, *exchange);
   // Release 0.3.0 starts a caller's workflow without a sender. A start with one wouldn't count as
   // a repetition on its replicas.
   if (!failed && !call->is_from_visitor && is_workflow(*call->actor.table)
@@ -147,17 +143,6 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
     subscribe_to_one(exchange, *call, finder);
   else if (call->row->awaited_query == 0 || finder.streams()->add_waiting(exchange))
     finder.reach(call->actor, std::bind_front(send_call, call));
-}
-
-std::string why_level_is_lower(const peer_context& peers, uint16_t needed) {
-  auto behind = peers.gate->speaks() < needed ? peers.node->options.id : node_id{};
-  for (const auto id : peers.registry->connected())
-    if (const auto level = peers.gate->spoken_by(id); level != 0 && level < needed)
-      behind = id;
-  return behind ? cluster::node_name(behind.value())
-                    + " runs an older release, or has a lower feature-level"
-                : "that is in force only once all nodes speak it and have been connected at the "
-                  "same time; start or remove those that are away";
 }
 
 } // namespace caucus::gateway

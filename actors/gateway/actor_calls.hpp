@@ -16,7 +16,4 @@ void call_actor(const http::exchange_ptr& exchange, actor_finder& finder,
 /// Answers in the form that the request has asked for: as JSON, or as an event stream.
 void refuse_call(http::exchange& exchange, const failure& why);
 
-/// Completes "this needs feature level N, but ".
-std::string why_level_is_lower(const peer_context& peers, uint16_t needed);
-
 } // namespace caucus::gateway

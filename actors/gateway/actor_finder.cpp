@@ -25,7 +25,7 @@ result<kind_type> actor_finder::type_of(const std::string& kind) const {
   if (kind == own_actors_kind)
     return kind_type::own;
   const error unknown{errc::not_found, "this node knows no kind " + in_quotes(kind)};
-  if (!cluster_ || kind.find('/') != std::string::npos)
+  if (kind.contains('/'))
     return unknown;
   if (const auto table = cluster_->find_offered(kind))
     return table->is_sharded ? kind_type::named : kind_type::placed;
@@ -42,8 +42,8 @@ result<kind_type> actor_finder::type_of(const std::string& kind) const {
 }
 
 error actor_finder::unless_catalog_is_unread(error unknown) const {
-  const auto status = cluster_ ? cluster_->copy().status() : nullptr;
-  if (!status || status->is_fresh() || (status->is_loaded && status->mark == 0 && is_alone_))
+  const auto status = cluster_->copy().status();
+  if (status->is_fresh() || (status->is_loaded && status->mark == 0 && is_alone_))
     return unknown;
   return {errc::no_leader, unknown.what + ", but it hasn't read the cluster's catalog yet"};
 }
@@ -51,7 +51,7 @@ error actor_finder::unless_catalog_is_unread(error unknown) const {
 result<addressed_actor> actor_finder::identify(std::string kind, std::string name) const {
   if (kind == own_actors_kind)
     return identify_own(std::move(name));
-  auto table = cluster_ ? cluster_->find_offered(kind) : nullptr;
+  auto table = cluster_->find_offered(kind);
   const auto type = !table              ? type_of(kind)
                     : table->is_sharded ? kind_type::named
                                         : kind_type::placed;
@@ -73,7 +73,7 @@ result<addressed_actor> actor_finder::identify_own(std::string name) const {
                            std::make_shared<const handler_table>(found->table), found->handle};
   if (found.reason().code != errc::not_found)
     return found.reason();
-  if (const auto known = cluster_ ? cluster_->copy().find(name) : nullptr;
+  if (const auto known = cluster_->copy().find(name);
       known && !is_placed(known->generation) && name != directory_name)
     return error{errc::not_member, "this node's program has no replicated actor " + in_quotes(name)
                                      + " open; ask another node"};

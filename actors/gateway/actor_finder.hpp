@@ -39,7 +39,7 @@ struct addressed_actor {
 /// `not_found` says that something doesn't exist. Thread-safe; callbacks run on any thread.
 class actor_finder : public std::enable_shared_from_this<actor_finder> {
 public:
-  /// `cluster` null: the node has no catalog. `is_alone`: it was started without other nodes.
+  /// `is_alone`: the node was started without other nodes.
   actor_finder(std::shared_ptr<cluster::service> cluster, own_actors own, bool is_alone)
     : cluster_{std::move(cluster)}, own_{std::move(own)}, is_alone_{is_alone} {}
 
@@ -50,7 +50,7 @@ public:
   void close();
   [[nodiscard]] const std::shared_ptr<open_streams>& streams() const noexcept { return streams_; }
 
-  [[nodiscard]] cluster::service* cluster() const noexcept { return cluster_.get(); }
+  [[nodiscard]] cluster::service& cluster() const noexcept { return *cluster_; }
   [[nodiscard]] const own_actors& own() const noexcept { return own_; }
 
 private:

@@ -3,7 +3,6 @@
 #include "actors/admin/http/cross_site.hpp"
 #include "actors/data/data_model.hpp"
 #include "actors/gateway/actor_browser.hpp"
-#include "actors/gateway/actor_calls.hpp"
 #include "actors/gateway/paths.hpp"
 #include "actors/users/session.hpp"
 #include "transport/http/media_type.hpp"
@@ -18,25 +17,20 @@ namespace {
 constexpr std::string_view index_route = "indexes/";
 
 kind_request open_kind(const http::exchange_ptr& exchange, const std::string& kind,
-                       const actor_finder& finder, const peer_context& peers) {
+                       const actor_finder& finder) {
   const auto type = finder.type_of(kind);
   if (!type)
     throw refused_request{failure_of(type.reason())};
   if (*type != kind_type::named)
     throw refused_request{"'" + kind + "' isn't a kind of named actors"};
-  const auto table = finder.cluster()->find_offered(kind);
+  const auto table = finder.cluster().find_offered(kind);
   if (!table)
     throw refused_request{
       failure_of(error{errc::not_member, "this node's program doesn't offer the kind '" + kind
                                            + "'; ask another node"})};
-  // No node with workflows lacks the level, even if its option names a lower one.
-  if (!is_workflow(*table) && peers.gate->level() < feature_level::shard_data)
-    throw refused_request{failure_of(
-      error{errc::version_mismatch, "this needs feature level 14, but "
-                                      + why_level_is_lower(peers, feature_level::shard_data)})};
   if (!http::from_percent(exchange->asked().query))
     throw refused_request{"the query isn't percent-encoded"};
-  return {exchange, table, finder.cluster()->reach_kind(kind, table->rows),
+  return {exchange, table, finder.cluster().reach_kind(kind, table->rows),
           http::parameters_of(exchange->asked().query)};
 }
 
@@ -123,7 +117,7 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
       check_post(*exchange, peers.node->options);
     const auto request = open_kind(
       exchange, http::from_percent(path.substr(root.size(), slash - root.size())).value_or(""),
-      finder, peers);
+      finder);
     if (route == "changes" && !finder.streams()->add_waiting(exchange))
       return true;
     if (route == "changes")
@@ -139,8 +133,7 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
     else if (route == "import")
       serve_import(request, peers.node->options.proposal_bytes_max);
     else
-      serve_search(request, http::from_percent(route.substr(index_route.size())).value_or(""),
-                   finder);
+      serve_search(request, http::from_percent(route.substr(index_route.size())).value_or(""));
   } catch (const refused_request& refused) {
     exchange->answer(to_response(refused.why));
   }

@@ -37,8 +37,7 @@ struct refused_request : std::exception {
 std::string page_end(const std::string& cursor, bool has_more);
 
 // search_route.cpp
-void serve_search(const kind_request& request, const std::string& index_name,
-                  const actor_finder& finder);
+void serve_search(const kind_request& request, const std::string& index_name);
 // workflow_route.cpp
 void serve_workflow(const kind_request& request);
 

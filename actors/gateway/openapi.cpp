@@ -228,9 +228,8 @@ private:
 std::string openapi_document(const actor_finder& finder, const std::string& cluster_name,
                              const end_user* caller) {
   openapi_writer writer{cluster_name, caller};
-  if (finder.cluster() != nullptr)
-    for (const auto& [kind, table] : finder.cluster()->offered())
-      writer.add(kind, {}, *table);
+  for (const auto& [kind, table] : finder.cluster().offered())
+    writer.add(kind, {}, *table);
   for (const auto& name : finder.own().list("", "", described_own_actors_max))
     if (const auto actor = finder.own().find(name))
       writer.add(std::string{own_actors_kind}, name, actor->table);

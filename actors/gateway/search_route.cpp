@@ -73,7 +73,7 @@ classes::search_request read_search(const kind_request& request, const data_mode
 }
 
 /// Has no message if the search asks only for names.
-addressed_message read_search_query(const kind_request& request, const actor_finder& finder) {
+addressed_message read_search_query(const kind_request& request) {
   addressed_message query{.actor = {.kind = {}, .name = {}, .table = request.table}};
   const auto name = request.find("query");
   if (!name && !request.find("arguments"))
@@ -83,7 +83,7 @@ addressed_message read_search_query(const kind_request& request, const actor_fin
   if (found == exposed.end() || request.table->find(found->id)->is_command)
     throw refused_request{"'query' must name an exposed query of this kind"};
   query.message = &*found;
-  if (auto denied = admit_sender(query, *request.exchange, finder))
+  if (auto denied = admit_sender(query, *request.exchange))
     throw refused_request{*std::move(denied)};
   auto arguments = arguments_from_body(*found, request.find("arguments").value_or(""));
   if (auto* failed = std::get_if<failure>(&arguments))
@@ -107,12 +107,11 @@ std::string describe_match(const addressed_message& query, const std::string& na
 
 } // namespace
 
-void serve_search(const kind_request& request, const std::string& index_name,
-                  const actor_finder& finder) {
+void serve_search(const kind_request& request, const std::string& index_name) {
   const auto& index = find_open_index(request, index_name);
   request.allow_parameters(
     {"equal", "from", "below", "starting_with", "limit", "cursor", "query", "arguments"});
-  const auto query = read_search_query(request, finder);
+  const auto query = read_search_query(request);
   const auto bytes =
     query.message == nullptr
       ? ""

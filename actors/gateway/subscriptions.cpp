@@ -69,7 +69,7 @@ void subscribe_to_many(const http::exchange_ptr& exchange, actor_finder& finder)
   if (const auto failed = read_listed_queries(queries, exchange->asked().query, finder))
     return event_stream::refuse(*exchange, *failed);
   for (size_t index = 0; index < queries.size(); ++index)
-    if (auto failed = admit_sender(queries[index], *exchange, finder)) {
+    if (auto failed = admit_sender(queries[index], *exchange)) {
       failed->more_fields += R"(,"index":)" + std::to_string(index);
       return event_stream::refuse(*exchange, *failed);
     }

@@ -5,7 +5,6 @@
 #include "actors/replicated/machine/own_commands.hpp"
 #include "actors/replicated/machine/visitor.hpp"
 #include "actors/users/session.hpp"
-#include "base/feature_level.hpp"
 #include "transport/http/authorization.hpp"
 
 namespace caucus::gateway {
@@ -25,10 +24,6 @@ bool has_allowed_role(const access_rule& rule, const end_user& user) {
   return std::ranges::any_of(rule.roles, [&](const auto& role) { return user.has_role(role); });
 }
 
-bool can_carry_sender(const actor_finder& finder) {
-  return finder.cluster() != nullptr && finder.cluster()->supports_calls_and_users();
-}
-
 /// `rule_query` is the query that must return true for the sender, or 0.
 void name_sender(addressed_message& call, const end_user& user, uint32_t rule_query) {
   // Reused, so that a call allocates nothing for them.
@@ -39,21 +34,6 @@ void name_sender(addressed_message& call, const end_user& user, uint32_t rule_qu
   encoded.clear();
   static_cast<void>(archive_writer{encoded}(sender)); // Without a sink it can't fail.
   call.visitor_prefix = visitor_prefix(encoded);
-}
-
-std::optional<failure> admit_caller(addressed_message& call, const end_user& caller,
-                                    const actor_finder& finder) {
-  if (!admits_caller(call.message->rule, caller))
-    return closed_to_caller("message");
-  if (can_carry_sender(finder))
-    name_sender(call, caller, 0);
-  // Actor classes, which all undo their refusals, would take the caller for an operator. The
-  // handlers of the form with atoms never see a sender.
-  else if (call.actor.table->undoes_refusals)
-    return failure{503, "version_mismatch",
-                   "callers of actor classes need "
-                     + feature_level::describe(feature_level::outside_world)};
-  return std::nullopt;
 }
 
 } // namespace
@@ -82,10 +62,13 @@ failure sign_in_needed() {
 }
 failure token_expired() { return token_refused("the token has expired"); }
 
-std::optional<failure> admit_sender(addressed_message& call, const http::exchange& request,
-                                    const actor_finder& finder) {
-  if (const auto* caller = users::caller_of(request))
-    return admit_caller(call, *caller, finder);
+std::optional<failure> admit_sender(addressed_message& call, const http::exchange& request) {
+  if (const auto* caller = users::caller_of(request)) {
+    if (!admits_caller(call.message->rule, *caller))
+      return closed_to_caller("message");
+    name_sender(call, *caller, 0);
+    return std::nullopt;
+  }
   const auto* session = users::visitor_of(request);
   if (session == nullptr)
     return std::nullopt;
@@ -97,9 +80,6 @@ std::optional<failure> admit_sender(addressed_message& call, const http::exchang
     return failure{403, "forbidden", "this message has no rule, so it is closed to users"};
   if (!holds && rule.query == 0)
     return denied_by_rule();
-  if (!can_carry_sender(finder))
-    return failure{503, "version_mismatch",
-                   "end users need " + feature_level::describe(feature_level::outside_world)};
   name_sender(call, session->user, holds ? 0 : rule.query);
   call.is_from_visitor = true;
   return std::nullopt;

@@ -17,8 +17,7 @@ failure token_expired();
 
 /// Applies the message's rule to the request's sender, as far as that needs no state, and sets
 /// `call.visitor_prefix`.
-std::optional<failure> admit_sender(addressed_message& call, const http::exchange& request,
-                                    const actor_finder& finder);
+std::optional<failure> admit_sender(addressed_message& call, const http::exchange& request);
 /// The idempotency key that the log gets. No other sender's key gives the same one as a user's.
 std::string scoped_key(const http::exchange& request, std::string_view key);
 

@@ -48,7 +48,7 @@ void execution_monitor::before_command(index_t index, int64_t wall_ns,
     if (step == skips::skip_step::promise)
       throw replay_refused{"an operator has begun to skip entry " + std::to_string(call.index)
                            + "; run caucus skip again"};
-  if (index <= replay_until_ && how_.marks_replay)
+  if (index <= replay_until_ && how_.progress)
     mark(index.value(), command);
 }
 

@@ -22,7 +22,6 @@ public:
     uint64_t group_id = 0;
     std::shared_ptr<trace_board> traces{}; ///< Null: nothing is monitored.
     std::shared_ptr<progress_file> progress{};
-    bool marks_replay = false; ///< The feature level allows writing to `progress`.
     std::function<void(const std::string&)> log_error{};
     std::shared_ptr<skips::execution_record> record{};     ///< Null: no call can be skipped.
     std::function<void(std::chrono::nanoseconds)> pause{}; ///< May be null.

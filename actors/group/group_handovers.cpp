@@ -76,7 +76,7 @@ bool group_replica::waits_for_leader(request_id request, outcome& refused) {
     case errc::change_too_early:
     case errc::change_in_flight:
     case errc::configuration_mismatch:
-    case errc::invalid_change: // The leader is of an older release.
+    case errc::invalid_change:
       refused = failed_outcome(errc::not_leader);
       refused.leader = soft_.leader.value();
       break;

@@ -218,15 +218,10 @@ void group_replica::on_command(command& asked, caller who) {
   raft::command body{raft::entry_kind::command, session_id{asked.session},
                      sequence_t{asked.sequence}, sequence_t{asked.lowest_unanswered},
                      std::move(asked.payload)};
-  if (is_worth_compressing(body.payload.size()))
+  if (compress_bytes_min_ != 0 && body.payload.size() >= compress_bytes_min_)
     persistence::compress(body); // The handle has checked its size before.
   propose(std::move(body),
           {std::move(who), deadline_after(asked.timeout_ms), asked.session, asked.sequence});
-}
-
-bool group_replica::is_worth_compressing(size_t bytes) const {
-  return compress_bytes_min_ != 0 && bytes >= compress_bytes_min_
-         && knew_level_ >= feature_level::compression;
 }
 
 void group_replica::on_command_batch(command_batch& asked) {
@@ -256,11 +251,6 @@ void group_replica::on_received(node_id from, raft::message& body) {
   if (auto* append = std::get_if<raft::append_entries>(&body))
     for (auto& entry : append->entries)
       input_bytes_ += entry->cost();
-  // The level falls a moment after an older node has connected. Until then, the core would let that
-  // node's request confirm the leadership (ADR 0063). The node asks again.
-  if (std::holds_alternative<raft::read_index>(body) && knew_level_ >= feature_level::containment
-      && peers_->gate->spoken_by(from) < feature_level::containment)
-    return;
   bool is_change = false;
   if (auto* proposal = std::get_if<raft::forward_proposal>(&body)) {
     if (take_passed_on(from, *proposal))

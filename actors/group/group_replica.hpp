@@ -114,7 +114,6 @@ private:
   void on_left_out(group_left_out);
   void on_fault(const group_fault& x);
   void on_command_batch(command_batch& asked);
-  [[nodiscard]] bool is_worth_compressing(size_t bytes) const;
   void on_received(node_id from, raft::message& body);
   void on_persisted(const group_persisted& x);
   void look_for_room();

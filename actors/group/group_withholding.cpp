@@ -9,7 +9,7 @@ void group_replica::withhold_entries(std::vector<raft::envelope>& messages) {
   if (how_.record->has_skips())
     withhold_skipped_entries(messages);
   // From the second snapshot on, the log's beginning is gone anyway.
-  if (snapshots_.kept.size() != 1 || peers_->gate->level() < feature_level::containment)
+  if (snapshots_.kept.size() != 1)
     return;
   const auto is_for_empty_peer = [](const raft::envelope& x) {
     const auto* append = std::get_if<raft::append_entries>(&x.body);

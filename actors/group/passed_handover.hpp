@@ -10,8 +10,7 @@
 namespace caucus {
 
 /// A wish for another leader on its one hop from the node that was asked to the leader. It travels
-/// as a change of members that changes nobody, with flags that no other one has: a leader of an
-/// older release refuses that, and nothing has happened.
+/// as a change of members that changes nobody, with flags that no other one has.
 struct passed_handover {
   node_id target; ///< 0: whom the leader finds best.
   bool is_step_down = false;

@@ -79,7 +79,7 @@ public:
     return holds_.empty() && !has_received_ && last_dead_letter_ == 0 && !outgoing_.was_used()
            && table_.size() == 0 && paused_.all().empty() && !calls_.was_used();
   }
-  /// Whether a relay has worked with this group, which none does below the feature level.
+  /// Whether a relay has worked with this group.
   [[nodiscard]] bool has_level() const { return has_received_ || outgoing_.has_routes(); }
 
   [[nodiscard]] uint64_t digest() const;

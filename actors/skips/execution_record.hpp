@@ -30,7 +30,7 @@ public:
   [[nodiscard]] replica_report report() const;
 
   // For the machine.
-  /// Moves the record into the file. Precondition: feature level 12 is in force.
+  /// Moves the record into the file.
   void persist();
   void begin_call(const handler_call& x) noexcept {
     auto& to = slot();

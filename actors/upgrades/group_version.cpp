@@ -50,7 +50,7 @@ result<layout_ptr> group_version::accept_layout(std::string recorded) {
 }
 
 bool group_version::lacks_layout() const noexcept {
-  return registry_->records_layouts() && entry_->agreed_id != 0 && !is_given_up_
+  return entry_->agreed_id != 0 && !is_given_up_
          && (!has_layout_
              || (!is_layout_current_ && !entry_->is_limited && !omits_layout_
                  && entry_->agreed_id == in_force_id_));

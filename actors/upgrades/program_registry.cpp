@@ -196,14 +196,6 @@ void program_registry::adopt_layout(const std::string& key, layout_ptr layout) {
   recorded = std::move(layout);
 }
 
-void program_registry::begin_recording_layouts() {
-  if (records_layouts_.exchange(true))
-    return;
-  const std::lock_guard guard{mutex_};
-  for (const auto& [key, x] : entries_)
-    changed_groups_.insert(changed_groups_.end(), x.groups.begin(), x.groups.end());
-}
-
 program_page program_registry::answer(const program_query& x) const {
   const std::lock_guard guard{mutex_};
   program_page page{.process = how_.process,

@@ -112,9 +112,6 @@ public:
   void set_unproven(const std::string& key, std::string reason);
   /// The layout with which this node has stored the key's data.
   void adopt_layout(const std::string& key, layout_ptr layout);
-  /// The feature level is in force, so groups record their layouts from now on.
-  void begin_recording_layouts();
-  [[nodiscard]] bool records_layouts() const noexcept { return records_layouts_; }
 
   [[nodiscard]] program_page answer(const program_query& x) const;
   [[nodiscard]] std::optional<status> find(const std::string& key) const;
@@ -169,7 +166,6 @@ private:
   const setup how_;
   std::atomic<uint64_t> changes_{0};
   std::atomic<uint64_t> switches_{0};
-  std::atomic<bool> records_layouts_{false};
   mutable std::mutex mutex_; ///< Guards what follows. Entries are never removed.
   std::map<std::string, entry> entries_;
   std::map<uint64_t, const entry*> by_revision_;

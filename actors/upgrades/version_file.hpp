@@ -10,7 +10,7 @@ namespace caucus::upgrades {
 // peers have the same records.
 
 inline constexpr std::string_view version_file_name = "versions";
-/// The same for the layouts of the stored types. It exists from feature level 12 on.
+/// The same for the layouts of the stored types.
 inline constexpr std::string_view layout_file_name = "layouts";
 
 /// A file of another founding counts as none. The error says why the file was ignored.

@@ -252,7 +252,7 @@ result<std::unique_ptr<directory>> open_with_lock(const std::string& path, acces
   if (opened < 0)
     return posix_error("cannot open directory", path, errno);
   // The directory itself, because somebody may delete the lock file under a node; and that file,
-  // because it is all that version 0.1.0 locks, and some file systems can't lock directories.
+  // because some file systems can't lock directories.
   if (lock_now(opened, how) == EWOULDBLOCK) {
     auto refusal = in_use(opened, path, how);
     ::close(opened);

@@ -18,15 +18,12 @@ def lines_of(*command: Any) -> list[dict[str, Any]]:
 
 
 class Compression(ProcessTest):
-    def store_with_value(self, level: int) -> StoreCluster:
-        cluster = StoreCluster(BUILD / "bin" / "caucus-kv", self.directory, 3, [*QUICK, "--feature-level", str(level)])
+    def store_with_value(self) -> StoreCluster:
+        cluster = StoreCluster(BUILD / "bin" / "caucus-kv", self.directory, 3, QUICK)
         self.clusters.append(cluster)
         cluster.start()
         node = cluster.nodes[0]
-        wait_until("the feature level", lambda: f"event=feature_level level={level}" in node.log.read_text(), 30)
-        # The first put passes the log's thread, so the replica has heard of the level before the second.
-        for value in (b"small", VALUE):
-            wait_until("a put", lambda: ask(node.client, "PUT", "/v1/data/a", value).status == 200, 30)
+        wait_until("a put", lambda: ask(node.client, "PUT", "/v1/data/a", VALUE).status == 200, 30)
         self.assert_all_have_value(cluster)
         cluster.end()
         return cluster
@@ -41,7 +38,7 @@ class Compression(ProcessTest):
         return [entry for record in records for entry in record.get("entries", [])]
 
     def test_a_large_value_is_small_in_each_log_and_whole_after_a_kill(self) -> None:
-        cluster = self.store_with_value(4)
+        cluster = self.store_with_value()
         for node in cluster.nodes:
             stored = self.stored_entries(node.directory)
             self.assertIn("compressed", {x["kind"] for x in stored})
@@ -52,12 +49,6 @@ class Compression(ProcessTest):
         for node in cluster.nodes:
             node.start()
         self.assert_all_have_value(cluster)
-
-    def test_below_its_feature_level_nothing_is_compressed(self) -> None:
-        for node in self.store_with_value(3).nodes:
-            stored = self.stored_entries(node.directory)
-            self.assertNotIn("compressed", {x["kind"] for x in stored})
-            self.assertGreater(max(x["bytes"] for x in stored), len(VALUE))
 
 
 if __name__ == "__main__":

@@ -20,8 +20,6 @@ bool is_fault_of_program(errc code) {
 } // namespace
 
 void upgrade_coordinator::collect_lagging() {
-  if (context_.peers.gate->level() >= feature_level::containment)
-    context_.programs->begin_recording_layouts();
   for (const auto& changed : context_.programs->take_changed_groups())
     if (const auto version = changed.lock(); version && needs_entry(*version))
       lagging_[version->group()].version = version;
@@ -69,8 +67,7 @@ void upgrade_coordinator::switch_group(const std::string& group) {
     version->set_stalled(x.kind != outcome_kind::committed);
     if (x.reason != errc::proposal_too_large)
       return;
-    const bool tries_without_layout =
-      context_.programs->records_layouts() && version->omit_layout();
+    const bool tries_without_layout = version->omit_layout();
     if (!tries_without_layout)
       version->give_up();
     context_.node.log().warning(
@@ -92,9 +89,7 @@ void upgrade_coordinator::switch_group(const std::string& group) {
         auto layout = version->layout_to_record();
         const auto agreed = version->agreed();
         const auto entry =
-          context_.programs->records_layouts()
-            ? encode_own(own_command::record_layout, std::pair{agreed->record, std::move(layout)})
-            : encode_own(own_command::switch_version, agreed->record);
+          encode_own(own_command::record_layout, std::pair{agreed->record, std::move(layout)});
         request(to, caf::infinite, caucus::command{.payload = entry}).then(on_switch, on_error);
       },
       on_error);

@@ -105,7 +105,6 @@ replica_spawner::prepare_machine(const group_parts& from,
       .group_id = group.value(),
       .traces = parts_.reports->traces,
       .progress = parts_.storage->progress,
-      .marks_replay = parts_.peers->gate->level() >= feature_level::containment,
       .log_error = [lines = parts_.node->lines](const std::string& line) { lines->error(line); },
       .record = open_record(from),
       .pause = parts_.node->environment->pause};

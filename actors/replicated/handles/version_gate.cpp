@@ -44,8 +44,8 @@ void version_gate::convert(std::span<command> commands) const {
 const error& version_gate::obstacle_or(const error& other) const {
   static const error no_version{
     errc::proposal_dropped,
-    "the cluster hasn't recorded the actor's first version; for that, all nodes must be running, "
-    "with feature level 9 or higher (see caucus kinds)"};
+    "the cluster hasn't recorded the actor's first version; for that, all nodes must be running "
+    "(see caucus kinds)"};
   return version_ && version_->awaits_first_record() && version_->agreed()->id == 0 ? no_version
                                                                                     : other;
 }

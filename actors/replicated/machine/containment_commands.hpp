@@ -4,7 +4,7 @@
 
 namespace caucus {
 
-// The bodies of the commands and queries that feature level 12 has added to `own_command`.
+// The bodies of the commands and queries of `own_command` that contain mistakes (ADR 0056).
 
 struct agenda_query {
   int64_t now_ns = 0; ///< By the log's time.
@@ -24,7 +24,7 @@ auto inspect(F& f, agenda_query& x) {
 struct agenda {
   static constexpr size_t commands_max = 1024;
 
-  bool has_layout = false;               ///< The group takes the commands of feature level 12.
+  bool has_layout = false;               ///< The group takes the commands of this file.
   std::vector<std::string> commands{};   ///< Each may be proposed more than once.
   int64_t next_ns = messaging::never_ns; ///< When to ask again if there are no commands.
 };

@@ -19,7 +19,6 @@ enum class own_command : char {
   effects_after = 3,
   compare = 4,
   found = 5,
-  // From feature level 7 on.
   named = 6,              ///< The name of an actor, and then a command or a query for it.
   deliver = 7,            ///< `messaging::delivery`
   settle = 8,             ///< `messaging::settlement`
@@ -29,29 +28,25 @@ enum class own_command : char {
   outgoing = 12,          ///< A query: `messaging::outgoing_query`
   list_dead_letters = 13, ///< A query: the first id
   list_names = 14,        ///< A query, in the form of a request of `name_list_actor`
-  // From feature level 8 on.
-  keyed = 15,      ///< An idempotency key, and then a command: `keyed_request`
-  show_state = 16, ///< A query: the name of an actor, or nothing. The answer is JSON.
-  changes = 17,    ///< A query: an index. The answer is `changed_actors`.
-  // From feature level 9 on.
-  switch_version = 18, ///< `upgrades::version_record`
-  group_version = 19,  ///< A query. The answer is the serial of the record in force.
-  program_types = 20,  ///< A query. The answer is the `type_versions` of the replica's program.
-  convert_result = 21, ///< A query: `result_conversion`
-  // From feature level 12 on.
-  record_layout = 22, ///< `upgrades::version_record`, and an encoded `upgrades::program_layout`
-  agenda = 23,        ///< A query: `agenda_query`. The answer is `agenda`.
-  fire_timer = 24,    ///< `messaging::timer_id`
+  keyed = 15,             ///< An idempotency key, and then a command: `keyed_request`
+  show_state = 16,        ///< A query: the name of an actor, or nothing. The answer is JSON.
+  changes = 17,           ///< A query: an index. The answer is `changed_actors`.
+  switch_version = 18,    ///< `upgrades::version_record`
+  group_version = 19,     ///< A query. The answer is the serial of the record in force.
+  program_types = 20,     ///< A query. The answer is the `type_versions` of the replica's program.
+  convert_result = 21,    ///< A query: `result_conversion`
+  record_layout = 22,     ///< `upgrades::version_record`, and an encoded `upgrades::program_layout`
+  agenda = 23,            ///< A query: `agenda_query`. The answer is `agenda`.
+  fire_timer = 24,        ///< `messaging::timer_id`
   expire_keys = 25,
   unpark = 26,        ///< The name of an actor
   abandon = 27,       ///< `abandoned_effects`
   control_actor = 28, ///< `actor_control`
   inspect_actor = 29, ///< A query: the name of an actor, or nothing. The answer is JSON.
-  // From feature level 13 on.
-  step_calls = 30,   ///< `messaging::call_step`
-  read_answers = 31, ///< A query: `messaging::raw_reports`
-  visitor = 32,      ///< An encoded `handlers::visitor`, and then a message's id and arguments.
-  // From feature level 14 on, and only for shards.
+  step_calls = 30,    ///< `messaging::call_step`
+  read_answers = 31,  ///< A query: `messaging::raw_reports`
+  visitor = 32,       ///< An encoded `handlers::visitor`, and then a message's id and arguments.
+  // Only for shards.
   maintain = 33,       ///< `data::maintenance_step`
   configure_feed = 34, ///< `data::feed_settings`
   import_actors = 35,  ///< `data::import_batch`

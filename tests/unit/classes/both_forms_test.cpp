@@ -136,8 +136,7 @@ TEST_CASE("a refusal can have the bytes of any former error") {
   }
 }
 
-/// A conversion that has forgotten two fields, and perhaps a message.
-template <bool HasAllMessages>
+/// A conversion that has forgotten two fields and a message.
 struct careless_till {
   int32_t cents = 0;
 
@@ -146,31 +145,23 @@ struct careless_till {
 
   static void define(caucus::kind<careless_till>& kind) {
     using caucus::spelling::text_of_atom;
-    kind.name("tills").stored_as("till", 2).template field<&careless_till::cents>("cents");
-    kind.template message<&careless_till::add>(text_of_atom<caf::add_atom>());
-    kind.template message<&careless_till::sub>(HasAllMessages ? text_of_atom<caf::sub_atom>()
-                                                              : "subtract");
+    kind.name("tills").stored_as("till", 2).field<&careless_till::cents>("cents");
+    kind.message<&careless_till::add>(text_of_atom<caf::add_atom>());
+    kind.message<&careless_till::sub>("subtract");
   }
 };
 
-TEST_CASE("a careless class is refused, also by data that has no recorded layout") {
-  caucus::testing::cluster cluster{{.nodes = 1, .adjust = [](caucus::node_options& options) {
-                                      options.feature_level = 10;
-                                      options.snapshot_entries = 20;
-                                    }}};
+TEST_CASE("a class that lacks a message of the form with atoms is refused") {
+  caucus::testing::cluster cluster{
+    {.nodes = 1, .adjust = [](caucus::node_options& options) { options.snapshot_entries = 20; }}};
   cluster.offer_actors("tills", make_till(), {.shards = 1});
   for (int i = 0; i < 50; ++i)
     REQUIRE(cluster.actor<till>(std::to_string(i)).call<&till::add>(5));
   cluster.advance(5s);
   cluster.stop(1);
-  cluster.offer_actors<careless_till<false>>();
+  cluster.offer_actors<careless_till>();
   CHECK_THROWS_WITH(cluster.start(1), doctest::Contains("lacks 1 of the messages"));
 
-  cluster.offer_actors<careless_till<true>>();
-  cluster.start(1);
-  cluster.advance(20s);
-  CHECK(cluster.log().find("can't read the stored actors") != std::string::npos);
-  cluster.stop(1);
   cluster.offer_actors("tills", make_till(), {.shards = 1});
   cluster.start(1);
   CHECK(cluster.actor<till>("0").call<&till::add>(1) == 6);

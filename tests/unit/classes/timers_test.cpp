@@ -14,25 +14,19 @@ TEST_CASE_FIXTURE(purses, "setting a timer's name again replaces it, for that ac
   CHECK(show(actor("carol")).lines.empty());
 }
 
-TEST_CASE("a timer repeats through snapshots and restarts, also before feature level 12") {
-  for (const uint64_t level : {0U, 10U}) {
-    CAPTURE(level);
-    simulated_cluster cluster{{.adjust = [level](caucus::node_options& options) {
-      strict().adjust(options);
-      options.feature_level = level;
-    }}};
-    cluster.offer_actors<purse>();
-    const auto alice = [&] { return cluster.actor<purse>("alice"); };
-    REQUIRE(alice().call<&purse::repeat>(10s));
-    cluster.advance(302s);
-    CHECK(show(alice()).cents == 30);
-    crash_all(cluster);
-    cluster.advance(23s);
-    CHECK(show(alice()).cents == 32);
-    alice().call<&purse::silence>();
-    cluster.advance(20s);
-    CHECK(show(alice()).cents == 32);
-  }
+TEST_CASE("a timer repeats through snapshots and restarts") {
+  simulated_cluster cluster{{.adjust = strict().adjust}};
+  cluster.offer_actors<purse>();
+  const auto alice = [&] { return cluster.actor<purse>("alice"); };
+  REQUIRE(alice().call<&purse::repeat>(10s));
+  cluster.advance(302s);
+  CHECK(show(alice()).cents == 30);
+  crash_all(cluster);
+  cluster.advance(23s);
+  CHECK(show(alice()).cents == 32);
+  alice().call<&purse::silence>();
+  cluster.advance(20s);
+  CHECK(show(alice()).cents == 32);
 }
 
 TEST_CASE_FIXTURE(purses, "a repeating timer outlasts a refusal, and can cancel itself") {

@@ -100,22 +100,6 @@ TEST_CASE("a program with swapped fields is refused at its start, unless an oper
   x.check_cents(1, 99);
 }
 
-TEST_CASE("commands from below feature level 12 are in the snapshot of the first orderly stop") {
-  uint64_t level = 11;
-  caucus::testing::cluster nodes{
-    {.nodes = 1, .adjust = [&level](auto& x) { x.feature_level = level; }}};
-  const auto own = nodes.spawn_replicated("own", make_wallet());
-  CHECK(nodes.ask(own[1], pay_atom_v, 100) == 99);
-  nodes.stop(1);
-  level = 12;
-  nodes.start(1);
-  nodes.advance(5s);
-  nodes.stop(1);
-  nodes.upgrade("own", make_wallet<build::higher_fee>());
-  nodes.start(1);
-  CHECK(nodes.ask(own[1], cents_atom_v) == 99);
-}
-
 TEST_CASE("a node with an empty disk and swapped fields stops these groups, and no other") {
   wallet_cluster x{3};
   x.nodes.stop(3);
@@ -262,15 +246,13 @@ TEST_CASE("a message that is sent to a mistyped name becomes a dead letter, whic
   CHECK(x.both_log("event=dead_letter id=1 to=\"@send/mistyped\" message=\"pay(int32)\""));
 }
 
-TEST_CASE("a timer that never comes holds up no other, also below feature level 12") {
-  for (const uint64_t level : {11U, 12U}) {
-    caucus::testing::cluster nodes{{.adjust = [level](auto& x) { x.feature_level = level; }}};
-    const auto actor = nodes.spawn_replicated("own", make_wallet())[1];
-    for (const auto* deed : {"never", "soon"})
-      REQUIRE_FALSE(nodes.ask(actor, act_atom_v, deed, "").error());
-    nodes.advance(5s);
-    CHECK(nodes.ask(actor, cents_atom_v) == 2);
-  }
+TEST_CASE("a timer that never comes holds up no other") {
+  caucus::testing::cluster nodes;
+  const auto actor = nodes.spawn_replicated("own", make_wallet())[1];
+  for (const auto* deed : {"never", "soon"})
+    REQUIRE_FALSE(nodes.ask(actor, act_atom_v, deed, "").error());
+  nodes.advance(5s);
+  CHECK(nodes.ask(actor, cents_atom_v) == 2);
 }
 
 } // namespace wallets

@@ -15,11 +15,10 @@ struct restarting_node {
   string replay(uint64_t fatal) {
     ++how.boot;
     const auto file = std::make_shared<progress_file>(how);
-    execution_monitor monitor{
-      {.group_id = 7, .progress = file, .marks_replay = true, .log_error = [](const string&) {}},
-      group,
-      *shard.machine,
-      index_t{1000}};
+    execution_monitor monitor{{.group_id = 7, .progress = file, .log_error = [](const string&) {}},
+                              group,
+                              *shard.machine,
+                              index_t{1000}};
     try {
       for (index_t index{1}; index.value() <= 1000; index = index + 1) {
         monitor.before_command(index, 0, command);

@@ -58,13 +58,4 @@ TEST_CASE("keys survive snapshots and the loss of a disk, and expire") {
   CHECK(x.log().find("event=quarantined") == string::npos);
 }
 
-TEST_CASE("keys wait for the feature level, and calls without them don't") {
-  gateway_cluster x{3, 1,
-                    [](auto& options) { options.feature_level = options.id.value() == 3 ? 7 : 0; }};
-  for (const auto& actor : all_sorts) {
-    CHECK(is_answer(x.note(1, actor, "a", "key"), 503, "level 8, but node 3 runs an older"));
-    CHECK(x.note(1, actor, "b") == R"(200 "b")");
-  }
-}
-
 } // namespace notebooks

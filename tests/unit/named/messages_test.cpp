@@ -83,21 +83,4 @@ TEST_CASE("a state machine of the program's own never sees a delivery") {
   CHECK(x.nodes.log().find("event=messages_not_delivered to=raw") != string::npos);
 }
 
-TEST_CASE("messages wait for the feature level") {
-  uint64_t level = 6;
-  caucus::testing::cluster nodes{{.adjust = [&](auto& x) { x.feature_level = level; }}};
-  const auto one = nodes.spawn_replicated("one", make_notebook());
-  const auto other = nodes.spawn_replicated("other", make_notebook());
-  CHECK(nodes.ask(one[1], tell_atom_v, "other", "a"));
-  nodes.advance(10s);
-  CHECK(nodes.ask(other[1], read_atom_v) == "");
-  level = 0;
-  for (const uint64_t id : {1U, 2U, 3U}) {
-    nodes.stop(id);
-    nodes.start(id);
-  }
-  nodes.advance(10s);
-  CHECK(nodes.ask(other[1], read_atom_v) == "a");
-}
-
 } // namespace notebooks

@@ -36,14 +36,6 @@ TEST_CASE_FIXTURE(notebook_cluster, "a wrong name or kind is refused in words") 
   CHECK_FALSE(node.offer_actors("page", make_notebook(), {.settings = {{"x", 1}}}).ok());
 }
 
-TEST_CASE("named actors wait for the feature level") {
-  notebook_cluster old{{.adjust = [](auto& x) { x.feature_level = x.id.value() == 3 ? 6 : 0; }}};
-  CHECK(says(old.nodes.ask(old.book("alice"), note_atom_v, "a"), "feature level 7"));
-  CHECK(old.nodes.log().find("kind_not_created kind=book reason=\"named actors need")
-        != string::npos);
-  CHECK(old.nodes.log().find("book/@") == string::npos);
-}
-
 TEST_CASE_FIXTURE(notebook_cluster, "the first offer decides the number of shards") {
   for (int i = 0; i < 20; ++i)
     CHECK(nodes.ask(book(std::to_string(i)), note_atom_v, "name"));

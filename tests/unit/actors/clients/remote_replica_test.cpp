@@ -183,17 +183,14 @@ TEST_CASE("a client's connection ends when nobody uses it any more") {
   CHECK(has_ended);
 }
 
-TEST_CASE("a node of an older release, and a port that is none of a node's, are told apart") {
+TEST_CASE("a node that refuses, and a port that is none of a node's, are told apart") {
   lone_client x;
   CHECK(x.refusal.find("nobody listens") != std::string::npos);
   const auto refusing = std::make_shared<memory_dialler>();
-  refusing->refusal = error{errc::version_mismatch, "node 1 runs release 0.1.0"};
-  x.connect(refusing);
-  CHECK(x.refusal.find("publish the actor") != std::string::npos);
   refusing->refusal = error{errc::identity_mismatch, "this port takes only encrypted connections"};
   x.connect(refusing);
   CHECK(x.refusal.find("takes only encrypted connections") != std::string::npos);
-  CHECK(x.refusal.find("publish the actor") == std::string::npos);
+  CHECK(x.refusal.find("published the actor") == std::string::npos);
   refusing->refusal = error{errc::malformed, "wrong magic"};
   x.connect(refusing);
   CHECK(x.refusal.find("isn't a node's port") != std::string::npos);

@@ -22,11 +22,7 @@ private:
 
 struct echoing_cluster : elected_cluster {
   explicit echoing_cluster(std::function<void(node_options&)> adjust = [](node_options&) {})
-    : elected_cluster{{.adjust =
-                         [adjust = std::move(adjust)](node_options& x) {
-                           x.feature_level = feature_level::newest;
-                           adjust(x);
-                         },
+    : elected_cluster{{.adjust = std::move(adjust),
                        .machine = [] { return std::make_unique<echoing_machine>(); }}} {
     advance(std::chrono::seconds{5}); // The directory has written its first entries.
   }
@@ -55,16 +51,8 @@ TEST_CASE("a large command is compressed wherever it is proposed, and a small on
   CHECK(x.stored_bytes(x.leader(), 4095) > 4095);
 }
 
-TEST_CASE("nothing is compressed while one node can't read it, or if the option is 0") {
-  std::function<void(node_options&)> adjust = [](node_options& x) { x.compress_bytes_min = 0; };
-  SUBCASE("the option") {}
-  SUBCASE("one node") {
-    adjust = [](node_options& x) {
-      if (x.id == node_id{3})
-        x.feature_level = feature_level::directory;
-    };
-  }
-  echoing_cluster x{adjust};
+TEST_CASE("nothing is compressed if the option is 0") {
+  echoing_cluster x{[](node_options& with) { with.compress_bytes_min = 0; }};
   for (uint64_t id = 1; id <= 3; ++id)
     CHECK(x.stored_bytes(id, 100'000) > 100'000);
 }

@@ -289,26 +289,6 @@ uint64_t wipe_follower(elected_cluster& cluster) {
 }
 } // namespace
 
-TEST_CASE("O-08 until all know how to take it in, a wiped member is refused unless accepted") {
-  std::set<node_id> accepted;
-  elected_cluster cluster{{.adjust = [&](node_options& x) {
-    x.accept_directories = accepted;
-    x.feature_level = 1;
-  }}};
-  const auto wiped = wipe_follower(cluster);
-  cluster.advance(5s);
-  CHECK(cluster.status(wiped).leader == 0);
-  CHECK(cluster.status(wiped).last == 0);
-  accepted = {node_id{wiped}};
-  for (uint64_t id = 1; id <= 3; ++id)
-    if (id != wiped) {
-      cluster.stop(id);
-      REQUIRE(cluster.start(id).ok());
-    }
-  cluster.network().redial();
-  CHECK(cluster.run_until([&] { return cluster.status(wiped).leader != 0; }));
-}
-
 TEST_CASE("O-08 a member whose directory was wiped votes again by itself") {
   elected_cluster cluster;
   recording_client client{cluster.system()};
