@@ -1,16 +1,10 @@
 #include "base/ids.hpp"
 
-#include <array>
-#include <charconv>
+#include "base/hex.hpp"
 
 namespace caucus {
 
-std::string to_string(cluster_id x) {
-  std::array<char, 16> digits{};
-  const auto [end, failed] =
-    std::to_chars(digits.data(), digits.data() + digits.size(), x.value(), 16);
-  return {digits.data(), end};
-}
+std::string to_string(cluster_id x) { return to_hex(x.value()); }
 
 cluster_id hash_cluster_name(std::string_view name) {
   uint64_t hash = 0xcbf29ce484222325u; // FNV-1a

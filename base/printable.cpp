@@ -1,10 +1,8 @@
 #include "base/printable.hpp"
 
-#include "base/hex.hpp"
 #include "base/utf8.hpp"
 
 #include <algorithm>
-#include <array>
 #include <format>
 #include <utility>
 
@@ -48,15 +46,8 @@ bool needs_escape(char32_t code) {
                           {0xFEFF, 0xFEFF}});
 }
 
-std::string as_byte_escape(char32_t code) {
-  std::string text = "\\x";
-  return append_hex(text, static_cast<unsigned char>(code));
-}
-
 /// For characters up to U+FFFF.
-std::string as_unicode_escape(char32_t code) {
-  return "\\u" + to_hex(std::array{code >> 8U, code & 0xFFU});
-}
+std::string as_unicode_escape(char32_t code) { return std::format("\\u{:04x}", uint32_t{code}); }
 
 } // namespace
 
@@ -67,8 +58,8 @@ std::string printable(std::string_view text) {
     if (decoded.is_valid && !needs_escape(decoded.code))
       output += text.substr(0, decoded.bytes);
     else
-      output +=
-        decoded.code < 0x100 ? as_byte_escape(decoded.code) : as_unicode_escape(decoded.code);
+      output += decoded.code < 0x100 ? std::format("\\x{:02x}", uint32_t{decoded.code})
+                                     : as_unicode_escape(decoded.code);
     text.remove_prefix(decoded.bytes);
   }
   return output;

@@ -1,13 +1,13 @@
 #include "membership/endpoint_codec.hpp"
 
+#include "base/text_io.hpp"
 #include "membership/configuration.hpp"
 
 namespace caucus::membership {
 
 void encode(const endpoint& x, byte_writer& out) {
   out.u16(x.port);
-  out.u32(static_cast<uint32_t>(x.host.size()));
-  out.bytes(std::as_bytes(std::span{x.host.data(), x.host.size()}));
+  put_text(out, x.host);
 }
 
 endpoint decode_endpoint(byte_reader& in) {

@@ -1,5 +1,6 @@
 #include "transport/bulk_codec.hpp"
 
+#include "base/one_line.hpp"
 #include "transport/frame_writer.hpp"
 #include "transport/msgpack_reader.hpp"
 
@@ -93,9 +94,7 @@ bool read_code(msgpack_reader& in, errc& into) {
 /// For logs: it must not bring line breaks of its own.
 bool read_reason(msgpack_reader& in, std::string& into) {
   into = in.read_str();
-  std::replace_if(
-    into.begin(), into.end(),
-    [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; }, '?');
+  std::ranges::replace_if(into, is_control_character, '?');
   return into.size() <= reason_bytes_max;
 }
 

@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 
 #include <algorithm>
+#include <ranges>
 #include <vector>
 
 namespace caucus::transport {
@@ -102,10 +103,8 @@ connection_ptr client_lines::add(stream over, connection::direction who, line x)
 void client_lines::stop(const error& why) {
   is_stopped_ = true;
   sweep_timer_.cancel();
-  std::vector<connection_ptr> open; // Closing changes the table.
-  for (const auto& [link, x] : lines_)
-    open.push_back(link);
-  for (const auto& link : open) {
+  // Closing changes the table.
+  for (const auto& link : std::ranges::to<std::vector>(std::views::keys(lines_))) {
     refuse(link, why);
     link->close(why);
   }
@@ -234,11 +233,8 @@ void client_lines::sweep_later() {
     if (status || is_stopped_ || lines_.empty())
       return;
     sweep_later(); // Scheduled first, so that sweeps go on if this one throws.
-    std::vector<connection_ptr> open;
-    for (const auto& [link, x] : lines_)
-      open.push_back(link);
     const auto now = steady_clock::now();
-    for (const auto& link : open)
+    for (const auto& link : std::ranges::to<std::vector>(std::views::keys(lines_)))
       if (const auto found = lines_.find(link); found != lines_.end())
         look_after(link, found->second, now);
   });

@@ -171,16 +171,11 @@ void memory_network::end_links_to_others(node_id node) {
     disconnect(a, b, {errc::unreachable, "a node knows its cluster now; it is asked again"});
 }
 
-bool memory_network::send(node_id from, node_id to, std::vector<routed_message> messages) {
+bool memory_network::send(node_id from, node_id to, const std::vector<routed_message>& messages) {
   const auto link = links_.find(ordered(from, to));
   if (link == links_.end())
     return false;
-  event whole{.what = event::kind::message, .from = from, .to = to, .link = link->second};
-  if (!is_encoding_) {
-    whole.messages = std::move(messages);
-    queue_message(std::move(whole));
-    return true;
-  }
+  const event whole{.what = event::kind::message, .from = from, .to = to, .link = link->second};
   const auto& limits = find(from)->limits_;
   const auto frames = encode_messages(messages, limits.frame_bytes_max);
   uint64_t bytes = waiting_bytes_[{from, to}];
@@ -201,7 +196,7 @@ bool memory_network::is_lost(const event& x) {
 }
 
 void memory_network::corrupt(std::vector<std::byte>& bytes) {
-  if (is_encoding_ && rng_.chance(faults_.corrupt_percent))
+  if (rng_.chance(faults_.corrupt_percent))
     bytes[rng_.below(bytes.size())] ^= std::byte{1} << rng_.below(8);
 }
 
@@ -256,10 +251,6 @@ void memory_network::deliver_message(event x) {
     return;
   }
   waiting_bytes_[{x.from, x.to}] -= x.bytes.size();
-  if (!x.messages.empty()) {
-    receiver->listener_->on_messages(x.from, std::move(x.messages));
-    return;
-  }
   const std::span<const std::byte> bytes{x.bytes};
   const auto header =
     parse_header(bytes.first<frame_header_bytes>(), receiver->limits_.frame_bytes_max);

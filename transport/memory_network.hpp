@@ -36,8 +36,6 @@ public:
   std::unique_ptr<transport> make_endpoint(transport_limits limits = {});
 
   void set_faults(const faults& x) { faults_ = x; }
-  /// Off: messages are handed over as they are, payloads shared. For speed only.
-  void set_encoding(bool is_on) { is_encoding_ = is_on; }
 
   /// On: when a node ends, its peers find its port closed, as if its machine kept running.
   void set_refusing(bool is_on) { is_refusing_ = is_on; }
@@ -76,8 +74,6 @@ private:
     node_id to;
     uint64_t link = 0; ///< Which connection of the pair: of an older one nothing is delivered.
     std::vector<std::byte> bytes;
-    std::vector<routed_message> messages;   ///< Without encoding.
-    std::optional<bulk_message> bulk_as_is; ///< Likewise.
     uint64_t bulk_bytes = 0;
     error reason;
   };
@@ -104,7 +100,7 @@ private:
   void disconnect(node_id a, node_id b, const error& reason);
   /// Those to whom this node's cluster was another when they met, or none.
   void end_links_to_others(node_id node);
-  bool send(node_id from, node_id to, std::vector<routed_message> messages);
+  bool send(node_id from, node_id to, const std::vector<routed_message>& messages);
   void queue_message(event x);
   [[nodiscard]] bool is_lost(const event& x);
   void corrupt(std::vector<std::byte>& bytes);
@@ -123,7 +119,6 @@ private:
 
   rng rng_;
   faults faults_;
-  bool is_encoding_ = true;
   bool is_refusing_ = false;
   uint64_t last_link_ = 0;
   std::map<node_id, memory_transport*> endpoints_;

@@ -30,12 +30,8 @@ bool memory_network::send_bulk(node_id from, node_id to, const bulk_message& mes
   }
   event x{
     .what = event::kind::bulk, .from = from, .to = to, .link = link.number, .bulk_bytes = bytes};
-  if (is_encoding_) {
-    const auto encoded = encode(message);
-    x.bytes.assign(encoded.bytes().begin(), encoded.bytes().end());
-  } else {
-    x.bulk_as_is = message;
-  }
+  const auto encoded = encode(message);
+  x.bytes.assign(encoded.bytes().begin(), encoded.bytes().end());
   queue_bulk(std::move(x), link);
   return true;
 }
@@ -90,10 +86,6 @@ void memory_network::deliver_bulk(event x) {
     return;
   }
   make_room(x.from, x.to, link->second, x.bulk_bytes);
-  if (x.bulk_as_is) {
-    receiver->listener_->on_bulk(x.from, *std::move(x.bulk_as_is));
-    return;
-  }
   const std::span<const std::byte> bytes{x.bytes};
   const auto header = parse_header(bytes.first<frame_header_bytes>(), bulk_body_bytes_max);
   const auto body = bytes.subspan(frame_header_bytes);

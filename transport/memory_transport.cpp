@@ -45,7 +45,7 @@ void memory_transport::adopt(const membership::founding& founding) {
 bool memory_transport::send(node_id to, std::vector<routed_message> messages) {
   if (messages.empty())
     return true;
-  return listener_ != nullptr && network_->send(self_.node, to, std::move(messages));
+  return listener_ != nullptr && network_->send(self_.node, to, messages);
 }
 
 bool memory_transport::send_bulk(node_id to, const bulk_message& message) {

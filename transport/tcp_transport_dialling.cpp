@@ -8,9 +8,7 @@ namespace caucus::transport {
 namespace {
 
 std::vector<endpoint> without(const std::vector<endpoint>& tried, std::vector<endpoint> places) {
-  std::erase_if(places, [&](const endpoint& x) {
-    return std::find(tried.begin(), tried.end(), x) != tried.end();
-  });
+  std::erase_if(places, [&](const endpoint& x) { return std::ranges::contains(tried, x); });
   return places;
 }
 

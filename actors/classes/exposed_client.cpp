@@ -117,10 +117,7 @@ actor_pointer make_exposed_client(const exposed_actor& actor, const handler_tabl
   // With a client, the handle tells its fault only to subscribers.
   handle.fault = {errc::invalid_argument,
                   "a published actor has no subscriptions; use caucus::connect"};
-  caf::actor_config config;
-  return caf::make_actor<typed_handle, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
-                                                              &system, config, std::move(handle))
-    .get();
+  return make_unscheduled<typed_handle>(system, std::move(handle)).get();
 }
 
 } // namespace caucus::classes

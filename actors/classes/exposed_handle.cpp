@@ -110,11 +110,8 @@ exposed_actor make_exposed_actor(const actor_pointer& actor, const handler_table
   caf::strong_actor_ptr handle{actor.get()};
   if (const auto* reading = dynamic_cast<const reading_handle*>(handle->get()))
     handle = reading->original();
-  auto& system = handle->get()->home_system();
-  caf::actor_config config;
-  return caf::actor_cast<exposed_actor>(caf::make_actor<exposed_handle, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config,
-    caf::actor_cast<caf::weak_actor_ptr>(handle), &table));
+  return caf::actor_cast<exposed_actor>(make_unscheduled<exposed_handle>(
+    handle->get()->home_system(), caf::actor_cast<caf::weak_actor_ptr>(handle), &table));
 }
 
 } // namespace caucus::classes

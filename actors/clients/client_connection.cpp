@@ -38,20 +38,13 @@ client_refusal too_many_requests() {
   return {errc::proposal_dropped, "too many requests of this program are waiting; try again later"};
 }
 
-caf::strong_actor_ptr make_responder(const client_connection::setup& settings,
-                                     const transport::client_link_ptr& link) {
-  caf::actor_config config;
-  return caf::make_actor<client_responder, caf::strong_actor_ptr>(
-    settings.system->next_actor_id(), settings.system->node(), settings.system, config, link,
-    settings.frame_bytes_max, settings.founding);
-}
-
 } // namespace
 
 client_connection::client_connection(setup settings, transport::client_link_ptr link)
   : setup_{std::move(settings)},
     link_{std::move(link)},
-    responder_{make_responder(setup_, link_)} {}
+    responder_{make_unscheduled<client_responder>(*setup_.system, link_, setup_.frame_bytes_max,
+                                                  setup_.founding)} {}
 
 bool client_connection::on_body(std::span<const std::byte> body,
                                 const std::shared_ptr<const void>& memory) {

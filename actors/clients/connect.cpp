@@ -67,9 +67,7 @@ result<peer_transport> chosen_transport(const caf::actor_system& system) {
 }
 
 caf::actor make_port_connector(caf::actor_system& system, port_connector::setup settings) {
-  caf::actor_config config;
-  return caf::actor_cast<caf::actor>(caf::make_actor<port_connector, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, std::move(settings)));
+  return caf::actor_cast<caf::actor>(make_unscheduled<port_connector>(system, std::move(settings)));
 }
 
 caf::strong_actor_ptr open_with(caf::actor_system& system, connection& to,

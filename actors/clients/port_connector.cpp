@@ -43,10 +43,8 @@ void port_connector::handle(caf::mailbox_element_ptr element, spelling::run_queu
 }
 
 void port_connector::connect(caf::mailbox_element& element, const endpoint& where) {
-  caf::actor_config config;
   auto& system = home_system();
-  auto replica = caf::make_actor<remote_replica, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, setup_.group);
+  auto replica = make_unscheduled<remote_replica>(system, setup_.group);
   auto listener = static_cast<remote_replica*>(replica->get())->make_listener();
   const auto pending = std::make_shared<attempt>(system);
   pending->replica = std::move(replica);

@@ -1,20 +1,15 @@
 #include "actors/group/session_room.hpp"
 
-#include <array>
-#include <ctime>
+#include <chrono>
+#include <format>
 
 namespace caucus {
 
 namespace {
 
 std::string utc(int64_t wall_ns) {
-  const auto seconds = static_cast<std::time_t>(wall_ns / 1'000'000'000 + 1);
-  std::tm parts{};
-  std::array<char, 32> text{};
-  if (::gmtime_r(&seconds, &parts) == nullptr
-      || std::strftime(text.data(), text.size(), "%F %T UTC", &parts) == 0)
-    return "later";
-  return text.data();
+  const std::chrono::sys_seconds time{std::chrono::seconds{wall_ns / 1'000'000'000 + 1}};
+  return std::format("{:%F %T} UTC", time);
 }
 
 } // namespace

@@ -106,10 +106,7 @@ void list_names(const std::shared_ptr<kind_client>& kind, name_page page,
 }
 
 caf::strong_actor_ptr make_name_list(const std::shared_ptr<kind_client>& kind) {
-  auto& system = kind->system();
-  caf::actor_config config;
-  return caf::make_actor<name_list, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
-                                                           &system, config, kind);
+  return make_unscheduled<name_list>(kind->system(), kind);
 }
 
 } // namespace caucus

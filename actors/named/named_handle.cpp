@@ -16,9 +16,7 @@ caf::strong_actor_ptr make_named_handle(const std::shared_ptr<kind_client>& kind
 
 caf::strong_actor_ptr named_handle::make(std::shared_ptr<kind_client> kind, target to) {
   auto& system = kind->system();
-  caf::actor_config config;
-  return caf::make_actor<named_handle, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, std::move(kind), std::move(to));
+  return make_unscheduled<named_handle>(system, std::move(kind), std::move(to));
 }
 
 caf::strong_actor_ptr named_handle::reading(reading_terms terms) const {

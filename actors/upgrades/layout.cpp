@@ -4,6 +4,7 @@
 #include "base/change_code.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace caucus::upgrades {
 
@@ -131,10 +132,7 @@ std::string list_new_fields(const program_layout& program, const type_versions& 
       for (const auto& field : fields_in(type, type.newest_version))
         if (field.first_version > limit->second)
           names.insert(type.name + "." + field.name);
-  std::string list;
-  for (const auto& name : names)
-    list.append(list.empty() ? "" : ", ").append(name);
-  return list;
+  return names | std::views::join_with(std::string_view{", "}) | std::ranges::to<std::string>();
 }
 
 } // namespace caucus::upgrades

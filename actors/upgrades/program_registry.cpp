@@ -4,6 +4,8 @@
 #include "actors/upgrades/group_version.hpp"
 #include "actors/workers/thrown.hpp"
 
+#include <ranges>
+
 namespace caucus::upgrades {
 
 namespace {
@@ -235,11 +237,8 @@ std::optional<program_registry::status> program_registry::find(const std::string
 
 std::vector<program_registry::status> program_registry::all() const {
   const std::lock_guard guard{mutex_};
-  std::vector<status> found;
-  found.reserve(entries_.size());
-  for (const auto& [key, x] : entries_)
-    found.push_back(status_of(x));
-  return found;
+  return entries_ | std::views::values | std::views::transform(status_of)
+         | std::ranges::to<std::vector>();
 }
 
 std::vector<program_registry::status> program_registry::undecided() const {

@@ -37,4 +37,12 @@ private:
   virtual void handle(caf::mailbox_element_ptr element, spelling::run_queue* host) = 0;
 };
 
+/// Makes an actor that no scheduler runs. Its constructor gets an `actor_config`, and `args`.
+template <class Actor, class... Args>
+caf::strong_actor_ptr make_unscheduled(caf::actor_system& system, Args&&... args) {
+  caf::actor_config config;
+  return caf::make_actor<Actor, caf::strong_actor_ptr>(
+    system.next_actor_id(), system.node(), &system, config, std::forward<Args>(args)...);
+}
+
 } // namespace caucus

@@ -3,12 +3,11 @@
 #include "persistence/disk/replace_file.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
-#include <cstdio>
 #include <cstdlib>
 #include <dirent.h>
 #include <fcntl.h>
+#include <format>
 #include <fstream>
 #include <sstream>
 #include <sys/file.h>
@@ -151,15 +150,14 @@ long holder_of(int descriptor) {
   struct stat status = {};
   if (::fstat(descriptor, &status) != 0)
     return 0;
-  std::array<char, 64> wanted{};
-  std::snprintf(wanted.data(), wanted.size(), "%02x:%02x:%llu", major(status.st_dev),
-                minor(status.st_dev), static_cast<unsigned long long>(status.st_ino));
+  const auto wanted =
+    std::format("{:02x}:{:02x}:{}", major(status.st_dev), minor(status.st_dev), status.st_ino);
   std::ifstream locks{"/proc/locks"}; // "1: FLOCK  ADVISORY  WRITE 1234 fe:00:5678 0 EOF"
   for (std::string line; std::getline(locks, line);) {
     std::istringstream words{line};
     std::string number, kind, mode, access, pid, place;
     words >> number >> kind >> mode >> access >> pid >> place;
-    if (kind == "FLOCK" && place == wanted.data())
+    if (kind == "FLOCK" && place == wanted)
       return std::strtol(pid.c_str(), nullptr, 10);
   }
   return 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <ranges>
 
 namespace caucus::persistence {
 
@@ -34,10 +35,7 @@ private:
 };
 
 result<std::vector<std::string>> scratch_directory::list() {
-  std::vector<std::string> names;
-  for (const auto& [name, _] : files_)
-    names.push_back(name);
-  return names;
+  return std::ranges::to<std::vector>(std::views::keys(files_));
 }
 
 result<std::unique_ptr<file>> scratch_directory::open(std::string_view name) {

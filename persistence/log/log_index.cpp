@@ -55,11 +55,9 @@ void log_index::apply(group_log& log, const log_change& change,
   }
 }
 
-const group_log* log_index::find(group_id group) const { return groups_.find(group); }
-
 result<log_index::located> log_index::locate(group_id group, index_t index) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   if (log == nullptr)
     return error{errc::no_such_group, "the log has no group " + std::to_string(group.value())};
   const auto* row = log->find_row(index);
@@ -72,7 +70,7 @@ result<log_index::located> log_index::locate(group_id group, index_t index) cons
 
 result<log_index::located> log_index::locate_snapshot(group_id group, index_t index) const {
   const std::lock_guard guard{mutex_};
-  if (const auto* log = find(group))
+  if (const auto* log = groups_.find(group))
     for (const auto& x : log->small_snapshots())
       if (x.index == index)
         return located{log->uid(),
@@ -89,7 +87,7 @@ result<log_index::located> log_index::locate_snapshot(group_id group, index_t in
 size_t log_index::count_current(group_id group, replica_uid uid,
                                 const std::vector<raft::entry_ptr>& entries) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   if (log == nullptr || log->uid() != uid)
     return 0;
   size_t count = 0;
@@ -102,19 +100,19 @@ size_t log_index::count_current(group_id group, replica_uid uid,
 
 uint64_t log_index::drops(group_id group) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   return log == nullptr ? 0 : log->drops();
 }
 
 bool log_index::is_intact(group_id group, replica_uid uid, uint64_t drops) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   return log != nullptr && log->uid() == uid && log->drops() == drops;
 }
 
 std::optional<log_index::summary> log_index::describe(group_id group) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   if (log == nullptr)
     return std::nullopt;
   return summary{log->uid(),
@@ -127,25 +125,25 @@ std::optional<log_index::summary> log_index::describe(group_id group) const {
 
 raft::entry_id log_index::entry_before(group_id group, index_t first) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   return log == nullptr ? raft::entry_id{} : log->entry_before(first);
 }
 
 bool log_index::would_leave_gap(group_id group, index_t first) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   return log == nullptr || log->would_leave_gap(first);
 }
 
 uint64_t log_index::bytes_behind(group_id group, index_t after) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   return log == nullptr ? 0 : log->bytes_behind(after);
 }
 
 bool log_index::agrees(const log_change& moved, std::span<const raft::term_run> runs) const {
   const std::lock_guard guard{mutex_};
-  const auto* log = find(moved.group);
+  const auto* log = groups_.find(moved.group);
   return log != nullptr && log->agrees(moved, runs);
 }
 
@@ -174,7 +172,7 @@ std::vector<log_index::stretch> log_index::live_in(uint64_t segment, group_id gr
                                                    index_t last) const {
   const std::lock_guard guard{mutex_};
   std::vector<stretch> found;
-  const auto* log = find(group);
+  const auto* log = groups_.find(group);
   if (log == nullptr)
     return found;
   for (const auto* row = log->find_row(first); row != nullptr && row->first <= last;

@@ -87,7 +87,6 @@ private:
   void prefetch(const log_changes& changes) const noexcept;
   void apply(group_log& log, const log_change& change, std::span<const raft::term_run> runs,
              log_position batch);
-  [[nodiscard]] const group_log* find(group_id group) const;
 
   mutable std::mutex mutex_;
   group_table<group_log> groups_;

@@ -1,11 +1,11 @@
 #include "persistence/log/missing_tail.hpp"
 
 #include "base/generation.hpp"
-#include "base/hex.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
 #include "persistence/snapshots/snapshot_reader.hpp"
 
 #include <algorithm>
+#include <format>
 
 namespace caucus::persistence {
 
@@ -13,8 +13,7 @@ namespace {
 
 /// The id has 16 digits, as in the names of snapshots.
 std::string set_aside_name(group_id group) {
-  const auto id = to_hex(group.value());
-  return "newer-" + std::string(16 - id.size(), '0') + id + ".backup";
+  return std::format("newer-{:016x}.backup", group.value());
 }
 
 /// The last entry in a snapshot that was set aside. A damaged one counts as newer than the log.

@@ -69,7 +69,6 @@ public:
   void begin_writing(uint64_t offset) { file_->begin_writing(offset, offset_ - offset); }
   /// Everything appended is durable.
   result<void> sync();
-  [[nodiscard]] bool is_synced() const noexcept { return is_synced_; }
   /// The next start will find the current segment.
   result<void> confirm() { return directory_.confirm(segment_name(header_.sequence)); }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <format>
 
 namespace caucus::persistence {
 
@@ -85,13 +86,7 @@ std::optional<segment_header> mend_segment_header(std::span<const std::byte> byt
 }
 
 std::string segment_name(uint64_t sequence) {
-  std::array<char, 16> digits{};
-  const auto [end, failed] =
-    std::to_chars(digits.data(), digits.data() + digits.size(), sequence, 16);
-  const std::string_view number{digits.data(), static_cast<size_t>(end - digits.data())};
-  std::string name{segment_prefix};
-  name.append(digits.size() - number.size(), '0').append(number).append(segment_suffix);
-  return name;
+  return std::format("{}{:016x}{}", segment_prefix, sequence, segment_suffix);
 }
 
 std::string unfinished_segment_name(uint64_t sequence) {

@@ -1,7 +1,7 @@
 #include "persistence/snapshots/snapshot_name.hpp"
 
-#include <array>
 #include <charconv>
+#include <format>
 
 namespace caucus::persistence {
 
@@ -13,13 +13,6 @@ constexpr size_t digits_max = 16;
 constexpr size_t number_bytes = 1 + digits_max; // "-" and the digits.
 constexpr size_t name_bytes = name_prefix.size() + 3 * number_bytes;
 
-void append(std::string& name, uint64_t x) {
-  std::array<char, digits_max> digits{};
-  const auto [end, failed] = std::to_chars(digits.data(), digits.data() + digits.size(), x, 16);
-  const std::string_view number{digits.data(), static_cast<size_t>(end - digits.data())};
-  name.append("-").append(digits.size() - number.size(), '0').append(number);
-}
-
 uint64_t number_at(std::string_view name, size_t place) {
   const auto digits = name.substr(name_prefix.size() + place * number_bytes + 1, digits_max);
   uint64_t x = 0;
@@ -30,17 +23,12 @@ uint64_t number_at(std::string_view name, size_t place) {
 } // namespace
 
 std::string file_name(const snapshot_name& x) {
-  std::string name{name_prefix};
-  append(name, x.group.value());
-  append(name, x.last.term.value());
-  append(name, x.last.index.value());
-  return name;
+  return std::format("{}-{:016x}-{:016x}-{:016x}", name_prefix, x.group.value(),
+                     x.last.term.value(), x.last.index.value());
 }
 
 std::string unfinished_file_name(const snapshot_name& x, snapshot_uid uid) {
-  auto name = file_name(x);
-  append(name, uid.value());
-  return name.append(unfinished_suffix);
+  return std::format("{}-{:016x}{}", file_name(x), uid.value(), unfinished_suffix);
 }
 
 std::optional<snapshot_name> parse_snapshot_name(std::string_view name) {

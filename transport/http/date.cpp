@@ -1,17 +1,13 @@
 #include "transport/http/date.hpp"
 
-#include <iomanip>
-#include <sstream>
+#include <chrono>
+#include <format>
 
 namespace caucus::http {
 
 std::string format_date(std::time_t time) {
-  std::tm parts{};
-  ::gmtime_r(&time, &parts);
-  std::ostringstream text;
-  text.imbue(std::locale::classic());
-  text << std::put_time(&parts, "%a, %d %b %Y %H:%M:%S GMT");
-  return text.str();
+  return std::format("{:%a, %d %b %Y %T} GMT",
+                     std::chrono::sys_seconds{std::chrono::seconds{time}});
 }
 
 const std::string& current_date() {

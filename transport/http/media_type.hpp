@@ -40,12 +40,6 @@ inline std::optional<acceptance> find_acceptance(std::string_view value, std::st
   return std::nullopt;
 }
 
-/// Whether the value of an `Accept` names this type and doesn't refuse it. Wildcards don't count.
-inline bool accepts_by_name(std::string_view value, std::string_view type) {
-  const auto found = find_acceptance(value, type);
-  return found && found->weight > 0;
-}
-
 /// Whether the value of an `Accept` names this type, and ranks it before JSON.
 inline bool prefers_to_json(std::string_view value, std::string_view type) {
   const auto wanted = find_acceptance(value, type);

@@ -1,5 +1,6 @@
 #include "transport/tls/certificate_maker.hpp"
 
+#include "base/one_line.hpp"
 #include "base/utf8.hpp"
 #include "transport/tls/certified_host.hpp"
 #include "transport/tls/signing_authority.hpp"
@@ -110,8 +111,7 @@ result<void> check_name(const std::string& name) {
   };
   if (name.empty())
     return refuse("it is empty");
-  if (std::any_of(name.begin(), name.end(),
-                  [](char c) { return (c >= 0 && c < ' ') || c == 0x7F; }))
+  if (std::ranges::any_of(name, is_control_character))
     return refuse("it has a line break or another control character");
   size_t chars = 0;
   for (std::string_view rest = name; !rest.empty(); ++chars) {

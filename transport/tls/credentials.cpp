@@ -3,7 +3,7 @@
 #include "transport/tls/private_file.hpp"
 #include "transport/tls/trust.hpp"
 
-#include <ctime>
+#include <format>
 #include <sys/stat.h>
 
 namespace caucus::tls {
@@ -16,14 +16,7 @@ constexpr std::chrono::seconds long_pause{10};
 constexpr std::chrono::hours warning_pause{24};
 constexpr std::chrono::hours end_is_near{30 * 24};
 
-std::string date_of(system_clock::time_point x) {
-  const auto seconds = system_clock::to_time_t(x);
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  char text[32];
-  std::strftime(text, sizeof text, "%Y-%m-%d %H:%M UTC", &parts);
-  return text;
-}
+std::string date_of(system_clock::time_point x) { return std::format("{:%F %R} UTC", x); }
 
 /// Whether the pause has passed, or the clock was set back.
 bool is_over(const std::optional<system_clock::time_point>& last, system_clock::duration pause,

@@ -1,6 +1,7 @@
 #include "transport/tls/holder.hpp"
 
 #include <charconv>
+#include <ranges>
 
 namespace caucus::tls {
 
@@ -19,10 +20,7 @@ constexpr std::string_view role_characters =
 } // namespace
 
 std::string join_caller_roles(const std::vector<std::string>& roles) {
-  std::string list;
-  for (const auto& role : roles)
-    list.append(&role == &roles.front() ? "" : ",").append(role);
-  return list;
+  return roles | std::views::join_with(',') | std::ranges::to<std::string>();
 }
 
 result<std::vector<std::string>> parse_caller_roles(std::string_view list) {

@@ -1,5 +1,6 @@
 #include "transport/tls/secret.hpp"
 
+#include "base/hex.hpp"
 #include "transport/tls/pem_file.hpp"
 
 #include <openssl/core_names.h>
@@ -23,14 +24,6 @@ namespace {
 
 constexpr std::string_view secret_authority_prefix = "caucus secret ";
 constexpr size_t secret_file_bytes_max = size_t{1} << 20;
-
-std::string to_hex_digits(const std::vector<unsigned char>& bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (const auto byte : bytes)
-    text.append({digits[byte >> 4], digits[byte & 15]});
-  return text;
-}
 
 /// Maps 384 uniform bits to a P-256 key, with a negligible bias (FIPS 186-5, A.2.1).
 key_ptr p256_key_from(const std::vector<unsigned char>& bits) {
@@ -156,7 +149,7 @@ std::vector<unsigned char> secret::derive(std::string_view purpose, size_t size)
   return derived;
 }
 
-std::string secret::fingerprint() const { return to_hex_digits(derive("caucus fingerprint 1", 4)); }
+std::string secret::fingerprint() const { return to_hex(derive("caucus fingerprint 1", 4)); }
 
 result<certificate_maker::made> secret::derive_authority() const {
   using namespace std::chrono;
@@ -206,7 +199,7 @@ std::string random_hex(size_t bytes) {
   std::vector<unsigned char> random(bytes);
   if (RAND_priv_bytes(random.data(), static_cast<int>(random.size())) != 1)
     throw std::runtime_error{"OpenSSL has no random numbers: " + take_openssl_error()};
-  return to_hex_digits(random);
+  return to_hex(random);
 }
 
 } // namespace caucus::tls

@@ -46,10 +46,7 @@ caf::strong_actor_ptr make_reading_handle(const caf::strong_actor_ptr& of, readi
   if (dynamic_cast<typed_handle*>(actor) == nullptr)
     throw std::invalid_argument{
       "caucus::reading needs a handle that spawn_replicated or connect returned in this process"};
-  auto& system = actor->home_system();
-  caf::actor_config config;
-  auto made = caf::make_actor<reading_handle, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, of, terms);
+  auto made = make_unscheduled<reading_handle>(actor->home_system(), of, terms);
   static_cast<typed_handle*>(actor)->attach(
     std::make_unique<end_of_original>(static_cast<reading_handle*>(made->get())));
   return made;

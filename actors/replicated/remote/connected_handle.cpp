@@ -7,16 +7,6 @@
 
 namespace caucus {
 
-namespace {
-
-caf::strong_actor_ptr make_handle(caf::actor_system& system, typed_handle::setup how) {
-  caf::actor_config config;
-  return caf::make_actor<typed_handle, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
-                                                              &system, config, std::move(how));
-}
-
-} // namespace
-
 caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
                                      std::span<const handler_row> messages,
                                      replicated_client::setup how) {
@@ -34,7 +24,7 @@ caf::strong_actor_ptr make_handle_of(caf::actor_system& system,
   handle.request_bytes_max = proposal_bytes_limit;
   handle.subscribed_group = how.group;
   handle.timeout = how.patience;
-  return make_handle(system, std::move(handle));
+  return make_unscheduled<typed_handle>(system, std::move(handle));
 }
 
 caf::strong_actor_ptr make_connected_handle(caf::actor_system& system, remote_group::setup how) {
@@ -49,7 +39,8 @@ caf::strong_actor_ptr make_connected_handle(caf::actor_system& system, remote_gr
 
 caf::strong_actor_ptr make_refusing_handle(caf::actor_system& system,
                                            std::span<const handler_row> messages, error why) {
-  return make_handle(system, {.table = {.rows = messages, .state = {}}, .fault = std::move(why)});
+  return make_unscheduled<typed_handle>(
+    system, typed_handle::setup{.table = {.rows = messages, .state = {}}, .fault = std::move(why)});
 }
 
 } // namespace caucus

@@ -260,20 +260,6 @@ TEST_SUITE("transport/bulk_transport") {
     CHECK(heard(1).look().bulk_downs.size() == 1);
     CHECK(heard(1).look().downs.empty());
   }
-
-  TEST_CASE_FIXTURE(memory_pair, "in memory without encoding bulk is counted and bounded too") {
-    network->set_encoding(false);
-    connect(*this);
-    REQUIRE(send_when_ready(*this, 1, make_chunk(0)));
-    uint64_t taken = 1;
-    while (taken < 300 && links(1).send_bulk(node_id{2}, make_chunk(taken)))
-      ++taken;
-    CHECK(taken < 20);
-    for (; taken < 300; ++taken)
-      REQUIRE(send_when_ready(*this, 1, make_chunk(taken)));
-    REQUIRE(wait_bulk(*this, 2, 300));
-    check_chunks(heard(2).look().bulk.at(node_id{1}), 300, snapshot_chunk_bytes_max);
-  }
 }
 
 } // namespace caucus::transport
