@@ -1,7 +1,5 @@
 #include "transport/dial.hpp"
 
-#include <algorithm>
-
 namespace caucus::transport {
 
 namespace {

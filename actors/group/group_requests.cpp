@@ -4,8 +4,6 @@
 #include "actors/group/group_replica.hpp"
 #include "actors/workers/thrown.hpp"
 
-#include <limits>
-
 namespace caucus {
 
 namespace {

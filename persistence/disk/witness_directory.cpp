@@ -2,7 +2,6 @@
 
 #include "persistence/disk/file_system_id.hpp"
 
-#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <pwd.h>

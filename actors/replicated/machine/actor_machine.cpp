@@ -8,7 +8,6 @@
 #include "actors/shards/shard_names.hpp"
 #include "actors/workers/thrown.hpp"
 
-#include <cstring>
 #include <new>
 
 namespace caucus {
