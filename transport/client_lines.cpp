@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 
 #include <algorithm>
+#include <ranges>
 #include <vector>
 
 namespace caucus::transport {
@@ -26,8 +27,6 @@ constexpr uint64_t short_bytes_max = 4096;
 /// Includes the last long answer, which may have many frames and is in memory already.
 constexpr uint64_t queue_bytes_max = uint64_t{256} << 20;
 
-/// Nodes of release 0.1.0 speak version 1, and refuse all but members.
-constexpr uint16_t first_version_with_clients = 2;
 /// Shortest interval between warnings about clients without TLS.
 constexpr std::chrono::minutes plain_pause{1};
 
@@ -104,10 +103,8 @@ connection_ptr client_lines::add(stream over, connection::direction who, line x)
 void client_lines::stop(const error& why) {
   is_stopped_ = true;
   sweep_timer_.cancel();
-  std::vector<connection_ptr> open; // Closing changes the table.
-  for (const auto& [link, x] : lines_)
-    open.push_back(link);
-  for (const auto& link : open) {
+  // Closing changes the table.
+  for (const auto& link : std::ranges::to<std::vector>(std::views::keys(lines_))) {
     refuse(link, why);
     link->close(why);
   }
@@ -189,10 +186,7 @@ void client_lines::on_reply(const connection_ptr& from, std::span<const std::byt
   const auto x = decode_hello_reply(body);
   auto verdict = x ? check_versions(x->version, x->oldest_version, name(x->from), "this program")
                    : result<void>{x.reason()};
-  if (x && x->refused != errc::none && x->version < first_version_with_clients)
-    verdict = error{errc::version_mismatch,
-                    name(x->from) + " runs release 0.1.0, which serves no programs by this port"};
-  else if (x && x->refused != errc::none)
+  if (x && x->refused != errc::none)
     verdict = error{x->refused, x->reason};
   auto& of = lines_.at(from);
   if (verdict && !of.done)
@@ -239,11 +233,8 @@ void client_lines::sweep_later() {
     if (status || is_stopped_ || lines_.empty())
       return;
     sweep_later(); // Scheduled first, so that sweeps go on if this one throws.
-    std::vector<connection_ptr> open;
-    for (const auto& [link, x] : lines_)
-      open.push_back(link);
     const auto now = steady_clock::now();
-    for (const auto& link : open)
+    for (const auto& link : std::ranges::to<std::vector>(std::views::keys(lines_)))
       if (const auto found = lines_.find(link); found != lines_.end())
         look_after(link, found->second, now);
   });

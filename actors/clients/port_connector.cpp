@@ -15,15 +15,11 @@ std::string describe_connect_error(const error& failure, const endpoint& where) 
   auto text = failure.what;
   if (const auto prefix = to_string(where) + ": "; text.starts_with(prefix))
     text.erase(0, prefix.size());
-  switch (failure.code) {
-    case errc::version_mismatch:
-      return text + ": publish the actor, and connect to that port without the actor's name";
-    case errc::malformed:
-      return "this isn't a node's port; if a program has published the actor there, connect "
-             "without the actor's name ("
-             + text + ")";
-    default: return text;
-  }
+  if (failure.code != errc::malformed)
+    return text;
+  return "this isn't a node's port; if a program has published the actor there, connect without "
+         "the actor's name ("
+         + text + ")";
 }
 
 } // namespace
@@ -47,10 +43,8 @@ void port_connector::handle(caf::mailbox_element_ptr element, spelling::run_queu
 }
 
 void port_connector::connect(caf::mailbox_element& element, const endpoint& where) {
-  caf::actor_config config;
   auto& system = home_system();
-  auto replica = caf::make_actor<remote_replica, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, setup_.group);
+  auto replica = make_unscheduled<remote_replica>(system, setup_.group);
   auto listener = static_cast<remote_replica*>(replica->get())->make_listener();
   const auto pending = std::make_shared<attempt>(system);
   pending->replica = std::move(replica);
