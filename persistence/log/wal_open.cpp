@@ -31,10 +31,7 @@ result<void> check(const wal_options& x) {
 
 directory_id draw_directory_id() {
   std::random_device source;
-  uint64_t id = 0;
-  while (id == 0)
-    id = (uint64_t{source()} << 32) | source();
-  return directory_id{id};
+  return directory_id{std::uniform_int_distribution<uint64_t>{1}(source)};
 }
 
 /// Removes what an interrupted rotation left. Names that are already there become durable: the
@@ -119,16 +116,13 @@ void wal::state::know(const recovered_group& group) {
   known.snapshots = group.snapshots;
   if (group.damaged)
     known.damage = group.damaged->what;
-  const auto adopt_place = [this](record_place& into, record_place found) {
-    usage.replace(into, found);
-  };
-  adopt_place(known.places.created, group.places.created);
-  adopt_place(known.places.hard, group.places.hard);
-  adopt_place(known.places.begin, group.places.begin);
+  usage.replace(known.places.created, group.places.created);
+  usage.replace(known.places.hard, group.places.hard);
+  usage.replace(known.places.begin, group.places.begin);
   for (auto& x : known.snapshots) {
     x.bytes = {};
     const auto place = std::exchange(x.place, {});
-    adopt_place(x.place, place);
+    usage.replace(x.place, place);
   }
 }
 

@@ -6,9 +6,8 @@
 #include "transport/tls/signing_authority.hpp"
 
 #include <algorithm>
-#include <array>
+#include <openssl/bn.h>
 #include <openssl/pem.h>
-#include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
 namespace caucus::tls {
@@ -23,21 +22,16 @@ error failed_to(const char* what) {
 }
 
 bool set_period(X509* to, const certificate_maker::period& x) {
-  const openssl_ptr<ASN1_TIME, ASN1_TIME_free> begin{
-    ASN1_TIME_set(nullptr, std::chrono::system_clock::to_time_t(x.begin))};
-  const openssl_ptr<ASN1_TIME, ASN1_TIME_free> end{
-    ASN1_TIME_set(nullptr, std::chrono::system_clock::to_time_t(x.end))};
-  return begin && end && X509_set1_notBefore(to, begin.get()) == 1
-         && X509_set1_notAfter(to, end.get()) == 1;
+  using std::chrono::system_clock;
+  return ASN1_TIME_set(X509_getm_notBefore(to), system_clock::to_time_t(x.begin)) != nullptr
+         && ASN1_TIME_set(X509_getm_notAfter(to), system_clock::to_time_t(x.end)) != nullptr;
 }
 
 bool set_random_serial(X509* to) {
-  std::array<unsigned char, 20> bytes{}; // The longest there may be.
-  if (RAND_bytes(bytes.data(), bytes.size()) != 1)
-    return false;
-  bytes[0] = static_cast<unsigned char>((bytes[0] & 0x7F) | 0x40); // Positive, and never zero.
-  const openssl_ptr<BIGNUM, BN_free> number{BN_bin2bn(bytes.data(), bytes.size(), nullptr)};
-  return number && BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(to)) != nullptr;
+  constexpr int bits = 159; // With the sign 20 bytes, the longest there may be.
+  const openssl_ptr<BIGNUM, BN_free> number{BN_new()};
+  return number && BN_rand(number.get(), bits, BN_RAND_TOP_ONE, BN_RAND_BOTTOM_ANY) == 1
+         && BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(to)) != nullptr;
 }
 
 bool add_extension(X509* to, X509* issuer, int kind, const char* value) {

@@ -12,11 +12,6 @@ namespace caucus::tls {
 
 namespace {
 
-std::string variable_or_empty(const char* name) {
-  const auto* value = std::getenv(name);
-  return value != nullptr ? value : "";
-}
-
 bool is_connected_to_loopback(int socket) {
   transport::tcp::endpoint remote;
   auto size = static_cast<socklen_t>(remote.capacity());
@@ -24,6 +19,11 @@ bool is_connected_to_loopback(int socket) {
 }
 
 } // namespace
+
+std::string variable_or_empty(const char* name) {
+  const auto* value = std::getenv(name);
+  return value != nullptr ? value : "";
+}
 
 std::string secret_file_in_environment() { return variable_or_empty("CAUCUS_SECRET_FILE"); }
 

@@ -5,6 +5,8 @@
 // What protects nodes and their clients if their options name neither a secret nor certificates.
 namespace caucus::tls {
 
+/// The value of an environment variable.
+std::string variable_or_empty(const char* name);
 /// The value of `CAUCUS_SECRET_FILE`, which may be empty.
 std::string secret_file_in_environment();
 /// Whether `CAUCUS_INSECURE` is 1.

@@ -4,10 +4,10 @@
 #include "apps/caucus/actors/message_caller.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "base/printable.hpp"
+#include "transport/tls/secret.hpp"
 
 #include <algorithm>
 #include <iostream>
-#include <random>
 
 namespace caucus_tool {
 
@@ -50,13 +50,8 @@ std::string read_arguments(const cluster_options& options) {
 
 /// Returns the user's idempotency key or else a random one, which the call may drop.
 message_caller::idempotency choose_key(const cluster_options& options) {
-  if (!options.idempotency_key) {
-    std::random_device entropy;
-    std::string key;
-    while (key.size() < 32)
-      key += "0123456789abcdef"[entropy() % 16];
-    return {key, true};
-  }
+  if (!options.idempotency_key)
+    return {caucus::tls::random_hex(16), true};
   const auto& key = *options.idempotency_key;
   if (key.empty()
       || !std::all_of(key.begin(), key.end(), [](char c) { return c > ' ' && c < 127; }))

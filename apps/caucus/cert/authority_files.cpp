@@ -5,10 +5,9 @@
 #include "transport/tls/secret.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstring>
-#include <ctime>
+#include <format>
 #include <unistd.h>
 
 namespace caucus_tool {
@@ -30,13 +29,7 @@ std::string prompt_for_passphrase(const std::string& file) {
 
 } // namespace
 
-std::string format_date(certificate_maker::time_point time) {
-  const auto seconds = std::chrono::system_clock::to_time_t(time);
-  std::tm parts{};
-  std::array<char, 32> text{};
-  gmtime_r(&seconds, &parts);
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d", &parts)};
-}
+std::string format_date(certificate_maker::time_point time) { return std::format("{:%F}", time); }
 
 result<certificate_maker::file> read_pem(const std::string& name) {
   if (::access(name.c_str(), R_OK) != 0)

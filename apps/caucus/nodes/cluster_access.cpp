@@ -5,7 +5,6 @@
 #include "transport/tls/user_secret.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 
 namespace caucus_tool {
 
@@ -25,14 +24,9 @@ constexpr auto default_port = ":7101";
 constexpr std::string_view host_characters =
   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._:%";
 
-std::string environment_variable(const char* name) {
-  const auto* value = std::getenv(name);
-  return value != nullptr ? value : "";
-}
-
 std::string resolve_path(const std::string& folder, std::string_view name) {
   if (name.starts_with("~/"))
-    return environment_variable("HOME") + std::string{name.substr(1)};
+    return caucus::tls::variable_or_empty("HOME") + std::string{name.substr(1)};
   return name.empty() || name.front() == '/' ? std::string{name} : folder + std::string{name};
 }
 
@@ -129,7 +123,7 @@ result<cluster_access> cluster_access::merge(cluster_access given, const std::st
                  caucus::tls::shown_private_path(path) + " can't be read: " + text.reason().what};
   }
   if (given.nodes.empty()) {
-    auto from_environment = parse_nodes(environment_variable("CAUCUS_NODES"));
+    auto from_environment = parse_nodes(caucus::tls::variable_or_empty("CAUCUS_NODES"));
     if (!from_environment)
       return error{from_environment.reason().code,
                    "CAUCUS_NODES: " + from_environment.reason().what};
