@@ -1,9 +1,9 @@
+find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cpp actors/*.cpp groups/*.cpp harness/*.cpp log/*.cpp node/*.cpp)
 add_executable(caucus-bench ${sources})
 caucus_unit(caucus-bench all)
-target_link_libraries(caucus-bench PRIVATE caucus::caucus nlohmann_json::nlohmann_json
-                                           caucus_warnings)
+target_link_libraries(caucus-bench PRIVATE caucus::caucus CLI11::CLI11 nlohmann_json::nlohmann_json caucus_warnings)
 caucus_allocate_across_threads(caucus-bench)
 install(TARGETS caucus-bench RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 

@@ -1,225 +1,16 @@
 #include "apps/bench/bench_options.hpp"
 
-#include <charconv>
-#include <span>
-#include <string_view>
+#include "apps/bench/harness/failure.hpp"
+#include "apps/serving/number_option.hpp"
+
+#include <iostream>
 
 namespace caucus::bench {
 
 namespace {
 
-error bad(std::string_view option, std::string_view text, std::string_view wanted) {
-  return {errc::invalid_option, "--" + std::string{option} + ": '" + std::string{text} + "' is not "
-                                  + std::string{wanted}};
-}
-
-result<uint64_t> parse_number(std::string_view option, std::string_view text, uint64_t min,
-                              uint64_t max) {
-  uint64_t value = 0;
-  auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (failed != std::errc{} || end != text.data() + text.size() || value < min || value > max)
-    return bad(option, text, "a number from " + std::to_string(min) + " to " + std::to_string(max));
-  return value;
-}
-
-result<std::vector<uint64_t>> parse_list(std::string_view option, std::string_view text) {
-  std::vector<uint64_t> values;
-  for (size_t begin = 0; begin <= text.size();) {
-    auto end = std::min(text.find(',', begin), text.size());
-    auto value = parse_number(option, text.substr(begin, end - begin), 1, 60'000);
-    if (!value)
-      return value.reason();
-    values.push_back(*value);
-    begin = end + 1;
-  }
-  return values;
-}
-
-/// Numbers: where they go and what they may be.
-struct number_option {
-  std::string_view name;
-  uint64_t bench_options::*member;
-  uint64_t min;
-  uint64_t max;
-};
-constexpr number_option number_options[] = {
-  {"payload", &bench_options::payload_bytes, 1, 1 << 20},
-  {"seconds", &bench_options::seconds, 1, 3600},
-  {"nodes", &bench_options::nodes, 1, 9},
-  {"rounds", &bench_options::rounds, 1, 10'000},
-  {"bytes", &bench_options::bytes, 1 << 20, uint64_t{1} << 40},
-  {"groups", &bench_options::groups, 1, 100'000},
-  {"actors", &bench_options::actors, 1000, 1'000'000'000},
-  {"rate", &bench_options::rate, 1, 1'000'000},
-  {"id", &bench_options::id, 1, 9},
-};
-
-constexpr std::pair<std::string_view, bench_mode> sub_commands[] = {
-  {"failover", bench_mode::failover},
-  {"wal", bench_mode::wal},
-  {"recovery", bench_mode::recovery},
-  {"restart", bench_mode::restart},
-  {"gc", bench_mode::collection},
-  {"snapshot", bench_mode::snapshot},
-  {"replicated", bench_mode::replicated},
-  {"remote", bench_mode::remote},
-  {"groups", bench_mode::groups},
-  {"large", bench_mode::large},
-  {"actors", bench_mode::actors},
-  {"forms", bench_mode::forms},
-  {"calls", bench_mode::calls},
-  {"actor-scale", bench_mode::actor_scale},
-  {"node", bench_mode::node},
-};
-
-std::string* find_file(bench_options& of, std::string_view name) {
-  if (name == "tls-cert")
-    return &of.tls_cert;
-  if (name == "tls-key")
-    return &of.tls_key;
-  return name == "tls-ca" ? &of.tls_ca : nullptr;
-}
-
-bool* find_flag(bench_options& of, std::string_view name) {
-  if (name == "json")
-    return &of.json;
-  if (name == "keep")
-    return &of.keep;
-  if (name == "busy")
-    return &of.is_busy;
-  return name == "named-groups" ? &of.has_named_groups : nullptr;
-}
-
-bool is_node_option(std::string_view name) {
-  for (auto& known : option_table())
-    if (known.name == name)
-      return true;
-  return false;
-}
-
-result<void> set(bench_options& into, std::string_view name, std::string_view text) {
-  for (auto& number : number_options) {
-    if (number.name != name)
-      continue;
-    auto value = parse_number(name, text, number.min, number.max);
-    if (!value)
-      return value.reason();
-    into.*number.member = *value;
-    return {};
-  }
-  if (name == "clients") {
-    auto values = parse_list(name, text);
-    if (!values)
-      return values.reason();
-    into.clients = *std::move(values);
-  } else if (name == "state") {
-    if (text != "shared" && text != "map" && text != "sized")
-      return bad(name, text, "shared, map or sized");
-    into.state = text;
-  } else if (name == "data") {
-    into.data = text;
-  } else if (name == "members") {
-    into.members = text;
-  } else if (std::string* file = find_file(into, name)) {
-    *file = text;
-  } else if (is_node_option(name)) {
-    node_options checked;
-    if (auto fits = set_option(checked, name, text); !fits)
-      return fits;
-    into.node.emplace_back(name, text);
-  } else {
-    return error{errc::invalid_option, "unknown option --" + std::string{name} + "; see --help"};
-  }
-  return {};
-}
-
-void take_defaults_of_mode(bench_options& x) {
-  if (x.mode == bench_mode::wal) {
-    x.rounds = 41;
-    x.seconds = 20;
-  }
-  if (x.mode == bench_mode::replicated || x.mode == bench_mode::remote) {
-    x.rounds = 11;
-    x.seconds = 20;
-    x.clients = {256};
-  }
-  if (x.mode == bench_mode::groups) {
-    x.rounds = 5;
-    x.seconds = 30;
-    x.clients = {1000};
-    x.groups = 10'000;
-  }
-  if (x.mode == bench_mode::large) {
-    x.rounds = 7;
-    x.seconds = 14;
-    x.clients = {64};
-    x.payload_bytes = 64 << 10;
-  }
-  if (x.mode == bench_mode::actors || x.mode == bench_mode::forms || x.mode == bench_mode::calls
-      || x.mode == bench_mode::actor_scale) {
-    x.rounds = 5;
-    x.seconds = 60;
-    x.clients = {1000};
-    x.actors = 10'000'000;
-  }
-  if (x.mode == bench_mode::recovery)
-    x.rounds = 7;
-  if (x.mode == bench_mode::restart) {
-    x.rounds = 3;
-    x.groups = 10'000;
-    x.payload_bytes = 8192;
-  }
-  if (x.mode == bench_mode::collection || x.mode == bench_mode::snapshot) {
-    x.rounds = 3;
-    x.clients = {16};
-    x.has_named_groups = true;
-    // Snapshots are made when the measurement says.
-    x.node.emplace_back("snapshot-log-bytes", std::to_string(uint64_t{1} << 40));
-  }
-}
-
-} // namespace
-
-result<bench_options> parse_command_line(int argc, char** argv) {
-  bench_options parsed;
-  std::vector<std::string_view> words(argv + 1, argv + argc);
-  size_t next = 0;
-  for (auto& [name, mode] : sub_commands)
-    if (next == 0 && !words.empty() && words[0] == name)
-      parsed.mode = mode, ++next;
-  take_defaults_of_mode(parsed);
-  for (; next < words.size(); ++next) {
-    auto word = words[next];
-    if (word == "--help" || word == "-h") {
-      parsed.mode = bench_mode::help;
-      return parsed;
-    }
-    if (!word.starts_with("--"))
-      return error{errc::invalid_option, "unexpected '" + std::string{word} + "'; see --help"};
-    word.remove_prefix(2);
-    if (bool* flag = find_flag(parsed, word)) {
-      *flag = true;
-      continue;
-    }
-    std::string_view text;
-    if (auto equals = word.find('='); equals != std::string_view::npos) {
-      text = word.substr(equals + 1);
-      word = word.substr(0, equals);
-    } else if (++next < words.size()) {
-      text = words[next];
-    } else {
-      return error{errc::invalid_option, "--" + std::string{word} + " needs a value"};
-    }
-    if (auto done = set(parsed, word, text); !done)
-      return done.reason();
-  }
-  if (parsed.data.empty())
-    return error{errc::invalid_option, "--data DIR is missing; name a directory on a real disk"};
-  return parsed;
-}
-
-std::string help_text() {
-  return R"(caucus-bench measures a cluster on this machine: real nodes, loopback, real disks.
+constexpr auto help_text =
+  R"(caucus-bench measures a cluster on this machine: real nodes, loopback, real disks.
 
 usage: caucus-bench          --data DIR [--clients 1,64,256,1000] [--payload 256] [--seconds 10]
                              [--nodes 3] [--json] [--keep]
@@ -307,35 +98,72 @@ several rounds. Its verdict says "probably" if the target lies within that inter
   --keep         keep the nodes' directories and logs
   --NAME VALUE   any option of a node, such as --election-ticks 20
 )";
+
+void add_options(CLI::App& app, bench_options& x) {
+  const auto add_number = [&app](const char* name, auto& value, uint64_t min, uint64_t max) {
+    return app.add_option(name, value)->transform(serving::whole_number(min, max));
+  };
+  auto* clients = add_number("--clients", x.clients, 1, 60'000);
+  clients->delimiter(',')->allow_extra_args(false)->trigger_on_parse(); // The last list counts.
+  add_number("--payload", x.payload_bytes, 1, 1 << 20);
+  add_number("--seconds", x.seconds, 1, 3600);
+  add_number("--nodes", x.nodes, 1, 9);
+  add_number("--rounds", x.rounds, 1, 10'000);
+  add_number("--bytes", x.bytes, 1 << 20, uint64_t{1} << 40);
+  add_number("--groups", x.groups, 1, 100'000);
+  add_number("--actors", x.actors, 1000, 1'000'000'000);
+  add_number("--rate", x.rate, 1, 1'000'000);
+  add_number("--id", x.id, 1, 9);
+  app.add_option("--state", x.state)->check(CLI::IsMember({"shared", "map", "sized"}));
+  app.add_option("--data", x.data);
+  app.add_option("--members", x.members);
+  app.add_option("--tls-cert", x.tls_cert);
+  app.add_option("--tls-key", x.tls_key);
+  app.add_option("--tls-ca", x.tls_ca);
+  app.add_flag("--json", x.json);
+  app.add_flag("--keep", x.keep);
+  app.add_flag("--busy", x.is_busy);
+  app.add_flag("--named-groups", x.has_named_groups);
+  for (const auto& known : option_table()) {
+    const auto note = [&x, name = known.name](const std::string& text) {
+      x.node.emplace_back(name, text);
+    };
+    app.add_option_function<std::string>(std::format("--{}", known.name), note)->trigger_on_parse();
+  }
 }
 
-result<uint64_t> segment_bytes_of(const bench_options& from) {
-  node_options options;
-  for (const auto& [name, text] : from.node)
-    if (auto done = set_option(options, name, text); !done)
-      return done.reason();
-  return options.segment_bytes;
+} // namespace
+
+std::optional<bench_options> parse_command_line(int argc, char** argv, bench_options options) {
+  CLI::App app;
+  app.option_defaults()->take_last();
+  add_options(app, options);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::CallForHelp&) {
+    std::cout << help_text;
+    return std::nullopt;
+  } catch (const CLI::ParseError& wrong) {
+    fail("{}; see --help", wrong.what());
+  }
+  make_node_options(options); // Refuses a bad value before anything is written.
+  if (options.data.empty())
+    fail("--data DIR is missing; name a directory on a real disk");
+  return options;
 }
 
-result<node_options> make_node_options(const bench_options& from) {
+node_options make_node_options(const bench_options& from) {
   node_options options;
-  options.id = node_id{from.id};
   options.cluster = "caucus-bench";
-  options.data_directory = from.data;
-  auto members = parse_members(from.members);
-  if (!members)
-    return members.reason();
-  options.members = *std::move(members);
   options.tls_cert = from.tls_cert;
   options.tls_key = from.tls_key;
   options.tls_ca = from.tls_ca;
   options.insecure = from.tls_cert.empty(); // The systems beside it don't encrypt either.
   options.balance = false; // Clients run on the leader's node, so the leader must stay there.
-  if (from.mode != bench_mode::large) // Else commands of one letter would never fill a log.
+  if (!from.compresses)
     options.compress_bytes_min = 0;
-  for (auto& [name, text] : from.node)
-    if (auto done = set_option(options, name, text); !done)
-      return done.reason();
+  for (const auto& [name, text] : from.node)
+    require(set_option(options, name, text));
   return options;
 }
 

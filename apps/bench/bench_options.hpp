@@ -2,34 +2,14 @@
 
 #include "caucus/options.hpp"
 
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace caucus::bench {
 
-enum class bench_mode : uint8_t {
-  throughput,
-  failover,
-  wal,
-  recovery,
-  restart,
-  collection,
-  snapshot,
-  replicated,
-  remote,
-  groups,
-  large,
-  actors,
-  forms,
-  calls,
-  actor_scale,
-  node,
-  help,
-};
-
 struct bench_options {
-  bench_mode mode = bench_mode::throughput;
   std::vector<uint64_t> clients{1, 64, 256, 1000};
   uint64_t payload_bytes = 256;
   uint64_t seconds = 10;
@@ -45,6 +25,9 @@ struct bench_options {
   bool is_busy = false;          ///< All groups have a client while a node is killed.
   bool keep = false;             ///< Leaves directories and logs of the nodes behind.
   bool has_named_groups = false; ///< The nodes' groups are opened by name.
+  bool compresses = false;       ///< Usually off: commands of one letter would never fill a log.
+  /// For nodes in this process. Without leases, busy groups can omit heartbeats.
+  bool has_leases = true;
   std::vector<std::pair<std::string, std::string>> node; ///< `--NAME VALUE` for all nodes.
   std::string tls_cert; ///< Of all nodes and clients, with the other two.
   std::string tls_key;
@@ -54,15 +37,11 @@ struct bench_options {
   std::string members; ///< Of the hidden `node` command.
 };
 
-/// The error is one line that names the option.
-result<bench_options> parse_command_line(int argc, char** argv);
+/// Changes the defaults in `options`. Returns nothing if it has printed the help. A failure is one
+/// line that names the option.
+std::optional<bench_options> parse_command_line(int argc, char** argv, bench_options options);
 
-std::string help_text();
-
-/// The size of a node's segments.
-result<uint64_t> segment_bytes_of(const bench_options& from);
-
-/// The options of one node, from those of the command line.
-result<node_options> make_node_options(const bench_options& from);
+/// The options of a node, without its id, members and directory.
+node_options make_node_options(const bench_options& from);
 
 } // namespace caucus::bench

@@ -48,23 +48,17 @@ uint64_t random_below(uint64_t count);
 /// Sends `put` to the actor whose number `choose` gives.
 question puts(const named_actors<tally_actor>& all, std::function<uint64_t()> choose);
 
-/// Lets `clients` actors ask, each with one question outstanding, as long as `goes_on` says so.
-/// That is called on any thread, once for each question. @returns how many were answered.
-result<uint64_t> ask_while(caf::actor_system& system, uint64_t clients, const question& ask,
-                           const std::function<bool()>& goes_on);
-
 /// Makes the actors from `first` up to but without `end` exist.
-result<void> create_actors(caf::actor_system& system, const named_actors<tally_actor>& all,
-                           uint64_t first, uint64_t end);
+void create_actors(caf::actor_system& system, const named_actors<tally_actor>& all, uint64_t first,
+                   uint64_t end);
 
 /// Questions a second, each of which leads to a later command that counts in `tally::deliveries`.
 /// The time runs until all replicas have executed the last of those.
-result<double> measure_until_delivered(caf::actor_system& system, const question& ask,
-                                       const bench_options& options,
-                                       std::chrono::nanoseconds duration);
+double measure_until_delivered(caf::actor_system& system, const question& ask,
+                               const bench_options& options, std::chrono::nanoseconds duration);
 /// The same for transfers among `count` actors.
-result<double> measure_transfers(caf::actor_system& system, const named_actors<tally_actor>& all,
-                                 uint64_t count, const bench_options& options,
-                                 std::chrono::nanoseconds duration);
+double measure_transfers(caf::actor_system& system, const named_actors<tally_actor>& all,
+                         uint64_t count, const bench_options& options,
+                         std::chrono::nanoseconds duration);
 
 } // namespace caucus::bench

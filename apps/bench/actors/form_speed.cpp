@@ -1,7 +1,6 @@
-#include "apps/bench/actors/form_speed.hpp"
-
 #include "apps/bench/actors/bench_actors.hpp"
 #include "apps/bench/harness/local_cluster.hpp"
+#include "apps/bench/measurements.hpp"
 #include "caucus/actor.hpp"
 
 namespace caucus::bench {
@@ -43,10 +42,7 @@ auto make_stock() {
 
 template <class Choose>
 question with_atoms(const Choose& choose) {
-  return [choose](caf::event_based_actor* self, const answer_handler& then) {
-    self->request(choose(), caf::infinite, caf::put_atom{}, int64_t{1})
-      .then([then](int64_t) { then({}); }, on_error(self, then));
-  };
+  return asks_chosen<int64_t>(choose, caf::put_atom{}, int64_t{1});
 }
 
 template <auto Message, class Choose>
@@ -58,19 +54,18 @@ question with_class(const Choose& choose) {
   };
 }
 
-result<bool> compare_forms(caf::actor_system& system, local_cluster& nodes,
-                           const bench_options& options) {
+bool compare_forms(caf::actor_system& system, local_cluster& nodes, const bench_options& options) {
   std::vector<stock_actor> plain, rejecting;
   std::vector<actor_ref<stock>> of_class;
   for (auto& one : nodes.nodes()) {
-    if (!one.offer_actors("atoms", make_stock()) || !one.offer_actors<stock>())
-      return error{errc::invalid_option, "the nodes can't offer named actors with these options"};
+    require(one.offer_actors("atoms", make_stock()));
+    require(one.offer_actors<stock>());
     plain.push_back(one.spawn_replicated("plain", make_stock()));
     rejecting.push_back(one.spawn_replicated("rejecting", make_stock().throwing(on_throw::reject)));
     of_class.push_back(one.spawn_replicated<stock>("class"));
   }
-  if (!nodes.lead("plain") || !nodes.lead("rejecting") || !nodes.lead("class"))
-    return error{errc::no_leader, "the first node doesn't become the leader"};
+  for (const auto* name : {"plain", "rejecting", "class"})
+    nodes.lead(name);
   const auto on_leader = [](const auto& handles) {
     return [&handles]() -> const auto& { return handles.front(); };
   };
@@ -85,17 +80,13 @@ result<bool> compare_forms(caf::actor_system& system, local_cluster& nodes,
     {"group, class", with_class<&stock::put>(on_leader(of_class)), &system},
     {"undoing group, atoms", with_atoms(on_leader(rejecting)), &system},
     {"undoing group, class", with_class<&stock::add>(on_leader(of_class)), &system}};
-  if (const auto measured = measure_in_turns(ways, options); !measured)
-    return measured.reason();
-  return report(ways, {{1, 0, 1.0}, {3, 2, 1.0}, {5, 4, 1.0}}, options);
+  return compare(std::move(ways), {{1, 0, 1.0}, {3, 2, 1.0}, {5, 4, 1.0}}, options);
 }
 
 } // namespace
 
-result<bool> measure_forms(const bench_options& options) {
-  return with_local_cluster(options, [&](caf::actor_system& system, local_cluster& nodes) {
-    return compare_forms(system, nodes, options);
-  });
+bool measure_forms(const bench_options& options) {
+  return with_local_cluster(options, compare_forms);
 }
 
 } // namespace caucus::bench

@@ -1,8 +1,7 @@
-#include "apps/bench/actors/remote_speed.hpp"
-
 #include "apps/bench/harness/asked_ways.hpp"
 #include "apps/bench/harness/local_cluster.hpp"
 #include "apps/bench/harness/run_directory.hpp"
+#include "apps/bench/measurements.hpp"
 #include "caucus/connect.hpp"
 
 #include <caf/io/middleman.hpp>
@@ -41,27 +40,21 @@ bench_options without_certificate(bench_options x) {
 
 } // namespace
 
-result<bool> measure_remote(const bench_options& options) {
-  auto directory = run_directory::make(options.data, options.keep);
-  if (!directory)
-    return directory.reason();
-  auto second = run_directory::make(options.data, options.keep);
-  if (!second)
-    return second.reason();
+bool measure_remote(const bench_options& options) {
+  const run_directory directory{options.data, options.keep};
+  const run_directory second{options.data, options.keep};
   const auto plain = without_certificate(options);
   program members{plain};
   program outside{plain};
   std::optional<program> trusted; // Outlives the handles in `ways`, as all systems do.
   std::optional<local_cluster> encrypted;
-  local_cluster nodes{members.system, plain};
-  if (auto started = nodes.start(directory->path()); !started)
-    return started.reason();
+  local_cluster nodes{members.system, plain, directory.path()};
   const auto port = members.system.middleman().publish(nodes.counters.front(), 0, "127.0.0.1");
   if (!port)
-    return error{errc::unreachable, render(members.system, port.error())};
+    fail("{}", render(members.system, port.error()));
   const auto by_caf = outside.system.middleman().remote_actor<counter_actor>("127.0.0.1", *port);
   if (!by_caf)
-    return error{errc::unreachable, render(outside.system, by_caf.error())};
+    fail("{}", render(outside.system, by_caf.error()));
 
   const std::string payload(options.payload_bytes, 'x');
   const auto commands = [&](const counter_actor& to) {
@@ -83,18 +76,14 @@ result<bool> measure_remote(const bench_options& options) {
     targets.push_back({3, 1, 2.0});
   if (!options.tls_cert.empty()) {
     trusted.emplace(options);
-    encrypted.emplace(members.system, options);
-    if (auto started = encrypted->start(second->path()); !started)
-      return started.reason();
+    encrypted.emplace(members.system, options, second.path());
     ways.push_back({"the same with TLS",
                     commands(connect<counter_actor>(trusted->system, "typed",
                                                     {encrypted->first_address}, patience)),
                     &trusted->system});
     targets.push_back({4, 3, 0.75});
   }
-  if (const auto measured = measure_in_turns(ways, options); !measured)
-    return measured.reason();
-  return report(ways, targets, options);
+  return compare(std::move(ways), targets, options);
 }
 
 } // namespace caucus::bench

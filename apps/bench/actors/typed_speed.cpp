@@ -1,15 +1,13 @@
-#include "apps/bench/actors/typed_speed.hpp"
-
 #include "apps/bench/harness/asked_ways.hpp"
 #include "apps/bench/harness/local_cluster.hpp"
+#include "apps/bench/measurements.hpp"
 
 namespace caucus::bench {
 
 namespace {
 
-result<bool> compare_ways(caf::actor_system& system, local_cluster& nodes,
-                          const bench_options& options) {
-  const auto plain = system.spawn(
+bool compare_ways(caf::actor_system& system, local_cluster& nodes, const bench_options& options) {
+  const auto plain = system.spawn( // Ends with its last handle.
     [](counter_actor::pointer, uint64_t count) -> counter_actor::behavior_type {
       return {[count](caf::put_atom, const std::string&) mutable { return ++count; },
               [](caf::get_atom) { return uint64_t{0}; }};
@@ -39,19 +37,13 @@ result<bool> compare_ways(caf::actor_system& system, local_cluster& nodes,
                     asks<uint64_t>(nodes.counters.back(), caf::put_atom{}, payload), &system});
     targets.push_back({6, 1, 1 / 1.5});
   }
-  const auto measured = measure_in_turns(ways, options);
-  caf::anon_send_exit(plain, caf::exit_reason::user_shutdown);
-  if (!measured)
-    return measured.reason();
-  return report(ways, targets, options);
+  return compare(std::move(ways), targets, options);
 }
 
 } // namespace
 
-result<bool> measure_replicated(const bench_options& options) {
-  return with_local_cluster(options, [&](caf::actor_system& system, local_cluster& nodes) {
-    return compare_ways(system, nodes, options);
-  });
+bool measure_replicated(const bench_options& options) {
+  return with_local_cluster(options, compare_ways);
 }
 
 } // namespace caucus::bench

@@ -1,15 +1,13 @@
-#include "apps/bench/groups/group_speed.hpp"
-
 #include "apps/bench/harness/asked_ways.hpp"
 #include "apps/bench/harness/local_cluster.hpp"
 #include "apps/bench/harness/proc_usage.hpp"
+#include "apps/bench/measurements.hpp"
 
 #include <array>
-#include <cstdio>
 #include <dlfcn.h>
-#include <iostream>
 #include <malloc.h>
 #include <nlohmann/json.hpp>
+#include <print>
 #include <unistd.h>
 
 namespace caucus::bench {
@@ -39,24 +37,21 @@ question asks_in_turn(std::span<const group_actor> groups, const shared_bytes& p
 
 bool report_memory(double new_kib, double used_kib, const bench_options& options) {
   const bool passed = std::max(new_kib, used_kib) <= replica_kib_max;
+  const nlohmann::ordered_json point{{"idle_replica_kib", new_kib},
+                                     {"idle_replica_kib_after_load", used_kib},
+                                     {"idle_replica_kib_max", replica_kib_max},
+                                     {"passed", passed}};
   if (options.json)
-    std::cout << nlohmann::ordered_json{{"idle_replica_kib", new_kib},
-                                        {"idle_replica_kib_after_load", used_kib},
-                                        {"idle_replica_kib_max", replica_kib_max},
-                                        {"passed", passed}}
-              << std::endl;
+    std::println("{}", point.dump());
   else
-    std::printf("an idle replica: %.1f KiB, and %.1f KiB after the load: %s %.0f\n", new_kib,
-                used_kib, passed ? "at most" : "MISSES", replica_kib_max);
+    std::println("an idle replica: {:.1f} KiB, and {:.1f} KiB after the load: {} {:.0f}", new_kib,
+                 used_kib, passed ? "at most" : "MISSES", replica_kib_max);
   return passed;
 }
 
-result<bool> compare_groups(caf::actor_system& system, local_cluster& nodes,
-                            const bench_options& options) {
+bool compare_groups(caf::actor_system& system, local_cluster& nodes, const bench_options& options) {
   const auto kib_before = resident_kib();
   const auto leaders = nodes.open_groups(options.groups);
-  if (!leaders)
-    return leaders.reason();
   const auto idle_replica_kib = [&] {
     nodes.wait_for_sleep(options.groups);
     return (resident_kib() - kib_before) / static_cast<double>(options.groups * options.nodes);
@@ -65,7 +60,7 @@ result<bool> compare_groups(caf::actor_system& system, local_cluster& nodes,
   const auto payload = shared_bytes::copy_of(std::string(options.payload_bytes, 'x'));
   const auto way_of = [&](uint64_t count) -> way {
     return {.name = count == 1 ? "one group" : std::to_string(count) + " groups",
-            .ask = asks_in_turn(std::span{*leaders}.first(count), payload),
+            .ask = asks_in_turn(std::span{leaders}.first(count), payload),
             .from = &system,
             .after_turn = [&nodes, count] { nodes.wait_for_sleep(count - 1); }};
   };
@@ -73,20 +68,16 @@ result<bool> compare_groups(caf::actor_system& system, local_cluster& nodes,
                         way_of(options.groups / 10)};
   ways.back().name += ", 8 x clients";
   ways.back().client_factor = 8;
-  if (const auto measured = measure_in_turns(ways, options); !measured)
-    return measured.reason();
-  const bool is_fast = report(ways, {{1, 0, 0.4}, {3, 0, 0.6}, {2, 1, 0.7}}, options);
+  const bool is_fast = compare(std::move(ways), {{1, 0, 0.4}, {3, 0, 0.6}, {2, 1, 0.7}}, options);
   return report_memory(new_kib, idle_replica_kib(), options) && is_fast;
 }
 
 } // namespace
 
-result<bool> measure_groups(const bench_options& options) {
+bool measure_groups(const bench_options& options) {
   if (options.groups < 20)
-    return error{errc::invalid_option, "--groups: this measurement needs at least 20"};
-  return with_local_cluster(options, [&](caf::actor_system& system, local_cluster& nodes) {
-    return compare_groups(system, nodes, options);
-  });
+    fail("--groups: this measurement needs at least 20");
+  return with_local_cluster(options, compare_groups);
 }
 
 } // namespace caucus::bench

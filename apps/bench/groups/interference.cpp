@@ -1,18 +1,16 @@
-#include "apps/bench/groups/interference.hpp"
-
 #include "apps/bench/harness/median.hpp"
 #include "apps/bench/harness/run_directory.hpp"
 #include "apps/bench/harness/seconds_since.hpp"
+#include "apps/bench/measurements.hpp"
 #include "apps/bench/node/named_cluster.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <functional>
-#include <iostream>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <print>
 #include <thread>
 
 namespace caucus::bench {
@@ -54,38 +52,22 @@ constexpr const char* measured_group = "measured";
 
 /// Commands alone, then beside `happens`, which says what it took. `own`: a second group that is
 /// measured; empty: none.
-result<turn> measure_beside(named_cluster& nodes, uint64_t leader, const bench_options& options,
-                            const std::string& own,
-                            const std::function<result<void>(turn&)>& happens) {
+turn measure_beside(named_cluster& nodes, uint64_t leader, const bench_options& options,
+                    const std::string& own, const std::function<void(turn&)>& happens) {
   turn x;
+  std::vector<std::pair<std::string, comparison*>> groups{{measured_group, &x.others}};
   if (!own.empty())
-    x.own.emplace();
-  const auto measure = [&](load_latencies comparison::*into,
-                           const std::function<result<void>()>& meanwhile) -> result<void> {
-    std::vector<std::pair<std::string, comparison*>> groups{{measured_group, &x.others}};
-    if (x.own)
-      groups.emplace_back(own, &*x.own);
+    groups.emplace_back(own, &x.own.emplace(comparison{}));
+  const auto measure = [&](load_latencies comparison::*into, const auto& meanwhile) {
     for (const auto& [name, told] : groups)
-      if (auto done = nodes.begin_load(leader, name); !done)
-        return done;
-    if (auto done = meanwhile(); !done)
-      return done;
-    for (const auto& [name, told] : groups) {
-      auto met = nodes.end_load(leader, name);
-      if (!met)
-        return met.reason();
-      told->*into = *met;
-    }
-    return {};
+      nodes.begin_load(leader, name);
+    meanwhile();
+    for (const auto& [name, told] : groups)
+      told->*into = nodes.end_load(leader, name);
   };
-  auto done = measure(&comparison::without, [&]() -> result<void> {
-    std::this_thread::sleep_for(std::chrono::seconds(options.seconds));
-    return {};
-  });
-  if (done)
-    done = measure(&comparison::with, [&] { return happens(x); });
-  if (!done)
-    return done.reason();
+  measure(&comparison::without,
+          [&] { std::this_thread::sleep_for(std::chrono::seconds(options.seconds)); });
+  measure(&comparison::with, [&] { happens(x); });
   x.mb = static_cast<double>(options.bytes) / 1e6;
   return x;
 }
@@ -114,73 +96,51 @@ uint64_t freed_of(const segments& before, const segments& now) {
 
 /// Until each node has freed that many bytes of the segments that it had; one that had freed some
 /// before, since it had made a snapshot by itself, all but `kept`.
-result<void> wait_until_freed(const named_cluster& nodes, const std::vector<segments>& before,
-                              uint64_t bytes, uint64_t kept) {
+void wait_until_freed(const named_cluster& nodes, const std::vector<segments>& before,
+                      uint64_t bytes, uint64_t kept) {
   std::string told;
   for (const auto deadline = clock::now() + finish_limit; clock::now() < deadline;
        std::this_thread::sleep_for(log_poll_interval)) {
     bool is_done = true;
     told.clear();
-    for (uint64_t node = 1; node <= nodes.size(); ++node) {
+    for (const auto node : nodes.ids()) {
       const auto& had = before[node - 1];
       const auto all = freed_of(had, {});
       const auto freed = freed_of(had, segments_in(nodes.directory_of(node)));
       is_done = is_done && freed >= std::min(bytes, all - std::min(all, kept));
-      told += (told.empty() ? "" : ", ") + std::to_string(freed) + " of " + std::to_string(all);
+      told += std::format("{}{} of {}", told.empty() ? "" : ", ", freed, all);
     }
     if (is_done)
-      return {};
+      return;
   }
-  return error{errc::timeout, "the log's garbage wasn't freed in time; bytes by node: " + told};
+  fail("the log's garbage wasn't freed in time; bytes by node: {}", told);
 }
 
 /// Two groups fill the log; of one nearly all is given up, the other's entries have to be written
 /// again.
-result<turn> measure_collecting(named_cluster& nodes, const bench_options& options,
-                                uint64_t leader) {
-  const auto snapshot_on_all = [&]() -> result<void> {
-    auto wanted = nodes.snapshot(leader, "passing");
-    if (!wanted)
-      return wanted.reason();
+turn measure_collecting(named_cluster& nodes, const bench_options& options, uint64_t leader) {
+  const auto snapshot_on_all = [&] {
+    const auto wanted = nodes.snapshot(leader, "passing");
     // A node that is behind can give up only what it has executed.
-    for (uint64_t node = 1; node <= nodes.size(); ++node) {
-      if (node == leader)
-        continue;
-      if (auto done = nodes.catch_up(node, "passing", *wanted); !done)
-        return done;
-      if (auto made = nodes.snapshot(node, "passing"); !made)
-        return made.reason();
-    }
-    return {};
+    for (const auto node : nodes.ids())
+      if (node != leader) {
+        nodes.catch_up(node, "passing", wanted);
+        nodes.snapshot(node, "passing");
+      }
   };
-  const auto give = [&](const std::string& request, const char* expected) -> result<void> {
-    if (auto done = nodes.ask(leader, request, expected); !done)
-      return done.reason();
-    return {};
-  };
-  auto segment_bytes = segment_bytes_of(options);
-  if (!segment_bytes)
-    return segment_bytes.reason();
   // The collector leaves twice what lives, and two segments.
-  const auto kept = options.bytes / 4 + 4 * *segment_bytes;
-  const auto filled = options.bytes + kept;
-  if (auto done = give("fill passing " + std::to_string(filled) + " staying", "filled"); !done)
-    return done.reason();
-  if (auto done = snapshot_on_all(); !done)
-    return done.reason();
-  if (auto done = give("resize passing 1", "resized"); !done)
-    return done.reason();
-  return measure_beside(nodes, leader, options, {}, [&](turn& x) -> result<void> {
+  const auto kept = options.bytes / 4 + 4 * make_node_options(options).segment_bytes;
+  nodes.demand(leader, std::format("fill passing {} staying", options.bytes + kept), "filled");
+  snapshot_on_all();
+  nodes.demand(leader, "resize passing 1", "resized");
+  return measure_beside(nodes, leader, options, {}, [&](turn& x) {
     std::vector<segments> before;
-    for (uint64_t node = 1; node <= nodes.size(); ++node)
+    for (const auto node : nodes.ids())
       before.push_back(segments_in(nodes.directory_of(node)));
     const auto begin = clock::now();
-    if (auto done = snapshot_on_all(); !done) // The log goes back to the one before.
-      return done.reason();
-    if (auto done = wait_until_freed(nodes, before, options.bytes, kept); !done)
-      return done.reason();
+    snapshot_on_all(); // The log goes back to the one before.
+    wait_until_freed(nodes, before, options.bytes, kept);
     x.seconds = seconds_since(begin);
-    return {};
   });
 }
 
@@ -188,44 +148,33 @@ result<turn> measure_collecting(named_cluster& nodes, const bench_options& optio
 
 /// The follower opens its replica of a group that the others have compacted, so that it needs the
 /// snapshot that is made before.
-result<turn> measure_sending(named_cluster& nodes, const bench_options& options, uint64_t leader) {
+turn measure_sending(named_cluster& nodes, const bench_options& options, uint64_t leader) {
   const std::string group = "state";
   const auto follower = leader % nodes.size() + 1;
   const auto& kind = options.state;
-  const auto resize = [&](uint64_t bytes) -> result<void> {
-    auto done = nodes.ask(leader, "resize " + group + ' ' + std::to_string(bytes), "resized");
-    return done ? nodes.settle(group) : done.reason();
+  const auto resize = [&](uint64_t bytes) {
+    nodes.demand(leader, std::format("resize {} {}", group, bytes), "resized");
+    nodes.settle(group);
   };
-  for (uint64_t node = 1; node <= nodes.size(); ++node)
+  for (const auto node : nodes.ids())
     if (node != follower)
-      if (auto done = nodes.open(group, kind, node); !done)
-        return done.reason();
-  if (auto done = nodes.lead(group, leader); !done)
-    return done.reason();
-  if (auto done = resize(1); !done)
-    return done.reason();
-  if (auto done = nodes.snapshot(leader, group); !done)
-    return done.reason();
-  if (auto done = resize(options.bytes); !done)
-    return done.reason();
+      nodes.open(node, group, kind);
+  nodes.lead(group, leader);
+  resize(1);
+  nodes.snapshot(leader, group);
+  resize(options.bytes);
   // A machine without records has no commands of the kind that are measured.
   const auto own = kind == "sized" ? std::string{} : group;
-  return measure_beside(nodes, leader, options, own, [&](turn& x) -> result<void> {
+  return measure_beside(nodes, leader, options, own, [&](turn& x) {
     auto begin = clock::now();
-    auto made = nodes.snapshot(leader, group);
-    if (!made)
-      return made.reason();
+    const auto made = nodes.snapshot(leader, group);
     x.making_s = seconds_since(begin);
     begin = clock::now();
-    if (auto done = nodes.open(group, kind, follower); !done)
-      return done;
-    if (auto done = nodes.receive(follower, group, *made); !done)
-      return done;
+    nodes.open(follower, group, kind);
+    nodes.receive(follower, group, made);
     x.seconds = seconds_since(begin);
-    if (auto done = nodes.catch_up(follower, group, *made); !done)
-      return done;
+    nodes.catch_up(follower, group, made);
     x.restoring_s = seconds_since(begin) - x.seconds;
-    return {};
   });
 }
 
@@ -247,10 +196,9 @@ nlohmann::ordered_json to_json(const comparison& x) {
 }
 
 void print(const char* whose, const char* when, const load_latencies& x) {
-  std::printf("  %-6s %-8s %6.1f s %8llu commands, p50 %8.1f us, p99 %9.1f us, p99.9 %9.1f us, "
-              "longest %9.1f us\n",
-              whose, when, x.seconds, static_cast<unsigned long long>(x.commands), x.p50_us,
-              x.p99_us, x.p999_us, x.max_us);
+  std::println("  {:6} {:8} {:6.1f} s {:8} commands, p50 {:8.1f} us, p99 {:9.1f} us, p99.9 {:9.1f} "
+               "us, longest {:9.1f} us",
+               whose, when, x.seconds, x.commands, x.p50_us, x.p99_us, x.p999_us, x.max_us);
 }
 
 void print(const char* whose, const comparison& x) {
@@ -259,14 +207,13 @@ void print(const char* whose, const comparison& x) {
 }
 
 void print(const load_target& of, const turn& x) {
-  std::printf("%s: %.0f MB in %.2f s (%.0f MB/s)", of.what, x.mb, x.seconds, x.mb_per_s());
+  std::print("{}: {:.0f} MB in {:.2f} s ({:.0f} MB/s)", of.what, x.mb, x.seconds, x.mb_per_s());
   if (x.making_s > 0)
-    std::printf(", made in %.2f s, loaded in %.2f s", x.making_s, x.restoring_s);
-  std::printf(", p99 %.2f x\n", x.ratio());
+    std::print(", made in {:.2f} s, loaded in {:.2f} s", x.making_s, x.restoring_s);
+  std::println(", p99 {:.2f} x", x.ratio());
   print("others", x.others);
   if (x.own)
     print("own", *x.own);
-  std::fflush(stdout);
 }
 
 bool tell(const bench_options& options, const load_target& of, const std::vector<turn>& turns) {
@@ -286,70 +233,58 @@ bool tell(const bench_options& options, const load_target& of, const std::vector
   const auto ratio = median(ratios);
   const auto speed = median(speeds);
   const bool passed = ratio <= of.ratio_max && speed >= of.mb_per_s_min;
-  if (options.json) {
-    std::cout << nlohmann::ordered_json{{"measured", of.what},
-                                        {"rate", options.rate},
-                                        {"clients", options.clients.front()},
-                                        {"turns", all},
-                                        {"ratio", ratio},
-                                        {"ratio_max", of.ratio_max},
-                                        {"mb_per_s", speed},
-                                        {"mb_per_s_min", of.mb_per_s_min},
-                                        {"passed", passed}}
-                   .dump()
-              << std::endl;
-    return passed;
-  }
-  std::printf("%s, medians: p99 %.2f x (at most %.1f wanted), %.0f MB/s (at least %.0f wanted)\n",
-              of.what, ratio, of.ratio_max, speed, of.mb_per_s_min);
+  const nlohmann::ordered_json point{{"measured", of.what},
+                                     {"rate", options.rate},
+                                     {"clients", options.clients.front()},
+                                     {"turns", all},
+                                     {"ratio", ratio},
+                                     {"ratio_max", of.ratio_max},
+                                     {"mb_per_s", speed},
+                                     {"mb_per_s_min", of.mb_per_s_min},
+                                     {"passed", passed}};
+  if (options.json)
+    std::println("{}", point.dump());
+  else
+    std::println(
+      "{}, medians: p99 {:.2f} x (at most {:.1f} wanted), {:.0f} MB/s (at least {:.0f} wanted)",
+      of.what, ratio, of.ratio_max, speed, of.mb_per_s_min);
   return passed;
 }
 
-using measured_turn = result<turn>(named_cluster& nodes, const bench_options& options,
-                                   uint64_t leader);
+using measured_turn = turn(named_cluster& nodes, const bench_options& options, uint64_t leader);
 
 /// With nodes of its own: what the turn before has left in memory and in the log would be freed
 /// beside this one's commands.
-result<turn> take_turn(const bench_options& options, measured_turn* measure,
-                       const std::string& path) {
-  auto nodes = named_cluster::start(options, path);
-  if (!nodes)
-    return nodes.reason();
+turn take_turn(const bench_options& options, measured_turn* measure, const std::string& path) {
+  named_cluster nodes{options, path};
   for (const auto& [group, kind] :
        {std::pair{measured_group, "counting"}, {"passing", "sized"}, {"staying", "counting"}})
-    if (auto done = nodes->open(group, kind); !done)
-      return done.reason();
-  auto leader = nodes->leader_of(measured_group);
-  return leader ? measure(*nodes, options, *leader) : leader.reason();
+    for (const auto node : nodes.ids())
+      nodes.open(node, group, kind);
+  return measure(nodes, options, nodes.leader_of(measured_group));
 }
 
-result<bool> measure(const bench_options& options, const load_target& of, measured_turn* measure) {
+bool measure(const bench_options& options, const load_target& of, measured_turn* measure) {
   if (options.nodes < 3)
-    return error{errc::invalid_option, "--nodes: this measurement needs at least 3"};
+    fail("--nodes: this measurement needs at least 3");
   std::vector<turn> turns;
   while (turns.size() < options.rounds) {
-    auto directory = run_directory::make(options.data, options.keep);
-    if (!directory)
-      return directory.reason();
-    auto one = take_turn(options, measure, directory->path());
-    if (!one) {
-      directory->keep();
-      return error{one.reason().code, one.reason().what + " (kept: " + directory->path() + ")"};
-    }
+    run_directory directory{options.data, options.keep};
+    turns.push_back(
+      directory.keep_on_failure([&] { return take_turn(options, measure, directory.path()); }));
     if (!options.json)
-      print(of, *one);
-    turns.push_back(*one);
+      print(of, turns.back());
   }
   return tell(options, of, turns);
 }
 
 } // namespace
 
-result<bool> measure_collection(const bench_options& options) {
+bool measure_collection(const bench_options& options) {
   return measure(options, {"freed", collection_ratio_max, 0}, measure_collecting);
 }
 
-result<bool> measure_snapshot(const bench_options& options) {
+bool measure_snapshot(const bench_options& options) {
   return measure(options, {"sent", snapshot_ratio_max, sent_mb_per_s_min}, measure_sending);
 }
 

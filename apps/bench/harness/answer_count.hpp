@@ -1,6 +1,6 @@
 #pragma once
 
-#include "base/result.hpp"
+#include "apps/bench/harness/failure.hpp"
 
 #include <atomic>
 #include <string>
@@ -22,11 +22,9 @@ public:
 
   // Call these once all clients have ended.
   [[nodiscard]] const std::string& first_failure() const noexcept { return first_failure_; }
-  [[nodiscard]] result<void> check() const {
-    if (failures_ == 0)
-      return {};
-    return error{errc::unreachable,
-                 std::to_string(failures_) + " requests failed, the first with: " + first_failure_};
+  void require_no_failure() const {
+    if (failures_ > 0)
+      fail("{} requests failed, the first with: {}", failures(), first_failure_);
   }
 
 private:

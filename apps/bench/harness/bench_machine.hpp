@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/byte_io.hpp"
 #include "base/crc32c.hpp"
 #include "base/rng.hpp"
 #include "caucus/state_machine.hpp"
@@ -38,17 +39,16 @@ public:
 
   /// Whether the reply is the one to a command with this fingerprint.
   static bool answers(const shared_bytes& reply, uint32_t print) {
-    if (reply.size() != reply_bytes)
-      return false;
-    uint32_t found = 0;
-    for (size_t i = 0; i < 4; ++i)
-      found |= static_cast<uint32_t>(reply.data()[i]) << (8 * i);
-    return found == print;
+    return reply.size() == reply_bytes && byte_reader{reply.span()}.u32() == print;
   }
 
 private:
   uint64_t commands_ = 0;
   uint64_t digest_ = 0;
 };
+
+inline std::unique_ptr<state_machine> make_bench_machine() {
+  return std::make_unique<bench_machine>();
+}
 
 } // namespace caucus::bench

@@ -1,5 +1,7 @@
 #include "apps/bench/harness/child_process.hpp"
 
+#include "apps/bench/harness/failure.hpp"
+
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -7,7 +9,6 @@
 #include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <utility>
 
 namespace caucus::bench {
 
@@ -23,50 +24,24 @@ namespace {
 
 } // namespace
 
-result<child_process> child_process::start(const std::vector<std::string>& arguments,
-                                           const std::string& log) {
+void child_process::start(const std::vector<std::string>& arguments, const std::string& log) {
   int to[2], from[2];
-  if (::pipe2(to, O_CLOEXEC) != 0)
-    return error{errc::io_failed, std::string{"pipe: "} + std::strerror(errno)};
-  if (::pipe2(from, O_CLOEXEC) != 0) {
-    ::close(to[0]);
-    ::close(to[1]);
-    return error{errc::io_failed, std::string{"pipe: "} + std::strerror(errno)};
-  }
+  if (::pipe2(to, O_CLOEXEC) != 0 || ::pipe2(from, O_CLOEXEC) != 0)
+    fail("pipe: {}", std::strerror(errno)); // The program ends, which closes what is open.
   std::string program = "caucus-bench";
   std::vector<char*> words{program.data()};
   for (auto& argument : arguments)
     words.push_back(const_cast<char*>(argument.c_str()));
   words.push_back(nullptr);
-  auto pid = ::fork();
-  if (pid == 0)
+  pid_ = ::fork();
+  if (pid_ < 0)
+    fail("fork: {}", std::strerror(errno));
+  if (pid_ == 0)
     become(words.data(), to[0], from[1], log.c_str());
-  auto why = errno;
   ::close(to[0]);
   ::close(from[1]);
-  if (pid < 0) {
-    ::close(to[1]);
-    ::close(from[0]);
-    return error{errc::io_failed, std::string{"fork: "} + std::strerror(why)};
-  }
-  return child_process{pid, to[1], from[0]};
-}
-
-child_process::child_process(child_process&& other) noexcept
-  : pid_{std::exchange(other.pid_, -1)},
-    to_{std::exchange(other.to_, -1)},
-    from_{std::exchange(other.from_, -1)},
-    heard_{std::move(other.heard_)} {}
-
-child_process& child_process::operator=(child_process&& other) noexcept {
-  if (this != &other) {
-    kill();
-    pid_ = std::exchange(other.pid_, -1);
-    to_ = std::exchange(other.to_, -1);
-    from_ = std::exchange(other.from_, -1);
-    heard_ = std::move(other.heard_);
-  }
-  return *this;
+  to_ = to[1];
+  from_ = from[0];
 }
 
 void child_process::signal_kill() noexcept {

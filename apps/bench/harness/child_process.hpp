@@ -1,7 +1,5 @@
 #pragma once
 
-#include "base/result.hpp"
-
 #include <chrono>
 #include <optional>
 #include <string>
@@ -16,13 +14,13 @@ class child_process {
 public:
   using clock = std::chrono::steady_clock;
 
-  /// Its stderr is appended to the file `log`.
-  static result<child_process> start(const std::vector<std::string>& arguments,
-                                     const std::string& log);
-
-  child_process(child_process&& other) noexcept;
-  child_process& operator=(child_process&& other) noexcept;
+  child_process() = default;
+  child_process(const child_process&) = delete;
+  child_process& operator=(const child_process&) = delete;
   ~child_process() { kill(); }
+
+  /// Its stderr is appended to the file `log`. Precondition: it isn't running.
+  void start(const std::vector<std::string>& arguments, const std::string& log);
 
   [[nodiscard]] pid_t pid() const noexcept { return pid_; }
   [[nodiscard]] bool is_running() const noexcept { return pid_ > 0; }
@@ -37,8 +35,6 @@ public:
   std::optional<std::string> hear(clock::time_point deadline);
 
 private:
-  child_process(pid_t pid, int to, int from) noexcept : pid_{pid}, to_{to}, from_{from} {}
-
   pid_t pid_ = -1;
   int to_ = -1;
   int from_ = -1;

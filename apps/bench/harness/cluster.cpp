@@ -1,10 +1,12 @@
 #include "apps/bench/harness/cluster.hpp"
 #include "apps/bench/harness/free_ports.hpp"
 
+#include <filesystem>
 #include <fstream>
 #include <map>
-#include <sstream>
+#include <set>
 #include <thread>
+#include <utility>
 
 namespace caucus::bench {
 
@@ -12,7 +14,6 @@ namespace {
 
 constexpr auto start_limit = std::chrono::seconds(300);
 constexpr auto leader_limit = std::chrono::seconds(60);
-constexpr auto answer_limit = std::chrono::seconds(60);
 /// A replica that executes nothing for so long won't.
 constexpr auto progress_limit = std::chrono::seconds(30);
 constexpr auto poll_interval = std::chrono::milliseconds(20);
@@ -28,17 +29,17 @@ std::string last_line_of(const std::string& path) {
 
 } // namespace
 
-cluster::cluster(const bench_options& options, std::string path, std::string members)
-  : options_{&options}, path_{std::move(path)}, members_{std::move(members)} {}
-
-result<cluster> cluster::prepare(const bench_options& options, std::string path) {
-  auto ports = free_ports(options.nodes);
-  if (!ports)
-    return ports.reason();
-  std::string members;
-  for (size_t i = 0; i < ports->size(); ++i)
-    members += (i ? "," : "") + std::to_string(i + 1) + "=127.0.0.1:" + std::to_string((*ports)[i]);
-  return cluster{options, std::move(path), std::move(members)};
+cluster::cluster(const bench_options& options, std::string path,
+                 std::chrono::seconds answer_timeout)
+  : options_{options},
+    path_{std::move(path)},
+    answer_timeout_{answer_timeout},
+    nodes_(options.nodes) {
+  std::filesystem::create_directory(path_);
+  const auto ports = free_ports(size());
+  for (const auto node : ids())
+    members_ += std::format("{}{}=127.0.0.1:{}", node == 1 ? "" : ",", node, ports[node - 1]);
+  start();
 }
 
 std::string cluster::directory_of(uint64_t node) const {
@@ -47,48 +48,38 @@ std::string cluster::directory_of(uint64_t node) const {
 
 std::string cluster::log_of(uint64_t node) const { return directory_of(node) + ".log"; }
 
-error cluster::failure(uint64_t node, const std::string& what) const {
-  return {errc::unreachable, "node " + std::to_string(node) + " " + what
-                               + "; the last line of its log: " + last_line_of(log_of(node))};
+void cluster::fail_at(uint64_t node, const std::string& what) const {
+  fail("node {} {}; the last line of its log: {}", node, what, last_line_of(log_of(node)));
 }
 
-result<void> cluster::start() {
-  auto is_first = nodes_.empty();
+std::vector<std::string> cluster::arguments_of(uint64_t node) const {
+  std::vector<std::string> words{"node",   "--id",   std::to_string(node), "--members",
+                                 members_, "--data", directory_of(node)};
+  if (options_.groups > 0)
+    words.insert(words.end(), {"--groups", std::to_string(options_.groups)});
+  if (options_.actors > 0)
+    words.insert(words.end(), {"--actors", std::to_string(options_.actors)});
+  if (options_.has_named_groups)
+    words.emplace_back("--named-groups");
+  if (!options_.tls_cert.empty())
+    words.insert(words.end(), {"--tls-cert", options_.tls_cert, "--tls-key", options_.tls_key,
+                               "--tls-ca", options_.tls_ca});
+  for (const auto& [name, text] : options_.node)
+    words.insert(words.end(), {"--" + name, text});
+  return words;
+}
+
+void cluster::start() {
   std::vector<uint64_t> started;
-  for (uint64_t node = 1; node <= options_->nodes; ++node) {
-    if (!is_first && at(node).is_running())
-      continue;
-    std::vector<std::string> words{"node",   "--id",   std::to_string(node), "--members",
-                                   members_, "--data", directory_of(node)};
-    if (options_->groups > 0) {
-      words.emplace_back("--groups");
-      words.push_back(std::to_string(options_->groups));
+  for (const auto node : ids())
+    if (!at(node).is_running()) {
+      at(node).start(arguments_of(node), log_of(node));
+      started.push_back(node);
     }
-    if (options_->actors > 0)
-      words.insert(words.end(), {"--actors", std::to_string(options_->actors)});
-    if (options_->has_named_groups)
-      words.emplace_back("--named-groups");
-    if (!options_->tls_cert.empty())
-      words.insert(words.end(), {"--tls-cert", options_->tls_cert, "--tls-key", options_->tls_key,
-                                 "--tls-ca", options_->tls_ca});
-    for (auto& [name, text] : options_->node) {
-      words.push_back("--" + name);
-      words.push_back(text);
-    }
-    auto child = child_process::start(words, log_of(node));
-    if (!child)
-      return child.reason();
-    if (is_first)
-      nodes_.push_back(*std::move(child));
-    else
-      at(node) = *std::move(child);
-    started.push_back(node);
-  }
   auto deadline = child_process::clock::now() + start_limit;
   for (auto node : started)
     if (auto said = at(node).hear(deadline); said != "ready")
-      return failure(node, "did not start: " + said.value_or("no answer"));
-  return {};
+      fail_at(node, "did not start: " + said.value_or("no answer"));
 }
 
 void cluster::kill_all() noexcept {
@@ -106,80 +97,56 @@ std::vector<pid_t> cluster::pids() const {
   return result;
 }
 
-result<cluster::replica> cluster::ask(uint64_t node) {
-  auto& child = at(node);
-  child.say("status");
-  auto deadline = child_process::clock::now() + answer_limit;
-  while (auto line = child.hear(deadline)) {
-    if (line->starts_with("put "))
-      continue; // Late news of a write that nobody waits for any more.
-    std::istringstream words{*line};
-    std::string verb;
-    replica found;
-    if (words >> verb >> found.role >> found.term >> found.leader >> found.applied >> found.commands
-          >> found.digest
-        && verb == "status")
-      return found;
-    return failure(node, "answered '" + *line + "' to a status request");
-  }
-  return failure(node, "does not answer");
+std::string cluster::hear_answer(uint64_t node) {
+  const auto deadline = child_process::clock::now() + answer_timeout_;
+  while (auto line = at(node).hear(deadline))
+    if (!line->starts_with("put ")) // Late news of a write that nobody waits for any more.
+      return *line;
+  return "nothing";
 }
 
-result<std::string> cluster::demand(uint64_t node, const std::string& request,
-                                    const std::string& expected,
-                                    child_process::clock::duration limit) {
-  auto& child = at(node);
-  child.say(request);
-  const auto said = child.hear(child_process::clock::now() + limit);
-  if (said && (*said == expected || said->starts_with(expected + ' ')))
-    return said->substr(expected.size());
-  return error{errc::unreachable, "node " + std::to_string(node) + " answered '"
-                                    + said.value_or("nothing") + "' to '" + request + "'"};
+cluster::replica cluster::status_of(uint64_t node) {
+  replica x;
+  demand(node, "status", "status", x.role, x.leader, x.applied, x.commands, x.digest);
+  return x;
 }
 
-result<uint64_t> cluster::wait_for_leader() {
+uint64_t cluster::wait_for_leader() {
   auto deadline = child_process::clock::now() + leader_limit;
   while (child_process::clock::now() < deadline) {
     std::map<uint64_t, size_t> named;
     uint64_t leads = 0;
-    for (uint64_t node = 1; node <= size(); ++node) {
+    for (const auto node : ids()) {
       if (!at(node).is_running())
         continue;
-      auto told = ask(node);
-      if (!told)
-        return told.reason();
-      ++named[told->leader];
-      if (told->role == "leader" && told->leader == node)
+      const auto told = status_of(node);
+      ++named[told.leader];
+      if (told.role == "leader" && told.leader == node)
         leads = node;
     }
     if (leads != 0 && named[leads] > size() / 2)
       return leads;
     std::this_thread::sleep_for(poll_interval);
   }
-  return error{errc::no_leader, "no leader within 60 s; see the nodes' logs in " + path_};
+  fail("no leader within 60 s; see the nodes' logs in {}", path_);
 }
 
 result<void> cluster::wait_until_applied(uint64_t commands) {
   std::vector<uint64_t> before(size());
   auto deadline = child_process::clock::now() + progress_limit;
   while (child_process::clock::now() < deadline) {
-    std::map<uint64_t, std::vector<uint64_t>>
-      digests; // By index: equal ones must have equal state.
+    std::map<uint64_t, std::set<uint64_t>> digests; // By index: equal ones must have equal state.
     bool is_enough = true;
-    for (uint64_t node = 1; node <= size(); ++node) {
-      auto told = ask(node);
-      if (!told)
-        return told.reason();
-      if (told->applied > std::exchange(before[node - 1], told->applied))
+    for (const auto node : ids()) {
+      const auto told = status_of(node);
+      if (told.applied > std::exchange(before[node - 1], told.applied))
         deadline = child_process::clock::now() + progress_limit;
-      is_enough = is_enough && told->commands >= commands;
-      digests[told->applied].push_back(told->digest);
+      is_enough = is_enough && told.commands >= commands;
+      digests[told.applied].insert(told.digest);
     }
     if (is_enough && digests.size() == 1) {
-      auto& all = digests.begin()->second;
-      for (auto digest : all)
-        if (digest != all.front())
-          return error{errc::invariant_violated, "replicas with equal logs have different states"};
+      if (digests.begin()->second.size() > 1)
+        return error{errc::invariant_violated, "replicas with equal logs have different states"};
       return {};
     }
     std::this_thread::sleep_for(poll_interval);

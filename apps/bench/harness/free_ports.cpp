@@ -1,5 +1,7 @@
 #include "apps/bench/harness/free_ports.hpp"
 
+#include "apps/bench/harness/failure.hpp"
+
 #include <arpa/inet.h>
 #include <cerrno>
 #include <cstring>
@@ -9,7 +11,7 @@
 
 namespace caucus::bench {
 
-result<std::vector<uint16_t>> free_ports(size_t count) {
+std::vector<uint16_t> free_ports(size_t count) {
   std::vector<int> sockets;
   std::vector<uint16_t> ports;
   while (ports.size() < count) {
@@ -19,18 +21,13 @@ result<std::vector<uint16_t>> free_ports(size_t count) {
     socklen_t size = sizeof address;
     auto* raw = reinterpret_cast<sockaddr*>(&address);
     auto fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd < 0)
-      break;
+    if (fd < 0 || ::bind(fd, raw, size) != 0 || ::getsockname(fd, raw, &size) != 0)
+      fail("no free port on 127.0.0.1: {}", std::strerror(errno));
     sockets.push_back(fd);
-    if (::bind(fd, raw, size) != 0 || ::getsockname(fd, raw, &size) != 0)
-      break;
     ports.push_back(ntohs(address.sin_port));
   }
-  auto why = errno;
   for (auto fd : sockets)
     ::close(fd);
-  if (ports.size() < count)
-    return error{errc::io_failed, std::string{"no free port on 127.0.0.1: "} + std::strerror(why)};
   return ports;
 }
 

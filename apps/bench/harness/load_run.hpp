@@ -4,8 +4,7 @@
 #include "apps/bench/harness/latency_histogram.hpp"
 
 #include <chrono>
-#include <condition_variable>
-#include <mutex>
+#include <latch>
 #include <string>
 
 namespace caucus::bench {
@@ -17,7 +16,7 @@ public:
 
   /// With a pace each client asks so often, however long answers take; else as soon as it has one.
   load_run(size_t clients, size_t payload_bytes, std::chrono::nanoseconds pace = {})
-    : payload_bytes_{payload_bytes}, pace_{pace}, live_{clients} {}
+    : payload_bytes_{payload_bytes}, pace_{pace}, live_{static_cast<std::ptrdiff_t>(clients)} {}
 
   [[nodiscard]] size_t payload_bytes() const noexcept { return payload_bytes_; }
   [[nodiscard]] std::chrono::nanoseconds pace() const noexcept { return pace_; }
@@ -33,24 +32,14 @@ public:
   }
   void count_error(const std::string& what) { answers_.add(what); }
 
-  void leave() {
-    std::lock_guard guard{mutex_};
-    if (--live_ == 0)
-      all_left_.notify_all();
-  }
+  void leave() { live_.count_down(); }
   /// Blocks until every client has its last answer.
-  void wait_for_clients() {
-    std::unique_lock guard{mutex_};
-    all_left_.wait(guard, [this] { return live_ == 0; });
-  }
+  void wait_for_clients() const { live_.wait(); }
 
   /// Since the clients started, warm-up included.
-  [[nodiscard]] uint64_t acknowledged() const noexcept { return answers_.successes(); }
+  [[nodiscard]] const answer_count& answers() const noexcept { return answers_; }
   /// Answered while measuring.
   [[nodiscard]] uint64_t measured() const noexcept { return measured_; }
-  [[nodiscard]] uint64_t errors() const noexcept { return answers_.failures(); }
-  /// Call this after `wait_for_clients`.
-  [[nodiscard]] std::string first_error() const { return answers_.first_failure(); }
 
   latency_histogram latencies;
 
@@ -62,9 +51,7 @@ private:
   std::atomic<phase> phase_{phase::warm_up};
   answer_count answers_;
   std::atomic<uint64_t> measured_{0};
-  std::mutex mutex_; ///< Guards what follows.
-  std::condition_variable all_left_;
-  size_t live_;
+  std::latch live_;
 };
 
 } // namespace caucus::bench

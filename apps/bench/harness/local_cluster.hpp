@@ -1,6 +1,7 @@
 #pragma once
 
 #include "apps/bench/bench_options.hpp"
+#include "apps/bench/harness/failure.hpp"
 #include "caucus/node.hpp"
 
 namespace caucus::bench {
@@ -14,16 +15,14 @@ constexpr auto patience = std::chrono::seconds{30};
 /// one leads, so that clients needn't be forwarded.
 class local_cluster {
 public:
-  /// Both arguments outlive it.
-  local_cluster(caf::actor_system& system, const bench_options& from)
-    : system_{system}, from_{from} {}
+  /// Starts the nodes. The first two arguments outlive it.
+  local_cluster(caf::actor_system& system, const bench_options& from, const std::string& directory);
 
-  result<void> start(const std::string& directory);
   /// Opens more groups, whose leaders are on any of the nodes. Returns each leader's handle.
-  result<std::vector<group_actor>> open_groups(size_t count);
+  std::vector<group_actor> open_groups(size_t count);
 
   /// Makes the first node the leader of this group.
-  bool lead(const std::string& name);
+  void lead(const std::string& name);
   /// Waits for as long as so many idle groups take to fall asleep.
   void wait_for_sleep(uint64_t groups) const;
 
@@ -35,7 +34,7 @@ public:
   std::string first_address;            ///< Of the node that leads.
 
 private:
-  result<group_actor> wait_for_leader(const std::string& name);
+  group_actor wait_for_leader(const std::string& name);
 
   caf::actor_system& system_;
   const bench_options& from_;
@@ -43,8 +42,7 @@ private:
 };
 
 /// Runs `measure` on a new cluster in a directory of its own, and returns what that returns.
-result<bool>
-with_local_cluster(const bench_options& options,
-                   const std::function<result<bool>(caf::actor_system&, local_cluster&)>& measure);
+bool with_local_cluster(const bench_options& options,
+                        bool (*measure)(caf::actor_system&, local_cluster&, const bench_options&));
 
 } // namespace caucus::bench

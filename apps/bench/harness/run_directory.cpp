@@ -39,59 +39,41 @@ std::string name_file_system(const std::string& path) {
   }
   // In a changed root the mount may be out of sight: the number of its type has to do.
   struct statfs system {};
-  if (found.empty() && ::statfs(path.c_str(), &system) == 0) {
-    std::ostringstream type;
-    type << "0x" << std::hex << system.f_type << " on " << device;
-    found = type.str();
-  }
+  if (found.empty() && ::statfs(path.c_str(), &system) == 0)
+    found = std::format("{:#x} on {}", system.f_type, device);
   return found.empty() ? "unknown file system" : found;
 }
 
-result<void> check_real_disk(const std::string& path) {
+void check_real_disk(const std::string& path) {
   struct statfs about {};
   if (::statfs(path.c_str(), &about) != 0)
-    return error{errc::io_failed, path + ": " + std::strerror(errno)};
+    fail("{}: {}", path, std::strerror(errno));
   if (about.f_type == TMPFS_MAGIC || about.f_type == RAMFS_MAGIC)
-    return error{
-      errc::invalid_option,
-      "--data: " + path + " is on " + name_file_system(path)
-        + ", which keeps files in memory, where a sync costs nothing; name a directory on a "
-          "disk"};
-  return {};
+    fail("--data: {} is on {}, which keeps files in memory, where a sync costs nothing; name a "
+         "directory on a disk",
+         path, name_file_system(path));
 }
 
 } // namespace
 
-run_directory::run_directory(std::string path, std::string file_system, bool keep)
-  : path_{std::move(path)}, file_system_{std::move(file_system)}, keep_{keep} {}
-
-run_directory::run_directory(run_directory&& other) noexcept
-  : path_{std::exchange(other.path_, {})},
-    file_system_{std::move(other.file_system_)},
-    keep_{other.keep_} {}
+run_directory::run_directory(const std::string& parent, bool keep)
+  : path_{fs::absolute(parent).string() + "/caucus-bench-XXXXXX"}, keep_{keep} {
+  // The nearest directory that exists decides: a refusal has made nothing.
+  auto existing = fs::absolute(parent);
+  while (!fs::exists(existing) && existing.has_relative_path())
+    existing = existing.parent_path();
+  check_real_disk(existing.string());
+  fs::create_directories(parent);
+  if (::mkdtemp(path_.data()) == nullptr)
+    fail("{}: {}", path_, std::strerror(errno));
+}
 
 run_directory::~run_directory() {
   std::error_code ignored; // What can't be removed stays, visibly, in the directory the user named.
-  if (!path_.empty() && !keep_)
+  if (!keep_)
     fs::remove_all(path_, ignored);
 }
 
-result<run_directory> run_directory::make(const std::string& parent, bool keep) {
-  std::error_code failed;
-  // The nearest directory that exists decides: a refusal has made nothing.
-  auto existing = fs::absolute(parent, failed);
-  while (!failed && !fs::exists(existing, failed) && existing.has_relative_path())
-    existing = existing.parent_path();
-  if (auto real = check_real_disk(existing.string()); !real)
-    return real.reason();
-  fs::create_directories(parent, failed);
-  if (failed)
-    return error{errc::io_failed, parent + ": " + failed.message()};
-  auto path = fs::absolute(parent).string() + "/caucus-bench-XXXXXX";
-  if (::mkdtemp(path.data()) == nullptr)
-    return error{errc::io_failed, path + ": " + std::strerror(errno)};
-  auto file_system = name_file_system(path);
-  return run_directory{std::move(path), std::move(file_system), keep};
-}
+std::string run_directory::file_system() const { return name_file_system(path_); }
 
 } // namespace caucus::bench

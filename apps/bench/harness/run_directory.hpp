@@ -1,6 +1,6 @@
 #pragma once
 
-#include "base/result.hpp"
+#include "apps/bench/harness/failure.hpp"
 
 #include <string>
 
@@ -10,22 +10,29 @@ namespace caucus::bench {
 class run_directory {
 public:
   /// Refuses a file system that lives in memory: syncing costs nothing there.
-  static result<run_directory> make(const std::string& parent, bool keep);
-
-  run_directory(run_directory&& other) noexcept;
-  run_directory& operator=(run_directory&&) = delete;
+  run_directory(const std::string& parent, bool keep);
+  run_directory(const run_directory&) = delete;
+  run_directory& operator=(const run_directory&) = delete;
   ~run_directory();
 
   [[nodiscard]] const std::string& path() const noexcept { return path_; }
   /// Such as "ext4 on /dev/vda".
-  [[nodiscard]] const std::string& file_system() const noexcept { return file_system_; }
+  [[nodiscard]] std::string file_system() const;
   void keep() noexcept { keep_ = true; }
 
-private:
-  run_directory(std::string path, std::string file_system, bool keep);
+  /// Runs `step`. If that fails, the directory stays, and the failure names it.
+  template <class Step>
+  auto keep_on_failure(const Step& step) {
+    try {
+      return step();
+    } catch (const std::runtime_error& failure) {
+      keep();
+      fail("{} (kept: {})", failure.what(), path_);
+    }
+  }
 
+private:
   std::string path_;
-  std::string file_system_;
   bool keep_;
 };
 

@@ -4,6 +4,8 @@
 #include "actors/node/node_parts.hpp"
 #include "actors/storage/gc.hpp"
 #include "actors/storage/wal_writer.hpp"
+#include "apps/bench/harness/failure.hpp"
+#include "apps/bench/harness/seconds_since.hpp"
 #include "apps/bench/log/log_producer.hpp"
 #include "apps/bench/log/queue_writer.hpp"
 #include "base/assert.hpp"
@@ -30,55 +32,46 @@ constexpr size_t collect_bytes = size_t{256} << 10;
 constexpr double bytes_over_old_segments = 128 << 20;
 
 /// Gives up all segments but those that the log's newest entries are in.
-result<void> collect(persistence::wal& log, const persistence::wal_options& options) {
+void collect(persistence::wal& log) {
   persistence::segment_collector collector{log.reader()};
-  while (log.usage().wants_collection(options.segment_bytes))
-    if (auto done = collect_step(log, collector, collect_bytes); !done)
-      return done.reason();
-  return {};
+  while (log.usage().wants_collection(persistence::wal_options{}.segment_bytes))
+    require(collect_step(log, collector, collect_bytes));
 }
 
 /// Of a group of its own, until the next segment has begun.
-result<void> fill_segment(persistence::wal& log, group_id group, uint64_t& batches) {
+void fill_segment(persistence::wal& log, group_id group, uint64_t& batches) {
   constexpr size_t entries = 512;
   const auto payload = make_log_payload();
-  if (auto done = log.reserve(); !done)
-    return done;
+  require(log.reserve());
   while (!log.wants_reserve()) {
     log.add(group, make_log_batch(batches++, entries, payload));
-    if (auto done = log.commit(false); !done)
-      return done;
+    require(log.commit(false));
   }
   log.add(group, make_log_mark(index_t{batches * entries}));
-  return log.commit(true);
+  require(log.commit(true));
 }
 
 /// A log that has run for a while: its segments are given up as fast as new ones begin, and are
 /// what these are written over.
-result<void> reach_steady_state(persistence::wal& log, group_id filler) {
+void reach_steady_state(persistence::wal& log, group_id filler) {
   log.add(make_log_group(filler));
   uint64_t batches = 0;
   for (size_t segment = 0; segment < 5; ++segment) {
-    if (auto done = fill_segment(log, filler, batches); !done)
-      return done;
+    fill_segment(log, filler, batches);
     // The first few together, as spares for what follows.
     if (segment >= 3)
-      if (auto done = collect(log, {}); !done)
-        return done;
+      collect(log);
   }
-  return log.reserve();
+  require(log.reserve());
 }
 
-result<persistence::opened_wal> open_log(persistence::directory& where, const log_load_plan& plan) {
-  const auto groups = plan.producers;
-  auto opened = persistence::wal::open(where, {cluster_id{1}, node_id{1}});
-  if (!opened)
-    return opened;
-  for (size_t group = 0; group < groups; ++group)
-    opened->log->add(make_log_group(group_id{group + 1}));
-  if (auto done = reach_steady_state(*opened->log, group_id{groups + 1}); !done)
-    return done.reason();
-  return opened;
+std::unique_ptr<persistence::wal> open_log(persistence::directory& where,
+                                           const log_load_plan& plan) {
+  auto log = require(persistence::wal::open(where, {cluster_id{1}, node_id{1}})).log;
+  for (size_t group = 0; group < plan.producers; ++group)
+    log->add(make_log_group(group_id{group + 1}));
+  reach_steady_state(*log, group_id{plan.producers + 1});
+  return log;
 }
 
 /// The measuring thread itself.
@@ -87,31 +80,27 @@ public:
   one_thread(std::unique_ptr<persistence::wal> log, const log_load_plan& plan)
     : log_{std::move(log)}, batch_entries_{plan.batch_entries} {}
 
-  result<log_load_result> measure(std::chrono::nanoseconds duration) override {
+  log_load_result measure(std::chrono::nanoseconds duration) override {
     const auto batches_before = batches_;
     const auto begin = clock::now();
     while (clock::now() < begin + duration)
-      if (auto done = append(); !done)
-        return done.reason();
-    const std::chrono::duration<double> took = clock::now() - begin;
+      append();
+    const auto took = seconds_since(begin);
     const auto entries = (batches_ - batches_before) * batch_entries_;
-    return log_load_result{static_cast<double>(entries) / took.count(), entries,
+    return log_load_result{static_cast<double>(entries) / took, entries,
                            static_cast<double>(batch_entries_)};
   }
 
 private:
-  result<void> append() {
+  void append() {
     log_->add(group_id{1}, make_log_batch(batches_++, batch_entries_, payload_));
-    if (auto done = log_->commit(true); !done)
-      return done;
+    require(log_->commit(true));
     if (log_->wants_reserve()) {
       log_->add(group_id{1}, make_log_mark(index_t{batches_ * batch_entries_}));
-      if (auto done = log_->reserve(); !done)
-        return done;
-      if (auto done = collect(*log_, {}); !done)
-        return done;
+      require(log_->reserve());
+      collect(*log_);
     }
-    return log_->prepare();
+    require(log_->prepare());
   }
 
   std::unique_ptr<persistence::wal> log_;
@@ -156,8 +145,8 @@ public:
     home_.stop();
   }
 
-  result<log_load_result> measure(std::chrono::nanoseconds duration,
-                                  const std::function<uint64_t()>& count_syncs) {
+  log_load_result measure(std::chrono::nanoseconds duration,
+                          const std::function<uint64_t()>& count_syncs) {
     load_->go_on();
     for (auto& x : producers_)
       caf::anon_send(x, producer_go{});
@@ -168,13 +157,13 @@ public:
     std::this_thread::sleep_for(duration);
     const auto entries = load_->acknowledged() - entries_before;
     const auto syncs = static_cast<double>(count_syncs() - syncs_before);
-    const std::chrono::duration<double> took = clock::now() - begin;
+    const auto took = seconds_since(begin);
     load_->stop();
     load_->wait_until_resting(producers_.size());
     if (auto failed = load_->failure())
-      return *failed;
+      fail(*failed);
     const auto counted = static_cast<double>(entries);
-    return log_load_result{counted / took.count(), entries, syncs > 0 ? counted / syncs : 0};
+    return log_load_result{counted / took, entries, syncs > 0 ? counted / syncs : 0};
   }
 
 private:
@@ -199,7 +188,7 @@ public:
     : log_{std::move(log)},
       producers_{system_, plan, [this](wal_append x) { writer_.push(std::move(x)); }, {}, load_} {}
 
-  result<log_load_result> measure(std::chrono::nanoseconds duration) override {
+  log_load_result measure(std::chrono::nanoseconds duration) override {
     return producers_.measure(duration, [] { return uint64_t{0}; });
   }
 
@@ -247,7 +236,7 @@ public:
     caf::anon_send_exit(watcher_, caf::exit_reason::user_shutdown);
   }
 
-  result<log_load_result> measure(std::chrono::nanoseconds duration) override {
+  log_load_result measure(std::chrono::nanoseconds duration) override {
     return producers_->measure(
       duration, [&] { return parts_.node->metrics->log_syncs.load(std::memory_order_relaxed); });
   }
@@ -289,29 +278,17 @@ log_under_load::log_under_load(std::string directory, const log_load_plan& plan)
 
 log_under_load::~log_under_load() { end(); }
 
-result<log_load_result> log_under_load::measure(std::chrono::nanoseconds duration) {
+log_load_result log_under_load::measure(std::chrono::nanoseconds duration) {
   const bool forgets = plan_.producers == 1;
   if (!forgets && bytes_ > bytes_over_old_segments)
     end();
-  if (!appender_)
-    if (auto begun = begin(); !begun)
-      return begun.reason();
-  auto measured = appender_->measure(duration);
-  if (measured)
-    bytes_ += static_cast<double>(measured->entries * log_batch_bytes(1));
+  if (!appender_) {
+    where_ = require(persistence::open_posix_directory(directory_));
+    appender_ = make_appender(open_log(*where_, plan_), plan_);
+  }
+  const auto measured = appender_->measure(duration);
+  bytes_ += static_cast<double>(measured.entries * log_batch_bytes(1));
   return measured;
-}
-
-result<void> log_under_load::begin() {
-  auto where = persistence::open_posix_directory(directory_);
-  if (!where)
-    return where.reason();
-  where_ = *std::move(where);
-  auto opened = open_log(*where_, plan_);
-  if (!opened)
-    return opened.reason();
-  appender_ = make_appender(std::move(opened->log), plan_);
-  return {};
 }
 
 void log_under_load::end() {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "base/result.hpp"
 #include "persistence/disk/file.hpp"
 
 #include <chrono>
@@ -45,17 +44,16 @@ public:
   ~log_under_load();
 
   /// One turn. Between turns nothing is appended.
-  result<log_load_result> measure(std::chrono::nanoseconds duration);
+  log_load_result measure(std::chrono::nanoseconds duration);
 
   /// Who appends, and writes.
   class appender {
   public:
     virtual ~appender() = default;
-    virtual result<log_load_result> measure(std::chrono::nanoseconds duration) = 0;
+    virtual log_load_result measure(std::chrono::nanoseconds duration) = 0;
   };
 
 private:
-  result<void> begin();
   void end();
 
   std::string directory_;

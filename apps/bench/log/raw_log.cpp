@@ -1,5 +1,7 @@
 #include "apps/bench/log/raw_log.hpp"
 
+#include "apps/bench/harness/failure.hpp"
+#include "apps/bench/harness/seconds_since.hpp"
 #include "persistence/disk/posix_file.hpp"
 
 #include <atomic>
@@ -59,25 +61,23 @@ bool write_all(int fd, const std::byte* bytes, size_t size, size_t offset) {
   return ::pwrite(fd, bytes, size, static_cast<off_t>(offset)) == static_cast<ssize_t>(size);
 }
 
-result<void> prepare(const std::string& path) {
+void prepare(const std::string& path) {
   const opened_file file{path, O_CREAT | O_TRUNC};
   constexpr size_t step = size_t{1} << 20;
   auto zeros = std::make_unique<std::byte[]>(step);
   for (size_t offset = 0; offset < file_bytes; offset += step)
     if (!write_all(file.fd(), zeros.get(), step, offset))
-      return posix_error("cannot write", path, errno);
+      fail(posix_error("cannot write", path, errno));
   if (::fsync(file.fd()) != 0)
-    return posix_error("cannot sync", path, errno);
-  return {};
+    fail(posix_error("cannot sync", path, errno));
 }
 
-result<void> allocate(const std::string& path) {
+void allocate(const std::string& path) {
   const opened_file file{path, O_CREAT | O_TRUNC};
   if (const int number = ::posix_fallocate(file.fd(), 0, fresh_bytes); number != 0)
-    return posix_error("cannot allocate", path, number);
+    fail(posix_error("cannot allocate", path, number));
   if (::fsync(file.fd()) != 0)
-    return posix_error("cannot sync", path, errno);
-  return {};
+    fail(posix_error("cannot sync", path, errno));
 }
 
 /// What the threads of one loop share.
@@ -149,12 +149,12 @@ struct loop_result {
   double seconds = 0;
 };
 
-result<loop_result> run(const loop_plan& plan, std::chrono::nanoseconds duration) {
+loop_result run(const loop_plan& plan, std::chrono::nanoseconds duration) {
   turns shared;
   std::list<opened_file> files;
   for (const auto& path : plan.paths)
     if (files.emplace_back(path, plan.flags).fd() < 0)
-      return posix_error("cannot open", path, errno);
+      fail(posix_error("cannot open", path, errno));
   std::vector<std::thread> threads;
   const auto begin = clock::now();
   if (plan.ring)
@@ -164,15 +164,15 @@ result<loop_result> run(const loop_plan& plan, std::chrono::nanoseconds duration
       threads.emplace_back(run_loop, std::cref(plan), i++, file.fd(), std::ref(shared));
   std::this_thread::sleep_for(duration);
   const auto durable = shared.durable.load();
-  const std::chrono::duration<double> took = clock::now() - begin;
+  const auto took = seconds_since(begin);
   shared.is_over = true;
   shared.durable = UINT64_MAX; // Wakes whoever waits for a batch that isn't counted any more.
   shared.durable.notify_all();
   for (auto& thread : threads)
     thread.join();
   if (shared.failure != 0)
-    return posix_error("cannot write or sync", plan.paths[0], shared.failure);
-  return loop_result{durable, took.count()};
+    fail(posix_error("cannot write or sync", plan.paths[0], shared.failure));
+  return loop_result{durable, took};
 }
 
 } // namespace
@@ -191,12 +191,10 @@ std::string_view name_of(sync_way way) {
   return "?";
 }
 
-result<raw_log> raw_log::make(const std::string& directory) {
-  std::vector<std::string> paths{directory + "/raw-0", directory + "/raw-1"};
-  for (auto& path : paths)
-    if (auto done = prepare(path); !done)
-      return done.reason();
-  return raw_log{std::move(paths)};
+raw_log::raw_log(const std::string& directory)
+  : paths_{directory + "/raw-0", directory + "/raw-1"} {
+  for (const auto& path : paths_)
+    prepare(path);
 }
 
 std::optional<error> raw_log::refusal(sync_way way) const {
@@ -205,8 +203,7 @@ std::optional<error> raw_log::refusal(sync_way way) const {
   return std::nullopt;
 }
 
-result<double> raw_log::measure(sync_way way, size_t batch_bytes,
-                                std::chrono::nanoseconds duration) {
+double raw_log::measure(sync_way way, size_t batch_bytes, std::chrono::nanoseconds duration) {
   loop_plan plan{.written_bytes = batch_bytes, .paths = {paths_[0]}};
   if (way == sync_way::dsync || way == sync_way::direct) {
     plan.flags = O_DSYNC;
@@ -222,8 +219,7 @@ result<double> raw_log::measure(sync_way way, size_t batch_bytes,
   const auto fresh_path = paths_[0] + "-fresh";
   if (is_fresh(way)) {
     if (fresh_from_ == 0 || fresh_from_ + fresh_bytes_min > fresh_bytes) {
-      if (auto done = allocate(fresh_path); !done)
-        return done.reason();
+      allocate(fresh_path);
       fresh_from_ = 0;
     }
     plan.begin = fresh_from_;
@@ -234,13 +230,11 @@ result<double> raw_log::measure(sync_way way, size_t batch_bytes,
     plan.paths.push_back(plan.paths[0]);
   if (plan.has_file_each)
     plan.paths.push_back(paths_[1]);
-  auto durable = run(plan, duration);
-  if (!durable)
-    return durable.reason();
+  const auto durable = run(plan, duration);
   // Two more may have been written that weren't counted.
   if (is_fresh(way))
-    fresh_from_ += (durable->batches + 2) * batch_bytes + block_bytes;
-  return static_cast<double>(durable->batches) / durable->seconds;
+    fresh_from_ += (durable.batches + 2) * batch_bytes + block_bytes;
+  return static_cast<double>(durable.batches) / durable.seconds;
 }
 
 } // namespace caucus::bench

@@ -40,20 +40,17 @@ std::string_view name_of(sync_way way);
 /// but those of fresh blocks are only allocated.
 class raw_log {
 public:
-  static result<raw_log> make(const std::string& directory);
+  explicit raw_log(const std::string& directory);
 
   /// Why this machine doesn't let us sync that way, if it doesn't.
   [[nodiscard]] std::optional<error> refusal(sync_way way) const;
 
   /// Batches a second. Precondition: no `refusal`.
-  result<double> measure(sync_way way, size_t batch_bytes, std::chrono::nanoseconds duration);
+  double measure(sync_way way, size_t batch_bytes, std::chrono::nanoseconds duration);
 
 private:
-  explicit raw_log(std::vector<std::string> paths)
-    : paths_{std::move(paths)}, ring_{io_ring::make()} {}
-
   std::vector<std::string> paths_;
-  result<std::unique_ptr<io_ring>> ring_;
+  result<std::unique_ptr<io_ring>> ring_ = io_ring::make();
   size_t fresh_from_ = 0; ///< What is before in the file of fresh blocks isn't fresh any more.
 };
 

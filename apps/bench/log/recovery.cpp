@@ -1,16 +1,15 @@
-#include "apps/bench/log/recovery.hpp"
-
+#include "apps/bench/harness/median.hpp"
 #include "apps/bench/harness/run_directory.hpp"
+#include "apps/bench/harness/seconds_since.hpp"
 #include "apps/bench/log/log_producer.hpp"
+#include "apps/bench/measurements.hpp"
 #include "base/crc32c.hpp"
 #include "persistence/log/wal.hpp"
 
-#include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <ctime>
-#include <iostream>
 #include <nlohmann/json.hpp>
+#include <print>
 
 namespace caucus::bench {
 
@@ -30,11 +29,9 @@ struct written_log {
 };
 
 /// Appends of all groups in turn, until the log is as large.
-result<written_log> write_log(persistence::directory& where, uint64_t bytes) {
-  auto opened = persistence::wal::open(where, {cluster_id{1}, node_id{1}});
-  if (!opened)
-    return opened.reason();
-  auto& log = *opened->log;
+written_log write_log(persistence::directory& where, uint64_t bytes) {
+  auto opened = require(persistence::wal::open(where, {cluster_id{1}, node_id{1}}));
+  auto& log = *opened.log;
   for (uint64_t group = 0; group < logged_groups; ++group)
     log.add(make_log_group(group_id{group + 1}));
   const auto payload = make_log_payload();
@@ -45,8 +42,7 @@ result<written_log> write_log(persistence::directory& where, uint64_t bytes) {
       log.add(group_id{appends % logged_groups + 1},
               make_log_batch(appends / logged_groups, entries_per_append, payload));
     written += log.staged_bytes();
-    if (auto done = log.commit(written >= bytes); !done)
-      return done.reason();
+    require(log.commit(written >= bytes));
   }
   return written_log{appends * entries_per_append, written};
 }
@@ -69,49 +65,38 @@ double cpu_seconds() {
   return static_cast<double>(used.tv_sec) + 1e-9 * static_cast<double>(used.tv_nsec);
 }
 
-result<log_reading> recover(persistence::directory& where, const written_log& wanted) {
+log_reading recover(persistence::directory& where, const written_log& wanted) {
   const auto begin = clock::now();
   const auto cpu_before = cpu_seconds();
-  auto opened = persistence::wal::open(where, {cluster_id{1}, node_id{1}});
+  const auto opened = require(persistence::wal::open(where, {cluster_id{1}, node_id{1}}));
   const auto cpu = cpu_seconds() - cpu_before;
-  const std::chrono::duration<double> took = clock::now() - begin;
-  if (!opened)
-    return opened.reason();
+  const auto took = seconds_since(begin);
   uint64_t entries = 0;
-  for (auto& group : opened->recovery.groups)
+  for (const auto& group : opened.recovery.groups)
     entries += group.last.value();
   if (entries != wanted.entries)
-    return error{errc::wal_corrupt, "recovered " + std::to_string(entries) + " entries of "
-                                      + std::to_string(wanted.entries)};
-  return log_reading{wanted.bytes, took.count(), cpu};
+    fail("recovered {} entries of {}", entries, wanted.entries);
+  return log_reading{wanted.bytes, took, cpu};
 }
 
 /// What recovery can't do without.
-result<log_reading> read_raw(persistence::directory& where) {
-  auto names = where.list();
-  if (!names)
-    return names.reason();
+log_reading read_raw(persistence::directory& where) {
+  auto names = require(where.list());
   std::vector<std::byte> block(read_bytes);
   log_reading done;
   const auto begin = clock::now();
-  for (auto& name : *names) {
+  for (auto& name : names) {
     if (!name.ends_with(".log"))
       continue;
-    auto file = where.open(name);
-    if (!file)
-      return file.reason();
+    auto file = require(where.open(name));
     size_t got = block.size();
     for (uint64_t offset = 0; got == block.size(); offset += got) {
-      auto read = (*file)->read_at(offset, block);
-      if (!read)
-        return read.reason();
-      got = *read;
+      got = require(file->read_at(offset, block));
       done.checksum = crc32c(std::span{block}.first(got), done.checksum);
       done.bytes += got;
     }
   }
-  const std::chrono::duration<double> took = clock::now() - begin;
-  done.seconds = took.count();
+  done.seconds = seconds_since(begin);
   return done;
 }
 
@@ -126,48 +111,30 @@ void tell(const bench_options& options, const written_log& log, const log_readin
                                  {"gb_per_s", ours.gigabytes_per_s()},
                                  {"raw_gb_per_s", raw.gigabytes_per_s()},
                                  {"gb_per_s_min", gigabytes_per_s_min}};
-    std::cout << point.dump() << std::endl;
+    std::println("{}", point.dump());
     return;
   }
-  std::printf("%llu entries of %llu groups: %.2f GB recovered in %.3f s (CPU %.3f s), %.2f GB/s "
-              "(at least %.1f wanted); read and summed only: %.2f GB/s\n",
-              static_cast<unsigned long long>(log.entries),
-              static_cast<unsigned long long>(logged_groups), static_cast<double>(ours.bytes) / 1e9,
-              ours.seconds, ours.cpu_seconds, ours.gigabytes_per_s(), gigabytes_per_s_min,
-              raw.gigabytes_per_s());
+  std::println(
+    "{} entries of {} groups: {:.2f} GB recovered in {:.3f} s (CPU {:.3f} s), {:.2f} GB/s "
+    "(at least {:.1f} wanted); read and summed only: {:.2f} GB/s",
+    log.entries, logged_groups, static_cast<double>(ours.bytes) / 1e9, ours.seconds,
+    ours.cpu_seconds, ours.gigabytes_per_s(), gigabytes_per_s_min, raw.gigabytes_per_s());
 }
 
 } // namespace
 
-result<bool> measure_recovery(const bench_options& options) {
-  auto directory = run_directory::make(options.data, options.keep);
-  if (!directory)
-    return directory.reason();
-  auto where = persistence::open_posix_directory(directory->path() + "/log");
-  if (!where)
-    return where.reason();
-  auto log = write_log(**where, options.bytes);
-  if (!log)
-    return log.reason();
+bool measure_recovery(const bench_options& options) {
+  const run_directory directory{options.data, options.keep};
+  const auto where = require(persistence::open_posix_directory(directory.path() + "/log"));
+  const auto log = write_log(*where, options.bytes);
   std::vector<log_reading> ours;
   std::vector<log_reading> raw;
   for (uint64_t round = 0; round < options.rounds; ++round) {
-    auto read = read_raw(**where); // First, so that the cache has it all.
-    if (!read)
-      return read.reason();
-    raw.push_back(*read);
-    auto recovered = recover(**where, *log);
-    if (!recovered)
-      return recovered.reason();
-    ours.push_back(*recovered);
+    raw.push_back(read_raw(*where)); // First, so that the cache has it all.
+    ours.push_back(recover(*where, log));
   }
-  const auto faster = [](const log_reading& a, const log_reading& b) {
-    return a.gigabytes_per_s() < b.gigabytes_per_s();
-  };
-  std::sort(ours.begin(), ours.end(), faster);
-  std::sort(raw.begin(), raw.end(), faster);
-  const auto& median = ours[ours.size() / 2];
-  tell(options, *log, median, raw[raw.size() / 2]);
+  const auto median = median_by(ours, &log_reading::gigabytes_per_s);
+  tell(options, log, median, median_by(raw, &log_reading::gigabytes_per_s));
   return median.gigabytes_per_s() >= gigabytes_per_s_min;
 }
 

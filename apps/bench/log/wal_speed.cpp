@@ -1,5 +1,3 @@
-#include "apps/bench/log/wal_speed.hpp"
-
 #include "apps/bench/harness/median.hpp"
 #include "apps/bench/harness/paired_rounds.hpp"
 #include "apps/bench/harness/proc_usage.hpp"
@@ -7,13 +5,13 @@
 #include "apps/bench/log/log_producer.hpp"
 #include "apps/bench/log/log_under_load.hpp"
 #include "apps/bench/log/raw_log.hpp"
+#include "apps/bench/measurements.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <functional>
-#include <iostream>
 #include <nlohmann/json.hpp>
 #include <numeric>
+#include <print>
 #include <random>
 
 namespace caucus::bench {
@@ -30,8 +28,8 @@ constexpr double disturbing_cpus = 0.6;
 /// One way to write, and what it reached in each round.
 struct contender {
   std::string name;
-  std::function<result<double>()> measure; ///< Entries a second.
-  std::vector<double> reached;
+  std::function<double()> measure; ///< Entries a second.
+  std::vector<double> reached{};
 };
 
 spread ratio(const contender& of, const contender& to) {
@@ -40,7 +38,7 @@ spread ratio(const contender& of, const contender& to) {
 
 /// All in each round, in an order of its own: what one leaves behind for the next to bear, such as
 /// blocks that the file system gives back, hits them all alike.
-result<void> run_rounds(std::vector<contender>& all, size_t rounds) {
+void run_rounds(std::vector<contender>& all, size_t rounds) {
   constexpr int tries_max = 100;
   std::mt19937_64 random{rounds};
   std::vector<size_t> order(all.size());
@@ -48,16 +46,13 @@ result<void> run_rounds(std::vector<contender>& all, size_t rounds) {
   for (size_t round = 0; round < rounds; ++round) {
     std::shuffle(order.begin(), order.end(), random);
     for (auto i : order) {
-      auto reached = all[i].measure();
+      double reached = 0;
       // A busy disk may let nothing through in so short a time; no speed compares with that.
-      for (int again = 0; again < tries_max && reached && *reached == 0; ++again)
-        reached = all[i].measure();
-      if (!reached)
-        return error{reached.reason().code, all[i].name + ": " + reached.reason().what};
-      all[i].reached.push_back(*reached);
+      for (int again = 0; again <= tries_max && reached == 0; ++again)
+        reached = run_step(all[i].name, all[i].measure);
+      all[i].reached.push_back(reached);
     }
   }
-  return {};
 }
 
 class wal_bench {
@@ -71,52 +66,36 @@ public:
       duration_{std::chrono::nanoseconds{std::chrono::seconds{options.seconds}}
                 / (options.rounds * (ways_.size() + 2))} {}
 
-  result<bool> run() {
+  bool run() {
     bool passed = true;
-    for (auto batch : batch_sizes) {
-      auto point = one_producer(batch);
-      if (!point)
-        return point.reason();
-      passed = *point && passed;
-    }
-    auto point = many();
-    if (!point)
-      return point.reason();
-    return *point && passed;
+    for (auto batch : batch_sizes)
+      passed = one_producer(batch) && passed;
+    return many() && passed;
   }
 
 private:
   contender ours(std::string name, const log_load_plan& plan) {
     auto log = std::make_shared<log_under_load>(directory_ + "/" + name, plan);
-    return {std::move(name),
-            [this, log, counts = plan.writer == log_writer::actor]() -> result<double> {
-              auto measured = log->measure(duration_);
-              if (!measured)
-                return measured.reason();
+    return {std::move(name), [this, log, counts = plan.writer == log_writer::actor] {
+              const auto measured = log->measure(duration_);
               if (counts)
-                entries_per_sync_.push_back(measured->entries_per_sync);
-              return measured->entries_per_s;
-            },
-            {}};
+                entries_per_sync_.push_back(measured.entries_per_sync);
+              return measured.entries_per_s;
+            }};
   }
 
-  result<bool> one_producer(size_t batch) {
+  bool one_producer(size_t batch) {
     entries_per_sync_.clear();
     others_ = {};
     std::vector<contender> all;
     all.push_back(ours("writer", {log_writer::actor, 1, batch, 2}));
     all.push_back(ours("log in one thread", {log_writer::one_thread, 1, batch, 1}));
     for (auto way : ways_)
-      all.push_back({std::string{name_of(way)},
-                     [this, way, batch]() -> result<double> {
-                       auto batches = raw_.measure(way, log_batch_bytes(batch), duration_);
-                       if (!batches)
-                         return batches.reason();
-                       return *batches * static_cast<double>(batch);
-                     },
-                     {}});
-    if (auto done = run_rounds(all, options_.rounds); !done)
-      return done.reason();
+      all.push_back({std::string{name_of(way)}, [this, way, batch] {
+                       return raw_.measure(way, log_batch_bytes(batch), duration_)
+                              * static_cast<double>(batch);
+                     }});
+    run_rounds(all, options_.rounds);
     const auto fresh_begin =
       static_cast<size_t>(2 + std::count_if(ways_.begin(), ways_.end(), std::not_fn(is_fresh)));
     const auto& fresh = all[fresh_begin + fastest_of(rounds_from(all, fresh_begin))];
@@ -125,19 +104,18 @@ private:
     const bool passed =
       tell("batches of " + std::to_string(batch), std::move(point), all, 2, producer_ratio_min);
     if (!options_.json)
-      std::printf("  and %.2f of '%s', the fastest way that doesn't overwrite its own data\n",
-                  ratio(all[0], fresh).median, fresh.name.c_str());
+      std::println("  and {:.2f} of '{}', the fastest way that doesn't overwrite its own data",
+                   ratio(all[0], fresh).median, fresh.name);
     return passed;
   }
 
-  result<bool> many() {
+  bool many() {
     entries_per_sync_.clear();
     others_ = {};
     std::vector<contender> all;
     all.push_back(ours("writer", {log_writer::actor, many_producers, 1, 1}));
     all.push_back(ours("thread with a queue", {log_writer::queue, many_producers, 1, 1}));
-    if (auto done = run_rounds(all, options_.rounds); !done)
-      return done.reason();
+    run_rounds(all, options_.rounds);
     return tell(std::to_string(many_producers) + " producers",
                 {{"producers", many_producers}, {"batch", 1}}, all, 1, many_ratio_min);
   }
@@ -172,26 +150,25 @@ private:
       point["cpus_of_others"] = others;
       point["passed"] = found.is_met;
       point["decided"] = found.is_decided;
-      std::cout << point.dump() << std::endl;
+      std::println("{}", point.dump());
       return found.is_met;
     }
-    std::printf("%s (%.1f entries a sync; other processes used %.2f CPUs%s)\n", title.c_str(),
-                entries_per_sync, others, others > disturbing_cpus ? ": DISTURBED" : "");
+    std::println("{} ({:.1f} entries a sync; other processes used {:.2f} CPUs{})", title,
+                 entries_per_sync, others, others > disturbing_cpus ? ": DISTURBED" : "");
     for (auto& x : all) {
       const auto each = spread_of(x.reached);
       const auto by = ratio(all[0], x);
-      std::printf("  %-20s %8.0f entries/s (%.0f to %.0f), %.2f x (%.2f to %.2f)\n", x.name.c_str(),
-                  each.median, each.quartile_low, each.quartile_high, by.median, by.quartile_low,
-                  by.quartile_high);
+      std::println("  {:20} {:8.0f} entries/s ({:.0f} to {:.0f}), {:.2f} x ({:.2f} to {:.2f})",
+                   x.name, each.median, each.quartile_low, each.quartile_high, by.median,
+                   by.quartile_low, by.quartile_high);
     }
-    std::printf("  the writer reaches %.2f of '%s' (%.2f to %.2f): %s %.2f\n", reached.median,
-                fastest.name.c_str(), reached.low, reached.high,
-                std::string{text_of(found)}.c_str(), ratio_min);
+    std::println("  the writer reaches {:.2f} of '{}' ({:.2f} to {:.2f}): {} {:.2f}",
+                 reached.median, fastest.name, reached.low, reached.high, text_of(found),
+                 ratio_min);
     if (ways.size() > 1)
-      std::printf(
-        "  and %.2f (%.2f to %.2f) of the way that was fastest in the other half of the rounds\n",
-        halves.median, halves.low, halves.high);
-    std::fflush(stdout);
+      std::println("  and {:.2f} ({:.2f} to {:.2f}) of the way that was fastest in the other half "
+                   "of the rounds",
+                   halves.median, halves.low, halves.high);
     return found.is_met;
   }
 
@@ -206,28 +183,23 @@ private:
 
 } // namespace
 
-result<bool> measure_wal(const bench_options& options) {
-  auto directory = run_directory::make(options.data, options.keep);
-  if (!directory)
-    return directory.reason();
-  auto raw = raw_log::make(directory->path());
-  if (!raw)
-    return raw.reason();
-  auto& out = options.json ? std::cerr : std::cout;
-  out
-    << "caucus-bench: log, entries of " << log_payload_bytes << " bytes, "
-    << directory->file_system() << " (" << options.data << "), medians of " << options.rounds
-    << " rounds, each in its own order.\nEach way: its speed, then the writer's speed by it, with "
-       "quartiles in brackets.\nLines below: the median, with its 95 % confidence interval in "
-       "brackets."
-    << std::endl;
+bool measure_wal(const bench_options& options) {
+  const run_directory directory{options.data, options.keep};
+  raw_log raw{directory.path()};
+  auto* const out = options.json ? stderr : stdout;
+  std::println(out,
+               "caucus-bench: log, entries of {} bytes, {} ({}), medians of {} rounds, each in its "
+               "own order.\n"
+               "Each way: its speed, then the writer's speed by it, with quartiles in brackets.\n"
+               "Lines below: the median, with its 95 % confidence interval in brackets.",
+               log_payload_bytes, directory.file_system(), options.data, options.rounds);
   std::vector<sync_way> ways;
   for (auto way : sync_ways)
-    if (auto reason = raw->refusal(way))
-      out << "without '" << name_of(way) << "': " << reason->what << std::endl;
+    if (auto reason = raw.refusal(way))
+      std::println(out, "without '{}': {}", name_of(way), reason->what);
     else
       ways.push_back(way);
-  return wal_bench{options, directory->path(), *std::move(raw), std::move(ways)}.run();
+  return wal_bench{options, directory.path(), std::move(raw), std::move(ways)}.run();
 }
 
 } // namespace caucus::bench

@@ -11,6 +11,6 @@ namespace caucus::bench {
 ///     query COUNT                       → queried        actors that don't exist
 ///     snapshot                          → snapshot NANOSECONDS BYTES    of all shards
 ///     serve                             → serving        when each replica here answers
-result<void> serve_actors(caf::actor_system& system, node& started);
+void serve_actors(caf::actor_system& system, node& started);
 
 } // namespace caucus::bench

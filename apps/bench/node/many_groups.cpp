@@ -1,5 +1,7 @@
 #include "apps/bench/node/many_groups.hpp"
 
+#include "apps/bench/harness/failure.hpp"
+
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
@@ -32,22 +34,12 @@ private:
   std::atomic<uint64_t>& applied_;
 };
 
-/// What the clients of one filling share.
-struct filling {
-  shared_bytes payload;
-  std::chrono::milliseconds pause = retry_pause;
-  std::atomic<uint64_t> repeated{0};
-};
-
-/// Sends `left` commands to one group, one after the other.
-caf::behavior fill_group(caf::event_based_actor* self, std::shared_ptr<filling> shared,
-                         group_actor group, uint64_t left) {
+/// Sends `left` commands to one group, one after the other. Repeats a failed one after `pause`.
+caf::behavior fill_group(caf::event_based_actor* self, group_actor group, shared_bytes payload,
+                         uint64_t left, std::chrono::milliseconds pause) {
   auto ask = [=](uint64_t still_left) {
-    const auto again = [=] {
-      shared->repeated.fetch_add(1, std::memory_order_relaxed);
-      self->delayed_send(self, shared->pause, caf::tick_atom{}, still_left);
-    };
-    self->request(group, caf::infinite, command{.payload = shared->payload})
+    const auto again = [=] { self->delayed_send(self, pause, caf::tick_atom{}, still_left); };
+    self->request(group, caf::infinite, command{.payload = payload})
       .then(
         [=](const outcome& answer) {
           if (answer.kind != outcome_kind::committed)
@@ -63,40 +55,30 @@ caf::behavior fill_group(caf::event_based_actor* self, std::shared_ptr<filling> 
   return {[=](caf::tick_atom, uint64_t still_left) { ask(still_left); }};
 }
 
-std::shared_ptr<filling> make_filling(size_t payload_bytes) {
-  auto shared = std::make_shared<filling>();
-  shared->payload = shared_bytes::copy_of(std::string(payload_bytes, 'x'));
-  return shared;
-}
-
 std::vector<caf::actor> spawn_fillers(caf::actor_system& system,
-                                      const std::shared_ptr<filling>& shared,
-                                      const std::vector<group_actor>& groups, uint64_t count) {
+                                      const std::vector<group_actor>& groups, uint64_t count,
+                                      size_t payload_bytes, std::chrono::milliseconds pause) {
+  const auto payload = shared_bytes::copy_of(std::string(payload_bytes, 'x'));
   std::vector<caf::actor> clients;
   for (const auto& group : groups)
-    clients.push_back(system.spawn(fill_group, shared, group, count));
+    clients.push_back(system.spawn(fill_group, group, payload, count, pause));
   return clients;
 }
 
 } // namespace
 
-result<void> many_groups::open(node& owner) {
+void many_groups::open(node& owner) {
   for (size_t i = 0; i < applied_.size(); ++i) {
-    auto opened = owner.create_group("group-" + std::to_string(i), [&applied = applied_[i]] {
+    const auto machine = [&applied = applied_[i]] {
       return std::make_unique<counting_machine>(applied);
-    });
-    if (!opened)
-      return opened.reason();
-    handles_.push_back(*std::move(opened));
+    };
+    handles_.push_back(require(owner.create_group("group-" + std::to_string(i), machine)));
   }
-  return {};
 }
 
-uint64_t many_groups::fill(caf::actor_system& system, uint64_t count, size_t payload_bytes) {
-  const auto shared = make_filling(payload_bytes);
+void many_groups::fill(caf::actor_system& system, uint64_t count, size_t payload_bytes) {
   const caf::scoped_actor self{system};
-  self->wait_for(spawn_fillers(system, shared, handles_, count));
-  return shared->repeated;
+  self->wait_for(spawn_fillers(system, handles_, count, payload_bytes, retry_pause));
 }
 
 void many_groups::wait_until_applied(uint64_t count) const {
@@ -107,9 +89,7 @@ void many_groups::wait_until_applied(uint64_t count) const {
 
 std::vector<caf::actor> many_groups::start_writers(caf::actor_system& system, uint64_t count,
                                                    size_t payload_bytes) {
-  auto shared = make_filling(payload_bytes);
-  shared->pause = quick_retry_pause;
-  return spawn_fillers(system, shared, handles_, count);
+  return spawn_fillers(system, handles_, count, payload_bytes, quick_retry_pause);
 }
 
 uint64_t many_groups::count_led(caf::actor_system& system) const {

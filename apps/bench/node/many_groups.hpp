@@ -16,11 +16,11 @@ public:
   explicit many_groups(size_t count) : applied_(count) {}
 
   /// Opens all of them, which begins their recovery.
-  result<void> open(node& owner);
+  void open(node& owner);
 
   /// Commands of `payload_bytes` to every group, one outstanding in each, until it has executed
-  /// `count`. Blocks; returns how many attempts failed and were repeated.
-  uint64_t fill(caf::actor_system& system, uint64_t count, size_t payload_bytes);
+  /// `count`. Blocks.
+  void fill(caf::actor_system& system, uint64_t count, size_t payload_bytes);
   /// The same without waiting. These clients repeat a failed command after 10 ms.
   std::vector<caf::actor> start_writers(caf::actor_system& system, uint64_t count,
                                         size_t payload_bytes);

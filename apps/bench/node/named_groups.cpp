@@ -2,6 +2,7 @@
 
 #include "apps/bench/harness/bench_machine.hpp"
 #include "apps/bench/harness/load_client.hpp"
+#include "apps/bench/node/driver_lines.hpp"
 #include "apps/bench/node/sized_machine.hpp"
 #include "caucus/shared_map.hpp"
 
@@ -13,14 +14,11 @@ namespace caucus::bench {
 namespace {
 
 constexpr auto groups_warm_up = std::chrono::seconds(1);
-constexpr auto request_limit = std::chrono::minutes(5);
 constexpr uint64_t filling_command_bytes = 64 << 10;
 constexpr size_t fillers = 32;
 constexpr uint64_t records_per_command = 1 << 16;
 /// Of so many filling commands one goes to the group whose log stays.
 constexpr uint64_t staying_share = 16;
-
-std::string failed(const std::string& why) { return "failed " + why; }
 
 /// Hears of a replica's snapshots until one goes up to `index`.
 class snapshot_listener final : public group_listener::base {
@@ -81,15 +79,14 @@ caf::behavior filler(caf::event_based_actor* self, const std::shared_ptr<group_f
 
 } // namespace
 
-std::string named_groups::obey(const std::string& line) {
-  words arguments{line};
-  std::string verb, name;
-  arguments >> verb >> name;
+std::string named_groups::answer_line(const std::string& verb, std::istream& arguments) {
+  std::string name;
+  arguments >> name;
   if (verb == "open")
     return open(name, arguments);
   const auto found = groups_.find(name);
   if (found == groups_.end())
-    return failed("no group by that name: " + line);
+    fail("there is no group {}", name);
   const auto& group = found->second.group;
   if (verb == "status")
     return status(group);
@@ -109,7 +106,7 @@ std::string named_groups::obey(const std::string& line) {
     return load(found->second, arguments);
   if (verb == "unload")
     return unload(found->second);
-  return failed("unknown command " + verb);
+  fail("unknown command {}", verb);
 }
 
 std::string named_groups::open(const std::string& name, words& arguments) {
@@ -120,64 +117,48 @@ std::string named_groups::open(const std::string& name, words& arguments) {
     records = owner_.spawn_replicated(name, make_records<std::map<std::string, std::string>>());
   else if (kind == "shared")
     records = owner_.spawn_replicated(name, make_records<shared_map<std::string, std::string>>());
-  auto group = records ? owner_.group(name)
-                       : owner_.create_group(name, [kind]() -> std::unique_ptr<state_machine> {
-                           if (kind == "sized")
-                             return std::make_unique<sized_machine>();
-                           return std::make_unique<bench_machine>();
-                         });
-  if (!group)
-    return failed(group.reason().what);
-  groups_.insert_or_assign(name, opened{*std::move(group), std::move(records)});
+  else if (kind == "sized")
+    require(owner_.create_group(name, [] { return std::make_unique<sized_machine>(); }));
+  else
+    require(owner_.create_group(name, make_bench_machine));
+  groups_.insert_or_assign(name, opened{require(owner_.group(name)), std::move(records)});
   return "opened";
 }
 
 std::string named_groups::status(const group_actor& group) {
-  std::ostringstream told;
-  self_->request(group, request_limit, status_request{})
-    .receive(
-      [&](const group_status& x) {
-        told << "status " << x.role << ' ' << x.leader << ' ' << x.applied;
-      },
-      [&](const caf::error& broken) { told << failed(to_string(broken)); });
-  return told.str();
+  const auto x = await_answer<group_status>(self_, group, status_request{});
+  return std::format("status {} {}", x.leader, x.applied);
 }
 
 template <class Request>
-outcome named_groups::ask(const group_actor& group, Request request) {
-  outcome told;
-  self_->request(group, request_limit, std::move(request))
-    .receive([&](outcome& x) { told = std::move(x); },
-             [&](const caf::error& broken) { told.detail = to_string(broken); });
-  if (told.kind != outcome_kind::committed)
-    told.detail = std::string{to_string(told.reason)} + ' ' + told.detail;
+outcome named_groups::ask(const group_actor& group, Request request, std::optional<errc> accepted) {
+  auto told = await_answer<outcome>(self_, group, std::move(request));
+  if (told.kind != outcome_kind::committed && told.reason != accepted)
+    fail("{} {}", to_string(told.reason), told.detail);
   return told;
 }
 
 std::string named_groups::transfer(const group_actor& group, words& arguments) {
   transfer_leadership request;
   arguments >> request.target;
-  const auto told = ask(group, request);
-  return told.kind == outcome_kind::committed ? "transferred" : failed(told.detail);
+  ask(group, request);
+  return "transferred";
 }
 
 std::string named_groups::resize(opened& of, words& arguments) {
   uint64_t bytes = 0;
   arguments >> bytes;
   if (of.records) {
-    std::string problem;
     const auto add = [&](uint64_t count) {
-      self_->request(of.records, request_limit, caf::update_atom{}, count)
-        .receive([&](uint64_t now) { of.count = now; },
-                 [&](const caf::error& broken) { problem = to_string(broken); });
+      of.count = await_answer<uint64_t>(self_, of.records, caf::update_atom{}, count);
     };
     add(0);
-    for (const auto wanted = bytes / record_bytes; problem.empty() && of.count < wanted;)
+    for (const auto wanted = bytes / record_bytes; of.count < wanted;)
       add(std::min(records_per_command, wanted - of.count));
-    return problem.empty() ? "resized" : failed(problem);
+  } else {
+    ask(of.group, command{.payload = sized_machine::command_of(bytes)});
   }
-  const auto told = ask(of.group, command{.payload = sized_machine::command_of(bytes)});
-  return told.kind == outcome_kind::committed ? "resized" : failed(told.detail);
+  return "resized";
 }
 
 std::string named_groups::fill(const group_actor& group, words& arguments) {
@@ -196,9 +177,7 @@ std::string named_groups::fill(const group_actor& group, words& arguments) {
 }
 
 std::string named_groups::snapshot(const group_actor& group) {
-  const auto told = ask(group, take_snapshot{});
-  return told.kind == outcome_kind::committed ? "snapshot " + std::to_string(told.index)
-                                              : failed(told.detail);
+  return std::format("snapshot {}", ask(group, take_snapshot{}).index);
 }
 
 /// Once the replica has a snapshot that goes up to there.
@@ -209,9 +188,9 @@ std::string named_groups::receive(const group_actor& group, words& arguments) {
   auto when = has_come.get_future();
   const group_listener ear = self_->system().spawn<snapshot_listener>(index, std::move(has_come));
   self_->send(group, ear);
-  return when.wait_for(request_limit) == std::future_status::ready
-           ? "received"
-           : failed("the snapshot didn't come in time");
+  if (when.wait_for(request_limit) != std::future_status::ready)
+    fail("the snapshot didn't come in time");
+  return "received";
 }
 
 /// Once its machine has executed so much, or loaded a snapshot of it.
@@ -219,11 +198,9 @@ std::string named_groups::catch_up(const group_actor& group, words& arguments) {
   query stale_query{.how = freshness::stale,
                     .timeout_ms = std::chrono::milliseconds{request_limit}.count()};
   arguments >> stale_query.at_least;
-  const auto told = ask(group, stale_query);
-  // It doesn't know the question, but it has had its turn.
-  return told.kind == outcome_kind::committed || told.reason == errc::rejected_by_machine
-           ? "caught-up"
-           : failed(told.detail);
+  // The machine doesn't know the question, but it has had its turn.
+  ask(group, stale_query, errc::rejected_by_machine);
+  return "caught-up";
 }
 
 std::string named_groups::load(opened& of, words& arguments) {
@@ -231,7 +208,7 @@ std::string named_groups::load(opened& of, words& arguments) {
   uint64_t rate = 0;
   arguments >> clients >> payload >> rate;
   if (clients == 0 || payload == 0 || rate == 0 || of.run)
-    return failed("load: bad arguments");
+    fail("load: bad arguments");
   of.run = std::make_shared<load_run>(
     clients, payload, std::chrono::nanoseconds{std::chrono::seconds(clients)} / rate);
   rng seeds{static_cast<uint64_t>(std::chrono::steady_clock::now().time_since_epoch().count())};
@@ -247,18 +224,15 @@ std::string named_groups::load(opened& of, words& arguments) {
 
 std::string named_groups::unload(opened& of) {
   if (!of.run)
-    return failed("nothing is measured");
+    fail("nothing is measured");
   const auto run = std::exchange(of.run, nullptr);
   run->enter(load_run::phase::stopping);
   run->wait_for_clients();
-  if (run->errors() > 0)
-    return failed(std::to_string(run->errors())
-                  + " commands weren't executed: " + run->first_error());
-  std::ostringstream told;
-  told << "loaded " << run->measured();
+  run->answers().require_no_failure();
+  auto told = std::format("loaded {}", run->measured());
   for (const auto share : {0.5, 0.99, 0.999, 1.0})
-    told << ' ' << run->latencies.quantile_us(share);
-  return told.str();
+    told += std::format(" {:g}", run->latencies.quantile_us(share));
+  return told;
 }
 
 } // namespace caucus::bench

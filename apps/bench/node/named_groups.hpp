@@ -6,9 +6,10 @@
 
 #include <caf/scoped_actor.hpp>
 
+#include <istream>
 #include <map>
 #include <memory>
-#include <sstream>
+#include <optional>
 
 namespace caucus::bench {
 
@@ -18,10 +19,10 @@ class named_groups {
 public:
   named_groups(caf::actor_system& system, node& owner) : owner_{owner}, self_{system} {}
 
-  std::string obey(const std::string& line);
+  std::string answer_line(const std::string& verb, std::istream& arguments);
 
 private:
-  using words = std::istringstream;
+  using words = std::istream;
   struct opened {
     group_actor group;
     records_actor records{};         ///< Of a group with records.
@@ -40,9 +41,9 @@ private:
   std::string load(opened& of, words& arguments);
   static std::string unload(opened& of);
 
-  /// Asks and waits; what was refused is in the answer's `detail`.
+  /// Asks and waits. Any outcome but `committed` or the `accepted` error is a failure.
   template <class Request>
-  outcome ask(const group_actor& group, Request request);
+  outcome ask(const group_actor& group, Request request, std::optional<errc> accepted = {});
 
   node& owner_;
   caf::scoped_actor self_;

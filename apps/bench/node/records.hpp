@@ -3,7 +3,7 @@
 #include "apps/bench/harness/paced_client.hpp"
 #include "caucus/replicated.hpp"
 
-#include <cstdio>
+#include <format>
 
 namespace caucus::bench {
 
@@ -15,10 +15,7 @@ constexpr size_t record_bytes = 256;
 
 /// The keys come in no order, as names would.
 inline std::string key_of_record(uint64_t number) {
-  std::array<char, 17> text{};
-  std::snprintf(text.data(), text.size(), "%016llx",
-                static_cast<unsigned long long>(rng::mix(number + 1)));
-  return text.data();
+  return std::format("{:016x}", rng::mix(number + 1));
 }
 
 /// `Map`: what they are in. `put` changes one; `update` adds so many, or removes all: 0.
