@@ -2,8 +2,8 @@
 
 #include "apps/wal/commands.hpp"
 
-#include <algorithm>
 #include <array>
+#include <format>
 #include <memory>
 #include <utility>
 
@@ -22,11 +22,7 @@ std::string log_examples() {
   std::string text = "Reads the log of a stopped node. DIR is the node's data directory or a copy "
                      "of it.\n\n";
   for (const auto& [line, what] : examples)
-    text.append("  caucus log ")
-      .append(line)
-      .append(std::max<size_t>(24 - std::min<size_t>(line.size(), 24), 3), ' ')
-      .append(what)
-      .append("\n");
+    text += std::format("  caucus log {:21}   {}\n", line, what);
   return text + "\nThe exit status is 1 if the log has a problem, and 2 if it can't be read.";
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <iostream>
 #include <optional>
 #include <string>
 
@@ -19,6 +20,12 @@ struct settings {
   uint64_t node = 0;         ///< Whose log it is, where none of its headers can say it; 0: untold.
   std::string cluster = "caucus";
 };
+
+/// Says on standard error why a command can't go on. Returns the exit status for that.
+inline int refuse(const std::string& why) {
+  std::cerr << "caucus log: " << why << '\n';
+  return 2;
+}
 
 // Each returns the exit status: 0; 1 if something is wrong with the log; 2 if it can't be looked
 // at.

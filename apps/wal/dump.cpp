@@ -4,6 +4,7 @@
 #include "persistence/log/log_survey.hpp"
 #include "persistence/records/node_records.hpp"
 
+#include <format>
 #include <iostream>
 #include <map>
 
@@ -27,10 +28,9 @@ public:
   }
   void on_batch(log_position at, const batch_header& x) override {
     if (!settings_.group)
-      show(to_json(at, x), "  " + std::to_string(at.offset) + ": batch " + std::to_string(x.number)
-                             + ", epoch " + std::to_string(x.epoch.value()) + ", "
-                             + std::to_string(x.bytes) + " bytes, durable up to "
-                             + std::to_string(x.durable_upto));
+      show(to_json(at, x),
+           std::format("  {}: batch {}, epoch {}, {} bytes, durable up to {}", at.offset, x.number,
+                       x.epoch.value(), x.bytes, x.durable_upto));
   }
   /// What a group is may be said only after its first record, if older segments were collected.
   void know(const group_descriptor& group) { groups_[group.group] = group; }
@@ -48,8 +48,7 @@ public:
   }
   void on_problem(const log_problem& x) override {
     is_damaged_ |= x.is_damage;
-    std::cerr << "caucus log: " << x.file << " at offset " << x.offset << ": " << x.part << ": "
-              << x.what << '\n';
+    std::cerr << "caucus log: " << wal_tool::to_text(x) << '\n';
   }
 
   [[nodiscard]] bool is_damaged() const { return is_damaged_; }
@@ -99,15 +98,11 @@ int run_dump(const settings& x) {
   if (const auto found = recover(*dir, std::make_shared<log_index>()))
     for (const auto& group : found->recovery.groups)
       shown.know(group.descriptor);
-  if (auto done = log_survey{*dir, shown}.run(); !done) {
-    std::cerr << "caucus log: " << done.reason().what << '\n';
-    return 2;
-  }
-  if (x.group && !shown.is_found()) {
-    std::cerr << "caucus log: there is no record of group '" << *x.group
-              << "'; 'caucus log inspect' lists the groups\n";
-    return 2;
-  }
+  if (auto done = log_survey{*dir, shown}.run(); !done)
+    return refuse(done.reason().what);
+  if (x.group && !shown.is_found())
+    return refuse("there is no record of group '" + *x.group
+                  + "'; 'caucus log inspect' lists the groups");
   return finish_output(shown.is_damaged() ? 1 : 0);
 }
 

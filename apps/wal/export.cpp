@@ -66,28 +66,22 @@ int run_export(const settings& x) {
     return 2;
   auto index = std::make_shared<log_index>();
   auto found = recover(*dir, index);
-  if (!found) {
-    std::cerr << "caucus log: " << found.reason().what << '\n'
-              << "caucus log: 'caucus log dump --group " << *x.group
+  const auto report_damage = [&](const std::string& what) {
+    std::cerr << "caucus log: " << what << "\ncaucus log: 'caucus log dump --group " << *x.group
               << "' shows the readable records\n";
     return 1;
-  }
+  };
+  if (!found)
+    return report_damage(found.reason().what);
   const auto& groups = found->recovery.groups;
-  const auto group = std::find_if(groups.begin(), groups.end(), [&](const auto& one) {
-    return is_named(one.descriptor, *x.group);
-  });
-  if (group == groups.end()) {
-    std::cerr << "caucus log: there is no group '" << *x.group << "' in " << x.directory
-              << "; 'caucus log inspect' lists the groups\n";
-    return 2;
-  }
-  if (group->damaged) {
-    std::cerr << "caucus log: group " << group->descriptor.name
-              << " is damaged: " << group->damaged->what << '\n'
-              << "caucus log: 'caucus log dump --group " << *x.group
-              << "' shows the readable records\n";
-    return 1;
-  }
+  const auto group = std::ranges::find_if(
+    groups, [&](const auto& one) { return is_named(one.descriptor, *x.group); });
+  if (group == groups.end())
+    return refuse("there is no group '" + *x.group + "' in " + x.directory
+                  + "; 'caucus log inspect' lists the groups");
+  if (group->damaged)
+    return report_damage("group " + group->descriptor.name
+                         + " is damaged: " + group->damaged->what);
   log_reader reader{*dir, index, wal_options{}.batch_bytes_max};
   const auto first = group->begins_after.last.index + 1;
   return finish_output(show_entries(reader, *group, first, x.shows_payloads) ? 0 : 1);

@@ -93,10 +93,8 @@ int run_inspect(const settings& x) {
   if (!dir)
     return 2;
   live_bytes counted;
-  if (auto done = log_survey{*dir, counted}.run(); !done) {
-    std::cerr << "caucus log: " << done.reason().what << '\n';
-    return 2;
-  }
+  if (auto done = log_survey{*dir, counted}.run(); !done)
+    return refuse(done.reason().what);
   auto found = recover(*dir, std::make_shared<log_index>());
   if (x.as_json)
     print_json(counted, found);

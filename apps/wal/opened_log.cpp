@@ -1,8 +1,9 @@
 #include "apps/wal/opened_log.hpp"
+#include "apps/wal/commands.hpp"
 #include "persistence/log/last_segment.hpp"
 
 #include <array>
-#include <cstdio>
+#include <format>
 #include <iostream>
 
 namespace caucus::wal_tool {
@@ -11,19 +12,15 @@ using namespace persistence;
 
 std::unique_ptr<directory> open_to_read(const std::string& path) {
   auto opened = open_posix_directory_to_read(path);
-  if (!opened) {
-    std::cerr << "caucus log: " << opened.reason().what << '\n';
-    return nullptr;
-  }
-  auto names = (*opened)->list();
+  const auto names = opened ? (*opened)->list() : opened.reason();
   if (!names) {
-    std::cerr << "caucus log: " << names.reason().what << '\n';
+    refuse(names.reason().what);
     return nullptr;
   }
   for (const auto& name : *names)
     if (parse_segment_name(name) || name == last_segment_file)
       return *std::move(opened);
-  std::cerr << "caucus log: there is no log in " << path << "; name the node's data directory\n";
+  refuse("there is no log in " + path + "; name the node's data directory");
   return nullptr;
 }
 
@@ -45,23 +42,15 @@ std::string to_size(uint64_t bytes) {
   auto number = static_cast<double>(bytes);
   for (; number >= 1024 && unit + 1 < units.size(); ++unit)
     number /= 1024;
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), unit == 0 ? "%.0f %s" : "%.1f %s", number, units[unit]);
-  return text.data();
+  return std::format("{:.{}f} {}", number, unit == 0 ? 0 : 1, units[unit]);
 }
 
-std::string to_hex(uint64_t id) {
-  std::array<char, 17> text{};
-  std::snprintf(text.data(), text.size(), "%016llx", static_cast<unsigned long long>(id));
-  return text.data();
-}
+std::string to_hex(uint64_t id) { return std::format("{:016x}", id); }
 
 int finish_output(int status) {
-  std::cout.flush();
-  if (std::cout)
+  if (std::cout.flush())
     return status;
-  std::cerr << "caucus log: can't write to standard output; the output is incomplete\n";
-  return 2;
+  return refuse("can't write to standard output; the output is incomplete");
 }
 
 } // namespace caucus::wal_tool

@@ -6,26 +6,21 @@
 #include "persistence/records/group_records.hpp"
 #include "persistence/records/node_records.hpp"
 
+#include <format>
+
 namespace caucus::wal_tool {
 
 using namespace persistence;
 
 namespace {
 
-json ids(const std::set<node_id>& nodes) {
-  json list = json::array();
-  for (const auto id : nodes)
-    list.push_back(id.value());
-  return list;
-}
-
 json describe(const membership::configuration& x) {
   json addresses = json::object();
   for (const auto& [id, where] : x.addresses)
     addresses[std::to_string(id.value())] = to_string(where);
-  return {{"voters", ids(x.voters)},          {"outgoing", ids(x.outgoing)},
-          {"learners", ids(x.learners)},      {"learners_next", ids(x.learners_next)},
-          {"staging", ids(x.staging)},        {"auto_leave", x.auto_leave},
+  return {{"voters", to_json(x.voters)},      {"outgoing", to_json(x.outgoing)},
+          {"learners", to_json(x.learners)},  {"learners_next", to_json(x.learners_next)},
+          {"staging", to_json(x.staging)},    {"auto_leave", x.auto_leave},
           {"addresses", std::move(addresses)}};
 }
 
@@ -195,6 +190,21 @@ json to_json(const log_problem& x) {
           {"part", x.part},
           {"problem", x.what},
           {"damage", x.is_damage}};
+}
+
+json to_json(const std::set<node_id>& nodes) {
+  json list = json::array();
+  for (const auto id : nodes)
+    list.push_back(id.value());
+  return list;
+}
+
+std::string to_text(const log_problem& x) {
+  return std::format("{} at offset {}: {}: {}", x.file, x.offset, x.part, x.what);
+}
+
+std::string to_list_line(const log_problem& x) {
+  return (x.is_damage ? "DAMAGED " : "note    ") + to_text(x) + '\n';
 }
 
 std::string to_line(const json& x) {

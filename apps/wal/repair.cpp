@@ -2,6 +2,7 @@
 #include "apps/serving/text_table.hpp"
 #include "apps/wal/commands.hpp"
 #include "apps/wal/opened_log.hpp"
+#include "apps/wal/record_json.hpp"
 #include "apps/wal/snapshot_files.hpp"
 #include "persistence/disk/checked_file.hpp"
 #include "persistence/log/log_rescue.hpp"
@@ -18,11 +19,6 @@ namespace caucus::wal_tool {
 using namespace persistence;
 
 namespace {
-
-int fail(const error& why) {
-  std::cerr << "caucus log: " << why.what << '\n';
-  return 2;
-}
 
 /// Whose log it is, and in which directory.
 struct log_owner {
@@ -108,8 +104,7 @@ verdict judge(const log_rescue& x) {
 
 void show(const log_rescue& x) {
   for (const auto& problem : x.problems())
-    std::cout << (problem.is_damage ? "DAMAGED " : "note    ") << problem.file << " at offset "
-              << problem.offset << ": " << problem.part << ": " << problem.what << '\n';
+    std::cout << to_list_line(problem);
   for (const auto& [id, group] : x.groups())
     if (!group.set_apart.empty())
       std::cout << "DAMAGED group " << group.name
@@ -165,10 +160,10 @@ int run_repair(const settings& x) {
     return 2;
   auto self = owner_of(*dir, x);
   if (!self)
-    return fail(self.reason());
+    return refuse(self.reason().what);
   log_rescue counted;
   if (auto done = log_survey{*dir, counted}.run(); !done)
-    return fail(done.reason());
+    return refuse(done.reason().what);
   const auto found = judge(counted);
   if (!found.needs_repair) {
     std::cout << "the log is sound; there is nothing to repair\n";
@@ -186,29 +181,29 @@ int run_repair(const settings& x) {
   }
   const auto skipped = read_skipped_commands(*dir); // Forgotten, they would be executed after all.
   if (!skipped)
-    return fail(skipped.reason());
+    return refuse(skipped.reason().what);
   const auto skipped_calls = read_checked_file(*dir, skips::skip_file_name);
   if (!skipped_calls && skipped_calls.reason().code != errc::not_found)
-    return fail(skipped_calls.reason());
+    return refuse(skipped_calls.reason().what);
   auto made = open_new(x.into);
   if (!made)
-    return fail(made.reason());
+    return refuse(made.reason().what);
   {
     auto opened = wal::open(**made, self->identity);
     if (!opened)
-      return fail(opened.reason());
+      return refuse(opened.reason().what);
     if (auto done = counted.write(*dir, *opened->log); !done)
-      return fail(done.reason());
+      return refuse(done.reason().what);
   }
   const bool is_known = bool{self->directory}; // Else no peer can tell whom it replaces.
   if (auto done = mark_as_replacement(**made, *self, found.has_loss || !is_known); !done)
-    return fail(done.reason());
+    return refuse(done.reason().what);
   if (!skipped->empty())
     if (auto done = write_skipped_commands(**made, *skipped); !done)
-      return fail(done.reason());
+      return refuse(done.reason().what);
   if (skipped_calls)
     if (auto done = write_checked_file(**made, skips::skip_file_name, *skipped_calls); !done)
-      return fail(done.reason());
+      return refuse(done.reason().what);
   const bool has_all = copy_snapshots(counted, *dir, **made);
   std::cout << x.into << " has the repaired log; " << x.directory << " is unchanged\n";
   return finish_output(has_all ? 0 : 1);

@@ -10,15 +10,6 @@ namespace caucus::wal_tool {
 
 using namespace persistence;
 
-namespace {
-
-int refuse(const std::string& why) {
-  std::cerr << "caucus log: " << why << '\n';
-  return 2;
-}
-
-} // namespace
-
 int run_skip(const settings& x) {
   const index_t which{x.index};
   group_id group;
@@ -32,9 +23,8 @@ int run_skip(const settings& x) {
     if (!found)
       return refuse(found.reason().what);
     const auto& groups = found->recovery.groups;
-    const auto known = std::find_if(groups.begin(), groups.end(), [&](const auto& one) {
-      return is_named(one.descriptor, *x.group);
-    });
+    const auto known = std::ranges::find_if(
+      groups, [&](const auto& one) { return is_named(one.descriptor, *x.group); });
     if (known == groups.end())
       return refuse("there is no group '" + *x.group + "' in " + x.directory
                     + "; 'caucus log inspect' lists the groups");

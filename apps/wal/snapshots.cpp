@@ -24,9 +24,7 @@ struct found_snapshot {
 };
 
 found_snapshot look_at(directory& dir, const snapshot_name& name) {
-  found_snapshot found;
-  found.file = file_name(name);
-  found.state = "sound";
+  found_snapshot found{.file = file_name(name), .state = "sound"};
   found.offer.identity.name = name;
   auto reader = snapshot_reader::open(dir, name);
   auto sound = reader ? reader->verify() : result<void>{reader.reason()};
@@ -41,13 +39,6 @@ found_snapshot look_at(directory& dir, const snapshot_name& name) {
     found.chunks = reader->chunks();
   }
   return found;
-}
-
-json describe_nodes(const std::set<node_id>& nodes) {
-  json list = json::array();
-  for (const auto id : nodes)
-    list.push_back(id.value());
-  return list;
 }
 
 json describe_snapshot(const found_snapshot& x) {
@@ -68,8 +59,8 @@ json describe_snapshot(const found_snapshot& x) {
     out["name"] = x.header->group_name;
   out["wall_ns"] = x.header->wall_ns;
   out["members_index"] = x.header->at.members.id.value();
-  out["voters"] = describe_nodes(x.header->at.members.members->voters);
-  out["learners"] = describe_nodes(x.header->at.members.members->learners);
+  out["voters"] = to_json(x.header->at.members.members->voters);
+  out["learners"] = to_json(x.header->at.members.members->learners);
   out["file_bytes"] = x.offer.file_bytes;
   out["content_bytes"] = x.content_bytes;
   out["chunk_bytes"] = x.header->chunk_bytes;
@@ -102,10 +93,8 @@ std::string to_table(const std::vector<found_snapshot>& found) {
 int run_snapshots(const settings& x) {
   auto dir = open_posix_directory_to_read(x.directory);
   auto catalog = dir ? snapshot_catalog::read(**dir) : result<snapshot_catalog>{dir.reason()};
-  if (!catalog) {
-    std::cerr << "caucus log: " << catalog.reason().what << '\n';
-    return 2;
-  }
+  if (!catalog)
+    return refuse(catalog.reason().what);
   std::vector<found_snapshot> found;
   bool is_damaged = false;
   for (const auto& [group, snapshots] : catalog->groups)
@@ -113,11 +102,8 @@ int run_snapshots(const settings& x) {
       found.push_back(look_at(**dir, name));
       is_damaged |= found.back().state != "sound";
     }
-  for (const auto& file : catalog->leftovers) {
-    found.emplace_back();
-    found.back().file = file;
-    found.back().state = "unfinished";
-  }
+  for (const auto& file : catalog->leftovers)
+    found.push_back({.file = file, .state = "unfinished"});
   if (x.as_json)
     for (const auto& snapshot : found)
       std::cout << to_line(describe_snapshot(snapshot));

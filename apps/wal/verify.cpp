@@ -19,14 +19,6 @@ using namespace persistence;
 
 namespace {
 
-void show(const log_problem& x, bool as_json) {
-  if (as_json)
-    std::cout << to_line(to_json(x));
-  else
-    std::cout << (x.is_damage ? "DAMAGED " : "note    ") << x.file << " at offset " << x.offset
-              << ": " << x.part << ": " << x.what << '\n';
-}
-
 /// What a start does with the log: "usable", "usable without some groups" or "refused".
 json verdict_of(const result<recovered_log>& found, const result<skipped_commands>& skipped,
                 const checked_snapshots& snapshots, const result<void>& log_end) {
@@ -99,10 +91,8 @@ int run_verify(const settings& x) {
   if (!dir)
     return 2;
   live_bytes counted;
-  if (auto done = log_survey{*dir, counted}.run(); !done) {
-    std::cerr << "caucus log: " << done.reason().what << '\n';
-    return 2;
-  }
+  if (auto done = log_survey{*dir, counted}.run(); !done)
+    return refuse(done.reason().what);
   const auto recovered = recover(*dir, std::make_shared<log_index>());
   auto snapshots = recovered ? check_snapshots(*dir, recovered->recovery) : checked_snapshots{};
   const auto log_end =
@@ -121,7 +111,7 @@ int run_verify(const settings& x) {
        {&counted.problems(), &std::as_const(snapshots.problems), &std::as_const(malformed)})
     for (const auto& problem : *problems) {
       damages += problem.is_damage ? 1 : 0;
-      show(problem, x.as_json);
+      std::cout << (x.as_json ? to_line(to_json(problem)) : to_list_line(problem));
     }
   auto verdict = verdict_of(recovered, skipped, snapshots, log_end);
   uint64_t batches = 0;
