@@ -29,7 +29,6 @@ option(CAUCUS_UNITY_BUILD "Compile many source files as one; OFF takes several t
 option(CAUCUS_PROGRAMS "Build the programs; the tests need them" ${PROJECT_IS_TOP_LEVEL})
 option(CAUCUS_TOOL "Build the tool caucus, also without the other programs" OFF)
 option(CAUCUS_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
-set(CAUCUS_GRPC AUTO CACHE STRING "caucus-bench-links, which compares the transport with gRPC: ON, OFF, or AUTO: if gRPC is installed")
 if(NOT CAUCUS_VERSION) # For --version, status and metrics. A package gives its own.
   set(CAUCUS_VERSION ${PROJECT_VERSION}${version_suffix})
 endif()

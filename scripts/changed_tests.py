@@ -26,7 +26,7 @@ UNIT_TESTS = ROOT / "tests" / "unit"
 SUITE_OF_FOLDER = {"actors/json": "gateway", "actors/message_state": "named", "actors/shards": "named",
                    "actors/tables": "named", "apps/serving": "counter", "include": "actors"}
 # The programs that a suite runs besides its test program.
-PROGRAMS_OF_SUITE = {"bench": ["caucus-bench-core", "caucus-bench-links"], "sim": ["caucus-sim"]}
+PROGRAMS_OF_SUITE = {"bench": ["caucus-bench-core"], "sim": ["caucus-sim"]}
 
 
 @dataclass

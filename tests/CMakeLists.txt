@@ -130,10 +130,6 @@ add_test(NAME "sim: 300 seeds on the production log" COMMAND caucus-sim --seeds 
 set_tests_properties("sim: 300 seeds on the production log" PROPERTIES LABELS "${sim_labels}" TIMEOUT 1200)
 add_test(NAME "bench: the core alone replicates" COMMAND caucus-bench-core 100000)
 set_tests_properties("bench: the core alone replicates" PROPERTIES LABELS pure TIMEOUT 60)
-if(TARGET caucus-bench-links)
-  add_test(NAME "bench: each link answers all requests" COMMAND caucus-bench-links 100)
-  set_tests_properties("bench: each link answers all requests" PROPERTIES LABELS apps TIMEOUT 300)
-endif()
 
 caucus_unit_tests(bench LINK caucus::base LABELS pure SOURCES ${CMAKE_SOURCE_DIR}/apps/bench/harness/paired_rounds.cpp)
 

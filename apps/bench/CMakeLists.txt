@@ -15,17 +15,6 @@ target_link_libraries(caucus-bench-core PRIVATE caucus::raft caucus_warnings)
 add_executable(caucus-bench-http http/main.cpp)
 target_link_libraries(caucus-bench-http PRIVATE caucus::transport caucus_warnings)
 
-# The transport beside gRPC.
-include(find_grpc)
-if(CAUCUS_HAS_GRPC)
-  add_executable(caucus-bench-links links/frame_link.cpp links/grpc_links.cpp links/main.cpp)
-  caucus_unit(caucus-bench-links all)
-  target_link_libraries(caucus-bench-links PRIVATE caucus::transport PkgConfig::CAUCUS_GRPC_LIBRARIES caucus_warnings)
-  target_compile_options(caucus-bench-links PRIVATE -Wno-cpp) # Debian's Abseil includes <ciso646>.
-  caucus_allocate_across_threads(caucus-bench-links)
-  set_target_properties(caucus-bench-links PROPERTIES EXCLUDE_FROM_ALL $<NOT:$<BOOL:${CAUCUS_TESTS}>>)
-endif()
-
 if(NOT CAUCUS_TESTS) # They aren't installed, and scripts/bench asks for what it needs.
   set_target_properties(caucus-bench-core caucus-bench-http PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
