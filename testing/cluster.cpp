@@ -290,12 +290,9 @@ void cluster::post(const caf::strong_actor_ptr& to, caf::message what, caf::beha
 }
 
 void simulated_cluster::cut(const std::vector<uint64_t>& side, const std::vector<uint64_t>& other) {
-  const auto has = [](const auto& nodes, uint64_t id) {
-    return std::find(nodes.begin(), nodes.end(), id) != nodes.end();
-  };
   for (auto here : side)
     for (uint64_t there = 1; there <= state_->nodes.size(); ++there)
-      if (other.empty() ? !has(side, there) : has(other, there))
+      if (other.empty() ? !std::ranges::contains(side, there) : std::ranges::contains(other, there))
         state_->nodes.network().cut(node_id{here}, node_id{there});
 }
 

@@ -49,7 +49,7 @@ service::service(const setup& how)
     requests_{std::make_shared<budget>(waiting_requests_max)} {
   context_.former_issuer = saved_keys::read(context_.node.options).issuer;
   const auto coordinator = std::make_shared<caf::weak_actor_ptr>();
-  open_programs(coordinator, context_.boot);
+  open_programs(coordinator);
   const auto spawn = [&]<class Actor>(std::type_identity<Actor>, spelling::run_queue* home) {
     caf::actor_config config{home};
     auto who = system_.spawn_class<Actor, caf::no_spawn_options>(config, home, &context_);
@@ -102,13 +102,12 @@ void service::on_call(group_received parts) const {
   caf::anon_send(context_.rpc, std::move(parts));
 }
 
-void service::open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordinator,
-                            boot_count boot) {
+void service::open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordinator) {
   auto& node = context_.node;
   upgrades::program_registry::setup how{
     .process = rng::mix(node.environment->seed ^ context_.peers.past->own().value()
                         ^ static_cast<uint64_t>(node.environment->wall_clock_ns()))
-               + boot.value(),
+               + context_.boot.value(),
     .defers = node.options.defer_upgrades,
     .accepted_changes = node.options.accepted_changes};
   how.on_demand = [coordinator](const std::string& group) {
@@ -398,8 +397,7 @@ std::shared_ptr<kind_client> service::reach_kind(const std::string& kind,
   if (const auto valid = check_kind(kind); !valid)
     return kind_client::refusing(system_, messages, valid.reason());
   auto made = std::make_shared<kind_client>(
-    system_, messages,
-    make_catalog_shards(kind, messages, handles(), context_.copy, context_.kinds));
+    system_, messages, make_catalog_shards(kind, messages, handles(), context_.kinds));
   if (!*is_stopped_ && kind_clients_.size() < kinds_max)
     kind_clients_.emplace(std::pair{kind, messages.data()}, made);
   return made;

@@ -104,7 +104,7 @@ public:
 
 private:
   /// Makes the registry, with what the data directory has of it.
-  void open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordinator, boot_count boot);
+  void open_programs(const std::shared_ptr<caf::weak_actor_ptr>& coordinator);
   [[nodiscard]] result<void> check(const group_command& x) const;
   /// A kind has either shards or placed groups.
   [[nodiscard]] result<void> check_beside_shards(const std::string& name) const;

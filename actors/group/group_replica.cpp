@@ -317,10 +317,6 @@ void group_replica::on_found(const group_found& x) {
 }
 
 void group_replica::look_at_node() {
-  if (const auto level = peers_->gate->level(); level != knew_level_) {
-    knew_level_ = level;
-    step(raft::known_level{level});
-  }
   if (how_.core.is_newcomer() && peers_->past->is_first() && !how_.is_successor)
     step(raft::original{});
   if (how_.core.is_newcomer() && !peers_->past->may_found())

@@ -291,7 +291,6 @@ private:
   uint64_t unacknowledged_bytes_ = 0; ///< Given to it since it was last asked to tell.
   uint64_t input_bytes_ = 0;          ///< Since the last ready.
   uint32_t inputs_ = 0;
-  uint16_t knew_level_ = 1;
   tick_roster::needs told_needs_;
   bool is_leader_lost_ = false; ///< The link to it is, and it wasn't heard since.
   bool is_armed_ = false;

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,10 +39,7 @@ public:
   }
   [[nodiscard]] std::vector<std::string> left() const {
     const std::lock_guard guard{alive_->mutex};
-    std::vector<std::string> told;
-    for (const auto& [what, count] : alive_->count)
-      told.push_back(what);
-    return told;
+    return alive_->count | std::views::keys | std::ranges::to<std::vector>();
   }
 
 private:

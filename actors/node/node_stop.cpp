@@ -1,7 +1,6 @@
 // The second part of node_runtime: everything goes.
 
 #include "actors/cluster/service.hpp"
-#include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/storage/progress_file.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
@@ -27,6 +26,40 @@ std::string name_groups(const std::map<std::string, uint64_t>& groups) {
   if (groups.size() > named_max)
     told += " and " + std::to_string(groups.size() - named_max) + " more";
   return told;
+}
+
+/// More elections at once than the new leaders' disks and threads keep up with make all of them
+/// slow, and each group's commands wait for its own.
+constexpr size_t groups_at_a_time = 128;
+
+constexpr std::chrono::milliseconds time_for_few{3000};
+constexpr std::chrono::microseconds time_per_group{1200};
+constexpr std::chrono::milliseconds time_max{15'000};
+
+/// What a node does first when it stops: the groups that it leads get other leaders, so that nobody
+/// waits for an election. It serves as before meanwhile, and never takes leadership back while
+/// another node can have it. Returns when nothing is left that another node could lead, after
+/// `limit`, or after a time of its own: seconds for few groups, a quarter of a minute for
+/// thousands.
+void hand_over(const node_context& node, const routing_table& routes, led_groups& led,
+               std::chrono::milliseconds limit) {
+  size_t replicas = 0;
+  routes.for_each([&](const replica_actor&) { ++replicas; });
+  if (!led.begin(replicas))
+    return;
+  routes.broadcast_news();
+  const auto is_done = [&] {
+    for (const auto group : led.give_turns(groups_at_a_time))
+      if (const auto replica = routes.find(group))
+        caf::anon_send(replica, group_node_news{});
+    return led.is_done();
+  };
+  const auto enough = std::chrono::duration_cast<std::chrono::milliseconds>(
+    time_for_few + static_cast<int64_t>(replicas) * time_per_group);
+  node.environment->wait_until(is_done, std::min({limit, enough, time_max}));
+  if (const auto left = led.size(); left > 0)
+    node.log().info("event=still_leads groups=" + std::to_string(left)
+                    + " reason=\"no other node could take over\"");
 }
 
 } // namespace

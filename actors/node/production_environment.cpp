@@ -44,7 +44,8 @@ result<std::unique_ptr<transport::transport>> make_transport(const node_options&
   auto made =
     transport::make_tcp_transport(*listen, limits, *std::move(own), options.peer_transport);
   if (!made)
-    return name_listen_option(made.reason());
+    return error{made.reason().code,
+                 made.reason().what + "; --listen says where this node listens for the others"};
   // A host name may have got another address meanwhile.
   if (auto checked = check_port_is_protected(options, (*made)->local_endpoint()); !checked)
     return std::move(checked).reason();

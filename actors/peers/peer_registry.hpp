@@ -8,6 +8,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <vector>
 
@@ -127,10 +128,7 @@ public:
   }
   [[nodiscard]] std::set<node_id> connected() const {
     std::lock_guard guard{mutex_};
-    std::set<node_id> ids;
-    for (const auto& peer : connected_)
-      ids.insert(peer.first);
-    return ids;
+    return connected_ | std::views::keys | std::ranges::to<std::set>();
   }
   [[nodiscard]] bool has_met_anybody() const {
     std::lock_guard guard{mutex_};

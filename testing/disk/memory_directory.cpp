@@ -4,6 +4,7 @@
 #include "testing/disk/memory_disk_state.hpp"
 
 #include <cstring>
+#include <ranges>
 #include <utility>
 
 namespace caucus::testing {
@@ -127,10 +128,7 @@ public:
     const std::lock_guard guard{disk_->mutex};
     if (life_ != disk_->life)
       return gone();
-    std::vector<std::string> names;
-    for (const auto& [name, node] : disk_->names)
-      names.push_back(name);
-    return names;
+    return disk_->names | std::views::keys | std::ranges::to<std::vector>();
   }
 
   result<std::unique_ptr<persistence::file>> open(std::string_view name) override {
@@ -262,10 +260,7 @@ uint64_t memory_disk::call_count() const {
 
 std::vector<std::string> memory_disk::names() const {
   const std::lock_guard guard{state_->mutex};
-  std::vector<std::string> names;
-  for (const auto& [name, node] : state_->names)
-    names.push_back(name);
-  return names;
+  return state_->names | std::views::keys | std::ranges::to<std::vector>();
 }
 
 std::vector<std::byte> memory_disk::content(std::string_view name) const {

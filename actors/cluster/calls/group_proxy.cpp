@@ -7,9 +7,7 @@ namespace caucus::cluster {
 
 caf::strong_actor_ptr group_proxy::make(caf::actor_system& system, server serve,
                                         caf::strong_actor_ptr shortcut) {
-  caf::actor_config config;
-  return caf::make_actor<group_proxy, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, std::move(serve), std::move(shortcut));
+  return make_unscheduled<group_proxy>(system, std::move(serve), std::move(shortcut));
 }
 
 caf::strong_actor_ptr group_proxy::make_handler(caf::actor_system& system, request_handler serve) {

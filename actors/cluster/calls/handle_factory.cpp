@@ -13,7 +13,7 @@ caf::strong_actor_ptr handle_factory::make_proxy(const std::string& name, uint64
                                                  std::span<const handler_row> messages) const {
   const auto by = std::make_shared<route>(route{name, incarnation, messages});
   const auto& router = routers.of(name);
-  by->shortcut = local_shortcut::make(*system, name, copy, router);
+  by->shortcut = make_unscheduled<local_shortcut>(*system, name, copy, router);
   const std::shared_ptr<void> closer{
     nullptr, [to = router, by](void*) { caf::anon_send(to, route_closed{by}); }};
   return group_proxy::make(

@@ -22,14 +22,6 @@ size_t size_of_batch(const spelling::content& request) {
 
 } // namespace
 
-caf::strong_actor_ptr local_shortcut::make(caf::actor_system& system, const std::string& group,
-                                           const std::shared_ptr<const catalog_copy>& copy,
-                                           const router_actor& router) {
-  caf::actor_config config;
-  return caf::make_actor<local_shortcut, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, group, copy, router);
-}
-
 local_shortcut& local_shortcut::of(const caf::strong_actor_ptr& handle) {
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-static-cast-downcast)
   return static_cast<local_shortcut&>(*handle->get());

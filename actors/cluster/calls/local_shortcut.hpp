@@ -32,9 +32,6 @@ public:
       copy_{std::move(copy)},
       router_{std::move(router)} {}
 
-  static caf::strong_actor_ptr make(caf::actor_system& system, const std::string& group,
-                                    const std::shared_ptr<const catalog_copy>& copy,
-                                    const router_actor& router);
   /// Precondition: `handle` is that of a shortcut.
   static local_shortcut& of(const caf::strong_actor_ptr& handle);
   const char* name() const override { return "local_shortcut"; }

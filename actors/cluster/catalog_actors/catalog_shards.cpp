@@ -10,20 +10,19 @@ namespace {
 class catalog_shards final : public shard_source {
 public:
   catalog_shards(std::string kind, std::span<const handler_row> messages, handle_factory handles,
-                 std::shared_ptr<const catalog_copy> copy, kind_founder_actor founder)
+                 kind_founder_actor founder)
     : kind_{std::move(kind)},
       messages_{messages},
       handles_{std::move(handles)},
-      copy_{std::move(copy)},
       founder_{std::move(founder)} {}
 
-  [[nodiscard]] uint64_t version() const override { return copy_->version(); }
+  [[nodiscard]] uint64_t version() const override { return handles_.copy->version(); }
 
   [[nodiscard]] std::vector<uint64_t> incarnations() const override {
-    const auto count = copy_->shard_count(kind_);
+    const auto count = handles_.copy->shard_count(kind_);
     std::vector<uint64_t> found;
     for (uint32_t number = 0; number < count; ++number) {
-      const auto group = copy_->find(shard_name(kind_, {number, count}));
+      const auto group = handles_.copy->find(shard_name(kind_, {number, count}));
       found.push_back(group ? group->incarnation() : 0);
     }
     return found;
@@ -46,17 +45,17 @@ private:
   const std::string kind_;
   const std::span<const handler_row> messages_;
   const handle_factory handles_;
-  const std::shared_ptr<const catalog_copy> copy_;
   const kind_founder_actor founder_;
 };
 
 } // namespace
 
-std::unique_ptr<shard_source>
-make_catalog_shards(std::string kind, std::span<const handler_row> messages, handle_factory handles,
-                    std::shared_ptr<const catalog_copy> copy, kind_founder_actor founder) {
+std::unique_ptr<shard_source> make_catalog_shards(std::string kind,
+                                                  std::span<const handler_row> messages,
+                                                  handle_factory handles,
+                                                  kind_founder_actor founder) {
   return std::make_unique<catalog_shards>(std::move(kind), messages, std::move(handles),
-                                          std::move(copy), std::move(founder));
+                                          std::move(founder));
 }
 
 caf::strong_actor_ptr make_shard_counter(caf::actor_system& system, std::string kind,

@@ -42,10 +42,7 @@ private:
 /// Sends a request from any thread. `done` runs on the thread that answers, and mustn't wait.
 template <class T, class Actor, class Request>
 void ask_from_outside(const Actor& whom, Request what, std::type_identity_t<callback<T>> done) {
-  auto& system = whom->home_system();
-  caf::actor_config config;
-  auto receiver = caf::make_actor<reply_receiver<T>, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, std::move(done));
+  auto receiver = make_unscheduled<reply_receiver<T>>(whom->home_system(), std::move(done));
   caf::actor_cast<caf::abstract_actor*>(whom)->enqueue(
     spelling::element(std::move(receiver), caf::make_message_id(uint64_t{1}), std::move(what)),
     nullptr);

@@ -169,8 +169,7 @@ void placement_controller::change_catalog(const group_members& now) {
       known.alive.insert(id);
   goal wanted{.voters = choose_catalog_voters(*all, known), .wants_addresses = true};
   for (const auto& [id, node] : all->nodes) {
-    const bool is_member = std::any_of(now.members.begin(), now.members.end(),
-                                       [id = id](const member_info& x) { return x.node == id; });
+    const bool is_member = std::ranges::contains(now.members, id, &member_info::node);
     if (!wanted.voters.contains(id) && (is_member || is_alive(context_.peers, id)))
       wanted.learners.insert(id);
   }

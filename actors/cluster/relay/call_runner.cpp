@@ -63,7 +63,6 @@ void call_runner::look_for_restorations() {
 void call_runner::on_tick() {
   if (context_.node.network)
     destinations_ = context_.node.network->destinations();
-  // With end users, `node_reporter` switches it, because format 5 would say that they are old ones.
   if (destinations_.empty() && groups_.empty())
     return;
   std::erase_if(groups_, [this](const auto& x) {

@@ -14,10 +14,6 @@ constexpr uint64_t replica_gap_min = 2;
 /// So the few groups of a small program stay with the leaders that an operator has given them.
 constexpr uint64_t leader_gap_min = 3;
 
-bool has_node(const std::vector<node_number>& nodes, node_number x) {
-  return std::find(nodes.begin(), nodes.end(), x) != nodes.end();
-}
-
 /// The groups' numbers in an order of which each part has some of each kind.
 std::vector<uint32_t> mixed_order(size_t count) {
   constexpr double golden_section = 0.618034;
@@ -113,7 +109,8 @@ size_t share_of_zone(const balance_view& view, const balance_group& group, node_
 
 bool can_take(const balance_view& view, const balance_group& group, node_number node) {
   const auto& x = view.nodes[node];
-  return x.is_available && x.has_room && x.offers[group.kind] && !has_node(group.voters, node);
+  return x.is_available && x.has_room && x.offers[group.kind]
+         && !std::ranges::contains(group.voters, node);
 }
 
 bool can_move(const balance_view& view, const balance_group& group) {
@@ -129,7 +126,7 @@ void spread_over_zones(const balance_view& view, uint32_t number, balance_planne
   std::tuple<size_t, uint64_t> most{0, 0};
   for (const auto x : group.voters)
     if (const std::tuple rank{share_of_zone(view, group, x, x), plan.loads[x]};
-        std::get<0>(rank) != 0 && rank > most && !has_node(group.chosen, x)) {
+        std::get<0>(rank) != 0 && rank > most && !std::ranges::contains(group.chosen, x)) {
       most = rank;
       step.from = x;
     }
@@ -163,7 +160,7 @@ std::vector<balance_step> plan_replicas(const balance_view& now) {
   for (const bool leads : {false, true})
     for (const auto number : order)
       for (const auto& group = now.groups[number]; const auto x : group.voters)
-        if ((x == group.leader) == leads && !has_node(group.chosen, x))
+        if ((x == group.leader) == leads && !std::ranges::contains(group.chosen, x))
           plan.movable[x].push_back(number);
   plan.level(replica_gap_min, [&](uint32_t number, node_number from, node_number to) {
     const auto& group = now.groups[number];
@@ -188,7 +185,7 @@ std::vector<balance_step> plan_leaders(const balance_view& now) {
   }
   plan.level(leader_gap_min, [&](uint32_t number, node_number, node_number to) {
     const auto& voters = now.groups[number].voters;
-    return has_node(voters, to) && std::ranges::none_of(voters, [&](node_number x) {
+    return std::ranges::contains(voters, to) && std::ranges::none_of(voters, [&](node_number x) {
              return now.nodes[x].priority > now.nodes[to].priority;
            });
   });

@@ -17,9 +17,7 @@ bool takes(const node_record& node, const std::string& kind) {
 }
 
 void sort_by_load(const node_list& all, std::vector<uint64_t>& nodes) {
-  std::stable_sort(nodes.begin(), nodes.end(), [&](uint64_t a, uint64_t b) {
-    return all.find(a)->replicas < all.find(b)->replicas;
-  });
+  std::ranges::stable_sort(nodes, {}, [&](uint64_t id) { return all.find(id)->replicas; });
 }
 
 /// Moves nodes from `pool` into `chosen` until that has `count`, each time the one of lowest rank.

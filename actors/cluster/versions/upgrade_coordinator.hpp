@@ -58,9 +58,9 @@ private:
   [[nodiscard]] int64_t deciding_time_ns(const key_status& x) const;
   void decide(key_status x);
   [[nodiscard]] upgrades::upgrade_verdict judge(const key_status& x, bool is_requested) const;
-  /// Whether any node of the cluster has the option `defer-upgrades`, or had it when it last ran.
   /// A first version doesn't wait for a minority that this node has never met.
   void omit_missing_founders(node_set& nodes) const;
+  /// Whether any node of the cluster has the option `defer-upgrades`, or had it when it last ran.
   [[nodiscard]] bool is_deferred() const;
   [[nodiscard]] bool has_answered(uint64_t id) const;
   /// Why this node can't decide for the key now; empty if it can.

@@ -306,8 +306,7 @@ bool access_gate::check_origin(const http::exchange& x, verdict& into) const {
 }
 
 bool access_gate::lists(std::string_view origin) const {
-  const auto& all = options_.allow_origins;
-  return std::find(all.begin(), all.end(), origin) != all.end();
+  return std::ranges::contains(options_.allow_origins, origin);
 }
 
 http::response access_gate::refusal_for(const http::exchange& x, const verdict& found) const {

@@ -3,9 +3,39 @@
 #include "actors/context/saved_keys.hpp"
 #include "actors/json/parse.hpp"
 #include "actors/outside/destination_file.hpp"
+#include "base/log.hpp"
+#include "base/one_line.hpp"
 #include "transport/http/percent.hpp"
 
+#include <condition_variable>
+#include <mutex>
+
 namespace caucus {
+
+namespace {
+
+/// Runs a task twice a second, for work that may wait for the disk.
+std::jthread start_periodic_thread(const char* name, std::shared_ptr<logger> log,
+                                   std::function<void()> task) {
+  auto thread =
+    std::jthread{[log = std::move(log), task = std::move(task)](const std::stop_token& stopped) {
+      constexpr std::chrono::milliseconds interval{500};
+      std::mutex mutex;
+      std::unique_lock guard{mutex};
+      std::condition_variable_any never;
+      while (!never.wait_for(guard, stopped, interval, [&] { return stopped.stop_requested(); })) {
+        try {
+          task();
+        } catch (const std::exception& failed) { // Such as a lack of memory.
+          log->warning("event=reload_failed reason=\"" + on_one_line(failed.what()) + "\"");
+        }
+      }
+    }};
+  ::pthread_setname_np(thread.native_handle(), name);
+  return thread;
+}
+
+} // namespace
 
 result<void> node_credentials::open(std::function<void()> on_tick) {
   if (!node_.options.tokens_file.empty()) {
@@ -19,20 +49,21 @@ result<void> node_credentials::open(std::function<void()> on_tick) {
   if (opened)
     opened = open_users();
   if (opened && (!files_.empty() || key_fetcher_))
-    thread_.start("caucus.tokens", node_.lines, [this, on_tick = std::move(on_tick)] {
-      if (has_started_ && authenticator_)
-        on_tick();
-      if (issuer_)
-        issuer_->tick();
-      if (key_fetcher_)
-        renew_keys();
-      reload_files();
-    });
+    thread_ =
+      start_periodic_thread("caucus.tokens", node_.lines, [this, on_tick = std::move(on_tick)] {
+        if (has_started_ && authenticator_)
+          on_tick();
+        if (issuer_)
+          issuer_->tick();
+        if (key_fetcher_)
+          renew_keys();
+        reload_files();
+      });
   return opened;
 }
 
 void node_credentials::stop() {
-  thread_.stop();
+  thread_ = {};
   if (client_)
     client_->stop();
   if (key_fetcher_)

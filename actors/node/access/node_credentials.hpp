@@ -2,10 +2,11 @@
 
 #include "actors/context/node_context.hpp"
 #include "actors/node/access/issuer_check.hpp"
-#include "actors/node/access/periodic_thread.hpp"
 #include "actors/node/access/token_store.hpp"
 #include "actors/reports/report_context.hpp"
 #include "actors/users/key_fetcher.hpp"
+
+#include <thread>
 
 namespace caucus {
 
@@ -49,7 +50,7 @@ private:
   users::key_fetcher::status reported_; ///< What the log has.
   std::string saved_keys_;              ///< What this process has written to the data directory.
   std::atomic<bool> has_started_{false};
-  periodic_thread thread_;
+  std::jthread thread_;
 };
 
 } // namespace caucus

@@ -75,7 +75,7 @@ result<std::string_view> read_token(const content_line& line) {
 
 bool token_grant::includes(const token_grant& other) const {
   const auto has_role = [this](const std::string& name) {
-    return std::ranges::find(caller_roles, name) != caller_roles.end();
+    return std::ranges::contains(caller_roles, name);
   };
   return role > other.role
          || (role == other.role && std::ranges::all_of(other.caller_roles, has_role));

@@ -4,6 +4,7 @@
 #include "actors/named/shard_machine.hpp"
 #include "actors/node/groups/local_groups.hpp"
 #include "actors/replicated/machine/replicated_machine.hpp"
+#include "actors/workers/mailboxless_actor.hpp"
 
 #include <algorithm>
 #include <caf/event_based_actor.hpp>
@@ -39,42 +40,21 @@ uint64_t local_groups::compare_entries(const node_options& options, const state_
 #endif
 }
 
-client_actor local_groups::spawn_client(spelling::run_queue* home, const group_actor& group,
-                                        const node_options& options, const version_gate& gate) {
-  const auto patience = std::chrono::milliseconds{options.proposal_timeout_ms};
-  return threads_.spawn<replicated_client>(
-    home, replicated_client::setup{.group = group,
-                                   .patience = patience,
-                                   .boot_clock_ns = parts_.node->environment->boot_clock_ns,
-                                   .gate = gate});
-}
-
 caf::strong_actor_ptr local_groups::make_typed_handle(typed_handle::setup how) {
-  auto& system = threads_.system();
-  caf::actor_config config;
-  return caf::make_actor<typed_handle, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
-                                                              &system, config, std::move(how));
-}
-
-std::shared_ptr<machine_link> local_groups::link_of_machine(const std::string& name) {
-  std::lock_guard guard{mutex_};
-  auto& link = machine_links_[name];
-  if (!link)
-    link = std::make_shared<machine_link>();
-  return link;
+  return make_unscheduled<typed_handle>(threads_.system(), std::move(how));
 }
 
 machine_factory local_groups::replicated_factory(const std::string& name,
                                                  const handler_table& table,
                                                  const node_options& options,
                                                  const std::string& version_key) {
-  const auto link = link_of_machine(name);
-  const auto version = [&] {
-    const std::lock_guard guard{mutex_};
-    if (!link->version && cluster_ && !is_stopped_)
-      link->version = cluster_->programs().open(version_key, name);
-    return link->version;
-  }();
+  std::unique_lock guard{mutex_};
+  const auto link =
+    machine_links_.try_emplace(name, std::make_shared<machine_link>()).first->second;
+  if (!link->version && cluster_ && !is_stopped_)
+    link->version = cluster_->programs().open(version_key, name);
+  const auto version = link->version;
+  guard.unlock();
   link->compare_entries = compare_entries(options, table.state);
   return (table.is_sharded ? make_shard_machine : make_machine)(
     table,
@@ -99,16 +79,22 @@ void local_groups::add_typed(const std::string& name, const handler_table& table
                                             options.uncommitted_bytes_max, waiting_);
   opened.table = table;
   const version_gate gate{table.rows, machine_links_.at(name)->version};
-  opened.handle = make_typed_handle(
-    {.table = table,
-     .client = is_placed(group.generation) ? client_actor{}
-                                           : spawn_client(home, group.handle, options, gate),
-     .room = opened.room,
-     .request_bytes_max = options.proposal_bytes_max,
-     .group = group.handle,
-     .subscribed_group = group.handle,
-     .timeout = std::chrono::milliseconds{options.proposal_timeout_ms},
-     .gate = gate});
+  const std::chrono::milliseconds timeout{options.proposal_timeout_ms};
+  client_actor client; // In front of the group's handle, for the senders of typed messages.
+  if (!is_placed(group.generation))
+    client = threads_.spawn<replicated_client>(
+      home, replicated_client::setup{.group = group.handle,
+                                     .patience = timeout,
+                                     .boot_clock_ns = parts_.node->environment->boot_clock_ns,
+                                     .gate = gate});
+  opened.handle = make_typed_handle({.table = table,
+                                     .client = std::move(client),
+                                     .room = opened.room,
+                                     .request_bytes_max = options.proposal_bytes_max,
+                                     .group = group.handle,
+                                     .subscribed_group = group.handle,
+                                     .timeout = timeout,
+                                     .gate = gate});
   opened.runner = threads_.spawn<effect_runner>(
     home, effect_runner::setup{group.handle, parts_.node, name, group.time});
   machine_links_.at(name)->attach(opened.runner);
@@ -173,6 +159,22 @@ void local_groups::end_replicated(group_id group, const error& reason) {
   }
   if (handle)
     static_cast<typed_handle*>(handle->get())->fail(reason);
+}
+
+void local_groups::make_final_snapshots(const stop_deadline& until) const {
+  constexpr std::chrono::seconds snapshots_time_max{5};
+  const auto& node = *parts_.node;
+  const auto stuck = parts_.reports->replicas.stuck();
+  const auto unfinished = std::make_shared<char>();
+  for (const auto& [group, trace] : parts_.reports->traces->all())
+    if (const auto replica = parts_.routing->routes.find(group_id{group});
+        replica && trace->needs_snapshot && !stuck.contains(trace->group))
+      caf::anon_send(replica, group_final_snapshot{unfinished});
+  if (!node.environment->wait_until([&] { return unfinished.use_count() == 1; },
+                                    until.share(snapshots_time_max)))
+    node.log().warning(
+      "event=stop_without_snapshots groups=" + std::to_string(unfinished.use_count() - 1)
+      + R"( reason="there was no time; the next start executes their logs again")");
 }
 
 shared_bytes local_groups::read_state(const std::string& name, uint32_t version) {

@@ -2,7 +2,6 @@
 
 #include "actors/cluster/service.hpp"
 #include "actors/group/group_handle.hpp"
-#include "actors/node/groups/final_snapshots.hpp"
 #include "actors/node/open_files.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/replicated/machine/machine_services.hpp"
@@ -359,7 +358,7 @@ void local_groups::drain(const stop_deadline& until) {
   typed_.clear();
   const bool is_orderly = parts_.reports->led.has_begun(); // A simulated crash stops a node, too.
   if (is_orderly && parts_.storage->room.is_there())
-    make_final_snapshots(*parts_.node, parts_.routing->routes, *parts_.reports, until);
+    make_final_snapshots(until);
   for (auto& [name, group] : groups_)
     caf::anon_send(group.replica, group_fault{{errc::node_stopped, "the node is stopping"}});
 }

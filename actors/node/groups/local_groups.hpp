@@ -96,11 +96,10 @@ private:
                                      const node_options& options, const std::string& version_key);
   /// Holding the lock. A placed group needs no client here: each of its handles has one.
   void add_typed(const std::string& name, const handler_table& table, const node_options& options);
-  /// In front of a group's handle, for the senders of typed messages.
-  client_actor spawn_client(spelling::run_queue* home, const group_actor& group,
-                            const node_options& options, const version_gate& gate);
-  std::shared_ptr<machine_link> link_of_machine(const std::string& name);
   caf::strong_actor_ptr make_typed_handle(typed_handle::setup how);
+  /// At an orderly stop, makes a snapshot of each replica whose handlers have run since its last
+  /// one. So the next program needn't execute those commands again. Waits a few seconds at most.
+  void make_final_snapshots(const stop_deadline& until) const;
 
   const node_parts& parts_;
   node_threads& threads_;

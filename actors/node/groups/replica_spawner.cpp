@@ -6,6 +6,7 @@
 #include "actors/group/machine_host.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/skips/skip_registry.hpp"
+#include "actors/workers/mailboxless_actor.hpp"
 
 namespace caucus {
 
@@ -123,7 +124,6 @@ replica_spawner::prepare_machine(const group_parts& from,
 }
 
 open_group replica_spawner::spawn(group_parts from) {
-  auto& system = threads_.system();
   const auto& options = from.options;
   auto& from_disk = from.stored;
   auto& begin = from.begin;
@@ -132,10 +132,8 @@ open_group replica_spawner::spawn(group_parts from) {
     is_catalog(generation) ? std::make_shared<node_metrics>() : parts_.node->metrics;
   auto room = std::make_shared<admission>(
     options.waiting_commands_max, options.uncommitted_bytes_max, parts_.routing->uncommitted);
-  caf::actor_config handle_config;
-  auto handle = caf::make_actor<group_handle, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, handle_config,
-    group_handle::limits{options.proposal_bytes_max, room, metrics});
+  auto handle = make_unscheduled<group_handle>(
+    threads_.system(), group_handle::limits{options.proposal_bytes_max, room, metrics});
   auto* handle_actor = static_cast<group_handle*>(handle->get());
 
   auto group = from_disk.descriptor.group;

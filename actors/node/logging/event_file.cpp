@@ -31,11 +31,7 @@ public:
     open();
   }
   ~event_file() override {
-    {
-      const std::lock_guard guard{mutex_};
-      is_stopping_ = true;
-    }
-    changed_.notify_one();
+    thread_.request_stop();
     thread_.join();
     close();
   }
@@ -69,11 +65,11 @@ private:
     waiting_.append(std::to_string(now.leader.value())).append("}\n");
   }
 
-  void run() {
+  /// Writes all that waits before it ends.
+  void run(const std::stop_token& stopped) {
     ::pthread_setname_np(::pthread_self(), "caucus.events");
     std::unique_lock guard{mutex_};
-    while (!is_stopping_ || !waiting_.empty()) {
-      changed_.wait(guard, [this] { return is_stopping_ || !waiting_.empty(); });
+    while (changed_.wait(guard, stopped, [this] { return !waiting_.empty(); })) {
       guard.unlock();
       write_waiting();
       guard.lock();
@@ -123,11 +119,10 @@ private:
   int fd_ = -1;
   uint64_t bytes_ = 0;
   std::mutex mutex_; ///< Guards what follows.
-  std::condition_variable changed_;
+  std::condition_variable_any changed_;
   std::string waiting_; ///< Lines that aren't written yet.
   bool has_lost_ = false;
-  bool is_stopping_ = false;
-  std::thread thread_{[this] { run(); }};
+  std::jthread thread_{[this](const std::stop_token& stopped) { run(stopped); }};
 };
 
 } // namespace

@@ -9,6 +9,8 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include <ranges>
+
 namespace caucus {
 
 namespace {
@@ -99,11 +101,8 @@ result<backup_index> read_backup_index(const std::string& folder) {
       return refuse(part,
                     "each group stands once, with group, id, replicas, is_closed and settings");
   }
-  backup_index index{.users = {text_of("issuer"), text_of("user_claim")}};
-  index.groups.reserve(by_name.size());
-  for (auto& [name, group] : by_name)
-    index.groups.push_back(std::move(group));
-  return index;
+  return backup_index{.groups = by_name | std::views::values | std::ranges::to<std::vector>(),
+                      .users = {text_of("issuer"), text_of("user_claim")}};
 }
 
 std::set<std::string> find_missing_groups(const std::vector<backed_up_group>& groups) {

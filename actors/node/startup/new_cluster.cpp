@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <ranges>
 
 namespace caucus {
 
@@ -114,14 +115,9 @@ error nothing_to_go_on_with(const std::string& directory) {
 
 std::vector<std::string> split_backup_names(const std::string& names) {
   std::error_code ignored;
-  std::vector<std::string> found;
-  if (names.empty() || std::filesystem::exists(names, ignored))
-    return names.empty() ? found : std::vector{names};
-  for (size_t begin = 0, end = 0; end != names.npos; begin = end + 1) {
-    end = names.find(',', begin);
-    found.push_back(names.substr(begin, end - begin));
-  }
-  return found;
+  if (std::filesystem::exists(names, ignored))
+    return {names};
+  return names | std::views::split(',') | std::ranges::to<std::vector<std::string>>();
 }
 
 result<backups> open_backups(const node_options& options) {

@@ -51,8 +51,4 @@ result<endpoint> choose_peer_port(const node_options& options, logger& log) {
   return endpoint{"*", where.port};
 }
 
-error name_listen_option(const error& why) {
-  return {why.code, why.what + "; --listen says where this node listens for the others"};
-}
-
 } // namespace caucus

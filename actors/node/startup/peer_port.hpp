@@ -13,7 +13,4 @@ namespace caucus {
 /// doesn't expect an open port outside. May wait for a name server.
 result<endpoint> choose_peer_port(const node_options& options, logger& log);
 
-/// What people need to know besides why a node can't listen.
-error name_listen_option(const error& why);
-
 } // namespace caucus

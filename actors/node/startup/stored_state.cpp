@@ -12,7 +12,11 @@
 #include "actors/peers/founding_origin.hpp"
 #include "actors/storage/backup_reader.hpp"
 #include "actors/tables/scratch_space.hpp"
+#include "base/feature_level.hpp"
 #include "persistence/log/missing_tail.hpp"
+#include "raft/newcomer.hpp"
+
+#include <algorithm>
 
 namespace caucus {
 
@@ -52,6 +56,26 @@ result<void> set_aside_newer_snapshots(persistence::directory& dir,
                   + snapshot.backup_file);
   }
   return {};
+}
+
+/// Takes them out of the peers that were found.
+own_records take_own_records(persistence::wal_recovery& found, node_id self) {
+  own_records own;
+  std::erase_if(found.peers, [&](const persistence::peer_identity& x) {
+    if (x.node == node_id{})
+      own.level =
+        static_cast<uint16_t>(std::min<uint64_t>(x.directory.value(), feature_level::newest));
+    else if (x.node == self)
+      own.before = x.directory;
+    else if (x.node == storage_version_key)
+      own.storage_version = x.directory.value();
+    return x.node == node_id{} || x.node == self || x.node == storage_version_key;
+  });
+  own.is_blank = std::all_of(found.groups.begin(), found.groups.end(), [](const auto& x) {
+    return x.hard.voted_for == raft::forgotten_vote
+           || (x.last == index_t{} && x.hard.voted_for == node_id{});
+  });
+  return own;
 }
 
 } // namespace

@@ -3,14 +3,27 @@
 #include "actors/cluster/common/rpc_messages.hpp"
 #include "actors/context/node_context.hpp"
 #include "actors/node/startup/new_cluster.hpp"
-#include "actors/node/startup/own_records.hpp"
 #include "actors/node/startup/peer_places.hpp"
 #include "actors/reports/member_news.hpp"
 #include "persistence/log/skipped_commands.hpp"
+#include "persistence/log/wal_recovery.hpp"
 
+#include <optional>
 #include <unordered_map>
 
 namespace caucus {
+
+/// What a node's log says of the node itself. It is kept as identities of peers that there can't
+/// be: node 0 has the feature level that the members have agreed on, the node's own
+/// id the directory that this one took the place of, and `storage_version_key` the directory's
+/// version.
+struct own_records {
+  uint16_t level = 0;
+  /// As `own_past` has it.
+  std::optional<directory_id> before;
+  bool is_blank = false;        ///< No group here has a vote that counts.
+  uint64_t storage_version = 0; ///< With the flags of disowning.hpp.
+};
 
 /// What a node's start finds in its data directory.
 class stored_state {

@@ -47,7 +47,8 @@ struct open_shortcut {
   std::shared_ptr<cluster::catalog_copy> copy = std::make_shared<cluster::catalog_copy>();
   caf::strong_actor_ptr replica = cluster::group_proxy::make(
     nodes.system(), [this](const auto&, const auto& done) { at_replica.push_back(done); });
-  caf::strong_actor_ptr handle = cluster::local_shortcut::make(nodes.system(), "tally/a", copy, {});
+  caf::strong_actor_ptr handle = make_unscheduled<cluster::local_shortcut>(
+    nodes.system(), "tally/a", copy, cluster::router_actor{});
   cluster::local_shortcut& shortcut = cluster::local_shortcut::of(handle);
   caf::strong_actor_ptr proxy = cluster::group_proxy::make(
     nodes.system(),
