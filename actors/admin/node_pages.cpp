@@ -69,9 +69,9 @@ bool is_read_method(const http::request& request) {
 node_pages::node_pages(const node_view& node, std::function<node_health()> health,
                        group_finder find_group)
   : node_{node},
-    find_group_{std::move(find_group)},
     checks_{node, std::move(health)},
     peers_{node.peers},
+    groups_{node, std::move(find_group), peers_},
     started_ms_{unix_time_ms()},
     pages_{all_pages()} {}
 
@@ -87,12 +87,26 @@ std::vector<node_pages::page> node_pages::all_pages() {
     {"/v1/replicas", [this](const auto& request) { replica_map::show(node_, peers_, request); }},
     {"/v1/groups", [this](const auto& request) { list_groups(request); }},
     {"/v1/groups/*", [this](const auto& request) { groups_.show(request); }},
-    {"/v1/groups/*/why", [this](const auto& request) { groups_.explain(request, cluster_); }},
-    {"/v1/health", [this](const auto& request) { show_health(node_, cluster_, request); }},
+    {"/v1/groups/*/why", with_cluster(std::bind_front(&group_pages::explain, &groups_))},
+    {"/v1/health", with_cluster(std::bind_front(show_health, std::cref(node_)))},
     {"/v1/actor-stats",
      [this](const auto& request) { request.answer({.body = actor_stats_json(node_)}); }},
-    {"/v1/may-stop", [this](const auto& request) { stop_.show(request, cluster_); }},
+    {"/v1/may-stop", with_cluster(std::bind_front(&stop_page::show, &stop_))},
   };
+}
+
+page_handler
+node_pages::with_cluster(std::function<void(const admin_request&, cluster::service&)> run) {
+  return [this, run = std::move(run)](const admin_request& request) {
+    if (cluster_ != nullptr)
+      run(request, *cluster_);
+    else
+      request.answer(to_response({errc::not_found, "this node doesn't judge groups"}));
+  };
+}
+
+void node_pages::reserve_stop(const http::exchange_ptr& exchange) {
+  with_cluster(std::bind_front(&stop_page::reserve, &stop_))({exchange});
 }
 
 void node_pages::serve(const http::exchange_ptr& exchange) const {
@@ -135,7 +149,6 @@ void node_pages::serve_own(const http::exchange_ptr& exchange) const {
 void node_pages::close() {
   mounted_.close();
   groups_.close();
-  stop_.close();
   peers_.close();
 }
 

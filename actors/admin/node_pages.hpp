@@ -20,8 +20,7 @@ namespace caucus {
 /// arrive until the transport has stopped.
 class node_pages {
 public:
-  /// Returns this node's replica of a group, or the reason why there is none.
-  using group_finder = std::function<result<group_actor>(const std::string& name)>;
+  using group_finder = group_pages::group_finder;
 
   /// The arguments must stay valid until the last request has been served.
   node_pages(const node_view& node, std::function<node_health()> health,
@@ -38,7 +37,7 @@ public:
   void close();
   [[nodiscard]] bool is_ready() const { return checks_.is_ready(); }
   /// `POST /v1/may-stop/reserve`, once `control_api` has checked the request.
-  void reserve_stop(const http::exchange_ptr& exchange) { stop_.reserve({exchange}, cluster_); }
+  void reserve_stop(const http::exchange_ptr& exchange);
   /// Call this before the first request. `service` outlives the requests.
   void set_cluster(cluster::service* service) noexcept { cluster_ = service; }
   [[nodiscard]] http::response metrics() { return metrics_.answer(checks_.is_ready()); }
@@ -59,21 +58,23 @@ private:
   };
 
   [[nodiscard]] std::vector<page> all_pages();
+  /// The handler refuses requests unless `set_cluster` has given it a service.
+  [[nodiscard]] page_handler
+  with_cluster(std::function<void(const admin_request&, cluster::service&)> run);
   void check(node_checks::probe kind, const admin_request& request) const;
   void show_home(const admin_request& request) const;
   void show_status(const admin_request& request);
   void list_groups(const admin_request& request) const;
 
   const node_view& node_;
-  const group_finder find_group_;
-  cluster::service* cluster_ = nullptr; ///< Null below feature level 3.
+  cluster::service* cluster_ = nullptr;
   node_checks checks_;
   metrics_page metrics_{node_};
   mounted_pages mounted_;
   peer_page_client peers_;
   peer_status_cache conditions_{node_.peers, peers_};
-  group_pages groups_{node_, find_group_, peers_};
-  stop_page stop_{node_, find_group_, peers_};
+  group_pages groups_;
+  stop_page stop_{node_, peers_};
   int64_t started_ms_;
   overview_page overview_{node_, peers_, started_ms_};
   const std::vector<page> pages_;

@@ -20,7 +20,7 @@ struct node_view {
   const report_context& reports;
   const storage_room& room;
   const node_options& options = context.options;
-  const cluster::catalog_copy* catalog = nullptr; ///< Null below feature level 3.
+  const cluster::catalog_copy* catalog = nullptr; ///< Null until the node's port opens.
   const cluster::health_board* health = nullptr;  ///< Likewise.
 
   /// The state of the node's certificate, if it has one, with the problems of all security files.

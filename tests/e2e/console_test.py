@@ -137,7 +137,7 @@ class Console(PageCase):
         self.wait_for_tile("Commands/s", "3,000")
         cluster.unknown[2] = []
         self.wait_for_tile("Commands/s", "≥ 2,000")
-        self.wait_for("Figures unknown: node 2 runs an older release", "#nodes")
+        self.wait_for("Figures unknown: node 2 gave no answer", "#nodes")
         self.assertTrue(all(self.each("#graphs .incomplete", "x.getAttribute('d')")))
         wait_until("the map", lambda: self.marks() == {"orders": ["leader", "unknown", "follower"]}, 60)
 

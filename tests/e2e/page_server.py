@@ -132,7 +132,7 @@ class ImaginedCluster:
     def problem_of(self, node: int) -> str:
         """Why the node gives no figures."""
         return (f"node {node} isn't connected" if node in self.silent or node in self.refused
-                else f"node {node} runs an older release" if node in self.unknown else "")
+                else f"node {node} gave no answer" if node in self.unknown else "")
 
     def overview(self) -> dict[str, Any]:
         groups = len(self.groups) + self.groups_elsewhere

@@ -129,11 +129,11 @@ class Page(PageCase):
         self.serve(cluster, server.server_port)
         self.assertNotIn("another node", self.wait_for("Node 2 has been silent", "#verdict"))
 
-    def test_a_connected_node_that_does_not_answer_is_in_trouble_unless_it_is_old(self) -> None:
+    def test_a_connected_node_that_does_not_answer_is_in_trouble_once_it_was_asked(self) -> None:
         cluster = ImaginedCluster(["orders"])
-        cluster.unknown[2] = []  # As release 0.1.0.
+        cluster.unknown[2] = []
         self.browser.open(self.serve(cluster).url)
-        self.wait_for("No trouble is known: 3 nodes, 1 group. Not all nodes report their replicas.", "#verdict")
+        self.wait_for("No trouble is known: 3 nodes, 1 group. This node is still starting.", "#verdict")
         cluster.unknown[2] = ["node 2 gave no answer within 500 ms"]
         self.wait_for("Node 2 doesn't say how it is: node 2 gave no answer", "#verdict")
 

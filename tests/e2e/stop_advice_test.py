@@ -41,26 +41,10 @@ class StopAdvice(OperatorCase):
                 self.bank.tool("may-i-stop", node, "--cancel")
         self.assertIn("reserved for 600 s", self.bank.tool("may-i-stop", 1, "--reserve", "--wait", "--for", 600))
         self.assertIn("node 1", self.bank.tool("may-i-stop", 2, "--reserve", status=1))
+        self.await_output("node 1 has reserved a stop", "status")
         nodes[0].stop()
         nodes[0].start()
         self.bank.tool("may-i-stop", 2, "--reserve", "--wait")
-
-    def test_a_reservation_holds_when_the_feature_level_falls(self) -> None:
-        nodes = self.found()
-        self.bank.tool("may-i-stop", 1, "--reserve", "--wait", "--for", 600)
-        nodes[2].stop()
-        nodes[2].start("--caucus.feature-level=10")
-        wait_until("level 10", lambda: request(nodes[1], "/v1/actor-stats").json()["feature_level"] == 10,
-                   TIMEOUT_SECONDS)
-        self.await_all_well()
-        self.await_output("no: node 1 has reserved a stop", "may-i-stop", 2, status=1)
-        self.await_output("node 1 has reserved a stop", "status")
-
-    def test_the_status_says_that_it_is_incomplete_below_level_11(self) -> None:
-        self.prepare(3, "--caucus.feature-level=10")
-        self.bank.init()
-        self.assertIn("Not all nodes report their replicas", self.bank.tool("status"))
-        self.assertIn("Not all nodes report their replicas", self.bank.tool("groups", "--trouble"))
 
     def test_nobody_waits_for_a_yes_that_cannot_come(self) -> None:
         for count in (1, 2):

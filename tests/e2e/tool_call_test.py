@@ -91,10 +91,9 @@ class Scripted(ToolTest):
 
     def test_only_the_random_key_is_dropped_for_an_actor_that_cant_keep_it(self):
         unsupported = error(409, "idempotency_unsupported", "not_executed")
-        for refusal in (unsupported, error(503, "version_mismatch", "not_executed")):
-            node = self.node(refusal, UNAVAILABLE, UNKNOWN, (200, b"1"))
-            self.assertNotIn("--idempotency-key", self.run_tool(3, [node], *DEPOSIT))
-            self.assertEqual(node.keys()[1:], [None, None])
+        node = self.node(unsupported, UNAVAILABLE, UNKNOWN, (200, b"1"))
+        self.assertNotIn("--idempotency-key", self.run_tool(3, [node], *DEPOSIT))
+        self.assertEqual(node.keys()[1:], [None, None])
         node = self.node(UNKNOWN, unsupported, (200, b"1"))
         self.run_tool(3, [node], *DEPOSIT)
         self.assertNotIn(None, node.keys())

@@ -42,7 +42,7 @@ class FakeNodes(unittest.TestCase):
         for i, node in enumerate(self.nodes, 1):
             node.answers["/v1/status"] = node.answers["/v1/status?local"] = (200, self.status(i))
             node.answers["/v1/groups?limit=20&only=trouble"] = (200, {"open": 3, "groups": [], "next": None})
-            node.answers["/v1/health?limit=10"] = (404, {"error": "not_found", "is_unknown_path": True})
+            node.answers["/v1/health?limit=10"] = (200, {"is_complete": True, "well": 3})
         return one
 
     def status(self, asked: int, **other: Any) -> dict[str, Any]:
@@ -72,21 +72,21 @@ class Questions(FakeNodes):
                                 "is_connected": False, "since_ms": NOW_MS - 40_000, "state": "silent",
                                 "problems": ["node 2 has been silent for 40 s: " + "Connection refused, " * 9]})
         node.answers["/v1/status"] = (200, status)
-        group = {"group": "orders", "role": "follower", "leader": 0, "term": 4, "committed": 120, "executed": 7,
-                 "problem": "has no leader"}  # As an older node describes it.
-        groups = [{**group, "applied": 100}, {**group, "group": "old"}, {**group, "group": "g" * 90}]
+        group = {"group": "orders", "role": "follower", "leader": 0, "term": 4, "committed": 120, "applied": 100,
+                 "problem": "has no leader"}
+        groups = [group, {**group, "group": "g" * 90}]
+        node.answers["/v1/health?limit=10"] = (503, {"error": "timeout", "message": "no answer"})
         node.answers["/v1/groups?limit=20&only=trouble"] = (200, {"open": 3, "groups": groups, "next": None})
         told = self.done("status", "--nodes", node.address)
         self.assertRegex(told, r"(?m)^1 +127\.0\.0\.1:\d+ +ready +.*, 2 h ago$")
         self.assertRegex(told, r"(?m)^2 +store-1\S+ +silent +.*, 40 s ago\n      node 2 has been silent for 40 s: Conn")
         self.assertRegex(told, r"(?m)^orders +follower +4 +none +120 +100\n +has no leader$")
-        self.assertRegex(told, r"(?m)^old +follower +4 +none +120 +120$")
-        self.assertIn("caucus why orders", told)
         self.assertLessEqual(max(map(len, told.splitlines())), 100)
 
     def test_the_status_is_never_all_clear_without_verdicts(self) -> None:
         node = self.node()
-        self.assertIn("this may miss trouble", self.done("status", "--nodes", node.address))  # An older release.
+        node.answers["/v1/health?limit=10"] = (200, {"is_complete": False, "well": 3})
+        self.assertRegex(self.done("status", "--nodes", node.address), "no trouble is known\n.*this may miss trouble")
         node.answers["/v1/health?limit=10"] = (503, {"error": "timeout", "message": "no answer"})
         self.assertIn("this may miss trouble:\nno answer", self.done("status", "--nodes", node.address))
 
@@ -201,7 +201,7 @@ class Addresses(FakeNodes):
         told = self.refused(1, "status", "--timeout", 2500, "--nodes", f"{closed},{silent.address},{old.address}")
         self.assertIn(f"{closed}: Connection refused\n", told)
         self.assertIn(f"{silent.address}: it doesn't answer in time\n", told)
-        self.assertIn(f"{old.address}: it has no page /v1/status; does it run an older release", told)
+        self.assertIn(f"{old.address}: it has no page /v1/status; is this not its port", told)
 
     def test_a_broken_answer_is_refused_with_its_cause(self) -> None:
         node = self.node()

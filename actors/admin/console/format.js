@@ -59,7 +59,7 @@ function condition_of(node) {
 
 function is_unhealthy(node) {
   const condition = condition_of(node);
-  // Nodes of release 0.1.0 report no status, which isn't a problem.
+  // A node that hasn't been asked yet is unknown, but has no problems.
   return condition === "unknown" ? node.problems.length > 0 : condition !== "ready";
 }
 
@@ -150,7 +150,7 @@ function verdict_of(status, unready, overview) {
   if (is_good) {
     const size = `${count(status.nodes.length, "node")}, ${group_total_of(status, overview)}.`;
     const all = status.health.is_complete ? `All is well: ${size}`
-      : `No trouble is known: ${size} Not all nodes report their replicas.`;
+      : `No trouble is known: ${size} This node is still starting.`;
     faults.push(as_fault(all + (status.nodes.length === 1 ? " No other node can go on if this one is lost." : "")));
   }
   const join = read => faults.map(read).join(" ");

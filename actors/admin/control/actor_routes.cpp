@@ -34,14 +34,9 @@ bool control_api::serve_actor_control(const http::exchange_ptr& exchange) const 
     exchange->answer(error_response(
       400, {errc::invalid_argument, R"(the body is a JSON object with the actor's "name")"}));
   } else if (!group) {
-    exchange->answer(
-      error_response(group.reason().code == errc::no_such_group ? 404 : 503, group.reason()));
+    exchange->answer(no_replica_response(group.reason()));
   } else if (name == directory_name || !setup_.is_replicated_actor(name)) {
     exchange->answer(error_response(400, {errc::invalid_argument, "this group has no actors"}));
-  } else if (setup_.node.peers.gate->level() < feature_level::containment) {
-    exchange->answer(
-      error_response(409, {errc::version_mismatch,
-                           "this needs " + feature_level::describe(feature_level::containment)}));
   } else {
     const auto entry = encode_own(own_command::control_actor,
                                   actor_control{matched->second, actor.get<std::string>()});

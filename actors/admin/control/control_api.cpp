@@ -104,14 +104,11 @@ void control_api::change_group(const http::exchange_ptr& exchange, std::string_v
       {errc::invalid_change,
        "the cluster chooses the members of this group: use configure, drain, leave or remove"}));
   const auto group = setup_.find_group(*decoded);
-  if (!group) {
-    const auto& failure = group.reason();
-    return exchange->answer(
-      error_response(failure.code == errc::no_such_group ? 404 : 503, failure));
-  }
+  if (!group)
+    return exchange->answer(no_replica_response(group.reason()));
   if (verb == backup_verb) {
-    // An older `caucus` tool copies one group after the other without holding their messages.
-    // Restoring such a backup would duplicate or lose messages.
+    // Restoring files that were copied one after the other, without holding the groups' messages,
+    // would duplicate or lose messages.
     if (const auto gauge = setup_.node.reports.actors->find(*decoded);
         gauge && gauge->has_level && admin_request{exchange}.parameter("with-messages") != "true")
       return exchange->answer(error_response(

@@ -57,10 +57,6 @@ bool control_api::serve_destinations(const http::exchange_ptr& exchange) const {
   if (matched && !messaging::is_destination_name(order.text))
     exchange->answer(
       error_response(400, {errc::invalid_argument, std::string{messaging::destination_name_rule}}));
-  else if (!service->supports_calls_and_users())
-    exchange->answer(
-      error_response(409, {errc::version_mismatch,
-                           "this needs " + feature_level::describe(feature_level::outside_world)}));
   else
     service->submit(order, respond_when_done(exchange, [] { return "{}\n"; }));
   return true;

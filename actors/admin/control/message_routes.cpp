@@ -3,11 +3,11 @@
 #include "actors/admin/control/control_api.hpp"
 #include "actors/admin/control/dead_letter_retry.hpp"
 #include "actors/admin/http/admin_request.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/http/route_support.hpp"
 #include "actors/message_state/formats.hpp"
 #include "actors/replicated/machine/dead_letter_json.hpp"
 #include "actors/replicated/machine/own_commands.hpp"
-#include "base/feature_level.hpp"
 #include "base/hex.hpp"
 #include "transport/http/percent.hpp"
 
@@ -34,9 +34,7 @@ http::response describe_dead_letters(std::string_view reply) {
   auto letters = nlohmann::json::array();
   for (const auto& letter : messaging::decode<std::vector<messaging::dead_letter>>(reply))
     letters.push_back(describe_dead_letter(letter));
-  return json_response(nlohmann::json{{"dead_letters", std::move(letters)}}.dump(
-                         -1, ' ', false, nlohmann::json::error_handler_t::replace)
-                       + "\n");
+  return json_response(to_json_body(nlohmann::json{{"dead_letters", std::move(letters)}}));
 }
 
 /// Reads two required unsigned fields from a JSON body.
@@ -92,14 +90,6 @@ result<control_call> make_call(const http::exchange_ptr& exchange, message_verb 
     }};
 }
 
-/// A node that has lost its disk may not know the feature level, but its replicas may have recorded
-/// it.
-bool may_use_messages(const node_view& node) {
-  const auto gauges = node.reports.actors->all();
-  return node.peers.gate->level() >= feature_level::named_actors
-         || std::ranges::any_of(gauges, [](const auto& x) { return x->has_level.load(); });
-}
-
 } // namespace
 
 bool control_api::serve_messages(const http::exchange_ptr& exchange) const {
@@ -117,16 +107,11 @@ bool control_api::serve_messages(const http::exchange_ptr& exchange) const {
   if (!call) {
     exchange->answer(error_response(400, call.reason()));
   } else if (!group) {
-    exchange->answer(
-      error_response(group.reason().code == errc::no_such_group ? 404 : 503, group.reason()));
+    exchange->answer(no_replica_response(group.reason()));
   } else if (!setup_.is_replicated_actor(name)) {
     // A custom state machine must not see these commands, and has no messages to hold.
     exchange->answer(json_response(R"({"is_held":true,"count":0,"dead_letters":[]})"
                                    "\n"));
-  } else if (verb != message_verb::list && !may_use_messages(setup_.node)) {
-    exchange->answer(error_response(
-      409, {errc::version_mismatch, "messages between actors need "
-                                      + feature_level::describe(feature_level::named_actors)}));
   } else {
     call->group = *group;
     caf::anon_send(setup_.actor, *std::move(call));

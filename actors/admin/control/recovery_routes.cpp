@@ -42,13 +42,10 @@ bool control_api::serve_recovery(const http::exchange_ptr& exchange) const {
   if (!matched)
     return false;
   const bool is_dry_run = matched->second == recovery_verb::recover && request.method == "GET";
-  if (!is_dry_run && reject_if_invalid(exchange, "POST"))
+  auto* found_service = cluster_or_reject(exchange, is_dry_run ? "GET" : "POST");
+  if (found_service == nullptr)
     return true;
-  if (!setup_.cluster) {
-    exchange->answer(error_response(409, setup_.cluster.reason()));
-    return true;
-  }
-  auto& service = **setup_.cluster;
+  auto& service = *found_service;
   const cluster_report report{setup_.node, service.copy()};
   const auto name = http::from_percent(matched->first).value_or("");
   const admin_request parameters{exchange};

@@ -1,6 +1,7 @@
 // The routes of `control_api` that `caucus skip` uses.
 
 #include "actors/admin/control/control_api.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/http/route_support.hpp"
 #include "actors/cluster/service.hpp"
 #include "actors/skips/skip_json.hpp"
@@ -23,8 +24,7 @@ result<skips::handler_call> read_handler_call(const http::exchange& exchange) {
 
 http::response response_from(node_id node, nlohmann::json fields) {
   fields["node"] = node.value();
-  return json_response(fields.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)
-                       + "\n");
+  return json_response(to_json_body(fields));
 }
 
 } // namespace

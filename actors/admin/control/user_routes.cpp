@@ -1,6 +1,7 @@
 // The routes of `control_api` that explain an end user's token, and show or change the issuer.
 
 #include "actors/admin/control/control_api.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/http/route_support.hpp"
 #include "actors/cluster/rules/issuer_rules.hpp"
 #include "actors/cluster/service.hpp"
@@ -11,9 +12,8 @@ namespace {
 
 std::string issuer_as_json(const cluster::service& service) {
   const auto recorded = service.issuer_in_force().value_or(cluster::issuer_record{});
-  return nlohmann::ordered_json{{"issuer", recorded.issuer}, {"user_claim", recorded.user_claim}}
-           .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)
-         + '\n';
+  return to_json_body(
+    nlohmann::ordered_json{{"issuer", recorded.issuer}, {"user_claim", recorded.user_claim}});
 }
 
 /// The record that the request asks for. A new issuer doesn't inherit the former one's claim.

@@ -9,14 +9,6 @@ namespace caucus {
 
 namespace {
 
-cluster::node_set present_voters(const cluster::node_list& nodes,
-                                 const cluster::group_record& group,
-                                 const cluster::node_set& connected) {
-  auto present = cluster::intact_voters(nodes, group);
-  std::erase_if(present, [&](uint64_t id) { return !connected.contains(id); });
-  return present;
-}
-
 std::set<std::string> list_lost_or_unavailable(const node_view& node) {
   std::set<std::string> names;
   if (node.health)
@@ -24,31 +16,6 @@ std::set<std::string> list_lost_or_unavailable(const node_view& node) {
       for (const auto& [name, verdict] : node.health->list(health, "", SIZE_MAX))
         names.insert(name);
   return names;
-}
-
-/// Adds a risk to `found` if stopping the nodes takes away a present voter and leaves the group
-/// without a majority.
-void add_stop_risk(const node_view& node, const cluster::node_set& stopping,
-                   const std::string& group, const cluster::node_set& voters,
-                   const cluster::node_set& present, stop_risks& found) {
-  const auto count_staying = [&](const cluster::node_set& ids) {
-    return static_cast<size_t>(
-      std::ranges::count_if(ids, [&](uint64_t id) { return !stopping.contains(id); }));
-  };
-  if (count_staying(present) == present.size() || 2 * count_staying(present) > voters.size())
-    return;
-  stop_risk risk{.cause = stop_risk::kind::behind, .group = group, .voters = voters.size()};
-  std::vector<node_id> silent;
-  for (const auto id : voters)
-    if (!present.contains(id) && !stopping.contains(id))
-      (cluster::is_alive(node.peers, id) ? risk.nodes : silent).emplace_back(id);
-  if (2 * count_staying(voters) <= voters.size()) {
-    risk.cause = stop_risk::kind::few_voters;
-  } else if (!silent.empty()) {
-    risk.cause = stop_risk::kind::silent;
-    risk.nodes = silent;
-  }
-  found.add(std::move(risk));
 }
 
 } // namespace
@@ -82,8 +49,8 @@ std::string catalog_problem(const node_view& node) {
   if (!gauge || !gauge->members())
     return node.peers.known.all().empty() ? ""
            : node.peers.past->is_first() && node.context.catalog_facts.mark() == 0
-             ? "the cluster has no catalog yet: it gets one when all its "
-               "nodes run this release and are connected"
+             ? "the cluster has no catalog yet: it gets one when a majority of its founders are "
+               "connected"
              : "this node hasn't found the cluster's catalog yet";
   if (gauge->has_failed)
     return "the catalog has stopped on this node: see its log, and restart it";
@@ -101,7 +68,9 @@ std::string catalog_problem(const node_view& node) {
 
 bool lacks_majority(const cluster::node_list& nodes, const cluster::group_record& group,
                     const cluster::node_set& connected) {
-  return 2 * present_voters(nodes, group, connected).size() <= group.voters().size();
+  auto present = cluster::intact_voters(nodes, group);
+  std::erase_if(present, [&](uint64_t id) { return !connected.contains(id); });
+  return 2 * present.size() <= group.voters().size();
 }
 
 unhealthy_groups unhealthy_groups::of(const node_view& node) {
@@ -165,25 +134,6 @@ zone_risks zone_risks::of(const node_view& node, size_t named_max) {
   node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
     if (group.state != cluster::group_state::deleting)
       check_group(name, group.voters());
-  });
-  return found;
-}
-
-stop_risks risks_in_catalog(const node_view& node, const cluster::node_set& stopping,
-                            bool includes_open) {
-  stop_risks found;
-  if (!node.catalog)
-    return found;
-  const auto voters = catalog_voters::of(node);
-  add_stop_risk(node, stopping, std::string{directory_name}, voters.all, voters.present, found);
-  const auto nodes = node.catalog->all();
-  const auto connected = cluster::alive_nodes(node.peers, *nodes);
-  node.catalog->for_each([&](const std::string& name, const cluster::group_record& group) {
-    if (group.state == cluster::group_state::closed
-        || (includes_open && is_placed(group.generation)
-            && group.state != cluster::group_state::deleting))
-      add_stop_risk(node, stopping, name, group.voters(), present_voters(*nodes, group, connected),
-                    found);
   });
   return found;
 }

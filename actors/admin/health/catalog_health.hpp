@@ -1,7 +1,6 @@
 #pragma once
 
 #include "actors/admin/node_view.hpp"
-#include "actors/cluster/health/stop_rule.hpp"
 #include "actors/cluster/records/catalog_copy.hpp"
 
 namespace caucus {
@@ -58,10 +57,5 @@ struct zone_risks {
   static bool apply_to(const cluster::node_list& nodes);
   static zone_risks of(const node_view& node, size_t named_max);
 };
-
-/// Returns the risks to the catalog and to closed groups if the given nodes stop. With
-/// `includes_open`, also assesses open placed groups from their catalog records. For `leader_poll`.
-stop_risks risks_in_catalog(const node_view& node, const cluster::node_set& stopping,
-                            bool includes_open);
 
 } // namespace caucus

@@ -1,6 +1,7 @@
 #include "actors/admin/health/health_report.hpp"
 
 #include "actors/admin/health/catalog_health.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/http/page_errors.hpp"
 #include "actors/admin/http/route_support.hpp"
 #include "actors/cluster/service.hpp"
@@ -62,24 +63,21 @@ std::string health_body(const node_view& node, const cluster::trouble_list& foun
     const auto& [name, last] = found.groups[limit - 1];
     body["next"] = cursor_digit(last.verdict.health) + http::to_percent(name);
   }
-  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+  return to_json_body(body);
 }
 
 } // namespace
 
-void show_health(const node_view& node, cluster::service* service, const admin_request& request) {
+void show_health(const node_view& node, const admin_request& request, cluster::service& service) {
   auto wanted = read_trouble_request(request);
   if (!wanted)
     return request.answer(to_response(wanted.reason()));
-  if (service == nullptr)
-    return request.answer(to_response(
-      {errc::not_found, "this node doesn't judge groups: its feature-level is below 3"}));
   const auto limit = wanted->limit++; // One more shows whether there is a next page.
-  service->submit(*std::move(wanted),
-                  [&node, request, limit](const result<cluster::trouble_list>& found) {
-                    request.answer(found ? http::response{.body = health_body(node, *found, limit)}
-                                         : to_response(found.reason()));
-                  });
+  service.submit(*std::move(wanted),
+                 [&node, request, limit](const result<cluster::trouble_list>& found) {
+                   request.answer(found ? http::response{.body = health_body(node, *found, limit)}
+                                        : to_response(found.reason()));
+                 });
 }
 
 std::optional<health_verdict> find_verdict(const node_view& node, const std::string& group) {

@@ -14,8 +14,8 @@ class service;
 
 // The verdicts on groups, as the admin API shows them.
 
-/// Serves `GET /v1/health`. `service` is null if the node has no catalog.
-void show_health(const node_view& node, cluster::service* service, const admin_request& request);
+/// Serves `GET /v1/health`.
+void show_health(const node_view& node, const admin_request& request, cluster::service& service);
 
 /// The latest verdict on a group; nothing if this node has none.
 std::optional<health_verdict> find_verdict(const node_view& node, const std::string& group);

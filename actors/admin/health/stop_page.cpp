@@ -1,9 +1,9 @@
 #include "actors/admin/health/stop_page.hpp"
 
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/http/page_errors.hpp"
 #include "actors/admin/http/route_support.hpp"
 #include "actors/admin/peers/peer_poll.hpp"
-#include "actors/cluster/rules/next_step.hpp"
 #include "actors/cluster/rules/zones.hpp"
 #include "actors/cluster/service.hpp"
 
@@ -21,12 +21,11 @@ http::response to_response(const stop_request& request, const stop_advice& advic
                       {"reserved_ms", advice.reserved_ms}};
   if (!request.zone.empty())
     body["zone"] = request.zone;
-  return {.body = body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
+  return {.body = to_json_body(body)};
 }
 
 stop_request describe_stop(const node_view& node, const std::string& zone) {
-  stop_request request{
-    .node = node.options.id, .now_ms = node.context.wall_clock_ms(), .zone = zone};
+  stop_request request{.node = node.options.id, .zone = zone};
   const auto security = node.security_state();
   request.certificate_warning = security.warning();
   request.has_usable_certificate = security.allows_restart();
@@ -50,40 +49,32 @@ result<uint64_t> read_reservation_ms(const std::string& body) {
 
 } // namespace
 
-void stop_page::show(const admin_request& request, cluster::service* service) {
+void stop_page::show(const admin_request& request, cluster::service& service) {
   const auto zone = request.parameter("zone");
-  if (!request.is_local)
-    return advise(request, service, zone, 0);
-  const node_id named{parse_number_or_zero(request.parameter("node"))};
-  const auto nodes = nodes_of(request, zone, named ? named : node_.options.id);
-  if (!nodes.empty() && !refuse_if_busy(request))
-    leaders_.scan_groups(nodes, [request](const stop_risks& found) {
-      request.answer({.body = write_stop_risks(found)});
-    });
+  if (zone.empty() || !cluster::nodes_in_zone(*service.copy().all(), zone).empty())
+    advise(request, service, zone, 0);
+  else
+    request.answer(caucus::to_response(
+      error{errc::invalid_argument, "this node knows no zone '" + zone.substr(0, 64)
+                                      + "' (caucus nodes lists the zones)"}));
 }
 
-void stop_page::reserve(const admin_request& request, cluster::service* service) {
+void stop_page::reserve(const admin_request& request, cluster::service& service) {
   if (const auto duration_ms = read_reservation_ms(request.http_request().body))
     advise(request, service, "", *duration_ms);
   else
     request.answer(caucus::to_response(duration_ms.reason()));
 }
 
-void stop_page::advise(const admin_request& request, cluster::service* service,
+void stop_page::advise(const admin_request& request, cluster::service& service,
                        const std::string& zone, uint64_t reserve_ms) {
-  const auto nodes = nodes_of(request, zone, node_.options.id);
-  if (nodes.empty())
-    return;
   const auto stop = describe_stop(node_, zone);
   const auto respond = [request, stop](const result<stop_advice>& advice) {
     request.answer(advice ? to_response(stop, *advice) : caucus::to_response(advice.reason()));
   };
-  if (service != nullptr && node_.peers.hears_all_replicas())
-    probe_links([service, stop, reserve_ms, respond](stop_risks found) {
-      service->submit(cluster::stop_question{stop, reserve_ms, std::move(found)}, respond);
-    });
-  else if (!refuse_if_busy(request))
-    leaders_.advise(stop, nodes, respond);
+  probe_links([&service, stop, reserve_ms, respond](stop_risks found) {
+    service.submit(cluster::stop_question{stop, reserve_ms, std::move(found)}, respond);
+  });
 }
 
 void stop_page::probe_links(std::function<void(stop_risks)> done) {
@@ -96,30 +87,6 @@ void stop_page::probe_links(std::function<void(stop_risks)> done) {
         found.add({.cause = stop_risk::kind::tls, .nodes = {peer}, .reason = answer.reason().what});
     done(std::move(found));
   });
-}
-
-std::set<node_id> stop_page::nodes_of(const admin_request& request, const std::string& zone,
-                                      node_id single) const {
-  if (zone.empty())
-    return {single};
-  auto nodes = node_.catalog
-                 ? cluster::to_node_ids(cluster::nodes_in_zone(*node_.catalog->all(), zone))
-                 : std::set<node_id>{};
-  if (nodes.empty())
-    request.answer(caucus::to_response(
-      error{errc::invalid_argument,
-            "this node knows no zone '" + zone.substr(0, 64)
-              + "' (caucus nodes lists the zones, once all nodes run a release that has them)"}));
-  return nodes;
-}
-
-bool stop_page::refuse_if_busy(const admin_request& request) const {
-  const bool is_busy = leaders_.is_busy();
-  if (is_busy)
-    request.answer(caucus::to_response(
-      error{errc::proposal_dropped, "this node is answering the same question for others; ask "
-                                    "again in a few seconds"}));
-  return is_busy;
 }
 
 } // namespace caucus

@@ -34,6 +34,10 @@ http::response error_response(unsigned status, const error& failure) {
   return response;
 }
 
+http::response no_replica_response(const error& failure) {
+  return error_response(failure.code == errc::no_such_group ? 404 : 503, failure);
+}
+
 http::response error_response(const outcome& ended) {
   return error_response(
     status_for(ended),

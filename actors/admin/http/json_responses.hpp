@@ -16,6 +16,9 @@ http::response error_response(const outcome& ended);
 /// For a request to the group's actor that timed out or could not be delivered.
 http::response error_response(const caf::error& failure);
 
+/// For the reason why this node has no replica that could take a request.
+http::response no_replica_response(const error& failure);
+
 /// Returns a JSON response that clients must not cache.
 http::response json_response(std::string object);
 

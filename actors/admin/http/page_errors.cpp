@@ -1,5 +1,7 @@
 #include "actors/admin/http/page_errors.hpp"
 
+#include "actors/admin/http/json_body.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace caucus {
@@ -35,8 +37,7 @@ unsigned status_of(errc code) {
 
 http::response to_response(const error& failure) {
   const nlohmann::json body{{"error", to_string(failure.code)}, {"message", failure.what}};
-  return {.status = status_of(failure.code),
-          .body = body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
+  return {.status = status_of(failure.code), .body = to_json_body(body)};
 }
 
 error to_error(uint64_t status, std::string_view body) {

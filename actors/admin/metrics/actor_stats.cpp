@@ -1,5 +1,6 @@
 #include "actors/admin/metrics/actor_stats.hpp"
 
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/status/destination_report.hpp"
 #include "actors/cluster/records/records.hpp"
 #include "actors/shards/shard_names.hpp"
@@ -85,7 +86,7 @@ std::string actor_stats_json(const node_view& node) {
   const nlohmann::json page{{"node", node.options.id.value()},
                             {"feature_level", node.peers.gate->level()},
                             {"groups", std::move(groups)}};
-  return page.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+  return to_json_body(page);
 }
 
 void write_actor_stats(metrics_writer& out, const node_view& node) {

@@ -89,7 +89,7 @@ void write_health(metrics_writer& out, const cluster::health_board& board) {
                {"reason", verdict.reasons.empty() ? "" : verdict.reasons.front()}},
               1);
   out.write("caucus_health_is_complete", gauge,
-            "0: other nodes don't report their replicas, so these counts may be too low.",
+            "0: the node is starting or has failed, so these counts may be wrong.",
             summary.is_complete ? 1 : 0);
 }
 

@@ -81,8 +81,6 @@ result<std::shared_ptr<peer_page_connection>> peer_page_client::connection_to(no
   auto& link = connections_[peer];
   if (link && !link->has_ended())
     return link;
-  if (const auto unsupported = link ? link->unsupported_error(known->since_ns) : std::nullopt)
-    return *unsupported;
   if (!dialler_)
     dialler_ = transport::client_dialler::shared();
   const auto& options = peers_.node->options;

@@ -44,7 +44,7 @@ private:
   /// Ends the connection, if it is still the peer's, so that the next one tries another address.
   void skip_address(node_id peer, const std::shared_ptr<peer_page_connection>& wrong,
                     const error& failure);
-  /// Returns the open connection to the peer or creates one. Fails if the peer can't serve pages.
+  /// Returns the open connection to the peer or creates one. Fails if the peer isn't connected.
   result<std::shared_ptr<peer_page_connection>> connection_to(node_id peer);
 
   const peer_context& peers_;

@@ -113,19 +113,13 @@ void peer_page_connection::complete(uint64_t number, result<std::string> respons
 }
 
 void peer_page_connection::on_end(const error& failure) {
-  const bool is_old_release = failure.code == errc::version_mismatch;
-  const error reported =
-    is_old_release
-      ? error{errc::version_mismatch, name() + " runs release 0.1.0, which tells nothing of itself"}
-      : error{failure.code, "can't ask " + name() + ": " + failure.what};
+  const error reported{failure.code, "can't ask " + name() + ": " + failure.what};
   decltype(pending_) abandoned;
   {
     const std::lock_guard guard{mutex_};
     has_ended_ = true;
     link_ = nullptr;
     abandoned.swap(pending_);
-    if (is_old_release)
-      unsupported_ = reported;
   }
   for (const auto& [number, pending] : abandoned)
     setup_.gate->call(pending.done, reported);
@@ -167,11 +161,6 @@ void peer_page_connection::close_when_idle() {
 bool peer_page_connection::has_ended() const {
   const std::lock_guard guard{mutex_};
   return has_ended_;
-}
-
-std::optional<error> peer_page_connection::unsupported_error(int64_t since_ns) const {
-  const std::lock_guard guard{mutex_};
-  return since_ns == setup_.known.since_ns ? unsupported_ : std::nullopt;
 }
 
 } // namespace caucus

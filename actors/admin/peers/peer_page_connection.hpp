@@ -6,7 +6,6 @@
 
 #include <map>
 #include <memory>
-#include <optional>
 
 namespace caucus {
 
@@ -40,10 +39,6 @@ public:
            callback_gate::callback& done);
   void close(const error& failure);
   [[nodiscard]] bool has_ended() const;
-  /// Returns an error if the peer is known to run a release without pages. `since_ns` is when the
-  /// peer last connected; a finding from before then doesn't count, because the peer may have been
-  /// upgraded.
-  [[nodiscard]] std::optional<error> unsupported_error(int64_t since_ns) const;
 
   bool on_body(std::span<const std::byte> body, const std::shared_ptr<const void>& memory) override;
   void on_end(const error& failure) override;
@@ -68,7 +63,6 @@ private:
   uint64_t last_number_ = 0;
   bool used_since_idle_check_ = false;
   bool has_ended_ = false;
-  std::optional<error> unsupported_;
 };
 
 } // namespace caucus

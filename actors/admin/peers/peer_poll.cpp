@@ -14,9 +14,6 @@ struct running_poll {
   peer_answers answers;
 
   void add(node_id peer, result<std::string> answer) {
-    if (!answer && answer.reason().code == errc::not_found)
-      answer = error{errc::version_mismatch,
-                     "node " + std::to_string(peer.value()) + " runs an older release"};
     std::unique_lock guard{mutex};
     answers.emplace(peer, std::move(answer));
     const bool is_last = answers.size() == peer_count;

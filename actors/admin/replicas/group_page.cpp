@@ -1,8 +1,8 @@
 #include "actors/admin/replicas/group_page.hpp"
 
-#include <nlohmann/json.hpp>
+#include "actors/admin/http/json_body.hpp"
 
-#include <algorithm>
+#include <nlohmann/json.hpp>
 
 namespace caucus {
 
@@ -41,58 +41,21 @@ json read_machine(const std::string& text) {
   return parsed.is_discarded() ? json(text) : parsed;
 }
 
-/// Leaves `into` unchanged if the field is missing or has another type, because the node may run
-/// another release.
-template <class T>
-void read_field(const json& from, const char* name, T& into) {
-  const auto found = from.find(name);
-  if (found == from.end())
-    return;
-  if constexpr (std::is_same_v<T, bool>) {
-    if (found->is_boolean())
-      into = found->get<bool>();
-  } else if constexpr (std::is_same_v<T, std::string>) {
-    if (found->is_string())
-      into = found->get<std::string>();
-  } else if (found->is_number_unsigned()) {
-    into = found->get<T>();
-  }
-}
-
-member_info read_member(const json& from) {
-  member_info member;
-  read_field(from, "node", member.node);
-  read_field(from, "address", member.address);
-  read_field(from, "role", member.role);
-  read_field(from, "match", member.match);
-  read_field(from, "is_active", member.is_active);
-  return member;
-}
-
 } // namespace
 
-membership::configuration group_page::configuration() const {
-  membership::configuration config;
-  config.outgoing = old_voters;
-  for (const auto& member : members.members) {
-    const node_id id{member.node};
-    if (member.role == "voter")
-      config.voters.insert(id);
-    else if (member.role != "leaving")
-      config.learners.insert(id);
-  }
-  return config;
-}
-
-void group_page::copy_progress_from(const group_page& leader_page) {
-  for (auto& member : members.members) {
-    const auto& known = leader_page.members.members;
-    const auto same = std::find_if(known.begin(), known.end(),
-                                   [&](const member_info& x) { return x.node == member.node; });
-    if (same == known.end())
+void group_page::copy_progress_from(std::string_view leader_page) {
+  const auto page = json::parse(leader_page, nullptr, false);
+  if (!page.contains("members"))
+    return;
+  for (const auto& known : page["members"]) {
+    if (!known.is_object())
       continue;
-    member.match = same->match;
-    member.is_active = same->is_active;
+    const auto match = known.value("match", json{});
+    for (auto& member : members.members)
+      if (known.value("node", json{}) == member.node && match.is_number_unsigned()) {
+        member.match = match.get<uint64_t>();
+        member.is_active = known.value("is_active", json{}) == true;
+      }
   }
 }
 
@@ -124,40 +87,7 @@ std::string group_page::to_json() const {
                   {"members", describe_all(members.members)},
                   {"machine", read_machine(status.machine)},
                   {"transfers", describe_all(status.transfers)}};
-  return body.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
-}
-
-result<group_page> group_page::read(std::string_view text) {
-  const auto from = json::parse(text, nullptr, false);
-  if (!from.is_object() || !from.contains("members") || !from["members"].is_array())
-    return error{errc::malformed, "the node's answer isn't the page of a group"};
-  group_page page;
-  read_field(from, "group", page.status.group);
-  read_field(from, "node", page.members.node);
-  read_field(from, "role", page.status.role);
-  read_field(from, "leader", page.status.leader);
-  read_field(from, "term", page.status.term);
-  read_field(from, "configuration", page.members.configuration);
-  read_field(from, "is_joint", page.members.is_joint);
-  read_field(from, "is_member", page.members.is_member);
-  read_field(from, "fault", page.status.fault);
-  read_field(from, "reason", page.members.fault);
-  read_field(from, "is_busy", page.is_busy);
-  read_field(from, "has_room", page.has_room);
-  read_field(from, "has_vote", page.has_vote);
-  read_field(from, "has_state", page.has_state);
-  read_field(from, "reaches_leader", page.reaches_leader);
-  page.status.node = page.members.node;
-  page.members.term = page.status.term;
-  page.members.leader = page.status.leader;
-  page.members.is_leader = page.status.role == "leader";
-  for (const auto& member : from["members"])
-    page.members.members.push_back(read_member(member));
-  if (const auto old = from.find("old_voters"); old != from.end() && old->is_array())
-    for (const auto& id : *old)
-      if (id.is_number_unsigned())
-        page.old_voters.insert(node_id{id.get<uint64_t>()});
-  return page;
+  return to_json_body(body);
 }
 
 } // namespace caucus

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "base/result.hpp"
+#include "base/ids.hpp"
 #include "caucus/messages.hpp"
-#include "membership/configuration.hpp"
 
 #include <set>
 #include <string>
@@ -23,12 +22,10 @@ struct group_page {
   bool reaches_leader = false; ///< The node is the leader or is connected to it.
 
   [[nodiscard]] bool is_stopped() const { return status.role == "quarantined"; }
-  [[nodiscard]] membership::configuration configuration() const;
-  /// Copies each member's replication progress, which only the leader knows.
-  void copy_progress_from(const group_page& leader_page);
-
+  /// Copies each member's replication progress, which only the leader knows, from the JSON of the
+  /// leader's page. Ignores a malformed page.
+  void copy_progress_from(std::string_view leader_page);
   [[nodiscard]] std::string to_json() const;
-  static result<group_page> read(std::string_view json);
 };
 
 } // namespace caucus

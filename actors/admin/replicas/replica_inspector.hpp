@@ -7,7 +7,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <vector>
 
 namespace caucus {
 
@@ -21,31 +20,21 @@ struct replica_answer {
 /// own nor the application's scheduler, which may be the part that hangs. Thread-safe.
 class replica_inspector {
 public:
-  using callback = std::function<void(std::vector<replica_answer>)>;
+  using callback = std::function<void(const replica_answer&)>;
 
   replica_inspector() : gate_{std::make_shared<callback_gate>()} {}
   ~replica_inspector() { close(); }
   replica_inspector(const replica_inspector&) = delete;
   replica_inspector& operator=(const replica_inspector&) = delete;
 
-  enum class scope : uint8_t { members, all };
-
-  /// Calls `done` once, on any thread, with one answer for each of `replicas` in the same order.
-  /// `done` must neither block nor throw, and isn't called after `close`.
-  void query(const std::vector<group_actor>& replicas, scope wanted,
-             std::chrono::milliseconds timeout, callback done);
-  /// Calls `done` after the delay. `any_replica` only provides the actor system.
-  void wait(const group_actor& any_replica, std::chrono::milliseconds delay,
-            std::function<void()> done);
+  /// Calls `done` once, on any thread. `done` must neither block nor throw, and isn't called after
+  /// `close`.
+  void query(const group_actor& replica, std::chrono::milliseconds timeout, callback done);
   /// After this returns, no callback is running or will be called.
   void close();
 
 private:
   class collector;
-
-  /// Creates a collector that calls `done` after `requests` responses or after the timeout.
-  caf::strong_actor_ptr collect(const group_actor& any_replica, size_t replicas, size_t requests,
-                                std::chrono::milliseconds timeout, callback done);
 
   std::shared_ptr<callback_gate> gate_;
 };

@@ -1,4 +1,5 @@
 #include "actors/admin/status/cluster_overview.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/status/destination_json.hpp"
 
 #include <nlohmann/json.hpp>
@@ -149,7 +150,7 @@ std::string cluster_overview::to_json() const {
                           {"totals", std::move(totals)},
                           {"destinations", nlohmann::json(sum.destinations.by_name)},
                           {"nodes", std::move(rows)}};
-  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+  return to_json_body(body);
 }
 
 } // namespace caucus

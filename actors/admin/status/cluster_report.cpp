@@ -2,6 +2,7 @@
 
 #include "actors/admin/health/catalog_health.hpp"
 #include "actors/admin/health/health_report.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "actors/cluster/common/cluster_context.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "actors/cluster/rules/zones.hpp"
@@ -15,10 +16,6 @@ namespace {
 
 using cluster::node_name;
 using nlohmann::ordered_json;
-
-std::string as_body(const ordered_json& body) {
-  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
-}
 
 std::string progress_of(uint64_t id, const cluster::node_record& record) {
   if (record.state == cluster::node_state::active)
@@ -143,19 +140,19 @@ std::string cluster_report::nodes() const {
                     {"zone", record.traits.zone},
                     {"has_reserved_stop", all->reservations.contains(id)}});
   const auto unhealthy = describe_unhealthy(unhealthy_groups::of(node));
-  return as_body({{"node", node.options.id.value()},
-                  {"leader", gauge ? gauge->leader.load() : 0},
-                  {"problem", catalog_problem(node)},
-                  {"lacks_majority", members && !catalog_voters::of(node).have_majority()},
-                  {"nodes", std::move(list)},
-                  {"removed", all->removed},
-                  {"groups", copy.size()},
-                  {"moving", all->moving},
-                  {"obstacle", all->obstacle},
-                  {"issuer", all->users.issuer},
-                  {"user_claim", all->users.user_claim},
-                  {"unreachable", unhealthy.empty() ? describe_wiped(node, *all) : unhealthy},
-                  {"zone_risk", describe_zone_risks(node)}});
+  return to_json_body({{"node", node.options.id.value()},
+                       {"leader", gauge ? gauge->leader.load() : 0},
+                       {"problem", catalog_problem(node)},
+                       {"lacks_majority", members && !catalog_voters::of(node).have_majority()},
+                       {"nodes", std::move(list)},
+                       {"removed", all->removed},
+                       {"groups", copy.size()},
+                       {"moving", all->moving},
+                       {"obstacle", all->obstacle},
+                       {"issuer", all->users.issuer},
+                       {"user_claim", all->users.user_claim},
+                       {"unreachable", unhealthy.empty() ? describe_wiped(node, *all) : unhealthy},
+                       {"zone_risk", describe_zone_risks(node)}});
 }
 
 std::string cluster_report::groups(const std::string& prefix, const std::string& after,
@@ -167,8 +164,9 @@ std::string cluster_report::groups(const std::string& prefix, const std::string&
   for (size_t i = 0; i < std::min(limit, found.size()); ++i)
     list.push_back(
       describe_record(node, *copy.all(), connected, found[i].first, *found[i].second, has_zones));
-  return as_body({{"groups", std::move(list)},
-                  {"next", found.size() > limit ? http::to_percent(found[limit - 1].first) : ""}});
+  return to_json_body(
+    {{"groups", std::move(list)},
+     {"next", found.size() > limit ? http::to_percent(found[limit - 1].first) : ""}});
 }
 
 std::string cluster_report::recovery(const cluster::recovery_plan& plan) const {
@@ -181,12 +179,12 @@ std::string cluster_report::recovery(const cluster::recovery_plan& plan) const {
                         {"has_vote", log.has_vote}});
   const auto all = copy.all();
   const auto* survivor = all->find(plan.survivor);
-  return as_body({{"replicas", std::move(replicas)},
-                  {"survivor", plan.survivor},
-                  {"address", survivor != nullptr ? survivor->address : ""},
-                  {"lost", plan.lost},
-                  {"removes", plan.silent},
-                  {"is_done", plan.is_done}});
+  return to_json_body({{"replicas", std::move(replicas)},
+                       {"survivor", plan.survivor},
+                       {"address", survivor != nullptr ? survivor->address : ""},
+                       {"lost", plan.lost},
+                       {"removes", plan.silent},
+                       {"is_done", plan.is_done}});
 }
 
 std::string cluster_report::kind(const std::string& name) const {
@@ -194,7 +192,7 @@ std::string cluster_report::kind(const std::string& name) const {
   const auto found = all->kind_defaults.find(name);
   const auto defaults =
     found != all->kind_defaults.end() ? found->second : cluster::kind_settings{};
-  return as_body(
+  return to_json_body(
     {{"kind", name}, {"replicas", defaults.replicas}, {"settings", defaults.settings}});
 }
 
@@ -212,15 +210,15 @@ std::string cluster_report::balance(const cluster::balance_report& plan) const {
                     {"note", progress_of(id, record)}});
   }
   const auto problem = catalog_problem(node);
-  return as_body({{"nodes", std::move(list)},
-                  {"is_paused", all->is_balance_paused},
-                  {"obstacle", problem.empty() ? plan.obstacle : problem},
-                  {"zone_risk", describe_zone_risks(node)},
-                  {"moving", all->moving},
-                  {"move_count", plan.moves.count},
-                  {"transfer_count", plan.transfers.count},
-                  {"moves", describe_steps(plan.moves)},
-                  {"transfers", describe_steps(plan.transfers)}});
+  return to_json_body({{"nodes", std::move(list)},
+                       {"is_paused", all->is_balance_paused},
+                       {"obstacle", problem.empty() ? plan.obstacle : problem},
+                       {"zone_risk", describe_zone_risks(node)},
+                       {"moving", all->moving},
+                       {"move_count", plan.moves.count},
+                       {"transfer_count", plan.transfers.count},
+                       {"moves", describe_steps(plan.moves)},
+                       {"transfers", describe_steps(plan.transfers)}});
 }
 
 std::string cluster_report::versions(const cluster::kind_reports& all) {
@@ -239,12 +237,12 @@ std::string cluster_report::versions(const cluster::kind_reports& all) {
                      {"waits_for", report.obstacle},
                      {"warnings", report.warnings}});
   }
-  return as_body({{"kinds", std::move(kinds)}, {"count", all.count}});
+  return to_json_body({{"kinds", std::move(kinds)}, {"count", all.count}});
 }
 
 std::string cluster_report::group(const std::string& name, bool was_placed) const {
   const auto found = copy.find(name);
-  return as_body(
+  return to_json_body(
     found ? describe_record(node, *copy.all(), cluster::alive_nodes(node.peers, *copy.all()), name,
                             *found, zone_risks::apply_to(*copy.all()))
           : ordered_json{{"group", name}, {"state", was_placed ? "deleted" : "forgotten"}});

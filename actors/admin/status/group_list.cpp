@@ -2,6 +2,7 @@
 
 #include "actors/admin/health/health_report.hpp"
 #include "actors/admin/health/node_checks.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "caucus/http.hpp"
 #include "raft/core_status.hpp"
 
@@ -100,7 +101,7 @@ std::string group_list::to_json() const {
     {"open", open},
     {"groups", std::move(rows)},
     {"next", next ? ordered_json(http::to_percent(*next)) : ordered_json(nullptr)}};
-  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+  return to_json_body(body);
 }
 
 } // namespace caucus

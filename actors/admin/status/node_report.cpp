@@ -1,6 +1,7 @@
 #include "actors/admin/status/node_report.hpp"
 
 #include "actors/admin/health/health_report.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/status/destination_report.hpp"
 #include "actors/cluster/health/sentences.hpp"
 #include "actors/cluster/records/catalog_copy.hpp"
@@ -212,7 +213,7 @@ std::string node_report::to_json() const {
     {"disk", {{"free_bytes", disk_free_bytes}, {"size_bytes", disk_size_bytes}}},
     {"log", {{"batches", log_batches}, {"syncs", log_syncs}, {"bytes", log_bytes}}},
     {"executed", executed}};
-  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+  return to_json_body(body);
 }
 
 } // namespace caucus

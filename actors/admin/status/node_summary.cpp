@@ -79,9 +79,8 @@ result<node_summary> node_summary::read(std::string_view json) {
     from.at("actors").get_to(summary.groups.actors);
     from.at("undelivered").get_to(summary.groups.undelivered);
     from.at("dead_letters").get_to(summary.groups.dead_letters);
-    summary.groups.paused_actors = from.value("paused_actors", uint64_t{0}); // Not in release 0.2.
-    if (from.contains("destinations"))
-      from.at("destinations").get_to(summary.groups.destinations.by_name);
+    from.at("paused_actors").get_to(summary.groups.paused_actors);
+    from.at("destinations").get_to(summary.groups.destinations.by_name);
     for (const auto& lag : from.at("lags"))
       summary.groups.lags.emplace(lag.at("node").get<uint64_t>(),
                                   lag.at("entries").get<uint64_t>());

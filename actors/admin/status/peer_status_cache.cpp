@@ -73,8 +73,6 @@ void peer_status_cache::on_response(node_id peer, const result<std::string>& pag
     const auto before = entries_.find(peer);
     if (page.ok())
       entries_.insert_or_assign(peer, cache_entry{read_condition(*page), now});
-    else if (page.reason().code == errc::version_mismatch) // An older release isn't a problem.
-      entries_.insert_or_assign(peer, cache_entry{{}, now});
     else if (before == entries_.end() || now - before->second.received_at >= age_max)
       entries_.insert_or_assign(peer, cache_entry{{.problems = {page.reason().what}}, now});
     if (--outstanding_ == 0)

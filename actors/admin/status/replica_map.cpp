@@ -1,6 +1,7 @@
 #include "actors/admin/status/replica_map.hpp"
 
 #include "actors/admin/health/health_report.hpp"
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/http/page_errors.hpp"
 #include "actors/admin/status/group_list.hpp"
 #include "actors/cluster/records/catalog_copy.hpp"
@@ -83,7 +84,7 @@ std::string replica_map::local_json(const node_view& node, const range& wanted) 
     if (row.name.starts_with(wanted.prefix))
       rows.push_back(describe_local_replica(node, row));
   const ordered_json body{{"replicas", std::move(rows)}};
-  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+  return to_json_body(body);
 }
 
 void replica_map::add_answer(node_id node, const result<std::string>& answer) {
@@ -173,7 +174,7 @@ std::string replica_map::to_json() const {
   }
   const ordered_json body{
     {"nodes", std::move(nodes)}, {"groups", std::move(rows)}, {"next", std::move(next)}};
-  return body.dump(-1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+  return to_json_body(body);
 }
 
 } // namespace caucus

@@ -4,12 +4,11 @@
 
 namespace caucus::cluster {
 
-void health_evidence::set_link(node_id node, const voter_state& link, bool is_asked) {
+void health_evidence::set_link(node_id node, const voter_state& link) {
   const auto [known, is_new] = hosts_.try_emplace(node);
   auto& x = known->second;
-  changes_.is_everything |= is_new || x.link.problem != link.problem || x.is_asked != is_asked;
+  changes_.is_everything |= is_new || x.link.problem != link.problem;
   x.link = link;
-  x.is_asked = is_asked;
 }
 
 void health_evidence::add_page(node_id node, health_page page) {

@@ -11,17 +11,13 @@ namespace caucus::cluster {
 class health_evidence {
 public:
   struct host {
-    /// Why its reports aren't current: it is `disconnected`, `refused`, `unresponsive` or
-    /// `outdated`.
+    /// Why its reports aren't current: it is `disconnected`, `refused` or `unresponsive`.
     voter_state link{.problem = voter_problem::disconnected};
-    bool is_asked = true; ///< False below feature level 11. Then its replicas count as healthy.
     host_facts facts{};
     replica_table::stuck_handlers stuck{};
     replica_table::position position{};
 
-    [[nodiscard]] bool is_reporting() const {
-      return is_asked && link.problem == voter_problem::none;
-    }
+    [[nodiscard]] bool is_reporting() const { return link.problem == voter_problem::none; }
   };
   /// The reports about one group, current or not.
   using reports = std::vector<std::pair<node_id, replica_facts>>;
@@ -32,7 +28,7 @@ public:
     std::set<std::string> groups{};
   };
 
-  void set_link(node_id node, const voter_state& link, bool is_asked = true);
+  void set_link(node_id node, const voter_state& link);
   /// After the last page the node is reporting.
   void add_page(node_id node, health_page page);
   /// Forgets the nodes that aren't among these.

@@ -16,8 +16,7 @@ public:
   struct summary {
     std::array<uint64_t, health_states> counts{}; ///< By `health_state`, without the catalog.
     std::optional<health_verdict> catalog{};      ///< Nothing if this node knows of none.
-    /// False while the node starts, and below feature level 11, where only records, connections
-    /// and this node's replicas count.
+    /// False while the node reads its copy of the catalog, and after it has failed.
     bool is_complete = false;
     std::set<node_id> open_nodes{}; ///< Those that report the option `tls-optional`.
 

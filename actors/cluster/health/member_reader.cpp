@@ -81,8 +81,7 @@ voter_state member_reader::state_without_link(node_id node, node_id leader) cons
         && !is_listed(leading->get_troubles().silent, node)
         && !is_listed(leading->get_troubles().behind, node));
   const auto& link = evidence.host_of(node).link;
-  if (is_heard && link.problem != voter_problem::unresponsive
-      && link.problem != voter_problem::outdated)
+  if (is_heard && link.problem != voter_problem::unresponsive)
     return {.problem = voter_problem::unseen};
   return link;
 }
@@ -125,8 +124,6 @@ voter_state member_reader::state_of(node_id node, const group_facts& facts) cons
   const auto without_data = facts.leader == node_id{} ? lost_data
                             : has_room                ? repairing
                                                       : no_room_to_catch_up;
-  if (!host.is_asked)
-    return {.problem = has_lost_disk(node) ? without_data : none};
   const auto* replica = report_of(node);
   if (replica == nullptr && facts.origin == group_origin::program && !has_lost_disk(node))
     return {.problem = group_not_open};
@@ -153,24 +150,9 @@ voter_state member_reader::state_of(node_id node, const group_facts& facts) cons
   return state;
 }
 
-node_id member_reader::presume_leader(const membership::configuration& members) const {
-  node_id presumed;
-  for (const auto id : members.voters) {
-    const auto* replica = report_of(id);
-    if (replica != nullptr && replica->is_open && !replica->has_failed())
-      return {}; // It would know the leader.
-    const auto& host = evidence.host_of(id);
-    if (!host.is_asked && host.link.problem == voter_problem::none && !has_lost_disk(id))
-      presumed = id;
-  }
-  return presumed;
-}
-
 void member_reader::fill(group_facts& facts) const {
   facts.leader = find_leader();
   facts.members = find_members(facts.leader);
-  if (facts.leader == node_id{})
-    facts.leader = presume_leader(facts.members);
   for (const auto id : facts.members.members())
     if (auto state = state_of(id, facts); state.problem != voter_problem::none)
       facts.voters.emplace(id, std::move(state));

@@ -21,8 +21,6 @@ private:
   /// Null unless the node is reporting, and has a replica of this generation.
   [[nodiscard]] const replica_facts* report_of(node_id node) const;
   [[nodiscard]] node_id find_leader() const;
-  /// Below feature level 11 nothing is known about the leader of a group that runs elsewhere.
-  [[nodiscard]] node_id presume_leader(const membership::configuration& members) const;
   [[nodiscard]] membership::configuration find_members(node_id leader) const;
   [[nodiscard]] bool has_lost_disk(node_id node) const;
   [[nodiscard]] voter_state state_of(node_id node, const group_facts& facts) const;

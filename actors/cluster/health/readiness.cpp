@@ -36,7 +36,7 @@ std::string readiness_rule::find_lack() const {
   const auto* own = all->find(self.value());
   // The catalog marks a node's replicas as missing when it learns of the new disk.
   const bool is_disk_known = own != nullptr && own->storage.id == storage;
-  if (!status->is_loaded || !(is_disk_known || (status->is_fresh() && all->format < 2)))
+  if (!status->is_loaded || !is_disk_known)
     return std::string{catalog_unread_text};
   if (!is_whole(std::string{directory_name}, 0, false))
     return "this node's replica of the catalog is catching up";

@@ -5,8 +5,6 @@
 #include "actors/cluster/health/sentences.hpp"
 #include "base/generation.hpp"
 
-#include <algorithm>
-
 namespace caucus {
 
 namespace {
@@ -19,21 +17,7 @@ std::string describe_wait_for(const stop_risk& risk) {
   if (risk.nodes.empty())
     return " would lose its majority until it has all its replicas";
   return " would lose its majority until " + format_nodes(risk.nodes)
-         + (risk.nodes.size() == 1 ? " has" : " have") + " caught up"
-         + (risk.wait_ms > 0 ? ", about " + format_duration(risk.wait_ms) : "");
-}
-
-std::string describe_disconnected(const stop_risk& risk, const stop_request& request) {
-  if (!risk.reason.empty())
-    return " would lose its majority: " + risk.reason;
-  voter_states known;
-  for (const auto id : risk.nodes) {
-    const auto found = request.peers.find(id);
-    known[id] = found == request.peers.end() || found->second.problem == voter_problem::none
-                  ? voter_state{.problem = voter_problem::inactive_at_leader}
-                  : found->second;
-  }
-  return " would lose its majority: " + describe_problems(known, risk.nodes, request.now_ms);
+         + (risk.nodes.size() == 1 ? " has" : " have") + " caught up";
 }
 
 std::string describe_risk(const stop_request& request, const stop_risk& risk) {
@@ -44,13 +28,9 @@ std::string describe_risk(const stop_request& request, const stop_risk& risk) {
   const auto others = risk.nodes.empty() ? std::string{"another node"} : format_nodes(risk.nodes);
   switch (risk.cause) {
     case behind: return group + describe_wait_for(risk);
-    case silent: return group + describe_disconnected(risk, request);
+    case silent: return group + " would lose its majority: " + risk.reason;
     case leaderless: return group + " has no leader, and may need " + node + " to elect one";
-    case unreported:
-      return others
-             + (risk.group.empty() ? " doesn't tell how its groups are"
-                                   : " leads " + group + " and doesn't tell how it is")
-             + (risk.reason.empty() ? "" : ": " + to_short_line(risk.reason));
+    case unreported: return others + " can't tell how the groups are: " + risk.reason;
     case full: return others + " takes no entries, because its disk is full; make room there first";
     case stopping: return others + " is stopping; wait until it is back";
     case tls:
@@ -84,6 +64,10 @@ std::string describe_risk(const stop_request& request, const stop_risk& risk) {
 std::string describe_approval(const stop_request& request, uint64_t groups) {
   if (!request.zone.empty())
     return "yes: all groups keep their majority without " + name_stopping(request) + ".";
+  if (request.has_failed)
+    return "yes: " + format_nodes({request.node})
+           + " has failed, and no group counts on it any more. It can't tell how the other nodes "
+             "are, so keep its data directory.";
   if (groups == 0)
     return "yes: " + format_nodes({request.node}) + " votes in no group.";
   std::string text = groups == 1 ? "yes: the group in which it votes keeps its majority"
@@ -101,13 +85,6 @@ stop_advice advise_on_stop(const stop_request& request, const stop_risks& found)
   if (!request.has_usable_certificate)
     return {.explanation = "no: " + format_nodes({request.node})
                            + " might not come back: " + request.certificate_warning + "."};
-  // Some groups weren't reported, because their leader changed.
-  if (found.at_risk == 0 && found.groups < request.groups)
-    return {.explanation =
-              "no: leaders or members are changing just now; ask again in a few seconds."};
-  if (found.at_risk == 0 && request.reconnected != node_id{})
-    return {.explanation = "no: " + format_nodes({request.reconnected})
-                           + " has only just been connected; ask again in a few seconds."};
   if (found.at_risk == 0)
     return {.may_stop = true,
             .explanation = describe_approval(request, found.groups)

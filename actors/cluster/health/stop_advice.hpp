@@ -11,15 +11,11 @@ struct stop_advice {
   uint64_t reserved_ms = 0; ///< How long other nodes count this one as stopped; 0: they don't.
 };
 
-/// The node or zone that is to stop, and what the node knows about itself and its peers.
+/// The node or zone that is to stop, and what the node knows about itself.
 struct stop_request {
   node_id node;
-  uint64_t groups = 0;  ///< The number of groups in which the node votes.
-  uint64_t led = 0;     ///< How many of them it leads.
-  voter_states peers{}; ///< Only the peers that have a problem.
-  int64_t now_ms = 0;
-  /// A peer that has just reconnected, and may not have opened its groups yet.
-  node_id reconnected{};
+  uint64_t led = 0;        ///< How many groups it leads.
+  bool has_failed = false; ///< It has closed its connections, and sees no other node.
   std::string certificate_warning{};
   bool has_usable_certificate = true; ///< If false, the node couldn't rejoin after a restart.
   std::string zone{};                 ///< If set, all nodes of this zone stop instead of `node`.

@@ -3,7 +3,6 @@
 #include "actors/cluster/health/sentences.hpp"
 
 #include <algorithm>
-#include <tuple>
 
 namespace caucus {
 
@@ -165,6 +164,8 @@ stop_risk assess_stop(const group_facts& facts, const stop_plan& plan) {
     return {.cause = stop_cause::other_history};
   if (judge_health(facts).health == health_state::lost)
     return {.cause = stop_cause::rest_of_lost};
+  if (plan.has_failed)
+    return {};
   const auto works = [](const voter_state& x) { return x.problem == voter_problem::none; };
   const bool is_voter =
     group.is_any_stopping_node([&](node_id id, auto&) { return facts.members.is_voter(id); });
@@ -184,24 +185,17 @@ stop_risk assess_stop(const group_facts& facts, const stop_plan& plan) {
   return keeps_majority ? stop_risk{.cause = stop_cause::leaderless} : group.without_majority();
 }
 
-bool is_worse(const stop_risk& a, const stop_risk& b) {
-  const auto rank = [](const stop_risk& risk) { // An unknown wait ranks as the longest.
-    return std::make_tuple(risk.cause, risk.wait_ms == 0, risk.wait_ms);
-  };
-  return rank(a) > rank(b);
-}
-
-void stop_risks::add(stop_risk risk, uint64_t groups_alike) {
-  groups += groups_alike;
-  at_risk += risk.cause == stop_cause::none ? 0 : groups_alike;
-  if (is_worse(risk, worst))
+void stop_risks::add(stop_risk risk) {
+  ++groups;
+  at_risk += risk.cause == stop_cause::none ? 0 : 1;
+  if (risk.cause > worst.cause)
     worst = std::move(risk);
 }
 
 void stop_risks::add(const stop_risks& other) {
   groups += other.groups;
   at_risk += other.at_risk;
-  if (is_worse(other.worst, worst))
+  if (other.worst.cause > worst.cause)
     worst = other.worst;
 }
 

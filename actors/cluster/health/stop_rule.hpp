@@ -14,9 +14,9 @@ struct stop_risk {
   enum class kind : uint8_t {
     none,
     behind,     ///< No majority until `nodes` have caught up, or the group has all its voters.
-    silent,     ///< No majority until `nodes` work again. `reason` may say what is wrong there.
+    silent,     ///< No majority until `nodes` work again. `reason` says what is wrong there.
     leaderless, ///< The group may need the stopping node to elect a leader.
-    unreported, ///< `nodes` lead the group but gave no report, for `reason`.
+    unreported, ///< `nodes` can't judge their groups, for `reason`.
     full,       ///< The disks of `nodes` are full.
     stopping,   ///< `nodes` are stopping, too.
     /// `nodes` accept no new connections, for `reason` or, if that is empty, because a certificate
@@ -32,12 +32,9 @@ struct stop_risk {
   kind cause = kind::none;
   std::string group{};
   std::vector<node_id> nodes{};
-  int64_t wait_ms = 0; ///< Estimated time to catch up; 0 if unknown.
   uint64_t voters = 0;
   std::string reason{};
 };
-
-bool is_worse(const stop_risk& a, const stop_risk& b);
 
 /// A summary of the risks to many groups.
 struct stop_risks {
@@ -45,8 +42,7 @@ struct stop_risks {
   uint64_t at_risk = 0; ///< How many of them are at risk.
   stop_risk worst{};
 
-  /// Adds `groups_alike` groups that have the same risk.
-  void add(stop_risk risk, uint64_t groups_alike = 1);
+  void add(stop_risk risk);
   void add(const stop_risks& other);
 };
 
@@ -54,6 +50,7 @@ struct stop_plan {
   std::set<node_id> nodes;      ///< Those that want to stop.
   std::set<node_id> reserved{}; ///< Other nodes that have reserved a stop. They count as stopped.
   bool is_zone = false;
+  bool has_failed = false; ///< The node has closed its connections, so no group counts on it.
   /// The peers to which each node reports a connection. Nodes without a report are left out.
   std::map<node_id, std::set<node_id>> connections{};
 };

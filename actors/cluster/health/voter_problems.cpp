@@ -54,8 +54,6 @@ std::string describe_affected(const problem_nodes& affected) {
     case voter_problem::unseen: return with_verb("isn't", "aren't") + " connected to this node";
     case voter_problem::unresponsive:
       return with_verb("is connected but doesn't answer", "are connected but don't answer");
-    case voter_problem::outdated:
-      return with_verb("runs", "run") + " an older release, which can't read the catalog";
     case voter_problem::inactive_at_leader:
       return with_verb("doesn't", "don't") + " answer the leader";
     case voter_problem::cut_off: return with_verb("doesn't", "don't") + " reach the leader";
@@ -112,7 +110,6 @@ std::string_view remedy_for(const voter_state& state) {
   switch (state.problem) {
     case voter_problem::disconnected: return "start $ again";
     case voter_problem::unresponsive: return "restart $ if its log doesn't say what it waits for";
-    case voter_problem::outdated: return "start the newer release on $ again";
     case voter_problem::unseen:
     case voter_problem::inactive_at_leader:
     case voter_problem::cut_off: return "check the network of $";
@@ -168,8 +165,8 @@ bool voter_state::has_log() const {
   using enum voter_problem;
   if (problem == stopped)
     return !is_empty && fault.code != errc::wal_corrupt && fault.code != errc::history_differs;
-  return !is_any_problem(problem, {disconnected, unseen, unresponsive, outdated, lost_data,
-                                   repairing, group_not_open, replica_missing, refused, stopping});
+  return !is_any_problem(problem, {disconnected, unseen, unresponsive, lost_data, repairing,
+                                   group_not_open, replica_missing, refused, stopping});
 }
 
 bool voter_state::has_state() const {
@@ -188,7 +185,6 @@ std::string_view voter_state::code() const {
     case disconnected:
     case unseen: return "node_disconnected";
     case unresponsive: return "node_unresponsive";
-    case outdated: return "node_outdated";
     case inactive_at_leader:
     case cut_off: return "cut_off_from_leader";
     case disk_full: return "disk_full";

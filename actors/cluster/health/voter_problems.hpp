@@ -18,7 +18,6 @@ enum class voter_problem : uint8_t {
   disconnected,        ///< The local node has no connection to the voter.
   unseen,              ///< Likewise, but the voter works for a node that is connected.
   unresponsive,        ///< The voter is connected but doesn't respond.
-  outdated,            ///< It has gone back to a release that can't read the catalog.
   inactive_at_leader,  ///< The voter responds to the local node but not to the leader.
   cut_off,             ///< The voter knows no leader, although others follow one.
   disk_full,           ///< The voter can't store entries, but still votes.

@@ -11,6 +11,13 @@ namespace {
 
 constexpr int64_t poll_timeout_ns = 1'000'000'000;
 
+/// What this node can say about a peer to which it has no connection.
+voter_state state_of_unconnected(const peer_context& peers, const known_peers::peer& peer) {
+  return {.problem = peer.is_refused ? voter_problem::refused : voter_problem::disconnected,
+          .since_ms = peers.since_ms(peer),
+          .reason = peer.is_refused ? peer.reason : ""};
+}
+
 } // namespace
 
 template <class T, class Answer>
@@ -102,11 +109,6 @@ void health_monitor::update_link(node_id peer, const known_peers::peer& link) {
     polls_.erase(peer);
     return;
   }
-  if (!context_.peers.gate->asks_for_health()) {
-    evidence_.set_link(peer, {}, false);
-    polls_.erase(peer);
-    return;
-  }
   const auto [known, is_new] = polls_.try_emplace(peer, peer_poll{link.since_ns});
   if (is_new || known->second.connected_ns != link.since_ns) {
     known->second = {link.since_ns};
@@ -134,22 +136,15 @@ void health_monitor::poll(node_id peer) {
     }));
 }
 
-voter_problem health_monitor::problem_of_failed_poll(node_id peer, errc failure) const {
-  if (!is_alive(context_.peers, peer.value()))
-    return voter_problem::disconnected;
-  // An older release can't decode the query.
-  const bool is_older = context_.peers.gate->spoken_by(peer) < feature_level::health;
-  return is_older && failure == errc::invalid_proposal ? voter_problem::outdated
-                                                       : voter_problem::unresponsive;
-}
-
 void health_monitor::on_page(node_id peer, uint64_t round, const result<health_answer>& answer) {
   auto& state = polls_.at(peer);
   state.is_under_way = false;
   auto page = answer ? decode_health_page(answer->page) : answer.reason();
   if (!page) {
     state.round = round_;
-    evidence_.set_link(peer, {.problem = problem_of_failed_poll(peer, page.reason().code)});
+    const bool is_connected = is_alive(context_.peers, peer.value());
+    evidence_.set_link(
+      peer, {.problem = is_connected ? voter_problem::unresponsive : voter_problem::disconnected});
     return;
   }
   // If this process was paused meanwhile, the peer's clock would seem to be behind.
@@ -161,7 +156,7 @@ void health_monitor::on_page(node_id peer, uint64_t round, const result<health_a
   if (!page->replicas.has_more)
     state.round = round;
   evidence_.add_page(peer, *std::move(page));
-  if (state.round < round_ && context_.peers.gate->asks_for_health())
+  if (state.round < round_)
     poll(peer);
 }
 

@@ -49,7 +49,6 @@ private:
   void on_page(node_id peer, uint64_t round, const result<health_answer>& answer);
   void read_own_replicas();
   void answer_waiters();
-  [[nodiscard]] voter_problem problem_of_failed_poll(node_id peer, errc failure) const;
 
   // health_monitor_verdicts.cpp
   [[nodiscard]] health_view view() const;

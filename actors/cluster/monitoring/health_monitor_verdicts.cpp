@@ -41,8 +41,7 @@ void health_monitor::judge_changes(const health_view& now) {
     judge(now, group);
   if (exempt_from_readiness_ != was_exempt)
     context_.reports.unready.set_exempt(exempt_from_readiness_);
-  context_.verdicts->set_complete(context_.peers.hears_all_replicas()
-                                  && premises_.status->is_loaded);
+  context_.verdicts->set_complete(context_.peers.hung_up_ns == 0 && premises_.status->is_loaded);
   std::set<node_id> open_nodes;
   for (const auto& [id, host] : evidence_.hosts())
     if (host.is_reporting() && host.facts.is_tls_optional)
@@ -59,19 +58,12 @@ void health_monitor::judge(const health_view& now, const std::string& group) {
     exempt_from_readiness_.erase(group);
 }
 
-/// Founders begin before they have all met, and old releases never get a catalog.
+/// Founders begin before they have all met.
 bool health_monitor::expects_catalog() const {
   const auto& node = context_.node;
-  if (node.catalog_facts.mark() != 0 || !node.options.join_at.empty()
-      || context_.peers.past->is_listening())
-    return true;
-  const auto is_old = [&](node_id peer) {
-    const auto level = context_.peers.gate->spoken_by(peer);
-    return level != 0 && level < feature_level::directory;
-  };
-  return std::ranges::none_of(context_.peers.registry->connected(), is_old)
-         && (context_.peers.past->replaces()
-             || (context_.reports.board.size() == 0 && !node.options.join));
+  return node.catalog_facts.mark() != 0 || !node.options.join_at.empty()
+         || context_.peers.past->is_listening() || context_.peers.past->replaces()
+         || (context_.reports.board.size() == 0 && !node.options.join);
 }
 
 void health_monitor::update_readiness() {
@@ -108,10 +100,11 @@ trouble_list health_monitor::list_trouble(const health_view& now, const trouble_
 
 stop_survey health_monitor::survey_stop(const health_view& now, stop_plan plan) const {
   stop_survey survey;
-  if (!context_.copy->status()->is_loaded)
+  const bool has_failed = context_.peers.hung_up_ns != 0;
+  if (!plan.has_failed && (has_failed || !context_.copy->status()->is_loaded))
     survey.temporary.add({.cause = stop_risk::kind::unreported,
                           .nodes = {context_.node.options.id},
-                          .reason = "it is still starting"});
+                          .reason = has_failed ? "it has failed" : "it is still starting"});
   for (const auto& [id, host] : evidence_.hosts()) {
     if (!host.is_reporting())
       continue;

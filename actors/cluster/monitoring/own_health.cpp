@@ -36,12 +36,6 @@ health_page read_own_health(const cluster_context& context, replica_table::posit
           .wall_ns = node.environment->wall_clock_ns()};
 }
 
-voter_state state_of_unconnected(const peer_context& peers, const known_peers::peer& peer) {
-  return {.problem = peer.is_refused ? voter_problem::refused : voter_problem::disconnected,
-          .since_ms = peers.since_ms(peer),
-          .reason = peer.is_refused ? peer.reason : ""};
-}
-
 void report_stored_replica(report_context& reports, const persistence::recovered_group& stored) {
   const auto& name = stored.descriptor.name;
   replica_facts facts{.generation = stored.descriptor.generation,

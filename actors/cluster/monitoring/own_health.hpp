@@ -2,7 +2,6 @@
 
 #include "actors/cluster/common/cluster_context.hpp"
 #include "actors/cluster/health/health_page.hpp"
-#include "actors/cluster/health/voter_problems.hpp"
 
 namespace caucus::cluster {
 
@@ -10,9 +9,6 @@ namespace caucus::cluster {
 
 /// The node's facts, and the first of the replicas that have changed behind `after`.
 health_page read_own_health(const cluster_context& context, replica_table::position after);
-
-/// What this node can say about a peer to which it has no connection.
-voter_state state_of_unconnected(const peer_context& peers, const known_peers::peer& peer);
 
 /// Reports a placed replica that is on the disk, and waits to be opened.
 void report_stored_replica(report_context& reports, const persistence::recovered_group& stored);

@@ -24,8 +24,7 @@ void replica_comparer::on_exit() { record_progress(); }
 
 void replica_comparer::on_wake_up() {
   record_progress();
-  if (answers_missing_ == 0 && now_ns() >= next_round_ns_
-      && context_.peers.gate->level() >= feature_level::containment) {
+  if (answers_missing_ == 0 && now_ns() >= next_round_ns_) {
     const bool is_awaited = !context_.reports.unready.repair_reason().empty();
     next_round_ns_ = now_ns() + (is_awaited ? 0 : comparing_period_ns);
     compare_page(0);

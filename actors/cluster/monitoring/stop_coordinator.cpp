@@ -14,6 +14,8 @@ stop_plan plan_stop(const stop_request& request, const node_list& all) {
   stop_plan plan{.nodes = {request.node}, .is_zone = !request.zone.empty()};
   if (plan.is_zone)
     plan.nodes = to_node_ids(nodes_in_zone(all, request.zone));
+  else
+    plan.has_failed = request.has_failed;
   for (const auto& reservation : all.reservations)
     if (!plan.nodes.contains(node_id{reservation.first}))
       plan.reserved.emplace(reservation.first);
@@ -24,6 +26,7 @@ stop_plan plan_stop(const stop_request& request, const node_list& all) {
 
 stop_coordinator::behavior_type stop_coordinator::make_behavior() {
   return {[this](stop_question& x) -> replies<stop_advice> {
+            x.request.has_failed = context_.peers.hung_up_ns != 0;
             assess({std::move(x), responder<stop_advice>()});
             return later<stop_advice>();
           },

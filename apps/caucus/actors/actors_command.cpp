@@ -157,9 +157,6 @@ void print_actors(const json& summary, const group_coverage& coverage) {
               << " groups; if its tool has ended, that expires by itself\n";
   if (!coverage.warning().empty())
     std::cout << coverage.warning() << '\n';
-  if (!summary["older_nodes"].empty())
-    std::cout << "these nodes run an older release: " << join_with_commas(summary["older_nodes"])
-              << '\n';
   if (!summary["silent_nodes"].empty())
     std::cout << "no answer from these nodes: " << join_with_commas(summary["silent_nodes"])
               << '\n';
@@ -184,7 +181,6 @@ int run_actors(const cluster_options& options) {
   summary["kinds"] = summarize_kinds(now, coverage);
   summary["unavailable_groups"] = coverage.unavailable;
   summary["problem"] = coverage.warning();
-  summary["older_nodes"] = now.older_nodes;
   summary["busiest_shards"] = find_busiest_shards(before, now, elapsed.count());
   summary["silent_nodes"] = now.unresponsive_nodes;
   if (options.as_json)

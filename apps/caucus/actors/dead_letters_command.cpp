@@ -28,8 +28,6 @@ node_response response_or_throw(const std::string& group, caucus::result<node_re
   reason.what = reason.code == caucus::errc::no_such_group
                   ? "no node has the group '" + caucus::printable(group)
                       + "' open; caucus groups --all lists the groups"
-                : reason.code == caucus::errc::not_found
-                  ? "the nodes run an older release, which has no dead letters"
                   : "group '" + caucus::printable(group) + "': " + reason.what;
   return value_or_throw(caucus::result<node_response>{reason});
 }

@@ -13,10 +13,7 @@ namespace {
 
 json read_overview(cluster_client& client) {
   constexpr std::chrono::seconds overview_timeout{5};
-  auto overview = value_or_throw(client.get("/v1/overview", overview_timeout)).fields;
-  if (!overview.contains("destinations"))
-    throw failure{1, "the node runs an older release, which makes no outside calls"};
-  return overview;
+  return value_or_throw(client.get("/v1/overview", overview_timeout)).fields;
 }
 
 void print_destinations(const json& destinations) {

@@ -52,8 +52,7 @@ std::string message_caller::call(outgoing_request request, idempotency retry) {
     }
     if (last_attempt.outcome == failed)
       throw failure{handler_failed_status, last_attempt.text};
-    const bool rejects_key =
-      last_attempt.code == "idempotency_unsupported" || last_attempt.code == "version_mismatch";
+    const bool rejects_key = last_attempt.code == "idempotency_unsupported";
     if (rejects_key && retry.is_optional && !may_be_executed && !retry.key.empty()) {
       retry.key.clear();
       rotation_.repeat();
@@ -88,9 +87,6 @@ std::string message_caller::fetch(const outgoing_request& request, int timeout_s
   while (const auto node = next_node(deadline)) {
     const auto attempt_deadline = std::min(deadline, steady_clock::now() + timeout_ / 3);
     const auto last_attempt = send(*node, request, attempt_deadline);
-    if (last_attempt.code == "method_not_allowed"
-        || last_attempt.text.starts_with("a kind has the pages"))
-      throw failure{1, "the node runs an older release of Caucus, which doesn't have this command"};
     if (last_attempt.outcome == refused || last_attempt.outcome == failed)
       throw failure{1, last_attempt.text};
     auto body = last_attempt.outcome == accepted
@@ -182,9 +178,7 @@ message_caller::attempt message_caller::read_error(blocking_request& connection,
            : "");
   if (const auto code = string_field(fields, "code"); !code.empty())
     failed_attempt.text += " (" + caucus::printable(code) + ")";
-  if (status == 404 && is_unknown_path_error(fields))
-    failed_attempt.text = "this node runs an older release, which doesn't serve actors over HTTP";
-  // Responses of proxies and older nodes have no field `outcome`.
+  // Responses of proxies and of waiting nodes have no field `outcome`.
   const auto outcome = string_field(fields, "outcome");
   if (outcome == "committed" || status == 422)
     failed_attempt.outcome = failed;

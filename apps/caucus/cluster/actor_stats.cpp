@@ -40,13 +40,10 @@ actor_stats actor_stats::gather(cluster_client& client, const node_response& clu
     const auto response = require_from_node(
       id, address ? client.get_from(*address, "/v1/actor-stats", node_timeout) : address.reason());
     if (!response) {
-      const bool is_older = response.reason().code == caucus::errc::not_found;
-      (is_older ? stats.older_nodes : stats.unresponsive_nodes).push_back(id);
-      stats.has_unqueried_replicas = stats.has_unqueried_replicas || !is_older;
+      stats.unresponsive_nodes.push_back(id);
+      stats.has_unqueried_replicas = true;
       continue;
     }
-    stats.feature_level =
-      std::max(stats.feature_level, int_field(response->fields, "feature_level"));
     for (const auto& group : array_field(response->fields, "groups")) {
       const auto name = string_field(group, "group");
       auto& memory = stats.memory_bytes[name];

@@ -13,10 +13,8 @@ struct actor_stats {
   /// The memory use of each group's largest replica.
   std::map<std::string, int64_t> memory_bytes;
   std::vector<uint64_t> unresponsive_nodes;
-  std::vector<uint64_t> older_nodes; ///< Nodes whose release predates named actors.
   /// A node didn't respond although the cluster is connected to it.
   bool has_unqueried_replicas = false;
-  int64_t feature_level = 0; ///< The highest level in force on any node.
 
   /// Queries every connected node in `cluster`, which is a response to `/v1/cluster`.
   static actor_stats gather(cluster_client& client, const node_response& cluster);

@@ -39,10 +39,6 @@ caucus::result<cluster_health> cluster_health::fetch(cluster_client& client,
   return cluster_health{std::move(response->fields)};
 }
 
-bool cluster_health::is_unsupported(const caucus::error& failure) {
-  return failure.code == caucus::errc::not_found;
-}
-
 int64_t cluster_health::count_in_trouble() const {
   int64_t sum = 0;
   for (const auto* health : troubled_healths)
@@ -73,7 +69,8 @@ std::string cluster_health::describe() const {
   for (const auto& node : array_field(fields, "reserved_stops"))
     text += "node " + caucus::printable(node.dump()) + " has reserved a stop\n";
   if (in_trouble == 0)
-    return text + format_group_count(all) + ", none in trouble\n";
+    return text + format_group_count(all)
+           + (is_complete() ? ", none in trouble\n" : ", no trouble is known\n");
   text += std::to_string(in_trouble) + " of " + format_group_count(all) + " in trouble";
   const auto* separator = ": ";
   for (const auto* health : troubled_healths)

@@ -9,10 +9,8 @@ struct cluster_health {
   json fields;
 
   static caucus::result<cluster_health> fetch(cluster_client& client, const caucus::endpoint& node);
-  /// Whether `fetch` has failed because the node's release or feature level has no such page.
-  static bool is_unsupported(const caucus::error& failure);
 
-  /// False while some node runs an older release. Then the counts of trouble may be too low.
+  /// False if the node is starting or has failed. Then the counts may be wrong.
   [[nodiscard]] bool is_complete() const { return bool_field(fields, "is_complete"); }
   /// `health` is `well`, `degraded`, `unavailable` or `lost`.
   [[nodiscard]] int64_t count(const char* health) const { return int_field(fields, health); }

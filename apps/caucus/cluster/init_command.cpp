@@ -20,7 +20,7 @@ int64_t count_active_nodes(const json& cluster) {
 
 void report_missing_groups(cluster_client& client, const caucus::endpoint& node) {
   const auto health = cluster_health::fetch(client, node);
-  if (!health && !cluster_health::is_unsupported(health.reason()))
+  if (!health)
     std::cerr << "caucus: the backup may lack groups (see caucus status): "
               << caucus::printable(health.reason().what) << '\n';
   if (!health || health->count("lost") == 0)

@@ -24,9 +24,6 @@ result<node_response> query_zone_may_stop(cluster_client& client, const std::str
                              cluster_client::diagnosis_timeout);
   if (!response && response.reason().code == errc::invalid_argument)
     throw failure{2, response.reason().what};
-  // An older node ignores `zone` and answers about itself.
-  if (response && string_field(response->fields, "zone") != zone)
-    throw failure{3, "the node that was asked runs a release without zones"};
   return response;
 }
 
@@ -36,10 +33,9 @@ result<node_response> query_node_may_stop(const cluster_options& options, cluste
   if (options.reserves) {
     auto response = client.post_without_probe(
       "/v1/may-stop/reserve", {{"milliseconds", options.reserved_seconds * 1000}}, {node});
-    // An older release has no reservations, and a store with authentication gives them only to
-    // root.
+    // A store with authentication gives reservations only to root.
     const bool lacks_user = options.user.empty() && !client.login_refusal().empty();
-    if (response || (response.reason().code != errc::not_found && !lacks_user))
+    if (response || !lacks_user)
       return response;
   }
   return client.get_from(node, "/v1/may-stop", cluster_client::diagnosis_timeout);
@@ -77,8 +73,8 @@ std::string describe_answer(const cluster_options& options, const node_response&
     text += "\nThe stop is reserved for " + std::to_string(reserved_ms / 1000)
             + " s. If the node still runs then, ask again.";
   else if (status == not_reserved_status)
-    text += "\nThe stop isn't reserved: that needs feature level 11, a catalog that outlasts the "
-            "stop, and --user for a store with authentication. See to it that no other node stops.";
+    text += "\nThe stop isn't reserved: that needs a catalog that outlasts the stop, and --user "
+            "for a store with authentication. See to it that no other node stops.";
   return text;
 }
 

@@ -4,7 +4,6 @@
 #include "apps/caucus/cluster/actor_stats.hpp"
 #include "apps/caucus/cluster/cluster_info.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
-#include "base/feature_level.hpp"
 #include "base/printable.hpp"
 
 #include <random>
@@ -53,8 +52,7 @@ bool message_holds::are_messages_used(const node_response& cluster) {
   return std::ranges::any_of(
            stats.groups,
            [](const auto& entry) { return bool_field(entry.second, "is_delivering"); })
-         || (stats.has_unqueried_replicas
-             && stats.feature_level >= caucus::feature_level::named_actors);
+         || stats.has_unqueried_replicas;
 }
 
 json message_holds::hold_all() {

@@ -1,13 +1,11 @@
 #include "apps/caucus/cluster/cluster_health.hpp"
 #include "apps/caucus/cluster/commands.hpp"
 #include "apps/caucus/cluster/group_listing.hpp"
-#include "apps/caucus/text/shell_quote.hpp"
 #include "apps/caucus/text/terminal_table.hpp"
 #include "apps/caucus/text/time_format.hpp"
 #include "apps/wal/opened_log.hpp"
 #include "base/printable.hpp"
 
-#include <algorithm>
 #include <iostream>
 
 namespace caucus_tool {
@@ -25,15 +23,12 @@ std::string format_leader(const json& group) {
 terminal_table groups_table(const json& groups) {
   terminal_table table{{"GROUP", "ROLE", "TERM", "LEADER", "COMMIT", "APPLIED"}};
   for (const auto& group : groups) {
-    // Older nodes have no field `applied`; they report only what they have passed to the state
-    // machine.
-    const auto applied = int_field(group, group.contains("applied") ? "applied" : "committed");
     if (const auto role = string_field(group, "role"); role.empty()) // It isn't open on this node.
       table.add({string_field(group, "group"), "-", "-", "-", "-", "-"});
     else
       table.add({string_field(group, "group"), role, std::to_string(int_field(group, "term")),
                  format_leader(group), std::to_string(int_field(group, "committed")),
-                 std::to_string(applied)});
+                 std::to_string(int_field(group, "applied"))});
     const auto trouble = string_field(group, "trouble");
     if (!trouble.empty())
       table.add_note(trouble);
@@ -72,41 +67,19 @@ terminal_table nodes_table(const json& status) {
   return table;
 }
 
-/// For a node that doesn't hear of all replicas, because it or a peer runs an older release.
-void print_groups_of_node(cluster_client& client, const node_response& response) {
-  const auto unhealthy = value_or_throw(list_node_groups(client, true, unhealthy_shown_max));
-  const auto& groups = array_field(unhealthy.fields, "groups");
-  auto open_groups = format_group_count(int_field(unhealthy.fields, "open"));
-  if (const auto cluster = client.get_from(response.from, "/v1/cluster")) {
-    if (int_field(cluster->fields, "groups") > int_field(unhealthy.fields, "open"))
-      open_groups += " on this node";
-    if (const auto unreachable = string_field(cluster->fields, "unreachable"); !unreachable.empty())
-      std::cout << caucus::printable(unreachable) << '\n';
-    if (bool_field(cluster->fields, "lacks_majority"))
-      std::cout << caucus::printable(string_field(cluster->fields, "problem")) << '\n';
-  }
-  if (groups.empty()) {
-    std::cout << open_groups << ", none in trouble\n";
-    const auto& listed_nodes = array_field(response.fields, "nodes");
-    if (std::any_of(listed_nodes.begin(), listed_nodes.end(),
-                    [](const json& node) { return string_field(node, "state") == "silent"; }))
-      std::cout << "'caucus why GROUP' says whether one more loss would be too much.\n";
-    return;
-  }
-  const bool has_more = !string_field(unhealthy.fields, "next").empty();
-  std::cout << (has_more ? "more than " : "") << groups.size() << " of " << open_groups
-            << " in trouble:\n"
-            << groups_table(groups).text() << "\nmore: caucus why "
-            << shell_quote(caucus::printable(string_field(groups.front(), "group"))) << '\n';
+/// For a node that gives no verdicts: the problems of its own replicas.
+void print_unready_groups(cluster_client& client) {
+  const auto unready = value_or_throw(list_node_groups(client, true, unhealthy_shown_max));
+  if (const auto table = groups_table(array_field(unready.fields, "groups")); !table.is_empty())
+    std::cout << table.text() << '\n';
 }
 
 /// Why a list of groups in trouble may be incomplete. Empty if it is complete.
 std::string describe_missing_reports(const caucus::result<cluster_health>& health) {
   if (health && health->is_complete())
     return "";
-  if (health || cluster_health::is_unsupported(health.reason()))
-    return "Not all nodes report their replicas, so this may miss trouble. 'caucus why GROUP' "
-           "asks them.\n";
+  if (health)
+    return "The node is starting or has failed, so this may miss trouble. Ask another node.\n";
   return "The node gave no verdicts, so this may miss trouble:\n"
          + caucus::printable(health.reason().what) + '\n';
 }
@@ -125,11 +98,10 @@ int run_status(const cluster_options& options) {
     if (warning.is_string())
       std::cout << "Warning: " << caucus::printable(warning.get<std::string>()) << ".\n\n";
   const auto health = cluster_health::fetch(client, response.from);
-  if (health && health->is_complete()) {
+  if (health)
     std::cout << health->describe();
-    return 0;
-  }
-  print_groups_of_node(client, response);
+  else
+    print_unready_groups(client);
   std::cout << describe_missing_reports(health);
   return 0;
 }

@@ -125,7 +125,7 @@ int run_workflow(const cluster_options& options) {
   auto path = actor.page_path("workflow");
   auto of_kind = options;
   of_kind.group = actor.kind;
-  find_workflow_kinds(of_kind); // Throws for other kinds, and for older releases.
+  find_workflow_kinds(of_kind); // Throws for other kinds.
   if (!options.workflow.action.empty())
     return give_order(options, path);
   if (options.workflow.step != 0)

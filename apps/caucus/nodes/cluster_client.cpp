@@ -292,7 +292,7 @@ cluster_client::attempt cluster_client::read_refusal(blocking_request& connectio
   auto message = caucus::printable(string_field(fields, "message"));
   if (message.empty())
     message = explain(code);
-  if (is_unknown_path_error(fields))
+  if (bool_field(fields, "is_unknown_path"))
     message = "the node runs an older release of Caucus, which doesn't have this command";
   // The body isn't a JSON error: it is plain text, or comes from another server.
   if (name.empty()) {
@@ -302,7 +302,7 @@ cluster_client::attempt cluster_client::read_refusal(blocking_request& connectio
     code = status == 404 ? errc::version_mismatch : errc::invalid_argument;
     if (status == 404)
       message = "it has no page " + request.path.substr(0, request.path.find('?'))
-                + "; does it run an older release of Caucus, or is this not its port for peers?";
+                + "; is this not its port for peers?";
   } else if (message.empty()) {
     message = name;
   }

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "actors/reports/legacy_words.hpp"
 #include "base/endpoint.hpp"
 #include "base/result.hpp"
 
@@ -41,13 +40,6 @@ inline const json& array_field(const json& object, const char* field) {
   static const json empty_array = json::array();
   const auto found = object.is_object() ? object.find(field) : object.end();
   return found != object.end() && found->is_array() ? *found : empty_array;
-}
-
-/// Whether this error body is for a path that the node doesn't serve, which means that it runs an
-/// older release than this tool.
-inline bool is_unknown_path_error(const json& body) {
-  return bool_field(body, "is_unknown_path")
-         || caucus::legacy_words::is_unknown_path(string_field(body, "message"));
 }
 
 /// Formats a JSON array as `1,2,3`, or as `-` if it is empty.

@@ -31,7 +31,7 @@ struct survivor {
     bool lacks_state = false; ///< It has no readable snapshot, so it can vote but not serve.
     bool has_vote = true;     ///< False after a repair or a lost disk, until it has caught up.
     caucus::membership::configuration_ptr members{}; ///< Null if the members are unknown.
-    /// Rises when the group is restored or created again. 0 if an older node doesn't tell.
+    /// Rises when the group is restored or created again.
     uint64_t generation = 0;
     uint64_t term = 0; ///< The latest term that the replica has heard of.
     /// With `lacks_state`: the index of a survivor whose snapshot and entries lead to this log.

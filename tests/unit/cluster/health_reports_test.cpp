@@ -32,6 +32,7 @@ struct reporting_nodes {
   catalog_copy copy;
   health_evidence evidence;
   std::map<uint64_t, replica_table> tables;
+  std::map<uint64_t, host_facts> hosts; ///< For the next reports.
 
   reporting_nodes() {
     node_list all;
@@ -48,7 +49,7 @@ struct reporting_nodes {
 
   void report(uint64_t id, const replica_facts& facts, uint64_t storage = 0) {
     tables[id].set(reported_shard, facts);
-    health_page sent;
+    health_page sent{.host = hosts[id]};
     sent.host.storage = storage == 0 ? id : storage;
     sent.replicas = tables[id].read(evidence.host_of(node_id{id}).position, SIZE_MAX);
     auto received = decode_health_page(encode_health_page(sent));
@@ -56,6 +57,14 @@ struct reporting_nodes {
     evidence.add_page(node_id{id}, *std::move(received));
   }
 
+  [[nodiscard]] group_facts facts() const {
+    return health_view{node_id{1}, 0, evidence, copy}
+      .facts_of(reported_shard)
+      .value_or(group_facts{});
+  }
+  [[nodiscard]] voter_problem problem_of(uint64_t id) const {
+    return facts().state_of(node_id{id}).problem;
+  }
   [[nodiscard]] health_verdict judge(const std::string& group = reported_shard) const {
     const auto facts = health_view{node_id{1}, 0, evidence, copy}.facts_of(group);
     return facts ? judge_health(*facts) : health_verdict{.reasons = {"no facts"}};
@@ -80,16 +89,55 @@ TEST_CASE("health: what a node has said doesn't count once it is silent") {
   CHECK(x.judge().health == health_state::unavailable);
 }
 
-TEST_CASE("health: a node that has gone back to an older release doesn't count") {
+TEST_CASE("health: a leader that has died is none, whatever its followers still believe") {
   reporting_nodes x;
-  x.tables[1].set(reported_shard, working_replica());
-  health_page page;
-  page.host = {.storage = 1, .connected = {node_id{2}, node_id{3}}};
-  page.replicas = x.tables[1].read({}, SIZE_MAX);
-  x.evidence.add_page(node_id{1}, std::move(page));
-  x.evidence.set_link(node_id{3}, {.problem = voter_problem::outdated});
-  CHECK(x.judge().health == health_state::degraded);
-  CHECK(x.judge().reasons == std::vector<std::string_view>{"node_outdated"});
+  x.evidence.set_link(node_id{1}, {.problem = voter_problem::disconnected});
+  CHECK(x.judge().finding == health_finding::no_leader);
+  x.hosts[2].connected = {node_id{1}};
+  x.report(2, working_replica());
+  CHECK(x.facts().leader == node_id{1});
+}
+
+TEST_CASE("health: the leader knows better than the asked node who works") {
+  reporting_nodes x;
+  x.hosts[1].connected = {node_id{2}, node_id{3}};
+  auto leader = working_replica();
+  x.report(1, leader);
+  x.evidence.set_link(node_id{3}, {.problem = voter_problem::disconnected});
+  CHECK(x.problem_of(3) == voter_problem::unseen);
+  leader.troubles =
+    std::make_shared<const replica_facts::trouble>(replica_facts::trouble{.silent = {node_id{3}}});
+  x.report(1, leader);
+  CHECK(x.problem_of(3) == voter_problem::disconnected);
+  x.report(3, working_replica());
+  CHECK(x.problem_of(3) == voter_problem::inactive_at_leader);
+}
+
+TEST_CASE("health: what a node says of itself counts") {
+  reporting_nodes x;
+  auto replica = working_replica();
+  replica.leader = {};
+  x.report(3, replica);
+  CHECK(x.problem_of(3) == voter_problem::cut_off);
+  x.hosts[3].has_room_for_log = false;
+  x.report(3, working_replica());
+  CHECK(x.problem_of(3) == voter_problem::disk_full);
+  x.hosts[3] = {.is_stopping = true};
+  x.report(3, working_replica());
+  CHECK(x.problem_of(3) == voter_problem::stopping);
+}
+
+TEST_CASE("health: the members are the leader's, or else those of the newest configuration") {
+  reporting_nodes x;
+  auto newer = working_replica();
+  auto members = *newer.members;
+  members.learners.emplace(4);
+  newer.members = std::make_shared<const membership::configuration>(members);
+  newer.configuration = 9;
+  x.report(3, newer);
+  CHECK(x.facts().members.learners.empty());
+  x.evidence.set_link(node_id{1}, {.problem = voter_problem::disconnected});
+  CHECK(x.facts().members.learners.contains(node_id{4}));
 }
 
 TEST_CASE("health: new disks show before the catalog has recorded them") {

@@ -33,6 +33,15 @@ cause risk_of_stop(const group_facts& facts, uint64_t node, std::set<node_id> re
   return assess_stop(facts, {{node_id{node}}, std::move(reserved)}).cause;
 }
 
+/// What node 1 is told, if it votes in these groups.
+std::string advice_to_first(const std::map<std::string, group_facts>& groups) {
+  stop_survey survey;
+  for (const auto& [name, facts] : groups)
+    survey.add(name, facts, {{node_id{1}}});
+  return advise_on_stop({.node = node_id{1}, .led = survey.led}, survey.decisive_risks(false))
+    .explanation;
+}
+
 } // namespace
 
 TEST_CASE("health: a group is well only if every replica that it should have works") {
@@ -112,6 +121,66 @@ TEST_CASE(
   CHECK(advise_on_stop({.node = node_id{1}}, survey.decisive_risks(true)).is_final);
   survey.add("large", facts_with({none, none, behind}), plan);
   CHECK_FALSE(advise_on_stop({.node = node_id{1}}, survey.decisive_risks(true)).is_final);
+}
+
+TEST_CASE("may-i-stop: learners may stop, and are no help") {
+  using enum voter_problem;
+  auto x = facts_with({none, none});
+  x.members.learners.emplace(3);
+  CHECK(risk_of_stop(x, 3) == cause::none);
+  CHECK(risk_of_stop(x, 2) != cause::none);
+}
+
+TEST_CASE("may-i-stop: while members are replaced, both halves must keep their majority") {
+  group_facts x{.leader = node_id{3}};
+  x.members.voters = {node_id{3}, node_id{4}, node_id{5}};
+  x.members.outgoing = {node_id{1}, node_id{2}, node_id{3}};
+  CHECK(risk_of_stop(x, 2) == cause::none);
+  x.voters[node_id{1}].problem = problem::disconnected;
+  CHECK(risk_of_stop(x, 2) == cause::silent);
+  CHECK(risk_of_stop(x, 5) == cause::none);
+  CHECK(risk_of_stop(x, 1) == cause::none);
+}
+
+TEST_CASE("may-i-stop: a node that has failed may stop, unless its data is needed") {
+  using enum voter_problem;
+  const stop_plan failed{.nodes = {node_id{1}}, .has_failed = true};
+  auto x = facts_with({stopped, disconnected, disconnected}, 0);
+  CHECK(risk_of_stop(x, 1) == cause::silent);
+  CHECK(assess_stop(x, failed).cause == cause::none);
+  x.standing = group_standing::lost;
+  CHECK(assess_stop(x, failed).cause == cause::rest_of_lost);
+}
+
+TEST_CASE("may-i-stop: a yes counts the groups, and those that the node leads") {
+  using enum voter_problem;
+  CHECK(advice_to_first({}) == "yes: node 1 votes in no group.");
+  CHECK(advice_to_first({{"a", facts_with({none, none, none}, 2)}})
+        == "yes: the group in which it votes keeps its majority.");
+  CHECK(advice_to_first(
+          {{"a", facts_with({none, none, none})}, {"b", facts_with({none, none, none}, 2)}})
+        == "yes: all 2 groups in which it votes keep their majority. Before it stops, it hands "
+           "over the 1 that it leads.");
+}
+
+TEST_CASE("may-i-stop: a no names the worst group and its cause") {
+  using enum voter_problem;
+  const auto advice = [](const group_facts& facts) { return advice_to_first({{"a", facts}}); };
+  CHECK(advice(facts_with({none})) == "no: node 1 is the only voter of group 'a'.");
+  CHECK(advice(facts_with({none, none})) == "no: group 'a' needs all of its 2 voters.");
+  CHECK(advice(facts_with({none, none, behind}))
+        == "no: group 'a' would lose its majority until node 3 has caught up.");
+  CHECK(advice(facts_with({none, none, none}, 0))
+        == "no: group 'a' has no leader, and may need node 1 to elect one.");
+  CHECK(advice(facts_with({none, stopping, none}))
+        == "no: node 2 is stopping; wait until it is back.");
+  CHECK(advice(facts_with({none, disk_full, none}))
+        == "no: node 2 takes no entries, because its disk is full; make room there first.");
+  CHECK(
+    advice_to_first({{"a", facts_with({none, none, behind})},
+                     {"b", facts_with({none, none, disconnected})},
+                     {"c", facts_with({none, none, none})}})
+    == "no: group 'b' would lose its majority: node 3 is silent; 1 more group isn't safe either.");
 }
 
 TEST_CASE("health: a state machine is stuck only while it stays in one call") {

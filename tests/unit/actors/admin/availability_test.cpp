@@ -1,7 +1,6 @@
 // What people are told about a group: from facts, without a node.
 
 #include "actors/cluster/health/availability.hpp"
-#include "actors/reports/legacy_words.hpp"
 
 #include <doctest/doctest.h>
 
@@ -177,12 +176,10 @@ TEST_CASE("voters without a readable snapshot count only for a leader that has i
 }
 
 TEST_CASE("a replica that has stopped on the asked node is told with its reason") {
-  const std::string thrown =
-    "machine_failed: the state machine threw at entry 17: no such item (to "
-    "leave out a faulty command, use caucus-wal skip)";
+  const std::string thrown = "the state machine threw at entry 17: no such item";
   auto x = facts({1, 2, 3}, 2);
   x.voters[node_id{1}] = {.problem = voter_problem::stopped,
-                          .fault = legacy_words::read_fault(thrown)};
+                          .fault = {errc::machine_failed, true, thrown}};
   expect(x, true,
          "Node 2 leads, but the group has stopped on node 1: the state machine threw at entry 17: "
          "no such item. One more loss would be too much.",
@@ -261,11 +258,11 @@ TEST_CASE("a leader whose state machine doesn't get on serves nobody") {
 
 TEST_CASE("reasons from programs are cut between characters and have one line") {
   auto x = facts({1}, 0);
-  std::string reason = "machine_failed: the state machine threw:\n";
+  std::string reason = "the state machine threw:\n";
   for (int i = 0; i < 500; ++i)
     reason += "ä";
   x.voters[node_id{1}] = {.problem = voter_problem::stopped,
-                          .fault = legacy_words::read_fault(reason)};
+                          .fault = {errc::machine_failed, false, reason}};
   const auto why = assess_availability(x).explanation;
   CHECK(why.size() < 400);
   CHECK(why.find('\n') == std::string::npos);

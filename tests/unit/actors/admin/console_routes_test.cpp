@@ -180,12 +180,12 @@ TEST_CASE("callers of the overview share one poll, and only so many may wait for
   CHECK(second->json()["totals"]["commands_per_second"] == 40);
 }
 
-TEST_CASE("the figures of a node that is silent, old or confused are unknown, not zero") {
+TEST_CASE("the figures of a node that is silent, stopping or confused are unknown, not zero") {
   polling_node x;
   const auto first = x.request();
-  x.polls.at(2)->answer({.status = 404, .body = R"({"error":"not_found","message":"nothing"})"});
+  x.polls.at(2)->answer({.status = 503, .body = R"({"error":"stopping","message":"it stops"})"});
   x.dialler->run_timers();
-  CHECK(first->json()["nodes"][1]["problem"] == "node 2 runs an older release");
+  CHECK(first->json()["nodes"][1]["problem"] == "it stops");
   CHECK(first->json()["nodes"][2]["problem"] == "node 3 gave no answer within 1500 ms");
   x.now += 1s;
   x.parts.peers->known.note_down(node_id{3}, {errc::unreachable, "gone"}, 1);

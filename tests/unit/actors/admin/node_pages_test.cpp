@@ -1,5 +1,6 @@
 // The node's front page, and pages that a program mounts beside it.
 
+#include "tests/support/lone_exchange.hpp"
 #include "tests/support/served_pages.hpp"
 
 #include <doctest/doctest.h>
@@ -17,25 +18,6 @@ http::request_handler say(const std::string& text) {
     x->answer({.type = "text/plain", .body = text + " " + x->asked().path});
   };
 }
-
-/// A request without a connection.
-class lone_exchange final : public http::exchange {
-public:
-  explicit lone_exchange(http::request asked) : asked_{std::move(asked)} {}
-
-  [[nodiscard]] const http::request& asked() const noexcept override { return asked_; }
-  [[nodiscard]] std::string_view header(std::string_view) const override { return {}; }
-  void answer(http::response x) override { told = std::move(x); }
-  size_t write(std::string) override { return 0; }
-  void end() override {}
-  void on_progress(std::function<void()>) override {}
-  [[nodiscard]] bool is_over() const noexcept override { return false; }
-
-  http::response told;
-
-private:
-  http::request asked_;
-};
 
 std::string sha256_of(const std::string& text) {
   unsigned char digest[EVP_MAX_MD_SIZE];

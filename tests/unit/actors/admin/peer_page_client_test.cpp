@@ -112,20 +112,6 @@ TEST_CASE("a peer that can't answer is an error at once") {
   CHECK(x.requests.empty());
 }
 
-TEST_CASE("a peer of the first release is asked once for as long as it is connected") {
-  asked_peer x;
-  x.dialler->refusal =
-    error{errc::version_mismatch, "node 2 runs release 0.1.0, which serves no programs"};
-  x.ask("/v1/status");
-  x.expect(errc::version_mismatch, "release 0.1.0");
-  x.dialler->refusal.reset(); // It is a newer one now, but wasn't started anew.
-  x.ask("/v1/status");
-  x.expect(errc::version_mismatch, "release 0.1.0");
-  x.parts.peers->known.note_up(node_id{2}, 30);
-  x.ask("/v1/status");
-  CHECK(x.requests.size() == 1);
-}
-
 TEST_CASE("questions to a silent peer end in time, and are limited") {
   asked_peer x;
   for (size_t i = 0; i < peer_page_connection::pending_max; ++i)
