@@ -5,6 +5,7 @@
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/peers/founding_origin.hpp"
 #include "actors/replicated/machine/handler_kinds.hpp"
+#include "base/secret_text.hpp"
 #include "caucus/config.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
 #include "caucus/detail/spelling/error_category.hpp"
@@ -41,7 +42,7 @@ result<node> node::start(caf::actor_system& system, const node_options& options,
                          std::shared_ptr<node_environment> environment) {
   auto runtime = node_runtime::start(system, options, environment);
   if (!runtime)
-    return runtime.reason();
+    return without_secrets(runtime.reason()); // It may quote the value of an option.
   return node{*std::move(runtime)};
 }
 

@@ -1,10 +1,12 @@
 #include "apps/caucus/command_line.hpp"
 
+#include "apps/caucus/actors/message_caller.hpp"
 #include "apps/caucus/cert/cert_commands.hpp"
 #include "apps/caucus/cert/secret_command.hpp"
 #include "apps/caucus/cluster/command_line.hpp"
 #include "apps/caucus/project/new_command.hpp"
 #include "apps/caucus/users/user_commands.hpp"
+#include "apps/serving/command_line_error.hpp"
 #include "apps/wal/command_line.hpp"
 #include "base/printable.hpp"
 
@@ -30,18 +32,6 @@ Exit status: 0 done, 1 refused or not executed, 2 wrong command line, 3 unknown,
 4 the called actor has returned an error.
 )";
 
-/// Returns the argument that stands where a subcommand is required but names none. Returns null if
-/// the command line has another kind of mistake.
-const char* unknown_command(const CLI::App& app, int argc, char** argv) {
-  const auto* innermost = &app;
-  int position = 1;
-  for (; !innermost->get_subcommands().empty(); ++position)
-    innermost = innermost->get_subcommands().front();
-  const bool needs_subcommand =
-    !innermost->get_subcommands([](const CLI::App*) { return true; }).empty();
-  return needs_subcommand && position < argc && *argv[position] != '-' ? argv[position] : nullptr;
-}
-
 int parse_and_run(int argc, char** argv, const std::string& version) {
   CLI::App app{description, "caucus"};
   app.set_version_flag("--version", "caucus " + version);
@@ -60,10 +50,7 @@ int parse_and_run(int argc, char** argv, const std::string& version) {
   } catch (const CLI::Success& help_or_version) {
     return app.exit(help_or_version);
   } catch (const CLI::ParseError& parse_error) {
-    std::string text = parse_error.what();
-    if (const auto* unknown = unknown_command(app, argc, argv))
-      text = std::string{"there is no command "} + unknown;
-    std::cerr << "caucus: " << text.substr(0, text.find('\n')) << "; see --help\n";
+    std::cerr << "caucus: " << serving::describe_command_line_error(app, parse_error) << '\n';
     return 2;
   }
   const auto status = selected();
@@ -80,10 +67,14 @@ int run_command_line(int argc, char** argv, const std::string& version) {
     return parse_and_run(argc, argv, version);
   } catch (const failure& command_failure) {
     std::cout.flush();
-    std::cerr << "caucus: " << caucus::printable_lines(command_failure.what()) << '\n';
+    std::string text = command_failure.what();
+    // An actor's own error stays as it is, although a hash in it looks like a secret.
+    if (command_failure.status() != message_caller::handler_failed_status)
+      text = caucus::without_secrets(std::move(text));
+    std::cerr << "caucus: " << caucus::printable_lines(text) << '\n';
     return command_failure.status();
   } catch (const std::exception& exception) {
-    std::cerr << "caucus: " << exception.what() << '\n';
+    std::cerr << "caucus: " << caucus::without_secrets(exception.what()) << '\n';
     return 1;
   }
 }

@@ -2,6 +2,7 @@
 // then serve_command.cpp and counter_client.hpp.
 
 #include "apps/counter/commands.hpp"
+#include "apps/serving/command_line_error.hpp"
 
 #include <iostream>
 #include <thread>
@@ -22,7 +23,7 @@ Then use the counter:
 )";
 
 int report(int status, const std::string& message) {
-  std::cerr << "caucus-counter: " << message << '\n';
+  std::cerr << "caucus-counter: " << caucus::without_secrets(message) << '\n';
   return status;
 }
 
@@ -42,10 +43,7 @@ int run(int argc, char** argv, counter::client_context& client) {
   } catch (const CLI::CallForHelp& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& mistake) {
-    std::string text = mistake.what();
-    if (argc > 1 && *argv[1] != '-' && app.get_subcommands().empty())
-      text = std::string{"there is no command "} + argv[1];
-    return report(2, text.substr(0, text.find('\n')) + " (see caucus-counter --help)");
+    return report(2, serving::describe_command_line_error(app, mistake));
   } catch (const counter::failure& problem) {
     return report(problem.status(), problem.what());
   } catch (const std::invalid_argument& mistake) {

@@ -8,6 +8,7 @@
 #include "apps/kv/fail.hpp"
 #include "apps/kv/server/etcd_named_options.hpp"
 #include "apps/kv/server/serve_arguments.hpp"
+#include "apps/serving/command_line_error.hpp"
 #include "apps/serving/number_option.hpp"
 
 #include <CLI/CLI.hpp>
@@ -94,7 +95,7 @@ int run_with_etcd_flags(const etcd_flags::invocation& call, const char* version)
     return run_dry_run(std::move(flags));
   auto options = etcd_flags::to_store_options(flags);
   for (const auto& warning : flags.warnings())
-    std::cerr << "caucus-kv: " << warning << '\n';
+    warn(warning);
   return run_serve(std::move(options));
 }
 
@@ -233,7 +234,7 @@ int run_command_line(int argc, char** argv, const char* version) {
     app.parse(words);
     if (const auto warning = etcd_flags::unread_variables_warning(call);
         !warning.empty() && (serve->parsed() || restore->parsed()))
-      std::cerr << "caucus-kv: " << warning << '\n';
+      warn(warning);
     if (serve->parsed())
       return run_serve(to_options(for_serve, *serve));
     if (restore->parsed())
@@ -242,10 +243,7 @@ int run_command_line(int argc, char** argv, const char* version) {
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
-    std::string text = error.what();
-    if (argc > 1 && *argv[1] != '-' && app.get_subcommands().empty())
-      text = std::string{"there is no command "} + argv[1];
-    fail(text.substr(0, text.find('\n')) + " (see caucus-kv --help)");
+    fail(serving::describe_command_line_error(app, error));
   } catch (const std::invalid_argument& error) {
     fail(error.what());
   }

@@ -1,4 +1,5 @@
 #include "apps/wal/opened_log.hpp"
+#include "base/secret_text.hpp"
 #include "persistence/log/last_segment.hpp"
 
 #include <array>
@@ -12,7 +13,7 @@ using namespace persistence;
 std::unique_ptr<directory> open_to_read(const std::string& path) {
   auto opened = open_posix_directory_to_read(path);
   if (!opened) {
-    std::cerr << "caucus log: " << opened.reason().what << '\n';
+    std::cerr << "caucus log: " << without_secrets(opened.reason().what) << '\n';
     return nullptr;
   }
   auto names = (*opened)->list();

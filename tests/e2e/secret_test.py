@@ -1,12 +1,21 @@
 #!/usr/bin/env python3
 """A cluster gets a secret, and replaces it, while it serves. Certificates are issued from a secret."""
+import os
 import subprocess
 
 from e2e import BUILD, released_program, skips, wait_until
 from secret_move import SecretMoveTest
 
+ETCD = ["caucus-kv", "--name=a"]
+
 
 class Secrets(SecretMoveTest):
+    def refusal(self, program, *words, **variables):
+        told = subprocess.run([BUILD / "bin" / program, *words], cwd=self.directory, env=os.environ | variables,
+                              capture_output=True, text=True, timeout=60)
+        self.assertNotEqual(told.returncode, 0)
+        return told.stdout + told.stderr
+
     def test_an_open_cluster_moves_to_a_secret_and_no_deposit_is_refused_or_lost(self):
         for node in self.accounts.nodes:
             node.launch("--insecure")
@@ -52,12 +61,49 @@ class Secrets(SecretMoveTest):
         mistakes += [(node, "config-file", secret), (tool, "config", secret), (["caucus-kv"], "config-file", secret)]
         self.local_tool("cert", "client", "anna", "--secret-file", file)
         mistakes += [([*x, "--tls-cert=client-anna.pem", "--tls-ca=ca.pem"], "tls-key", secret) for x in (node, tool)]
-        for (program, *words), option, value in mistakes:
-            with self.subTest(program=program, option=option):
-                told = subprocess.run([BUILD / "bin" / program, *words, f"--{option}={value}"], cwd=self.directory,
-                                      capture_output=True, text=True, timeout=60)
-                self.assertNotEqual(told.returncode, 0)
-                self.assertNotIn(secret[:16], told.stdout + told.stderr)
+        counter = ["caucus-counter", "serve", "--id=1", "--members=1=127.0.0.1:0", "--client=127.0.0.1:0", "--data=d"]
+        mistakes += [(node, x, secret) for x in ("id", "join", "members", "listen", "log-level", "cluster-file",
+                                                 "restore", "caucus.tick-ms", "destinations-file")]
+        mistakes += [(x, option, secret) for x in (store, counter) for option in ("tick-ms", "cluster", "log-level")]
+        mistakes += [(tool, "nodes", secret), (tool, "timeout", secret),
+                     (ETCD, "heartbeat-interval", secret), (ETCD, "caucus-tick-ms", secret),
+                     (["caucus", "cert", "client", "bob"], "ca", secret),
+                     (["caucus-kv", "restore", "none", "--dry-run"], "quota-backend-bytes", secret)]
+        for number, line in enumerate(("{}", "{} = 1", "secret = {}", 'join = "{}"', "nodes = {}", "name: a\n{}: [",
+                                       "log-level: {}")):
+            wrong = self.directory / f"wrong-{number}.conf"
+            wrong.write_text(line.format(secret) + "\n")
+            mistakes += [(node, "config-file", wrong), (tool, "config", wrong), (store, "config", wrong)]
+            mistakes += [(["caucus-kv"], "config-file", wrong)] if ":" in line else []
+        lines = [[*words, f"--{option}={value}"] for words, option, value in mistakes]
+        lines += [[*x, secret] for x in (node, tool, store, counter, ETCD, ["caucus"], ["caucus-kv"],
+                                         ["caucus-counter"], ["caucus", "log", "verify"])]
+        lines += [[*node, secret, "--caucus.tick-ms=50"], [*tool, secret[:-1]], [*tool, secret.upper()]]
+        for words in lines:
+            with self.subTest(words=words):
+                self.assertNotIn(secret[:16], self.refusal(*words).lower())
+        for words, variable in ((node, "CAUCUS_SECRET_FILE"), (tool, "CAUCUS_NODES"), (ETCD, "ETCD_LOG_LEVEL")):
+            with self.subTest(variable=variable):
+                self.assertNotIn(secret[:16], self.refusal(*words, **{variable: secret}))
+
+    def test_an_unknown_option_is_named_without_its_value(self):
+        for program in (["example-accounts"], ["caucus"], ["caucus", "status"], ["caucus-kv", "serve"], ETCD,
+                        ["caucus-kv", "get", "key"], ["caucus-counter", "add", "--nodes=127.0.0.1:1"]):
+            for words in (["--secret=tiger"], ["--secret", "tiger"], ["--secret tiger"], ["-secret=tiger"],
+                          ["--caucus.secret=tiger"], ["--secret", "tiger", "--caucus.token=tiger"]):
+                with self.subTest(words=program + words):
+                    told = self.refusal(*program, *words)
+                    self.assertRegex(told, r"-(caucus\.)?secret\b")
+                    self.assertNotIn("tiger", told)
+        self.assertNotIn("tiger", self.refusal("caucus", "--token", "tiger", "cert"))
+
+    def test_a_typing_mistake_is_quoted(self):
+        for words, hint in ((["caucus", "stauts", "--nodes=a"], "there is no command stauts (see caucus --help)"),
+                            (["caucus", "status", "--ndoes=a"], "no option --ndoes (see caucus status --help)"),
+                            (["caucus", "status", "surplus"], "surplus"),
+                            (["caucus-kv", "serve", "--dtaa=a"], "doesn't know --dtaa; did you mean --data?"),
+                            (["example-accounts", "--id=one"], "--id=one")):
+            self.assertIn(hint, self.refusal(*words))
 
     def test_the_tool_replaces_neither_a_secret_nor_another_clusters_authority(self):
         first, second = self.new_secret("first"), self.new_secret("second")

@@ -37,7 +37,7 @@ class Paths(ProcessTest):
         _, warnings = self.run_node([*PATHS, "--join-mode=cluster-file", "--heartbeat=200", "--api-timeout=9000",
                                      "--rpc-timeout=1000"], "PUT", b"1")
         self.assertEqual(warnings, "caucus-kv: all data are kept in one directory, ../volume/log/caucus-kv-a; the "
-                         "other paths stay unused\ncaucus-kv: --rpc-timeout=1000 means nothing here and is ignored")
+                         "other paths stay unused\ncaucus-kv: --rpc-timeout means nothing here and is ignored")
         self.assertEqual(list(self.container.iterdir()), [])
         self.assertEqual(self.run_node(PATHS, "GET")[0], b"1")
 

@@ -1,6 +1,7 @@
 #include "actors/node/options/caf_words.hpp"
 
 #include "actors/node/options/list_options.hpp"
+#include "base/secret_text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -68,8 +69,8 @@ result<caf_words> caf_words::read(const caf::config_option_set& options,
     const auto* option = is_long ? options.cli_long_name_lookup(name.substr(2))
                                  : options.cli_short_name_lookup(word[1]);
     const bool has_next = i + 1 < given.size();
-    if (option == nullptr) // CAF refuses it.
-      break;
+    if (option == nullptr) // CAF's own error would quote the value.
+      return error{errc::invalid_option, "there is no option " + shown_word(word) + "; see --help"};
     if (!is_long) {
       read.words.push_back(word);
       if (word.size() == 2 && !option->is_flag() && has_next)
@@ -101,7 +102,8 @@ result<caf_words> caf_words::read(const caf::config_option_set& options,
   // From here on CAF leaves all words to the program; ours are no other's.
   for (auto rest = i; rest < given.size() && given[rest] != "--"; ++rest)
     if (rest > i && given[rest].starts_with("--caucus."))
-      return error{errc::invalid_option, given[rest] + " has to stand before '" + given[i]
+      return error{errc::invalid_option, shown_word(given[rest]) + " has to stand before '"
+                                           + given[i]
                                            + "', which is no option: what follows that is ignored"};
   read.words.insert(read.words.end(), given.begin() + static_cast<ptrdiff_t>(i), given.end());
   return read;

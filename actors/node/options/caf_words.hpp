@@ -17,7 +17,7 @@ struct caf_words {
     words;                      ///< Each option as `--name=value`, a switch that is on as `--name`.
   std::vector<std::string> off; ///< Switches that are off at the end: `category.name`.
 
-  /// Words that no option can have are refused by name; those that CAF refuses are left to it.
+  /// Unknown options and wrong values of switches are refused; CAF judges the other values.
   /// The values of a repeated list are joined. Two different values are refused if `is_single`
   /// holds for the option's name, which it gets without dashes.
   static result<caf_words> read(const caf::config_option_set& options,

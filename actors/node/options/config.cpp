@@ -4,6 +4,7 @@
 #include "actors/node/options/caf_words.hpp"
 #include "actors/node/options/list_options.hpp"
 #include "base/ascii_case.hpp"
+#include "base/secret_text.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
 #include "transport/tls/private_file.hpp"
 
@@ -33,7 +34,7 @@ error in_own_words(error why) {
       at = end;
     }
   }
-  return why;
+  return without_secrets(std::move(why));
 }
 
 using dictionary = caf::config_value::dictionary;
@@ -47,6 +48,16 @@ const dictionary* own_part(const dictionary& all) {
 error wrong_entry(const std::string& file, const std::string& place, const std::string& name,
                   const std::string& why) {
   return {errc::invalid_argument, file + ": " + place + (place.empty() ? "" : ": ") + name + why};
+}
+
+caf::error refuse_to_parse(const std::string& why) {
+  return caf::make_error(caf::sec::invalid_argument, without_secrets(why));
+}
+
+/// CAF's error quotes an option that has a wrong value.
+caf::error without_quoted_secrets(const caf::error& failure) {
+  const auto text = caf::to_string(failure);
+  return without_secrets(text) == text ? failure : refuse_to_parse("wrong value: " + text);
 }
 
 /// A section that is meant to be ours, and isn't.
@@ -223,9 +234,6 @@ caf::error config::parse(std::vector<std::string> words, std::istream& file) {
 
 caf::error config::parse_words(const std::vector<std::string>& words, const char* usual_file,
                                std::istream* stream) {
-  const auto refuse = [](const std::string& why) {
-    return caf::make_error(caf::sec::invalid_argument, why);
-  };
   const auto has_program = words.empty() ? 0 : 1;
   // The program's own options, and the numbers under `--caucus.`, take the last of several values.
   const auto is_single = [](const std::string& name) {
@@ -235,7 +243,7 @@ caf::error config::parse_words(const std::vector<std::string>& words, const char
   auto line =
     caf_words::read(custom_options_, {words.begin() + has_program, words.end()}, is_single);
   if (!line)
-    return refuse(line.reason().what);
+    return refuse_to_parse(line.reason().what);
   line->words.insert(line->words.begin(), has_program ? words.front() : std::string{});
   std::vector<char*> given;
   for (auto& word : line->words)
@@ -249,17 +257,17 @@ caf::error config::parse_words(const std::vector<std::string>& words, const char
   std::error_code ignored;
   const bool is_there = !told.empty() || std::filesystem::exists(path, ignored);
   if (!file && file.reason().code != errc::not_found)
-    return refuse(file.reason().what);
+    return refuse_to_parse(file.reason().what);
   if (!file && is_there)
-    return refuse("can't read the configuration file " + tls::shown_private_path(path) + ": "
-                  + file.reason().what);
+    return refuse_to_parse("can't read the configuration file " + tls::shown_private_path(path)
+                           + ": " + file.reason().what);
   dictionary in_file;
   if (file) {
     file_ = std::make_shared<const caf_file>(*std::move(file));
     std::istringstream tried{file_->text()};
     auto parsed = parse_config(tried);
     if (!parsed)
-      return refuse(path + ": " + spelling::syntax_fault(parsed.error()));
+      return refuse_to_parse(path + ": " + spelling::syntax_fault(parsed.error()));
     in_file = std::move(*parsed);
     if (told.empty() && !stream)
       spelling::set_config_file(*this, path);
@@ -267,7 +275,7 @@ caf::error config::parse_words(const std::vector<std::string>& words, const char
   std::istringstream text{file_ ? file_->text() : std::string{}};
   if (auto failed = file_ ? caf::actor_system_config::parse(count, given.data(), text)
                           : spelling::parse(*this, count, given.data(), usual_file))
-    return failed;
+    return without_quoted_secrets(failed);
   for (const auto& name : line->off)
     set(name, false);
   for (const auto& [name, value] : in_file)
@@ -336,7 +344,7 @@ result<void> config::set_texts(node_options& x) const {
 
 result<node_options> config::node() const {
   if (auto done = check_file(); !done)
-    return done.reason();
+    return without_secrets(done.reason());
   node_options x;
   x.id = node_id{join_at_.empty() || content.contains("id") ? id_ : 0};
   x.data_directory = data_;
@@ -351,13 +359,13 @@ result<node_options> config::node() const {
   if (!members_.empty()) {
     auto parsed = parse_members(members_);
     if (!parsed)
-      return parsed.reason();
+      return without_secrets(parsed.reason());
     x.members = *std::move(parsed);
   }
   if (!listen_.empty()) {
     auto parsed = parse_endpoint(listen_);
     if (!parsed)
-      return error{parsed.reason().code, "--listen: " + parsed.reason().what};
+      return error{parsed.reason().code, "--listen: " + without_secrets(parsed.reason().what)};
     x.listen = *std::move(parsed);
   }
   x.restore_file = restore_;
@@ -375,11 +383,11 @@ result<node_options> config::node() const {
     x.tls_optional = tls_optional_;
   x.insecure = caf::get_or(*this, "insecure", x.insecure);
   if (auto done = set_texts(x); !done)
-    return done.reason();
+    return without_secrets(done.reason());
   if (!begin_anew_.empty())
     x.begin_anew.insert(begin_anew_);
   if (const auto set = set_option(x, "accept-change", accept_change_); !set)
-    return set.reason();
+    return without_secrets(set.reason());
   if (accept_directory_ != 0)
     x.accept_directories.insert(node_id{accept_directory_});
   if (auto done = add_lone_member(x, content.find("id") != content.end()); !done)

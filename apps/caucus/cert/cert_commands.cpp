@@ -3,6 +3,7 @@
 #include "apps/caucus/cert/authority_files.hpp"
 #include "apps/caucus/text/shell_quote.hpp"
 #include "apps/serving/number_option.hpp"
+#include "base/secret_text.hpp"
 #include "transport/tls/certificate_summary.hpp"
 #include "transport/tls/certified_host.hpp"
 #include "transport/tls/user_secret.hpp"
@@ -41,7 +42,7 @@ struct cert_options {
 };
 
 int fail(const std::string& message) {
-  std::cerr << "caucus: " << message << '\n';
+  std::cerr << "caucus: " << caucus::without_secrets(message) << '\n';
   return 1;
 }
 

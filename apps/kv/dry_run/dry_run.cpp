@@ -4,6 +4,7 @@
 #include "apps/kv/etcd_flags/to_store_options.hpp"
 #include "apps/kv/members/founders.hpp"
 #include "base/printable.hpp"
+#include "base/secret_text.hpp"
 
 #include <iostream>
 
@@ -78,7 +79,7 @@ void print_findings(std::string_view title, const std::vector<std::string>& sent
     return;
   std::cout << title << ":\n";
   for (const auto& sentence : sentences)
-    std::cout << "- " << caucus::printable(sentence) << '\n';
+    std::cout << "- " << caucus::printable(caucus::without_secrets(sentence)) << '\n';
   std::cout << '\n';
 }
 

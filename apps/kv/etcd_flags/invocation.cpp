@@ -2,6 +2,7 @@
 
 #include "apps/kv/etcd_flags/config_file.hpp"
 #include "apps/kv/etcd_flags/flag_table.hpp"
+#include "base/secret_text.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -77,7 +78,8 @@ bool describes_kubernetes_service(const variable& given) {
     throw std::invalid_argument{"--" + name
                                 + " is one of Caucus's options, which can't be mixed with etcd's "
                                   "flags: use etcd's flag for it, or --caucus-NAME=VALUE"};
-  throw std::invalid_argument{"etcd has no flag --" + name + " (--help lists the flags)"};
+  throw std::invalid_argument{"etcd has no flag " + caucus::shown_word("--" + name)
+                              + " (--help lists the flags)"};
 }
 
 given_flags read_words(const invocation& call) {

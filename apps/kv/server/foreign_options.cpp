@@ -1,6 +1,7 @@
 #include "apps/kv/server/foreign_options.hpp"
 
 #include "apps/serving/whole_number.hpp"
+#include "base/secret_text.hpp"
 #include "persistence/log/has_log.hpp"
 
 #include <algorithm>
@@ -119,9 +120,9 @@ std::vector<std::string> foreign_options::warnings() const {
     const auto reason =
       is_path && !given.value.empty() ? "--data says where the data are" : given.ignore_reason;
     if (!given.is_used)
-      lines.push_back(
-        given.as_written
-        + (reason.empty() ? " means nothing here and is ignored" : " is ignored: " + reason));
+      lines.push_back(reason.empty() ? caucus::shown_word(given.as_written)
+                                         + " means nothing here and is ignored"
+                                     : given.as_written + " is ignored: " + reason);
   }
   return lines;
 }

@@ -3,6 +3,7 @@
 #include "apps/kv/etcd_flags/flag_table.hpp"
 #include "apps/kv/etcd_flags/invocation.hpp"
 #include "apps/kv/etcd_flags/shared_flags.hpp"
+#include "apps/kv/fail.hpp"
 #include "apps/kv/http_address.hpp"
 #include "apps/kv/server/etcd_named_options.hpp"
 #include "apps/kv/server/foreign_options.hpp"
@@ -14,7 +15,6 @@
 #include "apps/serving/option_file.hpp"
 
 #include <filesystem>
-#include <iostream>
 #include <stdexcept>
 
 namespace kv {
@@ -24,8 +24,6 @@ namespace {
 using serving::whole_number;
 
 constexpr uint16_t default_client_port = 7777;
-
-void warn(const std::string& warning) { std::cerr << "caucus-kv: " << warning << std::endl; }
 
 std::string with_port(const std::string& address, uint16_t port) {
   return address.substr(0, address.rfind(':') + 1) + std::to_string(port);
@@ -95,7 +93,7 @@ void check_unknown_options(const serve_arguments& arguments, const CLI::App& app
       continue;
     if (const auto refusal = etcd_flags::mixed_flag_refusal(argument); !refusal.empty())
       throw std::invalid_argument{refusal};
-    throw std::invalid_argument{"serve doesn't know " + argument
+    throw std::invalid_argument{"serve doesn't know " + caucus::shown_word(argument)
                                 + (suggestion.empty() ? " (see caucus-kv serve --help)"
                                                       : "; did you mean " + suggestion + "?")};
   }
