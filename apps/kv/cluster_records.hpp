@@ -1,6 +1,6 @@
 #pragma once
 
-// What the store records about its cluster under version 3 of the rules.
+// What the store records about its cluster.
 
 #include <caucus/versioned.hpp>
 

@@ -32,9 +32,6 @@ public:
       return node.id == self && node.is_learner;
     });
   }
-  /// Whether this node knows that the store uses version 2 of the rules.
-  [[nodiscard]] virtual bool has_rules_2() const { return false; }
-  [[nodiscard]] virtual bool has_rules_3() const { return false; }
   [[nodiscard]] virtual bool is_stopping() const { return false; }
 };
 

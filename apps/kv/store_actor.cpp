@@ -69,22 +69,22 @@ void store_state::operator()(caucus::effects& effects, retain_atom, int64_t revi
   if (!has_rules_3_)
     return;
   history_revisions_ = revisions;
-  prune_history(effects);
+  prune_history(effects, prune_cause::new_limits);
 }
 
 void store_state::operator()(caucus::effects& effects, const store_limits& limits) {
   limits_ = limits;
   content_.set_bytes_max(limits.bytes_max);
-  if (content_.has_rules_2())
-    prune_history(effects);
+  prune_history(effects, prune_cause::new_limits);
 }
 
 void store_state::operator()(caucus::effects& effects, const adopt_rules& rules) {
   const bool is_import = imported_ms_ == import_pending;
-  if (is_import || !content_.has_rules_2() || identity_.founding != rules.founding) {
+  const bool has_identity = content_.has_rules_2();
+  if (is_import || !has_identity || identity_.founding != rules.founding) {
     if (is_import)
       imported_ms_ = time_of(effects).ms;
-    else if (content_.has_rules_2() || rules.is_restored)
+    else if (has_identity || rules.is_restored)
       content_.skip_revisions(time_of(effects));
     // A restored store must not revive a token that the original has ended since.
     access_.tokens = {};
@@ -92,7 +92,7 @@ void store_state::operator()(caucus::effects& effects, const adopt_rules& rules)
     identity_ = {.id = effects.random() | 1, .founding = rules.founding};
   }
   content_.adopt_rules_2(time_of(effects), rules.election_ms);
-  prune_history(effects);
+  prune_history(effects, prune_cause::new_limits);
   set_timer(effects, content_.leases().next_check_ms());
 }
 
@@ -100,34 +100,37 @@ void store_state::operator()(caucus::effects& effects, tidy_atom) {
   const auto now = time_of(effects);
   timer_ms_ = 0;
   const bool has_more = content_.expire_leases(now);
-  prune_history(effects, content_.has_rules_2());
+  prune_history(effects, prune_cause::timer);
   access_.tokens.remove_expired(now.ms);
   set_timer(effects, access_.tokens.next_expiry_ms());
   set_timer(effects, has_more ? std::optional{now.ms + 1} : content_.leases().next_check_ms());
 }
 
-void store_state::prune_history(caucus::effects& effects, bool is_large_batch) {
+void store_state::prune_history(caucus::effects& effects, prune_cause cause) {
   const auto now_ms = time_of(effects).ms;
-  const bool has_rules_2 = content_.has_rules_2();
   history_limits limits{.oldest_ms = now_ms - limits_.history_ms,
                         .bytes_max = limits_.history_bytes_max,
-                        .ages_once_superseded = has_rules_2,
+                        .ages_once_superseded = content_.has_rules_2(),
                         .recent_ms = now_ms - recent_ms};
-  if (has_rules_2)
-    limits.oldest_ms -= progress_period_ms(limits_.history_ms);
+  if (!limits.ages_once_superseded) { // Version 1 of the rules sets no timer for the history.
+    if (cause == prune_cause::write || cause == prune_cause::timer)
+      content_.prune_history(limits);
+    return;
+  }
+  limits.oldest_ms -= progress_period_ms(limits_.history_ms);
   if (imported_ms_ != 0 && limits.oldest_ms <= imported_ms_)
     limits.oldest_ms = INT64_MIN;
   if (history_revisions_ > 0)
     limits.revisions_max = history_revisions_;
-  if (is_large_batch)
+  if (cause == prune_cause::timer || cause == prune_cause::compaction)
     limits.pruned_max = large_prune_batch;
   const auto bytes_before = content_.keys().history_bytes();
   const bool has_more = content_.prune_history(limits);
-  if (has_rules_2 && content_.keys().history_bytes() < bytes_before)
+  if (content_.keys().history_bytes() < bytes_before)
     last_pruned_ms_ = now_ms;
-  if (has_rules_2 && has_more)
+  if (has_more)
     set_timer(effects, now_ms + 1);
-  else if (has_rules_2 && now_ms <= last_pruned_ms_ + recent_ms)
+  else if (now_ms <= last_pruned_ms_ + recent_ms)
     set_timer(effects, last_pruned_ms_ + recent_ms + 1); // Frees `recently_pruned` later.
 }
 
@@ -142,15 +145,12 @@ void store_state::set_timer(caucus::effects& effects, std::optional<int64_t> due
 }
 
 std::string store_state::describe() const {
+  const int rules = 1 + (content_.has_rules_2() ? 1 : 0) + (has_rules_3_ ? 1 : 0);
   const auto& keys = content_.keys();
   return "{\"revision\":" + std::to_string(keys.revision())
          + ",\"keys\":" + std::to_string(keys.size()) + ",\"bytes\":" + std::to_string(keys.bytes())
-         + ",\"history_bytes\":" + std::to_string(keys.history_bytes())
-         + ",\"leases\":" + std::to_string(content_.leases().size()) + ",\"rules\":"
-         + (has_rules_3_             ? "3"
-            : content_.has_rules_2() ? "2"
-                                     : "1")
-         + "}";
+         + ",\"history_bytes\":" + std::to_string(keys.history_bytes()) + ",\"leases\":"
+         + std::to_string(content_.leases().size()) + ",\"rules\":" + std::to_string(rules) + "}";
 }
 
 } // namespace kv

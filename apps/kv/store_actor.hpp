@@ -66,16 +66,14 @@ using store_actor = caucus::interface<
   caf::result<void>(announce_atom, uint64_t, std::string), // A node's id and its client address.
   caf::result<void>(adopt_rules),
   // Variants of the requests above that are refused if the answer exceeds the given number of
-  // bytes. Older nodes don't know these commands, so they may be sent only after `adopt_rules`. For
-  // `lease_atom`, a limit of 0 omits the lease's keys.
+  // bytes. For `lease_atom`, a limit of 0 omits the lease's keys.
   caf::result<range_answer>(within_atom, uint64_t, range_query),
   caf::result<leases_answer>(within_atom, uint64_t, leases_atom),
   caf::result<put_answer>(within_atom, uint64_t, put_request),
   caf::result<erase_answer>(within_atom, uint64_t, erase_request),
   caf::result<transaction_answer>(within_atom, uint64_t, transaction),
   caf::result<lease_answer>(within_atom, uint64_t, lease_atom, int64_t),
-  // Switches to version 3 of the rules. The messages below may be sent only afterwards: beside an
-  // older program, Caucus holds back new queries, too.
+  // Switches to version 3 of the rules. Until then, users, alarms and member records can't change.
   caf::result<void>(rules_3_atom),
   // Variants for a client with credentials. The requests above are those of an anonymous client.
   caf::result<range_answer>(credentials, within_atom, uint64_t, range_query),
@@ -189,9 +187,9 @@ public:
                           uint64_t bytes, lease_atom, int64_t id);
   leases_answer operator()(const credentials& caller, within_atom, uint64_t bytes,
                            leases_atom) const;
-  /// Includes the access rules, if the store can have any.
+  /// Includes the access rules.
   changes_answer operator()(changes_atom, int64_t first_revision) const {
-    return (*this)(changes_atom_v, first_revision, has_rules_3_ ? 0 : UINT64_MAX);
+    return (*this)(changes_atom_v, first_revision, uint64_t{0});
   }
   changes_answer operator()(changes_atom, int64_t first_revision, uint64_t known_generation) const;
 
@@ -242,6 +240,8 @@ private:
   /// The value of `imported_ms_` until the new cluster has had a leader.
   static constexpr int64_t import_pending = INT64_MAX;
 
+  enum class prune_cause : uint8_t { write, timer, compaction, new_limits };
+
   static command_time time_of(const caucus::context& context);
   /// Returns why the caller may not make this request, or why no key can be used at all.
   template <class Request>
@@ -255,9 +255,9 @@ private:
   [[nodiscard]] change_answer outcome_of(store_error error) const {
     return {error, content_.keys().revision()};
   }
-  /// Prunes a few revisions of the history, or many if `is_large_batch` is set. Each put, delete
-  /// and transaction calls this. Under version 2 of the rules, the timer prunes the rest.
-  void prune_history(caucus::effects& effects, bool is_large_batch = false);
+  /// Prunes a few revisions of the history, or many for the timer and a compaction. The timer
+  /// prunes the rest.
+  void prune_history(caucus::effects& effects, prune_cause cause);
   /// Schedules the timer for this log time, unless it is already due earlier.
   void set_timer(caucus::effects& effects, std::optional<int64_t> due_ms);
   [[nodiscard]] lease_answer lease_status(int64_t id, store_error error = store_error::none) const;
@@ -269,7 +269,7 @@ private:
   std::map<uint64_t, std::string> addresses_;
   int64_t last_lease_ = 0; ///< The last lease id that the store generated.
   store_identity identity_;
-  /// When a revision was last pruned. Only set under version 2 of the rules.
+  /// When a revision was last pruned. Not set under version 1 of the rules.
   int64_t last_pruned_ms_ = 0;
 
   // Version 3 of the rules.

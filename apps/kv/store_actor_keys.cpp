@@ -45,7 +45,7 @@ put_answer store_state::operator()(caucus::effects& effects, const credentials& 
   if (const auto error = admit(caller, request); error != store_error::none)
     return {.error = error};
   auto answer = content_.put(time_of(effects), std::move(request), bytes);
-  prune_history(effects);
+  prune_history(effects, prune_cause::write);
   return answer;
 }
 
@@ -54,7 +54,7 @@ erase_answer store_state::operator()(caucus::effects& effects, const credentials
   if (const auto error = admit(caller, request); error != store_error::none)
     return {.error = error};
   auto answer = content_.erase(time_of(effects), request, bytes);
-  prune_history(effects);
+  prune_history(effects, prune_cause::write);
   return answer;
 }
 
@@ -65,7 +65,7 @@ transaction_answer store_state::operator()(caucus::effects& effects, const crede
   // Under version 3 of the rules, the node that received the transaction has applied its own limit.
   auto answer = content_.run(time_of(effects), std::move(request), bytes,
                              has_rules_3_ ? SIZE_MAX : operations_max);
-  prune_history(effects);
+  prune_history(effects, prune_cause::write);
   return answer;
 }
 
@@ -76,8 +76,7 @@ lease_answer store_state::operator()(caucus::effects& effects, const credentials
   if (has_alarm(alarm_type::corrupt))
     return {.error = store_error::corrupt};
   const auto error = content_.compact(revision);
-  if (content_.has_rules_2())
-    prune_history(effects, true);
+  prune_history(effects, prune_cause::compaction);
   return lease_status(0, error);
 }
 

@@ -66,7 +66,7 @@ auto inspect(F& f, store_limits& x) {
 }
 
 /// The command that switches the store to version 2 of the rules (docs/store/reference.md). Earlier
-/// log entries are executed by version 1, which is all that older nodes know. The command is sent
+/// log entries are executed by version 1. The command is sent
 /// again when one of its fields changes.
 struct adopt_rules {
   /// Identifies the cluster's founding. If it differs from the stored one, the store was restored.
@@ -114,7 +114,6 @@ struct store_about {
   std::vector<raised_alarm> alarms{};
   int64_t history_revisions = 0; ///< How many revisions the history keeps, or 0 for any number.
 
-  [[nodiscard]] bool has_rules_2() const noexcept { return identity.id != 0; }
   [[nodiscard]] bool is_full() const noexcept { return bytes > limits.bytes_max; }
   /// The raised alarms, and NOSPACE in the name of `this_member` while the store is full.
   [[nodiscard]] std::vector<raised_alarm> active_alarms(uint64_t this_member) const {

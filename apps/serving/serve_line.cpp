@@ -60,14 +60,6 @@ void describe_beginnings(CLI::App& app, serve_line& line) {
                 "'caucus init' [default: in the user's state directory]")
     ->type_name("DIR");
   app
-    .add_option(
-      "--accept-directory", line.accept_directories,
-      "accept node N with a new data directory; needed only beside nodes of release 0.1.0 "
-      "or with --feature-level 1: give it once to each node that refuses N, not to N "
-      "itself; may be repeated")
-    ->type_name("N")
-    ->allow_extra_args(false);
-  app
     .add_option("--begin-anew", line.begin_anew,
                 "discard the data of a damaged group; the error message gives the value")
     ->type_name("GROUP@N");
@@ -261,8 +253,6 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
         std::pair{"accept-change", &line.accept_change}})
     if (app.count(std::string{"--"} + name) > 0)
       or_throw(caucus::set_option(node, name, *text));
-  for (auto peer : line.accept_directories)
-    node.accept_directories.insert(caucus::node_id{peer});
   if (!line.begin_anew.empty())
     node.begin_anew.insert(line.begin_anew);
   auto table = caucus::option_table();

@@ -27,7 +27,6 @@ struct serve_line {
   std::string listen;
   std::string client;
   std::string data;
-  std::vector<uint64_t> accept_directories;
   std::string begin_anew;
   std::string accept_change;
   bool join = false;

@@ -177,7 +177,7 @@ class Clients(StoreTest):
         def attempt() -> Answer | None:
             link.request("POST", f"/v3/auth/{path}", json.dumps(body), {"Authorization": self.token})
             answer = Answer(link.getresponse())
-            return None if answer.status == 503 or b"feature level" in answer.body else answer
+            return None if answer.status == 503 else answer
         answer = wait_until(path, attempt, 60)
         self.assertEqual(answer.status, 200, answer.body)
         return answer.json()

@@ -127,7 +127,7 @@ class MembersTest(ProcessTest):
         def attempt() -> str:
             done = self.run_etcdctl(at, *words)
             if done.returncode != 0:
-                self.assertRegex(done.stderr, "in sync with leader|unhealthy cluster|needs feature level")
+                self.assertRegex(done.stderr, "in sync with leader|unhealthy cluster")
             return done.stdout if done.returncode == 0 else ""
         return str(wait_until(" ".join(words), attempt, PATIENCE, 0.1))
 

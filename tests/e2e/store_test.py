@@ -347,6 +347,27 @@ class Commands(StoreTest):
             seen.append(int(watch.stdout.readline().split()[0]))
         self.assertEqual(seen, list(range(seen[0], last + 1)))
 
+    def test_a_new_store_has_the_newest_rules_although_a_founder_is_missing(self):
+        cluster = StoreCluster(PROGRAM, self.directory, 3, OPTIONS)
+        self.clusters.append(cluster)
+        one, two, late = cluster.nodes
+        one.start()
+        two.start()
+
+        def call(node, path, **fields):
+            return wait_until(path, lambda: (
+                x := ask(node.client, "POST", f"/v3/auth/role/{path}", fields)).status != 503 and x, 60).json()
+        cluster_id = call(one, "list")["header"]["cluster_id"]
+        call(one, "add", name="staff")
+        late.start()
+        answer = call(late, "list")
+        self.assertEqual((answer["roles"], answer["header"]["cluster_id"]), (["staff"], cluster_id))
+
+    def test_a_deferred_upgrade_stays_at_the_level_of_the_last_release(self):
+        node = self.cluster(1, [*OPTIONS, "--defer-upgrades", "true"]).nodes[0]
+        self.put(node, "a", "1")
+        self.assertIn("--defer-upgrades limits the feature level to 14", node.log.read_text())
+
     def test_a_backup_begins_a_new_cluster(self):
         cluster = self.cluster()
         for i in range(50):
@@ -358,13 +379,13 @@ class Commands(StoreTest):
         found = self.command(other, "get", "key", "--prefix", "--json").stdout.splitlines()
         self.assertEqual({json.loads(line)["value"] for line in found}, {str(i) for i in range(50)})
 
-    def restore_twice(self, options):
+    def restore_twice(self):
         """A node of a restored cluster, which has lost its disk and has started with the backup again."""
         first = self.cluster(1)
         file = str(self.directory / "store.backup")
         self.put(first.nodes[0], "a", "old")
         self.assertEqual(self.command(first, "backup", file).returncode, 0)
-        cluster = self.cluster(3, [*options, "--restore", file])
+        cluster = self.cluster(3, [*OPTIONS, "--restore", file])
         self.put(cluster.wait_for_leader(), "a", "new")
         wait_until("all nodes to know how to heal",
                    lambda: all("event=feature_level" in x.log.read_text() for x in cluster.nodes), 30)
@@ -374,12 +395,8 @@ class Commands(StoreTest):
         lost.start()
         return cluster, lost
 
-    def test_below_level_5_a_node_that_restores_the_backup_again_is_told_to_join(self):
-        _, lost = self.restore_twice([*OPTIONS, "--feature-level", "4"])
-        wait_until("the advice", lambda: "remove --restore, and start it on an empty" in lost.log.read_text(), 30)
-
     def test_a_node_that_restores_the_backup_again_rejoins_instead(self):
-        cluster, lost = self.restore_twice(OPTIONS)
+        cluster, lost = self.restore_twice()
         wait_until("it to drop the backup", lambda: "event=rejoins" in lost.log.read_text(), 30)
         wait_until("its vote", lambda: "event=votes_again" in lost.log.read_text(), 60)
         wait_until("the value", lambda: ask(lost.client, "GET", "/v1/data/a?raw").body == b"new", 30)

@@ -26,6 +26,7 @@ class Store(RecordingTest, scenario="store"):
             self.assertNotIn("kvs", client.call("kv/range", key=b64("user/kept")))
         if self.level >= 10:
             self.assert_rights(clients[1].node)
+        self.assert_newest_rules(clients[2])
 
     @from_level(1)
     def backup(self):
@@ -35,6 +36,11 @@ class Store(RecordingTest, scenario="store"):
         self.assertEqual((found["keys"], found["lease"]), (expected["keys"], expected["lease"]))
         if self.level >= 10:
             self.assert_rights(client.node)
+        self.assert_newest_rules(client)
+
+    def assert_newest_rules(self, client):
+        client.call("auth/role/add", name="raised")
+        self.assertIn("raised", client.call("auth/role/list")["roles"])
 
     def assert_rights(self, node):
         anna = Client(node).log_in("anna")

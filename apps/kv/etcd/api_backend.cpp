@@ -19,14 +19,9 @@ api_backend api_backend::acting_for(credentials caller) const {
   return copy;
 }
 
-const credentials& api_backend::credentials_to_send() const {
-  static const credentials anonymous;
-  return cluster_->has_rules_3() ? caller_ : anonymous;
-}
-
 void api_backend::report_token_use() const {
   auto& renewals = services_->renewals;
-  if (!caller_.token_digest.empty() && cluster_->has_rules_3()
+  if (!caller_.token_digest.empty()
       && renewals.is_due(caller_.token_digest, token_renewals::clock::now()))
     store_->linearizable.tell(token_atom_v, caller_.token_digest,
                               static_cast<int64_t>(renewals.lifetime().count()));
@@ -35,22 +30,7 @@ void api_backend::report_token_use() const {
 void api_backend::ask_access(const store_caller& route, access_query query,
                              const access_callback& on_answer,
                              const error_callback& on_error) const {
-  if (cluster_->has_rules_3())
-    return ask<access_answer>(route, on_answer, on_error, caller_, std::move(query));
-  // Beside older nodes the query would be refused. Such a store has no users, so its answer is
-  // known.
-  const auto on_about = [self = *this, &route, query = std::move(query), on_answer,
-                         on_error](const answer_origin& origin, const store_about& about) {
-    if (about.has_rules_3)
-      return self.ask<access_answer>(route, on_answer, on_error, self.caller_, query);
-    auto answer = access_control{}.answer(self.caller_, query);
-    answer.revision = about.revision;
-    if (answer.error == store_error::none)
-      on_answer(origin, answer);
-    else
-      on_error(to_api_error(answer.error));
-  };
-  ask<store_about>(route, on_about, on_error, about_atom_v);
+  ask<access_answer>(route, on_answer, on_error, caller_, std::move(query));
 }
 
 void api_backend::require_root(const std::function<void()>& proceed,
@@ -70,21 +50,6 @@ void api_backend::require_root(const std::function<void()>& proceed,
     on_error);
 }
 
-void api_backend::require_rules_3(const std::function<void()>& proceed,
-                                  const error_callback& on_error) const {
-  if (cluster_->has_rules_3())
-    return proceed();
-  ask<store_about>(
-    store_->linearizable,
-    [proceed, on_error](const answer_origin&, const store_about& about) {
-      if (about.has_rules_3)
-        proceed();
-      else
-        on_error(to_api_error(store_error::needs_rules_3));
-    },
-    on_error, about_atom_v);
-}
-
 void api_backend::with_state_copy(const std::function<void(const answer_origin&, state_copy)>& use,
                                   const error_callback& on_error) const {
   const auto ticket = std::make_shared<state_copy_ticket>();
@@ -99,12 +64,9 @@ void api_backend::with_state_copy(const std::function<void(const answer_origin&,
     if (!services->maintenance.submit(task))
       on_error(too_many_requests);
   };
-  const auto on_refused = [cluster = cluster_, on_error](const api_error& error) {
-    on_error(cluster->has_rules_3() ? error : to_api_error(store_error::needs_rules_3));
-  };
   require_root(
-    [self = *this, ticket, on_copied, on_refused] {
-      self.ask<change_answer>(self.store_->local, on_copied, on_refused, copy_atom_v,
+    [self = *this, ticket, on_copied, on_error] {
+      self.ask<change_answer>(self.store_->local, on_copied, on_error, copy_atom_v,
                               ticket->number());
     },
     on_error);

@@ -92,7 +92,7 @@ protected:
       return on_error(no_leader);
     report_token_use();
     ask_as<Answer>(
-      store_, route, credentials_to_send(),
+      store_, route, caller_,
       [on_answer, on_error, cluster = cluster_](Answer& result) {
         if constexpr (requires { result.error; })
           if (result.error != store_error::none)
@@ -111,27 +111,25 @@ protected:
                          const OnAnswer& on_answer, Request... request) const {
     constexpr bool is_read =
       std::is_same_v<Answer, range_answer> || std::is_same_v<Answer, leases_answer>;
-    if (!is_read && !cluster_->has_rules_2())
-      return ask<Answer>(route, on_answer, client.refuse, std::move(request)...);
     if (&route == &store_->linearizable && cluster_->is_leaderless())
       return client.refuse(no_leader);
     report_token_use();
     // After one linearizable read, the local replica is fresh enough for further attempts.
-    const auto attempt =
-      [store = store_, is_local = &route == &store_->local, on_answer, cluster = cluster_,
-       caller = credentials_to_send(), ... request = std::move(request)](
-        const std::shared_ptr<bounded_request>& pending, uint64_t bytes, bool is_first) {
-        ask_as<Answer>(
-          store, is_local || (is_read && !is_first) ? store->local : store->linearizable, caller,
-          [pending, on_answer, cluster](Answer& result) {
-            if (pending->accept(result.error))
-              on_answer(cluster->origin(), result);
-          },
-          [pending, cluster](const caf::error& error) {
-            pending->refuse(to_api_error(error, *cluster));
-          },
-          within_atom_v, bytes, request...);
-      };
+    const auto attempt = [store = store_, is_local = &route == &store_->local, on_answer,
+                          cluster = cluster_, caller = caller_, ... request = std::move(request)](
+                           const std::shared_ptr<bounded_request>& pending, uint64_t bytes,
+                           bool is_first) {
+      ask_as<Answer>(
+        store, is_local || (is_read && !is_first) ? store->local : store->linearizable, caller,
+        [pending, on_answer, cluster](Answer& result) {
+          if (pending->accept(result.error))
+            on_answer(cluster->origin(), result);
+        },
+        [pending, cluster](const caf::error& error) {
+          pending->refuse(to_api_error(error, *cluster));
+        },
+        within_atom_v, bytes, request...);
+    };
     std::make_shared<bounded_request>(std::move(client), limits_, store_, attempt)->start();
   }
 
@@ -139,9 +137,6 @@ protected:
   /// Asks about users or roles in the caller's name.
   void ask_access(const store_caller& route, access_query query, const access_callback& on_answer,
                   const error_callback& on_error) const;
-  /// Calls `proceed` if the store has version 3 of the rules, whose commands older nodes don't
-  /// know.
-  void require_rules_3(const std::function<void()>& proceed, const error_callback& on_error) const;
   /// Checks that the caller is root, and calls `use` on the maintenance thread with a copy of this
   /// node's state. If the node knows a leader, the copy has everything that was acknowledged
   /// before.
@@ -158,9 +153,6 @@ protected:
   const std::shared_ptr<api_services> services_;
 
 private:
-  /// Empty before version 3 of the rules, because older nodes don't know commands with credentials.
-  [[nodiscard]] const credentials& credentials_to_send() const;
-
   credentials caller_;
 };
 

@@ -138,12 +138,7 @@ void etcd_service::get_role(grpc_call call, const std::string& message) const {
 }
 
 void etcd_service::change_access(grpc_call call, access_change change) const {
-  require_rules_3(
-    [self = *this, call, change = std::move(change)] {
-      self.forward<change_answer>(self.store_->linearizable, call, as_header, self.caller(),
-                                  change);
-    },
-    error_callback_for(call));
+  forward<change_answer>(store_->linearizable, call, as_header, caller(), std::move(change));
 }
 
 void etcd_service::change_access_with_password(grpc_call call, access_change change,
@@ -167,17 +162,8 @@ void etcd_service::enable_auth(grpc_call call, const std::string& /*message*/) c
   change_access(call, {access_change_kind::enable});
 }
 
-/// Needs no command while authentication is off, and so also works beside older nodes.
 void etcd_service::disable_auth(grpc_call call, const std::string& /*message*/) const {
-  ask_access(
-    store_->linearizable, {access_query_kind::root_user},
-    [self = *this, call](const answer_origin& origin, const access_answer& answer) {
-      if (answer.is_enabled)
-        self.change_access(call, {access_change_kind::disable});
-      else
-        call->answer(header_to_wire(origin, answer.revision));
-    },
-    error_callback_for(call));
+  change_access(call, {access_change_kind::disable});
 }
 
 void etcd_service::add_user(grpc_call call, const std::string& message) const {

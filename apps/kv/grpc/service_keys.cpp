@@ -83,8 +83,7 @@ void etcd_service::answer_once_freed(grpc_call call) const {
   ask<store_about>(
     store_->local,
     [self = *this, call, poll_interval](const answer_origin& origin, const store_about& about) {
-      // Version 1 of the rules frees memory only during writes.
-      if (!about.has_garbage || !about.has_rules_2())
+      if (!about.has_garbage)
         call->answer(header_to_wire(origin, about.revision));
       else if (self.cluster_->is_leaderless())
         finish_with_error(call, timed_out);

@@ -130,11 +130,9 @@ void etcd_service::time_to_live(grpc_call call, const std::string& message) cons
   const auto& route = store_->linearizable;
   if (request.keys())
     forward_within_budget<lease_answer>(route, call, encode, lease_atom_v, request.id());
-  else if (cluster_->has_rules_2()) // With a budget of 0 bytes, the store leaves the keys out.
+  else // With a budget of 0 bytes, the store leaves the keys out.
     forward<lease_answer>(route, call, encode, within_atom_v, uint64_t{0}, lease_atom_v,
                           request.id());
-  else
-    forward<lease_answer>(route, call, encode, lease_atom_v, request.id());
 }
 
 void etcd_service::leases(grpc_call call, const std::string& /*message*/) const {

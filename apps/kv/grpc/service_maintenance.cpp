@@ -105,8 +105,6 @@ void etcd_service::change_alarm(grpc_call call, const alarm_change& change,
     return finish_with_error(call, to_api_error(store_error::no_space));
   if (change.alarm.type == alarm_type::none || (!change.is_raised && !was_raised))
     return call->answer(alarms_message(origin, about.revision, {}));
-  if (!about.has_rules_3)
-    return finish_with_error(call, to_api_error(store_error::needs_rules_3));
   forward<change_answer>(
     store_->linearizable, call,
     [change](const answer_origin& later_origin, const change_answer& answer) {

@@ -15,7 +15,7 @@ void fill_member(wire::Member& target, const listed_member& member, const rpc::c
     target.add_peerurls(url);
   if (!member.grpc_url.empty() && !call.is_from_gateway())
     target.add_clienturls(member.grpc_url);
-  else if (member.serves_grpc_at_client_urls || call.is_from_gateway())
+  else
     for (const auto& url : member.record.client_urls)
       target.add_clienturls(url);
   target.set_islearner(member.is_learner);

@@ -35,15 +35,6 @@ bool cluster_tracker::is_member() const {
   return is_member_ && status_.fault.empty();
 }
 
-void cluster_tracker::update(const store_about& about) {
-  if (!about.has_rules_2())
-    return;
-  cluster_ = about.identity.id;
-  has_rules_2_ = true;
-  if (about.has_rules_3)
-    has_rules_3_ = true;
-}
-
 void cluster_tracker::update(const caucus::group_changed& status) {
   const std::lock_guard guard{mutex_};
   if (status_.leader != 0)

@@ -25,15 +25,12 @@ public:
   [[nodiscard]] bool is_leaderless() const override;
   [[nodiscard]] uint64_t commit() const override;
   [[nodiscard]] std::vector<member> members() const override;
-  [[nodiscard]] bool has_rules_2() const override { return has_rules_2_; }
-  [[nodiscard]] bool has_rules_3() const override { return has_rules_3_; }
   [[nodiscard]] bool is_stopping() const override { return is_stopping_; }
   void note_stop() { is_stopping_ = true; }
   /// False if this node has been removed or hasn't been added yet, or if its replica has failed.
   [[nodiscard]] bool is_member() const;
 
-  /// Remembers the cluster's id and the version of the store's rules from the replica's answer.
-  void update(const store_about& about);
+  void set_cluster_id(uint64_t id) { cluster_ = id; }
   void update(const caucus::group_changed& status);
   /// Ignores an answer that a newer one has overtaken.
   void update(const caucus::group_members& membership);
@@ -49,8 +46,6 @@ private:
   using clock = std::chrono::steady_clock;
 
   std::atomic<uint64_t> cluster_;
-  std::atomic<bool> has_rules_2_{false};
-  std::atomic<bool> has_rules_3_{false};
   std::atomic<bool> is_stopping_{false};
   const uint64_t node_;
   const std::chrono::milliseconds election_grace_;

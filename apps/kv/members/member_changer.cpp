@@ -89,8 +89,6 @@ member_changer::attempt_result member_changer::try_add(const url_list& urls, boo
     return std::nullopt;
   if (const auto error = check_add(members(), urls, as_learner, deps_.learners_max))
     return refused_member_change(*error);
-  if (!about_.has_rules_3)
-    return refused_member_change(to_api_error(store_error::needs_rules_3));
   // The record comes first, so that nobody sees the member without it.
   const member_record record{.id = random_member_id(), .peer_urls = urls};
   if (!write_record(record))
@@ -157,8 +155,6 @@ member_changer::attempt_result member_changer::try_remove(uint64_t id) {
 member_changer::attempt_result member_changer::try_update(uint64_t id, const url_list& urls) {
   if (const auto error = check_update(members(), id, urls))
     return refused_member_change(*error);
-  if (!about_.has_rules_3)
-    return refused_member_change(to_api_error(store_error::needs_rules_3));
   if (are_members_known_by_host()) {
     if (!read_leaders_members())
       return std::nullopt;

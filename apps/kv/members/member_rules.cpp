@@ -60,9 +60,6 @@ member_list list_members(const caucus::group_members& group, const store_about& 
                          .is_active = node.is_active,
                          .match = node.match};
     auto& record = member.record;
-    member.serves_grpc_at_client_urls =
-      !record.client_urls.empty() || node.node == group.node
-      || std::ranges::count(defaults.founders, node.node, &member_record::id) > 0;
     if (!has_peer_address(record.peer_urls, node.address))
       record.peer_urls = {member_url(defaults.are_peers_encrypted, node.address)};
     const bool is_encrypted = record.client_urls.empty()

@@ -44,8 +44,6 @@ struct member_defaults {
 struct listed_member {
   member_record record{};
   std::string grpc_url{}; ///< Set if the node has a separate port for gRPC.
-  /// False while the node may run an older release, which serves only HTTP there.
-  bool serves_grpc_at_client_urls = false;
   /// False also for a member that will vote as soon as it has caught up.
   bool is_learner = false;
   // Only a leader knows the last two.

@@ -39,17 +39,14 @@ void root_cache::read_local() {
   std::unique_lock guard{mutex_};
   const auto store = local_store_;
   const auto generation = known_.generation;
-  const bool has_rules_3 = has_rules_3_; // Beside older nodes, only the second query is answered.
   guard.unlock();
   if (!store)
     return;
-  const auto answer = has_rules_3 ? await_answer<changes_answer>(
-                        store, replica_timeout, changes_atom_v, no_revision, generation)
-                                  : read_users(store);
+  const auto answer =
+    await_answer<changes_answer>(store, replica_timeout, changes_atom_v, no_revision, generation);
   if (!answer)
     return;
   guard.lock();
-  has_rules_3_ = has_rules_3_ || answer->has_access;
   has_data_ = has_data_.value_or(false) || answer->revision > 1;
   if (answer->access.generation() > known_.generation)
     known_ = root_users::of(answer->access);

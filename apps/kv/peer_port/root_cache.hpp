@@ -71,7 +71,6 @@ private:
   store_actor local_store_;
   caucus::group_actor group_;
   std::optional<bool> has_data_; ///< Set once the replica has answered.
-  bool has_rules_3_ = false;
   std::string last_login_digest_;
 };
 

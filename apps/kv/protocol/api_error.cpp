@@ -78,10 +78,6 @@ api_error to_api_error(store_error error) {
     case store_error::corrupt: return {15, "etcdserver: corrupt cluster"};
     case store_error::too_many_alarms:
       return {8, "caucus-kv: too many alarms are raised: disarm some"};
-    case store_error::needs_rules_3:
-      return {9,
-              "caucus-kv: this call needs feature level 10, which is in force once all nodes run "
-              "this release and are connected. With --defer-upgrades, also run 'caucus upgrade'"};
     default: return to_access_error(error);
   }
 }

@@ -26,7 +26,7 @@ api_error to_api_error(const caf::error& error);
 inline constexpr api_error no_leader{14, "etcdserver: no leader"};
 /// The request may or may not have been executed.
 inline constexpr api_error timed_out{14, "etcdserver: request timed out"};
-// The next three errors make clients try another node. Older `caucus-kv` clients look for "no
+// The next three errors make clients try another node. `caucus-kv` clients look for "no
 // leader" in the message, but etcd's Go client gives up its watches if the message is exactly that
 // of `no_leader`.
 inline constexpr api_error catching_up{14,

@@ -72,9 +72,7 @@ private:
   }
 
   void check_record(const store_about& local) {
-    if (!local.has_rules_3) // Older nodes can't read the commands below.
-      wait(std::chrono::milliseconds{250});
-    else if (!missing_record(local))
+    if (!missing_record(local))
       wait(std::chrono::seconds{2});
     else // Outdated peer URLs must not be written back.
       read(store_, [this](const store_about& about) { write_record(about); });

@@ -6,7 +6,7 @@
 namespace kv {
 
 /// Spawns an actor that records the limits from Caucus's own options in the store, then its
-/// client addresses, and under version 3 of the rules its member record. It retries until that
+/// client addresses, and its member record. It retries until that
 /// succeeds, and repairs the record if a concurrent change overwrites it. `first_peer_urls` are for
 /// a record that doesn't exist yet. The caller must send the actor an exit message.
 caf::actor spawn_announcer(caf::actor_system& system, const store_actor& store,

@@ -62,7 +62,7 @@ store_limits limit_keeper::applicable_to(const store_about& about) const {
 }
 
 bool limit_keeper::has_other_retention(const store_about& about) const {
-  return about.has_rules_3 && about.history_revisions != history_revisions_;
+  return about.history_revisions != history_revisions_;
 }
 
 void limit_keeper::apply(const store_about& about) const {

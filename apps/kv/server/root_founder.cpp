@@ -41,9 +41,6 @@ void root_founder::try_to_enable() {
   constexpr std::chrono::seconds timeout{1};
   if (is_done_)
     return;
-  const auto about = await_answer<store_about>(store_, timeout, about_atom_v);
-  if (!about || !about->has_rules_3)
-    return;
   const std::string root{root_name};
   for (const auto& change :
        {access_change{.kind = kind::add_user, .user = root, .password_hash = password_hash_},

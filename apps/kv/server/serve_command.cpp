@@ -250,12 +250,14 @@ caucus::result<void> prepare_directory(store_options& options, etcd_member& memb
   return keep_etcd_out(node.data_directory);
 }
 
-/// `--defer-upgrades` promises a way back to release 0.2.0, which higher feature levels would end.
-void keep_way_back_open(caucus::node_options& node) {
-  if (!node.defer_upgrades || node.feature_level != 0)
+/// The store's program is the same as in release 0.3.0, so only the feature level ends the way
+/// back. Older data must not wait for `caucus upgrade`, because it serves no clients until then.
+void apply_defer_upgrades(caucus::node_options& node) {
+  if (!std::exchange(node.defer_upgrades, false) || node.feature_level != 0)
     return;
-  node.feature_level = caucus::feature_level::store_users;
-  warn("--defer-upgrades limits the feature level to 10; remove it once you need no way back");
+  node.feature_level = caucus::feature_level::release_0_4 - 1;
+  warn("--defer-upgrades limits the feature level to " + std::to_string(node.feature_level)
+       + "; remove it once you need no way back");
 }
 
 } // namespace
@@ -278,7 +280,7 @@ int run_serve(store_options options) {
     return fail(ready.reason().what);
   if (options.import.is_offline)
     return 0;
-  keep_way_back_open(options.node);
+  apply_defer_upgrades(options.node);
   auto reserved = serving::prepare(options.node, options.for_clients());
   if (!reserved)
     return fail(reserved.reason().what);

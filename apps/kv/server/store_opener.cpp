@@ -1,11 +1,9 @@
 #include "apps/kv/server/store_opener.hpp"
 
+#include "apps/kv/fail.hpp"
 #include "apps/kv/watch/watch_hub.hpp"
-#include "base/feature_level.hpp"
 
 #include <caucus/reading.hpp>
-
-#include <iostream>
 
 namespace kv {
 
@@ -23,78 +21,50 @@ caf::behavior store_opener::make_behavior() {
   send(this, about_atom_v);
   return {[this](about_atom) {
     on_tick();
-    delayed_send(this, has_opened_ ? serving_period : starting_period, about_atom_v);
+    delayed_send(this, has_opened_ || has_reported_delay_ ? serving_period : starting_period,
+                 about_atom_v);
   }};
 }
 
 void store_opener::on_tick() {
-  const auto level = deps_->node.feature_level();
-  const bool can_adopt =
-    (!has_seen_rules_2_ && level >= caucus::feature_level::store_rules)
-    || (!deps_->tracker->has_rules_3() && level >= caucus::feature_level::store_users);
-  const bool is_leaderless = deps_->tracker->is_leaderless();
-  if (!is_leaderless && (!has_opened_ || can_adopt))
+  if (!is_confirmed_ && !deps_->tracker->is_leaderless())
     read_linearizable();
-  // Another node may learn the feature level first and adopt the rules.
-  else if (!has_opened_ || !deps_->tracker->has_rules_3())
-    read_local();
+  else if (!has_opened_)
+    read(local_store_, is_reading_local_, &store_opener::on_local_read);
   if (has_opened_)
     return close_or_reopen();
   const auto now = client_gate::clock::now();
   deps_->gate->refuse_waiting(now - deps_->request_timeout, catching_up);
 }
 
+void store_opener::read(const store_actor& from, bool& is_reading, read_handler on_answer) {
+  if (!std::exchange(is_reading, true))
+    request(from, caf::infinite, about_atom_v)
+      .then(
+        [this, &is_reading, on_answer](const store_about& about) {
+          is_reading = false;
+          (this->*on_answer)(about);
+        },
+        [&is_reading](const caf::error&) { is_reading = false; });
+}
+
 void store_opener::read_linearizable() {
-  if (!std::exchange(is_reading_linearizable_, true))
-    request(deps_->store, caf::infinite, about_atom_v)
-      .then(
-        [this](const store_about& about) {
-          is_reading_linearizable_ = false;
-          on_linearizable_read(about);
-        },
-        [this](const caf::error&) { is_reading_linearizable_ = false; });
+  read(deps_->store, is_reading_linearizable_, &store_opener::on_linearizable_read);
 }
 
-void store_opener::read_local() {
-  if (!std::exchange(is_reading_local_, true))
-    request(local_store_, caf::infinite, about_atom_v)
-      .then(
-        [this](const store_about& about) {
-          is_reading_local_ = false;
-          on_local_read(about);
-        },
-        [this](const caf::error&) { is_reading_local_ = false; });
-}
-
+/// A new store takes the same steps as an old one, because every log is replayed from version 1.
 void store_opener::on_linearizable_read(const store_about& about) {
-  const auto origin = deps_->node.origin();
-  const bool is_of_this_cluster = about.identity.founding == origin.founding;
-  if (about.has_rules_2() && is_of_this_cluster) {
-    if (!std::exchange(has_seen_rules_2_, true)
-        && about.election_ms
-             != std::max(deps_->election_timeout, lease_election_timeout_min).count())
-      send_adopt_rules();
-    if (!about.has_rules_3 && deps_->node.feature_level() >= caucus::feature_level::store_users) {
-      adopt(rules_3_atom_v);
-      // Clients wait for one attempt. The command is refused for as long as an upgrade is deferred.
-      if (!has_failed_to_adopt_)
-        return;
-    }
-    return open(about);
-  }
-  // A backup with version 2 of the rules can only have been restored by nodes that know them.
-  if (about.has_rules_2() || deps_->node.feature_level() >= caucus::feature_level::store_rules) {
-    send_adopt_rules();
-    // Clients must not see the old revisions of a restored store, so it stays closed until the
-    // command is executed. A new store waits for an election timeout at most, to hide its
-    // provisional cluster id.
-    if (about.has_rules_2() || origin.is_restored)
-      return;
-  }
-  caught_up_at_ = caught_up_at_.value_or(clock().now());
-  const bool is_new = about.revision == 1 || origin.is_restored;
-  if (!is_new || clock().now() - *caught_up_at_ >= deps_->election_timeout)
-    open(about);
+  const auto wanted = adoption();
+  const bool has_newest_rules = about.has_rules_3;
+  has_old_data_ = !has_newest_rules && about.revision > 1;
+  // This also makes a restored store skip its old revisions, which clients must not see.
+  if (about.identity.id == 0 || about.identity.founding != wanted.founding)
+    return adopt(wanted);
+  if (!has_newest_rules)
+    return adopt(rules_3_atom_v);
+  if (!std::exchange(is_confirmed_, true) && about.election_ms != wanted.election_ms)
+    adopt(wanted);
+  open(about);
 }
 
 /// Without a leader, a node that has had the store's state before serves what it has, unless that
@@ -104,7 +74,7 @@ void store_opener::on_local_read(const store_about& about) {
   const auto origin = deps_->node.origin();
   const bool awaits_revision_skip =
     origin.is_restored && about.identity.founding != origin.founding;
-  if (has_state && !awaits_revision_skip && deps_->tracker->is_member()
+  if (has_state && about.has_rules_3 && !awaits_revision_skip && deps_->tracker->is_member()
       && (has_opened_ || !deps_->has_outdated_users()))
     open(about);
   else
@@ -112,12 +82,11 @@ void store_opener::on_local_read(const store_about& about) {
                                 deps_->tracker->is_member() ? no_leader : not_serving);
 }
 
-void store_opener::send_adopt_rules() {
+adopt_rules store_opener::adoption() const {
   const auto origin = deps_->node.origin();
-  adopt(adopt_rules{.founding = origin.founding,
-                    .is_restored = origin.is_restored,
-                    .election_ms =
-                      std::max(deps_->election_timeout, lease_election_timeout_min).count()});
+  return {.founding = origin.founding,
+          .is_restored = origin.is_restored,
+          .election_ms = std::max(deps_->election_timeout, lease_election_timeout_min).count()};
 }
 
 template <class Command>
@@ -130,20 +99,24 @@ void store_opener::adopt(Command command) {
         is_adopting_ = false;
         read_linearizable();
       },
-      [this](const caf::error&) {
+      [this](const caf::error& error) {
         is_adopting_ = false;
-        has_failed_to_adopt_ = true;
+        report_delay(error);
       });
 }
 
+/// The group refuses the commands of a newer program until all its nodes have run that program.
+void store_opener::report_delay(const caf::error& error) {
+  if (has_old_data_ && !std::exchange(has_reported_delay_, true))
+    warn("the store's data are from an earlier release, and clients wait until they are upgraded. "
+         "That needs all nodes: start them, or remove those that are lost ("
+         + caucus::render(system(), error) + ")");
+}
+
 void store_opener::open(const store_about& about) {
-  deps_->tracker->update(about);
+  deps_->tracker->set_cluster_id(about.identity.id);
   if (std::exchange(has_opened_, true))
     return;
-  if (!about.has_rules_2() && deps_->node.origin().is_restored)
-    std::cerr << "caucus-kv: this store was restored, and may repeat revisions until all its nodes "
-                 "run this release and are connected"
-              << std::endl;
   deps_->node.set_not_ready({});
   deps_->gate->open();
 }

@@ -10,8 +10,8 @@
 namespace kv {
 
 /// Opens the `client_gate` once this node's replica has the store's state, and closes it while the
-/// node isn't a member, or has no leader and outdated users. It also switches the store to each new
-/// version of the rules when all nodes support it.
+/// node isn't a member, or has no leader and outdated users. Before it opens the gate, it raises
+/// the store to the newest version of the rules, so the rest of the server knows no other.
 class store_opener : public caf::event_based_actor {
 public:
   struct dependencies {
@@ -36,28 +36,33 @@ public:
   void on_exit() override { deps_.reset(); }
 
 private:
+  using read_handler = void (store_opener::*)(const store_about&);
+
   void on_tick();
+  /// Does nothing while the data member `is_reading` says that the last read is unanswered.
+  void read(const store_actor& from, bool& is_reading, read_handler on_answer);
   void read_linearizable();
-  void read_local();
   void on_linearizable_read(const store_about& about);
   void on_local_read(const store_about& about);
-  void send_adopt_rules();
+  /// The command that gives the store this cluster's identity and this node's election timeout.
+  [[nodiscard]] adopt_rules adoption() const;
   template <class Command>
   void adopt(Command command);
+  void report_delay(const caf::error& error);
   void open(const store_about& about);
   void close_or_reopen();
 
   std::optional<dependencies> deps_; ///< Reset when the actor exits, to release the handles.
   store_actor local_store_;
-  std::optional<std::chrono::steady_clock::time_point> caught_up_at_;
   bool is_reading_linearizable_ = false;
   bool is_reading_local_ = false;
   bool is_adopting_ = false;
-  bool has_failed_to_adopt_ = false;
+  bool has_old_data_ = false; ///< Whether the store has had writes under older rules.
+  bool has_reported_delay_ = false;
   bool has_opened_ = false;
   bool is_closed_again_ = false;
-  /// Whether a linearizable read has shown version 2 of the rules for this cluster.
-  bool has_seen_rules_2_ = false;
+  /// Whether a linearizable read has shown that the store needs no command to be opened.
+  bool is_confirmed_ = false;
 };
 
 } // namespace kv

@@ -154,7 +154,7 @@ private:
   const std::shared_ptr<send_budget> budget_;
   caucus::command_listener listener_; ///< Exists only while there are streams.
   std::optional<api_error> close_error_;
-  access_rules access_{.revision = 0}; ///< Revision 0 stands for a store without users.
+  access_rules access_;
   std::map<uint64_t, stream_state> streams_;
   std::map<const watch_sink*, uint64_t> stream_ids_;
   watch_table<kv::watch> synced_;

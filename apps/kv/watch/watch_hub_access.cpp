@@ -20,19 +20,13 @@ std::string_view watch_hub::check_access(const watch_caller& caller, const inter
 void watch_hub::read_changes(int64_t first_revision,
                              std::function<void(const changes_answer&)> on_answer,
                              std::function<void(const caf::error&)> on_error) {
-  const auto on_changes = [this, on_answer = std::move(on_answer)](const changes_answer& answer) {
-    update_access(answer);
-    on_answer(answer);
-  };
-  const auto on_failure = [on_error = std::move(on_error)](const caf::error& error) {
-    on_error(error);
-  };
-  if (access_.revision == 0) // Only this query works beside older nodes.
-    request(local_store_, caf::infinite, changes_atom_v, first_revision)
-      .then(on_changes, on_failure);
-  else
-    request(local_store_, caf::infinite, changes_atom_v, first_revision, access_.generation())
-      .then(on_changes, on_failure);
+  request(local_store_, caf::infinite, changes_atom_v, first_revision, access_.generation())
+    .then(
+      [this, on_answer = std::move(on_answer)](const changes_answer& answer) {
+        update_access(answer);
+        on_answer(answer);
+      },
+      [on_error = std::move(on_error)](const caf::error& error) { on_error(error); });
 }
 
 void watch_hub::update_access(const changes_answer& answer) {

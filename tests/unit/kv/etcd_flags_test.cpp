@@ -259,7 +259,7 @@ TEST_SUITE("kv/etcd_flags") {
       "-name x -name=y --max-txn-ops 0x100 -force-new-cluster --quota-backend-bytes 8_000_000 "
       "--experimental-watch-progress-notify-interval 1m0.5s --auto-compaction-retention 1h30m "
       "--heartbeat-interval 250 --election-timeout=2500 --log-level warn --auth-token-ttl 60 "
-      "--bcrypt-cost 4 --max-learners 3 --caucus-feature-level 9 --caucus-admin=:8080");
+      "--bcrypt-cost 4 --max-learners 3 --caucus-feature-level 14 --caucus-admin=:8080");
     CHECK(options.node.data_directory == "y.etcd");
     CHECK(options.api.transaction_operations_max == 256);
     CHECK(options.node.force_new_cluster);
@@ -272,7 +272,7 @@ TEST_SUITE("kv/etcd_flags") {
     CHECK(options.api.token_idle_time == 60s);
     CHECK(options.api.bcrypt_cost == 4);
     CHECK(options.api.learners_max == 3);
-    CHECK(options.node.feature_level == 9);
+    CHECK(options.node.feature_level == 14);
     CHECK(options.node.admin.has_value());
     CHECK(options_of("--auto-compaction-mode revision --auto-compaction-retention 1000")
             .history_revisions
