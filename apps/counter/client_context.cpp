@@ -1,7 +1,7 @@
 #include "apps/counter/client_context.hpp"
+#include "base/split_list.hpp"
 
 #include <format>
-#include <ranges>
 
 namespace counter {
 
@@ -9,8 +9,7 @@ namespace {
 
 std::vector<caucus::endpoint> parse_nodes(const std::string& list) {
   std::vector<caucus::endpoint> nodes;
-  for (const auto part : std::views::split(list, ',')) {
-    const std::string_view text{part};
+  for (const auto& text : caucus::split_list(list, ",")) {
     const auto node = caucus::parse_endpoint(text);
     if (!node)
       throw failure{2, "--nodes: " + node.reason().what};

@@ -59,17 +59,13 @@ void serve(const serving::serve_options& options) {
 void add_serve_command(CLI::App& app) {
   const auto line = std::make_shared<serving::serve_line>();
   auto* command = app.add_subcommand("serve", "run one node");
-  command
-    ->add_option("--id", line->id, "id of this node in the list of members; not with --join-at")
-    ->type_name("N")
-    ->transform(serving::whole_number<uint64_t>(1));
-  command
-    ->add_option("--client", line->client,
-                 "address for clients; they speak CAF's protocol, which has no authentication: "
-                 "use a loopback address or a trusted network")
-    ->type_name("HOST:PORT")
+  serving::add_number(*command, "--id", "N", line->id,
+                      "id of this node in the list of members; not with --join-at");
+  serving::add_text(*command, "--client", "HOST:PORT", line->client,
+                    "address for clients; they speak CAF's protocol, which has no authentication: "
+                    "use a loopback address or a trusted network")
     ->required();
-  command->add_option("--data", line->data, serving::data_help)->type_name("DIR")->required();
+  serving::add_text(*command, "--data", "DIR", line->data, serving::data_help)->required();
   serving::describe_node(*command, *line);
   command->callback([line, command] {
     if (line->id == 0 && line->join_at.empty())

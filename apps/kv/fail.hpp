@@ -9,6 +9,10 @@
 
 namespace kv {
 
+inline caucus::error option_error(std::string what) {
+  return {caucus::errc::invalid_option, std::move(what)};
+}
+
 /// Prints an error message. @returns the exit status for a failed command.
 inline int fail(const std::string& message) {
   std::cerr << caucus::journal_prefix(caucus::log_level::error)

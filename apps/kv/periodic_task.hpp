@@ -8,39 +8,21 @@
 
 namespace kv {
 
-/// Calls a function on a thread of its own after each period, until this object is destroyed.
+/// Calls a function on a thread of its own after each period. The destructor ends that, and waits
+/// for a call that is running.
 class periodic_task {
 public:
   periodic_task(std::chrono::milliseconds period, std::function<void()> run)
-    : thread_{[this, period, run = std::move(run)] {
-        while (sleep_for(period))
+    : thread_{[period, run = std::move(run)](const std::stop_token& stop) {
+        std::mutex mutex;
+        std::condition_variable_any stopped;
+        const auto has_stopped = [&] { return stop.stop_requested(); };
+        for (std::unique_lock guard{mutex}; !stopped.wait_for(guard, stop, period, has_stopped);)
           run();
       }} {}
 
-  /// Waits for a call that is running.
-  ~periodic_task() {
-    {
-      const std::lock_guard guard{mutex_};
-      is_stopped_ = true;
-    }
-    stopped_.notify_one();
-    thread_.join();
-  }
-
-  periodic_task(const periodic_task&) = delete;
-  periodic_task& operator=(const periodic_task&) = delete;
-
 private:
-  /// Returns false if the task is to end.
-  bool sleep_for(std::chrono::milliseconds period) {
-    std::unique_lock guard{mutex_};
-    return !stopped_.wait_for(guard, period, [this] { return is_stopped_; });
-  }
-
-  std::mutex mutex_;
-  std::condition_variable stopped_;
-  bool is_stopped_ = false;
-  std::thread thread_;
+  std::jthread thread_;
 };
 
 } // namespace kv

@@ -6,6 +6,7 @@
 
 #include <limits>
 #include <string>
+#include <type_traits>
 
 namespace serving {
 
@@ -22,6 +23,14 @@ CLI::Validator whole_number(Number least = std::numeric_limits<Number>::min(),
             return std::string{};
           },
           most == std::numeric_limits<Number>::max() ? "" : "a number " + range};
+}
+
+/// Adds an option that takes a whole number within these limits. `type` stands for it in the help.
+template <class Number>
+CLI::Option* add_number(CLI::App& app, const char* name, const char* type, Number& value,
+                        const char* help, std::type_identity_t<Number> least = 1,
+                        std::type_identity_t<Number> most = std::numeric_limits<Number>::max()) {
+  return app.add_option(name, value, help)->type_name(type)->transform(whole_number(least, most));
 }
 
 } // namespace serving

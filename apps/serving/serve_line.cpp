@@ -33,101 +33,74 @@ std::string help_of(const caucus::option_description& option,
          + std::to_string(value) + "]";
 }
 
+/// Adds an option whose text goes to `caucus::set_option`. `name` has no dashes.
+CLI::Option* add_setting(CLI::App& app, serve_line& line, const std::string& name, const char* type,
+                         const std::string& help) {
+  return app.add_option("--" + name, line.settings[name], help)->type_name(type);
+}
+
 /// What a node begins with when something is lost, or is to be there.
 void describe_beginnings(CLI::App& app, serve_line& line) {
-  app
-    .add_option(
-      "--restore", line.restore,
-      "start a new cluster from this backup, in an empty directory; give the same file to all "
-      "members, at their first start only")
-    ->type_name("FILE");
+  add_text(app, "--restore", "FILE", line.restore,
+           "start a new cluster from this backup, in an empty directory; give the same file to all "
+           "members, at their first start only");
   app.add_flag("--force-new-cluster", line.force_new_cluster,
                "start a new cluster from this directory, with this node as its only member; use it "
                "once, if the other nodes are lost for good; data that only they had is lost");
-  app
-    .add_option("--force-again", line.force_again,
-                "with --force-new-cluster: do it again after start N of this node did it, because "
-                "its new members are lost as well; the log names N")
-    ->type_name("N")
-    ->transform(whole_number<uint64_t>(1));
+  add_number(app, "--force-again", "N", line.force_again,
+             "with --force-new-cluster: do it again after start N of this node did it, because "
+             "its new members are lost as well; the log names N");
   app.add_flag("--require-state", line.require_state,
                "refuse to start with an empty directory, as when its volume isn't mounted");
   app.add_flag("--require-empty", line.require_empty,
                "refuse to start with a directory that has state");
-  app
-    .add_option("--witness-directory", line.witness_directory,
-                "where a lone node notes that it has had data; with none, its first start needs "
-                "'caucus init' [default: in the user's state directory]")
-    ->type_name("DIR");
-  app
-    .add_option("--begin-anew", line.begin_anew,
-                "discard the data of a damaged group; the error message gives the value")
-    ->type_name("GROUP@N");
-  app
-    .add_option(
-      "--accept-change", line.accept_change,
-      "accept changes of the program that were refused; the error messages give the codes")
-    ->type_name("CODE,…");
+  add_setting(app, line, "witness-directory", "DIR",
+              "where a lone node notes that it has had data; with none, its first start needs "
+              "'caucus init' [default: in the user's state directory]");
+  add_text(app, "--begin-anew", "GROUP@N", line.begin_anew,
+           "discard the data of a damaged group; the error message gives the value");
+  add_setting(app, line, "accept-change", "CODE,…",
+              "accept changes of the program that were refused; the error messages give the codes");
 }
 
 void describe_tls(CLI::App& app, serve_line& line) {
-  app
-    .add_option("--secret-file", line.secret_file,
-                "file with the cluster's secret, from 'caucus secret'; encrypts the peer port")
-    ->type_name("FILE");
-  app
-    .add_option("--tls-hosts", line.tls_hosts,
-                "further names for the certificate that the node issues from the secret")
-    ->type_name("HOST,…");
+  add_setting(app, line, "secret-file", "FILE",
+              "file with the cluster's secret, from 'caucus secret'; encrypts the peer port");
+  add_setting(app, line, "tls-hosts", "HOST,…",
+              "further names for the certificate that the node issues from the secret");
   app.add_flag("--insecure", line.insecure,
                "no secret and no TLS: whoever reaches a port can read and change everything");
   app.add_flag("--insecure-clients", line.insecure_clients,
                "clients need no credentials, also on an address that other machines can reach");
-  app
-    .add_option("--tls-cert", line.tls_cert,
-                "PEM file with this node's certificate; encrypts the peer port")
-    ->type_name("FILE");
-  app.add_option("--tls-key", line.tls_key, "PEM file with the key of that certificate")
-    ->type_name("FILE");
-  app.add_option("--tls-ca", line.tls_ca, "PEM file with the authorities that certify the cluster")
-    ->type_name("FILE");
+  add_text(app, "--tls-cert", "FILE", line.tls_cert,
+           "PEM file with this node's certificate; encrypts the peer port");
+  add_text(app, "--tls-key", "FILE", line.tls_key, "PEM file with the key of that certificate");
+  add_text(app, "--tls-ca", "FILE", line.tls_ca,
+           "PEM file with the authorities that certify the cluster");
   app.add_flag("--tls-optional", line.tls_optional,
                "let in nodes and clients without TLS as well, while a cluster is switched to it");
 }
 
 void describe_access(CLI::App& app, serve_line& line) {
-  app
-    .add_option("--tokens-file", line.tokens_file,
-                "file with 'caller TOKEN' or 'operator TOKEN' in each line, for HTTP on the peer "
-                "port and on --admin, but not on --client")
-    ->type_name("FILE");
-  app
-    .add_option("--allow-origins", line.allow_origins,
-                "origins of web pages that may call exposed messages: https://HOST,… or *")
-    ->type_name("LIST");
+  add_setting(app, line, "tokens-file", "FILE",
+              "file with 'caller TOKEN' or 'operator TOKEN' in each line, for HTTP on the peer "
+              "port and on --admin, but not on --client");
+  add_setting(app, line, "allow-origins", "LIST",
+              "origins of web pages that may call exposed messages: https://HOST,… or *");
 }
 
 void describe_operating(CLI::App& app, serve_line& line) {
-  app
-    .add_option("--zone", line.zone,
-                "this node's rack or data center; groups are spread over the zones")
-    ->type_name("NAME");
-  app
-    .add_option(
-      "--admin", line.admin,
-      "another port, without encryption, for probes and metrics, and with a token for the "
-      "other pages of the peer port; :PORT is at the host where the node listens for "
-      "peers")
-    ->type_name("HOST:PORT");
-  app
-    .add_option("--log-level", line.log_level,
-                "which log lines are written: error, warning, info or debug [default info]")
-    ->type_name("LEVEL");
-  app
-    .add_option("--peer-transport", line.peer_transport,
-                "how this node connects to the others: tcp, or through reverse proxies by http "
-                "(a WebSocket) or grpc [default tcp]")
-    ->type_name("KIND");
+  add_setting(app, line, "zone", "NAME",
+              "this node's rack or data center; groups are spread over the zones");
+  add_setting(app, line, "admin", "HOST:PORT",
+              "another port, without encryption, for probes and metrics, and with a token for the "
+              "other pages of the peer port; :PORT is at the host where the node listens for "
+              "peers");
+  add_setting(app, line, "log-level", "LEVEL",
+              "which log lines are written: error, warning, info or debug [default info]");
+  add_setting(app, line, "peer-transport", "KIND",
+              "how this node connects to the others: tcp, or through reverse proxies by http "
+              "(a WebSocket) or grpc [default tcp]");
 }
 
 void take_tls(const serve_line& line, const CLI::App& app, caucus::node_options& into) {
@@ -144,48 +117,37 @@ void take_tls(const serve_line& line, const CLI::App& app, caucus::node_options&
 
 } // namespace
 
+CLI::Option* add_text(CLI::App& app, const char* name, const char* type, std::string& value,
+                      const std::string& help) {
+  return app.add_option(name, value, help)->type_name(type);
+}
+
 void describe_node(CLI::App& app, serve_line& line) {
-  app
-    .add_option("--members", line.members,
-                "peer addresses of all nodes, including this one, in any order: "
-                "1=HOST:PORT,2=HOST:PORT,…")
-    ->type_name("LIST");
-  app
-    .add_option("--cluster", line.cluster_file,
-                "JSON file with cluster name, members and options, the same for all nodes")
-    ->type_name("FILE");
-  app
-    .add_option("--cluster-name", line.cluster_name,
-                "name of the cluster; nodes of other clusters are refused")
-    ->type_name("NAME");
-  app
-    .add_option("--listen", line.listen,
-                "address to listen on for peers, if it isn't this node's address in --members")
-    ->type_name("HOST:PORT");
+  add_text(app, "--members", "LIST", line.members,
+           "peer addresses of all nodes, including this one, in any order: "
+           "1=HOST:PORT,2=HOST:PORT,…");
+  add_text(app, "--cluster", "FILE", line.cluster_file,
+           "JSON file with cluster name, members and options, the same for all nodes");
+  add_text(app, "--cluster-name", "NAME", line.cluster_name,
+           "name of the cluster; nodes of other clusters are refused");
+  add_text(app, "--listen", "HOST:PORT", line.listen,
+           "address to listen on for peers, if it isn't this node's address in --members");
   app.add_flag(
     "--join", line.join,
     "start a new node of a running cluster; it waits until add-member adds it, and finds "
     "the other nodes by --members");
-  app
-    .add_option("--join-at", line.join_at,
-                "addresses of the cluster's nodes, the same list on all of them; needs no --id and "
-                "no --members; a new cluster waits for 'caucus init'")
-    ->type_name("HOST:PORT,…");
-  app
-    .add_option("--advertise", line.advertise,
-                "with --join-at: where others reach this node, if not where it listens")
-    ->type_name("HOST:PORT");
+  add_text(app, "--join-at", "HOST:PORT,…", line.join_at,
+           "addresses of the cluster's nodes, the same list on all of them; needs no --id and "
+           "no --members; a new cluster waits for 'caucus init'");
+  add_text(app, "--advertise", "HOST:PORT", line.advertise,
+           "with --join-at: where others reach this node, if not where it listens");
   describe_tls(app, line);
   describe_access(app, line);
   describe_operating(app, line);
   describe_beginnings(app, line);
-  auto table = caucus::option_table();
-  line.settings.resize(table.size());
-  for (size_t i = 0; i < table.size(); ++i)
-    app
-      .add_option("--" + std::string{table[i].name}, line.settings[i],
-                  help_of(table[i], line.defaults))
-      ->type_name(is_switch(table[i]) ? "BOOL" : "N")
+  for (const auto& option : caucus::option_table())
+    add_setting(app, line, std::string{option.name}, is_switch(option) ? "BOOL" : "N",
+                help_of(option, line.defaults))
       ->group("Tuning");
 }
 
@@ -243,22 +205,11 @@ serve_options to_options(const serve_line& line, const CLI::App& app, const std:
   node.require_state = line.require_state;
   node.require_empty = line.require_empty;
   take_tls(line, app, node);
-  for (const auto& [name, text] :
-       {std::pair{"admin", &line.admin}, std::pair{"log-level", &line.log_level},
-        std::pair{"peer-transport", &line.peer_transport},
-        std::pair{"secret-file", &line.secret_file}, std::pair{"tls-hosts", &line.tls_hosts},
-        std::pair{"tokens-file", &line.tokens_file},
-        std::pair{"allow-origins", &line.allow_origins}, std::pair{"zone", &line.zone},
-        std::pair{"witness-directory", &line.witness_directory},
-        std::pair{"accept-change", &line.accept_change}})
-    if (app.count(std::string{"--"} + name) > 0)
-      or_throw(caucus::set_option(node, name, *text));
+  for (const auto& [name, text] : line.settings)
+    if (app.count("--" + name) > 0)
+      or_throw(caucus::set_option(node, name, text));
   if (!line.begin_anew.empty())
     node.begin_anew.insert(line.begin_anew);
-  auto table = caucus::option_table();
-  for (size_t i = 0; i < table.size(); ++i)
-    if (app.count("--" + std::string{table[i].name}))
-      or_throw(caucus::set_option(node, table[i].name, line.settings[i]));
   options.has_insecure_clients =
     line.insecure_clients || protection_of(node) == caucus::port_protection::none;
   return options;

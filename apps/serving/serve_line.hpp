@@ -4,8 +4,8 @@
 #include <caucus/options.hpp>
 
 #include <cstdint>
+#include <map>
 #include <string>
-#include <vector>
 
 namespace serving {
 
@@ -28,7 +28,6 @@ struct serve_line {
   std::string client;
   std::string data;
   std::string begin_anew;
-  std::string accept_change;
   bool join = false;
   std::string join_at;
   std::string advertise;
@@ -37,26 +36,21 @@ struct serve_line {
   uint64_t force_again = 0;
   bool require_state = false;
   bool require_empty = false;
-  std::string witness_directory;
   std::string tls_cert;
   std::string tls_key;
   std::string tls_ca;
-  std::string secret_file;
-  std::string tls_hosts;
   bool tls_optional = false;
   bool insecure = false;
   bool insecure_clients = false;
-  std::string tokens_file;
-  std::string allow_origins;
-  std::string zone;
-  std::string admin;
-  std::string log_level;
-  std::string peer_transport;
-  std::vector<std::string> settings; ///< One for each line of option_table().
+  std::map<std::string, std::string> settings; ///< The texts for `set_option`, by name.
 };
 
 inline constexpr auto data_help =
   "directory for this node's state, created if missing; never use it for another node or cluster";
+
+/// Adds an option that takes a text. `type` stands for it in the help, as `FILE` does.
+CLI::Option* add_text(CLI::App& app, const char* name, const char* type, std::string& value,
+                      const std::string& help);
 
 /// Tells `app` the options of a node, whose values it writes into `line`. The options that a
 /// program may spell in its own way aren't among them: `--id`, `--client`, `--data`.

@@ -1,10 +1,9 @@
 #include "apps/kv/access/secrets.hpp"
 
-#include "base/hex.hpp"
+#include "transport/tls/secret.hpp"
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
-#include <openssl/rand.h>
 #include <openssl/sha.h>
 
 #include <array>
@@ -46,12 +45,7 @@ bool matches_hash(std::string_view password, const std::string& hash) {
          && CRYPTO_memcmp(computed.data(), hash.data(), hash.size()) == 0;
 }
 
-std::string make_token() {
-  std::array<unsigned char, 24> random{};
-  if (RAND_bytes(random.data(), random.size()) != 1)
-    throw std::runtime_error{"OpenSSL has no random bytes for a token"};
-  return caucus::to_hex(random);
-}
+std::string make_token() { return caucus::tls::random_hex(24); }
 
 std::string digest_of_token(std::string_view token) {
   // Looking the algorithm up for each request would cost more than the hash.

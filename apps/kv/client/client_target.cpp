@@ -2,6 +2,7 @@
 
 #include "apps/kv/http_address.hpp"
 #include "apps/serving/user_option.hpp"
+#include "base/split_list.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -11,9 +12,7 @@ namespace kv {
 
 void set_nodes(client_target& target, std::string_view list) {
   const bool has_tls_files = !target.ca_file.empty() || !target.cert_file.empty();
-  while (!list.empty()) {
-    const auto item = list.substr(0, list.find(','));
-    list.remove_prefix(std::min(list.size(), item.size() + 1));
+  for (const auto& item : caucus::split_list(list, ",")) {
     const auto url = parse_http_url(item);
     if (!url)
       throw std::invalid_argument{"--nodes: " + url.reason().what};

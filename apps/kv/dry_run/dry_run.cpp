@@ -94,7 +94,7 @@ int run_dry_run(etcd_flags::given_flags flags) {
   if (options && options->etcd) {
     check_founding(*options->etcd, options->node, found);
     check_listeners(*options, found);
-    check_certificates(*options, etcd_flags::split_list(flags.text("client-certs")), found);
+    check_certificates(*options, flags.list("client-certs"), found);
     check_snapshot(*options, found);
   }
   found.differences.emplace_back("the cluster and its members get new ids");

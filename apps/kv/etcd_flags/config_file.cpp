@@ -1,6 +1,7 @@
 #include "apps/kv/etcd_flags/config_file.hpp"
 
 #include "apps/kv/etcd_flags/flag_table.hpp"
+#include "base/ascii_case.hpp"
 #include "persistence/disk/saved_text.hpp"
 #include "transport/tls/private_file.hpp"
 
@@ -134,7 +135,7 @@ private:
     for (const auto& item : map) {
       if (!item.first.IsScalar() || item.first.Scalar() == "<<")
         refuse(item.first, "expected the name of a setting; merge keys aren't supported");
-      const auto key = lower_case(caucus::trimmed(item.first.Scalar()));
+      const auto key = caucus::to_lower_case(std::string{caucus::trimmed(item.first.Scalar())});
       const entry setting{key, place(item.first.Mark()) + key, item.second};
       if (!seen.insert(key).second)
         flags_.warn(setting.origin + " is set again; the last value counts");

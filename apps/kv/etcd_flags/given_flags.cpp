@@ -1,4 +1,7 @@
 #include "apps/kv/etcd_flags/given_flags.hpp"
+#include "base/ascii_case.hpp"
+#include "base/split_list.hpp"
+#include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -41,7 +44,7 @@ std::string given_flags::text(std::string_view name, std::string_view fallback) 
 }
 
 bool given_flags::is_on(std::string_view name) const {
-  const auto word = lower_case(text(name, "false"));
+  const auto word = caucus::to_lower_case(text(name, "false"));
   if (const auto value = parse_boolean(word))
     return *value;
   const bool is_yes = word == "yes" || word == "y" || word == "on";
@@ -73,18 +76,26 @@ std::optional<std::chrono::nanoseconds> given_flags::duration(std::string_view n
   return value;
 }
 
+std::vector<std::string> given_flags::list(std::string_view name, std::string_view fallback) const {
+  std::vector<std::string> items;
+  for (const auto& item : caucus::split_list(text(name, fallback), ","))
+    if (const auto bare = caucus::trimmed(item); !bare.empty()) // Also of spaces beyond ASCII.
+      items.emplace_back(bare);
+  return items;
+}
+
 std::vector<url> given_flags::urls(std::string_view name, std::string_view fallback) const {
-  std::vector<url> list;
-  for (const auto& item : split_list(text(name, fallback))) {
+  std::vector<url> all;
+  for (const auto& item : list(name, fallback)) {
     auto parsed = parse_url(item);
     if (!parsed)
       refuse(name, "has " + parsed.reason().what);
-    if (std::none_of(list.begin(), list.end(), [&](const url& seen) { return seen.text == item; }))
-      list.push_back(*std::move(parsed));
+    if (std::ranges::none_of(all, [&](const url& seen) { return seen.text == item; }))
+      all.push_back(*std::move(parsed));
   }
-  if (list.empty() && has(name))
+  if (all.empty() && has(name))
     refuse_value(name, "URLs with commas between them");
-  return list;
+  return all;
 }
 
 void given_flags::refuse(std::string_view name, const std::string& problem) const {

@@ -37,6 +37,9 @@ public:
   [[nodiscard]] std::optional<int64_t> number(std::string_view name, int64_t min,
                                               int64_t max) const;
   [[nodiscard]] std::optional<std::chrono::nanoseconds> duration(std::string_view name) const;
+  /// The items between commas, without white space around them and without empty ones.
+  [[nodiscard]] std::vector<std::string> list(std::string_view name,
+                                              std::string_view fallback = {}) const;
   /// Without repetitions. Not empty if the flag is given or has a fallback.
   [[nodiscard]] std::vector<url> urls(std::string_view name, std::string_view fallback = {}) const;
 

@@ -2,6 +2,7 @@
 
 #include "apps/kv/etcd_flags/config_file.hpp"
 #include "apps/kv/etcd_flags/flag_table.hpp"
+#include "base/ascii_case.hpp"
 #include "base/secret_text.hpp"
 
 #include <algorithm>
@@ -56,7 +57,7 @@ std::vector<variable> etcd_variables(const invocation& call) {
     if (!entry.starts_with(variable_prefix) || sign == entry.npos || sign + 1 == entry.size())
       continue;
     const auto name = entry.substr(0, sign);
-    auto flag_name = lower_case(name.substr(variable_prefix.size()));
+    auto flag_name = caucus::to_lower_case(name.substr(variable_prefix.size()));
     std::replace(flag_name.begin(), flag_name.end(), '_', '-');
     found.push_back({name, flag_name, entry.substr(sign + 1)});
   }

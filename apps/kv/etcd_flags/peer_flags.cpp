@@ -14,7 +14,7 @@ constexpr std::string_view default_peer_url = "http://localhost:2380";
 
 std::map<std::string, std::vector<std::string>> read_initial_cluster(const given_flags& flags) {
   std::map<std::string, std::vector<std::string>> members;
-  for (const auto& item : split_list(flags.text("initial-cluster"))) {
+  for (const auto& item : flags.list("initial-cluster")) {
     const std::string_view text = item;
     const auto sign = text.find('=');
     if (sign == text.npos)
@@ -102,7 +102,7 @@ void set_peer_files(const given_flags& flags, caucus::node_options& node) {
   node.tls_revocation_lists = flags.text("peer-crl-file");
   for (auto [name, list] : {std::pair{"peer-cert-allowed-cn", &node.tls_allowed_names},
                             std::pair{"peer-cert-allowed-hostname", &node.tls_allowed_hosts}}) {
-    *list = split_list(flags.text(name));
+    *list = flags.list(name);
     if (flags.has(name) && list->empty())
       flags.refuse_value(name, "names with commas between them");
   }

@@ -115,8 +115,8 @@ client_tls_options read_client_tls(const given_flags& flags) {
           .trusted_ca_file = flags.text("trusted-ca-file"),
           .client_cert_auth = flags.is_on("client-cert-auth"),
           .client_crl_file = flags.text("client-crl-file"),
-          .client_cert_allowed_hostnames = split_list(flags.text("client-cert-allowed-hostname")),
-          .cipher_suites = split_list(flags.text("cipher-suites")),
+          .client_cert_allowed_hostnames = flags.list("client-cert-allowed-hostname"),
+          .cipher_suites = flags.list("cipher-suites"),
           .tls_min_version = flags.text("tls-min-version"),
           .tls_max_version = flags.text("tls-max-version")};
 }

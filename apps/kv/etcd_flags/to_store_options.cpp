@@ -5,6 +5,7 @@
 #include "apps/kv/etcd_flags/peer_flags.hpp"
 #include "apps/kv/etcd_flags/shared_flags.hpp"
 #include "apps/serving/whole_number.hpp"
+#include "base/ascii_case.hpp"
 
 #include <algorithm>
 
@@ -96,7 +97,7 @@ void apply_space_and_history(const given_flags& flags, store_options& options) {
 }
 
 caucus::log_level read_log_level(const given_flags& flags) {
-  auto name = lower_case(flags.text("log-level", "info"));
+  auto name = caucus::to_lower_case(flags.text("log-level", "info"));
   if (name == "warn")
     name = "warning";
   if (name == "dpanic" || name == "panic" || name == "fatal")
@@ -109,7 +110,7 @@ caucus::log_level read_log_level(const given_flags& flags) {
 
 /// Clients treat a token as opaque, so the store's own tokens can stand in for JWT.
 void apply_token_kind(given_flags& flags, api_settings& api) {
-  const auto parts = split_list(flags.text("auth-token", "simple"));
+  const auto parts = flags.list("auth-token", "simple");
   if (parts.empty() || (parts.front() != "simple" && parts.front() != "jwt"))
     flags.refuse("auth-token", "must begin with simple or jwt");
   if (parts.front() == "simple")

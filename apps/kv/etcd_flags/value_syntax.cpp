@@ -2,7 +2,6 @@
 
 #include "apps/kv/http_address.hpp"
 #include "base/ascii_case.hpp"
-#include "persistence/disk/saved_text.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -29,7 +28,7 @@ caucus::result<url> parse_url(std::string_view text) {
   const auto invalid = [text](const std::string& problem) {
     return caucus::error{caucus::errc::invalid_option, "'" + std::string{text} + "': " + problem};
   };
-  const auto scheme = lower_case(text.substr(0, text.find(':')));
+  const auto scheme = caucus::to_lower_case(std::string{text.substr(0, text.find(':'))});
   if (scheme == "unix" || scheme == "unixs")
     return invalid("Unix sockets aren't supported; use a loopback address");
   const auto parsed = parse_http_url(text);
@@ -38,19 +37,8 @@ caucus::result<url> parse_url(std::string_view text) {
   return url{std::string{text}, parsed->address, parsed->is_https()};
 }
 
-std::vector<std::string> split_list(std::string_view text) {
-  std::vector<std::string> items;
-  while (!text.empty()) {
-    const auto item = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(text.size(), item.size() + 1));
-    if (const auto bare = caucus::trimmed(item); !bare.empty())
-      items.emplace_back(bare);
-  }
-  return items;
-}
-
 std::optional<bool> parse_boolean(std::string_view text) {
-  const auto word = lower_case(text);
+  const auto word = caucus::to_lower_case(std::string{text});
   if (word == "true" || word == "t" || word == "1")
     return true;
   if (word == "false" || word == "f" || word == "0")
@@ -59,7 +47,7 @@ std::optional<bool> parse_boolean(std::string_view text) {
 }
 
 std::optional<int64_t> parse_integer(std::string_view text) {
-  auto digits = lower_case(text);
+  auto digits = caucus::to_lower_case(std::string{text});
   std::erase(digits, '_');
   const bool is_negative = digits.starts_with('-');
   if (is_negative || digits.starts_with('+'))
@@ -103,7 +91,5 @@ std::optional<std::chrono::nanoseconds> parse_duration(std::string_view text) {
     return std::nullopt;
   return std::chrono::nanoseconds{std::llround(total)};
 }
-
-std::string lower_case(std::string_view text) { return caucus::to_lower_case(std::string{text}); }
 
 } // namespace kv::etcd_flags

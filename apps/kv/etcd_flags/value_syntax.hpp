@@ -19,9 +19,6 @@ struct url {
 /// `http://HOST:PORT` or `https://HOST:PORT`.
 caucus::result<url> parse_url(std::string_view text);
 
-/// Splits at commas. Drops empty items, and the white space around the others.
-std::vector<std::string> split_list(std::string_view text);
-
 std::optional<bool> parse_boolean(std::string_view text);
 
 /// Decimal, or with a prefix: `0x` for hexadecimal, `0b` for binary, and `0o` or `0` for octal.
@@ -29,7 +26,5 @@ std::optional<int64_t> parse_integer(std::string_view text);
 
 /// Numbers with units, such as `1h30m` or `0.5s`. Negative durations are invalid.
 std::optional<std::chrono::nanoseconds> parse_duration(std::string_view text);
-
-std::string lower_case(std::string_view text);
 
 } // namespace kv::etcd_flags

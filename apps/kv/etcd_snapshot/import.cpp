@@ -3,6 +3,7 @@
 #include "apps/kv/etcd_snapshot/conversion.hpp"
 #include "apps/kv/etcd_snapshot/import_directory.hpp"
 #include "apps/kv/etcd_snapshot/read_snapshot.hpp"
+#include "apps/kv/fail.hpp"
 #include "base/hex.hpp"
 #include "persistence/disk/descriptors.hpp"
 #include "persistence/disk/posix_file.hpp"
@@ -30,20 +31,16 @@ bool data_directory_has(const store_options& options, std::string_view name) {
   return std::filesystem::exists(in_data_directory(options, name), ignored);
 }
 
-caucus::error import_refusal(std::string text) {
-  return {caucus::errc::invalid_option, std::move(text)};
-}
-
 caucus::result<void> refuse_etcd_directory(const store_options& options) {
   if (!data_directory_has(options, "member/snap/db") && !data_directory_has(options, "member/wal")
       && !data_directory_has(options, "snap/db"))
     return {};
   if (data_directory_has(options, "events.jsonl")
       || data_directory_has(options, import_source_file))
-    return import_refusal("the data directory " + options.node.data_directory
-                          + " holds files of both etcd and caucus-kv. If etcd was started there by "
-                            "mistake, move its folder 'member' away");
-  return import_refusal(
+    return option_error("the data directory " + options.node.data_directory
+                        + " holds files of both etcd and caucus-kv. If etcd was started there by "
+                          "mistake, move its folder 'member' away");
+  return option_error(
     "the data directory " + options.node.data_directory
     + " holds etcd's files, which caucus-kv neither uses nor changes. To import them, run 'etcdctl "
       "snapshot save etcd.snapshot' while etcd is running, then 'caucus-kv restore etcd.snapshot "
@@ -60,11 +57,11 @@ caucus::result<void> copy_caucus_backup(caucus::persistence::file& from,
                                         const store_options& options) {
   const auto backup = caucus::inspect_backup(options.node.restore_file);
   if (!backup)
-    return import_refusal("it is neither an etcd snapshot nor a sound backup: "
-                          + backup.reason().what);
+    return option_error("it is neither an etcd snapshot nor a sound backup: "
+                        + backup.reason().what);
   if (!backup->group_name.empty() && backup->group_name != group_name)
-    return import_refusal("it is a backup of the group '" + backup->group_name
-                          + "', not of the store");
+    return option_error("it is a backup of the group '" + backup->group_name
+                        + "', not of the store");
   std::string piece(size_t{1} << 20, '\0');
   const auto read = [&](uint64_t offset) -> caucus::result<caucus::shared_bytes> {
     const auto count = from.read_at(offset, std::as_writable_bytes(std::span{piece}));
@@ -109,13 +106,13 @@ caucus::result<void> import_once(caucus::persistence::file& from, const store_op
   const bool is_same = directory->source() == describe_import_source(*digest, options.import);
   const auto name = "directory " + options.node.data_directory;
   if (*has_state && (!is_same || options.import.is_offline))
-    return import_refusal(name
-                          + " isn't empty, it holds a node's data: start without restore to "
-                            "continue with that, or restore into an empty directory");
+    return option_error(name
+                        + " isn't empty, it holds a node's data: start without restore to "
+                          "continue with that, or restore into an empty directory");
   if (!is_same)
-    return import_refusal(name
-                          + " is already prepared from another file, or with another "
-                            "--bump-revision: remove it, or restore into an empty directory");
+    return option_error(name
+                        + " is already prepared from another file, or with another "
+                          "--bump-revision: remove it, or restore into an empty directory");
   if (*has_state)
     std::cerr << "caucus-kv: this node has imported " << options.node.restore_file
               << " before, and goes on with its own data; remove restore from its command\n";
@@ -138,17 +135,17 @@ caucus::result<void> import_named_file(store_options& options) {
   }
   if (!is_regular_file(status))
     return needs_preparing
-             ? import_refusal("cannot import " + path
-                              + (is_directory(status) ? ": it is a directory, not a snapshot"
-                                                      : ": there is no such file"))
+             ? option_error("cannot import " + path
+                            + (is_directory(status) ? ": it is a directory, not a snapshot"
+                                                    : ": there is no such file"))
              : caucus::result<void>{};
   const auto file = open_import_file(path);
   if (!file)
     return file.reason();
   const bool is_from_etcd = is_etcd_snapshot(**file);
   if (!is_from_etcd && options.import.bump_revision != 0)
-    return import_refusal("--bump-revision is for etcd's snapshots, and " + path
-                          + " is none. The restore of a backup skips revisions by itself");
+    return option_error("--bump-revision is for etcd's snapshots, and " + path
+                        + " is none. The restore of a backup skips revisions by itself");
   if (!is_from_etcd && !needs_preparing)
     return {};
   if (const auto done = import_once(**file, options); !done)
@@ -163,13 +160,13 @@ caucus::result<void> use_prepared_backup(store_options& options) {
   if (!data_directory_has(options, prepared_backup_file)) {
     if (!data_directory_has(options, unfinished_import_file))
       return {};
-    return import_refusal("an import into " + node.data_directory
-                          + " hasn't finished: wait for it, or run caucus-kv restore again. To "
-                            "begin with an empty store instead, remove the directory");
+    return option_error("an import into " + node.data_directory
+                        + " hasn't finished: wait for it, or run caucus-kv restore again. To "
+                          "begin with an empty store instead, remove the directory");
   }
   if (node.join || !node.join_at.empty() || node.force_new_cluster
       || (options.etcd && options.etcd->joins_existing_cluster))
-    return import_refusal(
+    return option_error(
       "directory " + node.data_directory
       + " is prepared to begin a new cluster with imported data. Start the node with the list of "
         "all members (--members, or --initial-cluster with --initial-cluster-state new). To join "
@@ -189,9 +186,9 @@ caucus::result<import_file> open_import_file(const std::string& path) {
   import_file file = std::make_unique<caucus::persistence::posix_file>(descriptor, path);
   // A running etcd has an exclusive lock on its database, and overwrites pages at any time.
   if (::flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-    return import_refusal("cannot import " + path
-                          + ": another process has locked it. If that is etcd, make a snapshot "
-                            "with 'etcdctl snapshot save'");
+    return option_error("cannot import " + path
+                        + ": another process has locked it. If that is etcd, make a snapshot "
+                          "with 'etcdctl snapshot save'");
   return file;
 }
 
@@ -199,7 +196,7 @@ caucus::result<void> prepare_import(store_options& options) {
   if (auto usable = refuse_etcd_directory(options); !usable)
     return usable;
   if (options.node.restore_file.empty() && options.import.is_offline)
-    return import_refusal("--offline needs a file to restore");
+    return option_error("--offline needs a file to restore");
   if (!options.node.restore_file.empty())
     if (auto imported = import_named_file(options); !imported)
       return imported;

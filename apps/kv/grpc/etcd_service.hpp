@@ -79,12 +79,10 @@ private:
   void alarm(grpc_call call, const std::string& message) const;
   void defragment(grpc_call call, const std::string& message) const;
   void hash(grpc_call call, const std::string& message) const;
+  void snapshot(grpc_call call, const std::string& message) const;
   void list_alarms(grpc_call call, alarm_type wanted) const;
   void change_alarm(grpc_call call, const alarm_change& change, const answer_origin& origin,
                     const store_about& about) const;
-
-  // service_snapshot.cpp
-  void snapshot(grpc_call call, const std::string& message) const;
 
   // service_auth.cpp
   void authenticate(grpc_call call, const std::string& message) const;

@@ -2,12 +2,12 @@
 
 #include "apps/kv/protocol/api_error.hpp"
 #include "apps/kv/store/request_check.hpp"
+#include "apps/serving/whole_number.hpp"
 #include "base/base64.hpp"
 
 #include <google/protobuf/io/coded_stream.h>
 
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
@@ -47,12 +47,8 @@ std::optional<uint64_t> read_number(const json& item) {
   if (item.is_number_integer() || (item.is_number() && is_whole(item.get<double>())))
     return if_it_fits(item.get<int64_t>());
   const auto* text = item.get_ptr<const std::string*>();
-  if (text == nullptr)
-    return std::nullopt;
-  Number number = 0;
-  const auto* end = text->data() + text->size();
-  const auto [parsed_end, status] = std::from_chars(text->data(), end, number);
-  return status == std::errc{} && parsed_end == end ? if_it_fits(number) : std::nullopt;
+  const auto number = text != nullptr ? serving::parse_whole_number<Number>(*text) : std::nullopt;
+  return number ? if_it_fits(*number) : std::nullopt;
 }
 
 std::optional<uint64_t> read_enum(const json& item, const google::protobuf::EnumDescriptor& type) {

@@ -1,4 +1,5 @@
 #include "apps/kv/grpc/etcd_service.hpp"
+#include "apps/kv/grpc/snapshot_sender.hpp"
 #include "apps/kv/grpc/to_wire.hpp"
 #include "apps/kv/store/key_hash.hpp"
 
@@ -138,6 +139,15 @@ void etcd_service::hash(grpc_call call, const std::string& message) const {
     call->answer(response.SerializeAsString());
   };
   with_state_copy(compute, error_callback_for(call));
+}
+
+void etcd_service::snapshot(grpc_call call, const std::string& /*message*/) const {
+  const std::shared_ptr<background_worker> worker{services_, &services_->maintenance};
+  with_state_copy(
+    [call, worker](const answer_origin& origin, const state_copy& state) {
+      send_snapshot(call, origin, state, worker);
+    },
+    error_callback_for(call));
 }
 
 } // namespace kv

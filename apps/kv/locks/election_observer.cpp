@@ -2,15 +2,10 @@
 
 namespace kv {
 
-void election_observer::read_keys() {
+range_query election_observer::next_query() const {
   auto query = queue_query(name_);
   query.limit = 1;
-  ask<range_answer>(
-    store_->linearizable,
-    [this, self = shared_from_this()](const answer_origin& origin, const range_answer& queue) {
-      on_queue(origin, queue);
-    },
-    failure_callback(), within_atom_v, uint64_t{UINT64_MAX}, std::move(query));
+  return query;
 }
 
 void election_observer::on_queue(const answer_origin& origin, const range_answer& queue) {

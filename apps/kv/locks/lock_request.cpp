@@ -49,18 +49,13 @@ void lock_request::put_key(int64_t lease, std::string value) {
 }
 
 /// Reads the caller's key and the one before it.
-void lock_request::read_keys() {
+range_query lock_request::next_query() const {
   auto query = queue_query(name_);
   query.order = sort_order::descend;
   query.created_max = own_.created;
   query.limit = 2;
   query.keys_only = true;
-  ask<range_answer>(
-    store_->linearizable,
-    [this, self = shared_from_this()](const answer_origin& origin, const range_answer& queue) {
-      on_queue(origin, queue);
-    },
-    failure_callback(), within_atom_v, uint64_t{UINT64_MAX}, std::move(query));
+  return query;
 }
 
 void lock_request::on_queue(const answer_origin& origin, const range_answer& queue) {

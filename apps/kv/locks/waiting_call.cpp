@@ -12,6 +12,15 @@ range_query queue_query(const std::string& name) {
           .target = sort_target::created};
 }
 
+void waiting_call::read_keys() {
+  ask<range_answer>(
+    store_->linearizable,
+    [self = shared_from_this()](const answer_origin& origin, const range_answer& queue) {
+      self->on_queue(origin, queue);
+    },
+    failure_callback(), within_atom_v, uint64_t{UINT64_MAX}, next_query());
+}
+
 void waiting_call::begin_waiting() {
   // The call releases this callback when it is over, which breaks the cycle.
   call_->on_progress([self = shared_from_this()] {

@@ -13,22 +13,30 @@ range_query queue_query(const std::string& name);
 /// Thread-safe.
 class waiting_call : public std::enable_shared_from_this<waiting_call>, protected api_backend {
 public:
+  /// Makes a response from the header's revision and the key that holds the lock or leads.
+  using encoder = std::function<std::string(const answer_origin&, int64_t, const record&)>;
+
   /// `backend` must act for a user, not for a token, which might expire during the wait.
-  waiting_call(api_backend backend, rpc::call_ptr call)
-    : api_backend{std::move(backend)}, call_{std::move(call)} {}
+  waiting_call(api_backend backend, rpc::call_ptr call, std::string name, encoder encode)
+    : api_backend{std::move(backend)},
+      call_{std::move(call)},
+      name_{std::move(name)},
+      encode_{std::move(encode)} {}
   virtual ~waiting_call() = default;
   waiting_call(const waiting_call&) = delete;
   waiting_call& operator=(const waiting_call&) = delete;
 
 protected:
-  /// Reads the keys, and then either ends the call or calls `watch`.
-  virtual void read_keys() = 0;
+  /// The part of the queue that `on_queue` needs.
+  [[nodiscard]] virtual range_query next_query() const = 0;
+  /// Either ends the call or calls `watch`.
+  virtual void on_queue(const answer_origin& origin, const range_answer& queue) = 0;
   /// Called once, when the call has failed or its client has gone.
   virtual void on_abandoned() {}
 
-  /// Begins with `read_keys`.
+  /// Begins by reading the queue.
   void begin_waiting();
-  /// Passes changes to `on_event` until it returns false, and then calls `read_keys` again.
+  /// Passes changes to `on_event` until it returns false, and then reads the queue again.
   void watch(watch_create options,
              std::function<bool(const watch_reply&, const watch_event&)> on_event);
   /// Ends the call with its response.
@@ -37,8 +45,11 @@ protected:
   error_callback failure_callback();
 
   const rpc::call_ptr call_;
+  const std::string name_;
+  const encoder encode_;
 
 private:
+  void read_keys();
   /// @returns false if the call had ended already.
   bool end();
 

@@ -1,5 +1,6 @@
 #include "apps/kv/members/bootstrap.hpp"
 
+#include "apps/kv/fail.hpp"
 #include "apps/kv/members/cluster_search.hpp"
 #include "apps/kv/members/founders.hpp"
 #include "apps/kv/members/peer_urls.hpp"
@@ -16,10 +17,6 @@ namespace {
 using member_stage = member_file::stage;
 
 bool is_default_peer_url(const url_list& urls) { return urls == url_list{"http://localhost:2380"}; }
-
-caucus::error bootstrap_refusal(std::string what) {
-  return {caucus::errc::invalid_option, std::move(what)};
-}
 
 caucus::result<member_file> place_as_founder(const etcd_membership& flags) {
   auto founders = founders_in(flags);
@@ -54,7 +51,7 @@ caucus::result<member_file> place_in(running_cluster cluster, member_file file,
            || has_peer_address(flags.initial_cluster.at(flags.name), address);
   });
   if (own == cluster.members.end())
-    return bootstrap_refusal(
+    return option_error(
       "the cluster in --initial-cluster is running, and has no member with the peer URL "
       + join_urls(flags.initial_advertise_peer_urls)
       + ": add it with 'etcdctl member add', and start it with --initial-cluster-state existing");
@@ -77,8 +74,8 @@ caucus::result<member_file> join_existing_cluster(const caucus::peer_client& cli
   using namespace std::chrono_literals;
   const auto peers = other_first_members(as_founder);
   if (peers.empty())
-    return bootstrap_refusal("--initial-cluster-state is existing and the data directory is empty, "
-                             "but --initial-cluster lists no other member: list the running ones");
+    return option_error("--initial-cluster-state is existing and the data directory is empty, "
+                        "but --initial-cluster lists no other member: list the running ones");
   const auto deadline = std::chrono::steady_clock::now() + 60s;
   for (std::string reported;; std::this_thread::sleep_for(250ms)) {
     auto cluster = find_running_cluster(client, peers, {});
@@ -86,8 +83,8 @@ caucus::result<member_file> join_existing_cluster(const caucus::peer_client& cli
       return place_in(*std::move(cluster), as_founder, flags);
     const auto& failures = cluster.reason().what;
     if (std::chrono::steady_clock::now() >= deadline)
-      return bootstrap_refusal("can't join the cluster in --initial-cluster (" + failures
-                               + "): check that a majority of its members runs and can be reached");
+      return option_error("can't join the cluster in --initial-cluster (" + failures
+                          + "): check that a majority of its members runs and can be reached");
     if (std::exchange(reported, failures) != failures)
       std::cerr << "caucus-kv: waiting for the cluster in --initial-cluster: " << failures << '\n';
   }
@@ -99,17 +96,17 @@ caucus::result<member_file> choose_first_place(const store_options& options,
   const auto& node = options.node;
   const auto progress = found ? found->progress : member_stage::starting;
   if (!node.restore_file.empty() && flags.joins_existing_cluster)
-    return bootstrap_refusal("a restore begins a new cluster, but --initial-cluster-state is "
-                             "existing: give new, and list all members in --initial-cluster");
+    return option_error("a restore begins a new cluster, but --initial-cluster-state is "
+                        "existing: give new, and list all members in --initial-cluster");
   if (!node.restore_file.empty())
     return progress == member_stage::restored ? *found : place_as_founder(flags);
   if (progress != member_stage::starting)
-    return bootstrap_refusal(node.data_directory + " has the file " + std::string{member_file_name}
-                             + ", but not the data that belongs to it: put the other files back, "
-                               "or empty the directory");
+    return option_error(node.data_directory + " has the file " + std::string{member_file_name}
+                        + ", but not the data that belongs to it: put the other files back, "
+                          "or empty the directory");
   if (node.force_new_cluster)
-    return bootstrap_refusal("--force-new-cluster continues with a member's data, but "
-                             + node.data_directory + " has none: check --data-dir");
+    return option_error("--force-new-cluster continues with a member's data, but "
+                        + node.data_directory + " has none: check --data-dir");
   auto as_founder = place_as_founder(flags);
   if (!as_founder)
     return as_founder;
@@ -138,10 +135,10 @@ caucus::result<member_file> place_of_log(const store_options& options,
                          .has_joined = options.node.restore_file.empty(),
                          .address = *address,
                          .advertised_urls = flags.initial_advertise_peer_urls};
-  return bootstrap_refusal(options.node.data_directory + " has a node's log but no file "
-                           + std::string{member_file_name}
-                           + ": give the --initial-cluster-token of its cluster's founders, or "
-                             "start it with 'caucus-kv serve --cluster-name NAME'");
+  return option_error(options.node.data_directory + " has a node's log but no file "
+                      + std::string{member_file_name}
+                      + ": give the --initial-cluster-token of its cluster's founders, or "
+                        "start it with 'caucus-kv serve --cluster-name NAME'");
 }
 
 /// Takes over an advertised URL that the operator has changed since the last start, because the

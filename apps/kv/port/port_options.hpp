@@ -16,6 +16,7 @@ struct listener_options {
 };
 
 /// TLS for the client ports. Each member has the meaning of etcd's flag of that name.
+/// `read_client_tls` has checked that they fit together.
 struct client_tls_options {
   std::string cert_file{};
   std::string key_file{};

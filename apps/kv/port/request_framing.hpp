@@ -1,6 +1,7 @@
 #pragma once
 
-#include <charconv>
+#include "apps/serving/whole_number.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -35,12 +36,9 @@ public:
 
 private:
   void add_length(std::string_view digits) {
-    uint64_t length = 0;
-    const auto* const end = digits.data() + digits.size();
-    const auto [rest, failure] = std::from_chars(digits.data(), end, length);
-    is_broken_ =
-      is_broken_ || failure != std::errc{} || rest != end || stated_.value_or(length) != length;
-    stated_ = length;
+    const auto length = serving::parse_whole_number<uint64_t>(digits);
+    is_broken_ = is_broken_ || !length || (stated_ && stated_ != length);
+    stated_ = length.value_or(0);
   }
 
   std::optional<uint64_t> stated_;

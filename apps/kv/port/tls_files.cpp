@@ -1,5 +1,6 @@
 #include "apps/kv/port/tls_files.hpp"
 
+#include "apps/kv/fail.hpp"
 #include "transport/tls/pem_file.hpp"
 
 #include <algorithm>
@@ -13,19 +14,6 @@ namespace tls = caucus::tls;
 
 constexpr const char* default_cipher_list = "ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES+SHA1";
 
-caucus::error bad_tls_option(std::string text) {
-  return {caucus::errc::invalid_option, std::move(text)};
-}
-
-caucus::result<int> parse_tls_version(const std::string& option, const std::string& text,
-                                      int by_default) {
-  if (text.empty())
-    return by_default;
-  if (text != "TLS1.2" && text != "TLS1.3")
-    return bad_tls_option(option + " must be TLS1.2 or TLS1.3, not " + text);
-  return text == "TLS1.2" ? TLS1_2_VERSION : TLS1_3_VERSION;
-}
-
 /// The suites that etcd accepts, and that OpenSSL no longer has.
 bool is_retired_suite(std::string_view suite) {
   return suite == "TLS_RSA_WITH_RC4_128_SHA" || suite == "TLS_ECDHE_RSA_WITH_RC4_128_SHA"
@@ -36,8 +24,8 @@ bool is_retired_suite(std::string_view suite) {
 /// Translates the suites of TLS 1.2 into OpenSSL's names. Those of TLS 1.3 are always enabled.
 caucus::result<std::string> to_cipher_list(const std::vector<std::string>& suites) {
   if (!suites.empty() && std::ranges::all_of(suites, is_retired_suite))
-    return bad_tls_option("--cipher-suites names only suites with RC4 or 3DES, which are insecure: "
-                          "add one such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
+    return option_error("--cipher-suites names only suites with RC4 or 3DES, which are insecure: "
+                        "add one such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
   std::string list;
   for (const auto& suite : suites) {
     if (is_retired_suite(suite) || suite == "TLS_AES_128_GCM_SHA256"
@@ -50,40 +38,32 @@ caucus::result<std::string> to_cipher_list(const std::vector<std::string>& suite
                                     || suite.starts_with("TLS_ECDHE_ECDSA_")
                                     || suite.starts_with("TLS_RSA_WITH_");
     if (name == "(NONE)" || !has_known_exchange || name.find("NULL") != name.npos)
-      return bad_tls_option("--cipher-suites names " + suite
-                            + ", which is unknown or insecure: use names such as "
-                              "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
+      return option_error("--cipher-suites names " + suite
+                          + ", which is unknown or insecure: use names such as "
+                            "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
     list.append(list.empty() ? "" : ":").append(name);
   }
   return list;
 }
 
 caucus::result<void> set_versions_and_suites(SSL_CTX* context, const client_tls_options& options) {
-  const auto min = parse_tls_version("--tls-min-version", options.tls_min_version, TLS1_2_VERSION);
-  if (!min)
-    return min.reason();
-  const auto max = parse_tls_version("--tls-max-version", options.tls_max_version, TLS1_3_VERSION);
-  if (!max)
-    return max.reason();
-  if (*min > *max)
-    return bad_tls_option("--tls-min-version is higher than --tls-max-version");
+  const int min = options.tls_min_version == "TLS1.3" ? TLS1_3_VERSION : TLS1_2_VERSION;
+  const int max = options.tls_max_version == "TLS1.2" ? TLS1_2_VERSION : TLS1_3_VERSION;
   const auto list = to_cipher_list(options.cipher_suites);
   if (!list)
     return list.reason();
   const bool needs_newest = list->empty() && !options.cipher_suites.empty();
-  if (needs_newest && *max != TLS1_3_VERSION)
-    return bad_tls_option("--cipher-suites names only suites of TLS 1.3, which "
-                          "--tls-max-version excludes");
-  SSL_CTX_set_min_proto_version(context, needs_newest ? TLS1_3_VERSION : *min);
-  SSL_CTX_set_max_proto_version(context, *max);
+  if (needs_newest && max != TLS1_3_VERSION)
+    return option_error("--cipher-suites names only suites of TLS 1.3, which "
+                        "--tls-max-version excludes");
+  SSL_CTX_set_min_proto_version(context, needs_newest ? TLS1_3_VERSION : min);
+  SSL_CTX_set_max_proto_version(context, max);
   if (SSL_CTX_set_cipher_list(context, list->empty() ? default_cipher_list : list->c_str()) != 1)
-    return bad_tls_option("--cipher-suites can't be used: " + tls::take_openssl_error());
+    return option_error("--cipher-suites can't be used: " + tls::take_openssl_error());
   return {};
 }
 
 caucus::result<void> set_certificate_and_key(SSL_CTX* context, const client_tls_options& options) {
-  if (options.cert_file.empty() || options.key_file.empty())
-    return bad_tls_option("TLS for clients needs both --cert-file and --key-file");
   const auto chain_file = tls::pem_file::read("--cert-file", options.cert_file);
   if (!chain_file)
     return chain_file.reason();
@@ -98,14 +78,14 @@ caucus::result<void> set_certificate_and_key(SSL_CTX* context, const client_tls_
     return key.reason();
   if (X509_check_private_key(chain->front().get(), key->get()) != 1) {
     ERR_clear_error();
-    return bad_tls_option(key_file->name() + " isn't the key of " + chain_file->name());
+    return option_error(key_file->name() + " isn't the key of " + chain_file->name());
   }
   bool is_set = SSL_CTX_use_certificate(context, chain->front().get()) == 1
                 && SSL_CTX_use_PrivateKey(context, key->get()) == 1;
   for (size_t i = 1; i < chain->size(); ++i)
     is_set = is_set && SSL_CTX_add1_chain_cert(context, (*chain)[i].get()) == 1;
   if (!is_set)
-    return bad_tls_option(chain_file->name() + " can't be used: " + tls::take_openssl_error());
+    return option_error(chain_file->name() + " can't be used: " + tls::take_openssl_error());
   return {};
 }
 
@@ -123,15 +103,6 @@ int choose_application_protocol(SSL* /*ssl*/, const unsigned char** chosen,
   return SSL_TLSEXT_ERR_OK;
 }
 
-/// Returns the first option that has no effect without trusted authorities, or null.
-const char* option_that_needs_authorities(const client_tls_options& options) {
-  if (options.client_cert_auth)
-    return "--client-cert-auth";
-  if (!options.client_crl_file.empty())
-    return "--client-crl-file";
-  return options.client_cert_allowed_hostnames.empty() ? nullptr : "--client-cert-allowed-hostname";
-}
-
 } // namespace
 
 std::string describe_skipped_suites(const client_tls_options& options) {
@@ -146,7 +117,7 @@ caucus::result<tls_context_ptr> load_tls_context(const client_tls_options& optio
   tls_context_ptr owner{SSL_CTX_new(TLS_server_method())};
   auto* const context = owner.get();
   if (context == nullptr)
-    return bad_tls_option("can't set up TLS: " + tls::take_openssl_error());
+    return option_error("can't set up TLS: " + tls::take_openssl_error());
   if (const auto set = set_versions_and_suites(context, options); !set)
     return set.reason();
   if (const auto set = set_certificate_and_key(context, options); !set)
@@ -164,11 +135,8 @@ caucus::result<tls_context_ptr> load_tls_context(const client_tls_options& optio
 
 caucus::result<std::shared_ptr<const client_authorities>>
 load_client_authorities(const client_tls_options& options) {
-  if (options.trusted_ca_file.empty()) {
-    if (const auto* option = option_that_needs_authorities(options))
-      return bad_tls_option(std::string{option} + " needs --trusted-ca-file");
+  if (options.trusted_ca_file.empty())
     return std::shared_ptr<const client_authorities>{};
-  }
   const auto file = tls::pem_file::read("--trusted-ca-file", options.trusted_ca_file,
                                         tls::pem_file::list_bytes_max);
   if (!file)
@@ -184,8 +152,8 @@ load_client_authorities(const client_tls_options& options) {
     return lists.reason();
   tls::trust trust{*certificates, *std::move(lists)};
   if (!trust.issuer_of_unsound_list().empty())
-    return bad_tls_option("--client-crl-file " + options.client_crl_file + " isn't signed by "
-                          + trust.issuer_of_unsound_list() + " of " + file->name());
+    return option_error("--client-crl-file " + options.client_crl_file + " isn't signed by "
+                        + trust.issuer_of_unsound_list() + " of " + file->name());
   return std::make_shared<const client_authorities>(
     client_authorities{*std::move(certificates), std::move(trust)});
 }
@@ -193,8 +161,8 @@ load_client_authorities(const client_tls_options& options) {
 caucus::result<void> check_expiry(const SSL_CTX* context, const client_tls_options& options) {
   const auto* until = X509_get0_notAfter(SSL_CTX_get0_certificate(context));
   if (X509_cmp_current_time(until) < 0)
-    return bad_tls_option("--cert-file " + options.cert_file + " has expired on "
-                          + tls::to_string(until));
+    return option_error("--cert-file " + options.cert_file + " has expired on "
+                        + tls::to_string(until));
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include "apps/kv/server/member_names.hpp"
 
+#include "apps/kv/fail.hpp"
 #include "apps/kv/http_address.hpp"
 #include "apps/serving/whole_number.hpp"
 #include "base/ascii_case.hpp"
@@ -15,34 +16,32 @@ namespace {
 
 using caucus::json_part;
 
-caucus::error invalid_list(const std::string& what) { return {caucus::errc::invalid_option, what}; }
-
 caucus::result<listed_node> read_node(const json_part& object) {
   if (object.is != json_part::type::object)
-    return invalid_list("expected an object");
+    return option_error("expected an object");
   std::array<std::string, 3> values;
   constexpr std::array<std::string_view, 3> names{"node_id", "rpc_url", "api_url"};
   for (const auto& field : object.parts) {
     const auto& key = field.name;
     const auto found = std::find(names.begin(), names.end(), caucus::to_lower_case(key));
     if (found == names.end())
-      return invalid_list("'" + key + "' is none of node_id, rpc_url and api_url");
+      return option_error("'" + key + "' is none of node_id, rpc_url and api_url");
     auto& value = values[static_cast<size_t>(found - names.begin())];
     if (!value.empty())
-      return invalid_list(std::string{*found} + " is there twice");
+      return option_error(std::string{*found} + " is there twice");
     if (field.is != json_part::type::text && field.is != json_part::type::number)
-      return invalid_list(std::string{*found} + ": expected a text");
+      return option_error(std::string{*found} + ": expected a text");
     value = field.text;
   }
   for (size_t i = 0; i < names.size(); ++i)
     if (values[i].empty())
-      return invalid_list(std::string{names[i]} + " is missing");
+      return option_error(std::string{names[i]} + " is missing");
   const auto peer = parse_http_address(values[1]);
   if (!peer)
-    return invalid_list("rpc_url: " + peer.reason().what);
+    return option_error("rpc_url: " + peer.reason().what);
   const auto client = parse_http_address(values[2]);
   if (!client)
-    return invalid_list("api_url: " + client.reason().what);
+    return option_error("api_url: " + client.reason().what);
   return listed_node{values[0], id_for_name(values[0]), to_string(*peer), to_string(*client)};
 }
 
@@ -79,19 +78,19 @@ std::string with_numeric_ids(std::string_view members) {
 caucus::result<std::vector<listed_node>> read_node_list(const caucus::saved_text& file) {
   const auto parsed = caucus::read_json(file.text());
   if (!parsed)
-    return invalid_list(parsed.reason().what);
+    return option_error(parsed.reason().what);
   if (parsed->is != json_part::type::list || parsed->parts.empty())
-    return invalid_list("expected a list of nodes, [{\"node_id\", \"rpc_url\", \"api_url\"}, …]");
+    return option_error("expected a list of nodes, [{\"node_id\", \"rpc_url\", \"api_url\"}, …]");
   std::vector<listed_node> nodes;
   for (const auto& item : parsed->parts) {
     auto node = read_node(item);
     const auto where =
       file.place(item.at) + ": node " + std::to_string(nodes.size() + 1) + " of the list: ";
     if (!node)
-      return invalid_list(where + node.reason().what);
+      return option_error(where + node.reason().what);
     if (std::any_of(nodes.begin(), nodes.end(),
                     [&](const auto& other) { return other.id == node->id; }))
-      return invalid_list(where + "its node_id is there already");
+      return option_error(where + "its node_id is there already");
     nodes.push_back(*std::move(node));
   }
   return nodes;

@@ -21,7 +21,8 @@ namespace kv {
 
 namespace {
 
-using serving::whole_number;
+using serving::add_number;
+using serving::add_text;
 
 constexpr uint16_t default_client_port = 7777;
 
@@ -55,32 +56,23 @@ void apply_node_list(serve_arguments& arguments) {
 
 void describe_other_spellings(CLI::App& app, serve_arguments& arguments) {
   constexpr auto group = "Other spellings";
-  app
-    .add_option(
-      "--cluster-config-path", arguments.node_list_file,
-      "JSON file with all nodes, [{\"node_id\", \"rpc_url\", \"api_url\"}, …], instead of "
-      "--members and --client; --log-entry-path and other options of such stores are accepted then")
-    ->type_name("FILE")
+  add_text(
+    app, "--cluster-config-path", "FILE", arguments.node_list_file,
+    "JSON file with all nodes, [{\"node_id\", \"rpc_url\", \"api_url\"}, …], instead of "
+    "--members and --client; --log-entry-path and other options of such stores are accepted then")
     ->group(group);
-  app
-    .add_option("--join-mode", arguments.join_mode,
-                "k8s: this is a pod of a StatefulSet, whose name gives --join-at and --advertise; "
-                "cluster-file: the nodes are in --cluster-config-path")
-    ->type_name("MODE")
+  add_text(app, "--join-mode", "MODE", arguments.join_mode,
+           "k8s: this is a pod of a StatefulSet, whose name gives --join-at and --advertise; "
+           "cluster-file: the nodes are in --cluster-config-path")
     ->group(group);
-  app.add_option("--api-port", arguments.api_port, "port for clients, instead of that in --client")
-    ->type_name("PORT")
-    ->transform(whole_number<uint16_t>(1))
+  add_number(app, "--api-port", "PORT", arguments.api_port,
+             "port for clients, instead of that in --client")
     ->group(group);
-  app.add_option("--rpc-port", arguments.rpc_port, "port for peers, instead of that in --listen")
-    ->type_name("PORT")
-    ->transform(whole_number<uint16_t>(1))
+  add_number(app, "--rpc-port", "PORT", arguments.rpc_port,
+             "port for peers, instead of that in --listen")
     ->group(group);
-  app
-    .add_option("--election-timeout", arguments.election_timeout_ms,
-                "milliseconds without a leader until an election, instead of --tick-ms")
-    ->type_name("MS")
-    ->transform(whole_number<uint64_t>(10))
+  add_number(app, "--election-timeout", "MS", arguments.election_timeout_ms,
+             "milliseconds without a leader until an election, instead of --tick-ms", 10)
     ->group(group);
 }
 
@@ -228,55 +220,30 @@ void describe_serve(CLI::App& app, serve_arguments& arguments) {
   app.footer(
     "Instead of these options, a node takes etcd's flags (see caucus-kv --name a --help):\n"
     + etcd_flags::list_flags(etcd_flags::treatment::used));
-  app
-    .add_option("--config", arguments.config_file,
-                "file with options, NAME = VALUE on each line; the command line wins over it")
-    ->type_name("FILE");
-  app
-    .add_option("--id", arguments.id,
-                "id of this node in the list of members: a number, or a text that stands for one "
-                "[default 1]")
-    ->type_name("ID");
-  app
-    .add_option(
-      "--client", arguments.node.client,
-      "address for clients, with gRPC and HTTP; unless it is on loopback, it needs users, "
-      "--trusted-ca-file or --insecure-clients [default 127.0.0.1:7777]")
-    ->type_name("HOST:PORT");
-  app
-    .add_option("--root-password-file", arguments.root_password_file,
-                "turn authentication on, and create the user root with this password if it is new")
-    ->type_name("FILE");
-  app
-    .add_option("--grpc", arguments.grpc,
-                "a second address for clients, which gRPC clients find in the list of members "
-                "[default: none]")
-    ->type_name("HOST:PORT");
-  app
-    .add_option("--data", arguments.node.data,
-                std::string{serving::data_help}
-                  + " [default caucus-kv-ID; with --join-at, caucus-kv-joined]")
-    ->type_name("DIR");
-  app
-    .add_option("--space-mib", arguments.space_mib,
-                "size limit of keys and values, for the whole cluster [default 2048]")
-    ->type_name("N")
-    ->transform(whole_number<uint64_t>(1));
-  app
-    .add_option("--history-mib", arguments.history_mib,
-                "size limit of replaced and deleted values, for the whole cluster [default 64]")
-    ->type_name("N")
-    ->transform(whole_number<uint64_t>(1));
-  app
-    .add_option("--history-seconds", arguments.history_seconds,
-                "how long old revisions can be read, for the whole cluster [default 300]")
-    ->type_name("N")
-    ->transform(whole_number<uint64_t>(1));
-  app
-    .add_option("--answer-mib", arguments.answer_mib,
-                "size limit of one answer of this node [default 256]")
-    ->type_name("N")
-    ->transform(whole_number<uint64_t>(2, 2047));
+  add_text(app, "--config", "FILE", arguments.config_file,
+           "file with options, NAME = VALUE on each line; the command line wins over it");
+  add_text(app, "--id", "ID", arguments.id,
+           "id of this node in the list of members: a number, or a text that stands for one "
+           "[default 1]");
+  add_text(app, "--client", "HOST:PORT", arguments.node.client,
+           "address for clients, with gRPC and HTTP; unless it is on loopback, it needs users, "
+           "--trusted-ca-file or --insecure-clients [default 127.0.0.1:7777]");
+  add_text(app, "--root-password-file", "FILE", arguments.root_password_file,
+           "turn authentication on, and create the user root with this password if it is new");
+  add_text(app, "--grpc", "HOST:PORT", arguments.grpc,
+           "a second address for clients, which gRPC clients find in the list of members "
+           "[default: none]");
+  add_text(app, "--data", "DIR", arguments.node.data,
+           std::string{serving::data_help}
+             + " [default caucus-kv-ID; with --join-at, caucus-kv-joined]");
+  add_number(app, "--space-mib", "N", arguments.space_mib,
+             "size limit of keys and values, for the whole cluster [default 2048]");
+  add_number(app, "--history-mib", "N", arguments.history_mib,
+             "size limit of replaced and deleted values, for the whole cluster [default 64]");
+  add_number(app, "--history-seconds", "N", arguments.history_seconds,
+             "how long old revisions can be read, for the whole cluster [default 300]");
+  add_number(app, "--answer-mib", "N", arguments.answer_mib,
+             "size limit of one answer of this node [default 256]", 2, 2047);
   describe_etcd_named_options(app);
   describe_other_spellings(app, arguments);
   serving::describe_node(app, arguments.node);
