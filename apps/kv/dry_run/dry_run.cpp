@@ -4,6 +4,7 @@
 #include "apps/kv/etcd_flags/to_store_options.hpp"
 #include "apps/kv/members/founders.hpp"
 #include "base/printable.hpp"
+#include "base/secret_text.hpp"
 
 #include <iostream>
 
@@ -78,7 +79,7 @@ void print_findings(std::string_view title, const std::vector<std::string>& sent
     return;
   std::cout << title << ":\n";
   for (const auto& sentence : sentences)
-    std::cout << "- " << caucus::printable(sentence) << '\n';
+    std::cout << "- " << caucus::printable(caucus::without_secrets(sentence)) << '\n';
   std::cout << '\n';
 }
 
@@ -93,7 +94,7 @@ int run_dry_run(etcd_flags::given_flags flags) {
   if (options && options->etcd) {
     check_founding(*options->etcd, options->node, found);
     check_listeners(*options, found);
-    check_certificates(*options, etcd_flags::split_list(flags.text("client-certs")), found);
+    check_certificates(*options, flags.list("client-certs"), found);
     check_snapshot(*options, found);
   }
   found.differences.emplace_back("the cluster and its members get new ids");

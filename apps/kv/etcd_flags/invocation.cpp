@@ -2,6 +2,8 @@
 
 #include "apps/kv/etcd_flags/config_file.hpp"
 #include "apps/kv/etcd_flags/flag_table.hpp"
+#include "base/ascii_case.hpp"
+#include "base/secret_text.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -55,7 +57,7 @@ std::vector<variable> etcd_variables(const invocation& call) {
     if (!entry.starts_with(variable_prefix) || sign == entry.npos || sign + 1 == entry.size())
       continue;
     const auto name = entry.substr(0, sign);
-    auto flag_name = lower_case(name.substr(variable_prefix.size()));
+    auto flag_name = caucus::to_lower_case(name.substr(variable_prefix.size()));
     std::replace(flag_name.begin(), flag_name.end(), '_', '-');
     found.push_back({name, flag_name, entry.substr(sign + 1)});
   }
@@ -77,7 +79,8 @@ bool describes_kubernetes_service(const variable& given) {
     throw std::invalid_argument{"--" + name
                                 + " is one of Caucus's options, which can't be mixed with etcd's "
                                   "flags: use etcd's flag for it, or --caucus-NAME=VALUE"};
-  throw std::invalid_argument{"etcd has no flag --" + name + " (--help lists the flags)"};
+  throw std::invalid_argument{"etcd has no flag " + caucus::shown_word("--" + name)
+                              + " (--help lists the flags)"};
 }
 
 given_flags read_words(const invocation& call) {

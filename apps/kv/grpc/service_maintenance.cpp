@@ -1,4 +1,5 @@
 #include "apps/kv/grpc/etcd_service.hpp"
+#include "apps/kv/grpc/snapshot_sender.hpp"
 #include "apps/kv/grpc/to_wire.hpp"
 #include "apps/kv/store/key_hash.hpp"
 
@@ -105,8 +106,6 @@ void etcd_service::change_alarm(grpc_call call, const alarm_change& change,
     return finish_with_error(call, to_api_error(store_error::no_space));
   if (change.alarm.type == alarm_type::none || (!change.is_raised && !was_raised))
     return call->answer(alarms_message(origin, about.revision, {}));
-  if (!about.has_rules_3)
-    return finish_with_error(call, to_api_error(store_error::needs_rules_3));
   forward<change_answer>(
     store_->linearizable, call,
     [change](const answer_origin& later_origin, const change_answer& answer) {
@@ -140,6 +139,15 @@ void etcd_service::hash(grpc_call call, const std::string& message) const {
     call->answer(response.SerializeAsString());
   };
   with_state_copy(compute, error_callback_for(call));
+}
+
+void etcd_service::snapshot(grpc_call call, const std::string& /*message*/) const {
+  const std::shared_ptr<background_worker> worker{services_, &services_->maintenance};
+  with_state_copy(
+    [call, worker](const answer_origin& origin, const state_copy& state) {
+      send_snapshot(call, origin, state, worker);
+    },
+    error_callback_for(call));
 }
 
 } // namespace kv
