@@ -80,7 +80,7 @@ public:
            && table_.size() == 0 && paused_.all().empty() && !calls_.was_used();
   }
   /// Whether a relay has worked with this group.
-  [[nodiscard]] bool has_level() const { return has_received_ || outgoing_.has_routes(); }
+  [[nodiscard]] bool is_delivering() const { return has_received_ || outgoing_.has_routes(); }
 
   [[nodiscard]] uint64_t digest() const;
   [[nodiscard]] std::unique_ptr<snapshot_view> take_view() const;

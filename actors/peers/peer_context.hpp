@@ -27,8 +27,6 @@ struct peer_context {
   /// connections of that moment. 0: it hasn't failed.
   std::atomic<int64_t> hung_up_ns{0};
 
-  /// Whether its connected peers tell this node about their replicas.
-  [[nodiscard]] bool hears_all_replicas() const { return hung_up_ns == 0; }
   /// Whether this is a peer that the node has never met, and can't reach.
   [[nodiscard]] bool is_unmet(node_id id) const {
     return id != node->options.id && !registry->directory_of(id) && !past->reached().contains(id);

@@ -40,7 +40,7 @@ struct actor_gauge {
   std::atomic<uint64_t> large_actors{0};       ///< Above half of the limit for a state.
   std::atomic<int64_t> next_due_ns{INT64_MAX}; ///< The agenda has nothing before this log time.
   /// Its log shows that all nodes have spoken the feature level of messages.
-  std::atomic<bool> has_level{false};
+  std::atomic<bool> is_delivering{false};
   std::atomic<bool> is_held{false}; ///< By a backup, as of the last entry.
   /// The relay has been told of new messages, and hasn't looked yet. The relay resets it.
   std::atomic<bool> is_relay_told{false};

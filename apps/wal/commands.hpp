@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/secret_text.hpp"
+
 #include <cstdint>
 #include <iostream>
 #include <optional>
@@ -23,7 +25,7 @@ struct settings {
 
 /// Says on standard error why a command can't go on. Returns the exit status for that.
 inline int refuse(const std::string& why) {
-  std::cerr << "caucus log: " << why << '\n';
+  std::cerr << "caucus log: " << without_secrets(why) << '\n';
   return 2;
 }
 

@@ -110,7 +110,8 @@ void control_api::change_group(const http::exchange_ptr& exchange, std::string_v
     // Restoring files that were copied one after the other, without holding the groups' messages,
     // would duplicate or lose messages.
     if (const auto gauge = setup_.node.reports.actors->find(*decoded);
-        gauge && gauge->has_level && admin_request{exchange}.parameter("with-messages") != "true")
+        gauge && gauge->is_delivering
+        && admin_request{exchange}.parameter("with-messages") != "true")
       return exchange->answer(error_response(
         409, {errc::invalid_argument,
               "this group exchanges messages with others, so a consistent backup needs this "

@@ -70,7 +70,7 @@ std::string actor_stats_json(const node_view& node) {
     groups.push_back({{"group", stats->group},
                       {"is_shard", stats->is_shard},
                       {"is_leader", is_led_here(node, stats->group)},
-                      {"is_delivering", stats->has_level.load()},
+                      {"is_delivering", stats->is_delivering.load()},
                       {"is_held", stats->is_held.load()},
                       {"actors", stats->actors.load()},
                       {"commands", stats->commands.load()},

@@ -86,7 +86,7 @@ void actor_machine::publish() {
   if (has_news_for_relay_)
     gauge_->set_backlogged(outgoing.has_full_queue() ? name_backlogged_sender() : "");
   gauge_->is_held.store(messages_->is_held(last_), relaxed);
-  gauge_->has_level.store(table_.is_sharded || messages_->has_level(), relaxed);
+  gauge_->is_delivering.store(table_.is_sharded || messages_->is_delivering(), relaxed);
   if (std::exchange(has_news_for_relay_, false) && outgoing.size() != 0
       && tells_.services->on_messages && !gauge_->is_relay_told.exchange(true))
     tells_.services->on_messages(gauge_);
