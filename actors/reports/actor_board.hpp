@@ -39,7 +39,7 @@ struct actor_gauge {
   std::atomic<uint64_t> abandoned_stacks{0};   ///< Of workflows that couldn't be unwound.
   std::atomic<uint64_t> large_actors{0};       ///< Above half of the limit for a state.
   std::atomic<int64_t> next_due_ns{INT64_MAX}; ///< The agenda has nothing before this log time.
-  /// Its log shows that all nodes have spoken the feature level of messages.
+  /// It is a shard, or a relay has worked with it.
   std::atomic<bool> is_delivering{false};
   std::atomic<bool> is_held{false}; ///< By a backup, as of the last entry.
   /// The relay has been told of new messages, and hasn't looked yet. The relay resets it.
