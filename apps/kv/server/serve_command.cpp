@@ -255,7 +255,7 @@ caucus::result<void> prepare_directory(store_options& options, etcd_member& memb
 void apply_defer_upgrades(caucus::node_options& node) {
   if (!std::exchange(node.defer_upgrades, false) || node.feature_level != 0)
     return;
-  node.feature_level = caucus::feature_level::release_0_4 - 1;
+  node.feature_level = caucus::feature_level::oldest;
   warn("--defer-upgrades limits the feature level to " + std::to_string(node.feature_level)
        + "; remove it once you need no way back");
 }
