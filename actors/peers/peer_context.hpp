@@ -27,10 +27,6 @@ struct peer_context {
   /// connections of that moment. 0: it hasn't failed.
   std::atomic<int64_t> hung_up_ns{0};
 
-  /// Whether its connected peers tell this node about their replicas.
-  [[nodiscard]] bool hears_all_replicas() const {
-    return hung_up_ns == 0 && (gate->asks_for_health() || known.all().empty());
-  }
   /// Where the others reach this node.
   [[nodiscard]] endpoint own_address() const {
     auto address = node->options.members.at(node->options.id);

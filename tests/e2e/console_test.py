@@ -129,7 +129,7 @@ class Console(PageCase):
         cluster.dead_letters = 1
         self.assertNotIn("All is well", self.wait_for("The cluster has 1 dead letter.", "#verdict"))
 
-    def test_figures_of_an_old_node_are_unknown_and_the_totals_say_so(self) -> None:
+    def test_figures_of_a_node_without_an_answer_are_unknown_and_the_totals_say_so(self) -> None:
         cluster = ImaginedCluster(["orders"])
         cluster.groups_elsewhere = 9
         self.browser.open(self.serve(cluster).url)

@@ -261,7 +261,7 @@ class Addresses(FakeNodes):
         self.done("status", "--config", other, **home)
         self.done("status", **home, CAUCUS_NODES=nodes[2].address)
         self.done("status", "--nodes", nodes[3].address, **home, CAUCUS_NODES=nodes[2].address)
-        self.assertEqual([len(x.asked) for x in nodes], [4, 4, 4, 4])
+        self.assertEqual([len(x.asked) for x in nodes], [2, 2, 2, 2])
         saved.write_text("nodes = a:1\ntls = yes\n")
         self.assertIn(f"{saved}, line 2: there is no option 'tls'", self.refused(2, "status", **home))
         self.assertIn("missing can't be read", self.refused(2, "status", "--config", self.directory / "missing"))
