@@ -24,7 +24,7 @@ using held_queries = std::vector<std::pair<caf::response_promise, int64_t>>;
 /// A fake replica that holds back history reads, and answers them in order on `watch_poll`.
 caf::behavior delayed_replica(caf::event_based_actor* self,
                               const std::shared_ptr<held_queries>& held) {
-  return {[self, held](kv::changes_atom, int64_t first) {
+  return {[self, held](kv::changes_atom, int64_t first, uint64_t) {
             auto promise = self->make_response_promise();
             if (first > newest_revision)
               promise.deliver(puts_since(first));
