@@ -8,7 +8,9 @@ import unittest
 import urllib.error
 import urllib.request
 
+from accounts_cluster import AccountsCluster
 from e2e import BUILD, PROGRAM, ProcessTest, free_ports, wait_until
+from gateway_client import balance, call, wait_until_serving
 from placed_cluster import PlacedCluster, Refused
 
 QUICK = ["--caucus.tick-ms=50", "--caucus.election-ticks=20", "--caucus.quiesce-ticks=20",
@@ -141,6 +143,20 @@ class Founding(ProcessTest):
         founder.wipe()
         start_again(founder)
         self.assertEqual(add(founder, "tally/0"), "2")
+
+    def test_named_actors_begin_without_a_founder_and_grow_when_it_comes(self):
+        x = AccountsCluster(self.directory / "accounts", QUICK)
+        self.clusters.append(x)
+        members = ",".join(f"{i + 1}=127.0.0.1:{port}" for i, port in enumerate(free_ports(3)))
+        late, *early = (x.add(f"--id={i}", f"--members={members}") for i in (1, 2, 3))
+        wait_until_serving([node.start() for node in early])
+        self.assertEqual(call(early[0], "alice", "deposit", {"cents": 100}, "first").status, 200)
+        self.assertIn("event=feature_level level=15", early[0].log.read_text())
+        wait_until_serving([late.start()])
+        x.tool("may-i-stop", early[0].id, "--wait")
+        early[0].kill()
+        self.assertEqual(call(late, "alice", "deposit", {"cents": 1}, "second").status, 200)
+        self.assertEqual(balance(late, "alice"), 101)
 
     def test_a_restore_that_stays_in_the_options_serves_no_old_backup(self):
         x = self.cluster().found(1)

@@ -1,27 +1,16 @@
 #!/usr/bin/env python3
-"""The store beside nodes of the releases with versions 1 and 2 of its rules, while replicas compare their states.
-
-CAUCUS_OLD_STORE_1 and CAUCUS_OLD_STORE_2 name their caucus-kv. Without them, scripts/build_first_release builds those.
-"""
-import contextlib
-import http.client
+"""The store beside nodes of release 0.3.0, while replicas compare their states."""
 import itertools
-import json
 import random
 
 from e2e import released_program, skips, wait_until
 from store_cluster import StoreCluster, ask, b64
 from store_test import OPTIONS, PROGRAM, StoreTest
 
-RELEASES = {1: "90746fe", 2: "4077230"}
-
 
 class Upgrade(StoreTest):
-    def old_program(self, rules):
-        return released_program(RELEASES[rules], "caucus-kv", f"CAUCUS_OLD_STORE_{rules}")
-
     def work(self, cluster, dice):
-        """Commands of each kind whose rules have changed, through all nodes."""
+        """Commands of each kind, through all nodes."""
         for node in itertools.islice(itertools.cycle(cluster.nodes), 300):
             key, lease = b64(f"key {dice.randrange(20)}"), dice.randrange(1, 6)
             path, fields = dice.choice([
@@ -32,79 +21,33 @@ class Upgrade(StoreTest):
                 ("kv/compaction", {"revision": int(cluster.status(node)["header"]["revision"]) - 40})])
             wait_until("an answer", lambda: ask(node.client, "POST", f"/v3/{path}", fields).status != 503, 60)
 
-    def check_old_calls(self, node):
-        """The calls that now check their caller still work before the store can have users."""
-        stale = {"Authorization": "stale"}
-        for path, fields in (("kv/put", {"key": b64("a")}), ("maintenance/alarm", {}), ("maintenance/defragment", {}),
-                             ("auth/status", {}), ("auth/disable", {}), ("auth/user/list", {})):
-            self.assertEqual(ask(node.client, "POST", f"/v3/{path}", fields, headers=stale).status, 200, path)
-        self.assertIn("not enabled", ask(node.client, "POST", "/v3/auth/authenticate", {"name": "a"}).json()["message"])
-        self.assertEqual(ask(node.client, "POST", "/v1/snapshot").status, 200)
-        with contextlib.closing(http.client.HTTPConnection(node.client, timeout=60)) as link:
-            link.request("POST", "/v3/watch", json.dumps({"create_request": {"key": b64("a")}}), stale)
-            events = link.getresponse()
-            self.assertNotIn(b"canceled", events.readline())
-            self.put(node, "a", "watched")
-            self.assertIn(b64("watched").encode(), events.readline())
-
-    def test_a_deferred_upgrade_keeps_the_way_back_open(self):
-        old = self.old_program(2)
-        cluster = StoreCluster(old, self.directory, 3, [*OPTIONS, "--defer-upgrades", "true"])
-        self.clusters.append(cluster)
-        cluster.start()
-        dice = random.Random(1)
-        for program in (PROGRAM, PROGRAM, old):
-            self.work(cluster, dice)
-            for node in cluster.nodes:
-                node.stop()
-                node.program = str(program)
-                node.start()
-                wait_until("the node to serve", lambda: ask(node.client, "GET", "/health").status == 200, 60)
-            self.work(cluster, dice)
-            self.check_old_calls(cluster.nodes[0])
-
-    def test_from_version_1(self):
-        self.check_upgrade(1)
-
-    def test_from_version_2(self):
-        self.check_upgrade(2)
-
-    def check_upgrade(self, rules):
-        """The rules change only when all nodes are new."""
-        old = self.old_program(rules)
+    def test_members_go_to_the_new_release_and_back_and_then_upgrade_for_good(self):
+        old = released_program("caucus-kv")
         options = [*OPTIONS, "--compare-entries", "10", "--snapshot-entries", "200", "--history-seconds", "1",
                    "--history-mib", "1"]
         cluster = StoreCluster(old, self.directory, 3, options)
         self.clusters.append(cluster)
         cluster.start()
         dice = random.Random(1)
-        self.work(cluster, dice)
-        self.put(cluster.nodes[0], "kept", "1")
-
-        def ids():
-            return {cluster.status(node)["header"]["cluster_id"] for node in cluster.nodes}
-
-        def add_role():
-            return ask(one.client, "POST", "/v3/auth/role/add", {"name": "new"})
-        before = ids()
-        one, two, three = cluster.nodes
-        for node, program in ((one, PROGRAM), (two, PROGRAM), (one, old), (one, PROGRAM), (three, PROGRAM)):
-            self.assertEqual(ids(), before)
-            node.stop()
-            node.program = str(program)
-            node.start()
-            self.work(cluster, dice)
-            if one.program != old and three.program == old:
-                self.assertIn("feature level 10", add_role().json()["message"])
-                self.check_old_calls(one)
-        wait_until("version 3 of the rules", lambda: add_role().status == 200, 60)
-        wait_until("the store's own id", lambda: len(ids()) == 1 and (ids() != before) == (rules == 1), 60)
-        for node in cluster.nodes:  # Each replays entries of both versions.
+        one = cluster.nodes[0]
+        wait_until("a role", lambda: ask(one.client, "POST", "/v3/auth/role/add", {"name": "old"}).status == 200, 60)
+        self.put(one, "kept", "1")
+        cluster_id = cluster.status(one)["header"]["cluster_id"]
+        for program, more in ((PROGRAM, ["--defer-upgrades", "true"]), (old, []), (PROGRAM, [])):
+            for node in cluster.nodes:
+                self.assertNotIn("event=feature_level level=15", node.log.read_text())
+                node.stop()
+                node.program, node.options = str(program), [*options, *more]
+                node.start()
+                self.work(cluster, dice)
+        for node in cluster.nodes:  # Each replays entries of both releases.
+            node.logged("event=feature_level level=15", 60)
             node.kill()
             node.start()
             self.work(cluster, dice)
             self.assertEqual(ask(node.client, "GET", "/v1/data/kept?raw").body, b"1")
-            self.assertEqual(ask(node.client, "POST", "/v3/auth/role/list").json()["roles"], ["new"])
+            self.assertEqual(ask(node.client, "POST", "/v3/auth/role/list").json()["roles"], ["old"])
+            self.assertEqual(cluster.status(node)["header"]["cluster_id"], cluster_id)
         for node in cluster.nodes:
             self.assertNotIn("quarantined", node.log.read_text())
 

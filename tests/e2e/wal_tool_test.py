@@ -21,7 +21,7 @@ def run(*arguments):
 class WalTool(ProcessTest):
     def setUp(self):
         super().setUp()
-        self.nodes = self.cluster(options=[*QUICK, "--feature-level", "2"])  # The counter is the log's only group.
+        self.nodes = self.cluster()
         self.nodes.start()
         self.shell = self.nodes.shell()
         for done in (0, 10, 20):  # Each part is a record of its own at least, also on a slow machine.
