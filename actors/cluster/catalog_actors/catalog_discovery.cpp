@@ -35,7 +35,7 @@ address_book catalog_discovery::known_nodes() const {
   return nodes;
 }
 
-address_book catalog_discovery::told_nodes() const {
+address_book catalog_discovery::told_nodes() {
   constexpr int64_t waiting_timeouts = 3; // As long as the founders of any other group wait.
   auto nodes = known_nodes();
   if (now_ns() < listened_until_ns_ + context_.timeouts_ns(waiting_timeouts))

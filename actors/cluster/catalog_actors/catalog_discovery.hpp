@@ -18,7 +18,7 @@ private:
   discovery_answer answer(const discovery_call& x);
   [[nodiscard]] address_book known_nodes() const;
   /// The same, but with an empty address for those that this node has never met.
-  [[nodiscard]] address_book told_nodes() const;
+  [[nodiscard]] address_book told_nodes();
   bool promise(uint64_t to);
   void begin_round();
   void ask_all(discovery_request what);
