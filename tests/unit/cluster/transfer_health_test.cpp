@@ -69,6 +69,7 @@ TEST_CASE("a transfer leaves all nodes ready, and isn't reported as a fault of t
 
 TEST_CASE("a transfer that elects nobody is reported after one election timeout") {
   transferring_cluster x{1};
+  x.network().silence(node_id{6 - x.source - x.target}, node_id{x.target}); // Its vote is lost.
   while (x.reports(x.source).board.find(x.group)->leader != 0)
     REQUIRE(x.step());
   for (const auto from : transferring_cluster::ids)

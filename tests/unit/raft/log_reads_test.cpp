@@ -16,6 +16,7 @@ lone_core leader_with_old_log(ready& out) {
   lone_core x{{.term = 1, .log = make_log({1, 1, 1, 1, 1, 1, 1, 1}), .in_memory = 0}};
   x.lead();
   x.receive(2, {append_reply{.term = term_t{2}, .prev = index_t{8}, .hint = at(2, 1)}});
+  x.step(log_read_done{node_id{2}, index_t{2}, {make_entry(2, 1)}}); // For the probe's stamp.
   out = x.receive(2, accepted(2, 2));
   return x;
 }
@@ -37,10 +38,14 @@ size_t entry_appends_to(uint64_t to, const ready& out) {
 } // namespace
 
 TEST_SUITE("raft/core: entries that left memory") {
-  TEST_CASE("a probe needs none of them, only their terms") {
+  TEST_CASE("a probe needs only the stamp of the one before it") {
     lone_core x{{.term = 1, .log = make_log({1, 1, 1, 1}), .in_memory = 0}};
     x.lead();
     auto out = x.receive(2, append_reply{.term = term_t{2}, .prev = index_t{4}, .hint = at(2, 1)});
+    REQUIRE(out.reads.size() == 1);
+    CHECK(out.reads[0].first == index_t{2});
+    CHECK(out.reads[0].last == index_t{2});
+    out = x.step(log_read_done{node_id{2}, index_t{2}, read_back(2, 2)});
     auto probes = sent<append_entries>(out);
     REQUIRE(probes.size() == 1);
     CHECK(probes[0].second.prev == at(2, 1));

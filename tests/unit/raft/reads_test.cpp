@@ -231,10 +231,12 @@ TEST_SUITE("raft/core: reads on a follower") {
   }
 
   TEST_CASE("the leader answers a follower with an index, once a quorum confirms") {
-    auto x = leader();
+    auto x = leader({.voters = {1, 2, 3, 4, 5}});
     auto out = x.receive(3, read_index{read_context{77}});
     CHECK(out.messages.empty());
-    out = echo(x, 2, round_of(out));
+    const auto round = round_of(out);
+    CHECK(sent<read_index_reply>(echo(x, 2, round)).empty());
+    out = echo(x, 4, round);
     auto told = sent<read_index_reply>(out);
     REQUIRE(told.size() == 1);
     CHECK(told[0].first == 3);
@@ -242,6 +244,13 @@ TEST_SUITE("raft/core: reads on a follower") {
     CHECK(told[0].second.refused == errc::none);
     CHECK(told[0].second.index == index_t{1});
     CHECK(out.reads_ready.empty());
+  }
+
+  TEST_CASE("of three voters, the follower that asks confirms the leader") {
+    auto x = leader();
+    const auto told = sent<read_index_reply>(x.receive(3, read_index{read_context{77}}));
+    REQUIRE(told.size() == 1);
+    CHECK(told[0].second.index == index_t{1});
   }
 
   TEST_CASE("S-32 an answer serves no read that came after its question") {

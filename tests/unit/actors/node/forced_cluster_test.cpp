@@ -87,6 +87,7 @@ TEST_CASE("a node that was forced beside a damaged group starts, then and later"
   REQUIRE(nodes.run_until([&] { return client.committed() == 1; }));
   client.propose(others[1], "so that it is no torn tail");
   REQUIRE(nodes.run_until([&] { return client.committed() == 2; }));
+  REQUIRE(nodes.run_until([&] { return nodes.status(1).commit != 0; }));
   for (uint64_t id = 1; id <= 3; ++id)
     nodes.stop(id);
   auto& disk = nodes.disk(1);

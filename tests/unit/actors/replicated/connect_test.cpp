@@ -274,6 +274,11 @@ TEST_CASE_TEMPLATE("whoever monitors an actor hears that a command has stopped i
                    by_port) {
   distant_program x{Way::value};
   x.begin();
+  // The command goes through node 1. Only that node and the leader learn that it is committed.
+  const auto group =
+    *x.there.nodes.node_of(2).groups().create_group("alice", [] { return nullptr; });
+  caf::anon_send(group, transfer_leadership{.target = 2});
+  REQUIRE(x.there.nodes.run_until([&] { return x.there.nodes.status(group).role == "leader"; }));
   const watcher here{x.there.nodes.system(), x.there.alice[1]};
   const watcher there{x.there.nodes.system(), x.there.alice[2]};
   const auto quick = reading(x.there.alice[1], consistency::local);

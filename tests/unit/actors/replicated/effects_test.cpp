@@ -206,6 +206,7 @@ TEST_CASE(
 
 TEST_CASE("a command comes back after its time, once, also from another leader, unless cancelled") {
   street x;
+  REQUIRE(x.leader() != 0);
   x.ask(1, remind_atom{}, int64_t{1});
   x.ask(1, forget_atom{});
   x.ask(1, remind_atom{}, int64_t{2});

@@ -18,6 +18,7 @@ struct lone_node : elected_cluster {
     : elected_cluster{{.nodes = 1, .adjust = [=](node_options& x) {
                          x.segment_bytes = segment_bytes;
                          x.spare_segments = 0;
+                         x.compress_bytes_min = 0;
                          x.gc_bytes_per_second = gc_bytes_per_second;
                          x.snapshot_log_bytes = 1 << 30;
                          x.snapshot_interval_ms = 0;
