@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from e2e import BUILD, QUICK, ROOT, ProcessTest, wait_until
+from e2e import BUILD, ROOT, ProcessTest, wait_until
 
 TOOL = BUILD / "bin" / "caucus"
 SAMPLE = BUILD / "bin" / "sample_log"
@@ -23,6 +23,7 @@ class WalTool(ProcessTest):
         super().setUp()
         self.nodes = self.cluster()
         self.nodes.start()
+        self.nodes.wait_for_directory(TOOL, 60)
         self.shell = self.nodes.shell()
         for done in (0, 10, 20):  # Each part is a record of its own at least, also on a slow machine.
             until = done + 10 if done < 20 else 200
@@ -32,10 +33,12 @@ class WalTool(ProcessTest):
                 self.assertEqual(self.shell.read(), f"ok {count}")
             self.nodes.wait_for_equal_replicas()
 
-    def stop_one(self):
-        """The data directory of a node that isn't the leader, which has stopped."""
+    def follower(self):
         leader = self.nodes.leader()
-        node = next(x for x in self.nodes.nodes if x.id != leader)
+        return next(x for x in self.nodes.nodes if x.id != leader)
+
+    def stop_one(self):
+        node = self.follower()
         node.stop()
         return node
 
@@ -46,9 +49,19 @@ class WalTool(ProcessTest):
         lines = map(json.loads, run("dump", directory, "--json").stdout.splitlines())
         return [x for x in lines if x.get("record") == kind]
 
+    def groups(self, directory):
+        lines = map(json.loads, run("inspect", directory, "--json").stdout.splitlines())
+        return {x["group"]: x for x in lines if "group" in x}
+
+    def counters_entries(self, directory):
+        """The records with entries of the counter. The catalog has some, too."""
+        counter = self.groups(directory)["counter"]["id"]
+        return [x for x in self.records(directory, "entries") if x["group"] == counter]
+
     def different_commands(self, entries):
-        """A command that met a change of leader may be in the log twice, and is applied once."""
-        return len({(x["session"], x["sequence"]) for x in entries if x["kind"] == "command"})
+        """A command that met a change of leader may be in the log twice, and is applied once. The
+        commands of Caucus itself have no session."""
+        return len({(x["session"], x["sequence"]) for x in entries if x["kind"] == "command" and x["session"]})
 
     def flip(self, path, offset):
         with open(path, "r+b") as file:
@@ -68,24 +81,23 @@ class WalTool(ProcessTest):
                                  node.directory], capture_output=True, text=True, timeout=120)
         self.assertEqual(theirs.returncode, 0, theirs.stderr)
         self.assertEqual(ours.stdout.splitlines(), theirs.stdout.splitlines())
-        self.assertEqual(self.different_commands(x for line in self.records(node.directory, "entries")
+        self.assertEqual(self.different_commands(x for line in self.counters_entries(node.directory)
                                                  for x in line["entries"]), 200)
         self.assertEqual([x["members"] for x in self.records(node.directory, "founding")], ["1,2,3"])
 
     def test_inspect_and_export_show_what_the_group_has(self):
         node = self.stop_one()
-        groups = [x for x in map(json.loads, run("inspect", node.directory, "--json").stdout.splitlines())
-                  if "group" in x]
-        self.assertEqual([x["group"] for x in groups], ["counter"])
-        self.assertEqual(groups[0]["state"], "sound")
+        groups = self.groups(node.directory)
+        self.assertEqual({name: x["state"] for name, x in groups.items()},
+                         {"caucus/directory": "sound", "counter": "sound"})
         table = run("inspect", node.directory)
         self.assertEqual(table.returncode, 0, table.stderr)
-        self.assertIn(f"1..{groups[0]['last']}", table.stdout)
+        self.assertIn(f"1..{groups['counter']['last']}", table.stdout)
         self.assertIn("the node's cluster was founded by 1,2,3", table.stdout)
         exported = run("export", node.directory, "--group", "counter", "--payloads")
         self.assertEqual(exported.returncode, 0, exported.stderr)
         lines = [json.loads(x) for x in exported.stdout.splitlines()]
-        self.assertEqual([x["index"] for x in lines], list(range(1, groups[0]["last"] + 1)))
+        self.assertEqual([x["index"] for x in lines], list(range(1, groups["counter"]["last"] + 1)))
         self.assertEqual(self.different_commands(lines), 200)
         missing = run("export", node.directory, "--group", "nobody")
         self.assertEqual(missing.returncode, 2)
@@ -110,7 +122,7 @@ class WalTool(ProcessTest):
 
     def test_a_damaged_group_is_told_with_offset_and_quarantined_alone(self):
         node = self.stop_one()
-        victim = self.records(node.directory, "entries")[1]
+        victim = self.counters_entries(node.directory)[1]
         self.flip(self.segment(node), victim["offset"] + victim["bytes"] - 1)
         verified = run("verify", node.directory)
         self.assertEqual(verified.returncode, 1)
@@ -120,7 +132,7 @@ class WalTool(ProcessTest):
 
     def test_lost_framing_is_refused_as_a_start_refuses_it(self):
         node = self.stop_one()
-        victim = self.records(node.directory, "entries")[1]
+        victim = self.counters_entries(node.directory)[1]
         self.flip(self.segment(node), victim["offset"])  # its header
         verified = run("verify", node.directory, "--json")
         self.assertEqual(verified.returncode, 1)
@@ -155,8 +167,9 @@ class WalTool(ProcessTest):
         self.assertIn("torn tail", verified.stdout)
 
     def test_repair_tells_what_is_lost_and_keeps_the_rest_in_a_new_directory(self):
-        node = self.stop_one()
-        batches = self.records(node.directory, "entries")
+        node = self.follower()
+        node.kill()  # An orderly stop would leave a snapshot that replaces the damaged entries.
+        batches = self.counters_entries(node.directory)
         victim = batches[2]  # Early: batches that come later have to show what is lost.
         first = victim["entries"][0]["index"]
         self.flip(self.segment(node), victim["offset"])
