@@ -33,10 +33,12 @@ result<void> check_level(const transport::node_identity& peer, node_id self) {
 
 transport::introduction inbound::introduce(node_id to) {
   const auto recorded = node_.catalog_facts.storage_of(to);
+  // A founder that hears of an earlier directory stops, also one that has never had any.
+  const bool must_stop = second_cluster_.includes(to) && !peers_.registry->directory_of(to);
   return {.speaks = peers_.gate->speaks(),
           .replaces = peers_.past->replaces(),
           .is_blank = peers_.past->is_blank(),
-          .knows = peers_.registry->directory_told(to, now_ns()),
+          .knows = must_stop ? forgotten_directory : peers_.registry->directory_told(to, now_ns()),
           .catalog = node_.catalog_facts.mark(),
           .recorded = recorded.id,
           .recorded_version = recorded.version};
@@ -75,9 +77,14 @@ bool inbound::shows_older_cluster(const transport::node_identity& peer) const {
 
 void inbound::hear_of_past(const transport::node_identity& from) {
   peers_.past->reach(from.node);
-  if (peers_.registry->is_member(from.node)) // Of strangers there may be any number.
-    peers_.past->note_cluster(from.node,
-                              peers_.registry->is_of_our_cluster(from) && !has_other_catalog(from));
+  if (peers_.registry->is_member(from.node)) { // Of strangers there may be any number.
+    const bool has_our_founding = peers_.registry->is_of_our_cluster(from);
+    const auto known = peers_.registry->directory_of(from.node);
+    peers_.past->note_cluster(from.node, has_our_founding && !has_other_catalog(from));
+    second_cluster_.note(from.node,
+                         has_our_founding && has_other_catalog(from) ? from.said.catalog : 0,
+                         known && known != from.directory);
+  }
   if (shows_older_cluster(from))
     own().disown_second_cluster(from.node);
   if (from.founding.id == peers_.registry->founding().id && !has_other_catalog(from)) {

@@ -48,9 +48,9 @@ std::string catalog_problem(const node_view& node) {
   const auto gauge = node.reports.catalog_gauge();
   if (!gauge || !gauge->members())
     return node.peers.known.all().empty() ? ""
-           : node.peers.past->is_first() && node.context.catalog_facts.mark() == 0
+           : node.peers.past->may_found() && node.context.catalog_facts.mark() == 0
              ? "the cluster has no catalog yet: it gets one when a majority of its founders are "
-               "connected"
+               "connected, and all that have ever run"
              : "this node hasn't found the cluster's catalog yet";
   if (gauge->has_failed)
     return "the catalog has stopped on this node: see its log, and restart it";

@@ -151,7 +151,7 @@ void catalog_client::finish(uint64_t number, const result<uint64_t>& answer) {
 
 std::string catalog_client::why_silent() const {
   return context_.node.catalog_facts.mark() == 0
-           ? "the cluster has no catalog yet: it gets one when a majority of its nodes are "
+           ? "the cluster has no catalog yet: it gets one when a majority of its founders are "
              "connected, and all "
              "that have ever run"
            : "the cluster's catalog doesn't answer on " + node_name(context_.self())

@@ -77,6 +77,24 @@ TEST_SUITE("cluster/missing_founder") {
     CHECK_FALSE(x.health(2).healthy);
     CHECK_FALSE(x.health(3).healthy);
   }
+
+  TEST_CASE("founders that never met the older cluster stop with the wiped one that they joined") {
+    placed_cluster x{5, 1, {}, {4, 5}};
+    REQUIRE(x.run_until([&] { return x.at(1).feature_level() == feature_level::newest; }));
+    CHECK(x.add(x.begin(1, "tally/a")) == 1);
+    for (uint64_t id = 1; id <= 3; ++id)
+      x.crash(id);
+    x.wipe(3);
+    for (uint64_t id = 3; id <= 5; ++id)
+      x.run(id);
+    REQUIRE(x.run_until([&] { return x.at(4).feature_level() == feature_level::newest; }));
+    CHECK(x.add(x.begin(4, "tally/a")) == 1);
+    x.run(1);
+    x.run(2);
+    x.pass(5s);
+    for (uint64_t id = 1; id <= 5; ++id)
+      CHECK(x.health(id).healthy == (id <= 2));
+  }
 }
 
 } // namespace caucus::testing
