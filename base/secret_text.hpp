@@ -9,8 +9,20 @@
 // Errors about command lines and settings end up in logs, so they must not repeat a secret.
 namespace caucus {
 
+/// Leaves out the password of each `USER:PASSWORD@HOST` in `text`.
+inline std::string without_passwords(std::string text) {
+  for (auto at = text.find('@'); at != std::string::npos; at = text.find('@', at + 1)) {
+    const auto user = text.find_last_of(" /,='\"", at) + 1; // 0 if there is none.
+    if (const auto colon = text.find(':', user); colon < at) {
+      text.erase(colon, at - colon);
+      at = colon;
+    }
+  }
+  return text;
+}
+
 /// Replaces each part of `text` that has the form of a cluster's secret, which is 64 hexadecimal
-/// digits. That includes a secret that has lost a few digits.
+/// digits. That includes a secret that has lost a few digits. Addresses lose their passwords.
 inline std::string without_secrets(std::string text) {
   constexpr std::string_view digits = "0123456789abcdefABCDEF";
   constexpr std::string_view replacement = "(not shown, because it may be a secret)";
@@ -23,21 +35,27 @@ inline std::string without_secrets(std::string text) {
     }
     first = text.find_first_of(digits, first + length);
   }
-  return text;
+  return without_passwords(std::move(text));
 }
 
 inline error without_secrets(error reason) {
   return {reason.code, without_secrets(std::move(reason.what))};
 }
 
-/// A word of a command line, for an error. An option loses its value, which may be a password or a
-/// token: `--name=value` becomes `--name`, and the single word `--name value` becomes `--name …`.
+/// A word of a command line that nobody expects, for an error. It may be or hold a password or a
+/// token, so only a name in small letters is shown: `--name=value` becomes `--name`, and `-pWord`
+/// becomes `-p…`.
 inline std::string shown_word(std::string_view word) {
-  const auto end = word.starts_with('-') ? word.find_first_of("=: \t\n") : std::string_view::npos;
-  std::string shown{word.substr(0, end)};
-  if (end != std::string_view::npos && word[end] != '=')
-    shown.append(word[end] == ':' ? ":…" : " …");
-  return without_secrets(std::move(shown));
+  constexpr std::string_view of_names = "abcdefghijklmnopqrstuvwxyz-_.";
+  constexpr size_t name_bytes_max = 40;
+  constexpr size_t shown_of_others = 2;
+  const auto name = word.substr(0, word.find_first_of("=: \t\n"));
+  const bool is_name = name.starts_with("--") || name.find_first_not_of(of_names) == name.npos;
+  if (!is_name || name.size() > name_bytes_max)
+    return std::string{name.substr(0, shown_of_others)} + "…";
+  const bool is_complete =
+    name.size() == word.size() || (word[name.size()] == '=' && word[0] == '-');
+  return std::string{name} + (is_complete ? "" : word[name.size()] + std::string{"…"});
 }
 
 } // namespace caucus

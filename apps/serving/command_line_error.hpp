@@ -10,19 +10,23 @@
 
 namespace serving {
 
-/// The unknown subcommand or the first unknown option among the words that `command` has left over.
-/// Empty if there is neither. Later words aren't quoted, because one may be the option's value.
+/// The unknown subcommand, the first unknown option or the last argument among the words that
+/// `command` has left over; empty if there are none. No other is quoted: it may be an option's
+/// value.
 inline std::string describe_unknown_word(const CLI::App& command) {
   const auto words = command.get_allow_extras() ? std::vector<std::string>{} : command.remaining();
   const bool lacks_subcommand =
     command.get_subcommands().empty()
     && !command.get_subcommands([](const CLI::App*) { return true; }).empty();
   if (lacks_subcommand && !words.empty() && !words.front().starts_with('-'))
-    return "there is no command " + words.front();
+    return "there is no command " + caucus::shown_word(words.front());
   const auto option = std::ranges::find_if(words, [](const std::string& word) {
     return word.starts_with('-') && word != "-" && word != "--";
   });
-  return option == words.end() ? "" : "there is no option " + caucus::shown_word(*option);
+  if (option != words.end())
+    return "there is no option " + caucus::shown_word(*option);
+  return words.empty() ? ""
+                       : "the argument " + caucus::shown_word(words.back()) + " is one too many";
 }
 
 /// One line about a command line that `app` has refused. An unknown option goes before the parser's

@@ -97,6 +97,17 @@ class Secrets(SecretMoveTest):
                     self.assertNotIn("tiger", told)
         self.assertNotIn("tiger", self.refusal("caucus", "--token", "tiger", "cert"))
 
+    def test_a_stray_password_or_one_in_an_address_is_not_repeated(self):
+        programs = (["example-accounts"], ["caucus", "status"], ["caucus-kv", "serve"], ETCD,
+                    ["caucus-kv", "get", "key"], ["caucus-counter", "get", "--nodes=127.0.0.1:1"])
+        lines = [[*x, word] for x in programs for word in ("Tiger2pass", "-pTiger2pass", "password=Tiger2pass")]
+        url = "http://root:Tiger2pass@127.0.0.1:1"
+        lines += [["caucus", "status", "--user", "root", "Tiger2pass"], ["caucus", "status", f"--nodes={url}"],
+                  ["example-accounts", f"--join-at={url}"], [*ETCD, f"--listen-client-urls={url}"]]
+        for words in lines:
+            with self.subTest(words=words):
+                self.assertNotIn("ger2pass", self.refusal(*words))
+
     def test_a_typing_mistake_is_quoted(self):
         for words, hint in ((["caucus", "stauts", "--nodes=a"], "there is no command stauts (see caucus --help)"),
                             (["caucus", "status", "--ndoes=a"], "no option --ndoes (see caucus status --help)"),

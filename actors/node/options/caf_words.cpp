@@ -103,7 +103,7 @@ result<caf_words> caf_words::read(const caf::config_option_set& options,
   for (auto rest = i; rest < given.size() && given[rest] != "--"; ++rest)
     if (rest > i && given[rest].starts_with("--caucus."))
       return error{errc::invalid_option, shown_word(given[rest]) + " has to stand before '"
-                                           + given[i]
+                                           + shown_word(given[i])
                                            + "', which is no option: what follows that is ignored"};
   read.words.insert(read.words.end(), given.begin() + static_cast<ptrdiff_t>(i), given.end());
   return read;
