@@ -15,8 +15,9 @@ append_reply accepted(uint64_t term, uint64_t match) {
 lone_core leader_with_old_log(ready& out) {
   lone_core x{{.term = 1, .log = make_log({1, 1, 1, 1, 1, 1, 1, 1}), .in_memory = 0}};
   x.lead();
+  x.step(log_read_done{node_id{2}, index_t{8}, {make_entry(8, 1)}}); // For the probe's stamp.
   x.receive(2, {append_reply{.term = term_t{2}, .prev = index_t{8}, .hint = at(2, 1)}});
-  x.step(log_read_done{node_id{2}, index_t{2}, {make_entry(2, 1)}}); // For the probe's stamp.
+  x.step(log_read_done{node_id{2}, index_t{2}, {make_entry(2, 1)}});
   out = x.receive(2, accepted(2, 2));
   return x;
 }
@@ -41,6 +42,7 @@ TEST_SUITE("raft/core: entries that left memory") {
   TEST_CASE("a probe needs only the stamp of the one before it") {
     lone_core x{{.term = 1, .log = make_log({1, 1, 1, 1}), .in_memory = 0}};
     x.lead();
+    x.step(log_read_done{node_id{2}, index_t{4}, read_back(4, 4)});
     auto out = x.receive(2, append_reply{.term = term_t{2}, .prev = index_t{4}, .hint = at(2, 1)});
     REQUIRE(out.reads.size() == 1);
     CHECK(out.reads[0].first == index_t{2});

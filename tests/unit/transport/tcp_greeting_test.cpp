@@ -58,7 +58,7 @@ TEST_SUITE("transport/tcp_greeting") {
     const auto reply = client.greet(x);
     CHECK(reply.refused == errc::version_mismatch);
     CHECK(reply.reason.find("speaks protocol version 9") != std::string::npos);
-    CHECK(reply.reason.find("node 1 of cluster 7 speaks 1") != std::string::npos);
+    CHECK(reply.reason.find("node 1 of cluster 7 speaks 3") != std::string::npos);
     CHECK(client.is_hung_up_on());
     CHECK(one.wait_reason(node_id{2}, "speaks protocol version 9"));
   }
