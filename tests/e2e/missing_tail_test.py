@@ -23,6 +23,7 @@ class MissingTail(ProcessTest):
         for _ in range(6):
             node.ask("put tally/0 300000")
         self.assertEqual(node.ask("add tally/0"), "2")
+        cluster.tool("transfer", "tally/0", node.id)  # The leader makes the snapshot.
         cluster.tool("snapshot", "tally/0")
         wait_until("the snapshot file", lambda: [x for x in node.data.glob("snap-*") if x.suffix != ".tmp"], 60)
         node.stop()

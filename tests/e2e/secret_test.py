@@ -69,7 +69,7 @@ class Secrets(SecretMoveTest):
                      (ETCD, "heartbeat-interval", secret), (ETCD, "caucus-tick-ms", secret),
                      (["caucus", "cert", "client", "bob"], "ca", secret),
                      (["caucus-kv", "restore", "none", "--dry-run"], "quota-backend-bytes", secret)]
-        for number, line in enumerate(("{}", "{} = 1", "secret = {}", 'join = "{}"', "nodes = {}", "name: a\n{}: [",
+        for number, line in enumerate(("{}", "{} = 1", "secret = {}", 'join = "x{}"', "nodes = {}", "name: a\n{}: [",
                                        "log-level: {}")):
             wrong = self.directory / f"wrong-{number}.conf"
             wrong.write_text(line.format(secret) + "\n")
