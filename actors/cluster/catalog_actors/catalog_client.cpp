@@ -65,10 +65,14 @@ void catalog_client::advance(uint64_t number) {
                           : x.obstacle.code != errc::none ? x.obstacle
                                                           : error{errc::no_leader, why_silent()});
   const auto* of_node = std::get_if<node_command>(&x.request.what);
-  const bool concerns_all_groups = of_node != nullptr
-                                     ? of_node->verb != node_verb::join
-                                     : std::holds_alternative<lookup>(x.request.what) && !group;
-  if (!x.is_sent && context_.can_reach_catalog() && (has_reported_ || !concerns_all_groups))
+  const bool is_join = of_node != nullptr && of_node->verb == node_verb::join;
+  const bool concerns_all_groups =
+    of_node != nullptr ? !is_join : std::holds_alternative<lookup>(x.request.what) && !group;
+  // A joining process waits less than a second, and its command has the same rules in all formats.
+  const bool may_submit =
+    context_.can_reach_catalog()
+    || (is_join && context_.copy->status()->has_older_rules && context_.reaches_catalog_leader());
+  if (!x.is_sent && may_submit && (has_reported_ || !concerns_all_groups))
     submit(number, x);
 }
 
