@@ -72,14 +72,15 @@ bool describes_kubernetes_service(const variable& given) {
          || (name.ends_with("_PORT") && given.value.starts_with("tcp://"));
 }
 
-[[noreturn]] void refuse_unknown_flag(const invocation& call, const std::string& name) {
+[[noreturn]] void refuse_unknown_flag(const invocation& call, const std::string& word) {
+  const std::string name{flag_name_in(word)};
   if (is_restore_flag(name))
     throw std::invalid_argument{"--" + name + " is an option of 'restore FILE'"};
   if (call.is_own_option(name))
     throw std::invalid_argument{"--" + name
                                 + " is one of Caucus's options, which can't be mixed with etcd's "
                                   "flags: use etcd's flag for it, or --caucus-NAME=VALUE"};
-  throw std::invalid_argument{"etcd has no flag " + caucus::shown_word("--" + name)
+  throw std::invalid_argument{"etcd has no flag " + caucus::shown_word(word)
                               + " (--help lists the flags)"};
 }
 
@@ -106,7 +107,7 @@ given_flags read_words(const invocation& call) {
     }
     const auto* known = find_flag(name);
     if (known == nullptr && !is_setting(name) && !(restores && is_restore_flag(name)))
-      refuse_unknown_flag(call, name);
+      refuse_unknown_flag(call, word);
     const bool is_switch =
       known != nullptr ? known->is_switch
                        : is_restore_flag(name) && name != "bump-revision" && name != "client-certs";
