@@ -3,6 +3,7 @@
 #include "caucus/http.hpp"
 
 #include <charconv>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
