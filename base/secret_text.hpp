@@ -21,19 +21,24 @@ inline std::string without_passwords(std::string text) {
   return text;
 }
 
-/// Replaces each part of `text` that has the form of a cluster's secret, which is 64 hexadecimal
-/// digits. That includes a secret that has lost a few digits. Addresses lose their passwords.
+inline constexpr std::string_view secret_digits = "0123456789abcdefABCDEF";
+/// A cluster's secret has 64 digits, but one that has lost a few is still worth hiding.
+inline constexpr size_t secret_digits_min = 48;
+inline constexpr std::string_view hidden_text = "(not shown, because it may be a secret)";
+
+inline bool looks_like_secret(std::string_view text) {
+  return text.size() >= secret_digits_min && text.find_first_not_of(secret_digits) == text.npos;
+}
+
+/// Replaces each part of `text` that looks like a cluster's secret. Addresses lose their passwords.
 inline std::string without_secrets(std::string text) {
-  constexpr std::string_view digits = "0123456789abcdefABCDEF";
-  constexpr std::string_view replacement = "(not shown, because it may be a secret)";
-  constexpr size_t hidden_digits_min = 48;
-  for (auto first = text.find_first_of(digits); first != std::string::npos;) {
-    auto length = std::min(text.find_first_not_of(digits, first), text.size()) - first;
-    if (length >= hidden_digits_min) {
-      text.replace(first, length, replacement);
-      length = replacement.size();
+  for (auto first = text.find_first_of(secret_digits); first != std::string::npos;) {
+    auto length = std::min(text.find_first_not_of(secret_digits, first), text.size()) - first;
+    if (length >= secret_digits_min) {
+      text.replace(first, length, hidden_text);
+      length = hidden_text.size();
     }
-    first = text.find_first_of(digits, first + length);
+    first = text.find_first_of(secret_digits, first + length);
   }
   return without_passwords(std::move(text));
 }
@@ -42,20 +47,25 @@ inline error without_secrets(error reason) {
   return {reason.code, without_secrets(std::move(reason.what))};
 }
 
-/// A word of a command line that nobody expects, for an error. It may be or hold a password or a
-/// token, so only a name in small letters is shown: `--name=value` becomes `--name`, and `-pWord`
-/// becomes `-p…`.
-inline std::string shown_word(std::string_view word) {
-  constexpr std::string_view of_names = "abcdefghijklmnopqrstuvwxyz-_.";
+/// Whether `text` is written like the name of a subcommand or an option.
+inline bool looks_like_name(std::string_view text) {
   constexpr size_t name_bytes_max = 40;
-  constexpr size_t shown_of_others = 2;
+  return text.size() <= name_bytes_max
+         && text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_.") == text.npos;
+}
+
+/// A word of a command line that nobody expects, for an error. It may be or hold a password or a
+/// token, so only the name of an option is shown: `--name=value` becomes `--name`, `name=value`
+/// becomes `name=…`, and `-pWord` becomes `-p…`.
+inline std::string shown_word(std::string_view word) {
   const auto name = word.substr(0, word.find_first_of("=: \t\n"));
-  const bool is_name = name.starts_with("--") || name.find_first_not_of(of_names) == name.npos;
-  if (!is_name || name.size() > name_bytes_max)
-    return std::string{name.substr(0, shown_of_others)} + "…";
-  const bool is_complete =
-    name.size() == word.size() || (word[name.size()] == '=' && word[0] == '-');
-  return std::string{name} + (is_complete ? "" : word[name.size()] + std::string{"…"});
+  const auto rest = word.substr(name.size());
+  if (!word.starts_with('-'))
+    return looks_like_name(name) && rest.starts_with('=') ? std::string{name} + "=…"
+                                                          : std::string{hidden_text};
+  if (!word.starts_with("--") && !looks_like_name(name))
+    return std::string{word.substr(0, 2)} + "…";
+  return std::string{name} + (rest.empty() || rest.starts_with('=') ? "" : "…");
 }
 
 } // namespace caucus

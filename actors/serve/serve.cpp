@@ -42,8 +42,8 @@ result<void> run_node(caf::actor_system& system, const config& given,
     if (const auto* objection = table_of(*actor).objection)
       return error{errc::invalid_argument, "kind '" + name_of(*actor) + "': " + objection};
   if (const auto words = spelling::stray_arguments(given); !words.empty())
-    return error{errc::invalid_option, "'" + shown_word(words.front())
-                                         + "' is no option: those begin with --; see --help"};
+    return error{errc::invalid_option, "the argument " + shown_word(words.front())
+                                         + " is no option: those begin with --; see --help"};
   const auto options = given.node();
   auto started = options ? lifecycle::start(system, *options) : options.reason();
   if (!started)

@@ -10,23 +10,22 @@
 
 namespace serving {
 
-/// The unknown subcommand, the first unknown option or the last argument among the words that
-/// `command` has left over; empty if there are none. No other is quoted: it may be an option's
-/// value.
+/// What is wrong with the words that `command` has left over; empty if there are none. An argument
+/// isn't quoted, because it may be a password.
 inline std::string describe_unknown_word(const CLI::App& command) {
   const auto words = command.get_allow_extras() ? std::vector<std::string>{} : command.remaining();
   const bool lacks_subcommand =
     command.get_subcommands().empty()
     && !command.get_subcommands([](const CLI::App*) { return true; }).empty();
   if (lacks_subcommand && !words.empty() && !words.front().starts_with('-'))
-    return "there is no command " + caucus::shown_word(words.front());
+    return caucus::looks_like_name(words.front()) ? "there is no command " + words.front()
+                                                  : "there is no such command";
   const auto option = std::ranges::find_if(words, [](const std::string& word) {
     return word.starts_with('-') && word != "-" && word != "--";
   });
   if (option != words.end())
     return "there is no option " + caucus::shown_word(*option);
-  return words.empty() ? ""
-                       : "the argument " + caucus::shown_word(words.back()) + " is one too many";
+  return words.empty() ? "" : "there are too many arguments";
 }
 
 /// One line about a command line that `app` has refused. An unknown option goes before the parser's

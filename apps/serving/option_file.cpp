@@ -21,8 +21,6 @@ option_file::option_file(std::string path) : path_{std::move(path)} {
 }
 
 void option_file::add(size_t line, const std::string& name, std::string_view value) {
-  if (name.empty())
-    throw std::invalid_argument{place(line) + "expected NAME = VALUE"};
   if (value.empty())
     throw std::invalid_argument{place(line) + name + " has no value"};
   if (value.starts_with('~') || value.starts_with('$'))
@@ -45,6 +43,9 @@ void option_file::apply(CLI::App& app) {
       throw std::invalid_argument{place(x.line) + "there is no option '" + x.name.substr(2) + "'"};
     if (option->count() > 0)
       return true;
+    // CLI11 would take any text that begins with a digit for a count, and so for true.
+    if (option->get_expected_min() == 0 && x.value.size() > 1 && x.value.find_first_of("0123456789") == 0)
+      throw std::invalid_argument{place(x.line) + x.name.substr(2) + " is true or false"};
     try {
       option->add_result(x.value)->run_callback();
     } catch (const CLI::Error& wrong) {

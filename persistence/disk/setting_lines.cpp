@@ -18,11 +18,17 @@ std::vector<content_line> lines_with_content(const saved_text& file) {
 }
 
 result<setting_line> parse_setting(const content_line& line) {
+  constexpr size_t token_bytes_min = 16;
   const auto equals = line.text.find('=');
-  const auto value = bare_value(line.text.substr(equals + 1)); // npos + 1 is 0.
+  std::string name{trimmed(line.text.substr(0, equals))};
+  // Errors quote a name. A token may end with `=`, and a file of tokens may be given by mistake.
+  const bool may_be_token =
+    equals >= token_bytes_min && line.text.find_first_not_of('=', equals) == line.text.npos;
+  if (equals == line.text.npos || name.empty() || name.find_first_of(" \t:") != name.npos || may_be_token)
+    return line.refuse("expected NAME = VALUE");
+  const auto value = bare_value(line.text.substr(equals + 1));
   if (!value)
     return line.refuse(value.reason().what);
-  std::string name{equals == std::string_view::npos ? "" : trimmed(line.text.substr(0, equals))};
   if (name.starts_with("--"))
     name.erase(0, 2);
   std::ranges::replace(name, '_', '-');

@@ -17,9 +17,9 @@ struct content_line {
   }
 };
 
-/// A line of the form `NAME = VALUE`, or only `VALUE`.
+/// A line of the form `NAME = VALUE`.
 struct setting_line {
-  std::string name;       ///< Such as `tick-ms`, also for `Tick_MS` and `--tick-ms`. May be empty.
+  std::string name;       ///< Such as `tick-ms`, also for `Tick_MS` and `--tick-ms`.
   std::string_view value; ///< Without quotes and comments.
 };
 

@@ -37,7 +37,7 @@ class Refusals(unittest.TestCase):
         self.check(1, "chime::define doesn't call name()", "undefined_message", "told")
 
     def test_serve_founds_nothing_if_an_option_lacks_its_dashes(self):
-        self.check(1, "'join-at=…' is no option", "example-accounts", "join-at=127.0.0.1:1")
+        self.check(1, "join-at=… is no option", "example-accounts", "join-at=127.0.0.1:1")
         self.assertEqual(list(self.folder.iterdir()), [])
 
 

@@ -78,7 +78,8 @@ class Secrets(SecretMoveTest):
         lines = [[*words, f"--{option}={value}"] for words, option, value in mistakes]
         lines += [[*x, secret] for x in (node, tool, store, counter, ETCD, ["caucus"], ["caucus-kv"],
                                          ["caucus-counter"], ["caucus", "log", "verify"])]
-        lines += [[*node, secret, "--caucus.tick-ms=50"], [*tool, secret[:-1]], [*tool, secret.upper()]]
+        lines += [[*node, secret, "--caucus.tick-ms=50"], [*tool, secret[:-1]], [*tool, secret.upper()],
+                  [*node, f"--secret-file={secret}", "--dump-config"], ["caucus", "secret", secret]]
         for words in lines:
             with self.subTest(words=words):
                 self.assertNotIn(secret[:16], self.refusal(*words).lower())
@@ -100,18 +101,28 @@ class Secrets(SecretMoveTest):
     def test_a_stray_password_or_one_in_an_address_is_not_repeated(self):
         programs = (["example-accounts"], ["caucus", "status"], ["caucus-kv", "serve"], ETCD,
                     ["caucus-kv", "get", "key"], ["caucus-counter", "get", "--nodes=127.0.0.1:1"])
-        lines = [[*x, word] for x in programs for word in ("Tiger2pass", "-pTiger2pass", "password=Tiger2pass")]
+        lines = [[*x, word] for x in programs for word in ("Tiger2pass", "tigerpass", "-pTiger2pass",
+                                                            "password=Tiger2pass")]
         url = "http://root:Tiger2pass@127.0.0.1:1"
         lines += [["caucus", "status", "--user", "root", "Tiger2pass"], ["caucus", "status", f"--nodes={url}"],
                   ["example-accounts", f"--join-at={url}"], [*ETCD, f"--listen-client-urls={url}"]]
         for words in lines:
             with self.subTest(words=words):
-                self.assertNotIn("ger2pass", self.refusal(*words))
+                self.assertNotRegex(self.refusal(*words), "Ti|ger2?pass")
+        self.assertIn("no user or password", self.refusal("example-accounts", "--join-at=root:Tiger2pass@a:1"))
+
+    def test_a_file_of_tokens_in_place_of_the_configuration_isnt_repeated(self):
+        wrong = self.directory / "tokens"
+        for line in ("operator tigertigertigertiger", "tigertigertigertiger=", "root:tigertiger"):
+            wrong.write_text(line + "\n")
+            for program in (["caucus", "status"], ["caucus-kv", "serve"]):
+                with self.subTest(line=line, program=program):
+                    self.assertRegex(self.refusal(*program, f"--config={wrong}"), "line 1: expected NAME = VALUE\n$")
 
     def test_a_typing_mistake_is_quoted(self):
         for words, hint in ((["caucus", "stauts", "--nodes=a"], "there is no command stauts (see caucus --help)"),
                             (["caucus", "status", "--ndoes=a"], "no option --ndoes (see caucus status --help)"),
-                            (["caucus", "status", "surplus"], "surplus"),
+                            (["caucus", "status", "surplus"], "too many arguments"),
                             (["caucus-kv", "serve", "--dtaa=a"], "doesn't know --dtaa; did you mean --data?"),
                             (["example-accounts", "--id=one"], "--id=one")):
             self.assertIn(hint, self.refusal(*words))

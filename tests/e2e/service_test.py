@@ -107,6 +107,7 @@ class Service(ProcessTest):
     def test_a_mistake_is_refused_with_its_line(self):
         for text, told in {
                 "\nclinet = a:1": "line 2: there is no option 'clinet'",
+                "join = 3fa": "line 1: join is true or false",
                 "id 1": "line 1: expected NAME = VALUE",
                 "id = 1\n# x\nID = 2": "line 3: id is set in line 1 already",
                 "data = # none": "line 1: data has no value",

@@ -255,7 +255,7 @@ class Addresses(FakeNodes):
         saved.parent.mkdir(parents=True)
         saved.write_bytes(f"\ufeff# mine\r\nnodes = {nodes[0].address} # first\r\n".encode())
         other = self.directory / "other"
-        other.write_text(nodes[1].address)
+        other.write_text(f"nodes={nodes[1].address}")
         home = {"HOME": str(self.directory)}
         self.done("status", **home)
         self.done("status", "--config", other, **home)
@@ -297,7 +297,8 @@ class Addresses(FakeNodes):
         context.verify_mode = ssl.CERT_REQUIRED
         node = self.node(context)
         config = self.directory / "nodes"
-        config.write_text(f"{node.address}\ntls-cert=client-anna.pem\ntls-key=client-anna-key.pem\ntls-ca=ca.pem\n")
+        config.write_text(f"nodes={node.address}\ntls-cert=client-anna.pem\n"
+                          "tls-key=client-anna-key.pem\ntls-ca=ca.pem\n")
         self.assertIn("none in trouble", self.done("status", "--config", config))
         self.refused(1, "status", "--nodes", node.address, "--timeout", 2000)
         self.assertIn("tls-key", self.refused(2, "status", "--config", config, "--tls-key", self.directory / "ca.pem"))

@@ -102,9 +102,9 @@ result<caf_words> caf_words::read(const caf::config_option_set& options,
   // From here on CAF leaves all words to the program; ours are no other's.
   for (auto rest = i; rest < given.size() && given[rest] != "--"; ++rest)
     if (rest > i && given[rest].starts_with("--caucus."))
-      return error{errc::invalid_option, shown_word(given[rest]) + " has to stand before '"
-                                           + shown_word(given[i])
-                                           + "', which is no option: what follows that is ignored"};
+      return error{errc::invalid_option, shown_word(given[rest]) + " has to stand before argument "
+                                           + std::to_string(i + 1)
+                                           + ", which is no option: what follows that is ignored"};
   read.words.insert(read.words.end(), given.begin() + static_cast<ptrdiff_t>(i), given.end());
   return read;
 }

@@ -242,6 +242,8 @@ caf::error config::parse_words(const std::vector<std::string>& words, const char
     caf_words::read(custom_options_, {words.begin() + has_program, words.end()}, is_single);
   if (!line)
     return refuse_to_parse(line.reason().what);
+  if (looks_like_secret(given_value(line->words, "secret-file"))) // `--dump-config` would print it.
+    return refuse_to_parse("--secret-file takes the name of a file, not the secret itself");
   line->words.insert(line->words.begin(), has_program ? words.front() : std::string{});
   std::vector<char*> given;
   for (auto& word : line->words)

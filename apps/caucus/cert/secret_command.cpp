@@ -1,6 +1,7 @@
 #include "apps/caucus/cert/secret_command.hpp"
 
 #include "apps/caucus/text/shell_quote.hpp"
+#include "base/secret_text.hpp"
 #include "transport/tls/secret.hpp"
 
 #include <iostream>
@@ -11,6 +12,8 @@ namespace {
 
 int run_secret(const std::string& path) {
   using caucus::tls::secret;
+  if (caucus::looks_like_secret(path))
+    throw failure{2, "FILE looks like a secret: give the name of a file for a new secret"};
   if (const auto created = secret::create_file(path); !created)
     throw failure{1, created.reason().what
                        + (created.reason().code == caucus::errc::already_exists

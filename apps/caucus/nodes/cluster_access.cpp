@@ -42,8 +42,7 @@ result<void> apply_setting(const caucus::setting_line& setting, const std::strin
       *file = resolve_path(folder, value);
       return {};
     }
-  // A line may also be `HOST:PORT` or `1=HOST:PORT`.
-  if (name != "nodes" && name.find_first_not_of("0123456789") != std::string::npos)
+  if (name != "nodes")
     return error{errc::invalid_option,
                  "there is no option '" + name
                    + "'; there are nodes, secret-file, tls-cert, tls-key, tls-ca and token-file"};
@@ -82,10 +81,9 @@ result<std::vector<endpoint>> cluster_access::parse_nodes(std::string_view text)
     auto node = caucus::parse_endpoint(std::string{item} + (has_port ? "" : default_port));
     if (!node)
       return std::move(node).reason();
-    // Brackets around anything but an IPv6 address are an INI section heading.
-    const bool is_heading = item.starts_with('[') && node->host.find(':') == std::string::npos;
+    const bool has_wrong_brackets = item.starts_with('[') && !node->host.contains(':');
     *node = caucus::or_loopback(*node);
-    if (node->port == 0 || is_heading
+    if (node->port == 0 || has_wrong_brackets
         || node->host.find_first_not_of(host_characters) != std::string::npos)
       return error{errc::invalid_argument, "'" + std::string{item}
                                              + "' is not an address that can be reached; "

@@ -99,8 +99,8 @@ given_flags read_words(const invocation& call) {
       continue;
     }
     if (name.empty())
-      throw std::invalid_argument{"'" + caucus::shown_word(word)
-                                  + "' is not a flag; a switch takes its value as in --debug=true"};
+      throw std::invalid_argument{"argument " + std::to_string(i + 1)
+                                  + " is not a flag; a switch takes its value as in --debug=true"};
     if (name == "help" || name == "h") {
       flags.set("help", {"true", word});
       break;

@@ -60,10 +60,10 @@ TEST_CASE("credentials on the command line keep the secret of the variable from 
   CHECK(parse_file("secret-file = cluster.secret")->tls.secret == "/etc/shop/cluster.secret");
 }
 
-TEST_CASE("reads a file that has only addresses") {
-  const auto access = parse_file("a:1\n2=b:2\n c:3, # the last\n");
-  REQUIRE(access);
-  CHECK(access->nodes == std::vector<endpoint>{{"a", 1}, {"b", 2}, {"c", 3}});
+TEST_CASE("a line of another file isn't taken for addresses, or quoted") {
+  for (const auto* line : {"a:1", "root:Tiger2pass", "caller 0123456789abcdef", "[shop]",
+                           "0123456789abcdef==", "caller 0123456789abcdef roles=staff"})
+    CHECK(parse_error_of(line) == "line 1: expected NAME = VALUE");
 }
 
 TEST_CASE("an address in a comment is none, also where a value is missing") {
@@ -77,9 +77,8 @@ TEST_CASE("names the line that it can't read") {
         == "line 2: there is no option 'tls-crt'; there are nodes, secret-file, tls-cert, "
            "tls-key, tls-ca and token-file");
   CHECK(parse_error_of("\n\nnodes = a:b").starts_with("line 3: 'a:b' is not an address"));
-  CHECK(parse_error_of("a:1\n! b:2").starts_with("line 2: '!' is not an address"));
+  CHECK(parse_error_of("nodes = a:1\nnodes = ! b:2").starts_with("line 2: '!' is not an address"));
   CHECK(parse_error_of("tls-ca = 'a.pem") == "line 1: quotes must enclose the whole value");
-  CHECK(parse_error_of("[shop]\nnodes = a:1").starts_with("line 1: '[shop]' is not an address"));
 }
 
 TEST_SUITE_END();

@@ -308,7 +308,7 @@ TEST_SUITE("kv/etcd_flags") {
     const std::pair<std::string, std::string> cases[] = {
       {"--nmae a", "etcd has no flag --nmae"},
       {"--name", "--name needs a value"},
-      {"--client-cert-auth true", "'true' is not a flag"},
+      {"--client-cert-auth true", "is not a flag"},
       {"--data d", "--data is one of Caucus's options"},
       {"--offline", "an option of 'restore FILE'"},
       {"restore --name a", "restore needs a FILE"},

@@ -191,7 +191,7 @@ TEST_CASE("a switch takes a value, and the last one counts") {
         != std::string::npos);
   CHECK(refusal({"--join", "no"}).find("not 'no'") != std::string::npos);
   CHECK(refusal({"--join="}).find("not ''") != std::string::npos);
-  CHECK(refusal({"serve", "--caucus.tick-ms=50"}).find("has to stand before 'serve'")
+  CHECK(refusal({"serve", "--caucus.tick-ms=50"}).find("has to stand before argument 1")
         != std::string::npos);
   CHECK(refusal({"serve", "--", "--caucus.tick-ms=50"}) == "fine");
 #if CAUCUS_CAF_VERSION < 1800 // Later, --join is the directory's name.
