@@ -1,4 +1,4 @@
--- Requests for wrk, which scripts/bench_http.py runs. Arguments: SEED NAMES deposit|balance|VALUE_BYTES. With a
+-- Requests for wrk, which scripts/wrk_load.py runs. Arguments: SEED NAMES deposit|balance|VALUE_BYTES. With a
 -- number they are puts for caucus-kv, and otherwise calls of example-accounts. Prints one JSON object at the end.
 local names, before_name, after_name
 

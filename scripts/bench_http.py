@@ -19,9 +19,9 @@ from pathlib import Path
 from typing import Iterator, Sequence, TypeVar
 
 sys.path.insert(0, str(Path(__file__).resolve().parent))
-from bench_http_systems import System, install_restate, run_accounts, run_restate, run_store  # noqa: E402
-from bench_kv import cpu_seconds  # noqa: E402
+from bench_http_systems import install_restate, run_accounts, run_restate, run_store  # noqa: E402
 from bench_postgres import run_postgres  # noqa: E402
+from wrk_load import Point, System, run_wrk  # noqa: E402
 
 SCRIPTS = Path(__file__).resolve().parent
 PARTS = ("rate", "node", "idle", "stalled")
@@ -29,7 +29,6 @@ NAMES = 100_000
 ONLY_NAME = "000000000001"  # What bench_http.lua calls if there is one name.
 LOAD_COLUMNS = {"rate": "calls/s", "p50_us": "p50 us", "p99_us": "p99 us", "cpu_us": "CPU us", "failed": "failed"}
 
-Point = dict[str, float]
 T = TypeVar("T")
 
 
@@ -66,28 +65,6 @@ class Table:
 def in_turns(sides: Sequence[T], round_number: int) -> Sequence[T]:
     """Every other round has the reverse order, so that no side always comes first."""
     return sides[::-1] if round_number % 2 else sides
-
-
-def run_wrk(system: System, connections: int, seconds: int, names: int, value_bytes: int | None = None,
-            message: str = "deposit") -> Point:
-    """One wrk for each node, with its share of the connections. The latencies are those of the slowest node."""
-    cpu_before = cpu_seconds(system.pids)
-    processes = []
-    for i, address in enumerate(system.addresses[:connections]):
-        share = len(range(i, connections, len(system.addresses)))
-        seed = int.from_bytes(os.urandom(3), "big")
-        processes.append(subprocess.Popen(
-            ["wrk", "--threads", "1", "--connections", str(share), "--duration", f"{seconds}s", "--timeout", "10s",
-             "--script", str(SCRIPTS / "bench_http.lua"), f"http://{address}", "--", str(seed), str(names),
-             message if value_bytes is None else str(value_bytes)], stdout=subprocess.PIPE, text=True))
-    outputs = [process.communicate()[0] for process in processes]
-    if any(process.returncode != 0 for process in processes):
-        raise RuntimeError("wrk has failed: " + "".join(outputs))
-    results = [json.loads(x.splitlines()[-1]) for x in outputs]
-    return {"rate": sum(x["succeeded"] / x["seconds"] for x in results),
-            "p50_us": max(x["p50_us"] for x in results), "p99_us": max(x["p99_us"] for x in results),
-            "cpu_us": 1e6 * (cpu_seconds(system.pids) - cpu_before) / max(1, sum(x["succeeded"] for x in results)),
-            "failed": sum(x["failed"] for x in results)}
 
 
 def measure_with_wrk(options: argparse.Namespace, system: System, names: int, value_bytes: int | None = None) -> Point:

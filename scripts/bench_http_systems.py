@@ -7,27 +7,16 @@ import platform
 import shutil
 import subprocess
 import tempfile
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Iterator
 
 from accounts_nodes import AccountsNodes, request
 from bench_kv import Caucus, ClientPorts, takes_values
 from counter_cluster import free_ports, wait_until
+from wrk_load import System
 
 RESTATE_SERVER = "@restatedev/restate-server-linux-" + ("arm64" if platform.machine() == "aarch64" else "x64")
 RESTATE_PACKAGES = [f"{RESTATE_SERVER}@1.8.1", "@restatedev/restate-sdk@1.17.2"]
-
-
-@dataclass
-class System:
-    addresses: list[str]
-    pids: list[int]
-    accounts_path: str = ""
-
-    def resident_bytes(self) -> int:
-        pages = sum(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids)
-        return pages * os.sysconf("SC_PAGE_SIZE")
 
 
 @contextlib.contextmanager

@@ -7,7 +7,6 @@ from __future__ import annotations
 import argparse
 import http.client
 import json
-import os
 import shutil
 import ssl
 import statistics
@@ -20,17 +19,10 @@ sys.path.insert(0, str(Path(__file__).resolve().parent))
 from counter_cluster import free_ports, wait_until  # noqa: E402
 from grpc_load import put_over_grpc, read_over_grpc  # noqa: E402
 from store_cluster import LOOPBACK, Answer, StoreCluster, b64  # noqa: E402
+from wrk_load import System, cpu_seconds, run_wrk  # noqa: E402
 
-TICKS = os.sysconf("SC_CLK_TCK")
-
-
-def cpu_seconds(pids: list[int]) -> float:
-    """What the processes have used so far."""
-    used = 0
-    for pid in pids:
-        fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-        used += int(fields[11]) + int(fields[12])
-    return used / TICKS
+KEYS = 10_000
+VALUE_BYTES = 256
 
 
 class ClientPorts:
@@ -106,15 +98,12 @@ def takes_values(system: Etcd | Caucus, client: str) -> bool:
         return False
 
 
-def measure(system: Etcd | Caucus, load: Path, connections: int, seconds: int) -> dict[str, Any]:
-    nodes = [word for client in system.clients for word in ("--node", client)]
-    before = cpu_seconds(system.pids)
-    done = subprocess.run([str(load), *nodes, "--connections", str(connections), "--seconds", str(seconds)],
-                          capture_output=True, text=True, check=True)
-    found: dict[str, Any] = json.loads(done.stdout)
-    # The load lasts a second longer than what is counted.
-    puts = found["rate"] * (seconds + 1)
-    found["cpu_us"] = 1e6 * (cpu_seconds(system.pids) - before) / puts
+def measure_http_puts(system: Etcd | Caucus, connections: int, seconds: int) -> dict[str, Any]:
+    nodes = System(system.clients, system.pids)
+    run_wrk(nodes, connections, 1, KEYS, VALUE_BYTES)  # Warms up.
+    found = run_wrk(nodes, connections, seconds, KEYS, VALUE_BYTES)
+    if found["failed"]:
+        raise RuntimeError(f"{found['failed']} puts have failed")
     return found
 
 
@@ -141,7 +130,7 @@ def measure_grpc_reads(system: Etcd | Caucus, connections: int, seconds: int) ->
 def measure_all(system: Etcd | Caucus, options: argparse.Namespace, connections: int) -> dict[str, dict[str, Any]]:
     """The results for each kind of request."""
     if not options.grpc and not options.tls:
-        return {"puts": measure(system, options.programs / "caucus-bench-http", connections, options.seconds)}
+        return {"puts": measure_http_puts(system, connections, options.seconds)}
     return {"puts": measure_grpc_puts(system, connections, options.seconds),
             "reads": measure_grpc_reads(system, connections, options.seconds)}
 

@@ -11,10 +11,6 @@ install(TARGETS caucus-bench RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 add_executable(caucus-bench-core core/main.cpp)
 target_link_libraries(caucus-bench-core PRIVATE caucus::raft caucus_warnings)
 
-# Clients of any store with etcd's API over HTTP, for scripts/bench kv.
-add_executable(caucus-bench-http http/main.cpp)
-target_link_libraries(caucus-bench-http PRIVATE caucus::transport caucus_warnings)
-
-if(NOT CAUCUS_TESTS) # They aren't installed, and scripts/bench asks for what it needs.
-  set_target_properties(caucus-bench-core caucus-bench-http PROPERTIES EXCLUDE_FROM_ALL ON)
+if(NOT CAUCUS_TESTS) # It isn't installed, and scripts/bench asks for what it needs.
+  set_target_properties(caucus-bench-core PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()

@@ -77,8 +77,6 @@ class Bench(unittest.TestCase):
             ways = point["entries_per_s"]
             self.assertEqual(list(ways)[0], "writer")
             self.assertIn("fdatasync" if point["producers"] == 1 else "thread with a queue", ways)
-            if point["producers"] == 1:
-                self.assertNotEqual("io_uring" in ways, "without 'io_uring'" in done.stderr)
             self.assertIn(point["compared_with"], ways)
             for way, entries in ways.items():
                 self.assertGreater(entries, 0, way)

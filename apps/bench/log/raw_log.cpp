@@ -95,7 +95,6 @@ struct loop_plan {
   size_t begin = 0;
   size_t file_bytes = bench::file_bytes; ///< From `begin` on.
   std::vector<std::string> paths;        ///< One a thread; they may be the same.
-  io_ring* ring = nullptr;               ///< Of the only thread, if it has one.
 };
 
 /// Batches `which`, `which + threads`, …, each counted after the one before.
@@ -117,33 +116,6 @@ void run_loop(const loop_plan& plan, size_t which, int fd, turns& shared) {
   }
 }
 
-/// As two threads of `run_loop` do it: no third batch begins before the first is counted.
-void run_ring(const loop_plan& plan, int fd, turns& shared) {
-  auto batch = make_batch(plan.written_bytes);
-  const auto places = plan.file_bytes / plan.written_bytes;
-  uint64_t begun = 0;
-  uint64_t durable = 0;
-  bool is_next_durable = false; // The one after the first that isn't.
-  for (unsigned under_way = 0;; --under_way) {
-    for (; begun < durable + io_ring::batches_max && !shared.is_over && shared.failure == 0;
-         ++begun, ++under_way)
-      plan.ring->begin(fd, {batch.get(), plan.written_bytes},
-                       plan.begin + begun % places * plan.written_bytes, begun);
-    if (under_way == 0)
-      break; // Not before: the kernel still reads `batch`, and its sync would slow the next loop.
-    const auto done = plan.ring->wait();
-    if (done.failure != 0) {
-      shared.failure = done.failure;
-    } else if (done.number != durable) {
-      is_next_durable = true;
-    } else {
-      durable += is_next_durable ? 2 : 1;
-      is_next_durable = false;
-      shared.durable = durable;
-    }
-  }
-}
-
 struct loop_result {
   uint64_t batches = 0;
   double seconds = 0;
@@ -157,11 +129,8 @@ loop_result run(const loop_plan& plan, std::chrono::nanoseconds duration) {
       fail(posix_error("cannot open", path, errno));
   std::vector<std::thread> threads;
   const auto begin = clock::now();
-  if (plan.ring)
-    threads.emplace_back(run_ring, std::cref(plan), files.front().fd(), std::ref(shared));
-  else
-    for (size_t i = 0; auto& file : files)
-      threads.emplace_back(run_loop, std::cref(plan), i++, file.fd(), std::ref(shared));
+  for (size_t i = 0; auto& file : files)
+    threads.emplace_back(run_loop, std::cref(plan), i++, file.fd(), std::ref(shared));
   std::this_thread::sleep_for(duration);
   const auto durable = shared.durable.load();
   const auto took = seconds_since(begin);
@@ -184,7 +153,6 @@ std::string_view name_of(sync_way way) {
     case sync_way::direct: return "O_DIRECT|O_DSYNC";
     case sync_way::two_syncs: return "two fdatasyncs";
     case sync_way::two_files: return "two files";
-    case sync_way::io_uring: return "io_uring";
     case sync_way::fdatasync_fresh: return "fdatasync, fresh";
     case sync_way::two_syncs_fresh: return "two, fresh";
   }
@@ -197,12 +165,6 @@ raw_log::raw_log(const std::string& directory)
     prepare(path);
 }
 
-std::optional<error> raw_log::refusal(sync_way way) const {
-  if (way == sync_way::io_uring && !ring_)
-    return ring_.reason();
-  return std::nullopt;
-}
-
 double raw_log::measure(sync_way way, size_t batch_bytes, std::chrono::nanoseconds duration) {
   loop_plan plan{.written_bytes = batch_bytes, .paths = {paths_[0]}};
   if (way == sync_way::dsync || way == sync_way::direct) {
@@ -213,8 +175,6 @@ double raw_log::measure(sync_way way, size_t batch_bytes, std::chrono::nanosecon
     plan.flags |= O_DIRECT;
     plan.written_bytes = (batch_bytes + block_bytes - 1) / block_bytes * block_bytes;
   }
-  if (way == sync_way::io_uring)
-    plan.ring = ring_->get();
   plan.has_file_each = way == sync_way::two_files;
   const auto fresh_path = paths_[0] + "-fresh";
   if (is_fresh(way)) {

@@ -1,10 +1,8 @@
 #pragma once
 
-#include "apps/bench/log/io_ring.hpp"
-
 #include <array>
 #include <chrono>
-#include <optional>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,13 +17,12 @@ enum class sync_way : uint8_t {
   two_syncs, ///< Two threads take turns: the next batch's pwrite and fdatasync begin before this
              ///< one's end. A batch counts once it and all before are durable.
   two_files, ///< The same, each thread with a file of its own.
-  io_uring,  ///< As `two_syncs`, by one thread: the kernel's workers write and sync.
   fdatasync_fresh, ///< As `fdatasync`, into blocks that are allocated and were never written.
   two_syncs_fresh, ///< As `two_syncs`, into such blocks.
 };
 inline constexpr std::array sync_ways{
-  sync_way::fdatasync, sync_way::dsync,    sync_way::direct,          sync_way::two_syncs,
-  sync_way::two_files, sync_way::io_uring, sync_way::fdatasync_fresh, sync_way::two_syncs_fresh};
+  sync_way::fdatasync, sync_way::dsync,           sync_way::direct,         sync_way::two_syncs,
+  sync_way::two_files, sync_way::fdatasync_fresh, sync_way::two_syncs_fresh};
 
 /// Keeps all that it wrote. The others write over 64 MiB again and again, as a log can only where
 /// it has old segments to write over.
@@ -42,15 +39,11 @@ class raw_log {
 public:
   explicit raw_log(const std::string& directory);
 
-  /// Why this machine doesn't let us sync that way, if it doesn't.
-  [[nodiscard]] std::optional<error> refusal(sync_way way) const;
-
-  /// Batches a second. Precondition: no `refusal`.
+  /// Batches a second.
   double measure(sync_way way, size_t batch_bytes, std::chrono::nanoseconds duration);
 
 private:
   std::vector<std::string> paths_;
-  result<std::unique_ptr<io_ring>> ring_ = io_ring::make();
   size_t fresh_from_ = 0; ///< What is before in the file of fresh blocks isn't fresh any more.
 };
 

@@ -57,14 +57,12 @@ void run_rounds(std::vector<contender>& all, size_t rounds) {
 
 class wal_bench {
 public:
-  wal_bench(const bench_options& options, std::string directory, raw_log raw,
-            std::vector<sync_way> ways)
+  wal_bench(const bench_options& options, std::string directory)
     : options_{options},
       directory_{std::move(directory)},
-      raw_{std::move(raw)},
-      ways_{std::move(ways)},
+      raw_{directory_},
       duration_{std::chrono::nanoseconds{std::chrono::seconds{options.seconds}}
-                / (options.rounds * (ways_.size() + 2))} {}
+                / (options.rounds * (sync_ways.size() + 2))} {}
 
   bool run() {
     bool passed = true;
@@ -90,14 +88,14 @@ private:
     std::vector<contender> all;
     all.push_back(ours("writer", {log_writer::actor, 1, batch, 2}));
     all.push_back(ours("log in one thread", {log_writer::one_thread, 1, batch, 1}));
-    for (auto way : ways_)
+    for (auto way : sync_ways)
       all.push_back({std::string{name_of(way)}, [this, way, batch] {
                        return raw_.measure(way, log_batch_bytes(batch), duration_)
                               * static_cast<double>(batch);
                      }});
     run_rounds(all, options_.rounds);
     const auto fresh_begin =
-      static_cast<size_t>(2 + std::count_if(ways_.begin(), ways_.end(), std::not_fn(is_fresh)));
+      static_cast<size_t>(2 + std::ranges::count_if(sync_ways, std::not_fn(is_fresh)));
     const auto& fresh = all[fresh_begin + fastest_of(rounds_from(all, fresh_begin))];
     nlohmann::ordered_json point{{"producers", 1}, {"batch", batch}};
     point["fresh_blocks"] = {{"compared_with", fresh.name}, {"ratio", ratio(all[0], fresh).median}};
@@ -175,7 +173,6 @@ private:
   const bench_options& options_;
   std::string directory_;
   raw_log raw_;
-  std::vector<sync_way> ways_;
   std::chrono::nanoseconds duration_;
   std::vector<double> entries_per_sync_;
   cpu_of_others others_;
@@ -185,7 +182,6 @@ private:
 
 bool measure_wal(const bench_options& options) {
   const run_directory directory{options.data, options.keep};
-  raw_log raw{directory.path()};
   auto* const out = options.json ? stderr : stdout;
   std::println(out,
                "caucus-bench: log, entries of {} bytes, {} ({}), medians of {} rounds, each in its "
@@ -193,13 +189,7 @@ bool measure_wal(const bench_options& options) {
                "Each way: its speed, then the writer's speed by it, with quartiles in brackets.\n"
                "Lines below: the median, with its 95 % confidence interval in brackets.",
                log_payload_bytes, directory.file_system(), options.data, options.rounds);
-  std::vector<sync_way> ways;
-  for (auto way : sync_ways)
-    if (auto reason = raw.refusal(way))
-      std::println(out, "without '{}': {}", name_of(way), reason->what);
-    else
-      ways.push_back(way);
-  return wal_bench{options, directory.path(), std::move(raw), std::move(ways)}.run();
+  return wal_bench{options, directory.path()}.run();
 }
 
 } // namespace caucus::bench
