@@ -183,13 +183,21 @@ void group_replica::refresh_now() {
     read_clocks();
 }
 
+std::optional<outcome> group_replica::refusal() const {
+  if (fault_)
+    return refusal_of_quarantined(fault_->what);
+  if (peers_->may_be_second())
+    return failed_outcome(errc::no_leader, why_rivals_wait);
+  return std::nullopt;
+}
+
 std::optional<request_id> group_replica::admit(pending_proposals::proposal who) {
   who.asked_ns = waited_ns_;
-  if (!fault_)
+  auto refused = refusal();
+  if (!refused)
     return pending_.add(std::move(who));
-  auto refused = refusal_of_quarantined(fault_->what);
-  how_.metrics->outcomes.count(refused);
-  who.who.answer(std::move(refused));
+  how_.metrics->outcomes.count(*refused);
+  who.who.answer(*std::move(refused));
   return std::nullopt;
 }
 

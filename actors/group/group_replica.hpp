@@ -145,6 +145,8 @@ private:
   /// Until when a caller waits who named this patience; 0: the node's default.
   [[nodiscard]] int64_t deadline_after(uint64_t timeout_ms) const;
   void refresh_now();
+  /// Why the replica takes no command and no query now, if it doesn't.
+  [[nodiscard]] std::optional<outcome> refusal() const;
   /// Its request's number, or nothing: then it was answered.
   std::optional<request_id> admit(pending_proposals::proposal who);
 

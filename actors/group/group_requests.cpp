@@ -116,8 +116,8 @@ void group_replica::ask(std::vector<question> all, freshness how, uint64_t at_le
                         uint64_t timeout_ms) {
   refresh_now();
   pending_queries::query asked{std::move(all), deadline_after(timeout_ms)};
-  if (fault_) {
-    asked.refuse(refusal_of_quarantined(fault_->what));
+  if (const auto refused = refusal()) {
+    asked.refuse(*refused);
     return;
   }
   const auto request = queries_.add(std::move(asked));

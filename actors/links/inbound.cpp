@@ -33,8 +33,9 @@ result<void> check_level(const transport::node_identity& peer, node_id self) {
 
 transport::introduction inbound::introduce(node_id to) {
   const auto recorded = node_.catalog_facts.storage_of(to);
-  // A founder that hears of an earlier directory stops, also one that has never had any.
-  const bool must_stop = second_cluster_.includes(to) && !peers_.registry->directory_of(to);
+  // A founder of the second cluster stops when it hears that it had an earlier directory. If this
+  // node has never met it, there is none to name, so it gets a stand-in.
+  const bool must_stop = peers_.second.includes(to) && !peers_.registry->directory_of(to);
   return {.speaks = peers_.gate->speaks(),
           .replaces = peers_.past->replaces(),
           .is_blank = peers_.past->is_blank(),
@@ -81,9 +82,10 @@ void inbound::hear_of_past(const transport::node_identity& from) {
     const bool has_our_founding = peers_.registry->is_of_our_cluster(from);
     const auto known = peers_.registry->directory_of(from.node);
     peers_.past->note_cluster(from.node, has_our_founding && !has_other_catalog(from));
-    second_cluster_.note(from.node,
-                         has_our_founding && has_other_catalog(from) ? from.said.catalog : 0,
-                         known && known != from.directory);
+    peers_.second.note(
+      from.node, {.catalog = has_our_founding && has_other_catalog(from) ? from.said.catalog : 0,
+                  .is_unmet = !known,
+                  .has_begun_anew = known && known != from.directory && !from.said.replaces});
   }
   if (shows_older_cluster(from))
     own().disown_second_cluster(from.node);
@@ -214,7 +216,10 @@ void inbound::on_peer_down(node_id peer, const error& reason) {
   caf::anon_send(link_of(peer), link_down{peer, reason});
 }
 
-void inbound::on_peer_gone(node_id peer) { caf::anon_send(link_of(peer), link_gone{}); }
+void inbound::on_peer_gone(node_id peer) {
+  peers_.second.note(peer, {}); // It serves nobody now.
+  caf::anon_send(link_of(peer), link_gone{});
+}
 
 void inbound::on_frame_error(node_id peer) {
   node_.metrics->frame_errors.count(peers_.registry->is_member(peer) ? peer : node_id{});

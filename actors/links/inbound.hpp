@@ -2,7 +2,6 @@
 
 #include "actors/peers/disowning.hpp"
 #include "actors/peers/peer_context.hpp"
-#include "actors/peers/second_cluster.hpp"
 #include "actors/routing/routing_context.hpp"
 #include "actors/storage/storage_context.hpp"
 
@@ -98,7 +97,6 @@ private:
   const storage_context& storage_;
   std::function<void(group_received)> on_call_;
   std::atomic<bool> has_heard_peer_{false};
-  second_cluster second_cluster_;
   mutable std::mutex mutex_; ///< Peers come while the transport runs.
   std::map<node_id, peer_link_actor> links_;
   /// Deliveries that a group hasn't looked at, of groups that are or were open. Only those are

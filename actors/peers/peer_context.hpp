@@ -7,6 +7,7 @@
 #include "actors/peers/lost_peers.hpp"
 #include "actors/peers/own_past.hpp"
 #include "actors/peers/peer_registry.hpp"
+#include "actors/peers/second_cluster.hpp"
 
 namespace caucus {
 
@@ -23,6 +24,7 @@ struct peer_context {
   lost_peers lost;
   known_peers known;
   foreign_nodes foreign;
+  second_cluster second;
   /// When this node failed and closed its connections, by `lasting_ns`. `known` still shows the
   /// connections of that moment. 0: it hasn't failed.
   std::atomic<int64_t> hung_up_ns{0};
@@ -30,6 +32,10 @@ struct peer_context {
   /// Whether this is a peer that the node has never met, and can't reach.
   [[nodiscard]] bool is_unmet(node_id id) const {
     return id != node->options.id && !registry->directory_of(id) && !past->reached().contains(id);
+  }
+  /// Whether this cluster may be the second of two. Then it serves no command and no query.
+  [[nodiscard]] bool may_be_second() const {
+    return second.has_rival() && registry->misses_known_member();
   }
   /// Where the others reach this node.
   [[nodiscard]] endpoint own_address() const {

@@ -5,6 +5,7 @@
 #include "persistence/records/peer_identity.hpp"
 #include "transport/transport.hpp"
 
+#include <algorithm>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -133,6 +134,13 @@ public:
   [[nodiscard]] bool has_met_anybody() const {
     std::lock_guard guard{mutex_};
     return !directories_.empty() || !claimed_.empty();
+  }
+  /// Whether a member that this node has met isn't connected.
+  [[nodiscard]] bool misses_known_member() const {
+    std::lock_guard guard{mutex_};
+    return std::ranges::any_of(members_, [this](node_id id) {
+      return directories_.contains(id) && !connected_.contains(id);
+    });
   }
   void note_down(node_id peer, int64_t now_ns = 0) {
     std::lock_guard guard{mutex_};

@@ -2,34 +2,55 @@
 
 #include "base/ids.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <map>
 #include <mutex>
 
 namespace caucus {
 
-/// Which members have founded a second cluster beside this node's. A member that comes with another
-/// data directory and another catalog proves that its catalog is the second. The founders that
-/// share it may never have met this cluster, so only this node can tell them. Thread-safe.
+/// Which members have this cluster's founders, but another catalog (ADR 0027). Two majorities of
+/// founders share a node, which has lost its disk in between. If it comes with a new directory and
+/// another catalog, it proves that its catalog is the second. The founders that share that catalog
+/// may never have met this cluster, so only this node can tell them. Thread-safe.
 class second_cluster {
 public:
-  /// `catalog`: the member's mark if that isn't this node's, or else 0.
-  void note(node_id member, uint64_t catalog, bool has_other_directory) {
+  /// What a member's hello has shown.
+  struct sighting {
+    uint64_t catalog = 0;        ///< Its mark if that isn't this node's, or else 0.
+    bool is_unmet = false;       ///< This node has never been connected to it.
+    bool has_begun_anew = false; ///< It has another directory, and knows of no earlier one.
+  };
+
+  void note(node_id member, sighting seen) {
     const std::lock_guard guard{mutex_};
-    catalogs_.insert_or_assign(member, catalog);
-    if (catalog != 0 && has_other_directory)
-      catalog_ = catalog;
+    sightings_.insert_or_assign(member, seen);
+    if (seen.catalog != 0 && seen.has_begun_anew)
+      second_catalog_ = seen.catalog;
+    has_rival_ = std::ranges::any_of(sightings_, [this](const auto& x) {
+      return x.second.is_unmet && x.second.catalog != 0 && x.second.catalog != second_catalog_;
+    });
   }
 
+  /// Whether the member is proven to belong to the second cluster.
   [[nodiscard]] bool includes(node_id member) const {
     const std::lock_guard guard{mutex_};
-    const auto found = catalogs_.find(member);
-    return catalog_ != 0 && found != catalogs_.end() && found->second == catalog_;
+    const auto found = sightings_.find(member);
+    return second_catalog_ != 0 && found != sightings_.end()
+           && found->second.catalog == second_catalog_;
   }
+  /// Whether founders run another cluster, and nothing has shown yet which of the two is older.
+  [[nodiscard]] bool has_rival() const noexcept { return has_rival_; }
 
 private:
   mutable std::mutex mutex_;
-  std::map<node_id, uint64_t> catalogs_;
-  uint64_t catalog_ = 0;
+  std::map<node_id, sighting> sightings_;
+  uint64_t second_catalog_ = 0;
+  std::atomic<bool> has_rival_{false};
 };
+
+inline constexpr const char* why_rivals_wait =
+  "other founders run a cluster of their own, and a member that could show which of the two is "
+  "older is away: start all members, or stop the nodes of the cluster that isn't to go on";
 
 } // namespace caucus

@@ -5,6 +5,46 @@ namespace caucus::testing {
 
 using namespace std::chrono_literals;
 
+namespace {
+
+/// Nodes 1 to 3 have counted to 2, and are down. Then node 3 lost its disk, and began a second
+/// cluster with nodes 4 and 5, which had never run.
+struct two_clusters : placed_cluster {
+  two_clusters() : placed_cluster{5, 1, {}, {4, 5}} {
+    CHECK(add(begin_when_ready(1)) == 1);
+    CHECK(add(find(1, "tally/a")) == 2);
+    for (uint64_t id = 1; id <= 3; ++id)
+      crash(id);
+    wipe(3);
+    for (uint64_t id = 3; id <= 5; ++id)
+      run(id);
+    CHECK(add(begin_when_ready(4)) == 1);
+  }
+
+  writers_actor begin_when_ready(uint64_t id) {
+    REQUIRE(run_until([&] { return at(id).feature_level() == feature_level::newest; }));
+    return begin(id, "tally/a");
+  }
+  void meet_without_wiped_member() {
+    const auto second = find(4, "tally/a");
+    crash(3);
+    run(1);
+    run(2);
+    pass(5s);
+    CHECK_FALSE(try_add(second).ok());
+    CHECK_FALSE(try_add(find(1, "tally/a")).ok());
+    for (const uint64_t id : {1U, 2U, 4U, 5U})
+      CHECK(health(id).trouble == why_rivals_wait);
+  }
+  void check_that_only_the_older_one_serves() {
+    for (uint64_t id = 1; id <= 5; ++id)
+      CHECK(health(id).healthy == (id <= 2));
+    CHECK(add(find(1, "tally/a")) == 3);
+  }
+};
+
+} // namespace
+
 TEST_SUITE("cluster/missing_founder") {
 
   TEST_CASE("a majority founds the catalog unless one of it has met a node that is silent") {
@@ -79,21 +119,29 @@ TEST_SUITE("cluster/missing_founder") {
   }
 
   TEST_CASE("founders that never met the older cluster stop with the wiped one that they joined") {
-    placed_cluster x{5, 1, {}, {4, 5}};
-    REQUIRE(x.run_until([&] { return x.at(1).feature_level() == feature_level::newest; }));
-    CHECK(x.add(x.begin(1, "tally/a")) == 1);
-    for (uint64_t id = 1; id <= 3; ++id)
-      x.crash(id);
-    x.wipe(3);
-    for (uint64_t id = 3; id <= 5; ++id)
-      x.run(id);
-    REQUIRE(x.run_until([&] { return x.at(4).feature_level() == feature_level::newest; }));
-    CHECK(x.add(x.begin(4, "tally/a")) == 1);
+    two_clusters x;
     x.run(1);
     x.run(2);
     x.pass(5s);
-    for (uint64_t id = 1; id <= 5; ++id)
-      CHECK(x.health(id).healthy == (id <= 2));
+    x.check_that_only_the_older_one_serves();
+  }
+
+  TEST_CASE("neither of two clusters serves until their wiped member shows which is the older") {
+    two_clusters x;
+    x.meet_without_wiped_member();
+    x.run(3);
+    x.pass(5s);
+    x.check_that_only_the_older_one_serves();
+  }
+
+  TEST_CASE("one of two clusters serves again when the nodes of the other have been stopped") {
+    two_clusters x;
+    x.meet_without_wiped_member();
+    x.network().set_refusing(true);
+    x.crash(4);
+    x.crash(5);
+    x.pass(5s);
+    CHECK(x.add(x.find(1, "tally/a")) == 3);
   }
 }
 
