@@ -22,7 +22,8 @@ result<endpoint> parse_endpoint(std::string_view text) {
   if (host.size() >= 2 && host.front() == '[' && host.back() == ']')
     host = host.substr(1, host.size() - 2);
   else if (host.find(':') != std::string_view::npos)
-    return bad_endpoint(text, host.contains('@') ? "it must have no user or password" : "an IPv6 host needs brackets");
+    return bad_endpoint(text, host.contains('@') ? "it must have no user or password"
+                                                 : "an IPv6 host needs brackets");
   if (host.size() > 253)
     return bad_endpoint(text, "the host is longer than 253 characters");
   for (char c : host)

@@ -5,7 +5,6 @@
 #include "actors/interfaces/error_words.hpp"
 
 #include <caf/attachable.hpp>
-#include <caf/make_actor.hpp>
 
 namespace caucus {
 

@@ -12,7 +12,6 @@
 #include "caucus/options.hpp"
 
 #include <caf/actor_system_config.hpp>
-#include <caf/make_actor.hpp>
 
 namespace caucus {
 

@@ -4,7 +4,6 @@
 #include "caucus/node_connector.hpp"
 
 #include <caf/actor_registry.hpp>
-#include <caf/make_actor.hpp>
 
 namespace caucus {
 

@@ -31,10 +31,7 @@ node_supervisor::node_supervisor(caf::actor_config& cfg, spelling::run_queue* ho
   for (const auto& [id, addresses] : places_)
     for (const auto& x : addresses)
       warn_of_address(id, x);
-  // An option may have lowered the level. Then that has to be recorded and logged.
-  const auto& gate = *peers_->gate;
-  const bool is_held = gate.agreed() == gate.speaks() && gate.speaks() < feature_level::newest;
-  chosen_level_ = is_held ? uint16_t{0} : gate.agreed();
+  chosen_level_ = peers_->gate->agreed();
 }
 
 node_actor::behavior_type node_supervisor::make_behavior() {

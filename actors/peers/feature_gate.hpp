@@ -17,20 +17,22 @@ class feature_gate {
 public:
   /// What the catalog shows about the nodes that are away.
   struct catalog_evidence {
-    uint16_t level = 0;          ///< All nodes have spoken it.
-    std::set<node_id> unheard{}; ///< They have never run in this cluster.
+    uint16_t level = 0;            ///< All nodes have spoken it.
+    std::set<node_id> never_run{}; ///< They have never run in this cluster.
 
     friend bool operator==(const catalog_evidence&, const catalog_evidence&) = default;
   };
 
   /// `speaks`: the highest level of this node. `remembered`: what `agreed` was when it last
   /// stopped.
-  feature_gate(uint16_t speaks, uint16_t remembered)
-    : speaks_{speaks}, agreed_{std::min(speaks, remembered)} {}
+  feature_gate(uint16_t speaks, uint16_t remembered) : speaks_{speaks}, agreed_{remembered} {}
 
   [[nodiscard]] uint16_t speaks() const noexcept { return speaks_; }
-  [[nodiscard]] uint16_t level() const { return std::max(agreed(), feature_level::oldest); }
-  /// The last result of `decide` that is durable. It is below `level` until the members have met.
+  [[nodiscard]] uint16_t level() const {
+    return std::max(std::min(agreed(), speaks_), feature_level::oldest);
+  }
+  /// The last result of `decide` that is durable. It is below `level` until the members have met,
+  /// and may be above it just after an option has lowered `speaks`.
   [[nodiscard]] uint16_t agreed() const {
     const std::lock_guard guard{mutex_};
     return agreed_;
@@ -50,7 +52,7 @@ public:
     heard_.erase(peer);
   }
   /// @returns whether that is news.
-  bool take(const catalog_evidence& x) {
+  bool set_evidence(const catalog_evidence& x) {
     const std::lock_guard guard{mutex_};
     return std::exchange(evidence_, x) != x;
   }
@@ -65,7 +67,7 @@ public:
     for (const auto& [id, unused] : peers) {
       if (const auto heard = heard_.find(id); heard != heard_.end())
         common = std::min(common, heard->second);
-      else if (!evidence_.unheard.contains(id))
+      else if (!evidence_.never_run.contains(id))
         has_all = false;
     }
     return has_all ? common : std::min(common, std::max(agreed_, evidence_.level));

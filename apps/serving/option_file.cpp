@@ -44,7 +44,8 @@ void option_file::apply(CLI::App& app) {
     if (option->count() > 0)
       return true;
     // CLI11 would take any text that begins with a digit for a count, and so for true.
-    if (option->get_expected_min() == 0 && x.value.size() > 1 && x.value.find_first_of("0123456789") == 0)
+    if (option->get_expected_min() == 0 && x.value.size() > 1
+        && x.value.find_first_of("0123456789") == 0)
       throw std::invalid_argument{place(x.line) + x.name.substr(2) + " is true or false"};
     try {
       option->add_result(x.value)->run_callback();

@@ -24,7 +24,8 @@ result<setting_line> parse_setting(const content_line& line) {
   // Errors quote a name. A token may end with `=`, and a file of tokens may be given by mistake.
   const bool may_be_token =
     equals >= token_bytes_min && line.text.find_first_not_of('=', equals) == line.text.npos;
-  if (equals == line.text.npos || name.empty() || name.find_first_of(" \t:") != name.npos || may_be_token)
+  if (equals == line.text.npos || name.empty() || name.find_first_of(" \t:") != name.npos
+      || may_be_token)
     return line.refuse("expected NAME = VALUE");
   const auto value = bare_value(line.text.substr(equals + 1));
   if (!value)

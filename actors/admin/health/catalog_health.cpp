@@ -2,6 +2,7 @@
 
 #include "actors/admin/health/health_report.hpp"
 #include "actors/cluster/common/cluster_context.hpp"
+#include "actors/cluster/rules/catalog_founding.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "actors/cluster/rules/zones.hpp"
 
@@ -49,8 +50,7 @@ std::string catalog_problem(const node_view& node) {
   if (!gauge || !gauge->members())
     return node.peers.known.all().empty() ? ""
            : node.peers.past->may_found() && node.context.catalog_facts.mark() == 0
-             ? "the cluster has no catalog yet: it gets one when a majority of its founders are "
-               "connected, and all that have ever run"
+             ? cluster::why_no_catalog
              : "this node hasn't found the cluster's catalog yet";
   if (gauge->has_failed)
     return "the catalog has stopped on this node: see its log, and restart it";

@@ -3,7 +3,6 @@
 #include "actors/workers/mailboxless_actor.hpp"
 
 #include <caf/actor_cast.hpp>
-#include <caf/make_actor.hpp>
 
 namespace caucus {
 
@@ -48,9 +47,7 @@ void replica_inspector::query(const group_actor& replica, std::chrono::milliseco
                               callback done) {
   auto* receiver = caf::actor_cast<caf::abstract_actor*>(replica);
   auto& system = receiver->home_system();
-  caf::actor_config config;
-  const auto self = caf::make_actor<collector, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, gate_, std::move(done));
+  const auto self = make_unscheduled<collector>(system, gate_, std::move(done));
   auto& clock = system.clock();
   clock.schedule_message(clock.now() + timeout, self,
                          spelling::element(nullptr, caf::make_message_id(), status_request{}));

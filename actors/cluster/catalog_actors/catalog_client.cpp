@@ -1,5 +1,6 @@
 #include "actors/cluster/catalog_actors/catalog_client.hpp"
 
+#include "actors/cluster/rules/catalog_founding.hpp"
 #include "actors/cluster/rules/group_health.hpp"
 #include "base/feature_level.hpp"
 
@@ -68,10 +69,7 @@ void catalog_client::advance(uint64_t number) {
   const bool is_join = of_node != nullptr && of_node->verb == node_verb::join;
   const bool concerns_all_groups =
     of_node != nullptr ? !is_join : std::holds_alternative<lookup>(x.request.what) && !group;
-  // A joining process waits less than a second, and its command has the same rules in all formats.
-  const bool may_submit =
-    context_.can_reach_catalog()
-    || (is_join && context_.copy->status()->has_older_rules && context_.reaches_catalog_leader());
+  const bool may_submit = is_join ? context_.can_enter_catalog() : context_.can_reach_catalog();
   if (!x.is_sent && may_submit && (has_reported_ || !concerns_all_groups))
     submit(number, x);
 }
@@ -155,9 +153,7 @@ void catalog_client::finish(uint64_t number, const result<uint64_t>& answer) {
 
 std::string catalog_client::why_silent() const {
   return context_.node.catalog_facts.mark() == 0
-           ? "the cluster has no catalog yet: it gets one when a majority of its founders are "
-             "connected, and all "
-             "that have ever run"
+           ? why_no_catalog
            : "the cluster's catalog doesn't answer on " + node_name(context_.self())
                + ": try again if it is electing a leader; it needs a majority of its voters (see "
                  "caucus nodes)";

@@ -24,7 +24,7 @@ discovery_answer catalog_discovery::answer(const discovery_call& x) {
   if (!status->is_loaded || is_found_ || context_.peers.past->is_listening()
       || !context_.node.options.join_at.empty())
     return {};
-  return {.nodes = told_nodes(), .grants = x.what.claims && promise(x.from)};
+  return {.nodes = nodes_for_answer(), .grants = x.what.claims && promise(x.from)};
 }
 
 address_book catalog_discovery::known_nodes() const {
@@ -35,7 +35,7 @@ address_book catalog_discovery::known_nodes() const {
   return nodes;
 }
 
-address_book catalog_discovery::told_nodes() {
+address_book catalog_discovery::nodes_for_answer() {
   constexpr int64_t waiting_timeouts = 3; // As long as the founders of any other group wait.
   auto nodes = known_nodes();
   if (now_ns() < listened_until_ns_ + context_.timeouts_ns(waiting_timeouts))
@@ -98,10 +98,10 @@ void catalog_discovery::on_answer(uint64_t from, discovery_answer x) {
   if (is_listed && ((!past.is_first() && promised_to_ == 0) || x.voters.size() == 1))
     x = {.mark = x.mark};
   if (is_catalog(x.mark) && !is_found_)
-    take(std::move(x));
+    adopt(std::move(x));
 }
 
-void catalog_discovery::take(discovery_answer first) {
+void catalog_discovery::adopt(discovery_answer first) {
   is_found_ = true;
   if (promised_to_ != 0 && first.voters.contains(context_.self()))
     context_.peers.past->note_founding(); // So it stops if a missing founder has an older cluster.
@@ -130,7 +130,7 @@ void catalog_discovery::decide(discovery_request asked) {
   founded.mark = make_directory_mark(
     rng::mix(node.environment->seed ^ rng::mix(self ^ context_.peers.past->own().value())
              ^ static_cast<uint64_t>(node.environment->wall_clock_ns())));
-  take(std::move(founded));
+  adopt(std::move(founded));
 }
 
 } // namespace caucus::cluster

@@ -18,13 +18,13 @@ private:
   discovery_answer answer(const discovery_call& x);
   [[nodiscard]] address_book known_nodes() const;
   /// The same, but with an empty address for those that this node has never met.
-  [[nodiscard]] address_book told_nodes();
+  [[nodiscard]] address_book nodes_for_answer();
   bool promise(uint64_t to);
   void begin_round();
   void ask_all(discovery_request what);
   void on_answer(uint64_t from, discovery_answer x);
   void decide(discovery_request asked);
-  void take(discovery_answer first);
+  void adopt(discovery_answer first);
 
   address_book nodes_; ///< Of this round.
   std::map<uint64_t, discovery_answer> answers_;

@@ -33,7 +33,7 @@ private:
   void read_changes();
   void take(changes& found);
   void take_nodes(node_list all);
-  void tell_gate(const node_list& all);
+  void update_feature_gate(const node_list& all);
   void mark_loaded();
   void publish(const catalog_changed& x);
 

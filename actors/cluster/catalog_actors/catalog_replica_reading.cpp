@@ -60,9 +60,9 @@ void catalog_replica::read_first() {
           own != nullptr
           && context_.own().disown_if_old_copy(directory_id{own->storage.id}, own->storage.version))
         return;
-      status_.has_older_rules = all->format < node_list::format_of_todays_rules;
+      status_.has_older_rules = all->format < node_list::first_format_with_current_rules;
       status_.first_read = status_.has_older_rules ? 0 : revision_;
-      tell_gate(*all);
+      update_feature_gate(*all);
       mark_loaded();
     });
 }
@@ -136,19 +136,19 @@ void catalog_replica::take_nodes(node_list all) {
     for (const auto& [id, record] : all.nodes)
       storages[node_id{id}] = {directory_id{record.storage.id}, record.storage.version};
     node.catalog_facts.set_storages(std::move(storages));
-    tell_gate(all);
+    update_feature_gate(all);
   }
   context_.copy->set(std::move(all));
 }
 
-void catalog_replica::tell_gate(const node_list& all) {
+void catalog_replica::update_feature_gate(const node_list& all) {
   feature_gate::catalog_evidence evidence;
   if (all.format >= 6)
     evidence.level = feature_level::release_0_4;
   for (const auto& [id, record] : all.nodes)
     if (status_.is_fresh() && record.state == node_state::joining) // An older copy may be wrong.
-      evidence.unheard.insert(node_id{id});
-  if (context_.peers.gate->take(evidence))
+      evidence.never_run.insert(node_id{id});
+  if (context_.peers.gate->set_evidence(evidence))
     send(context_.node.supervisor, node_level_heard{});
 }
 

@@ -64,8 +64,7 @@ node_reporter::behavior_type node_reporter::make_behavior() {
 }
 
 void node_reporter::report() {
-  const auto status = context_.copy->status();
-  if (!(status->is_fresh() || status->has_older_rules) || !context_.reaches_catalog_leader())
+  if (!context_.can_enter_catalog())
     return;
   const bool were_reported = are_groups_reported_;
   report_members();

@@ -79,6 +79,11 @@ struct cluster_context {
   [[nodiscard]] bool can_reach_catalog() const {
     return copy->status()->is_fresh() && reaches_catalog_leader();
   }
+  /// For the commands that bring a node in. They may come before older rules have been raised.
+  [[nodiscard]] bool can_enter_catalog() const {
+    const auto status = copy->status();
+    return (status->is_fresh() || status->has_older_rules) && reaches_catalog_leader();
+  }
   [[nodiscard]] bool reaches_catalog_leader() const {
     const auto gauge = reports.catalog_gauge();
     return gauge && is_alive(peers, gauge->leader);

@@ -193,7 +193,7 @@ struct stop_reservation {
 /// All of the catalog but the groups: small enough to be passed around as a whole.
 struct node_list {
   /// Commands had other rules in the formats below it. Those above it only add members.
-  static constexpr uint32_t format_of_todays_rules = 3;
+  static constexpr uint32_t first_format_with_current_rules = 3;
 
   uint64_t founding = 0; ///< Of the cluster that these are the nodes of.
   std::map<uint64_t, node_record> nodes{};

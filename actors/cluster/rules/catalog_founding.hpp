@@ -22,6 +22,10 @@ struct founding_round {
 /// of any earlier catalog. So that founder is asked, and no second catalog arises.
 std::optional<address_book> plan_catalog(const founding_round& x);
 
+inline constexpr const char* why_no_catalog =
+  "the cluster has no catalog yet: it gets one when a majority of its founders are connected, and "
+  "all that have ever run";
+
 node_set first_catalog_voters(const address_book& first_members);
 
 } // namespace caucus::cluster

@@ -121,17 +121,17 @@ result<std::vector<uint64_t>> choose_founders(const node_list& all, const group_
   }
   std::vector<uint64_t> others;
   uint64_t staying = 0;
-  uint64_t unheard = 0;
+  uint64_t never_run = 0;
   for (const auto& [id, node] : all.nodes) {
     if (node.stays() && !node.is_expected()) {
       ++staying;
-      unheard += node.state == node_state::joining && begun.silent.contains(id) ? 1 : 0;
+      never_run += node.state == node_state::joining && begun.silent.contains(id) ? 1 : 0;
     }
     if ((is_restored || takes(node, kind)) && !begun.nodes.contains(id))
       others.push_back(id);
   }
-  if (begun.omits_unheard && 2 * unheard < staying) // The group grows when they come.
-    staying -= unheard;
+  if (begun.omits_unheard && 2 * never_run < staying) // The group grows when they come.
+    staying -= never_run;
   sort_by_load(all, others);
   std::stable_partition(others.begin(), others.end(),
                         [&](uint64_t id) { return !begun.silent.contains(id); });
@@ -155,11 +155,11 @@ result<std::vector<uint64_t>> choose_founders(const node_list& all, const group_
 result<std::vector<uint64_t>> choose_own_founders(const node_list& all) {
   std::vector<uint64_t> chosen;
   size_t first_nodes = 0;
-  size_t unheard = 0;
+  size_t unannounced = 0;
   for (const auto& [id, node] : all.nodes) {
     if (!node.has_joined && !all.is_gone(id)) {
       ++first_nodes;
-      unheard += node.storage.id == 0 ? 1 : 0;
+      unannounced += node.storage.id == 0 ? 1 : 0;
     }
     const bool only_learns = node.learners != 0 && node.learners == node.replicas;
     if (node.stays() && !node.is_expected() && !only_learns)
@@ -168,7 +168,7 @@ result<std::vector<uint64_t>> choose_own_founders(const node_list& all) {
   // A node that hasn't announced its storage may have begun the group with the cluster's founders.
   // That does no harm if they are the ones chosen here, and most of them haven't.
   const bool are_first_nodes = chosen.size() == first_nodes && all.highest_id == first_nodes;
-  if (chosen.empty() || (are_first_nodes ? 2 * unheard >= first_nodes : unheard != 0))
+  if (chosen.empty() || (are_first_nodes ? 2 * unannounced >= first_nodes : unannounced != 0))
     return error{errc::change_too_early, "not all nodes have reported their groups yet"};
   return chosen;
 }

@@ -28,10 +28,6 @@ public:
     check(operation, x);
   }
 
-  [[nodiscard]] bool is_executed(uint32_t operation) {
-    return at(operation).executed_at != index_t{};
-  }
-
 private:
   struct fate {
     index_t executed_at;

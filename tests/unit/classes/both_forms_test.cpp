@@ -2,6 +2,7 @@
 #include "actors/upgrades/layout.hpp"
 #include "caucus/testing.hpp"
 #include "tests/unit/classes/purse.hpp"
+#include "tests/unit/named/lone_machines.hpp"
 
 namespace class_tests {
 
@@ -165,6 +166,22 @@ TEST_CASE("a class that lacks a message of the form with atoms is refused") {
   cluster.offer_actors("tills", make_till(), {.shards = 1});
   cluster.start(1);
   CHECK(cluster.actor<till>("0").call<&till::add>(1) == 6);
+}
+
+TEST_CASE("a snapshot without a recorded layout refuses a class that has other fields") {
+  const auto shard_with = [](caucus::handler_table table) {
+    return std::make_unique<notebooks::lone_machine>(caucus::shard_name("tills", {0, 1}), 1 << 20,
+                                                     std::move(table));
+  };
+  const auto with_atoms = shard_with(make_till().table());
+  const auto addition = caucus::payload_of<till_actor>(caf::add_atom_v, int32_t{5});
+  const auto request = caucus::named_prefix("anna") + std::string{addition.view()};
+  REQUIRE(with_atoms->apply(caucus::shared_bytes::copy_of(request)).ok());
+  const auto stored = with_atoms->snapshot();
+  CHECK(shard_with(caucus::handlers::table_of<till>())->restore(stored).ok());
+  const auto refused = shard_with(caucus::handlers::table_of<careless_till>())->restore(stored);
+  REQUIRE_FALSE(refused.ok());
+  CHECK(refused.reason().what.contains("can't read the stored actors"));
 }
 
 } // namespace class_tests

@@ -40,8 +40,8 @@ TEST_CASE("a member that is away doesn't lower the level, an older one that come
 TEST_CASE("a member that has never run holds the level only while it is connected") {
   feature_gate gate{15, 0};
   gate.hear(node_id{2}, 15);
-  CHECK(gate.take({.unheard = {node_id{3}}}));
-  CHECK_FALSE(gate.take({.unheard = {node_id{3}}}));
+  CHECK(gate.set_evidence({.never_run = {node_id{3}}}));
+  CHECK_FALSE(gate.set_evidence({.never_run = {node_id{3}}}));
   CHECK(gate.decide(peers) == 15);
   gate.hear(node_id{3}, 14);
   CHECK(gate.decide(peers) == 14);
@@ -49,7 +49,7 @@ TEST_CASE("a member that has never run holds the level only while it is connecte
 
 TEST_CASE("a node with a new disk adopts the level that the catalog shows") {
   feature_gate gate{15, 0};
-  gate.take({.level = 15});
+  gate.set_evidence({.level = 15});
   CHECK(gate.decide(peers) == 15);
 }
 
