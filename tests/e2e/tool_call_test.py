@@ -89,6 +89,12 @@ class Scripted(ToolTest):
         absent.address = f"127.0.0.1:{free_ports(1)[0]}"
         self.assertIn("Say where the nodes are", self.run_tool(1, [absent], *DEPOSIT))
 
+    def test_a_key_that_looks_like_a_secret_isnt_shown_in_an_altered_form(self):
+        for key in ("order:17@shop", "ab" * 32):
+            node = self.node(UNKNOWN, error(400, "bad_request", "not_executed"))
+            told = self.run_tool(3, [node], *DEPOSIT, "--idempotency-key", key)
+            self.assertTrue(told.endswith("keep the same --idempotency-key.\n"), told)
+
     def test_only_the_random_key_is_dropped_for_an_actor_that_cant_keep_it(self):
         unsupported = error(409, "idempotency_unsupported", "not_executed")
         node = self.node(unsupported, UNAVAILABLE, UNKNOWN, (200, b"1"))

@@ -1,5 +1,6 @@
 #include "actors/node/access/token_report.hpp"
 
+#include "actors/admin/http/json_body.hpp"
 #include "actors/admin/http/json_responses.hpp"
 
 #include <nlohmann/json.hpp>
@@ -48,8 +49,7 @@ void report_on_token(const visitor_check& visitors, const http::exchange_ptr& re
       !problem.empty())
     notes.push_back("the provider's keys can't be fetched: " + problem);
   report["notes"] = notes;
-  request->answer(
-    json_response(report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n'));
+  request->answer(json_response(to_json_body(report)));
 }
 
 } // namespace caucus

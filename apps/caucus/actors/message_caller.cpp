@@ -1,7 +1,6 @@
 #include "apps/caucus/actors/message_caller.hpp"
 
 #include "apps/caucus/command.hpp"
-#include "apps/caucus/text/shell_quote.hpp"
 #include "base/printable.hpp"
 
 #include <algorithm>
@@ -70,11 +69,12 @@ std::string message_caller::call(outgoing_request request, idempotency retry) {
                      "caucus workflow"};
   if (!may_be_executed)
     throw failure{1, describe_problems()};
-  throw failure{3,
-                describe_problems() + "\nThe message may have been executed."
-                  + (retry.key.empty()
-                       ? " It had no idempotency key, so look at the actor before you repeat it."
-                       : " To repeat it safely, add --idempotency-key " + shell_quote(retry.key))};
+  // The user's own key isn't quoted, because an error loses whatever looks like a secret.
+  const std::string advice =
+    retry.key.empty()   ? "It had no idempotency key, so look at the actor before you repeat it."
+    : retry.is_optional ? "To repeat it safely, add --idempotency-key " + retry.key
+                        : "To repeat it safely, keep the same --idempotency-key.";
+  throw failure{3, describe_problems() + "\nThe message may have been executed. " + advice};
 }
 
 std::string message_caller::fetch(const outgoing_request& request, int timeout_status) {

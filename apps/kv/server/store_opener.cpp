@@ -55,12 +55,11 @@ void store_opener::read_linearizable() {
 /// A new store takes the same steps as an old one, because every log is replayed from version 1.
 void store_opener::on_linearizable_read(const store_about& about) {
   const auto wanted = adoption();
-  const bool has_newest_rules = about.has_rules_3;
-  has_old_data_ = !has_newest_rules && about.revision > 1;
+  has_old_data_ = !about.has_rules_3 && about.revision > 1;
   // This also makes a restored store skip its old revisions, which clients must not see.
   if (about.identity.id == 0 || about.identity.founding != wanted.founding)
     return adopt(wanted);
-  if (!has_newest_rules)
+  if (!about.has_rules_3)
     return adopt(rules_3_atom_v);
   if (!std::exchange(is_confirmed_, true) && about.election_ms != wanted.election_ms)
     adopt(wanted);
