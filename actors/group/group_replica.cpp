@@ -186,7 +186,7 @@ void group_replica::refresh_now() {
 std::optional<outcome> group_replica::refusal() const {
   if (fault_)
     return refusal_of_quarantined(fault_->what);
-  if (peers_->may_be_second())
+  if (peers_->may_be_second() && !is_catalog(how_.descriptor.generation))
     return failed_outcome(errc::no_leader, why_rivals_wait);
   return std::nullopt;
 }

@@ -10,7 +10,7 @@ import urllib.request
 
 from accounts_cluster import AccountsCluster
 from e2e import BUILD, PROGRAM, ProcessTest, free_ports, wait_until
-from gateway_client import balance, call, wait_until_serving
+from gateway_client import balance, call, path_of, request, wait_until_serving
 from placed_cluster import PlacedCluster, Refused
 
 QUICK = ["--caucus.tick-ms=50", "--caucus.election-ticks=20", "--caucus.quiesce-ticks=20",
@@ -157,6 +157,30 @@ class Founding(ProcessTest):
         early[0].kill()
         self.assertEqual(call(late, "alice", "deposit", {"cents": 1}, "second").status, 200)
         self.assertEqual(balance(late, "alice"), 101)
+
+    def test_two_clusters_of_the_same_founders_wait_until_one_is_stopped(self):
+        x = AccountsCluster(self.directory / "accounts", [*QUICK, "--caucus.proposal-timeout-ms=3000"])
+        self.clusters.append(x)
+        members = ",".join(f"{i + 1}=127.0.0.1:{port}" for i, port in enumerate(free_ports(5)))
+        nodes = [x.add(f"--id={i}", f"--members={members}") for i in range(1, 6)]
+        older, wiped, second = nodes[:2], nodes[2], nodes[3:]
+        wait_until_serving([node.start() for node in (*older, wiped)])
+        self.assertEqual(call(wiped, "alice", "deposit", {"cents": 100}, "first").status, 200)
+        for node in (*older, wiped):
+            node.kill()
+        wiped.wipe()
+        wait_until_serving([node.start() for node in (wiped, *second)])
+        wiped.kill()
+        for node in older:
+            node.launch()
+        for node in (*older, *second):
+            wait_until("the refusal", lambda: "cluster of their own" in page(node, "/readyz")[1], 60)
+        refused = request(second[0], path_of("alice", "deposit"), {"cents": 1})
+        self.assertEqual((refused.status, b"cluster of their own" in refused.body), (503, True), refused)
+        for node in second:
+            node.kill()
+        wait_until("the older cluster", lambda: "cluster of their own" not in page(older[0], "/readyz")[1], 60)
+        self.assertEqual(balance(older[0], "alice"), 100)
 
     def test_a_restore_that_stays_in_the_options_serves_no_old_backup(self):
         x = self.cluster().found(1)

@@ -37,7 +37,7 @@ struct two_clusters : placed_cluster {
       CHECK(health(id).trouble == why_rivals_wait);
   }
   void check_that_only_the_older_one_serves() {
-    for (uint64_t id = 1; id <= 5; ++id)
+    for (const uint64_t id : {1U, 2U, 4U, 5U})
       CHECK(health(id).healthy == (id <= 2));
     CHECK(add(find(1, "tally/a")) == 3);
   }
@@ -123,25 +123,16 @@ TEST_SUITE("cluster/missing_founder") {
     x.run(1);
     x.run(2);
     x.pass(5s);
+    CHECK_FALSE(x.health(3).healthy);
     x.check_that_only_the_older_one_serves();
   }
 
   TEST_CASE("neither of two clusters serves until their wiped member shows which is the older") {
     two_clusters x;
     x.meet_without_wiped_member();
-    x.run(3);
+    CHECK(is_refused_with(x.try_run(3), "holds a second cluster"));
     x.pass(5s);
     x.check_that_only_the_older_one_serves();
-  }
-
-  TEST_CASE("one of two clusters serves again when the nodes of the other have been stopped") {
-    two_clusters x;
-    x.meet_without_wiped_member();
-    x.network().set_refusing(true);
-    x.crash(4);
-    x.crash(5);
-    x.pass(5s);
-    CHECK(x.add(x.find(1, "tally/a")) == 3);
   }
 }
 
