@@ -1,6 +1,7 @@
 #include "apps/serving/option_file.hpp"
 
 #include "persistence/disk/setting_lines.hpp"
+#include "transport/tls/private_file.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -11,7 +12,8 @@ option_file::option_file(std::string path) : path_{std::move(path)} {
   constexpr size_t file_bytes_max = size_t{1} << 20;
   const auto file = caucus::saved_text::read(path_, file_bytes_max);
   if (!file)
-    throw std::invalid_argument{"--config " + path_ + ": " + file.reason().what};
+    throw std::invalid_argument{"--config " + caucus::tls::shown_private_path(path_) + ": "
+                                + file.reason().what};
   for (const auto& line : caucus::lines_with_content(*file)) {
     const auto parsed = caucus::parse_setting(line);
     if (!parsed)

@@ -65,6 +65,12 @@ class GrpcPeers(ProxyTest):
             return all(member["match"] for member in json.load(link.getresponse())["members"])
         wait_until("what only the leader knows", has_progress, 30)
 
+    def check_the_tool_uses_the_own_ports(self, leader):
+        """The node that it asks first names the others by the addresses of the proxy."""
+        ports = self.inner[leader:] + self.inner[:leader]
+        nodes = "--nodes=" + ",".join(f"127.0.0.1:{port}" for port in ports)
+        self.run_tool("may-i-stop", str(leader), "--wait", nodes, self.secret)
+
     def test_closed_nodes_work_through_nginx(self):
         options = ["grpc" if word == "http" else word for word in OPTIONS]
         cluster = self.plan(GrpcNginx, [*options, self.secret])
@@ -73,6 +79,7 @@ class GrpcPeers(ProxyTest):
         members = ",".join(f"{node.id}=127.0.0.1:{port}" for node, port in zip(cluster.nodes, self.inner))
         wait_until_all_vote(members)
         self.check_peer_pages(self.inner[cluster.wait_for_leader(60).id % 3])
+        self.check_the_tool_uses_the_own_ports(cluster.wait_for_leader(60).id)
         self.reload_under_load(cluster)
         self.catch_up_by_snapshot(cluster)
         wait_until_all_vote(members)  # The failover needs the vote of the node that was wiped.

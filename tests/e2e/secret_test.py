@@ -103,6 +103,7 @@ class Secrets(SecretMoveTest):
                     ["caucus-kv", "get", "key"], ["caucus-counter", "get", "--nodes=127.0.0.1:1"])
         lines = [[*x, word] for x in programs for word in ("Tiger2pass", "tigerpass", "-pTiger2pass",
                                                             "password=Tiger2pass")]
+        lines += [[*x, "--config=Tiger2pass"] for x in (["caucus", "status"], ["caucus-kv", "serve"])]
         url = "http://root:Tiger2pass@127.0.0.1:1"
         lines += [["caucus", "status", "--user", "root", "Tiger2pass"], ["caucus", "status", f"--nodes={url}"],
                   ["example-accounts", f"--join-at={url}"], [*ETCD, f"--listen-client-urls={url}"]]

@@ -223,9 +223,9 @@ void grpc_tunnel::check_response(const nghttp2_frame& frame) {
                                         headers_.find("grpc-message")));
   else if (frame.headers.cat == NGHTTP2_HCAT_RESPONSE
            && (http_status != "200" || !has_grpc_type(headers_)))
-    fail(errc::unreachable,
-         std::format("HTTP status {} instead of a gRPC stream: the proxy doesn't pass {} to a node",
-                     http_status, method));
+    fail(errc::unreachable, std::format("HTTP status {} instead of a gRPC stream: the node is "
+                                        "down, or its proxy has no route for {}",
+                                        http_status, method));
 }
 
 /// A GOAWAY closes the stream only if the other side hasn't accepted it.

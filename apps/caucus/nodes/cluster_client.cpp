@@ -197,7 +197,10 @@ cluster_client::send_with_failover(const request_plan& plan, endpoint& responder
   const auto deadline = steady_clock::now() + timeout_;
   std::optional<error> refusal;
   node_rotation rotation;
-  rotation.add(plan.targets.empty() ? nodes_ : plan.targets);
+  auto targets = plan.targets;
+  for (auto& target : targets)
+    target = prefer_configured(target);
+  rotation.add(targets.empty() ? nodes_ : targets);
   std::vector<endpoint> slow_nodes;
   auto node_timeout = plan.node_timeout;
   bool may_discover = plan.targets.empty(); // Whether newly discovered nodes are tried too.
@@ -326,6 +329,19 @@ error cluster_client::unreachable_error(const node_rotation& tried) const {
     text += "\nSay where the nodes are: --nodes HOST:PORT,… or the variable CAUCUS_NODES, with "
             "the addresses of --join-at or --members";
   return {errc::unreachable, text};
+}
+
+endpoint cluster_client::prefer_configured(const endpoint& listed) {
+  if (configured_nodes_.size() == 1 || std::ranges::contains(configured_nodes_, listed))
+    return listed;
+  if (!configured_by_listed_) {
+    configured_by_listed_.emplace();
+    for (const auto& node : configured_nodes_)
+      if (const auto status = get_once(node, "/v1/status?local", default_node_timeout))
+        configured_by_listed_->emplace(string_field(status->fields, "address"), node);
+  }
+  const auto found = configured_by_listed_->find(to_string(listed));
+  return found != configured_by_listed_->end() ? found->second : listed;
 }
 
 void cluster_client::add_nodes_from(const json& status) {

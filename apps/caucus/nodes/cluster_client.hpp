@@ -5,7 +5,9 @@
 #include "transport/http/blocking_request.hpp"
 #include "transport/http/node_rotation.hpp"
 
+#include <map>
 #include <memory>
+#include <optional>
 #include <utility>
 
 namespace caucus_tool {
@@ -123,10 +125,15 @@ private:
   attempt read_refusal(blocking_request& connection, unsigned status,
                        const outgoing_request& request, time_point deadline);
   [[nodiscard]] caucus::error unreachable_error(const node_rotation& tried) const;
+  /// The address that the user has given for the node that the cluster lists at `listed`, or else
+  /// `listed`. That may be a proxy which passes only the traffic between nodes.
+  caucus::endpoint prefer_configured(const caucus::endpoint& listed);
   /// Adds the nodes that a response of `/v1/status` lists.
   void add_nodes_from(const json& status);
 
   std::vector<caucus::endpoint> configured_nodes_; ///< The addresses that the user gave.
+  /// The same by the addresses that these nodes advertise, once they have been asked.
+  std::optional<std::map<std::string, caucus::endpoint>> configured_by_listed_;
   /// All known nodes, beginning with the one that responded last.
   std::vector<caucus::endpoint> nodes_;
   bool uses_default_address_;
