@@ -69,7 +69,7 @@ void require_committed(const caucus::outcome& outcome) {
     outcome.reason == caucus::errc::no_leader || outcome.reason == caucus::errc::not_leader;
   if (outcome.kind == caucus::outcome_kind::not_executed)
     throw failure{1, "rejected (not executed): " + reason_of(outcome)
-                       + (may_lack_nodes ? " (no majority runs, or --nodes lacks some)" : "")};
+                       + (may_lack_nodes ? " (no majority runs, or --nodes lacks a --client)" : "")};
 }
 
 } // namespace counter

@@ -101,8 +101,8 @@ class Secrets(SecretMoveTest):
     def test_a_stray_password_or_one_in_an_address_is_not_repeated(self):
         programs = (["example-accounts"], ["caucus", "status"], ["caucus-kv", "serve"], ETCD,
                     ["caucus-kv", "get", "key"], ["caucus-counter", "get", "--nodes=127.0.0.1:1"])
-        lines = [[*x, word] for x in programs for word in ("Tiger2pass", "tigerpass", "-pTiger2pass",
-                                                            "password=Tiger2pass")]
+        strays = ("Tiger2pass", "tigerpass", "-pTiger2pass", "password=Tiger2pass")
+        lines = [[*x, word] for x in programs for word in strays]
         lines += [[*x, "--config=Tiger2pass"] for x in (["caucus", "status"], ["caucus-kv", "serve"])]
         url = "http://root:Tiger2pass@127.0.0.1:1"
         lines += [["caucus", "status", "--user", "root", "Tiger2pass"], ["caucus", "status", f"--nodes={url}"],
