@@ -68,8 +68,9 @@ void require_committed(const caucus::outcome& outcome) {
   const bool may_lack_nodes =
     outcome.reason == caucus::errc::no_leader || outcome.reason == caucus::errc::not_leader;
   if (outcome.kind == caucus::outcome_kind::not_executed)
-    throw failure{1, "rejected (not executed): " + reason_of(outcome)
-                       + (may_lack_nodes ? " (no majority runs, or --nodes lacks a --client)" : "")};
+    throw failure{1,
+                  "rejected (not executed): " + reason_of(outcome)
+                    + (may_lack_nodes ? " (no majority runs, or --nodes lacks a --client)" : "")};
 }
 
 } // namespace counter
