@@ -47,10 +47,11 @@ inline error without_secrets(error reason) {
   return {reason.code, without_secrets(std::move(reason.what))};
 }
 
+inline constexpr size_t shown_name_bytes_max = 40;
+
 /// Whether `text` is written like the name of a subcommand or an option.
 inline bool looks_like_name(std::string_view text) {
-  constexpr size_t name_bytes_max = 40;
-  return text.size() <= name_bytes_max
+  return text.size() <= shown_name_bytes_max
          && text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_.") == text.npos;
 }
 
@@ -63,7 +64,7 @@ inline std::string shown_word(std::string_view word) {
   if (!word.starts_with('-'))
     return looks_like_name(name) && rest.starts_with('=') ? std::string{name} + "=…"
                                                           : std::string{hidden_text};
-  if (!word.starts_with("--") && !looks_like_name(name))
+  if (word.starts_with("--") ? name.size() > shown_name_bytes_max : !looks_like_name(name))
     return std::string{word.substr(0, 2)} + "…";
   return std::string{name} + (rest.empty() || rest.starts_with('=') ? "" : "…");
 }
