@@ -24,6 +24,7 @@ inline std::string without_passwords(std::string text) {
 inline constexpr std::string_view secret_digits = "0123456789abcdefABCDEF";
 /// A cluster's secret has 64 digits, but one that has lost a few is still worth hiding.
 inline constexpr size_t secret_digits_min = 48;
+inline constexpr size_t token_length_min = 16;
 inline constexpr std::string_view hidden_text = "(not shown, because it may be a secret)";
 
 inline bool looks_like_secret(std::string_view text) {

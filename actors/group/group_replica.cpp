@@ -187,7 +187,7 @@ std::optional<outcome> group_replica::refusal() const {
   if (fault_)
     return refusal_of_quarantined(fault_->what);
   if (peers_->may_be_second() && !is_catalog(how_.descriptor.generation))
-    return failed_outcome(errc::no_leader, why_rivals_wait);
+    return failed_outcome(errc::no_leader, two_clusters_error);
   return std::nullopt;
 }
 

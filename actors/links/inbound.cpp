@@ -35,7 +35,7 @@ transport::introduction inbound::introduce(node_id to) {
   const auto recorded = node_.catalog_facts.storage_of(to);
   // A founder of the second cluster stops when it hears that it had an earlier directory. If this
   // node has never met it, there is none to name, so it gets a stand-in.
-  const bool must_stop = peers_.second.includes(to) && !peers_.registry->directory_of(to);
+  const bool must_stop = peers_.other_cluster.includes(to) && !peers_.registry->directory_of(to);
   return {.speaks = peers_.gate->speaks(),
           .replaces = peers_.past->replaces(),
           .is_blank = peers_.past->is_blank(),
@@ -82,7 +82,7 @@ void inbound::hear_of_past(const transport::node_identity& from) {
     const bool has_our_founding = peers_.registry->is_of_our_cluster(from);
     const auto known = peers_.registry->directory_of(from.node);
     peers_.past->note_cluster(from.node, has_our_founding && !has_other_catalog(from));
-    peers_.second.note(
+    peers_.other_cluster.note(
       from.node, {.catalog = has_our_founding && has_other_catalog(from) ? from.said.catalog : 0,
                   .is_unmet = !known,
                   .has_begun_anew = known && known != from.directory && !from.said.replaces});
@@ -217,7 +217,7 @@ void inbound::on_peer_down(node_id peer, const error& reason) {
 }
 
 void inbound::on_peer_gone(node_id peer) {
-  peers_.second.note(peer, {}); // It serves nobody now.
+  peers_.other_cluster.note(peer, {}); // It serves nobody now.
   caf::anon_send(link_of(peer), link_gone{});
 }
 

@@ -310,7 +310,7 @@ node_health node_runtime::health() const {
       && cluster_->copy().all()->removed.contains(parts_.node->options.id.value()))
     told.trouble = "this node was removed from the cluster: stop it and delete its data directory";
   if (told.healthy && told.trouble.empty() && parts_.peers->may_be_second())
-    told.trouble = why_rivals_wait;
+    told.trouble = two_clusters_error;
   if (told.healthy && told.trouble.empty() && threads_.is_exhausted())
     told.trouble = "handlers of " + std::to_string(worker::threads_max)
                    + " actors haven't returned, and other actors wait for a thread";

@@ -24,7 +24,7 @@ struct peer_context {
   lost_peers lost;
   known_peers known;
   foreign_nodes foreign;
-  second_cluster second;
+  second_cluster other_cluster;
   /// When this node failed and closed its connections, by `lasting_ns`. `known` still shows the
   /// connections of that moment. 0: it hasn't failed.
   std::atomic<int64_t> hung_up_ns{0};
@@ -35,7 +35,7 @@ struct peer_context {
   }
   /// Whether this cluster may be the second of two. Then it serves no command and no query.
   [[nodiscard]] bool may_be_second() const {
-    return second.has_rival() && registry->misses_known_member();
+    return other_cluster.is_undecided() && registry->misses_known_member();
   }
   /// Where the others reach this node.
   [[nodiscard]] endpoint own_address() const {

@@ -1,6 +1,7 @@
 #include "persistence/disk/setting_lines.hpp"
 
 #include "base/ascii_case.hpp"
+#include "base/secret_text.hpp"
 
 #include <ranges>
 
@@ -18,12 +19,11 @@ std::vector<content_line> lines_with_content(const saved_text& file) {
 }
 
 result<setting_line> parse_setting(const content_line& line) {
-  constexpr size_t token_bytes_min = 16;
   const auto equals = line.text.find('=');
   std::string name{trimmed(line.text.substr(0, equals))};
   // Errors quote a name. A token may end with `=`, and a file of tokens may be given by mistake.
   const bool may_be_token =
-    equals >= token_bytes_min && line.text.find_first_not_of('=', equals) == line.text.npos;
+    equals >= token_length_min && line.text.find_first_not_of('=', equals) == line.text.npos;
   if (equals == line.text.npos || name.empty() || name.find_first_of(" \t:") != name.npos
       || may_be_token)
     return line.refuse("expected NAME = VALUE");

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/secret_text.hpp"
+
 #include <filesystem>
 #include <string>
 
@@ -11,7 +13,7 @@ inline std::string shown_private_path(const std::string& path) {
   std::error_code ignored;
   const bool is_path = path.starts_with('/') || path.find('.') != std::string::npos
                        || std::filesystem::exists(path, ignored);
-  return is_path ? path : "(not shown, because it may be the secret itself)";
+  return is_path ? path : std::string{hidden_text};
 }
 
 inline bool is_readable_by_everybody(const std::string& path) {

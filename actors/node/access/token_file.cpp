@@ -1,6 +1,7 @@
 #include "actors/node/access/token_file.hpp"
 
 #include "base/ascii_case.hpp"
+#include "base/secret_text.hpp"
 #include "persistence/disk/setting_lines.hpp"
 #include "transport/tls/holder.hpp"
 
@@ -11,7 +12,6 @@ namespace caucus {
 
 namespace {
 
-constexpr size_t token_length_min = 16;
 constexpr size_t token_length_max = 1024;
 /// `b64token` of RFC 6750, without the `=` at its end.
 constexpr std::string_view token_characters =

@@ -70,9 +70,8 @@ int run_snapshot(const cluster_options& options) {
   // Prefer the leader's node, which has every committed entry.
   if (const auto leader = int_field(group.fields, "leader"); leader != 0)
     for (const auto& member : array_field(group.fields, "members"))
-      if (const auto address = caucus::parse_endpoint(string_field(member, "address"));
-          address && int_field(member, "node") == leader
-          && leader != int_field(group.fields, "node"))
+      if (const auto address = address_in_list(group, member);
+          address && int_field(member, "node") == leader)
         target = *address;
   const auto path = options.group_path() + "/snapshot";
   auto response = client.post_to(target, path, json::object());

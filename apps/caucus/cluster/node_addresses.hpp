@@ -10,14 +10,6 @@ namespace caucus_tool {
 /// By the node's id.
 using node_addresses = std::map<uint64_t, caucus::endpoint>;
 
-/// `node` is one of the nodes in `cluster`.
-inline caucus::result<caucus::endpoint> address_in_list(const node_response& cluster,
-                                                        const json& node) {
-  if (int_field(node, "node") == int_field(cluster.fields, "node"))
-    return cluster.from;
-  return caucus::parse_endpoint(string_field(node, "address"));
-}
-
 inline node_addresses find_connected_nodes(const node_response& cluster) {
   node_addresses found;
   for (const auto& node : array_field(cluster.fields, "nodes"))

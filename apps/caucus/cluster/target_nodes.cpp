@@ -7,12 +7,9 @@ std::vector<target_node> target_nodes(const cluster_options& options, cluster_cl
     return {{options.node, value_or_throw(client.address_of(options.node))}};
   std::vector<target_node> targets;
   const auto status = value_or_throw(client.get("/v1/status"));
-  for (const auto& node : array_field(status.fields, "nodes")) {
-    const bool is_responder = int_field(node, "node") == int_field(status.fields, "node");
+  for (const auto& node : array_field(status.fields, "nodes"))
     targets.push_back(
-      {static_cast<uint64_t>(int_field(node, "node")),
-       is_responder ? status.from : caucus::parse_endpoint(string_field(node, "address"))});
-  }
+      {static_cast<uint64_t>(int_field(node, "node")), address_in_list(status, node)});
   return targets;
 }
 

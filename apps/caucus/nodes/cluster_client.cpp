@@ -159,10 +159,8 @@ result<endpoint> cluster_client::address_of(uint64_t node) {
   std::string known;
   for (const auto& entry : array_field(status->fields, "nodes")) {
     const auto id = static_cast<uint64_t>(int_field(entry, "node"));
-    if (id == node && id == static_cast<uint64_t>(int_field(status->fields, "node")))
-      return status->from; // This address works, even if the cluster lists another.
     if (id == node)
-      return caucus::parse_endpoint(string_field(entry, "address"));
+      return address_in_list(*status, entry);
     known += (known.empty() ? "" : ", ") + std::to_string(id);
   }
   return error{errc::not_found,

@@ -51,4 +51,13 @@ inline std::string join_with_commas(const json& list) {
   return text.empty() ? "-" : text;
 }
 
+/// Where the tool reaches `node`, an element of a list in `response`. The responder is reached
+/// where it has just answered, even if it lists another address for itself.
+inline caucus::result<caucus::endpoint> address_in_list(const node_response& response,
+                                                        const json& node) {
+  if (int_field(node, "node") == int_field(response.fields, "node"))
+    return response.from;
+  return caucus::parse_endpoint(string_field(node, "address"));
+}
+
 } // namespace caucus_tool

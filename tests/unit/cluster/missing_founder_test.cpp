@@ -34,7 +34,7 @@ struct two_clusters : placed_cluster {
     CHECK_FALSE(try_add(second).ok());
     CHECK_FALSE(try_add(find(1, "tally/a")).ok());
     for (const uint64_t id : {1U, 2U, 4U, 5U})
-      CHECK(health(id).trouble == why_rivals_wait);
+      CHECK(health(id).trouble == two_clusters_error);
   }
   void check_that_only_the_older_one_serves() {
     for (const uint64_t id : {1U, 2U, 4U, 5U})
