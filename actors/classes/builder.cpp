@@ -10,13 +10,13 @@ namespace {
 
 constexpr size_t message_name_bytes_max = 200;
 
-definition& new_definition(const object_shape& shape) {
+definition& new_definition(const std::type_info& type) {
   // Never destroyed, because threads of a node may use them while the program exits.
   static auto& all = *new std::list<definition>;
   static std::mutex mutex;
   const std::lock_guard guard{mutex};
   auto& made = all.emplace_back();
-  made.shape = shape;
+  made.type = &type;
   return made;
 }
 
@@ -47,11 +47,21 @@ exposure& access_to(definition& actor, entry_point target) {
 
 } // namespace
 
-builder::builder(const object_shape& shape) : made_{new_definition(shape)} {}
+size_t count_data_bytes(void* object, size_t size, void (*clear_padding)()) {
+  const std::span bytes{static_cast<char*>(object), size};
+  const std::string before{bytes.begin(), bytes.end()};
+  std::ranges::fill(bytes, '\xff');
+  clear_padding();
+  const auto padding = static_cast<size_t>(std::ranges::count(bytes, '\0'));
+  std::ranges::copy(before, bytes.begin());
+  return size - padding;
+}
+
+builder::builder(const std::type_info& type) : made_{new_definition(type)} {}
 
 void builder::note_mistake(const std::string& mistake) {
   if (made_.mistake.empty())
-    made_.mistake = demangle(*made_.shape.type) + "::define " + mistake;
+    made_.mistake = demangle(*made_.type) + "::define " + mistake;
 }
 
 void builder::note_exception() { note_mistake("threw: " + describe_thrown()); }
@@ -64,8 +74,10 @@ void builder::set_stored_type(std::string_view name, uint32_t version) {
   made_.type_version = std::max(made_.type_version, version);
 }
 
-void builder::add_member(const char* key, size_t size) {
-  if (!made_.member_sizes.emplace(key, size).second)
+void builder::set_data_amount(size_t amount) { made_.data_amount = amount; }
+
+void builder::add_member(const char* key, size_t amount) {
+  if (!made_.member_amounts.emplace(key, amount).second)
     note_mistake("lists a data member twice");
 }
 
@@ -184,11 +196,10 @@ void builder::set_signature(size_t message, std::string_view signature) {
 }
 
 void builder::check_members() {
-  const auto& shape = made_.shape;
-  size_t padded_size = 0;
-  for (const auto& [key, size] : made_.member_sizes)
-    padded_size += (size + shape.alignment - 1) / shape.alignment * shape.alignment;
-  if (made_.member_sizes.size() >= shape.members && padded_size >= shape.size)
+  size_t listed_amount = 0;
+  for (const auto& [key, amount] : made_.member_amounts)
+    listed_amount += amount;
+  if (listed_amount >= made_.data_amount)
     return;
   std::string listed;
   for (const auto& field : made_.fields)

@@ -61,14 +61,15 @@ struct message_definition {
 };
 
 struct definition {
-  object_shape shape;
+  const std::type_info* type = nullptr;
   std::string name{};
   std::string stored_name{}; ///< Of the versioned type.
   uint32_t type_version = 1;
   bool is_versioned = true;
   std::vector<field_definition> fields{};
-  std::map<const char*, size_t> member_sizes{}; ///< By `member_key`.
-  std::string mistake{};                        ///< The first one in its `define`.
+  size_t data_amount = 0;                         ///< 0: its members aren't checked.
+  std::map<const char*, size_t> member_amounts{}; ///< By `member_key`.
+  std::string mistake{};                          ///< The first one in its `define`.
 
   // Only of an actor class.
   state_thunks state{};

@@ -179,6 +179,10 @@ public:
 
   // For whoever executes the command.
   [[nodiscard]] std::vector<effect>& asked() noexcept { return asked_; }
+  [[nodiscard]] const std::vector<effect>& asked() const noexcept { return asked_; }
+  [[nodiscard]] const std::vector<handlers::addressed_message>& messages() const noexcept {
+    return messages_;
+  }
   [[nodiscard]] const std::vector<uint64_t>& cancelled() const noexcept { return cancelled_; }
   [[nodiscard]] std::vector<uint64_t>& cancelled() noexcept { return cancelled_; }
   [[nodiscard]] std::vector<handlers::addressed_message>& messages() noexcept { return messages_; }

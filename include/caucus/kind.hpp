@@ -51,7 +51,8 @@ public:
     if constexpr (check_data_member<Member>()) {
       static_assert(!std::is_array_v<type_of<Member>>,
                     "caucus: use std::array in place of a built-in array");
-      made_.add_member(&classes::member_key<Member>, sizeof(type_of<Member>));
+      made_.add_member(&classes::member_key<Member>,
+                       classes::data_amount<classes::lone_member<type_of<Member>>>());
     }
     return chain();
   }
@@ -262,11 +263,15 @@ const definition& make_definition() {
   static_assert(
     std::is_default_constructible_v<T>,
     "caucus: an actor class needs a default constructor, which gives the initial state");
-  builder made{shape_of_object<T>()};
+  builder made{typeid(T)};
   if constexpr (is_defined && std::is_default_constructible_v<T>) {
     if constexpr (is_actor)
       made.set_state(thunks_of_state<T>());
     std::conditional_t<is_actor, kind<T>, fields<T>> argument{made};
+    try {
+      made.set_data_amount(data_amount<T>());
+    } catch (...) { // The offer runs the constructor again, and reports its exception.
+    }
     run_define<T>(made, argument);
   }
   return made.finish();

@@ -133,7 +133,7 @@ private:
     return argument.made_.finish();
   }
 
-  classes::builder made_{classes::object_shape{&typeid(T)}};
+  classes::builder made_{typeid(T)};
 };
 
 } // namespace caucus

@@ -45,6 +45,56 @@ struct holder {
   }
 };
 
+struct counted {
+  virtual ~counted() = default;
+  int32_t uses = 0;
+};
+struct printable {
+  virtual ~printable() = default;
+};
+struct plain_counted {
+  int32_t uses = 0;
+};
+struct shared_counted : virtual plain_counted {};
+struct nothing {};
+struct padded_entry {
+  char sort = 0;
+  int64_t cents = 0;
+};
+
+/// Its flag fits into padding, and is private.
+template <bool ListsFlag, class First, class Second = nothing, size_t Entries = 1>
+class card : public First, public Second {
+public:
+  static void define(caucus::kind<card>& kind) {
+    kind.name("card").template field<&card::owner_>("owner").template field<&card::uses>("uses");
+    kind.template transient<&card::recent_>();
+    if (ListsFlag)
+      kind.template field<&card::is_frozen_>("is_frozen");
+  }
+
+private:
+  bool is_frozen_ = false;
+  std::string owner_;
+  std::array<padded_entry, Entries> recent_;
+};
+
+template <class First, class Second = nothing, size_t Entries = 1>
+void check_card() {
+  simulated_cluster cluster{{.nodes = 1}};
+  CHECK_THROWS_WITH((cluster.offer_actors<card<false, First, Second, Entries>>()),
+                    doctest::Contains("leaves out a data member"));
+  CHECK_NOTHROW((cluster.offer_actors<card<true, First, Second, Entries>>()));
+}
+
+TEST_CASE("a data member that define leaves out is refused in every sort of class") {
+  check_card<plain_counted>();
+  check_card<counted>();
+  check_card<shared_counted>();
+  check_card<counted, printable>();
+  check_card<plain_counted, nothing, 10'000>();
+}
+
 struct receiver {
   struct unbuildable {
     unbuildable() { throw std::runtime_error{"no default"}; }

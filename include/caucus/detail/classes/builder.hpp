@@ -1,43 +1,12 @@
 #pragma once
 
 #include "caucus/detail/classes/collection.hpp"
+#include "caucus/detail/classes/data_amount.hpp"
 #include "caucus/detail/classes/index_thunks.hpp"
 #include "caucus/detail/classes/thunks.hpp"
-#include <exception>
+#include <typeinfo>
 
 namespace caucus::classes {
-
-/// What shows that `define` has left out a data member.
-struct object_shape {
-  const std::type_info* type = nullptr;
-  size_t size = 0; ///< 0 if it says nothing about the members.
-  size_t alignment = 1;
-  size_t members = 0; ///< 0 if they can't be counted.
-};
-
-/// Initializes any data member of `T`, but none of its bases.
-template <class T>
-struct any_member {
-  template <class Member>
-  requires(!std::is_base_of_v<Member, T>) operator Member() const&& { std::terminate(); }
-};
-
-template <class T, class... Members>
-constexpr size_t count_members() {
-  if constexpr (requires { T{Members{}..., any_member<T>{}}; })
-    return count_members<T, Members..., any_member<T>>();
-  else
-    return sizeof...(Members);
-}
-
-template <class T>
-object_shape shape_of_object() {
-  object_shape shape{&typeid(T), std::is_empty_v<T> || std::is_polymorphic_v<T> ? 0 : sizeof(T),
-                     alignof(T)};
-  if constexpr (std::is_aggregate_v<T>)
-    shape.members = count_members<T>();
-  return shape;
-}
 
 /// A message or an index of a `definition`.
 struct entry_point {
@@ -48,11 +17,13 @@ struct entry_point {
 /// Fills a `definition`. The first mistake is kept, and refuses each offer.
 class builder {
 public:
-  explicit builder(const object_shape& shape);
+  explicit builder(const std::type_info& type);
 
   void set_name(std::string_view name);
   void set_stored_type(std::string_view name, uint32_t version);
-  void add_member(const char* key, size_t size);
+  /// Each amount is a `data_amount`. Those of the members must add up to that of the class.
+  void set_data_amount(size_t amount);
+  void add_member(const char* key, size_t amount);
   void add_field(std::string_view name, const field_thunks& thunks);
   /// Of the last field: the versions [first, end) have it.
   void set_field_versions(uint32_t first, uint32_t end);
