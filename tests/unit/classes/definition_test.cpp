@@ -95,6 +95,16 @@ TEST_CASE("a data member that define leaves out is refused in every sort of clas
   check_card<plain_counted, nothing, 10'000>();
 }
 
+TEST_CASE("the data of a class with an explicit constructor is measured, whatever its size") {
+  struct large {
+    explicit large() = default;
+    std::array<char, 5000> bytes{};
+  };
+  using namespace caucus::classes;
+  CHECK(data_amount<large>() == data_amount<lone_member<std::array<char, 5000>>>());
+  CHECK(data_amount<lone_member<large>>() != 0);
+}
+
 struct receiver {
   struct unbuildable {
     unbuildable() { throw std::runtime_error{"no default"}; }

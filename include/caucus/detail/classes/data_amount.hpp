@@ -30,7 +30,7 @@ size_t count_data_bytes(void* object, size_t size, void (*clear_padding)());
 template <class T>
 size_t measure_data() {
   // Only a constructed object says where its virtual bases are.
-  static std::conditional_t<std::is_aggregate_v<T>, uninitialized<T>, lone_member<T>> storage{};
+  static std::conditional_t<std::is_aggregate_v<T>, uninitialized<T>, lone_member<T>> storage;
   size_t count = 0;
   // Only the line of a member with a value has an indentation, a type, a name and that value.
   const auto count_line = [&count](const char* /*format*/, const auto&... parts) {
@@ -61,7 +61,7 @@ template <class T>
 size_t measure_data() {
   // In a union, GCC would make code for each element of a large array.
   constexpr bool is_constructed = sizeof(T) > 4096 && std::is_default_constructible_v<T>;
-  static std::conditional_t<is_constructed, T, uninitialized<T>> storage{};
+  static std::conditional_t<is_constructed, T, uninitialized<T>> storage;
   const size_t count = count_data_bytes(__builtin_addressof(storage), sizeof storage, [] {
     __builtin_clear_padding(__builtin_addressof(storage));
   });
