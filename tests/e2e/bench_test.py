@@ -82,7 +82,9 @@ class Bench(unittest.TestCase):
                 self.assertGreater(entries, 0, way)
             # One round: the ratio is that of what is told, up to rounding.
             self.assertAlmostEqual(point["ratio"], ways["writer"] / ways[point["compared_with"]], delta=0.02)
-            self.assertGreater(point["entries_per_sync"], 0)  # On a busy machine, other syncs can outweigh the entries.
+            self.assertGreater(point["entries_per_sync"], 0)
+            if ways["writer"] >= 500:  # A starved run has so few entries that one more sync decides.
+                self.assertGreaterEqual(point["entries_per_sync"], 0.9)  # Collecting segments takes some, too.
             self.assertEqual(point["passed"], point["ratio"] >= point["ratio_min"])
         self.assertEqual(done.returncode, 0 if all(x["passed"] for x in points) else 1)
         self.assertEqual(list(self.data.iterdir()), [], "something was left behind")
