@@ -131,6 +131,7 @@ nav:
           - internals/election-history.md
       - Contributing:
           - contributing/common-changes.md
+          - contributing/add-a-module.md
           - contributing/testing.md
           - contributing/writing-the-manual.md
       - "Appendix: other ways":

@@ -45,7 +45,8 @@ ALLOWED = {
 # What the actors of a node share, and the messages between them.
 SHARED = {"context", "peers", "routing", "reports", "interfaces", "shards", "skips", "workers"}
 OUTSIDE = {"outside", "users"}
-BELOW_REPLICATED = {"upgrades", "data", "json", "message_state", "tables", *SHARED}
+BELOW_MODULES = {"call", "upgrades", "data", "json", "messaging", "tables", *SHARED}
+BELOW_REPLICATED = {"modules", *BELOW_MODULES}
 
 # The rooms of a folder: which others of it each may use, directly or not.
 ROOMS = {
@@ -69,11 +70,13 @@ ROOMS = {
         "storage": SHARED - {"reports"},
         "links": {"storage", *SHARED},
         "group": {"storage", *SHARED},
-        "message_state": {"tables", "shards", "workers"},
-        "data": {"message_state", "tables", "shards", "workers"},
-        "upgrades": {"data", "message_state", "tables", "shards", "workers"},
-        "outside": {"json", "message_state", "tables", "shards", "workers"},
+        "messaging": {"tables", "shards", "workers"},
+        "data": {"messaging", "tables", "shards", "workers"},
+        "upgrades": {"data", "messaging", "tables", "shards", "workers"},
+        "outside": {"json", "messaging", "tables", "shards", "workers"},
         "users": {"outside", "json"},
+        "call": {"messaging", "tables"},
+        "modules": BELOW_MODULES,
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},
         "classes": {"named", "replicated", *BELOW_REPLICATED},

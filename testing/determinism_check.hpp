@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/replicated/machine/handler_probe.hpp"
+#include "actors/modules/common/handler_probe.hpp"
 
 #include <memory>
 #include <set>

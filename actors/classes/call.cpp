@@ -1,5 +1,5 @@
+#include "actors/call/visitor.hpp"
 #include "actors/classes/definition.hpp"
-#include "actors/replicated/machine/visitor.hpp"
 
 namespace caucus {
 

@@ -1,8 +1,8 @@
 // From the definition of an actor class to the same `handler_table` that the form with atoms has.
 
+#include "actors/call/written_error.hpp"
 #include "actors/classes/definition.hpp"
 #include "actors/classes/state_box.hpp"
-#include "actors/replicated/machine/written_error.hpp"
 #include "actors/workers/thrown.hpp"
 #include "caucus/detail/classes/caf_request.hpp"
 #include "caucus/detail/classes/calls.hpp"

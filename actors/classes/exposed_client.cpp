@@ -1,8 +1,8 @@
 // The side of caucus/publish.hpp that calls a published actor.
 
+#include "actors/call/envelope.hpp"
 #include "actors/interfaces/error_words.hpp"
 #include "actors/replicated/handles/typed_handle.hpp"
-#include "actors/replicated/machine/request_parts.hpp"
 #include "actors/replicated/remote/connected_handle.hpp"
 #include "base/assert.hpp"
 #include "caucus/options.hpp"
@@ -55,10 +55,10 @@ private:
     if (!published_)
       return x.who->answer(failed_outcome(
         errc::stopping, "the connection to the published actor is lost; connect again"));
-    const auto parts = request_parts::of(x.bytes.view());
-    CAUCUS_ASSERT(parts);
+    const auto call = call_envelope::parse(x.bytes.view());
+    CAUCUS_ASSERT(call);
     waiting_.insert(x.who);
-    request(published_, timeout_, x.row->name, x.row->result, std::string{parts->arguments})
+    request(published_, timeout_, x.row->name, x.row->result, std::string{call->arguments})
       .then(
         [this, who = x.who](const std::string& value) {
           answer(who,

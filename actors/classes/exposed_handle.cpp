@@ -1,8 +1,8 @@
 // The side of caucus/publish.hpp that is published.
 
+#include "actors/call/envelope.hpp"
+#include "actors/call/visitor.hpp"
 #include "actors/named/named_handle.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
-#include "actors/replicated/machine/visitor.hpp"
 #include "actors/workers/thrown.hpp"
 #include "caucus/publish.hpp"
 

@@ -1,8 +1,8 @@
+#include "actors/call/written_error.hpp"
 #include "actors/classes/plain_calls.hpp"
 #include "actors/named/kind_feed.hpp"
 #include "actors/named/kind_search.hpp"
 #include "actors/named/named_handle.hpp"
-#include "actors/replicated/machine/written_error.hpp"
 
 namespace caucus::classes {
 

@@ -1,7 +1,7 @@
 #include "actors/classes/definition.hpp"
 #include "actors/classes/request_builder.hpp"
 #include "actors/json/text_sink.hpp"
-#include "actors/message_state/request_rules.hpp"
+#include "actors/messaging/request_rules.hpp"
 #include "base/ascii_case.hpp"
 #include "caucus/kind.hpp"
 #include "transport/http/percent.hpp"

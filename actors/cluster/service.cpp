@@ -24,7 +24,7 @@
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/versions/upgrade_coordinator.hpp"
 #include "actors/context/saved_keys.hpp"
-#include "actors/replicated/machine/replicated_machine.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/upgrades/version_file.hpp"
 #include "caucus/port_protection.hpp"
 

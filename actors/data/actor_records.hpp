@@ -1,12 +1,18 @@
 #pragma once
 
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
 #include "actors/tables/record_table.hpp"
+
+namespace caucus::key_spaces {
+
+inline constexpr messaging::key_space actor{'a'};
+
+} // namespace caucus::key_spaces
 
 namespace caucus::data {
 
 inline std::string key_of_actor(std::string_view name) {
-  return messaging::make_key(messaging::key_space::actor).append(name);
+  return messaging::make_key(key_spaces::actor).append(name);
 }
 
 /// Visits names and stored states from `first` on, until `visit` returns false. Returns whether it

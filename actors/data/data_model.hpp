@@ -10,6 +10,14 @@ namespace workflows {
 struct program;
 }
 
+namespace modules {
+class command_target;
+class machine_context;
+class module_list;
+class named_states;
+class pauses;
+} // namespace modules
+
 /// Who may reach a message or an index over HTTP.
 struct exposure {
   bool is_exposed = false; ///< It has an HTTP route, because of `expose` or a rule.
@@ -45,9 +53,9 @@ struct data_model {
   std::vector<index> indexes{};
   // Both are null unless the class is a workflow.
   std::shared_ptr<workflows::program> workflow{};
-  std::unique_ptr<state_machine> (*make_shard)(const handler_table& table,
-                                               const machine_listener& tells,
-                                               const std::string& group) = nullptr;
+  std::unique_ptr<modules::command_target> (*make_workflow_module)(
+    modules::machine_context&, const modules::module_list&, modules::named_states&,
+    const modules::pauses&) = nullptr;
 
   static const data_model& of(const handler_table& table) {
     static const auto& none = *new data_model; // Nodes may run while the program exits.

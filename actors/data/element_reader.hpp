@@ -4,10 +4,16 @@
 #include "actors/tables/record_table.hpp"
 #include "caucus/detail/classes/collection.hpp"
 
+namespace caucus::key_spaces {
+
+inline constexpr messaging::key_space element{'q'};
+
+} // namespace caucus::key_spaces
+
 namespace caucus::data {
 
 inline std::string element_key(uint64_t collection, std::string_view key = {}) {
-  return messaging::make_key(messaging::key_space::element, collection).append(key);
+  return messaging::make_key(key_spaces::element, collection).append(key);
 }
 
 /// Gives the collections of one loaded actor their records, and limits what its handler does.

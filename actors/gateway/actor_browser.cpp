@@ -4,8 +4,8 @@
 #include "actors/data/data_model.hpp"
 #include "actors/gateway/responses.hpp"
 #include "actors/json/text_sink.hpp"
+#include "actors/modules/inspection/commands.hpp"
 #include "actors/named/name_list.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
 #include "actors/shards/shard_names.hpp"
 
 #include <nlohmann/json.hpp>
@@ -132,9 +132,9 @@ void browse_actors(const http::exchange_ptr& exchange, actor_finder& finder) {
   if (kind && rest.substr(slash) == "/actors")
     list_actors({exchange}, finder, *kind);
   else if (kind && rest.substr(slash) == "/state")
-    show_actor({exchange}, finder, *kind, own_command::show_state);
+    show_actor({exchange}, finder, *kind, commands::show_state);
   else if (kind && rest.substr(slash) == "/inspect")
-    show_actor({exchange}, finder, *kind, own_command::inspect_actor);
+    show_actor({exchange}, finder, *kind, commands::inspect_actor);
   else
     answer_error(exchange, {errc::not_found,
                             "a kind has the pages /v1/kinds/KIND/actors, "

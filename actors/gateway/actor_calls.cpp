@@ -1,15 +1,15 @@
 #include "actors/gateway/actor_calls.hpp"
 
+#include "actors/call/envelope.hpp"
+#include "actors/call/written_error.hpp"
 #include "actors/data/data_model.hpp"
 #include "actors/gateway/arguments.hpp"
 #include "actors/gateway/call_list.hpp"
 #include "actors/gateway/event_stream.hpp"
 #include "actors/gateway/subscriptions.hpp"
 #include "actors/gateway/visitors.hpp"
-#include "actors/message_state/idempotency_keys.hpp"
+#include "actors/modules/keys/idempotency_keys.hpp"
 #include "actors/replicated/handles/result_wait.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
-#include "actors/replicated/machine/written_error.hpp"
 #include "base/ascii_case.hpp"
 #include "transport/http/media_type.hpp"
 

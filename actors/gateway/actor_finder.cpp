@@ -1,7 +1,7 @@
 #include "actors/gateway/actor_finder.hpp"
 
+#include "actors/call/envelope.hpp"
 #include "actors/named/named_handle.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
 
 namespace caucus::gateway {
 

@@ -1,8 +1,10 @@
-#include "actors/data/change_feed.hpp"
+#include "actors/data/actor_loader.hpp"
 #include "actors/gateway/kind_request.hpp"
 #include "actors/json/parse.hpp"
 #include "actors/json/text_sink.hpp"
-#include "actors/named/actor_loader.hpp"
+#include "actors/modules/exports/commands.hpp"
+#include "actors/modules/feed/change_feed.hpp"
+#include "actors/modules/indexes/commands.hpp"
 #include "actors/named/kind_feed.hpp"
 #include "actors/named/kind_import.hpp"
 #include "actors/workers/thrown.hpp"
@@ -111,13 +113,13 @@ void serve_refill(const kind_request& request) {
     throw refused_request{"the kind has no index"};
   const auto refuse = std::bind_front(refuse_change, request);
   find_shards(request.kind, refuse, [request, refuse](const auto& hashes) {
-    ask_shards<uint64_t>(
-      request.kind,
-      to_each_shard(hashes, encode_own(own_command::refill_indexes, std::tuple{}),
-                    request_type::command),
-      refuse, [request](const auto&) {
-        request.exchange->answer(to_response(std::string{R"({"is_filling":true})"}));
-      });
+    ask_shards<uint64_t>(request.kind,
+                         to_each_shard(hashes, encode_own(commands::refill_indexes, std::tuple{}),
+                                       request_type::command),
+                         refuse, [request](const auto&) {
+                           request.exchange->answer(
+                             to_response(std::string{R"({"is_filling":true})"}));
+                         });
   });
 }
 
@@ -132,7 +134,7 @@ void serve_export(const kind_request& request) {
                                             << 20; // The tool holds one page of each shard.
       if (shard >= hashes.size())
         return refuse({"invalid_argument", "the kind has no such shard", 400});
-      const auto query = encode_own(own_command::export_actors,
+      const auto query = encode_own(commands::export_actors,
                                     data::export_query{from, bytes_of_all_pages / hashes.size()});
       ask_shards<data::export_page>(
         request.kind, {{hashes[shard], query}}, refuse,

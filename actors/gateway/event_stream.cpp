@@ -1,6 +1,6 @@
 #include "actors/gateway/event_stream.hpp"
+#include "actors/call/visitor.hpp"
 #include "actors/gateway/visitors.hpp"
-#include "actors/replicated/machine/visitor.hpp"
 #include "actors/users/session.hpp"
 
 namespace caucus::gateway {

@@ -1,9 +1,9 @@
 #include "actors/gateway/responses.hpp"
 
+#include "actors/call/visitor.hpp"
+#include "actors/call/written_error.hpp"
 #include "actors/json/text_sink.hpp"
-#include "actors/message_state/idempotency_keys.hpp"
-#include "actors/replicated/machine/visitor.hpp"
-#include "actors/replicated/machine/written_error.hpp"
+#include "actors/modules/keys/idempotency_keys.hpp"
 #include "actors/workers/thrown.hpp"
 
 namespace caucus::gateway {

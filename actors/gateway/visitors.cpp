@@ -1,9 +1,9 @@
 #include "actors/gateway/visitors.hpp"
 
+#include "actors/call/envelope.hpp"
+#include "actors/call/visitor.hpp"
 #include "actors/data/data_model.hpp"
-#include "actors/message_state/formats.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
-#include "actors/replicated/machine/visitor.hpp"
+#include "actors/messaging/formats.hpp"
 #include "actors/users/session.hpp"
 #include "transport/http/authorization.hpp"
 

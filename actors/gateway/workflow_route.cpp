@@ -1,11 +1,11 @@
 // /v1/kinds/KIND/workflow: what operators see of one workflow, and their orders.
 
+#include "actors/call/envelope.hpp"
+#include "actors/call/written_error.hpp"
 #include "actors/data/data_model.hpp"
 #include "actors/gateway/kind_request.hpp"
 #include "actors/json/parse.hpp"
 #include "actors/named/named_handle.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
-#include "actors/replicated/machine/written_error.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "actors/shards/workflow_orders.hpp"
 

@@ -42,7 +42,7 @@ private:
       const auto shard = (next_shard_ + requests.size()) % hashes_.size();
       requests.push_back(
         {hashes_[shard],
-         encode_own(own_command::read_feed,
+         encode_own(commands::read_feed,
                     data::feed_query{positions_[shard], feed_page_bytes / feed_shards_at_once,
                                      request_.known})});
     }
@@ -100,7 +100,7 @@ void configure_feed(const kind_ptr& kind, const data::feed_settings& wanted,
   find_shards(kind, done, [kind, wanted, done](const auto& hashes) {
     ask_shards<data::feed_settings>(
       kind,
-      to_each_shard(hashes, encode_own(own_command::configure_feed, wanted), request_type::command),
+      to_each_shard(hashes, encode_own(commands::configure_feed, wanted), request_type::command),
       done, [done](const auto& all) { done(all.front()); });
   });
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/modules/feed/commands.hpp"
 #include "actors/named/shard_requests.hpp"
 
 namespace caucus {

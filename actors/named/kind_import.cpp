@@ -74,7 +74,7 @@ struct import_rounds : std::enable_shared_from_this<import_rounds> {
         bytes += item_bytes(batch.items.emplace_back(std::move(items.front())));
       if (!batch.items.empty())
         commands.push_back(
-          {hash, encode_own(own_command::import_actors, batch), request_type::command});
+          {hash, encode_own(commands::import_actors, batch), request_type::command});
     }
     if (commands.empty())
       return done(counts);

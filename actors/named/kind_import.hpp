@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/named/actor_lines.hpp"
+#include "actors/modules/exports/actor_lines.hpp"
 #include "actors/named/shard_requests.hpp"
 
 namespace caucus {

@@ -1,6 +1,7 @@
 #include "actors/named/kind_search.hpp"
 
-#include "actors/replicated/machine/request_parts.hpp"
+#include "actors/call/envelope.hpp"
+#include "actors/modules/indexes/commands.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "caucus/detail/classes/ordered_key.hpp"
 
@@ -71,7 +72,7 @@ struct entry_search {
     auto part = query;
     part.limit = std::min(share, query.limit);
     ask_shards<found_entries>(
-      kind, to_each_shard(hashes, encode_own(own_command::search, part), request_type::query),
+      kind, to_each_shard(hashes, encode_own(commands::search, part), request_type::query),
       std::bind_front(&entry_search::retry_or_fail, *this, hashes, share),
       [self = *this, hashes, asked = part.limit](auto shards) {
         if (auto entries = merge_entries(std::move(shards), asked, self.query.limit))
@@ -83,8 +84,8 @@ struct entry_search {
 };
 
 type_versions result_types_of(const kind_client& kind, std::string_view query) {
-  const auto parts = request_parts::of(query);
-  const auto* row = parts ? kind.table().find(parts->message) : nullptr;
+  const auto call = call_envelope::parse(query);
+  const auto* row = call ? kind.table().find(call->message) : nullptr;
   return row != nullptr ? row->versioned_result.types : type_versions{};
 }
 
@@ -123,7 +124,7 @@ void search_kind(const kind_ptr& kind, const classes::search_request& request,
       page.matches.emplace_back(entry.name(), "");
       if (!query.empty())
         queries.push_back({hash_actor_name(entry.name()),
-                           encode_own(own_command::read_match,
+                           encode_own(commands::read_match,
                                       data::match_query{request.index, entry, query, known})});
     }
     query.empty() ? done(std::move(page)) : add_results(kind, queries, page, done);

@@ -1,8 +1,8 @@
 #include "actors/named/name_list.hpp"
 
 #include "actors/interfaces/error_words.hpp"
+#include "actors/modules/states/commands.hpp"
 #include "actors/named/named_handle.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
 #include "caucus/detail/sent_rows.hpp"
 #include "caucus/named_actors.hpp"
 #include "caucus/outcome_error.hpp"
@@ -43,7 +43,7 @@ struct name_listing {
 };
 
 void gather_names(caf::event_based_actor* self, const std::shared_ptr<name_listing>& x) {
-  const auto prefix = std::string{own_prefix} + static_cast<char>(own_command::list_names);
+  const auto prefix = head_of(commands::list_names);
   const auto hashes = x->kind->hashes_of_shards();
   x->missing = hashes.size();
   for (const auto hash : hashes) {

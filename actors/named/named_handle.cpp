@@ -1,6 +1,6 @@
 #include "actors/named/named_handle.hpp"
 
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/call/envelope.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "caucus/named_actors.hpp"
 #include "caucus/outcome_error.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "actors/call/own_commands.hpp"
 #include "actors/data/formats.hpp"
 #include "actors/named/kind_client.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
 
 namespace caucus {
 

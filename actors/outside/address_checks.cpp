@@ -1,6 +1,6 @@
 #include "actors/outside/address_checks.hpp"
 
-#include "actors/message_state/request_rules.hpp"
+#include "actors/messaging/request_rules.hpp"
 
 #include <curl/curl.h>
 #include <filesystem>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/message_state/call_formats.hpp"
+#include "actors/messaging/call_formats.hpp"
 
 namespace caucus::outside {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/message_state/call_formats.hpp"
+#include "actors/messaging/call_formats.hpp"
 #include "actors/outside/http_client.hpp"
 #include "actors/outside/webhook_signature.hpp"
 

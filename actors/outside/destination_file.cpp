@@ -1,6 +1,6 @@
 #include "actors/outside/destination_file.hpp"
 
-#include "actors/message_state/request_rules.hpp"
+#include "actors/messaging/request_rules.hpp"
 #include "actors/outside/address_checks.hpp"
 #include "base/ascii_case.hpp"
 #include "caucus/json_part.hpp"

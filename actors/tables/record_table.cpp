@@ -284,12 +284,24 @@ void record_table::scan_range(
     empty_ranges_.add(from, first_found.value_or(end));
 }
 
-result<void> record_table::restore(snapshot_source& from, const record_visitor& visit) {
+void record_table::release_share() {
+  if (!std::exchange(has_share_, false))
+    return;
+  clear();
+  space_->remove_table();
+}
+
+void record_table::clear() {
   merge_.reset();
   empty_ranges_ = {};
   order_.reset();
   content_ = {};
-  size_ = digest_ = changes_bytes_ = unflushed_bytes_ = 0;
+  size_ = digest_ = changes_bytes_ = unflushed_bytes_ = erased_bytes_ = 0;
+  may_need_merge_ = false;
+}
+
+result<void> record_table::restore(snapshot_source& from, const record_visitor& visit) {
+  clear();
   sorted_run::builder builder{space_.get()};
   std::string records;
   std::string last_key;

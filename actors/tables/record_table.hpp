@@ -56,6 +56,9 @@ public:
   /// Replaces all records by those that `table_content::write` has written, and shows
   /// each of them to `visit`.
   result<void> restore(snapshot_source& from, const record_visitor& visit = {});
+  void clear();
+  /// For an empty table: frees its files and its share of the memory, until it grows again.
+  void release_share();
 
   [[nodiscard]] uint64_t size() const noexcept { return size_; }
   [[nodiscard]] uint64_t digest() const noexcept { return digest_; }

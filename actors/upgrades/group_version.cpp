@@ -1,6 +1,6 @@
 #include "actors/upgrades/group_version.hpp"
 
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
 
 namespace caucus::upgrades {
 

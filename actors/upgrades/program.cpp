@@ -1,7 +1,7 @@
 #include "actors/upgrades/program.hpp"
 
 #include "actors/data/data_model.hpp"
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
 #include "actors/tables/record.hpp"
 
 #include <mutex>

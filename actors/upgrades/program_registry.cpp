@@ -1,6 +1,6 @@
 #include "actors/upgrades/program_registry.hpp"
 
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "actors/workers/thrown.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/upgrades/version_file.hpp"
 
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
 #include "persistence/disk/checked_file.hpp"
 
 namespace caucus::upgrades {

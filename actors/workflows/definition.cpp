@@ -1,10 +1,10 @@
 // The messages of a workflow's named actor, and their handlers.
 
-#include "actors/replicated/machine/visitor.hpp"
-#include "actors/replicated/machine/written_error.hpp"
+#include "actors/call/visitor.hpp"
+#include "actors/call/written_error.hpp"
 #include "actors/workflows/report.hpp"
 #include "actors/workflows/transition.hpp"
-#include "actors/workflows/workflow_machine.hpp"
+#include "actors/workflows/workflow_module.hpp"
 
 namespace caucus::workflows {
 
@@ -96,7 +96,7 @@ reply<> on_start(received& x) {
   return {};
 }
 
-/// `workflow_machine` replaces the empty result with that of `on_result`.
+/// `workflow_module` replaces the empty result with that of `on_result`.
 reply<> on_run(received& x) {
   const auto started = on_start(x);
   const auto* origin = x.out.sender()->origin();
@@ -217,7 +217,7 @@ void begin_definition(classes::builder& made, entry_function create,
   made.set_shards(default_shards);
   auto& kind = made.unfinished();
   kind.model.workflow = std::make_shared<program>(program{&kind, create});
-  kind.model.make_shard = make_workflow_machine;
+  kind.model.make_workflow_module = make_workflow_module;
   for (const auto* types : messages) {
     const auto& [name, handler] = handlers.at(kind.messages.size());
     made.add_message(name, {}, *types);

@@ -1,6 +1,6 @@
 // Another part of execution: from what the function has asked for to an entry of the log.
 
-#include "actors/message_state/message_state.hpp"
+#include "actors/messaging/message_rules.hpp"
 #include "actors/workers/thrown.hpp"
 #include "actors/workflows/execution.hpp"
 #include "base/feature_level.hpp"

@@ -1,6 +1,6 @@
 #include "actors/workflows/instance.hpp"
 
-#include "actors/replicated/machine/written_error.hpp"
+#include "actors/call/written_error.hpp"
 #include "actors/shards/workflow_orders.hpp"
 
 namespace caucus::workflows {

@@ -3,7 +3,7 @@
 // What logs and snapshots have of workflows (docs/internals/typed-values.md). Enumerations are
 // append only.
 
-#include "actors/message_state/call_formats.hpp"
+#include "actors/messaging/call_formats.hpp"
 #include "caucus/effects.hpp"
 #include "caucus/workflow.hpp"
 
@@ -163,7 +163,7 @@ auto inspect(F& f, decision& x) {
   return f(x.id, x.events_read, x.events, x.has_more, x.pause, x.retention_ns);
 }
 
-/// The body of `own_command::decide`: names of workflows, each with an encoded `decision`.
+/// The body of `commands::decide`: names of workflows, each with an encoded `decision`.
 using decision_list = std::vector<std::pair<std::string, std::string>>;
 
 } // namespace caucus::workflows

@@ -1,7 +1,7 @@
 #include "actors/workflows/program.hpp"
 
 #include "actors/json/text_sink.hpp"
-#include "actors/message_state/call_formats.hpp"
+#include "actors/messaging/call_formats.hpp"
 
 namespace caucus::workflows {
 

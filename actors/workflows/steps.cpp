@@ -1,7 +1,7 @@
 // What a workflow's code calls.
 
 #include "actors/classes/request_builder.hpp"
-#include "actors/replicated/machine/read_answer.hpp"
+#include "actors/modules/outside_calls/read_answer.hpp"
 #include "actors/workflows/execution.hpp"
 #include "caucus/detail/classes/calls.hpp"
 #include "caucus/effects.hpp"

@@ -1,7 +1,7 @@
 #include "actors/workflows/transition.hpp"
 
-#include "actors/replicated/machine/visitor.hpp"
-#include "actors/replicated/machine/written_error.hpp"
+#include "actors/call/visitor.hpp"
+#include "actors/call/written_error.hpp"
 
 namespace caucus::workflows {
 

@@ -4,10 +4,11 @@ find_package(CLI11 REQUIRED)
 # that the libraries' own units do, so the linker leaves those out.
 set(planted_dir ${CMAKE_CURRENT_BINARY_DIR}/planted)
 set(apply ${PROJECT_SOURCE_DIR}/apps/sim/plants/apply.py)
-file(GLOB rules CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/actors/cluster/catalog/*.cpp
-     ${PROJECT_SOURCE_DIR}/actors/cluster/health/*.cpp ${PROJECT_SOURCE_DIR}/actors/cluster/rules/*.cpp
-     ${PROJECT_SOURCE_DIR}/actors/message_state/*.cpp ${PROJECT_SOURCE_DIR}/actors/tables/*.cpp ${PROJECT_SOURCE_DIR}/raft/*.cpp
-     ${PROJECT_SOURCE_DIR}/actors/data/*.cpp ${PROJECT_SOURCE_DIR}/actors/workflows/*.cpp)
+set(planted_folders actors/cluster/catalog actors/cluster/health actors/cluster/rules actors/data actors/messaging
+    actors/modules/collections actors/modules/feed actors/modules/indexes actors/modules/mail
+    actors/modules/outside_calls actors/tables actors/workflows raft)
+list(TRANSFORM planted_folders REPLACE ".+" "${PROJECT_SOURCE_DIR}/\\0/*.cpp")
+file(GLOB rules CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${planted_folders})
 file(GLOB plants CONFIGURE_DEPENDS plants/*.patch)
 list(TRANSFORM rules PREPEND ${planted_dir}/ OUTPUT_VARIABLE planted_rules)
 list(TRANSFORM rules PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE original_rules)
@@ -25,6 +26,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_executable(cluster_sim ${sources} ${planted_rules})
 caucus_unit(cluster_sim raft MATCHING "/planted/raft/")
 caucus_unit(cluster_sim workflows MATCHING "/planted/actors/workflows/")
+caucus_unit(cluster_sim streams MATCHING "/planted/actors/(tables|messaging|data|modules)/")
 caucus_unit(cluster_sim rules MATCHING "/planted/")
 caucus_unit(cluster_sim mistakes MATCHING "/(mistake_|(accident|call|data|shop)_scenario)")
 caucus_unit(cluster_sim scenario)

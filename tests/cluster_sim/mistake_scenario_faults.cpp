@@ -1,7 +1,7 @@
 // The other half of mistake_scenario: each mistake, and the operator's remedy.
 
-#include "actors/replicated/machine/containment_commands.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/modules/common/agenda.hpp"
+#include "actors/modules/control/commands.hpp"
 #include "tests/cluster_sim/mistake_scenario.hpp"
 
 #include <caf/send.hpp>
@@ -96,7 +96,7 @@ void mistake_scenario::flood() {
     for (const auto* name : {"left", "right"})
       caf::anon_send(
         *node_on(key).group(wallet_shard),
-        command{.payload = encode_own(own_command::control_actor, actor_control{action, name})});
+        command{.payload = encode_own(commands::control_actor, actor_control{action, name})});
     cluster_.pass(2s);
   };
   check_bystander(key);

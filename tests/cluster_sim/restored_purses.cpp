@@ -1,7 +1,10 @@
 #include "tests/cluster_sim/restored_purses.hpp"
 
+#include "actors/call/envelope.hpp"
 #include "actors/interfaces/machine_image.hpp"
-#include "actors/named/shard_machine.hpp"
+#include "actors/modules/dead_letters/commands.hpp"
+#include "actors/modules/mail/commands.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
 #include "caucus/payload.hpp"
 #include "persistence/snapshots/snapshot_reader.hpp"
 #include "testing/disk/memory_directory.hpp"
@@ -43,8 +46,8 @@ public:
       backup_payload payload{or_violation(
         persistence::snapshot_reader::open(or_violation(directory->open("backup")), "backup"))};
       or_violation(read_sessions(payload, raft::session_table::replies::kept));
-      auto& shard = shards_.emplace_back(
-        make_shard_machine(table, {}, shard_name(purse_kind, {number, count}))());
+      auto& shard =
+        shards_.emplace_back(make_machine(table, {}, shard_name(purse_kind, {number, count}))());
       or_violation(shard->restore(payload));
       apply(*shard, encode_nothing()); // The backup's hold has expired by now.
     }
@@ -54,21 +57,20 @@ public:
   bool deliver_some() {
     bool has_any = false;
     for (const auto& sender : shards_)
-      for (const auto& batch : ask<messaging::outgoing_page>(*sender, own_command::outgoing,
-                                                             messaging::outgoing_query{})
-                                 .batches) {
+      for (const auto& batch :
+           ask<messaging::outgoing_page>(*sender, commands::outgoing, messaging::outgoing_query{})
+             .batches) {
         has_any = true;
         if (batch.type != messaging::queue_type::routed) {
           const messaging::resolution found{batch.queue, true,
                                             static_cast<uint32_t>(shards_.size())};
-          apply(*sender, encode_own(own_command::resolve, found));
+          apply(*sender, encode_own(commands::resolve, found));
           continue;
         }
         auto& receiver = *shards_.at(parse_shard_name(batch.destination)->number);
         const auto receipt = messaging::decode<messaging::receipt>(
-          apply(receiver, encode_own(own_command::deliver, batch.content)).view());
-        apply(*sender,
-              encode_own(own_command::settle, messaging::settlement{{batch.queue, receipt}}));
+          apply(receiver, encode_own(commands::deliver, batch.content)).view());
+        apply(*sender, encode_own(commands::settle, messaging::settlement{{batch.queue, receipt}}));
       }
     return has_any;
   }
@@ -76,7 +78,7 @@ public:
   void check_no_dead_letters() {
     for (const auto& shard : shards_)
       for (const auto& letter : ask<std::vector<messaging::dead_letter>>(
-             *shard, own_command::list_dead_letters, uint64_t{0}))
+             *shard, commands::list_dead_letters, uint64_t{0}))
         throw violation{"a restored backup has a dead letter: " + letter.reason};
   }
 

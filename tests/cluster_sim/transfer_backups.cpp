@@ -1,6 +1,6 @@
 // The other half of transfer_scenario: backups, by the steps of `caucus backup-cluster`.
 
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/call/own_commands.hpp"
 #include "tests/cluster_sim/restored_purses.hpp"
 #include "tests/cluster_sim/transfer_scenario.hpp"
 
@@ -44,7 +44,7 @@ bool transfer_scenario::change_hold(uint32_t number, hold_action action) {
   // Short, so that some expire while a leader is missing.
   const messaging::hold change{action, backup_->id, uint64_t{1000} * shards_};
   const auto answer =
-    ask(leader_of(number), command{.payload = encode_own(own_command::hold, change)});
+    ask(leader_of(number), command{.payload = encode_own(commands::hold, change)});
   if (answer.kind != outcome_kind::committed)
     return false;
   if (action != hold_action::end && !messaging::decode<bool>(answer.reply.view())) {

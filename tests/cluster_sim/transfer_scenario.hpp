@@ -1,6 +1,7 @@
 #pragma once
 
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
+#include "actors/modules/mail/commands.hpp"
 #include "tests/cluster_sim/purse.hpp"
 #include "tests/cluster_sim/scenario.hpp"
 

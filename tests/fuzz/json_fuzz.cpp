@@ -2,7 +2,8 @@
 // read and that mean the same after another round through JSON. Build with
 //   clang++-22 -std=c++23 -g -O1 -fsanitize=fuzzer,address,undefined -I. -Iinclude
 //     tests/fuzz/json_fuzz.cpp actors/json/*.cpp actors/gateway/{arguments,responses}.cpp
-//     actors/replicated/machine/{handler_table,request_parts,own_commands,written_error}.cpp
+//     actors/replicated/machine/handler_table.cpp actors/call/{envelope,written_error}.cpp
+//     actors/modules/versions/conversion.cpp
 //     actors/upgrades/atom_spellings.cpp transport/http/percent.cpp base/*.cpp -lcaf_core
 // The test "fuzz: json" plays tests/fuzz/json and some thousand samples on every compiler.
 #include "actors/gateway/arguments.hpp"

@@ -3,8 +3,8 @@
 #include "actors/admin/control/control_api.hpp"
 #include "actors/admin/http/json_responses.hpp"
 #include "actors/admin/http/route_support.hpp"
-#include "actors/replicated/machine/containment_commands.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/modules/common/agenda.hpp"
+#include "actors/modules/control/commands.hpp"
 #include "transport/http/percent.hpp"
 
 #include <caf/send.hpp>
@@ -38,8 +38,8 @@ bool control_api::serve_actor_control(const http::exchange_ptr& exchange) const 
   } else if (name == directory_name || !setup_.is_replicated_actor(name)) {
     exchange->answer(error_response(400, {errc::invalid_argument, "this group has no actors"}));
   } else {
-    const auto entry = encode_own(own_command::control_actor,
-                                  actor_control{matched->second, actor.get<std::string>()});
+    const auto entry =
+      encode_own(commands::control_actor, actor_control{matched->second, actor.get<std::string>()});
     caf::anon_send(setup_.actor, control_call{exchange, *group, command{.payload = entry},
                                               [](auto) { return json_response("{}\n"); }});
   }

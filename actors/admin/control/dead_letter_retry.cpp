@@ -1,7 +1,7 @@
 #include "actors/admin/control/dead_letter_retry.hpp"
 
 #include "actors/admin/http/json_responses.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/call/own_commands.hpp"
 
 #include <deque>
 
@@ -16,7 +16,7 @@ public:
     : rest_{range}, is_for_one_{range.first == range.last} {}
 
   [[nodiscard]] query read_page() const {
-    return {.payload = encode_own(own_command::list_dead_letters, rest_.first)};
+    return {.payload = encode_own(commands::list_dead_letters, rest_.first)};
   }
 
   control_step take(std::string_view reply) {
@@ -33,7 +33,7 @@ public:
       orders_.pop_front();
     }
     if (!orders_.empty())
-      return command{.payload = encode_own(own_command::dead_letters, orders_.front())};
+      return command{.payload = encode_own(commands::dead_letters, orders_.front())};
     if (count_ == 0 && has_more_)
       return read_page();
     return json_response(R"({"count":)" + std::to_string(count_) + R"(,"next":)"

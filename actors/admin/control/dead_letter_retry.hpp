@@ -1,7 +1,8 @@
 #pragma once
 
 #include "actors/admin/control/control_actor.hpp"
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
+#include "actors/modules/dead_letters/commands.hpp"
 
 namespace caucus {
 

@@ -4,7 +4,7 @@
 #include "actors/admin/control/control_api.hpp"
 #include "actors/admin/http/route_support.hpp"
 #include "actors/cluster/service.hpp"
-#include "actors/message_state/request_rules.hpp"
+#include "actors/messaging/request_rules.hpp"
 #include "actors/outside/destination.hpp"
 
 namespace caucus {

@@ -5,9 +5,9 @@
 #include "actors/admin/http/admin_request.hpp"
 #include "actors/admin/http/json_body.hpp"
 #include "actors/admin/http/route_support.hpp"
-#include "actors/message_state/formats.hpp"
-#include "actors/replicated/machine/dead_letter_json.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/messaging/formats.hpp"
+#include "actors/modules/dead_letters/dead_letter_json.hpp"
+#include "actors/modules/mail/commands.hpp"
 #include "base/hex.hpp"
 #include "transport/http/percent.hpp"
 
@@ -55,7 +55,7 @@ result<control_call> make_call(const http::exchange_ptr& exchange, message_verb 
     const auto first = parse_number_or_zero(admin_request{exchange}.parameter("first"));
     return control_call{exchange,
                         {},
-                        query{.payload = encode_own(own_command::list_dead_letters, first)},
+                        query{.payload = encode_own(commands::list_dead_letters, first)},
                         describe_dead_letters};
   }
   if (verb == retry || verb == discard) {
@@ -69,7 +69,7 @@ result<control_call> make_call(const http::exchange_ptr& exchange, message_verb 
       return error{errc::invalid_argument, "a confirmation is for one dead letter"};
     return control_call{exchange,
                         {},
-                        command{.payload = encode_own(own_command::dead_letters, selection)},
+                        command{.payload = encode_own(commands::dead_letters, selection)},
                         [](auto reply) {
                           return json_response(R"({"count":)"
                                                + std::to_string(messaging::decode<uint64_t>(reply))
@@ -84,7 +84,7 @@ result<control_call> make_call(const http::exchange_ptr& exchange, message_verb 
                                       : messaging::hold_action::end;
   const messaging::hold change{action, numbers->first, numbers->second};
   return control_call{
-    exchange, {}, command{.payload = encode_own(own_command::hold, change)}, [](auto reply) {
+    exchange, {}, command{.payload = encode_own(commands::hold, change)}, [](auto reply) {
       return json_response(std::string{R"({"is_held":)"}
                            + (messaging::decode<bool>(reply) ? "true" : "false") + "}\n");
     }};

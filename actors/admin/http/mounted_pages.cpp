@@ -1,6 +1,6 @@
 #include "actors/admin/http/mounted_pages.hpp"
 
-#include "actors/replicated/machine/visitor.hpp"
+#include "actors/call/visitor.hpp"
 #include "actors/users/session.hpp"
 #include "actors/workers/thrown.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "actors/cluster/monitoring/own_health.hpp"
 #include "actors/json/text_sink.hpp"
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
 #include "actors/shards/shard_names.hpp"
 
 namespace caucus::cluster {

@@ -1,9 +1,9 @@
 #include "actors/cluster/relay/call_runner.hpp"
 
+#include "actors/modules/outside_calls/commands.hpp"
 #include "actors/outside/attempt_rules.hpp"
 #include "actors/outside/request_content.hpp"
 #include "actors/peers/founding_origin.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
 #include "caucus/named_actors.hpp"
 
 namespace caucus::cluster {
@@ -153,7 +153,7 @@ void call_runner::ask_replica(const group_ptr& group, Request what,
 void call_runner::read_answers(const group_ptr& group) {
   const auto batch = first_batch_of(group->raw_reports, context_.node.options);
   ask_replica(
-    group, query{.how = freshness::stale, .payload = encode_own(own_command::read_answers, batch)},
+    group, query{.how = freshness::stale, .payload = encode_own(commands::read_answers, batch)},
     [this, group, count = std::ssize(batch)](const shared_bytes* bytes) {
       if (bytes == nullptr)
         return;
@@ -224,7 +224,7 @@ void call_runner::take_step(const group_ptr& group) {
   if (step.reports.empty() && step.claims.empty() && step.restoration == 0)
     return;
   const auto proposed_ns = context_.node.lasting_ns();
-  ask_replica(group, caucus::command{.payload = encode_own(own_command::step_calls, step)},
+  ask_replica(group, caucus::command{.payload = encode_own(commands::step_calls, step)},
               [this, group, proposed_ns, claims = step.claims, reported = std::ssize(step.reports),
                destinations = destinations_](const shared_bytes* bytes) {
                 for (const auto& claim : claims)

@@ -1,7 +1,7 @@
 #include "actors/cluster/relay/message_relay.hpp"
 
-#include "actors/message_state/outgoing_queues.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/call/own_commands.hpp"
+#include "actors/modules/mail/outgoing_queues.hpp"
 
 namespace caucus::cluster {
 
@@ -111,7 +111,7 @@ void message_relay::read(const sender_ptr& x) {
                                                           : queue.cursor);
   // All that the replica has executed is committed, so an old answer does no harm.
   request(x->replica, caf::infinite,
-          query{.how = freshness::stale, .payload = encode_own(own_command::outgoing, cursors)})
+          query{.how = freshness::stale, .payload = encode_own(commands::outgoing, cursors)})
     .then(
       [this, x](const outcome& answer) {
         x->is_reading = false;
@@ -158,7 +158,7 @@ void message_relay::settle(const sender_ptr& x) {
     x->receipts.begin() + static_cast<ptrdiff_t>(std::min(x->receipts.size(), fitting));
   const messaging::settlement sent{x->receipts.begin(), end};
   x->receipts.erase(x->receipts.begin(), end);
-  propose(x, encode_own(own_command::settle, sent), [this, x, sent](bool is_committed) {
+  propose(x, encode_own(commands::settle, sent), [this, x, sent](bool is_committed) {
     x->is_settling = false;
     if (!is_committed) {
       x->receipts.insert(x->receipts.begin(), sent.begin(), sent.end());

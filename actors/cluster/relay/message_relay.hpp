@@ -1,7 +1,8 @@
 #pragma once
 
 #include "actors/cluster/common/cluster_actor.hpp"
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
+#include "actors/modules/mail/commands.hpp"
 
 #include <deque>
 
@@ -9,7 +10,7 @@ namespace caucus::cluster {
 
 /// Delivers the messages of the groups that this node leads, and has each sender forget those that
 /// were executed. It may repeat anything, and so may a former leader's relay: the groups' own rules
-/// (`messaging::message_state`) execute each message once.
+/// (`modules::mail`) execute each message once.
 class message_relay final : public cluster_actor<relay_actor> {
 public:
   using cluster_actor::cluster_actor;

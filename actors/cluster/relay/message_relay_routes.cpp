@@ -1,8 +1,8 @@
 // The other half of message_relay: finding receivers, and delivering to them.
 
+#include "actors/call/own_commands.hpp"
 #include "actors/cluster/relay/message_relay.hpp"
-#include "actors/message_state/outgoing_queues.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/modules/mail/outgoing_queues.hpp"
 
 namespace caucus::cluster {
 
@@ -73,7 +73,7 @@ std::optional<messaging::resolution> message_relay::look_up(const shipment& x) c
 void message_relay::resolve(const shipment& x) {
   const auto found = x.from->gauge.expired() ? std::nullopt : look_up(x);
   const auto commit = [this, x](const messaging::resolution& resolved) {
-    propose(x.from, encode_own(own_command::resolve, resolved), [this, x](bool is_committed) {
+    propose(x.from, encode_own(commands::resolve, resolved), [this, x](bool is_committed) {
       release(x, !is_committed);
       if (is_committed)
         x.from->queues.erase(x.batch.queue);
@@ -125,7 +125,7 @@ void message_relay::deliver(const std::string& destination, link& to) {
   for (size_t bytes = 0;
        !to.waiting.empty() && bytes < shipped_bytes_max && sent->size() < shipped_batches_max;
        to.waiting.pop_front()) {
-    auto payload = encode_own(own_command::deliver, to.waiting.front().batch.content);
+    auto payload = encode_own(commands::deliver, to.waiting.front().batch.content);
     bytes += payload.size();
     batch.commands.push_back({.payload = std::move(payload)});
     sent->push_back(std::move(to.waiting.front()));

@@ -1,7 +1,7 @@
 // Another part of upgrade_coordinator: it brings this node's groups to the agreed version.
 
 #include "actors/cluster/versions/upgrade_coordinator.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/modules/versions/commands.hpp"
 
 namespace caucus::cluster {
 
@@ -77,9 +77,9 @@ void upgrade_coordinator::switch_group(const std::string& group) {
   };
   const auto timeout_ms = context_.node.options.election_ticks * context_.node.options.tick_ms;
   // The log may have the switch already. A linearizable query waits until the log is replayed.
-  request(*replica, caf::infinite,
-          query{.timeout_ms = timeout_ms,
-                .payload = encode_own(own_command::group_version, std::tuple{})})
+  request(
+    *replica, caf::infinite,
+    query{.timeout_ms = timeout_ms, .payload = encode_own(commands::group_version, std::tuple{})})
     .then(
       [=, this, to = *replica](const outcome& read) {
         version->set_stalled(read.kind != outcome_kind::committed);
@@ -89,7 +89,7 @@ void upgrade_coordinator::switch_group(const std::string& group) {
         auto layout = version->layout_to_record();
         const auto agreed = version->agreed();
         const auto entry =
-          encode_own(own_command::record_layout, std::pair{agreed->record, std::move(layout)});
+          encode_own(commands::record_layout, std::pair{agreed->record, std::move(layout)});
         request(to, caf::infinite, caucus::command{.payload = entry}).then(on_switch, on_error);
       },
       on_error);
@@ -97,9 +97,9 @@ void upgrade_coordinator::switch_group(const std::string& group) {
 
 void upgrade_coordinator::wake_machine(const std::string& group) {
   if (const auto replica = context_.host.find_group(group))
-    request(*replica, caf::infinite,
-            query{.how = freshness::stale,
-                  .payload = encode_own(own_command::group_version, std::tuple{})})
+    request(
+      *replica, caf::infinite,
+      query{.how = freshness::stale, .payload = encode_own(commands::group_version, std::tuple{})})
       .then([](const outcome&) {}, [](const caf::error&) {});
 }
 

@@ -1,9 +1,8 @@
 // The second part of local_groups: replicated actors in front of their groups.
 
 #include "actors/cluster/service.hpp"
-#include "actors/named/shard_machine.hpp"
 #include "actors/node/groups/local_groups.hpp"
-#include "actors/replicated/machine/replicated_machine.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/workers/mailboxless_actor.hpp"
 
 #include <algorithm>
@@ -56,7 +55,7 @@ machine_factory local_groups::replicated_factory(const std::string& name,
   const auto version = link->version;
   guard.unlock();
   link->compare_entries = compare_entries(options, table.state);
-  return (table.is_sharded ? make_shard_machine : make_machine)(
+  return make_machine(
     table,
     {.on_effects = [link](const auto& cancelled) { link->tell(effects_changed{cancelled}); },
      .on_digest = [link](const auto& found) { link->tell(found); },

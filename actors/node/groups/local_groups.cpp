@@ -2,10 +2,10 @@
 
 #include "actors/cluster/service.hpp"
 #include "actors/group/group_handle.hpp"
+#include "actors/modules/common/machine_services.hpp"
 #include "actors/node/groups/final_snapshots.hpp"
 #include "actors/node/open_files.hpp"
 #include "actors/node/startup/group_founding.hpp"
-#include "actors/replicated/machine/machine_services.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "raft/newcomer.hpp"
 

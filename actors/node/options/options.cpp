@@ -5,7 +5,6 @@
 #include "actors/node/options/member_address.hpp"
 #include "base/change_code.hpp"
 #include "base/feature_level.hpp"
-#include "caucus/options.hpp"
 #include "membership/configuration.hpp"
 #include "persistence/disk/saved_text.hpp"
 #include "persistence/log/wal_options.hpp"

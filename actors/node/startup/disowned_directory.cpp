@@ -1,6 +1,7 @@
 #include "actors/node/startup/disowned_directory.hpp"
 
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/modules/keys/commands.hpp"
+#include "actors/modules/versions/commands.hpp"
 #include "base/generation.hpp"
 #include "persistence/log/last_segment.hpp"
 #include "persistence/records/compressed_command.hpp"
@@ -18,9 +19,9 @@ bool may_have_caller(const raft::command& x) {
     return false;
   const auto payload = persistence::original_payload(x);
   return !payload
-         || !(is_own(*payload, own_command::switch_version)
-              || is_own(*payload, own_command::record_layout)
-              || is_own(*payload, own_command::expire_keys));
+         || !(is_own(*payload, commands::switch_version)
+              || is_own(*payload, commands::record_layout)
+              || is_own(*payload, commands::expire_keys));
 }
 
 } // namespace

@@ -1,7 +1,9 @@
 #include "actors/replicated/effects/effect_runner.hpp"
 
-#include "actors/replicated/machine/outbox.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/modules/common/due_time.hpp"
+#include "actors/modules/comparison/commands.hpp"
+#include "actors/modules/effects/commands.hpp"
+#include "actors/modules/timers/commands.hpp"
 #include "caucus/node_connector.hpp"
 #include "caucus/outcome_error.hpp"
 
@@ -107,7 +109,7 @@ void effect_runner::fetch() {
   is_fetching_ = true;
   has_more_ = false;
   // Linearizable: after an election the machine may still be busy with the past.
-  request(how_.group, caf::infinite, query{.payload = encode_effects_after(begun_)})
+  request(how_.group, caf::infinite, query{.payload = encode_own(commands::effects_after, begun_)})
     .then(
       [this, reign = reign_](const outcome& told) {
         if (reign != reign_)
@@ -120,7 +122,7 @@ void effect_runner::fetch() {
         }
         if (!std::exchange(has_caught_up_, true))
           read_agenda();
-        auto found = read_effects(told.reply);
+        auto found = messaging::decode<std::vector<effect>>(told.reply.view());
         for (auto& x : found)
           begin(std::move(x));
         if (has_more_ || !found.empty())
@@ -222,7 +224,7 @@ void effect_runner::compare_watched(const std::string& to, receiver_link& link) 
     if (meant.empty()) {
       meant = found;
       if (parse_endpoint(to)) // A name means whom the leader's own process has under it.
-        propose(encode_found({id, found}), [] {});
+        propose(encode_own(commands::found, found_actor{id, found}), [] {});
     }
     if (meant == found) {
       ++next;
@@ -364,7 +366,9 @@ void effect_runner::vote(const state_digest& own) {
             is_voter = is_voter || one.node == x.node;
           }
         if (is_voter)
-          propose(encode_vote({own.index, own.digest, x.node, voters, own.format}), [] {});
+          propose(encode_own(commands::compare,
+                             digest_vote{own.index, own.digest, x.node, voters, own.format}),
+                  [] {});
       },
       [](const caf::error&) {}); // The next comparison will do.
 }
@@ -382,8 +386,8 @@ void effect_runner::tell_arrived() {
     ids.push_back(arrived_[ids.size()].first);
   arrived_.erase(arrived_.begin(), arrived_.begin() + std::ssize(ids));
   auto entry = failure != nullptr && keeps_dead_letters_
-                 ? encode_own(own_command::abandon, abandoned_effects{ids, failure})
-                 : encode_arrived(ids);
+                 ? encode_own(commands::abandon, abandoned_effects{ids, failure})
+                 : encode_own(commands::arrived, ids);
   propose(std::move(entry), [this] {
     is_telling_ = false;
     tell_arrived();
@@ -391,7 +395,7 @@ void effect_runner::tell_arrived() {
 }
 
 void effect_runner::tell_due(uint64_t id) {
-  propose(encode_due(id), [] {});
+  propose(encode_own(commands::due, uint64_t{id}), [] {});
 }
 
 void effect_runner::propose(shared_bytes what, std::function<void()> then) {

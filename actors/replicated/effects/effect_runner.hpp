@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/context/node_context.hpp"
+#include "actors/modules/common/agenda.hpp"
 #include "actors/replicated/effects/effect_timers.hpp"
 #include "actors/replicated/effects/receiver_link.hpp"
-#include "actors/replicated/machine/containment_commands.hpp"
 #include "actors/reports/group_time.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "caucus/detail/handler_table.hpp"
@@ -107,7 +107,7 @@ private:
   /// Finished messages that the group isn't told of yet, each with its failure or null.
   std::vector<std::pair<uint64_t, const char*>> arrived_;
   int64_t agenda_due_ns_ = messaging::never_ns;
-  size_t agenda_batch_size_ = agenda::commands_max;
+  size_t agenda_batch_size_ = agenda_query::commands_limit;
   bool is_working_on_agenda_ = false;
   bool has_caught_up_ = false;      ///< The machine has executed what earlier leaders committed.
   bool keeps_dead_letters_ = false; ///< The group takes the command `abandon`.

@@ -1,8 +1,8 @@
 // Another part of effect_runner: it proposes what is due on the machine's agenda. It holds one
 // batch at a time, however many timers the group has.
 
+#include "actors/call/own_commands.hpp"
 #include "actors/replicated/effects/effect_runner.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
 
 namespace caucus {
 
@@ -33,7 +33,7 @@ void effect_runner::read_agenda() {
                            options.proposal_bytes_max,
                            static_cast<int64_t>(options.idempotency_key_timeout_ms) * 1'000'000};
   request(how_.group, caf::infinite,
-          query{.how = freshness::stale, .payload = encode_own(own_command::agenda, asked)})
+          query{.how = freshness::stale, .payload = encode_own(commands::agenda, asked)})
     .then(
       [this, reign = reign_](const outcome& answer) {
         if (reign != reign_)
@@ -63,7 +63,7 @@ void effect_runner::propose_agenda(const agenda& due) {
         const bool is_committed = answers.back().kind == outcome_kind::committed;
         agenda_batch_size_ = std::clamp<size_t>(
           is_committed ? agenda_batch_size_ + 1 + agenda_batch_size_ / 16 : answers.size() / 2, 1,
-          agenda::commands_max);
+          agenda_query::commands_limit);
         is_committed ? read_agenda() : retry_agenda();
       },
       [](const caf::error&) {});

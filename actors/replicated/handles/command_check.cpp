@@ -1,11 +1,12 @@
 #include "actors/replicated/handles/command_check.hpp"
 
-#include "actors/data/formats.hpp"
-#include "actors/message_state/formats.hpp"
-#include "actors/message_state/idempotency_keys.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
-#include "actors/replicated/machine/request_parts.hpp"
-#include "actors/replicated/machine/visitor.hpp"
+#include "actors/call/envelope.hpp"
+#include "actors/call/visitor.hpp"
+#include "actors/modules/feed/commands.hpp"
+#include "actors/modules/imports/commands.hpp"
+#include "actors/modules/indexes/commands.hpp"
+#include "actors/modules/keys/commands.hpp"
+#include "actors/modules/mail/commands.hpp"
 #include "actors/shards/shard_names.hpp"
 
 namespace caucus {
@@ -20,17 +21,18 @@ bool can_read_visitor(const handler_table& table, std::string_view bytes) {
   return rule != nullptr && !rule->is_command && rule->can_read({});
 }
 
-bool can_read_request(const handler_table& table, std::string_view request) {
-  const auto [sender, rest] = split_visitor(request);
-  if (!sender.empty() && !can_read_visitor(table, sender))
+bool can_read_call(const handler_table& table, const call_envelope& call) {
+  if ((call.key && call.key->text.size() > messaging::idempotency_key_bytes_max)
+      || call.actor.has_value() != table.is_sharded
+      || (call.actor && !check_actor_name(*call.actor))
+      || (!call.visitor.empty() && !can_read_visitor(table, call.visitor)))
     return false;
-  const auto message = split_message(rest);
-  const auto* row = message ? table.find(message->first) : nullptr;
-  return row != nullptr && row->is_command && row->can_read(message->second);
+  const auto* row = table.find(call.message);
+  return row != nullptr && row->is_command && row->can_read(call.arguments);
 }
 
 bool can_read_delivery(const handler_table& table, std::string_view bytes) {
-  const auto delivery = messaging::try_decode<messaging::delivery>(bytes);
+  const auto delivery = try_body_of<messaging::delivery>(bytes);
   return delivery && std::ranges::all_of(delivery->messages, [&](const messaging::envelope& x) {
            const auto& content = x.message.content;
            const auto* row = table.find(handlers::hash_of(content.name));
@@ -41,29 +43,20 @@ bool can_read_delivery(const handler_table& table, std::string_view bytes) {
 } // namespace
 
 bool can_read(const handler_table& table, const shared_bytes& command) noexcept {
-  auto bytes = command.view();
+  const auto bytes = command.view();
   try { // The application's `inspect`, on one of our threads.
     if (bytes == own_prefix)
       return true;
-    if (is_own(command, own_command::deliver))
-      return can_read_delivery(table, bytes.substr(own_prefix.size() + 1));
-    if (is_own(command, own_command::refill_indexes))
+    if (is_own(command, commands::deliver))
+      return can_read_delivery(table, bytes);
+    if (is_own(command, commands::refill_indexes))
       return table.is_sharded;
-    if (is_own(command, own_command::configure_feed))
-      return table.is_sharded
-             && messaging::try_decode<data::feed_settings>(bytes.substr(own_prefix.size() + 1));
-    if (is_own(command, own_command::import_actors))
-      return table.is_sharded
-             && messaging::try_decode<data::import_batch>(bytes.substr(own_prefix.size() + 1));
-    if (const auto keyed = split_keyed(bytes)) {
-      if (keyed->key.size() > messaging::idempotency_key_bytes_max)
-        return false;
-      bytes = keyed->request;
-    }
-    if (!table.is_sharded)
-      return can_read_request(table, bytes);
-    const auto named = split_named(bytes);
-    return named && check_actor_name(named->first) && can_read_request(table, named->second);
+    if (is_own(command, commands::configure_feed))
+      return table.is_sharded && try_body_of<data::feed_settings>(bytes);
+    if (is_own(command, commands::import_actors))
+      return table.is_sharded && try_body_of<data::import_batch>(bytes);
+    const auto call = call_envelope::parse(bytes);
+    return call && can_read_call(table, *call);
   } catch (...) {
     return false;
   }

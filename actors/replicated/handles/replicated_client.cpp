@@ -1,7 +1,8 @@
 #include "actors/replicated/handles/replicated_client.hpp"
 
+#include "actors/call/own_commands.hpp"
 #include "actors/interfaces/error_words.hpp"
-#include "actors/replicated/machine/replicated_machine.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
 #include "caucus/outcome_error.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "actors/replicated/handles/result_wait.hpp"
 
+#include "actors/call/envelope.hpp"
+#include "actors/call/written_error.hpp"
 #include "actors/replicated/handles/actor_target.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
-#include "actors/replicated/machine/written_error.hpp"
 #include "actors/shards/shard_names.hpp"
 
 namespace caucus {
@@ -62,10 +62,10 @@ bool is_still_unfinished(const outcome& x) {
 outcome_callback awaiting_result(caf::strong_actor_ptr group, const handler_row& row,
                                  const shared_bytes& request, std::chrono::milliseconds time_limit,
                                  outcome_callback done) {
-  const auto named = split_named(request.view());
-  if (!named)
+  const auto call = call_envelope::parse(request.view());
+  if (!call || !call->actor || call->key)
     return done;
-  actor_target target{std::move(group), named_prefix(named->first), hash_actor_name(named->first)};
+  actor_target target{std::move(group), named_prefix(*call->actor), hash_actor_name(*call->actor)};
   // A query keeps its visitor. The command's own rule has admitted its sender to the result.
   auto query = row.is_command ? target.request(row.awaited_query, {}) : request;
   return [target = std::move(target), query = std::move(query), time_limit,

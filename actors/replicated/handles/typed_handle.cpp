@@ -1,11 +1,11 @@
 #include "actors/replicated/handles/typed_handle.hpp"
 
+#include "actors/call/envelope.hpp"
 #include "actors/replicated/handles/command_check.hpp"
 #include "actors/replicated/handles/outcome_request.hpp"
 #include "actors/replicated/handles/result_wait.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/replicated/machine/handler_kinds.hpp"
-#include "actors/replicated/machine/replicated_machine.hpp"
-#include "actors/replicated/machine/request_parts.hpp"
 #include "actors/replicated/subscriptions/subscription_hub.hpp"
 #include "actors/workers/thrown.hpp"
 #include "caucus/outcome_error.hpp"
@@ -104,8 +104,9 @@ void typed_handle::ask(caf::mailbox_element_ptr element, spelling::run_queue* ho
   if (!element->content().match_elements<outcome_request>())
     return answer_distant(element, host);
   const auto& [payload, done] = element->content().get_as<outcome_request>(0);
-  const auto message = split_message(payload.view());
-  const auto* row = message ? table_.find(message->first) : nullptr;
+  const bool is_bare_message = !own_command_in(payload.view());
+  const auto call = is_bare_message ? call_envelope::parse(payload.view()) : std::nullopt;
+  const auto* row = call ? table_.find(call->message) : nullptr;
   const auto to = row != nullptr ? admit(*row, payload.size())
                                  : error{errc::invalid_proposal, "the actor has no such message"};
   if (!to)

@@ -1,23 +1,24 @@
 #include "actors/replicated/handles/version_gate.hpp"
 
+#include "actors/call/envelope.hpp"
 #include "actors/interfaces/caller.hpp"
-#include "actors/message_state/formats.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
-#include "actors/replicated/machine/request_parts.hpp"
+#include "actors/messaging/formats.hpp"
+#include "actors/modules/mail/commands.hpp"
+#include "actors/modules/versions/conversion.hpp"
 
 namespace caucus {
 
 bool version_gate::holds_query(const shared_bytes& query) const {
-  const auto parts = is_open() ? std::nullopt : request_parts::of(query.view());
-  return parts && version_->holds_query(parts->message);
+  const auto call = is_open() ? std::nullopt : call_envelope::parse(query.view());
+  return call && version_->holds_query(call->message);
 }
 
 bool version_gate::holds_delivery(const shared_bytes& command) const noexcept {
-  if (!version_ || !is_own(command, own_command::deliver))
+  if (!version_ || !is_own(command, commands::deliver))
     return false;
   try { // The application's `inspect`.
     const auto terms = version_->in_force();
-    const auto delivery = body_of<messaging::delivery>(command);
+    const auto delivery = body_of<messaging::delivery>(command.view());
     return std::ranges::any_of(delivery.messages, [&](const messaging::envelope& x) {
       const auto& content = x.message.content;
       const auto* row = find_row(rows_, handlers::hash_of(content.name));

@@ -1,10 +1,11 @@
 #include "actors/replicated/machine/version_adapter.hpp"
 
+#include "actors/call/envelope.hpp"
 #include "actors/interfaces/caller.hpp"
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
+#include "actors/modules/versions/commands.hpp"
+#include "actors/modules/versions/conversion.hpp"
 #include "actors/replicated/machine/handler_kinds.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
-#include "actors/replicated/machine/request_parts.hpp"
 
 namespace caucus {
 
@@ -101,7 +102,7 @@ void version_adapter::on_outcomes(const exchange_ptr<Batch>& x, outcomes told) {
 }
 
 void version_adapter::learn_limits(const std::function<void()>& then) {
-  const auto query = encode_own(own_command::program_types, std::tuple{});
+  const auto query = encode_own(commands::program_types, std::tuple{});
   const auto asked_at = clock().now(); // Before the request, so that no age is underestimated.
   request(group_, caf::infinite, query_batch{.how = freshness::stale, .payloads = {query}})
     .then(
@@ -125,11 +126,11 @@ void version_adapter::learn_limits(const std::function<void()>& then) {
 
 shared_bytes version_adapter::conversion_of(const shared_bytes& request, const outcome& x) const {
   const auto reply = x.reply.view();
-  const auto parts = x.kind == outcome_kind::committed && !reply.empty() && reply.front() == 0
-                       ? request_parts::of(request.view())
-                       : std::nullopt;
+  const auto call = x.kind == outcome_kind::committed && !reply.empty() && reply.front() == 0
+                      ? call_envelope::parse(request.view())
+                      : std::nullopt;
   // Only nodes send keys, and a node with an old program is refused after the switch.
-  const auto* row = parts && !parts->has_key ? find_row(rows_, parts->message) : nullptr;
+  const auto* row = call && !call->key ? find_row(rows_, call->message) : nullptr;
   if (row == nullptr || row->versioned_result.convert == nullptr)
     return {};
   try { // The application's `inspect`. The caller hears of its exceptions later.
@@ -139,7 +140,7 @@ shared_bytes version_adapter::conversion_of(const shared_bytes& request, const o
   } catch (const std::exception&) {
     return {};
   }
-  return encode_own(own_command::convert_result,
+  return encode_own(commands::convert_result,
                     result_conversion{row->id, row->versioned_result.types, std::string{reply}});
 }
 

@@ -1,8 +1,8 @@
 #include "actors/replicated/subscriptions/subscription_hub.hpp"
 
 #include "actors/interfaces/caller.hpp"
-#include "actors/message_state/formats.hpp"
-#include "actors/replicated/machine/own_commands.hpp"
+#include "actors/messaging/formats.hpp"
+#include "actors/modules/changes/commands.hpp"
 
 namespace caucus {
 
@@ -30,7 +30,7 @@ constexpr std::chrono::seconds idle_report_interval{20};
 
 uint64_t long_poll_ms(const query_batch& x) {
   const bool is_poll = x.how == freshness::stale && x.payloads.size() == 1
-                       && is_own(x.payloads.front(), own_command::changes);
+                       && is_own(x.payloads.front(), commands::changes);
   return is_poll ? std::min(x.timeout_ms, poll_wait_ms) : 0;
 }
 
@@ -108,7 +108,7 @@ void subscription_hub::poll() {
   ask({.how = is_linearizable ? freshness::linearizable : freshness::stale,
        .timeout_ms = is_linearizable ? query_timeout_ms : poll_wait_ms,
        .at_least = is_linearizable ? 0 : polled_index_ + 1,
-       .payloads = {encode_own(own_command::changes, polled_index_)}},
+       .payloads = {encode_own(commands::changes, polled_index_)}},
       [this, is_linearizable](const std::vector<outcome>& results) {
         on_changes(results.at(0), is_linearizable);
       });

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/replicated/machine/change_log.hpp"
+#include "actors/modules/changes/change_log.hpp"
 #include "actors/replicated/subscriptions/subscriber.hpp"
 
 #include <list>

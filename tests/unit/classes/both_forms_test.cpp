@@ -1,4 +1,4 @@
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
 #include "actors/upgrades/layout.hpp"
 #include "caucus/testing.hpp"
 #include "tests/unit/classes/purse.hpp"

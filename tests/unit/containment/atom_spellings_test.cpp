@@ -37,7 +37,7 @@ template <class From, class To>
 void check_move() {
   const auto record = upgrades::successor({}, upgrades::schema_of(adder_table<From>()));
   contained_machine before{"sum", 1 << 20, adder_table<From>()};
-  REQUIRE(before.apply(encode_own(own_command::switch_version, record)).ok());
+  REQUIRE(before.apply(encode_own(commands::switch_version, record)).ok());
   REQUIRE(add<From>(before, 100).ok());
 
   contained_machine after{"sum", 1 << 20, adder_table<To>()};
@@ -47,7 +47,7 @@ void check_move() {
   REQUIRE(after.apply(contained_machine::layout_command(adder_table<From>())).ok());
   CHECK(*answer_of<int32_t>(*add<To>(after, 1)) == 201);
   REQUIRE(after
-            .apply(encode_own(own_command::switch_version,
+            .apply(encode_own(commands::switch_version,
                               upgrades::successor(record, upgrades::schema_of(adder_table<To>()))))
             .ok());
   after.pass(std::chrono::seconds{2});

@@ -1,6 +1,9 @@
 #pragma once
 
-#include "actors/replicated/machine/containment_commands.hpp"
+#include "actors/modules/common/agenda.hpp"
+#include "actors/modules/control/commands.hpp"
+#include "actors/modules/inspection/commands.hpp"
+#include "actors/modules/versions/commands.hpp"
 #include "actors/upgrades/layout.hpp"
 #include "actors/upgrades/program.hpp"
 #include "tests/unit/named/lone_machines.hpp"
@@ -13,7 +16,7 @@ public:
   using lone_machine::lone_machine;
 
   static shared_bytes layout_command(const handler_table& table = make_notebook().table()) {
-    return encode_own(own_command::record_layout,
+    return encode_own(commands::record_layout,
                       std::pair{upgrades::successor({}, upgrades::schema_of(table)),
                                 messaging::encode(upgrades::layout_of(table))});
   }
@@ -21,8 +24,7 @@ public:
 
   [[nodiscard]] agenda read_agenda() const {
     return messaging::decode<agenda>(
-      machine
-        ->query(encode_own(own_command::agenda, agenda_query{now.wall_ns, 100, now.term.value()}))
+      machine->query(encode_own(commands::agenda, agenda_query{now.wall_ns, 100, now.term.value()}))
         ->view());
   }
   /// Lets time pass, and executes each due command twice, as two leaders might.
@@ -34,10 +36,10 @@ public:
           REQUIRE(apply(shared_bytes::copy_of(bytes)).ok());
   }
   apply_result order(actor_action action, const string& actor) {
-    return apply(encode_own(own_command::control_actor, actor_control{action, actor}));
+    return apply(encode_own(commands::control_actor, actor_control{action, actor}));
   }
   [[nodiscard]] string inspection(const string& actor) const {
-    return string{machine->query(encode_own(own_command::inspect_actor, actor))->view()};
+    return string{machine->query(encode_own(commands::inspect_actor, actor))->view()};
   }
   /// Delivers the next message of a stream. `to` is as in `address_of`.
   template <class... Args>
@@ -46,8 +48,7 @@ public:
     const messaging::envelope message{
       {address.kind, address.name, handlers::encode_message(nullptr, args...)}, "", "sender"};
     REQUIRE(
-      apply(encode_own(own_command::deliver, messaging::delivery{1, 0, ++received_, {message}}))
-        .ok());
+      apply(encode_own(commands::deliver, messaging::delivery{1, 0, ++received_, {message}})).ok());
   }
   void restart() {
     const auto digest = machine->digest();

@@ -1,5 +1,7 @@
 // Timers, pauses and floods in one machine.
 
+#include "actors/modules/effects/commands.hpp"
+#include "actors/modules/timers/commands.hpp"
 #include "tests/support/faulty_wallet.hpp"
 #include "tests/unit/containment/contained_machine.hpp"
 #include "tests/unit/named/golden_file.hpp"

@@ -1,5 +1,8 @@
 #pragma once
 
+#include "actors/modules/exports/commands.hpp"
+#include "actors/modules/feed/commands.hpp"
+#include "actors/modules/indexes/commands.hpp"
 #include "actors/named/kind_import.hpp"
 #include "tests/support/binder.hpp"
 #include "tests/unit/containment/contained_machine.hpp"
@@ -22,7 +25,7 @@ public:
 
   void switch_to(const handler_table& program) {
     record = upgrades::successor(record, upgrades::schema_of(program));
-    REQUIRE(apply(encode_own(own_command::record_layout, std::pair{record, std::string{}})).ok());
+    REQUIRE(apply(encode_own(commands::record_layout, std::pair{record, std::string{}})).ok());
   }
   void take_over(const lone_shard& other) {
     REQUIRE(restore(other.snapshot()).ok());
@@ -46,20 +49,20 @@ public:
     const auto bytes = encode_own(kind, request);
     Answer answer{};
     if (const auto refused = data::decode_reply(
-          (kind < own_command::search ? apply(bytes) : machine->query(bytes))->view(), answer))
+          (kind < commands::search ? apply(bytes) : machine->query(bytes))->view(), answer))
       throw std::runtime_error{refused->code};
     return answer;
   }
   void set_feed(const data::feed_settings& wanted) {
-    ask<data::feed_settings>(own_command::configure_feed, wanted);
+    ask<data::feed_settings>(commands::configure_feed, wanted);
   }
   data::shard_feed_page read_feed(const data::feed_position& from) {
-    return ask<data::shard_feed_page>(own_command::read_feed, data::feed_query{from, 300});
+    return ask<data::shard_feed_page>(commands::read_feed, data::feed_query{from, 300});
   }
   std::set<std::string> entries(size_t index) {
     std::set<std::string> all;
     for (const auto& x : ask<std::vector<data::index_entry>>(
-           own_command::search,
+           commands::search,
            data::index_query{.index = table.model->indexes.at(index).id, .limit = 1000}))
       all.insert(x.bytes);
     return all;
@@ -68,7 +71,7 @@ public:
     std::string lines;
     for (std::optional at = data::export_position{}; at; between_pages()) {
       const auto page =
-        ask<data::export_page>(own_command::export_actors, data::export_query{*at, 200});
+        ask<data::export_page>(commands::export_actors, data::export_query{*at, 200});
       lines += page.lines;
       at = page.next;
     }
@@ -79,7 +82,7 @@ public:
     const auto part = parse_import(table, lines, from, 1 << 20);
     if (const auto* refused = part.refused())
       throw std::runtime_error{refused->message};
-    return ask<data::import_counts>(own_command::import_actors,
+    return ask<data::import_counts>(commands::import_actors,
                                     data::import_batch{run, replaces, {}, part.value().items});
   }
   void finish_background_work() {

@@ -1,6 +1,6 @@
 // Subscriptions, as server-sent events and with a typed listener.
 
-#include "actors/replicated/machine/change_log.hpp"
+#include "actors/modules/changes/change_log.hpp"
 #include "tests/unit/gateway/gateway_cluster.hpp"
 
 namespace notebooks {

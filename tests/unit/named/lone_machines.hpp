@@ -1,8 +1,10 @@
 #pragma once
 
-#include "actors/named/shard_machine.hpp"
-#include "actors/replicated/machine/machine_services.hpp"
-#include "actors/replicated/machine/replicated_machine.hpp"
+#include "actors/call/envelope.hpp"
+#include "actors/modules/common/machine_services.hpp"
+#include "actors/modules/dead_letters/commands.hpp"
+#include "actors/modules/mail/commands.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
 #include "caucus/payload.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "tests/support/memory_snapshot.hpp"
@@ -30,8 +32,7 @@ public:
 
   void begin_anew() {
     machine.reset();
-    machine = (table_.is_sharded ? make_shard_machine
-                                 : make_machine)(table_, {.services = services_}, group_)();
+    machine = make_machine(table_, {.services = services_}, group_)();
   }
   apply_result apply(const shared_bytes& command) {
     now.index = now.index + 1;
@@ -63,17 +64,16 @@ public:
 
   messaging::outgoing_page outgoing(const messaging::outgoing_query& cursors = {}) {
     return messaging::decode<messaging::outgoing_page>(
-      machine->query(encode_own(own_command::outgoing, cursors))->view());
+      machine->query(encode_own(commands::outgoing, cursors))->view());
   }
   std::vector<messaging::dead_letter> dead_letters() {
     return messaging::decode<std::vector<messaging::dead_letter>>(
-      machine->query(encode_own(own_command::list_dead_letters, uint64_t{0}))->view());
+      machine->query(encode_own(commands::list_dead_letters, uint64_t{0}))->view());
   }
   /// Tells it that all destinations exist, and that kinds have one shard.
   void resolve_all() {
     for (const auto& x : outgoing().batches)
-      REQUIRE(
-        apply(encode_own(own_command::resolve, messaging::resolution{x.queue, true, 1})).ok());
+      REQUIRE(apply(encode_own(commands::resolve, messaging::resolution{x.queue, true, 1})).ok());
   }
   /// The first batch for this group.
   std::optional<messaging::outgoing_batch> batch_for(const lone_machine& receiver) {
@@ -84,10 +84,10 @@ public:
     return std::nullopt;
   }
   messaging::receipt take(const messaging::outgoing_batch& x) {
-    return own<messaging::receipt>(own_command::deliver, x.content);
+    return own<messaging::receipt>(commands::deliver, x.content);
   }
   apply_result settle(const messaging::outgoing_batch& x, const messaging::receipt& receipt) {
-    return apply(encode_own(own_command::settle, messaging::settlement{{x.queue, receipt}}));
+    return apply(encode_own(commands::settle, messaging::settlement{{x.queue, receipt}}));
   }
   /// Until nothing waits for the receiver.
   void deliver_to(lone_machine& receiver) {

@@ -1,3 +1,4 @@
+#include "actors/modules/timers/commands.hpp"
 #include "actors/replicated/handles/command_check.hpp"
 #include "tests/unit/named/lone_machines.hpp"
 
@@ -69,7 +70,7 @@ TEST_CASE("an actor cancels only its own timers, and erasing cancels them all") 
   CHECK(shard.command("carol", erase_atom_v).ok());
   REQUIRE(shard.restore(shard.snapshot()).ok());
   for (const auto id : {of_alice, of_alice, of_bob, of_carol})
-    CHECK(shard.apply(encode_due(id)).ok());
+    CHECK(shard.apply(encode_own(commands::due, id)).ok());
   CHECK(shard.read("alice") == "rang");
   CHECK(shard.read("bob").empty());
   CHECK(shard.gauge().actors == 2);
@@ -79,14 +80,13 @@ TEST_CASE("a timer whose command fails becomes a dead letter, which can be retri
   lone_machine shard{only_shard};
   for (const string& word : std::vector<string>{"fail", "throw", "huge"})
     CHECK(shard
-            .apply(encode_due(
-              *answer_of<uint64_t>(*shard.command("alice", later_atom_v, uint32_t{1}, word))))
+            .apply(encode_own(commands::due, *answer_of<uint64_t>(*shard.command(
+                                               "alice", later_atom_v, uint32_t{1}, word))))
             .ok());
   REQUIRE(shard.dead_letters().size() == 3);
   CHECK(shard.dead_letters().front().reason == "as wished");
   CHECK(shard.command("alice", note_atom_v, string{"lenient "}).ok());
-  CHECK(shard.own<uint64_t>(own_command::dead_letters, messaging::dead_letter_order{true, 1, 1})
-        == 1);
+  CHECK(shard.own<uint64_t>(commands::dead_letters, messaging::dead_letter_order{true, 1, 1}) == 1);
   shard.deliver_to(shard);
   CHECK(shard.read("alice") == "lenient fail");
 }
@@ -132,7 +132,7 @@ TEST_CASE("a node lets into a log only commands that its program can read") {
   CHECK_FALSE(can_read(table, plain));
   CHECK_FALSE(can_read(table, shard.request("\xff", note_atom_v, string{"a"})));
   CHECK_FALSE(can_read(table, shard.request("alice", read_atom_v)));
-  CHECK_FALSE(can_read(table, encode_own(own_command::hold, messaging::hold{})));
+  CHECK_FALSE(can_read(table, encode_own(commands::hold, messaging::hold{})));
   for (auto size = own_prefix.size() + 1; size <= named.size(); ++size)
     CHECK(can_read(table, shared_bytes::copy_of(named.view().substr(0, size)))
           == (size == named.size()));

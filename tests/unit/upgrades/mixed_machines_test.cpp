@@ -1,7 +1,9 @@
 // Machines of an old and a new program execute the same log.
 
+#include "actors/call/envelope.hpp"
+#include "actors/modules/versions/commands.hpp"
+#include "actors/modules/versions/conversion.hpp"
 #include "actors/replicated/handles/version_gate.hpp"
-#include "actors/replicated/machine/request_parts.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "tests/support/shop.hpp"
 #include "tests/unit/named/golden_file.hpp"
@@ -23,7 +25,7 @@ upgrades::version_record record_of(const handler_table& table,
 }
 
 shared_bytes switch_to(const upgrades::version_record& x) {
-  return encode_own(own_command::switch_version, x);
+  return encode_own(commands::switch_version, x);
 }
 
 struct mixed_group {
@@ -132,7 +134,7 @@ TEST_CASE("requests fit the version in force, although the next one has just bee
   };
   const messaging::envelope message{
     {.content = handlers::encode_message(nullptr, order_atom_v, second::item{5, "tea"})}};
-  const auto delivery = encode_own(own_command::deliver, messaging::delivery{1, 0, 1, {message}});
+  const auto delivery = encode_own(commands::deliver, messaging::delivery{1, 0, 1, {message}});
 
   REQUIRE(version->switch_to(x.first_record).ok());
   REQUIRE_FALSE(gate.holds_commands());

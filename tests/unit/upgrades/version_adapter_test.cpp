@@ -1,7 +1,7 @@
 // A client of the new program, and nodes that are scripted.
 
 #include "actors/interfaces/caller.hpp"
-#include "actors/message_state/formats.hpp"
+#include "actors/messaging/formats.hpp"
 #include "actors/replicated/machine/version_adapter.hpp"
 #include "actors/upgrades/program.hpp"
 #include "tests/support/shop.hpp"

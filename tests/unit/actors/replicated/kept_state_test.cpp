@@ -1,6 +1,7 @@
 // A replicated actor whose state keeps itself in a file, as others do in a database.
 
-#include "actors/replicated/machine/replicated_machine.hpp"
+#include "actors/call/envelope.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
 #include "caucus/testing.hpp"
 #include "tests/support/account.hpp"
 #include "tests/support/memory_snapshot.hpp"
@@ -96,17 +97,17 @@ TEST_CASE_FIXTURE(kept_files, "a state that keeps itself is given only what it h
 TEST_CASE_FIXTURE(kept_files, "a snapshot replaces what a state has kept, its index too") {
   const auto table = make_savings().table();
   const auto deposit = caf::make_message(deposit_atom_v, int64_t{5});
-  replicated_machine ahead{table, {}, "ahead"};
+  actor_machine ahead{table, {}, "ahead"};
   REQUIRE(ahead.apply({index_t{9}, term_t{1}}, encode_request(*table.find(deposit), deposit)).ok());
   {
-    replicated_machine behind{table, {}, "behind"};
+    actor_machine behind{table, {}, "behind"};
     CHECK(behind.applied_index() == index_t{0});
     memory_sink sent;
     REQUIRE(ahead.take_view()->write(sent).ok());
     memory_source received{std::move(sent.bytes)};
     REQUIRE(behind.restore(received).ok());
   }
-  const replicated_machine restarted{table, {}, "behind"};
+  const actor_machine restarted{table, {}, "behind"};
   CHECK(restarted.applied_index() == index_t{9});
   CHECK(restarted.digest() == ahead.digest());
 }

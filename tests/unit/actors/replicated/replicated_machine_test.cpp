@@ -1,6 +1,8 @@
 // A replicated actor's handlers without any node: what they make of the bytes in a log.
 
-#include "actors/replicated/machine/replicated_machine.hpp"
+#include "actors/call/envelope.hpp"
+#include "actors/modules/comparison/commands.hpp"
+#include "actors/replicated/machine/actor_machine.hpp"
 #include "tests/support/account.hpp"
 #include "tests/support/memory_snapshot.hpp"
 
@@ -15,7 +17,7 @@ namespace {
 /// A machine, and messages for it.
 struct account_machine {
   handler_table table;
-  replicated_machine machine{table};
+  actor_machine machine{table};
   uint64_t index = 0;
 
   explicit account_machine(handler_table of = make_account().table()) : table{of} {}
@@ -97,7 +99,7 @@ TEST_CASE("who returns no error has found nothing wrong") {
     replicated<checked, int64_t>()
       .command([](int64_t&, deposit_atom, int64_t) -> caf::result<void> { return caf::error{}; })
       .table();
-  replicated_machine machine{table};
+  actor_machine machine{table};
   const auto asked = caf::make_message(deposit_atom_v, int64_t{1});
   const auto reply = machine.apply({}, encode_request(table.rows[0], asked));
   REQUIRE(reply.ok());
@@ -153,7 +155,7 @@ TEST_CASE("a command that this program doesn't know, or with other arguments, is
 TEST_CASE("replicas compare their states as entries pass, but not because of what they compared") {
   std::vector<state_digest> told;
   const std::atomic<uint64_t> every{4};
-  replicated_machine machine{
+  actor_machine machine{
     make_account().table(),
     {.on_digest = [&](const state_digest& x) { told.push_back(x); }, .compare_entries = &every}};
   const auto pass = [&](uint64_t from, uint64_t to, const shared_bytes& command) {
@@ -164,7 +166,9 @@ TEST_CASE("replicas compare their states as entries pass, but not because of wha
   REQUIRE(told.size() == 1);
   CHECK(told[0].index == 4);
   // Else a group that nobody uses would never be quiet.
-  pass(6, 40, encode_vote({.index = 4, .digest = told[0].digest, .node = 1, .voters = 3}));
+  pass(6, 40,
+       encode_own(commands::compare,
+                  digest_vote{.index = 4, .digest = told[0].digest, .node = 1, .voters = 3}));
   CHECK(told.size() == 1);
   pass(41, 44, encode_nothing());
   CHECK(told.size() == 2);

@@ -1,0 +1,51 @@
+#include "actors/modules/common/handler_run.hpp"
+
+#include "actors/call/visitor.hpp"
+#include "actors/call/written_error.hpp"
+#include "actors/modules/common/hashing_sink.hpp"
+#include "actors/workers/thrown.hpp"
+
+#include <new>
+
+namespace caucus::modules {
+
+std::string run_handler(const machine_context& context, const invocation& x, void* state,
+                        effects& asked) {
+  std::string result;
+  const handlers::encoded_sender sender{x.visitor, x.origin};
+  asked.set_sender(&sender);
+  x.row->run(state, asked, x.arguments, result);
+  if (result.front() != 0 && !context.undoes_refusals()) // The old program writes no code.
+    result.resize(result.size()
+                  - read_written_error(std::string_view{result}.substr(1)).refusal_bytes);
+  return result;
+}
+
+std::string result_of_thrown(const handler_row& row) {
+  try {
+    throw;
+  } catch (const unreadable_command&) {
+    throw;
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const disk_failure&) {
+    throw;
+  } catch (...) {
+    std::string result;
+    handlers::write_error(
+      caf::make_error(caf::sec::runtime_error, row.name + " threw: " + describe_thrown()), result);
+    return result;
+  }
+}
+
+void throw_missing_command(const handler_row* row) {
+  throw unreadable_command{"this program has no handler for a command in the log"
+                           + (row ? ": " + row->name + " is a query here" : std::string{})};
+}
+
+uint64_t state_format(const machine_context& context) {
+  std::string outline;
+  return context.program.state.outline(outline, context.type_limits()) ? 0 : hash_of_bytes(outline);
+}
+
+} // namespace caucus::modules

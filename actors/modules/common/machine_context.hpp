@@ -1,0 +1,79 @@
+#pragma once
+
+#include "actors/messaging/formats.hpp"
+#include "actors/modules/common/machine_services.hpp"
+#include "actors/shards/shard_names.hpp"
+#include "actors/tables/record_table.hpp"
+#include "actors/upgrades/group_version.hpp"
+#include "caucus/detail/handler_table.hpp"
+
+namespace caucus::modules {
+
+/// What all modules of one machine share. The machine is a shard with many named actors, or a
+/// *plain group* with one actor, whose name is empty here.
+class machine_context {
+public:
+  /// Throws if the program has named actors, but `name` isn't that of a shard.
+  machine_context(handler_table table, machine_listener node, std::string name);
+
+  /// Whether a command for this name belongs to this group.
+  [[nodiscard]] bool has_name(std::string_view actor) const {
+    return !shard || shard_for(hash_actor_name(actor), shard->count) == *shard;
+  }
+  /// The name under which others know an actor. In a plain group, it is that of the group.
+  [[nodiscard]] std::string_view public_name(std::string_view actor) const {
+    return shard ? actor : group;
+  }
+  /// KIND/NAME, or the name of a plain group.
+  [[nodiscard]] std::string path_of(std::string_view actor) const {
+    return messaging::actor_path(kind, std::string{public_name(actor)});
+  }
+  /// A message that an actor of this group sends to itself.
+  [[nodiscard]] messaging::envelope to_itself(std::string_view actor,
+                                              handlers::encoded_message content) const;
+
+  /// The state keeps itself on disk, so the machine doesn't replay its log.
+  [[nodiscard]] bool is_self_persisting() const noexcept {
+    return program.state.applied_index != nullptr;
+  }
+  [[nodiscard]] bool undoes_refusals() const noexcept {
+    return terms && terms->scope.undoes_refusals;
+  }
+  /// The versions in which states are written.
+  [[nodiscard]] const type_versions* type_limits() const noexcept {
+    return terms ? &terms->scope.limits : nullptr;
+  }
+  /// The refusal of a command that a group takes only once it has a `layout`.
+  [[nodiscard]] std::optional<error> refusal_before_layout() const;
+  /// The refusal of messages by a self-persisting state, which would forget them.
+  [[nodiscard]] std::optional<error> refusal_of_messages() const;
+
+  /// Has the leader read the agenda at this log time at the latest. 0 means at once.
+  void announce(int64_t due_ns);
+  /// The leader logs this line, unless the entry is being replayed.
+  void warn(std::string line) const;
+  /// Limits one sort of warning to one in ten seconds of the log's time.
+  [[nodiscard]] bool take_turn_to_warn(int64_t& next_ns) const;
+
+  const handler_table program;
+  const machine_listener listener;
+  const std::string group;
+  const std::optional<shard_id> shard; ///< Nothing in a plain group, whose `kind` is empty.
+  const std::string kind;
+
+  /// Replicated: snapshots and the comparison of replicas include all of them.
+  tables::record_table records;
+  apply_context now; ///< Of the current entry. Between entries, of the last one.
+  /// The message of the timer or watch that the current entry executes.
+  std::optional<handlers::encoded_message> due;
+  upgrades::terms_ptr terms; ///< Null until the group has recorded a version.
+  /// Null until the group has recorded a layout. From that entry on, timers are records, floods are
+  /// contained, and the trace and the agenda are kept (ADR 0056).
+  upgrades::layout_ptr layout;
+  bool depends_on_program = false; ///< An entry since the loaded snapshot needs this program.
+  /// Null without a node, and while a plain group stores nothing but its state and its effects.
+  actor_board::gauge_ptr gauge;
+  int64_t announced_ns = messaging::never_ns; ///< Since the agenda was last read.
+};
+
+} // namespace caucus::modules

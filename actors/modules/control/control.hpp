@@ -1,0 +1,30 @@
+#pragma once
+
+#include "actors/modules/control/commands.hpp"
+#include "actors/modules/mail/mail.hpp"
+#include "actors/modules/timers/timers.hpp"
+
+namespace caucus::modules {
+
+/// An operator's `pause`, `resume` and `erase`. After the last two, it works off what was parked.
+class control final : public machine_module {
+public:
+  control(machine_context& context, command_target& target, pauses& paused, mail& messages,
+          timers& pending)
+    : context_{context}, target_{target}, pauses_{paused}, mail_{messages}, timers_{pending} {}
+
+  void declare(command_table& table) override;
+  int64_t add_to_agenda(agenda& due, const agenda_query& asked) override;
+
+private:
+  result<void> apply(actor_control x);
+  result<void> unpark(const std::string& actor, handling how);
+
+  machine_context& context_;
+  command_target& target_;
+  pauses& pauses_;
+  mail& mail_;
+  timers& timers_;
+};
+
+} // namespace caucus::modules

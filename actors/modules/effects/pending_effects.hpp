@@ -1,0 +1,59 @@
+#pragma once
+
+#include "actors/modules/dead_letters/dead_letters.hpp"
+#include "actors/modules/effects/commands.hpp"
+#include "actors/modules/effects/outbox.hpp"
+
+namespace caucus::modules {
+
+/// Watches, and messages to ordinary CAF actors, until the leader has carried them out (ADR 0020).
+/// Before the group has a layout, timers are here too.
+class pending_effects final : public machine_module {
+public:
+  struct owned_effect {
+    std::string actor;
+    effect content;
+  };
+  /// What a snapshot has of this module, which keeps no records.
+  struct stored_effects {
+    outbox waiting;
+    std::map<uint64_t, std::string> owners; ///< By the effect's id. Only in a shard.
+  };
+
+  pending_effects(machine_context& context, dead_letters& letters);
+
+  void declare(command_table& table) override;
+  [[nodiscard]] result<void> admit(const change_set& change) const override;
+  void commit(change_set& change) override { take(change.asked, change.call.actor); }
+  void describe_actor(std::string_view actor, nlohmann::json& page) const override;
+  void on_restore() override;
+
+  /// What a handler gets as its context, and asks for effects with.
+  [[nodiscard]] effects effects_for(const invocation& x) const {
+    return {{context_.now, context_.public_name(x.actor), x.position,
+             context_.terms ? &context_.terms->scope : nullptr},
+            head.waiting.next_id()};
+  }
+  /// Adds what an actor has asked for, and removes what it has cancelled.
+  void take(effects& asked, std::string_view actor);
+  /// Nothing if it is done, or was cancelled.
+  std::optional<owned_effect> remove(uint64_t id);
+  /// Nothing while there is room for more messages.
+  [[nodiscard]] std::optional<error> refusal_if_full() const;
+
+  stored_effects head;
+
+private:
+  /// Notes whose the new effects are, and cancels only those of this actor.
+  void assign(effects& asked, const std::string& actor);
+  /// Returns the actor that has asked for the effect.
+  std::string forget_owner(uint64_t id);
+  result<void> abandon(const abandoned_effects& x);
+  bool resend(messaging::envelope letter);
+
+  machine_context& context_;
+  dead_letters& letters_;
+  std::set<std::pair<std::string, uint64_t>> owned_; ///< `head.owners` by actor.
+};
+
+} // namespace caucus::modules

@@ -1,0 +1,121 @@
+#include "actors/modules/exports/shard_exporter.hpp"
+
+#include "actors/data/actor_loader.hpp"
+#include "actors/data/actor_records.hpp"
+#include "actors/modules/common/hashing_sink.hpp"
+#include "actors/workers/thrown.hpp"
+
+namespace caucus {
+
+namespace {
+
+/// The tool merges the shards' pages, so it may first read a large actor of another shard.
+constexpr int64_t export_copy_lifetime_ns = int64_t{3600} * 1'000'000'000;
+
+uint64_t hash_of_state(std::string_view state) { return hash_of_bytes(state) | 1; }
+
+} // namespace
+
+struct shard_exporter::page_writer {
+  data::export_position at;
+  size_t bytes_max;
+  std::string lines{};
+
+  [[nodiscard]] bool is_full() const { return lines.size() >= bytes_max; }
+};
+
+bool shard_exporter::add_actor(page_writer& page, std::string_view state,
+                               const tables::table_content& elements) const {
+  constexpr size_t elements_at_once_max = 64;
+  size_t elements_at_once = 4; // It grows, so that few large elements are read in vain.
+  data::element_reader reader{records_, elements};
+  const auto object = load_actor(table_, state, &reader);
+  const auto& fields = data_model::of(table_).collections;
+  auto& at = page.at;
+  while (at.collection < fields.size()) {
+    const auto& field = fields[at.collection];
+    const auto some = field.thunks->in(object.get()).scan({at.key}, elements_at_once);
+    for (const auto& element : some) {
+      if (page.is_full()) {
+        at.state_hash = hash_of_state(state);
+        return false;
+      }
+      page.lines += actor_lines{table_}.export_element(at.actor, field, element);
+      at.key = element.first + '\0';
+    }
+    if (some.size() < elements_at_once) {
+      ++at.collection;
+      at.key.clear();
+    }
+    elements_at_once = std::min(2 * elements_at_once, elements_at_once_max);
+  }
+  page.lines += actor_lines{table_}.export_state(at.actor, object.get());
+  at = {at.actor + '\0'};
+  return true;
+}
+
+void shard_exporter::keep_copy(const std::string& name, std::string_view state, int64_t now_ns) {
+  constexpr size_t copies_max = 2;
+  if (copies_.size() == copies_max)
+    copies_.pop_front();
+  auto& copy = copies_.emplace_back(
+    actor_copy{name, std::string{state}, {}, now_ns + export_copy_lifetime_ns});
+  data::element_reader reader{records_, records_.content()};
+  load_actor(table_, state, &reader);
+  const auto& changes = records_.content().ordered_changes;
+  for (const auto id : reader.owned())
+    copy.elements.ordered_changes.insert(changes.lower_bound(data::element_key(id)),
+                                         changes.lower_bound(data::element_key(id + 1)));
+  copy.elements.runs = records_.content().runs;
+}
+
+bool shard_exporter::continue_actor(page_writer& page, int64_t now_ns) {
+  auto copy = std::ranges::find_if(copies_, [&](const auto& x) {
+    return x.name == page.at.actor && hash_of_state(x.state) == page.at.state_hash;
+  });
+  if (copy == copies_.end()) {
+    const auto state = records_.find(data::key_of_actor(page.at.actor));
+    if (!state || hash_of_state(*state) != page.at.state_hash)
+      throw invalid_line{"it has changed since its first lines, and this replica has no copy of "
+                         "that time; repeat the export"};
+    keep_copy(page.at.actor, *state, now_ns);
+    copy = std::prev(copies_.end());
+  }
+  copy->expiry_ns = now_ns + export_copy_lifetime_ns;
+  if (!add_actor(page, copy->state, copy->elements))
+    return false;
+  copies_.erase(copy);
+  return true;
+}
+
+reply<data::export_page> shard_exporter::read(const data::export_query& query, int64_t now_ns,
+                                              uint64_t format) {
+  constexpr uint64_t page_bytes_max = uint64_t{128} << 10;
+  if (query.from.format != 0 && query.from.format != format)
+    return refusal{"export_failed", "the kind was upgraded meanwhile; repeat the export", 409};
+  page_writer page{query.from, std::clamp<uint64_t>(query.bytes_max, 1, page_bytes_max)};
+  const auto add = [&](std::string_view name, std::string_view state) {
+    if (page.is_full())
+      return false;
+    page.at = {std::string{name}};
+    const bool is_whole = add_actor(page, state, records_.content());
+    if (!is_whole)
+      keep_copy(page.at.actor, state, now_ns);
+    return is_whole;
+  };
+  try {
+    const bool is_last = (page.at.state_hash == 0 || continue_actor(page, now_ns))
+                         && data::scan_actors(records_, page.at.actor, add);
+    page.at.format = format;
+    return data::export_page{std::move(page.lines),
+                             is_last ? std::nullopt : std::optional{page.at}};
+  } catch (const disk_failure&) {
+    throw;
+  } catch (...) {
+    return refusal{"export_failed",
+                   "the actor '" + page.at.actor + "' can't be exported: " + describe_thrown(),
+                   409};
+  }
+}
+
+} // namespace caucus

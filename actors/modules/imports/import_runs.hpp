@@ -1,0 +1,65 @@
+#pragma once
+
+#include "actors/modules/collections/element_store.hpp"
+#include "actors/modules/imports/commands.hpp"
+
+namespace caucus::data {
+
+/// What has arrived of an actor. Nobody sees it yet.
+struct staged_actor {
+  uint64_t items = 0;
+  bool is_kept = false; ///< The actor exists and stays, so its items are only counted.
+  std::map<uint32_t, std::pair<uint64_t, uint64_t>> collections{}; ///< Id and size, by position.
+  std::string state{};
+};
+
+template <class F>
+auto inspect(F& f, staged_actor& x) {
+  return f(x.items, x.is_kept, x.collections, x.state);
+}
+
+struct import_run {
+  int64_t expiry_ns = 0;
+  uint64_t last_item = 0;
+  type_versions types{};
+  import_counts counts{};
+  staged_actor staged{};
+};
+
+template <class F>
+auto inspect(F& f, import_run& x) {
+  return f(x.expiry_ns, x.last_item, x.types, x.counts, x.staged);
+}
+
+/// The recent imports into a shard. Each item counts once, however often it arrives. Replicated and
+/// deterministic.
+class import_runs {
+public:
+  /// Makes a whole actor visible.
+  using installer = std::function<void(const std::string& actor, const staged_actor&)>;
+
+  import_runs(const tables::record_table& table, element_store& elements)
+    : table_{table}, elements_{elements} {}
+
+  reply<import_counts> take(const apply_context& now, import_batch batch, const installer& install);
+  [[nodiscard]] int64_t next_expiry_ns() const;
+  /// Forgets the runs that expire up to this time, and frees what they have staged.
+  void expire(int64_t until_ns);
+
+  /// Call this before the head of a snapshot is read.
+  void reset() { runs_.clear(); }
+  template <class F>
+  friend auto inspect(F& f, import_runs& x) {
+    return f(x.runs_);
+  }
+
+private:
+  void stage(staged_actor& to, import_item& item);
+  void discard(staged_actor& staged);
+
+  const tables::record_table& table_;
+  element_store& elements_;
+  std::map<uint64_t, import_run> runs_;
+};
+
+} // namespace caucus::data

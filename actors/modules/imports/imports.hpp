@@ -1,0 +1,26 @@
+#pragma once
+
+#include "actors/modules/imports/import_runs.hpp"
+#include "actors/modules/states/named_states.hpp"
+
+namespace caucus::modules {
+
+/// Takes the actors of an import piece by piece, and installs each when it is whole (ADR 0068).
+class imports final : public machine_module {
+public:
+  imports(machine_context& context, named_states& states, data::element_store& elements)
+    : runs{context.records, elements}, context_{context}, states_{states} {}
+
+  void declare(command_table& table) override;
+
+  data::import_runs runs;
+
+private:
+  reply<data::import_counts> take(data::import_batch batch);
+  void install(const std::string& actor, const data::staged_actor& staged);
+
+  machine_context& context_;
+  named_states& states_;
+};
+
+} // namespace caucus::modules

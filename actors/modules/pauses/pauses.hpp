@@ -1,0 +1,36 @@
+#pragma once
+
+#include "actors/modules/common/machine_module.hpp"
+#include "actors/modules/pauses/paused_actors.hpp"
+
+namespace caucus::modules {
+
+/// The actors that an operator or a flood has paused, and the timers and messages that are parked
+/// for them (ADR 0056).
+class pauses final : public machine_module {
+public:
+  explicit pauses(machine_context& context) : context_{context} {}
+
+  void declare(command_table& table) override { table.add_key_spaces({key_spaces::parked_item}); }
+  void publish(actor_gauge& gauge) override;
+  void describe_actor(std::string_view actor, nlohmann::json& page) const override;
+  void on_restore() override { has_changed_ = true; }
+
+  /// Returns false if too many actors are paused.
+  bool pause(std::string_view actor, messaging::pause_cause cause);
+  void resume(std::string_view actor);
+  /// Whether the actor's timers and messages have to be parked.
+  [[nodiscard]] bool parks(std::string_view actor) const { return queues_.find(actor) != nullptr; }
+  /// The refusal of a client's command for such an actor.
+  [[nodiscard]] std::optional<error> refusal_for(std::string_view actor) const;
+
+  [[nodiscard]] messaging::paused_actors& queues() noexcept { return queues_; }
+  [[nodiscard]] const messaging::paused_actors& queues() const noexcept { return queues_; }
+
+private:
+  machine_context& context_;
+  messaging::paused_actors queues_{context_.records};
+  bool has_changed_ = false; ///< Since the names were last published.
+};
+
+} // namespace caucus::modules

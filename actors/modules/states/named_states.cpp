@@ -1,0 +1,236 @@
+#include "actors/modules/states/named_states.hpp"
+
+#include "actors/data/actor_loader.hpp"
+#include "actors/data/actor_records.hpp"
+#include "actors/json/text_sink.hpp"
+#include "actors/messaging/message_rules.hpp"
+#include "actors/modules/states/commands.hpp"
+#include "caucus/named_actors.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace caucus::modules {
+
+namespace {
+
+using data::key_of_actor;
+
+bool is_large(size_t state_bytes) { return state_bytes > actor_state_bytes_max / 2; }
+
+size_t size_of_state(const std::optional<std::string>& state) { return state ? state->size() : 0; }
+
+} // namespace
+
+void named_states::declare(command_table& table) {
+  table.add_key_spaces({key_spaces::actor});
+  using name_query = std::tuple<uint32_t, std::string, std::string, uint32_t>;
+  table.add_query<name_query>(commands::list_names, [this](const name_query& x) {
+    const auto& [row, prefix, after, limit] = x;
+    return list_names(limit, prefix, after);
+  });
+}
+
+std::optional<std::string> named_states::stored_state(std::string_view actor) const {
+  return context_.records.find(key_of_actor(actor));
+}
+
+state_operations::pointer named_states::load(std::optional<std::string_view> stored) const {
+  return load_actor(context_.program, stored, &reader_, context_.type_limits());
+}
+
+state_operations::pointer named_states::find_state(std::string_view actor) const {
+  const auto stored = stored_state(actor);
+  return stored ? load(stored) : nullptr;
+}
+
+std::string named_states::run_limited(const invocation& x, void* state, effects& asked) const {
+  const auto call = [&] { return run_handler(context_, x, state, asked); };
+  return context_.program.model != nullptr ? reader_.limited(call) : call();
+}
+
+std::string named_states::evaluate(const invocation& x) const {
+  const auto stored = stored_state(x.actor);
+  auto about = effects_.effects_for(x);
+  about.set_exists(stored.has_value());
+  return run_limited(x, load(stored).get(), about);
+}
+
+result<std::string> named_states::execute(const invocation& x) {
+  change_set change{x, effects_.effects_for(x), stored_state(x.actor)};
+  const auto state = load(change.before);
+  auto [reply, has_changes] = run(change, state.get());
+  if (!has_changes)
+    return std::move(reply);
+  if (auto allowed = check_limits(change); !allowed)
+    return allowed.reason();
+  if (auto admitted = all_.admit(change); !admitted)
+    return admitted.reason();
+  if (change.after)
+    versions_.look_for_discarded_write(state.get(), *change.after);
+  commit_and_store(change);
+  return std::move(reply);
+}
+
+std::pair<std::string, bool> named_states::run(change_set& change, void* state) const try {
+  const auto& program = context_.program;
+  change.asked.set_exists(change.before.has_value());
+  auto reply = run_limited(change.call, state, change.asked);
+  if (is_undone(context_, reply))
+    return {std::move(reply), false};
+  // The log records a workflow's messages, so no version of the program may refuse or drop them.
+  if (!is_workflow(program))
+    versions_.check_messages(change.asked);
+  if (change.asked.is_erased()) {
+    change.elements.dropped = reader_.owned();
+    return {std::move(reply), true};
+  }
+  if (program.model != nullptr)
+    change.elements = elements_.prepare(state, reader_.owned(), context_.type_limits());
+  change.after.emplace().reserve(size_of_state(change.before));
+  if (program.state.save(state, *change.after, nullptr, context_.type_limits()))
+    throw std::runtime_error{"its state can't be written"};
+  return {std::move(reply), true};
+} catch (...) {
+  return {result_of_thrown(*change.call.row), false};
+}
+
+result<void> named_states::check_limits(const change_set& change) const {
+  if (const auto bytes = size_of_state(change.after); bytes > actor_state_bytes_max)
+    return error{errc::rejected_by_machine,
+                 "after " + change.call.row->name + " the actor's state would have "
+                   + std::to_string(bytes) + " bytes, and a named actor has at most "
+                   + std::to_string(actor_state_bytes_max)};
+  for (const auto& message : change.asked.messages())
+    if (auto objection = messaging::objection_to(message); !objection.empty())
+      return error{errc::rejected_by_machine, std::move(objection)};
+  return {};
+}
+
+result<void> named_states::erase(const std::string& actor) {
+  replace(actor, std::nullopt);
+  return {};
+}
+
+void named_states::replace(const std::string& actor, std::optional<std::string> state) {
+  const invocation call{.actor = actor};
+  change_set change{call, effects_.effects_for(call), stored_state(actor), std::move(state)};
+  if (!change.after)
+    change.asked.erase();
+  if (change.before && !data_model::of(context_.program).collections.empty()) {
+    static_cast<void>(load(change.before));
+    change.elements.dropped = reader_.owned();
+  }
+  commit_and_store(change);
+}
+
+void named_states::commit_and_store(change_set& change) {
+  const auto actor = change.call.actor;
+  const auto bytes_before = size_of_state(change.before);
+  const auto bytes = size_of_state(change.after);
+  if (is_large(bytes) && !is_large(bytes_before)
+      && context_.take_turn_to_warn(next_large_actor_line_ns_))
+    context_.warn("event=actor_large actor=" + json_codec::quoted(context_.path_of(actor))
+                  + " bytes=" + std::to_string(bytes)
+                  + " limit=" + std::to_string(actor_state_bytes_max));
+  change.has_new_state = change.before != change.after;
+  if (change.after)
+    change.traced = *change.after;
+  all_.commit(change);
+  if (std::exchange(head.written_format, format_) != format_)
+    head.format_history =
+      rng::mix(rng::mix(head.format_history ^ format_) ^ context_.now.index.value());
+  head.actors = head.actors + (change.after ? 1 : 0) - (change.before ? 1 : 0);
+  count_large_actors(bytes_before, bytes);
+  context_.records.replace(key_of_actor(actor), change.before, std::move(change.after));
+  if (context_.gauge)
+    context_.gauge->commands.fetch_add(1, std::memory_order_relaxed);
+}
+
+void named_states::count_large_actors(size_t bytes_before, size_t bytes_after) {
+  large_actors_ =
+    large_actors_ + (is_large(bytes_after) ? 1 : 0) - (is_large(bytes_before) ? 1 : 0);
+}
+
+void named_states::before_switch(const upgrades::version_terms* previous,
+                                 const upgrades::version_terms& next) {
+  // Before the first switch, this program may have written states with fields that the group's
+  // version lacks. Later each state is stored within the limits.
+  if (previous != nullptr || !next.limits_state || head.written_format != format_)
+    return;
+  constexpr size_t at_a_time = 1000;
+  const auto prefix = key_of_actor({});
+  for (auto from = prefix; !from.empty();) {
+    std::vector<std::pair<std::string, std::string>> some;
+    context_.records.scan(from, [&](auto key, auto value) {
+      if (key.starts_with(prefix))
+        some.emplace_back(key, value);
+      return key.starts_with(prefix) && some.size() < at_a_time;
+    });
+    from = some.size() < at_a_time ? std::string{} : some.back().first + '\0';
+    for (const auto& [key, before] : some) {
+      conversion older{.limits = next.scope.limits};
+      if (context_.program.state.convert(before, older) || !older.has_lowered())
+        continue;
+      count_large_actors(before.size(), older.bytes.size());
+      context_.records.replace(key, before, std::move(older.bytes));
+    }
+  }
+}
+
+void named_states::on_version_change() { format_ = state_format(context_); }
+
+result<void> named_states::restore_records(
+  const std::function<result<void>(const tables::record_table::record_visitor&)>& read) {
+  // Without a layout, only reading the states shows that a new class has other fields.
+  const bool reads_states =
+    !context_.layout && context_.program.undoes_refusals && !context_.undoes_refusals();
+  caf::error unreadable;
+  large_actors_ = 0;
+  auto restored = read([&](const tables::record& x) {
+    if (x.key.front() != static_cast<char>(key_spaces::actor))
+      return;
+    count_large_actors(0, x.value.value_or("").size());
+    if (conversion unused; reads_states && !unreadable)
+      unreadable = context_.program.state.convert(x.value.value_or(""), unused);
+  });
+  if (restored && unreadable)
+    return error{errc::version_mismatch, "this program can't read the stored actors ("
+                                           + to_string(unreadable)
+                                           + "): keep their fields, or start the previous program"};
+  return restored;
+}
+
+shared_bytes named_states::list_names(uint32_t limit, const std::string& prefix,
+                                      const std::string& after) const {
+  constexpr uint32_t names_in_page_max = 1000;
+  limit = std::min(limit, names_in_page_max);
+  std::set<std::string> names;
+  context_.records.scan_prefix(
+    key_of_actor(prefix),
+    [&](auto key, auto) {
+      if (names.size() < limit)
+        names.emplace_hint(names.end(), key.substr(1));
+      return names.size() < limit;
+    },
+    key_of_actor(after) + '\0');
+  std::string page;
+  handlers::write_value(page, names);
+  return shared_bytes::copy_of(page);
+}
+
+void named_states::publish(actor_gauge& gauge) {
+  gauge.actors.store(head.actors, std::memory_order_relaxed);
+  gauge.large_actors.store(large_actors_, std::memory_order_relaxed);
+}
+
+void named_states::describe_actor(std::string_view actor, nlohmann::json& page) const {
+  const auto stored = stored_state(actor);
+  page["exists"] = stored.has_value();
+  page["state_bytes"] = size_of_state(stored);
+}
+
+std::string named_states::describe() const {
+  return R"({"actors":)" + std::to_string(head.actors) + "}";
+}
+
+} // namespace caucus::modules

@@ -1,0 +1,198 @@
+#include "actors/modules/timers/timers.hpp"
+
+#include "actors/call/written_error.hpp"
+#include "actors/modules/common/handler_run.hpp"
+#include "actors/modules/timers/timer_names.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace caucus::modules {
+
+namespace {
+
+/// An actor with so many timers is paused if a timer of its own starts several more.
+constexpr uint64_t flood_timers = 1'000'000;
+/// Counting takes a scan, so it is done only for each timer whose number is a multiple of this.
+constexpr uint64_t timers_between_counts = 65'536;
+
+messaging::stored_timer to_timer(effect x) {
+  return {due_ns_of(x), {std::move(x.message), std::move(x.arguments)}};
+}
+
+} // namespace
+
+void timers::declare(command_table& own) {
+  using messaging::timer_id;
+  own.add_key_spaces({key_spaces::timer, key_spaces::timer_by_time, key_spaces::timer_name,
+                      key_spaces::timer_by_name});
+  own.add_command<timer_id>(commands::fire_timer, [this](const auto& id) -> apply_result {
+    if (auto refused = context_.refusal_before_layout())
+      return *std::move(refused);
+    return fire(id);
+  });
+  // Otherwise the next leader would have the timer executed once more.
+  own.add_skip<timer_id>(commands::fire_timer,
+                         [this](const auto& id) { execute(id, handling::skip); });
+  own.add_description<timer_id>(commands::fire_timer, [this](const auto& id, uint64_t) {
+    return "a timer of " + context_.path_of(id.actor);
+  });
+  own.add_command<uint64_t>(commands::due,
+                            [this](auto id) { return fire_effect(id, handling::run); });
+  own.add_skip<uint64_t>(commands::due, [this](auto id) { fire_effect(id, handling::skip); });
+  own.add_description<uint64_t>(commands::due, [](auto, auto) { return "a timer or watch"; });
+}
+
+int64_t timers::add_to_agenda(agenda& due, const agenda_query& asked) {
+  const auto room = asked.room();
+  const auto found = table.find_due(asked.now_ns, room - std::min(room, due.commands.size()));
+  for (const auto& id : found.ids)
+    due.add(commands::fire_timer, id);
+  return found.next_ns;
+}
+
+void timers::add(std::string_view actor, effect x) {
+  const messaging::timer_id id{std::string{actor}, x.id};
+  const auto timer = to_timer(std::move(x));
+  table.add(id, timer);
+  context_.announce(timer.due_ns);
+}
+
+void timers::take_names(effects& asked, std::string_view actor) {
+  messaging::timer_names names{context_.records, actor};
+  for (const auto& naming : asked.timer_namings())
+    if (const auto replaced = names.assign(naming))
+      asked.cancel(*replaced);
+  for (const auto id : asked.cancelled())
+    names.remove(id);
+  if (asked.is_erased())
+    names.clear();
+}
+
+void timers::take(effects& asked, std::string_view actor) {
+  if (!asked.changes_effects())
+    return;
+  if (context_.undoes_refusals())
+    take_names(asked, actor);
+  if (!context_.layout)
+    return;
+  size_t added = 0;
+  bool is_count_due = false;
+  for (auto& one : std::exchange(asked.asked(), {})) {
+    if (one.kind != effect::kind::after) {
+      asked.asked().push_back(std::move(one));
+      continue;
+    }
+    ++added;
+    is_count_due = is_count_due || one.id % timers_between_counts == 0;
+    add(actor, std::move(one));
+  }
+  const std::string name{actor};
+  std::erase_if(asked.cancelled(), [&](uint64_t id) {
+    return table.remove({name, id}).has_value();
+  });
+  if (asked.is_erased())
+    table.remove_all_of(name);
+  if (context_.due && added > 1 && is_count_due && table.size() >= flood_timers
+      && table.count_of(actor, flood_timers) == flood_timers)
+    pauses_.pause(actor, messaging::pause_cause::timer_flood);
+}
+
+void timers::on_first_layout() {
+  const auto ids = effects_.head.waiting.timer_ids();
+  for (const auto id : ids)
+    if (auto timer = effects_.remove(id))
+      add(timer->actor, std::move(timer->content));
+  if (!ids.empty() && context_.listener.on_effects)
+    context_.listener.on_effects(ids);
+}
+
+shared_bytes timers::fire(const messaging::timer_id& id) {
+  if (!pauses_.parks(id.actor))
+    return execute(id, handling::run);
+  // The timer stays in the table, so that an earlier parked message can still cancel it.
+  if (auto timer = table.remove(id)) {
+    if (!std::exchange(timer->is_parked, true))
+      pauses_.queues().park(id.actor, {.timer = id.number});
+    table.add(id, *timer);
+  }
+  return {};
+}
+
+shared_bytes timers::fire_effect(uint64_t id, handling how) {
+  auto removed = effects_.remove(id);
+  if (!removed)
+    return {};
+  const messaging::timer_id timer{removed->actor, id};
+  if (how == handling::skip || !pauses_.parks(timer.actor))
+    return finish(timer, to_timer(std::move(removed->content)), how);
+  add(timer.actor, std::move(removed->content)); // A watch is parked as a timer.
+  return fire(timer);
+}
+
+shared_bytes timers::execute(const messaging::timer_id& id, handling how) {
+  auto timer = table.remove(id);
+  return timer ? finish(id, *std::move(timer), how) : shared_bytes{};
+}
+
+shared_bytes timers::finish(const messaging::timer_id& id, messaging::stored_timer timer,
+                            handling how) {
+  if (context_.undoes_refusals())
+    repeat_if_periodic(id, timer);
+  if (how == handling::skip)
+    return {};
+  const auto& due = context_.due.emplace(std::move(timer.content));
+  const auto* row = context_.program.find_command(due.name);
+  const auto removed = versions_.refusal_of_new(handlers::hash_of(due.name), due.name);
+  if (!removed && row == nullptr)
+    throw_missing_command(nullptr);
+  const auto reply = removed
+                       ? result<std::string>{*removed}
+                       : calls_.run({.row = row, .arguments = due.arguments, .actor = id.actor});
+  // A timer has no caller who could get the error.
+  if ((context_.shard || context_.layout) && (!reply || reply->front() != 0))
+    letters_.add(context_.to_itself(id.actor, due),
+                 reply ? read_written_error(std::string_view{*reply}.substr(1)).reason.message
+                       : reply.reason().what,
+                 false);
+  return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
+}
+
+void timers::repeat_if_periodic(const messaging::timer_id& id,
+                                const messaging::stored_timer& timer) {
+  auto naming = messaging::timer_names{context_.records, id.actor}.remove(id.number);
+  if (!naming || naming->period_ns == 0)
+    return;
+  if (versions_.refusal_of_new(handlers::hash_of(timer.content.name), {}))
+    return; // Its message has been removed.
+  // The next one has a new id, so that a repeated entry for this one executes nothing.
+  effects asked{context_.now, effects_.head.waiting.next_id()};
+  const auto late_ns = std::max<int64_t>(context_.now.wall_ns - timer.due_ns, 0);
+  const std::chrono::system_clock::time_point last_due{
+    std::chrono::nanoseconds{timer.due_ns + late_ns - late_ns % naming->period_ns}};
+  naming->id = asked.add_encoded(
+    effect::kind::after, {},
+    handlers::due_time(last_due, std::chrono::nanoseconds{naming->period_ns}), timer.content);
+  asked.timer_namings().push_back(*std::move(naming));
+  take(asked, id.actor);
+  effects_.take(asked, id.actor);
+}
+
+void timers::describe_actor(std::string_view actor, nlohmann::json& page) const {
+  constexpr uint64_t counted_timers_max = 100'000;
+  const auto count = table.count_of(actor, counted_timers_max);
+  page["timer_count"] = count;
+  if (count == counted_timers_max)
+    page["is_complete"] = false;
+  auto& listed = page["timers"] = nlohmann::json::array();
+  for (const auto& [id, timer] : table.list(actor, described_items_max)) {
+    listed.push_back(
+      {{"id", id},
+       {"message", timer.content.name},
+       {"due_ms", timer.due_ns == messaging::never_ns ? nlohmann::json{}
+                                                      : nlohmann::json(timer.due_ns / 1'000'000)}});
+    if (const auto naming = messaging::timer_names{context_.records, actor}.find(id))
+      listed.back().update({{"name", naming->name}, {"period_ms", naming->period_ns / 1'000'000}});
+  }
+}
+
+} // namespace caucus::modules

@@ -1,0 +1,56 @@
+#pragma once
+
+#include "actors/modules/calls/call_executor.hpp"
+#include "actors/modules/timers/timer_table.hpp"
+
+namespace caucus::modules {
+
+/// Sets, repeats and fires the actors' timers (ADR 0056). It also fires watches, and the timers of
+/// a group without a layout, which wait among the effects.
+class timers final : public machine_module {
+public:
+  timers(machine_context& context, call_executor& calls, const versions& version, pauses& paused,
+         pending_effects& pending, dead_letters& letters)
+    : table{context.records},
+      context_{context},
+      calls_{calls},
+      versions_{version},
+      pauses_{paused},
+      effects_{pending},
+      letters_{letters} {}
+
+  void declare(command_table& own) override;
+  void prepare(change_set& change) override { take(change.asked, change.call.actor); }
+  int64_t add_to_agenda(agenda& due, const agenda_query& asked) override;
+  void publish(actor_gauge& gauge) override {
+    gauge.timers.store(table.size(), std::memory_order_relaxed);
+  }
+  void describe_actor(std::string_view actor, nlohmann::json& page) const override;
+  void on_first_layout() override;
+
+  /// Removes a timer and executes its message, also if its actor is paused. Returns the result.
+  shared_bytes execute(const messaging::timer_id& id, handling how);
+
+  messaging::timer_table table;
+
+private:
+  /// Takes the new timers out of `asked`, and the cancellations that concern stored ones.
+  void take(effects& asked, std::string_view actor);
+  void take_names(effects& asked, std::string_view actor);
+  void add(std::string_view actor, effect x);
+  /// Executes a timer, or parks it if its actor is paused.
+  shared_bytes fire(const messaging::timer_id& id);
+  shared_bytes fire_effect(uint64_t id, handling how);
+  /// The timer has been removed. Frees its name or sets it again, and executes its message.
+  shared_bytes finish(const messaging::timer_id& id, messaging::stored_timer timer, handling how);
+  void repeat_if_periodic(const messaging::timer_id& id, const messaging::stored_timer& timer);
+
+  machine_context& context_;
+  call_executor& calls_;
+  const versions& versions_;
+  pauses& pauses_;
+  pending_effects& effects_;
+  dead_letters& letters_;
+};
+
+} // namespace caucus::modules

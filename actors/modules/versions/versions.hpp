@@ -1,0 +1,49 @@
+#pragma once
+
+#include "actors/modules/common/module_list.hpp"
+#include "actors/modules/versions/commands.hpp"
+
+namespace caucus::modules {
+
+/// The version of the program that the group runs (ADR 0043). It sets the context's `terms` and
+/// `layout`, and makes a newer program behave like that version.
+class versions final : public machine_module {
+public:
+  versions(machine_context& context, const module_list& all) : context_{context}, all_{all} {}
+
+  void declare(command_table& table) override;
+
+  /// Nothing if the group's version has the message. `name` is empty for a client's call.
+  [[nodiscard]] std::optional<error> refusal_of_new(uint32_t message, std::string_view name) const;
+  [[nodiscard]] std::optional<error> refusal_of_arguments(const invocation& x) const;
+  /// Throws if a handler wants to be sent something that isn't a command of its interface. Drops
+  /// the messages that the group's version doesn't have.
+  void check_messages(effects& asked) const;
+  /// Reports once if `state` has values in new fields, which `stored` lacks.
+  void look_for_discarded_write(const void* state, std::string_view stored) const;
+  /// The bytes that this request would have had before the last switch, if they differ.
+  [[nodiscard]] std::optional<shared_bytes> as_before_switch(std::string_view request) const;
+  /// The bytes that a node with the other version of CAF would have made of this request.
+  [[nodiscard]] std::optional<shared_bytes> in_other_spelling(std::string_view request) const;
+
+  /// Before a snapshot's state is read. Fails if this program is too old for it.
+  result<void> restore_version(const upgrades::version_record& record);
+  /// After `restore_version` has found a version. Fails if this program would misread the data.
+  result<void> restore_layout(std::string layout);
+
+private:
+  /// Null: the state keeps itself. A machine without a node makes it at its first use.
+  upgrades::group_version* version();
+  result<void> switch_to(const upgrades::version_record& next);
+  result<void> record_layout(const upgrades::version_record& record, std::string layout);
+  [[nodiscard]] apply_result convert_result(const result_conversion& asked) const;
+  void drop_new_messages(effects& asked) const;
+  /// So that replicas with different versions of CAF store the same names.
+  void use_recorded_spellings(effects& asked) const;
+
+  machine_context& context_;
+  const module_list& all_;
+  std::shared_ptr<upgrades::group_version> version_ = context_.listener.version;
+};
+
+} // namespace caucus::modules
