@@ -48,7 +48,8 @@ public:
   /// The refusal of messages by a self-persisting state, which would forget them.
   [[nodiscard]] std::optional<error> refusal_of_messages() const;
 
-  /// Has the leader read the agenda at this log time at the latest. 0 means at once.
+  /// Has the leader read the agenda at this log time at the latest. 0 means at once. Without a
+  /// `layout` there is no agenda.
   void announce(int64_t due_ns);
   /// The leader logs this line, unless the entry is being replayed.
   void warn(std::string line) const;

@@ -27,7 +27,8 @@ public:
   /// Adds the module's commands, queries and key spaces.
   virtual void declare(command_table& /*table*/) {}
 
-  // After each command whose handler has neither refused nor thrown.
+  // For each `change_set`. A handler that throws makes none, nor does one whose refusal is undone.
+  // An import and an operator's erasure make one without a `call.row`, and skip `admit`.
 
   /// An error refuses the command as not executed. A plain group has to copy its state for that, so
   /// it asks only for commands from outside, and only while a module `has_full_queue`.
@@ -47,8 +48,8 @@ public:
   }
   /// After each entry, if the context has a gauge: updates the figures that other threads read.
   virtual void publish(actor_gauge& /*gauge*/) {}
-  /// Adds fields to what `caucus inspect` gets for an actor. Sets `is_complete` to false if it ends
-  /// early.
+  /// Adds fields to what `caucus inspect --json` shows of an actor. Sets `is_complete` to false if
+  /// it ends early.
   virtual void describe_actor(std::string_view /*actor*/, nlohmann::json& /*page*/) const {}
 
   /// The group is about to switch to the version `next`. At its first switch `previous` is null.

@@ -10,7 +10,7 @@
 
 namespace notebooks {
 
-/// A lone machine with the rules of feature level 12. The test is also its `effect_runner`.
+/// A lone machine that can record a layout. The test is also its `effect_runner`.
 class contained_machine : public lone_machine {
 public:
   using lone_machine::lone_machine;
