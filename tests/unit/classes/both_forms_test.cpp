@@ -1,4 +1,5 @@
 #include "actors/messaging/formats.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "actors/upgrades/layout.hpp"
 #include "caucus/testing.hpp"
 #include "tests/unit/classes/purse.hpp"

@@ -1,7 +1,9 @@
 // Timers, pauses and floods in one machine.
 
 #include "actors/modules/effects/commands.hpp"
+#include "actors/modules/keys/commands.hpp"
 #include "actors/modules/timers/commands.hpp"
+#include "actors/replicated/machine/snapshot_sections.hpp"
 #include "tests/support/faulty_wallet.hpp"
 #include "tests/unit/containment/contained_machine.hpp"
 #include "tests/unit/named/golden_file.hpp"
@@ -207,17 +209,18 @@ TEST_CASE("the commands and snapshots of feature level 12 keep their bytes") {
     record.program.types = upgrades::types_used_by(table);
     testing::memory_sink log;
     for (const auto& command :
-         {encode_own(own_command::record_layout,
+         {encode_own(commands::record_layout,
                      std::pair{record, messaging::encode(upgrades::layout_of(table))}),
           x.request("ann", later_atom_v, uint32_t{0}, string{"a"}),
           x.request("ann", later_atom_v, uint32_t{60}, string{"b"}),
           x.request("ann", tell_atom_v, string{"book:bob"}, string{"c"}),
-          encode_own(own_command::control_actor, actor_control{actor_action::pause, ann}),
-          encode_own(own_command::fire_timer, messaging::timer_id{ann, 1}),
-          encode_own(own_command::unpark, ann),
-          encode_own(own_command::abandon, abandoned_effects{{9}, "gone"}),
-          encode_own(own_command::expire_keys, std::tuple{})}) {
-      REQUIRE(messaging::write_section(log, command.view()).ok());
+          encode_own(commands::control_actor, actor_control{actor_action::pause, ann}),
+          encode_own(commands::fire_timer, messaging::timer_id{ann, 1}),
+          encode_own(commands::unpark, ann),
+          encode_own(commands::abandon, abandoned_effects{{9}, "gone"}),
+          encode_own(commands::expire_keys, std::tuple{})}) {
+      const auto section = encode_section(command.view());
+      REQUIRE(log.write(std::as_bytes(std::span{section})).ok());
       REQUIRE(x.apply(command).ok());
     }
     CHECK(golden(file + ".commands", log.bytes) == log.bytes);

@@ -113,7 +113,7 @@ TEST_CASE("a changed index refuses searches until it has a new version") {
   first.take_over(raised); // The upgrade is withdrawn.
   CHECK_THROWS_WITH(first.entries(0), "index_outdated");
   CHECK(first.gauge().outdated_indexes == 1);
-  REQUIRE(first.apply(encode_own(own_command::refill_indexes, std::tuple{})).ok());
+  REQUIRE(first.apply(encode_own(commands::refill_indexes, std::tuple{})).ok());
   first.finish_background_work();
   CHECK(first.entries(0).size() == 2);
   CHECK(first.gauge().outdated_indexes == 0);

@@ -1,5 +1,6 @@
 // The bytes of named actors and their messages.
 
+#include "actors/replicated/machine/snapshot_sections.hpp"
 #include "tests/unit/named/golden_file.hpp"
 #include "tests/unit/named/lone_machines.hpp"
 
@@ -16,11 +17,11 @@ std::vector<shared_bytes> sample_commands(const lone_machine& x) {
           x.request("alice", later_atom_v, uint32_t{60}, string{"c"}),
           x.request("bob", ask_atom_v, string{"book:alice"}, string{"d"}),
           x.request("bob", tell_atom_v, string{"nobody"}, string{"e"}),
-          encode_own(own_command::resolve, resolution{1, true, 1}),
-          encode_own(own_command::deliver, delivery{77, 0, 1, {plain, unreadable, unreadable}}),
-          encode_own(own_command::dead_letters, dead_letter_order{false, 1, 1}),
-          encode_own(own_command::settle, settlement{{3, {5, 1, false}}}),
-          encode_own(own_command::hold, hold{hold_action::begin, 7, 1})};
+          encode_own(commands::resolve, resolution{1, true, 1}),
+          encode_own(commands::deliver, delivery{77, 0, 1, {plain, unreadable, unreadable}}),
+          encode_own(commands::dead_letters, dead_letter_order{false, 1, 1}),
+          encode_own(commands::settle, settlement{{3, {5, 1, false}}}),
+          encode_own(commands::hold, hold{hold_action::begin, 7, 1})};
 }
 
 TEST_CASE("commands with idempotency keys, and their snapshots, keep their bytes") {
@@ -47,7 +48,8 @@ TEST_CASE("the commands and snapshots of shards, and of groups with messages, ke
     lone_machine written{group};
     testing::memory_sink log;
     for (const auto& command : sample_commands(written)) {
-      REQUIRE(messaging::write_section(log, command.view()).ok());
+      const auto section = encode_section(command.view());
+      REQUIRE(log.write(std::as_bytes(std::span{section})).ok());
       REQUIRE(written.apply(command).ok());
     }
     CHECK(golden(file + ".commands", log.bytes) == log.bytes);

@@ -5,6 +5,7 @@
 #include "actors/modules/dead_letters/commands.hpp"
 #include "actors/modules/mail/commands.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "caucus/payload.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "tests/support/memory_snapshot.hpp"

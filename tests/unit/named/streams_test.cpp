@@ -1,5 +1,6 @@
 // The rules of messages between groups. The test plays the relay, and a careless one.
 
+#include "actors/modules/mail/outgoing_queues.hpp"
 #include "tests/unit/named/lone_machines.hpp"
 
 namespace notebooks {
@@ -11,7 +12,7 @@ struct two_groups {
     REQUIRE(sender.command("alice", tell_atom_v, string{"ledger"}, word).ok());
   }
   static bool change_hold(lone_machine& x, hold_action action, uint64_t milliseconds = 1000) {
-    return x.own<bool>(own_command::hold, messaging::hold{action, 7, milliseconds});
+    return x.own<bool>(commands::hold, messaging::hold{action, 7, milliseconds});
   }
 
   lone_machine sender{"book/@0-of-1"};
@@ -79,13 +80,13 @@ TEST_CASE_FIXTURE(two_groups, "what is under way to a receiver that has gone bac
   CHECK(sender.gauge().undelivered == 0); // No error either: that would say "not executed".
   CHECK(receiver.take(late).is_closed);
   tell("d");
-  CHECK(sender.own<uint64_t>(own_command::dead_letters, messaging::dead_letter_order{true, 1, 1})
+  CHECK(sender.own<uint64_t>(commands::dead_letters, messaging::dead_letter_order{true, 1, 1})
         == 1);
-  CHECK(sender.own<uint64_t>(own_command::dead_letters, messaging::dead_letter_order{true, 1, 1})
+  CHECK(sender.own<uint64_t>(commands::dead_letters, messaging::dead_letter_order{true, 1, 1})
         == 0);
   sender.deliver_to(receiver);
   CHECK(receiver.read("") == "db");
-  CHECK(sender.own<uint64_t>(own_command::dead_letters, messaging::dead_letter_order{false, 0, 9})
+  CHECK(sender.own<uint64_t>(commands::dead_letters, messaging::dead_letter_order{false, 0, 9})
         == 1);
   CHECK(sender.gauge().dead_letters == 0);
 }
@@ -130,7 +131,7 @@ TEST_CASE_FIXTURE(two_groups,
   CHECK(change_hold(receiver, hold_action::begin));
   CHECK(change_hold(sender, hold_action::begin));
   CHECK(sender.outgoing().is_held);
-  CHECK(says(receiver.apply(encode_own(own_command::deliver, batch.content)), "a backup holds"));
+  CHECK(says(receiver.apply(encode_own(commands::deliver, batch.content)), "a backup holds"));
   tell("b");
   CHECK(change_hold(receiver, hold_action::renew));
   receiver.now.wall_ns += 2'000'000'000; // The tool was killed.
@@ -155,7 +156,7 @@ TEST_CASE_FIXTURE(two_groups, "a delivery that an operator skips becomes dead le
   const auto batch = *sender.batch_for(receiver);
   CHECK_THROWS(receiver.take(batch)); // A group of its own is quarantined, as by any command.
   receiver.begin_anew();
-  receiver.machine->skip(encode_own(own_command::deliver, batch.content));
+  receiver.machine->skip(encode_own(commands::deliver, batch.content));
   tell("a");
   sender.deliver_to(receiver);
   CHECK(receiver.read("") == "a");
@@ -168,7 +169,7 @@ TEST_CASE_FIXTURE(two_groups,
   CHECK(receiver.command("", tell_atom_v, string{"book:a"}, string(8'000'000, 'x')).ok());
   CHECK(receiver.command("", tell_atom_v, string{"caucus/directory"}, string{"a"}).ok());
   REQUIRE(receiver.restore(receiver.snapshot()).ok());
-  CHECK(receiver.own<uint64_t>(own_command::dead_letters, messaging::dead_letter_order{true, 1, 3})
+  CHECK(receiver.own<uint64_t>(commands::dead_letters, messaging::dead_letter_order{true, 1, 3})
         == 3);
   CHECK(receiver.gauge().dead_letters == 3);
   CHECK(receiver.gauge().undelivered == 0);

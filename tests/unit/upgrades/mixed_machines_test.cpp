@@ -4,6 +4,7 @@
 #include "actors/modules/versions/commands.hpp"
 #include "actors/modules/versions/conversion.hpp"
 #include "actors/replicated/handles/version_gate.hpp"
+#include "actors/shards/shard_names.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "tests/support/shop.hpp"
 #include "tests/unit/named/golden_file.hpp"

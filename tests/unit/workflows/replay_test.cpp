@@ -118,9 +118,9 @@ private:
         asked_.push_back(x.message);
       }
       apply(sent.messages.empty()
-              ? encode_own(own_command::resolve, messaging::resolution{batch.queue, true, 1})
+              ? encode_own(commands::resolve, messaging::resolution{batch.queue, true, 1})
               : encode_own(
-                own_command::settle,
+                commands::settle,
                 messaging::settlement{
                   {batch.queue, {sent.stream, sent.first_number + sent.messages.size() - 1}}}));
     }
@@ -139,7 +139,7 @@ private:
     else if (!fails)
       succeeded_.insert(number);
     apply(
-      encode_own(own_command::deliver,
+      encode_own(commands::deliver,
                  messaging::delivery{1, 0, ++answers_, {{{"binder", "w", answer}, "notes", "n"}}}));
   }
 
@@ -183,10 +183,10 @@ TEST_CASE("a message whose receiver is lost pauses its workflow") {
   shard.pass(1ms);
   shard.resolve_all();
   const auto batch = shard.outgoing().batches.at(0);
-  REQUIRE(shard
-            .apply(encode_own(own_command::resolve,
-                              messaging::resolution{batch.queue, false, 0, batch.end}))
-            .ok());
+  REQUIRE(
+    shard
+      .apply(encode_own(commands::resolve, messaging::resolution{batch.queue, false, 0, batch.end}))
+      .ok());
   shard.deliver_to(shard);
   shard.restart();
   CHECK(shard.send<workflow_status<scripted>>("w") == messaging::encode(std::string{"paused"}));
