@@ -29,7 +29,7 @@ caucus_unit(caucus_actors streams
 caucus_unit(caucus_actors outside MATCHING "^actors/(outside|users)/")
 caucus_unit(caucus_actors kinds MATCHING "^actors/named/(kind_(feed|import|search)|shard_requests)" COLD)
 caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/relay/)")
-caucus_unit(caucus_actors machines MATCHING "^actors/(call/|modules/|replicated/machine/.*(machine|snapshot))")
+caucus_unit(caucus_actors machines MATCHING "^actors/(call/|outcomes/|modules/|replicated/machine/.*(machine|snapshot|draft))")
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(calls/|common/rpc_))")
 caucus_unit(caucus_actors classes MATCHING "^actors/classes/")

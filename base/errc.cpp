@@ -32,6 +32,7 @@ std::string_view to_string(errc code) noexcept {
     case errc::snapshot_failed: return "snapshot_failed";
     case errc::storage_full: return "storage_full";
     case errc::machine_busy: return "machine_busy";
+    case errc::call_deferred: return "call_deferred";
     case errc::timeout: return "timeout";
     case errc::leadership_lost: return "leadership_lost";
     case errc::snapshot_passed: return "snapshot_passed";
@@ -93,6 +94,7 @@ std::string_view explain(errc code) noexcept {
     case errc::not_member:
       return "this node isn't a member of the group; add it to the group, or ask a member";
     case errc::storage_full: return "the node's disk is full; free some of it or ask another node";
+    case errc::call_deferred:
     case errc::machine_busy: return "the group accepts no commands for now; try again later";
     case errc::timeout:
       return "the deadline passed before it was decided; it may still be executed";

@@ -40,6 +40,8 @@ enum class errc : uint8_t {
   snapshot_failed = 25,         ///< No snapshot was made; the older ones are as they were.
   storage_full = 26,            ///< This node's disk is full: ask another, or wait.
   machine_busy = 27, ///< The state machine takes no commands for now; it changed nothing.
+  /// The call's actor has to wait. Only sessions keep this code: callers get `machine_busy`.
+  call_deferred = 28,
 
   // 32..63: may or may not be executed. Retry only under the same session and sequence.
   timeout = 32,         ///< The deadline passed before the entry's fate was known.

@@ -100,6 +100,11 @@ public:
 
   /// What time it is by the log: a leader's next entry will say so.
   [[nodiscard]] const log_time& time() const noexcept { return time_; }
+  /// The last entry of a leader's log, which is of its term. Nothing if the core doesn't lead.
+  [[nodiscard]] std::optional<entry_id> last_led() const noexcept;
+  /// Why the core itself wouldn't append this command now; `none` if it would.
+  [[nodiscard]] errc refusal_of(const command& x) const noexcept;
+
   [[nodiscard]] core_status describe() const;
   /// Members should have the entries up to `due`, and the first one of this leadership.
   [[nodiscard]] core_standing standing(index_t due) const;
@@ -123,6 +128,7 @@ private:
   void on(const tick& x);
   void on(received& x);
   void on(propose& x);
+  void on(propose_outcome& x);
   void on(propose_change& x);
   void on(const persisted& x);
   void on(const applied& x);

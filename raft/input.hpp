@@ -24,6 +24,15 @@ struct propose {
   command body;
 };
 
+/// An entry that the leader's shell has made of a proposal of `asker`. It is answered like that
+/// proposal, unless `request` is 0. No limit refuses it, and it is never forwarded. Precondition:
+/// the core leads.
+struct propose_outcome {
+  request_id request;
+  node_id asker;
+  command body;
+};
+
 /// Changes who replicates the group; answered like a proposal, by `accepted` with the place of the
 /// configuration's entry. A follower sends it on to the leader.
 struct propose_change {
@@ -144,9 +153,10 @@ struct found_group {
 /// This node has had no other data directory: a newcomer has forgotten nothing.
 struct original {};
 
-using input = std::variant<tick, received, propose, propose_change, persisted, applied,
-                           log_read_done, peer_unreachable, campaign, read, transfer, step_down,
-                           compact, snapshot_sent, snapshot_installed, storage, peer_reachable,
-                           reached, original, retire, found_group, discard_state, peer_gone>;
+using input =
+  std::variant<tick, received, propose, propose_change, persisted, applied, log_read_done,
+               peer_unreachable, campaign, read, transfer, step_down, compact, snapshot_sent,
+               snapshot_installed, storage, peer_reachable, reached, original, retire, found_group,
+               discard_state, peer_gone, propose_outcome>;
 
 } // namespace caucus::raft

@@ -56,6 +56,32 @@ void core::on(propose& x) {
     forward(x.request, std::move(x.body));
 }
 
+std::optional<entry_id> core::last_led() const noexcept {
+  return role() == role::leader ? std::optional{entry_id{log_.last(), term_}} : std::nullopt;
+}
+
+errc core::refusal_of(const command& x) const noexcept {
+  if (role() != role::leader)
+    return errc::not_leader;
+  const auto reason = inadmissible(x);
+  return reason != errc::none ? reason : overloaded();
+}
+
+void core::on(propose_outcome& x) {
+  CAUCUS_ASSERT(role() == role::leader);
+  const auto place = append_own(std::move(x.body));
+  if (x.request == request_id{})
+    return;
+  if (x.asker == options_.self) {
+    output().accepted.push_back({x.request, place});
+    return;
+  }
+  if (auto* peer = std::get<leader_role>(role_).peers.find(x.asker))
+    peer->commit_due = place.index;
+  output().messages.push_back(
+    {x.asker, forward_reply{.request = x.request, .accepted = place, .leader = leader_}});
+}
+
 /// One hop to the leader, in the order of the proposals: links are FIFO and so is the leader's log.
 void core::forward(request_id request, command body) {
   auto& waiting = std::get<follower_role>(role_).forwarded;

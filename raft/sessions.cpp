@@ -105,6 +105,27 @@ void session_table::record(const entry& executed, command_outcome outcome) {
     keep(*owner, std::move(outcome));
 }
 
+std::span<const command_outcome> session_table::unheard_by(const command& x) const {
+  const auto found = sessions_.find(x.session);
+  if (found == sessions_.end())
+    return {};
+  const auto& owner = found->second;
+  return std::span{owner.kept}.subspan(
+    owner.head + (std::clamp(x.lowest_unanswered, owner.floor, owner.next) - owner.floor));
+}
+
+std::optional<sequence_t> session_table::next_of(const command& x, int64_t now_ns) const {
+  const auto found = sessions_.find(x.session);
+  if (found == sessions_.end() || now_ns - found->second.active_ns > found->second.timeout_ns)
+    return std::nullopt;
+  const auto& owner = found->second;
+  const auto add_bytes = [](uint64_t sum, const auto& one) { return sum + one.reply.size(); };
+  if (owner.reply_bytes >= owner.reply_bytes_max
+      && std::ranges::fold_left(unheard_by(x), uint64_t{0}, add_bytes) >= owner.reply_bytes_max)
+    return std::nullopt;
+  return owner.next;
+}
+
 bool session_table::is_full(const session& owner, sequence_t sequence) const noexcept {
   return sequence >= owner.floor + window
          || (replies_ == replies::kept && owner.reply_bytes >= owner.reply_bytes_max);

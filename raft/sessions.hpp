@@ -6,6 +6,7 @@
 #include "raft/session_command.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <unordered_map>
 #include <vector>
@@ -77,10 +78,23 @@ public:
   session_verdict judge(const entry& next);
   /// The machine has executed the entry that was judged last.
   void record(const entry& executed, command_outcome outcome);
+  /// The machine hasn't executed that entry after all, so its sequence stays the next one.
+  void pass() noexcept {
+    awaited_ = {};
+    executing_ = nullptr;
+  }
+
+  /// The only sequence of this command's session that would execute at this log time. Nothing if
+  /// the session is gone, or has no room for another reply.
+  [[nodiscard]] std::optional<sequence_t> next_of(const command& x, int64_t now_ns) const;
+  /// The kept outcomes of this command's session that its client hadn't given up when it sent it.
+  [[nodiscard]] std::span<const command_outcome> unheard_by(const command& x) const;
 
   [[nodiscard]] size_t size() const noexcept { return sessions_.size(); }
   /// The last entry judged; an older one is a bug of the caller.
   [[nodiscard]] index_t applied() const noexcept { return applied_; }
+  /// The log time of that entry.
+  [[nodiscard]] int64_t now_ns() const noexcept { return now_ns_; }
   /// Bytes of replies kept, of all sessions.
   [[nodiscard]] uint64_t reply_bytes() const noexcept { return reply_bytes_; }
 

@@ -45,7 +45,8 @@ ALLOWED = {
 # What the actors of a node share, and the messages between them.
 SHARED = {"context", "peers", "routing", "reports", "interfaces", "shards", "skips", "workers"}
 OUTSIDE = {"outside", "users"}
-BELOW_MODULES = {"call", "upgrades", "data", "json", "messaging", "tables", *SHARED}
+OUTCOMES = {"outcomes", "call", "messaging", "tables"}
+BELOW_MODULES = {"outcomes", "call", "upgrades", "data", "json", "messaging", "tables", *SHARED}
 BELOW_REPLICATED = {"modules", *BELOW_MODULES}
 
 # The rooms of a folder: which others of it each may use, directly or not.
@@ -69,13 +70,14 @@ ROOMS = {
         "peers": {"context", "interfaces"},
         "storage": SHARED - {"reports"},
         "links": {"storage", *SHARED},
-        "group": {"storage", *SHARED},
+        "group": {"storage", *OUTCOMES, *SHARED},
         "messaging": {"tables", "shards", "workers"},
         "data": {"messaging", "tables", "shards", "workers"},
         "upgrades": {"data", "messaging", "tables", "shards", "workers"},
         "outside": {"json", "messaging", "tables", "shards", "workers"},
         "users": {"outside", "json"},
         "call": {"messaging", "tables"},
+        "outcomes": {"call", "messaging", "tables", "interfaces", "workers"},
         "modules": BELOW_MODULES,
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},

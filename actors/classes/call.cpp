@@ -3,6 +3,34 @@
 
 namespace caucus {
 
+namespace {
+
+constexpr size_t timer_name_bytes_max = 1024;
+
+void add_naming(effects& out, handlers::timer_naming naming) {
+  // A longer name from before this limit can still be cancelled.
+  if (out.is_limited() && naming.id != 0 && naming.name.size() > timer_name_bytes_max)
+    throw std::length_error{"a timer's name has at most " + std::to_string(timer_name_bytes_max)
+                            + " bytes"};
+  out.count(naming.id == 0 ? 1 : 0, naming.name.size());
+  out.timer_namings().push_back(std::move(naming));
+}
+
+} // namespace
+
+void classes::look_for_lost_fields(std::initializer_list<const value_thunks*> types,
+                                   std::string_view lowered, std::string_view whole) {
+  if (lowered == whole)
+    return;
+  std::string kept;
+  reader from{lowered};
+  writer to{kept};
+  for (const auto* type : types)
+    if (from.at_end() || type->copy(&from, &to))
+      break;
+  has_lost_field = has_lost_field || kept != whole;
+}
+
 std::string call::name() const { return std::string{out_.name()}; }
 bool call::exists() const noexcept { return out_.exists(); }
 call::time_point call::time() const noexcept { return out_.time(); }
@@ -20,10 +48,9 @@ const end_user& call::user() const {
 }
 
 size_t call::send(std::string_view to, content message) {
-  out_.messages().push_back({message.name.actor->name,
-                             std::string{to},
-                             {message.name.signature, std::move(message.arguments)}});
-  return out_.messages().size() - 1;
+  return out_.add_message({message.name.actor->name,
+                           std::string{to},
+                           {message.name.signature, std::move(message.arguments)}});
 }
 
 size_t call::send(const group_address& to, content message) {
@@ -41,6 +68,7 @@ void call::require_own(const content& message) const {
 
 void call::continue_with(size_t position, bool is_for_error, content message) {
   require_own(message);
+  out_.count(0, message.arguments.size());
   auto& asked = out_.messages().at(position);
   auto& answer = is_for_error ? asked.on_error : asked.on_result;
   answer.name = message.name.signature;
@@ -58,14 +86,14 @@ void named_timer::give_name(uint64_t id, std::chrono::nanoseconds period) {
     return;
   auto& out = call_.out_;
   if (keeps_names())
-    out.timer_namings().push_back({name_, id, period.count()});
+    add_naming(out, {name_, id, period.count()});
   else if (period.count() != 0)
     out.note_dropped();
 }
 
 void named_timer::cancel() {
   if (keeps_names())
-    call_.out_.timer_namings().push_back({name_});
+    add_naming(call_.out_, {name_});
 }
 
 bool named_timer::keeps_names() const {

@@ -60,6 +60,13 @@ raw_body classes::to_json_body(const value_thunks& type, std::string_view stored
   json_writer to{json, limits};
   if (const auto failed = type.to_json(&from, to, nullptr))
     throw std::runtime_error{"a request's body can't be written: " + to_string(failed)};
+  if (limits != nullptr && !limits->empty()) {
+    std::string lowered;
+    reader again{stored};
+    writer within{lowered, nullptr, limits};
+    if (!type.copy(&again, &within))
+      look_for_lost_fields({&type}, lowered, stored);
+  }
   return {"application/json", json.take()};
 }
 
@@ -107,14 +114,14 @@ size_t call::add_request(const classes::request_head& head, const std::string& r
   if (actor_ == nullptr)
     throw std::logic_error{"only an actor class can make outside calls"};
   const auto made = request_builder::make(head, std::move(body));
-  out_.messages().push_back({std::string{messaging::outside_kind},
-                             std::string{head.destination},
-                             {request_name, messaging::encode(made)}});
-  return out_.messages().size() - 1;
+  return out_.add_message({std::string{messaging::outside_kind},
+                           std::string{head.destination},
+                           {request_name, messaging::encode(made)}});
 }
 
 void call::change_request(size_t position, classes::request_option which, std::string_view text,
                           std::string_view value) {
+  out_.count(0, text.size() + value.size());
   auto& message = out_.messages().at(position);
   auto request = messaging::request_in(message);
   request_builder::change(request, which, text, value);

@@ -59,8 +59,13 @@ collection::element_list collection::scan(const key_range& keys, size_t limit) c
 }
 
 void collection::write(std::string key, std::optional<std::string> value) {
-  if (source != nullptr)
-    source->count_write();
+  if (source != nullptr) {
+    auto growth = value ? std::ssize(*value) : 0;
+    if (changes != nullptr)
+      if (const auto earlier = changes->find(key); earlier != changes->end() && earlier->second)
+        growth -= std::ssize(*earlier->second);
+    source->count_write(growth);
+  }
   if (changes == nullptr)
     changes = new change_map;
   if (source != nullptr && !source->is_in_call())

@@ -3,8 +3,31 @@
 
 namespace caucus::data {
 
+void throw_too_many_written_bytes() {
+  throw std::length_error{"one command writes at most " + std::to_string(element_reader::bytes_max)
+                          + " bytes of elements"};
+}
+
+std::unique_lock<std::mutex> element_reader::lock() const {
+  return mutex_ != nullptr ? std::unique_lock{*mutex_} : std::unique_lock<std::mutex>{};
+}
+
+void element_reader::freeze(tables::table_content& into) {
+  for (const auto id : owned_)
+    table_.copy_range(element_key(id), element_key(id + 1), into);
+  copy_ = &into;
+}
+
 std::optional<std::string> element_reader::find(uint64_t collection, std::string_view key) try {
-  auto value = table_.find(element_key(collection, key));
+  const auto guard = lock();
+  const auto record = element_key(collection, key);
+  auto value = copy_ == nullptr ? table_.find(record) : std::nullopt;
+  if (copy_ != nullptr)
+    copy_->merge(record, 0, [&](const tables::record& x) {
+      if (x.key == record)
+        value = x.value;
+      return false;
+    });
   count_read(value ? value->size() : 0);
   return value;
 } catch (const disk_failure&) {
@@ -20,9 +43,10 @@ void element_reader::scan(
     count_read(value.size());
     return visit(key.substr(prefix.size()), value);
   };
-  if (&content_ == &table_.content())
+  const auto guard = lock();
+  if (copy_ == nullptr)
     return table_.scan_range(prefix + keys.from, end, read);
-  content_.merge(prefix + keys.from, 0, [&](const tables::record& x) {
+  copy_->merge(prefix + keys.from, 0, [&](const tables::record& x) {
     return x.key < end && (!x.value || read(x.key, *x.value));
   });
 } catch (const disk_failure&) {
@@ -36,10 +60,15 @@ void element_reader::count_read(size_t bytes) {
                             + " elements, and " + std::to_string(bytes_max) + " bytes of them"};
 }
 
-void element_reader::count_write() {
+void element_reader::count_write(int64_t growth) {
   if (usage_ && ++usage_->writes > writes_max)
     throw std::length_error{"one command writes at most " + std::to_string(writes_max)
                             + " elements"};
+  if (usage_ && stops_early_) {
+    if (std::cmp_greater(usage_->written_bytes + growth, bytes_max))
+      throw_too_many_written_bytes();
+    usage_->written_bytes += growth;
+  }
 }
 
 void element_reader::end_call() {

@@ -1,8 +1,9 @@
 #pragma once
 
 #include "actors/data/formats.hpp"
-#include "actors/tables/record_table.hpp"
+#include "actors/tables/record_store.hpp"
 #include "caucus/detail/classes/collection.hpp"
+#include <mutex>
 
 namespace caucus::key_spaces {
 
@@ -16,6 +17,8 @@ inline std::string element_key(uint64_t collection, std::string_view key = {}) {
   return messaging::make_key(key_spaces::element, collection).append(key);
 }
 
+[[noreturn]] void throw_too_many_written_bytes();
+
 /// Gives the collections of one loaded actor their records, and limits what its handler does.
 class element_reader {
 public:
@@ -23,9 +26,17 @@ public:
   static constexpr uint64_t writes_max = 10'000;
   static constexpr uint64_t bytes_max = uint64_t{16} << 20; ///< For reads, and for writes.
 
-  /// Scans read `content`, which may be an earlier copy of the table's.
-  element_reader(const tables::record_table& table, const tables::table_content& content)
-    : table_{table}, content_{content} {}
+  /// With `copy`, it reads that earlier copy of the table's elements.
+  explicit element_reader(const tables::record_store& table,
+                          const tables::table_content* copy = nullptr)
+    : table_{table}, copy_{copy} {}
+
+  /// Each read holds this mutex, so that another thread can call `freeze` under it.
+  void set_mutex(std::mutex& mutex) noexcept { mutex_ = &mutex; }
+  /// Copies the loaded actor's elements, and reads only that copy from now on.
+  void freeze(tables::table_content& into);
+  /// Otherwise the bytes that a command writes are only counted at its end, as older logs need it.
+  void set_stops_early(bool stops_early) noexcept { stops_early_ = stops_early; }
 
   /// Call this before an actor is loaded.
   void reset() {
@@ -54,7 +65,8 @@ public:
   std::optional<std::string> find(uint64_t collection, std::string_view key);
   void scan(uint64_t collection, const classes::collection::key_range& keys,
             const std::function<bool(std::string_view key, std::string_view value)>& visit);
-  void count_write();
+  /// `growth`: how many bytes more the changed elements have.
+  void count_write(int64_t growth);
   [[nodiscard]] bool is_in_call() const noexcept { return usage_.has_value(); }
   /// Throws this now, and again at the end of this thread's `limited`.
   [[noreturn]] static void fail_replica(const std::exception_ptr& failure);
@@ -65,15 +77,19 @@ private:
     uint64_t reads = 0;
     uint64_t read_bytes = 0;
     uint64_t writes = 0;
+    int64_t written_bytes = 0;
   };
 
+  [[nodiscard]] std::unique_lock<std::mutex> lock() const;
   void count_read(size_t bytes);
   void end_call();
 
   static inline thread_local std::exception_ptr replica_failure;
 
-  const tables::record_table& table_;
-  const tables::table_content& content_;
+  const tables::record_store& table_;
+  const tables::table_content* copy_;
+  std::mutex* mutex_ = nullptr;
+  bool stops_early_ = false;
   std::vector<uint64_t> owned_;
   std::optional<usage> usage_; ///< Nothing while there are no limits.
 };

@@ -36,6 +36,7 @@ replica_actor::behavior_type group_replica::shared_behavior() {
     message_handler<group_received&, &self::on_received_batch>(),
     message_handler<const group_persisted&, &self::on_persisted>(),
     message_handler<group_flush, &self::on_flush>(),
+    message_handler<group_outcomes&, &self::on_outcomes>(),
     message_handler<group_tick, &self::on_tick>(),
     request_handler<command_batch&, &self::on_command_batch, std::vector<outcome>>(),
     message_handler<const group_applied&, &self::on_applied>(),

@@ -50,6 +50,8 @@ void group_replica::flush() {
     if (auto unused = how_.core.return_ready())
       spare_ready_ = std::move(unused);
   }
+  if (auto led = take_leader_work())
+    hand_to_machine({.entries = {}, .callers = {}, .led = std::move(led)});
   is_time_read_ = inputs_ > 0;
   if (!fault_ && was_newcomer_ && !how_.core.is_newcomer())
     note_vote();
@@ -100,8 +102,11 @@ void group_replica::execute(raft::ready& todo) {
   const bool is_news = !todo.soft_changes.empty() || todo.configuration;
   if (is_news && soft_.role == raft::role::leader)
     mind_lost_peers();
-  if (is_news)
+  if (is_news) {
+    report_crashes(); // A new leader gets them before this replica has acknowledged its first
+                      // entry.
     tell_events();
+  }
 }
 
 void group_replica::heed_notices(const std::vector<raft::entry_ptr>& appended) {
@@ -230,6 +235,11 @@ void group_replica::apply(std::vector<raft::entry_ptr> committed) {
   gauge_->tell_executed(handed_out_, committed.size());
   board().count_executed(committed.size());
   work.entries = std::move(committed);
+  work.led = take_leader_work();
+  hand_to_machine(std::move(work));
+}
+
+void group_replica::hand_to_machine(machine_work work) {
   const auto& to = machine();
   if (host_->try_take(work))
     how_.outbox->wake(*host_);
@@ -260,9 +270,10 @@ void group_replica::on_applied(const group_applied& x) {
 }
 
 void group_replica::note_needs() {
-  const bool has_waiting = !pending_.is_empty() || !queries_.is_empty() || awaits_machine_
-                           || snapshots_.marking || snapshots_.schedule.is_wanted()
-                           || !asked_asleep_.empty() || !held_.empty();
+  const bool has_waiting =
+    !pending_.is_empty() || !queries_.is_empty() || awaits_machine_ || snapshots_.marking
+    || snapshots_.schedule.is_wanted() || !asked_asleep_.empty() || !held_.empty()
+    || (leading_ && (leading_->bytes_with_host != 0 || how_.room->commands() != 0));
   const tick_roster::needs now{.core = how_.core.needs_ticks() && !fault_,
                                .leader = soft_.leader == node_id{} || is_leader_lost_,
                                .is_expected = has_waiting && !fault_};

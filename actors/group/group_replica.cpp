@@ -47,6 +47,8 @@ group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, 
     how_{std::move(how)},
     sessions_{std::make_shared<session_room>(first.options->sessions_max)},
     search_{node_->election_timeout_ns()} {
+  if (how_.is_shard)
+    leading_.emplace();
   published_.group = how_.descriptor.name;
   gauge_ = board().add(how_.descriptor.name);
   gauge_->generation = how_.descriptor.generation;
@@ -120,6 +122,8 @@ void group_replica::on_log_read(group_log_read& x) { step(std::move(x.done)); }
 void group_replica::on_node_news(group_node_news) {
   look_at_node();
   report_members();
+  refresh_now();
+  mind_shard();
 }
 
 void group_replica::on_reconfigured(const group_reconfigured& x) {
@@ -207,7 +211,19 @@ void group_replica::propose(raft::command body, pending_proposals::proposal who)
   if (request && holds_commands_)
     held_.push_back({*request, std::move(body)});
   else if (request)
-    step(raft::propose{*request, std::move(body)});
+    submit(*request, std::move(body));
+}
+
+void group_replica::submit(request_id request, raft::command body) {
+  if (run_first(request, node_->options.id, body))
+    return;
+  compress_if_large(body); // The handle has checked its size before.
+  step(raft::propose{request, std::move(body)});
+}
+
+void group_replica::compress_if_large(raft::command& body) const {
+  if (compress_bytes_min_ != 0 && body.payload.size() >= compress_bytes_min_)
+    persistence::compress(body);
 }
 
 /// Whoever has seen the first leader expects it to take commands, and the catalog records the
@@ -226,8 +242,7 @@ void group_replica::on_command(command& asked, caller who) {
   raft::command body{raft::entry_kind::command, session_id{asked.session},
                      sequence_t{asked.sequence}, sequence_t{asked.lowest_unanswered},
                      std::move(asked.payload)};
-  if (compress_bytes_min_ != 0 && body.payload.size() >= compress_bytes_min_)
-    persistence::compress(body); // The handle has checked its size before.
+
   propose(std::move(body),
           {std::move(who), deadline_after(asked.timeout_ms), asked.session, asked.sequence});
 }
@@ -261,7 +276,7 @@ void group_replica::on_received(node_id from, raft::message& body) {
       input_bytes_ += entry->cost();
   bool is_change = false;
   if (auto* proposal = std::get_if<raft::forward_proposal>(&body)) {
-    if (take_passed_on(from, *proposal))
+    if (take_passed_on(from, *proposal) || run_first(proposal->request, from, proposal->body))
       return;
     input_bytes_ += proposal->body.payload.size();
     is_change = proposal->body.kind == raft::entry_kind::configuration;
@@ -312,7 +327,7 @@ void group_replica::on_found(const group_found& x) {
   holds_commands_ = x.holds_commands;
   if (!holds_commands_)
     for (auto& held : std::exchange(held_, {}))
-      step(std::move(held));
+      submit(held.request, std::move(held.body));
   if (fault_ || !how_.core.is_empty_newcomer())
     return;
   if (!x.members.voters.empty()) // FIFO puts it into the log before this replica's first vote.
@@ -340,6 +355,8 @@ void group_replica::on_tick(group_tick x) {
     step(raft::reached{peers_->past->reached(), peers_->past->may_found()});
   for (auto& asked : std::exchange(asked_asleep_, {})) // The others have answered by now.
     step(std::move(asked));
+  refresh_now();
+  mind_shard();
   if (counts)
     step(raft::tick{});
   if (how_.leads_first && soft_.term == term_t{} && eager_ticks_ < node_->options.election_ticks) {

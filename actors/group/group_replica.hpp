@@ -9,6 +9,7 @@
 #include "actors/group/replica_report_state.hpp"
 #include "actors/group/replica_snapshots.hpp"
 #include "actors/group/session_room.hpp"
+#include "actors/group/shard_leadership.hpp"
 #include "actors/peers/peer_context.hpp"
 #include "actors/reports/group_time.hpp"
 #include "actors/reports/report_context.hpp"
@@ -40,6 +41,7 @@ public:
     bool is_successor = false;
     /// It isn't a member yet, but the catalog may make it one. So its callers wait.
     bool awaits_catalog = false;
+    bool is_shard = false;
     persistence::group_identity descriptor;
     raft::core core;
     boot_count boot;                                ///< The node's start that this is.
@@ -137,6 +139,8 @@ private:
   void note_needs();
   void on_status();
   void propose(raft::command body, pending_proposals::proposal who);
+  void submit(request_id request, raft::command body);
+  void compress_if_large(raft::command& body) const;
   void step(raft::input in);
   [[nodiscard]] caller single_caller(uint64_t payload_bytes);
   void read_clocks();
@@ -149,6 +153,21 @@ private:
   [[nodiscard]] std::optional<outcome> refusal() const;
   /// Its request's number, or nothing: then it was answered.
   std::optional<request_id> admit(pending_proposals::proposal who);
+
+  // A shard's outcomes (group_outcomes.cpp).
+  [[nodiscard]] bool logs_outcomes();
+  /// Takes a command that the machine has to run before anything is appended. False for all others.
+  bool run_first(request_id request, node_id asker, raft::command& body);
+  void follow_leadership();
+  void begin_round();
+  [[nodiscard]] std::optional<leader_work> take_leader_work();
+  void on_outcomes(group_outcomes& made);
+  void append_outcome(const command_origin& origin, raft::command entry);
+  void refuse_for_now(const command_origin& origin);
+  /// At each tick, and when the feature level may have changed.
+  void mind_shard();
+  /// Tells the leader of the calls that have ended this node's last process.
+  void report_crashes();
 
   // Requests that aren't commands (group_requests.cpp).
   void on_open_session(const open_session& asked);
@@ -247,6 +266,7 @@ private:
   void announce(const raft::soft_state& changed);
   void settle(const raft::ready& todo);
   void apply(std::vector<raft::entry_ptr> committed);
+  void hand_to_machine(machine_work work);
   void acknowledge_applied();
   void on_applied(const group_applied& x);
   void mind_lost_peers();
@@ -284,8 +304,9 @@ private:
   storage_context_ptr storage_;
   pending_proposals pending_;
   machine_actor machine_;
-  machine_host* host_ = nullptr; ///< The actor behind `machine_`.
-  group_board::gauge_ptr gauge_; ///< What everybody may know at all times.
+  machine_host* host_ = nullptr;    ///< The actor behind `machine_`.
+  boxed<shard_leadership> leading_; ///< Only of a shard.
+  group_board::gauge_ptr gauge_;    ///< What everybody may know at all times.
   raft::soft_state soft_;
   boxed<error> fault_;
   const uint64_t compress_bytes_min_;

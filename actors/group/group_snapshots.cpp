@@ -99,6 +99,10 @@ void group_replica::on_view(const group_view& x) {
     end_snapshot(failed_outcome(errc::snapshot_failed, x.image.reason().what));
     return;
   }
+  if (x.is_wrong) {
+    end_snapshot(failed_outcome(errc::snapshot_failed, "this replica's state is being replaced"));
+    return;
+  }
   if (!*x.image) {
     snapshots_.schedule.turn_off();
     end_snapshot(failed_outcome(errc::snapshot_failed, "the state machine has no snapshots"));

@@ -10,36 +10,15 @@
 
 namespace caucus {
 
-namespace {
-
-/// No fault of the application's code.
-struct broken_payload : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
-
-/// While the application's code runs.
-class at_work {
-public:
-  explicit at_work(machine_roster::place& place) : shown_{place.is_at_work} {
-    place.count_call();
-    shown_.store(true, std::memory_order_relaxed);
-  }
-  ~at_work() { shown_.store(false, std::memory_order_relaxed); }
-  at_work(const at_work&) = delete;
-  at_work& operator=(const at_work&) = delete;
-
-private:
-  std::atomic<bool>& shown_;
-};
-
-} // namespace
-
 machine_host::machine_host(caf::actor_config& cfg, spelling::run_queue* home, setup how)
   : on_worker{cfg, home},
     how_{std::move(how)},
     kept_{how_.machine->applied_index()},
     sessions_{kept_ ? raft::session_table::replies::may_be_lost
-                    : raft::session_table::replies::kept} {}
+                    : raft::session_table::replies::kept} {
+  if (shard_ != nullptr)
+    connect_shard();
+}
 
 machine_actor::behavior_type machine_host::make_behavior() {
   set_down_handler([this](caf::down_msg& down) { listeners_.remove(down.source); });
@@ -61,6 +40,11 @@ machine_actor::behavior_type machine_host::shared_behavior() {
 }
 
 void machine_host::on_query(machine_query& asked) {
+  if (calls_) {
+    std::ranges::move(*asked.all, std::back_inserter(calls_->questions));
+    note_calls();
+    return;
+  }
   const at_work now{*how_.place};
   paced([&] { answer_all(*asked.all); });
 }
@@ -100,6 +84,8 @@ bool machine_host::try_take(machine_work& work) {
 }
 
 caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, size_t messages) {
+  if (calls_)
+    begin_turn();
   if (taken_) {
     context(host);
     prefetch(how_.machine.get());
@@ -109,50 +95,40 @@ caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, si
       prefetch(taken_->entries.front().get());
     run_as_handler([this] { on_apply(*taken_); });
     taken_.reset();
-    if (mailbox().try_block())
+    if (!note_calls() && mailbox().try_block())
       return awaiting_message;
   }
-  const running now{*this};
-  return machine_actor::base::resume(host, messages);
+  if (!note_calls() || !mailbox().empty()) {
+    const running now{*this};
+    const auto result = machine_actor::base::resume(host, messages);
+    // An actor that awaits a message may be running elsewhere by now.
+    if (result == done || !has_calls_.load(std::memory_order_relaxed)
+        || (result == awaiting_message && !try_claim()))
+      return result;
+  }
+  context(host);
+  if (note_calls() && !run_calls())
+    return awaiting_message;
+  return !note_calls() && mailbox().try_block() ? awaiting_message : resume_later;
 }
 
 void machine_host::on_apply(machine_work& batch) {
   const bool is_done = guarded([&] {
     paced([&] { apply_all(batch); });
     executed_.store(applied_.value(), std::memory_order_release);
+    if (batch.led)
+      calls_->leader.take(*std::move(batch.led));
+    if (calls_)
+      after_shard_entries();
     tell_listeners();
     if (batch.must_acknowledge)
       send(how_.replica, group_applied{applied_});
   });
   monitor_.after_batch();
+  note_calls();
   if (!is_done)
     for (auto& waiting : batch.callers)
       waiting.who.answer(failed_outcome(errc::node_stopped, "the state machine failed"));
-}
-
-template <class F>
-bool machine_host::guarded(F&& work) {
-  if (fault_)
-    return false;
-  const at_work now{*how_.place};
-  try {
-    work();
-    return true;
-  } catch (const broken_payload& why) {
-    fail({errc::machine_failed,
-          "entry " + std::to_string(executing_->value()) + " can't be executed: " + why.what()});
-  } catch (const outdated_program& why) {
-    fail({errc::machine_failed, why.what()});
-  } catch (const disk_failure& why) {
-    fail({errc::io_failed, why.what()});
-  } catch (const replay_refused& why) {
-    fail({errc::machine_failed, why.what()});
-  } catch (const unreadable_command&) {
-    fail_with_thrown(true);
-  } catch (...) {
-    fail_with_thrown(false);
-  }
-  return false;
 }
 
 void machine_host::fail_with_thrown(bool is_unreadable) {
@@ -169,13 +145,6 @@ void machine_host::fail_with_thrown(bool is_unreadable) {
        executing_ && !may_be_acknowledged);
 }
 
-template <class F>
-void machine_host::paced(F&& work) {
-  pace_.begin();
-  work(); // If it throws nothing runs here any more.
-  pace_.end();
-}
-
 // The state may be half changed: no further command may see it. Who has asked meanwhile hears why,
 // until the replica has heard of it and ends this.
 void machine_host::fail(error reason, bool is_of_command) {
@@ -187,6 +156,8 @@ void machine_host::on_exit() {
   const at_work now{*how_.place};
   worker::step_aside(); // A large state takes its time to go.
   monitor_.close();
+  calls_.reset();
+  has_calls_ = false;
   how_.machine.reset();
   listeners_.clear();
   how_.replica = nullptr;
@@ -196,7 +167,7 @@ void machine_host::apply_all(machine_work& batch) {
   auto* wakes = worker::answered();
   const auto began = clock().now();
   outcome_counts::counts ended{};
-  if (should_read_ahead(batch.entries.size()))
+  if (should_read_ahead(batch.entries.size()) && !has_changed_over())
     for (const auto& next : batch.entries) // The machine finds no name in a compressed command.
       traced_->read_ahead(next->body.payload.view());
   auto waiting = batch.callers.begin();
@@ -246,11 +217,19 @@ outcome machine_host::apply(const raft::entry& next) {
   outcome result{
     .kind = outcome_kind::committed, .index = next.id.index.value(), .term = next.id.term.value()};
   auto judged = sessions_.judge(next);
+  const auto payload =
+    raft::is_command(next.body.kind) && (calls_ || judged.kind == verdict::execute)
+      ? persistence::original_payload(next.body)
+      : shared_bytes{};
+  const auto logged =
+    calls_ && payload ? outcomes::outcome_entry::parse(payload->view()) : std::nullopt;
+  if (logged && judged.kind != verdict::execute)
+    calls_->leader.on_committed(logged->id, false);
   switch (judged.kind) {
     case verdict::nothing:
     case verdict::closed: return result;
     case verdict::opened: result.session = judged.session.value(); return result;
-    case verdict::execute: return execute(next);
+    case verdict::execute: return logged ? copy(next, *logged) : execute(next, payload);
     case verdict::refuse:
       result.kind = outcome_kind::not_executed;
       result.reason = judged.reason;
@@ -262,21 +241,19 @@ outcome machine_host::apply(const raft::entry& next) {
     result.reply = judged.outcome.reply;
     return result;
   }
-  return failed_outcome(judged.outcome.code, std::string{judged.outcome.reply.view()});
+  return refusal_by_machine(judged.outcome.code, std::string{judged.outcome.reply.view()});
 }
 
-outcome machine_host::execute(const raft::entry& next) {
-  outcome result{
-    .kind = outcome_kind::committed, .index = next.id.index.value(), .term = next.id.term.value()};
-  apply_context context{next.id.index, next.id.term, next.wall_ns,
-                        next.id.index <= how_.replay_until};
+outcome machine_host::execute(const raft::entry& next, const result<shared_bytes>& payload) {
+  if (payload && has_changed_over())
+    return pass_over();
+  const auto context = context_of(next);
   if (kept_ && next.id.index <= *kept_) {
     how_.machine->pass(context);
     // The sessions live through every entry; the machine is ahead of the replay.
     sessions_.record(next, {errc::reply_lost, {}});
     return failed_outcome(errc::reply_lost);
   }
-  const auto payload = persistence::original_payload(next.body);
   if (how_.skipped.contains(next.id)) {
     monitor_.note_skip();
     how_.machine->skip(payload ? *payload : shared_bytes{});
@@ -291,20 +268,31 @@ outcome machine_host::execute(const raft::entry& next) {
   auto replied = how_.machine->apply(context, *payload);
   monitor_.after_command();
   executing_.reset();
+  if (replied && !listeners_.is_empty())
+    if (auto heard = how_.machine->heard_as(*payload))
+      listeners_.note({next.id.index.value(), next.id.term.value(), *std::move(heard)});
+  return record(next, std::move(replied));
+}
+
+outcome machine_host::record(const raft::entry& next, apply_result replied) {
+  outcome result{.kind = outcome_kind::committed};
   if (replied) {
-    if (!listeners_.is_empty())
-      if (auto heard = how_.machine->heard_as(*payload))
-        listeners_.note({result.index, result.term, *std::move(heard)});
     result.reply = *replied;
     sessions_.record(next, {errc::none, *std::move(replied)});
   } else {
-    const bool is_busy = replied.reason().code == errc::machine_busy;
-    result.kind = outcome_kind::not_executed;
-    result.reason = is_busy ? errc::machine_busy : errc::rejected_by_machine;
-    result.detail = replied.reason().what;
-    sessions_.record(next, {result.reason, shared_bytes::copy_of(result.detail)});
+    const auto code = code_of_refusal(replied.reason());
+    result = refusal_by_machine(code, replied.reason().what);
+    sessions_.record(next, {code, shared_bytes::copy_of(result.detail)});
   }
+  result.index = next.id.index.value();
+  result.term = next.id.term.value();
   return result;
+}
+
+errc machine_host::code_of_refusal(const error& x) const {
+  return x.code == errc::machine_busy || (x.code == errc::call_deferred && shard_ != nullptr)
+           ? x.code
+           : errc::rejected_by_machine;
 }
 
 index_t machine_host::seen() const { return std::max(applied_, kept_.value_or(index_t{})); }
@@ -324,12 +312,18 @@ void machine_host::answer_all(std::vector<question>& due) {
 outcome machine_host::answer(const shared_bytes& asked) {
   if (fault_)
     return refusal_of_quarantined(*fault_);
+  if (calls_ && !calls_->difference.empty())
+    return failed_outcome(errc::no_leader, "this replica's state is being replaced");
   how_.place->count_call();
   try {
     auto told = how_.machine->query(asked);
     if (told)
       return {.kind = outcome_kind::committed, .index = seen().value(), .reply = *std::move(told)};
-    return failed_outcome(errc::rejected_by_machine, told.reason().what);
+    const bool is_deferred = code_of_refusal(told.reason()) == errc::call_deferred;
+    return refusal_by_machine(is_deferred ? errc::call_deferred : errc::rejected_by_machine,
+                              told.reason().what);
+  } catch (const outcomes::run_abandoned&) {
+    throw;
   } catch (const disk_failure& why) {
     fail({errc::io_failed, why.what()});
     return refusal_of_quarantined(*fault_);
@@ -369,7 +363,8 @@ std::string machine_host::describe() const {
 // It changes nothing, so a failure concerns the snapshot alone.
 void machine_host::take_view() {
   worker::step_aside(); // Perhaps it copies the whole state.
-  group_view view{applied_, wall_ns_, std::shared_ptr<const machine_image>{}};
+  group_view view{applied_, wall_ns_, std::shared_ptr<const machine_image>{},
+                  calls_ && !calls_->difference.empty()};
   try {
     if (kept_ && *kept_ > applied_) // Its state is of an index that the session table hasn't seen.
       view.image = error{errc::machine_failed, "the machine is still ahead of the replay"};
@@ -398,6 +393,11 @@ result<void> machine_host::load(const machine_restore& from) {
     return error{errc::malformed,
                  "its sessions end at " + std::to_string(sessions->applied().value())};
   sessions_ = *std::move(sessions);
+  if (calls_) {
+    calls_->leader.stop();
+    calls_->difference.clear();
+    send_outcomes();
+  }
   listeners_.miss(from.index.value() - std::min(applied_, from.index).value());
   applied_ = from.index;
   wall_ns_ = from.wall_ns;
@@ -413,6 +413,7 @@ result<void> machine_host::load(const machine_restore& from) {
     return std::move(left).reason();
   if (*left != 0)
     return error{errc::malformed, "the state machine didn't read the whole snapshot"};
+  has_changed_over_ = shard_ != nullptr && shard_->has_changed_over();
   monitor_.after_restore(from.index, from.wall_ns);
   return {};
 }

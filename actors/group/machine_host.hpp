@@ -5,15 +5,22 @@
 #include "actors/group/execution_monitor.hpp"
 #include "actors/group/machine_roster.hpp"
 #include "actors/group/machine_speed.hpp"
+#include "actors/outcomes/shard_leader.hpp"
 #include "actors/workers/on_worker.hpp"
 #include "actors/workers/own_pace.hpp"
 #include "base/prefetch.hpp"
+#include "caucus/detail/handler_table.hpp"
 #include "caucus/state_machine.hpp"
 #include "raft/sessions.hpp"
 
 #include <optional>
 
 namespace caucus {
+
+/// No fault of the application's code.
+struct broken_payload : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 /// Runs a group's state machine: executes committed commands in order, each of a session once, and
 /// answers their callers. On a worker away from consensus, where a slow machine delays only itself.
@@ -28,6 +35,9 @@ public:
     std::shared_ptr<machine_roster::place> place = std::make_shared<machine_roster::place>();
     std::shared_ptr<node_metrics> metrics = std::make_shared<node_metrics>();
     execution_monitor::setup monitoring{};
+    // Only for a shard.
+    size_t entry_bytes_max = size_t{1} << 20;
+    std::function<std::shared_ptr<void>()> hold_node = [] { return nullptr; };
   };
 
   machine_host(caf::actor_config& cfg, spelling::run_queue* home, setup how);
@@ -42,7 +52,8 @@ public:
   [[nodiscard]] bool try_take(machine_work& work);
   /// How long the taken work will probably take. Only for the holder of the claim.
   [[nodiscard]] machine_speed::duration expected_time() const noexcept {
-    return speed_.expect(taken_ ? taken_->entries.size() : 0);
+    return speed_.expect(
+      !taken_ ? 0 : taken_->entries.size() + (taken_->led ? taken_->led->commands.size() : 0));
   }
   /// Asks the CPU to load what `try_take` needs. Any thread.
   void prefetch_for_taking() noexcept {
@@ -55,7 +66,25 @@ public:
     return index_t{executed_.load(std::memory_order_acquire)};
   }
 
+  /// Whether the shard is known to have an outcome in its log. Any thread.
+  [[nodiscard]] bool has_changed_over() const noexcept {
+    return has_changed_over_.load(std::memory_order_relaxed);
+  }
+  /// For a shard, from time to time. Any other thread.
+  void look_for_late_handler(int64_t now_ns) const { watch_->look(now_ns); }
+
 private:
+  /// A shard's calls run after the actor's messages, and outside CAF's loop over those. So another
+  /// thread can resume the actor while a handler keeps this one.
+  struct shard_calls {
+    outcomes::shard_leader leader;
+    std::deque<question> questions{};
+    bool is_running_command = false;
+    bool wants_snapshot = false;
+    std::string
+      difference{}; ///< How the state differs from the leader's, until a snapshot replaces it.
+  };
+
   static machine_actor::behavior_type shared_behavior();
   void on_apply(machine_work& batch);
   void on_query(machine_query& asked);
@@ -69,7 +98,13 @@ private:
   /// The whole batch at once: counting each command would cost more than many of them do.
   void measure(const machine_work& executed, caf::actor_clock::time_point began);
   outcome apply(const raft::entry& next);
-  outcome execute(const raft::entry& next);
+  outcome execute(const raft::entry& next, const result<shared_bytes>& payload);
+  [[nodiscard]] apply_context context_of(const raft::entry& next) const {
+    return {next.id.index, next.id.term, next.wall_ns, next.id.index <= how_.replay_until};
+  }
+  /// Gives the machine's reply to the entry's session.
+  outcome record(const raft::entry& next, apply_result replied);
+  [[nodiscard]] errc code_of_refusal(const error& x) const;
   /// Up to where the machine's state has everything.
   [[nodiscard]] index_t seen() const;
   void answer_all(std::vector<question>& due);
@@ -90,10 +125,34 @@ private:
   /// Within a `catch` block. `is_unreadable`: the entry is valid, but not for this program.
   void fail_with_thrown(bool is_unreadable);
 
+  // machine_host_shards.cpp
+  void connect_shard();
+  /// For an entry that its session would have executed.
+  outcome copy(const raft::entry& next, const outcomes::outcome_entry& logged);
+  /// The same entry doesn't count, and its sequence stays the next one.
+  outcome pass_over();
+  void after_shard_entries();
+  void send_outcomes();
+  /// Returns whether a command or query can run now, and leaves that in `has_calls_`.
+  bool note_calls();
+  /// Takes over from a late thread, if there is one.
+  void begin_turn();
+  /// False if this thread was late. It must then leave the actor alone.
+  [[nodiscard]] bool run_calls();
+  void answer_questions();
+  void run_commands();
+
   std::optional<machine_work> taken_; ///< Comes before the messages in the mailbox.
   std::atomic<uint64_t> executed_{0}; ///< `applied_` after the last whole batch.
   setup how_;
-  const traced_machine* traced_ = dynamic_cast<const traced_machine*>(how_.machine.get());
+  traced_machine* traced_ = dynamic_cast<traced_machine*>(how_.machine.get());
+  // These three are null unless the group is a shard.
+  outcomes::outcome_machine* const shard_ = traced_ != nullptr ? traced_->as_shard() : nullptr;
+  const std::shared_ptr<outcomes::handler_watch> watch_ =
+    shard_ != nullptr ? shard_->watch() : nullptr;
+  std::unique_ptr<shard_calls> calls_;
+  std::atomic<bool> has_calls_{false};
+  std::atomic<bool> has_changed_over_{false};
   std::optional<index_t> kept_; ///< The machine's own state on disk holds everything up to here.
   raft::session_table sessions_;
   execution_monitor monitor_{std::move(how_.monitoring), how_.group, *how_.machine,
@@ -107,5 +166,39 @@ private:
   int64_t wall_ns_ = 0;              ///< Of the entry there.
   std::optional<std::pair<index_t, uint64_t>> digest_; ///< Of the state, when somebody last asked.
 };
+
+template <class F>
+bool machine_host::guarded(F&& work) {
+  if (fault_)
+    return false;
+  const at_work now{*how_.place};
+  try {
+    work();
+    return true;
+  } catch (const outcomes::run_abandoned&) {
+    throw;
+  } catch (const broken_payload& why) {
+    fail({errc::machine_failed,
+          "entry " + std::to_string(executing_->value()) + " can't be executed: " + why.what()});
+  } catch (const outdated_program& why) {
+    fail({errc::machine_failed, why.what()});
+  } catch (const disk_failure& why) {
+    fail({errc::io_failed, why.what()});
+  } catch (const replay_refused& why) {
+    fail({errc::machine_failed, why.what()});
+  } catch (const unreadable_command&) {
+    fail_with_thrown(true);
+  } catch (...) {
+    fail_with_thrown(false);
+  }
+  return false;
+}
+
+template <class F>
+void machine_host::paced(F&& work) {
+  pace_.begin();
+  work(); // If it throws nothing runs here any more.
+  pace_.end();
+}
 
 } // namespace caucus

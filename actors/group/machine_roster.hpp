@@ -28,8 +28,17 @@ public:
 
   std::shared_ptr<place> enter(std::string group) {
     const std::lock_guard guard{mutex_};
+    if (places_.size() == places_.capacity())
+      forget_those_who_left();
     return places_.emplace_back(new place{.group = std::move(group)});
   }
+  /// For a handler that outlasts its machine. The roster isn't empty while the result exists.
+  std::shared_ptr<void> hold(std::string group) {
+    return {nullptr, [held = enter(std::move(group))](void*) {
+              held->has_left.store(true, std::memory_order_release);
+            }};
+  }
+
   [[nodiscard]] bool is_empty() const {
     const std::lock_guard guard{mutex_};
     forget_those_who_left();
@@ -63,6 +72,21 @@ private:
 
   mutable std::mutex mutex_;
   mutable std::vector<std::shared_ptr<place>> places_;
+};
+
+/// While the application's code runs.
+class at_work {
+public:
+  explicit at_work(machine_roster::place& place) : shown_{place.is_at_work} {
+    place.count_call();
+    shown_.store(true, std::memory_order_relaxed);
+  }
+  ~at_work() { shown_.store(false, std::memory_order_relaxed); }
+  at_work(const at_work&) = delete;
+  at_work& operator=(const at_work&) = delete;
+
+private:
+  std::atomic<bool>& shown_;
 };
 
 } // namespace caucus

@@ -11,8 +11,12 @@ request_id pending_queries::add(query added) {
 }
 
 void pending_queries::set_ready(request_id request, index_t from) {
-  if (auto found = asked_.extract(request.value()))
-    waiting_.emplace(from, std::move(found.mapped()));
+  auto found = asked_.extract(request.value());
+  if (!found)
+    return;
+  for (auto& x : found.mapped().all)
+    x.floor = from;
+  waiting_.emplace(from, std::move(found.mapped()));
 }
 
 void pending_queries::refuse(request_id request, const outcome& result) {

@@ -104,6 +104,20 @@ inline outcome failed_outcome(errc reason, std::string detail = {}) {
           .detail = std::move(detail)};
 }
 
+/// The outcome of a call that the machine has refused.
+inline outcome refusal_by_machine(errc reason, std::string detail) {
+  if (reason != errc::call_deferred)
+    return failed_outcome(reason, std::move(detail));
+  auto deferral = failed_outcome(errc::machine_busy, std::move(detail));
+  deferral.expected = 1;
+  return deferral;
+}
+
+/// Whether only the call's actor has to wait, so that its sender should repeat it.
+inline bool is_deferral(const outcome& x) {
+  return x.reason == errc::machine_busy && x.expected == 1;
+}
+
 /// Why a replica can't go on, with what helps.
 inline std::string with_remedy(const std::string& fault) {
   return fault

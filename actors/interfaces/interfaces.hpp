@@ -5,6 +5,7 @@
 
 #include "actors/interfaces/caller.hpp"
 #include "actors/interfaces/direct_address.hpp"
+#include "actors/interfaces/leader_work.hpp"
 #include "actors/interfaces/machine_image.hpp"
 #include "actors/interfaces/pending_status.hpp"
 #include "actors/interfaces/snapshot_plan.hpp"
@@ -46,6 +47,12 @@ struct group_persisted {
 struct group_applied {
   index_t upto;
 };
+/// What the machine of a shard has made of its leader's commands.
+struct group_outcomes {
+  std::shared_ptr<std::vector<leader_outcome>>
+    all; ///< Shared because CAF wants messages to be copyable.
+};
+
 /// Entries that the core asked for; empty if they couldn't be read.
 struct group_log_read {
   raft::log_read_done done;
@@ -64,6 +71,7 @@ struct group_view {
   index_t index;
   int64_t wall_ns = 0; ///< Of that entry.
   result<std::shared_ptr<const machine_image>> image;
+  bool is_wrong = false; ///< The machine knows that its state differs from the leader's.
 };
 /// A snapshot of this group is durable, or why not.
 struct group_snapshot_made {
@@ -128,10 +136,11 @@ struct group_fault {
 };
 using replica_actor =
   with_one_way<group_actor, group_tick, group_received, group_persisted, group_applied,
-               group_log_read, group_peer_down, group_peer_up, group_view, group_snapshot_made,
-               group_snapshot_received, group_snapshot_sent, group_snapshot_damaged, group_marked,
-               group_make_snapshot, group_node_news, group_found, group_left_out, group_flush,
-               group_reconfigured, group_compared, group_final_snapshot, group_fault>;
+               group_outcomes, group_log_read, group_peer_down, group_peer_up, group_view,
+               group_snapshot_made, group_snapshot_received, group_snapshot_sent,
+               group_snapshot_damaged, group_marked, group_make_snapshot, group_node_news,
+               group_found, group_left_out, group_flush, group_reconfigured, group_compared,
+               group_final_snapshot, group_fault>;
 
 /// Is told what happens to the node's replicas, on their threads.
 class replica_observer {
@@ -190,6 +199,7 @@ struct machine_work {
   std::vector<raft::entry_ptr> entries;
   std::vector<waiting_caller> callers;
   bool must_acknowledge = false; ///< The replica wants to hear when these and all before are done.
+  std::optional<leader_work> led{}; ///< Only for a shard.
 };
 
 /// Shared because CAF wants messages to be copyable; never used by two.
@@ -206,6 +216,7 @@ struct machine_status {
 struct question {
   shared_bytes payload;
   caller who;
+  index_t floor{}; ///< Any state from this index on may answer it.
 };
 
 /// Queries whose time has come: what they must see was handed to the machine before.
@@ -416,4 +427,5 @@ CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::transport_send_all)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::node_place_heard)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::group_compared)
 CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::group_final_snapshot)
+CAUCUS_LOCAL_MESSAGE(caucus_lists, caucus::group_outcomes)
 CAUCUS_END_LOCAL_MESSAGES(caucus_lists)

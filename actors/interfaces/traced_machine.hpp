@@ -4,6 +4,10 @@
 
 namespace caucus {
 
+namespace outcomes {
+class outcome_machine;
+}
+
 /// A running hash of everything that a group's handlers have produced (ADR 0058).
 struct machine_trace {
   uint64_t hash = 0;
@@ -39,6 +43,8 @@ public:
   [[nodiscard]] virtual bool is_disk_bound() const noexcept { return false; }
   /// Begins to load the state that a command or query will need. Changes no result.
   virtual void read_ahead(std::string_view /*request*/) const {}
+  /// Null unless the group is a shard.
+  [[nodiscard]] virtual outcomes::outcome_machine* as_shard() noexcept = 0;
 };
 
 } // namespace caucus

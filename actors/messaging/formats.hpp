@@ -11,6 +11,20 @@
 
 namespace caucus::messaging {
 
+/// Inspects a flag and a cause. Without a cause, the bytes are those of the flag alone.
+template <class F>
+caf::error inspect_with_cause(F& f, bool& flag, uint64_t& cause) {
+  constexpr unsigned has_cause = 2;
+  auto both = static_cast<uint8_t>((flag ? 1 : 0) | (cause != 0 ? has_cause : 0));
+  if (auto failed = f(both))
+    return failed;
+  if constexpr (F::is_loading) {
+    flag = (both & 1U) != 0;
+    cause = 0;
+  }
+  return (both & has_cause) != 0 ? f(cause) : caf::error{};
+}
+
 /// A message with its sender.
 struct envelope {
   handlers::addressed_message message{};
@@ -18,11 +32,13 @@ struct envelope {
   std::string sender_name{};
   /// Only in a delivery: the receiver's program has said that it can't read the message.
   bool is_unreadable = false;
+  uint64_t cause = 0; ///< See actors/modules/keys/causes.hpp.
 };
 
 template <class F>
-auto inspect(F& f, envelope& x) {
-  return f(x.message, x.sender_kind, x.sender_name, x.is_unreadable);
+caf::error inspect(F& f, envelope& x) {
+  auto failed = f(x.message, x.sender_kind, x.sender_name);
+  return failed ? failed : inspect_with_cause(f, x.is_unreadable, x.cause);
 }
 
 /// The continuation for a workflow's failed message. Only this one also learns of a message in

@@ -1,6 +1,7 @@
 #include "actors/node/node_runtime.hpp"
 
 #include "actors/cluster/service.hpp"
+#include "actors/json/text_sink.hpp"
 #include "actors/links/peer_link.hpp"
 #include "actors/links/pulse.hpp"
 #include "actors/links/transport_hub.hpp"
@@ -10,6 +11,7 @@
 #include "actors/node/peer_seeker.hpp"
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/required_state.hpp"
+#include "actors/outcomes/crash_file.hpp"
 #include "actors/peers/founding_origin.hpp"
 #include "actors/skips/skip_registry.hpp"
 #include "actors/storage/gc.hpp"
@@ -210,6 +212,15 @@ result<void> node_runtime::open_execution_files() {
     for (const auto& x : *groups)
       how.stored_groups.insert(x.descriptor.group.value());
   parts_.storage->progress = std::make_shared<progress_file>(how);
+  if (!is_simulated && !stored_.directory->path().empty()) {
+    parts_.storage->crashes =
+      std::make_shared<outcomes::crash_file>(stored_.directory->path(), how.program);
+    for (const auto& x : parts_.storage->crashes->unreported())
+      parts_.node->log().error("group=" + x.group
+                               + " event=ended_in_handler actor=" + json_codec::quoted(x.actor)
+                               + " message=" + json_codec::quoted(x.message)
+                               + R"( action="correct the handler; until then, this call fails")");
+  }
   parts_.storage->skips = std::make_shared<skips::skip_registry>(
     stored_.directory,
     skips::execution_file::setup{is_simulated ? "" : stored_.directory->path(),

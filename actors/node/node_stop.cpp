@@ -1,6 +1,7 @@
 // The second part of node_runtime: everything goes.
 
 #include "actors/cluster/service.hpp"
+#include "actors/json/text_sink.hpp"
 #include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/storage/progress_file.hpp"
@@ -128,6 +129,8 @@ std::string node_runtime::what_still_runs() const {
   const auto add = [&told](const std::string& what) { told += (told.empty() ? "" : "; ") + what; };
   if (const auto busy = spawner_.machines().at_work(); !busy.empty())
     add(name_groups(busy));
+  for (const auto& x : parts_.reports->actors->slow_calls())
+    add("the handler of " + x.message + " for " + json_codec::quoted(x.actor) + " hasn't returned");
   if (ports_.is_answering()) {
     const auto path = ports_.pages().mounted().running();
     add(path.empty() ? "an HTTP handler hasn't returned"

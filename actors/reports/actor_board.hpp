@@ -108,6 +108,13 @@ private:
   std::string running_workflow_;
 };
 
+/// A named actor's handler that its shard has left behind.
+struct slow_call {
+  std::string actor; ///< KIND/NAME
+  std::string message;
+  int64_t since_ns = 0; ///< By the actor system's clock.
+};
+
 /// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.
 class actor_board {
 public:
@@ -127,6 +134,24 @@ public:
     const auto found = gauges_.find(group);
     return found == gauges_.end() ? nullptr : found->second.lock();
   }
+  /// It is listed while the result exists.
+  std::shared_ptr<void> add_slow_call(slow_call x) {
+    auto listed = std::make_shared<slow_call>(std::move(x));
+    const std::lock_guard guard{mutex_};
+    std::erase_if(slow_calls_, [](const auto& other) { return other.expired(); });
+    slow_calls_.push_back(listed);
+    return listed;
+  }
+  /// The oldest first.
+  [[nodiscard]] std::vector<slow_call> slow_calls() {
+    std::vector<slow_call> found;
+    const std::lock_guard guard{mutex_};
+    for (const auto& x : slow_calls_)
+      if (const auto running = x.lock())
+        found.push_back(*running);
+    return found;
+  }
+
   /// In the order of the groups' names.
   [[nodiscard]] std::vector<gauge_ptr> all() {
     std::vector<gauge_ptr> found;
@@ -144,6 +169,7 @@ public:
 private:
   std::mutex mutex_;
   std::map<std::string, std::weak_ptr<actor_gauge>> gauges_;
+  std::vector<std::weak_ptr<slow_call>> slow_calls_;
 };
 
 } // namespace caucus

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace caucus::tables {
 
@@ -41,6 +42,18 @@ inline std::optional<uint64_t> take_length(std::string_view& from) {
       return length;
   }
   return std::nullopt;
+}
+
+inline void append_bytes(std::string& to, std::string_view bytes) {
+  append_length(to, bytes.size());
+  to.append(bytes);
+}
+
+inline std::optional<std::string_view> take_bytes(std::string_view& from) {
+  const auto length = take_length(from);
+  if (!length || *length > from.size())
+    return std::nullopt;
+  return std::exchange(from, from.substr(*length)).substr(0, *length);
 }
 
 inline void append_record(std::string& to, const record& x) {

@@ -110,8 +110,7 @@ void record_table::replace(std::string_view key, const value& before, value afte
   write(key, std::move(after));
 }
 
-void record_table::erase_front(const std::string& prefix,
-                               std::span<const std::pair<std::string, std::string>> records) {
+void record_table::erase_front(const std::string& prefix, record_list records) {
   constexpr size_t ranges_max = 4096;
   if (content_.discarded.size() >= ranges_max) {
     for (const auto& [key, before] : records)
@@ -249,14 +248,11 @@ void record_table::replace_runs(size_t first, size_t end, run_ptr merged) {
     runs.insert(gap, std::move(merged));
 }
 
-void record_table::scan(
-  std::string_view from,
-  const std::function<bool(std::string_view, std::string_view)>& visit) const {
+void record_table::scan(std::string_view from, const visitor& visit) const {
   content_.merge(from, 0, [&](const record& x) { return !x.value || visit(x.key, *x.value); });
 }
 
-void record_table::scan_prefix(std::string_view prefix,
-                               const std::function<bool(std::string_view, std::string_view)>& visit,
+void record_table::scan_prefix(std::string_view prefix, const visitor& visit,
                                std::string_view from) const {
   content_.merge(
     std::max(prefix, from), 0,
@@ -266,9 +262,8 @@ void record_table::scan_prefix(std::string_view prefix,
     order_.get());
 }
 
-void record_table::scan_range(
-  const std::string& from, const std::string& end,
-  const std::function<bool(std::string_view, std::string_view)>& visit) const {
+void record_table::scan_range(const std::string& from, const std::string& end,
+                              const visitor& visit) const {
   constexpr size_t erased_keys_worth_noting = 8;
   size_t erased = 0;
   std::optional<std::string> first_found;
@@ -282,6 +277,13 @@ void record_table::scan_range(
   });
   if (erased >= erased_keys_worth_noting)
     empty_ranges_.add(from, first_found.value_or(end));
+}
+
+void record_table::copy_range(const std::string& from, const std::string& end,
+                              table_content& into) const {
+  const auto& changes = content_.ordered_changes;
+  into.ordered_changes.insert(changes.lower_bound(from), changes.lower_bound(end));
+  into.runs = content_.runs;
 }
 
 void record_table::release_share() {

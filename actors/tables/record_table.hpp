@@ -2,57 +2,47 @@
 
 #include "actors/tables/background_merge.hpp"
 #include "actors/tables/empty_ranges.hpp"
-#include "actors/tables/table_content.hpp"
+#include "actors/tables/record_store.hpp"
 
 namespace caucus::tables {
 
-/// A sorted map of byte strings that may be larger than memory: a small log-structured merge tree.
-/// It is a part of a machine's state, so the group's log and snapshots make it durable (ADR 0038).
-/// Reading throws `disk_failure`.
-class record_table {
+/// A replica's records, which may be larger than memory: a small log-structured merge tree. It is a
+/// part of a machine's state, so the group's log and snapshots make it durable (ADR 0038).
+class record_table final : public record_store {
 public:
-  using value = std::optional<std::string>;
   using record_visitor = std::function<void(const record&)>;
 
   /// Without a scratch space all records stay in memory. A table that `may_stay_small` takes its
   /// share of the memory only when it grows, so thousands of such tables don't starve the others.
   explicit record_table(std::shared_ptr<scratch_space> space, bool may_stay_small = false);
-  ~record_table();
-  record_table(const record_table&) = delete;
-  record_table& operator=(const record_table&) = delete;
+  ~record_table() override;
 
-  [[nodiscard]] value find(std::string_view key) const;
+  [[nodiscard]] bool is_draft() const noexcept override { return false; }
+  [[nodiscard]] const table_content& content() const noexcept override { return content_; }
+  [[nodiscard]] value find(std::string_view key) const override;
+  void replace(std::string_view key, const value& before, value after) override;
+  void set_derived(std::string_view key, value after,
+                   std::string_view /*similar_key*/ = {}) override {
+    write(key, std::move(after));
+  }
+  void discard(const std::string& from, std::string end) override {
+    content_.discarded[from] = std::move(end);
+  }
+  void erase_front(const std::string& prefix, record_list records) override;
+  void expect_scans() const override;
+  void scan(std::string_view from, const visitor& visit) const override;
+  void scan_prefix(std::string_view prefix, const visitor& visit,
+                   std::string_view from = {}) const override;
+  void scan_range(const std::string& from, const std::string& end,
+                  const visitor& visit) const override;
+  void copy_range(const std::string& from, const std::string& end,
+                  table_content& into) const override;
+
   /// Whether `find` has lately had to wait for the disk. Only then is `read_ahead` worth its cost.
   [[nodiscard]] bool is_disk_bound() const noexcept { return quick_reads_needed_ != 0; }
   /// Begins to load a key that `find` will soon be asked for.
   void read_ahead(std::string_view key) const;
-  /// Sets or erases a key. `before` must be what `find` gives for it.
-  void replace(std::string_view key, const value& before, value after);
-  /// The same for a derived key.
-  void set_derived(std::string_view key, value after) { write(key, std::move(after)); }
-  /// Frees the derived keys [from, end) at later merges. Nobody may read or write them any more.
-  void discard(const std::string& from, std::string end) {
-    content_.discarded[from] = std::move(end);
-  }
-  /// Erases the first records that are left of a prefix, which is never written again. Unlike
-  /// `replace` it mostly takes no memory, but nobody may scan these keys any more.
-  void erase_front(const std::string& prefix,
-                   std::span<const std::pair<std::string, std::string>> records);
-  /// Announces many scans below `first_ordered_key`. For a while, they needn't sort the changes.
-  void expect_scans() const;
-  /// Visits the keys from `from` on, with their values, until `visit` returns false.
-  void scan(std::string_view from,
-            const std::function<bool(std::string_view, std::string_view)>& visit) const;
 
-  /// The same for the keys with a prefix. It ends at the first other key, even an erased one.
-  void scan_prefix(std::string_view prefix,
-                   const std::function<bool(std::string_view, std::string_view)>& visit,
-                   std::string_view from = {}) const;
-  /// The same for the keys [from, end). It remembers many erased keys at the beginning.
-  void scan_range(const std::string& from, const std::string& end,
-                  const std::function<bool(std::string_view, std::string_view)>& visit) const;
-
-  [[nodiscard]] const table_content& content() const noexcept { return content_; }
   /// Replaces all records by those that `table_content::write` has written, and shows
   /// each of them to `visit`.
   result<void> restore(snapshot_source& from, const record_visitor& visit = {});

@@ -49,6 +49,31 @@ result<layout_ptr> group_version::accept_layout(std::string recorded) {
   return own.encoded_layout;
 }
 
+result<terms_ptr> group_version::terms_of(const version_record& record) const {
+  if (auto refusal = program_registry::describe_refusal(key(), *entry_->own, record);
+      !refusal.empty())
+    return error{errc::version_mismatch, std::move(refusal)};
+  const auto known = agreed();
+  return known->record == record ? known
+                                 : std::make_shared<const version_terms>(
+                                   version_terms::of(record, program(), entry_->table));
+}
+
+result<layout_ptr> group_version::check_layout(std::string recorded) const {
+  if (!recorded.empty())
+    if (const auto checked = registry_->check_layout(key(), *entry_->own, recorded); !checked)
+      return checked.reason();
+  return std::make_shared<const std::string>(std::move(recorded));
+}
+
+void group_version::note_waiting_call(bool wants_old_leader) {
+  entry_->has_waiting_calls = true;
+  if (!wants_old_leader || !registry_->how_.on_demand || wants_old_leader_.exchange(true))
+    return;
+  const std::lock_guard guard{registry_->mutex_};
+  registry_->groups_for_old_leaders_.push_back(weak_from_this());
+}
+
 bool group_version::lacks_layout() const noexcept {
   return entry_->agreed_id != 0 && !is_given_up_
          && (!has_layout_

@@ -23,6 +23,11 @@ public:
   /// The machine has found this layout in its log or snapshot; it may be empty. Refused if this
   /// program would misread the group's data.
   result<layout_ptr> accept_layout(std::string recorded);
+  // The same two for a draft. They change nothing.
+  [[nodiscard]] result<terms_ptr> terms_of(const version_record& record) const;
+  [[nodiscard]] result<layout_ptr> check_layout(std::string recorded) const;
+  /// A call would lose something before the switch. `wants_old_leader`: not with the old program.
+  void note_waiting_call(bool wants_old_leader);
   void note_dropped_effect() noexcept { entry_->has_dropped = true; }
   void note_discarded_write() noexcept { entry_->has_discarded = true; }
   [[nodiscard]] bool has_discarded_write() const noexcept { return entry_->has_discarded; }
@@ -56,6 +61,7 @@ public:
   [[nodiscard]] std::string layout_to_record() const;
   /// The log doesn't take an entry with the layout. Returns false if that was known.
   bool omit_layout() noexcept { return !omits_layout_.exchange(true); }
+  void forget_wish_for_old_leader() noexcept { wants_old_leader_ = false; }
   /// Whether commands have waited since the last call.
   bool take_demand() noexcept { return is_demanded_.exchange(false); }
   /// Whether the last attempt to switch has failed, mostly for want of a leader.
@@ -74,6 +80,7 @@ private:
   terms_ptr in_force_; ///< Null: none. Guarded by the registry's lock.
   std::atomic<uint64_t> in_force_id_{0};
   std::atomic<bool> is_demanded_{false};
+  std::atomic<bool> wants_old_leader_{false};
   std::atomic<bool> is_stalled_{false};
   std::atomic<bool> is_given_up_{false};
   std::atomic<bool> has_layout_{false};

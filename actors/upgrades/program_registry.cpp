@@ -130,7 +130,8 @@ void program_registry::set_agreed(entry& x, version_record record) {
   x.is_limited = is_limited;
   if (!is_limited) {
     undecided_.erase(x.key);
-    x.is_deciding = x.has_older_node = x.has_dropped = x.has_discarded = false;
+    x.is_deciding = x.has_older_node = x.has_dropped = x.has_discarded = x.has_waiting_calls =
+      false;
     x.unproven.clear();
   } else if (id != 0) {
     undecided_.insert(x.key);
@@ -226,7 +227,8 @@ program_registry::status program_registry::status_of(const entry& x) {
           x.own,
           x.recorded_layout,
           x.has_discarded,
-          x.unproven};
+          x.unproven,
+          x.has_waiting_calls};
 }
 
 std::optional<program_registry::status> program_registry::find(const std::string& key) const {
@@ -258,6 +260,11 @@ bool program_registry::has_undecided() const {
 std::vector<std::weak_ptr<group_version>> program_registry::take_changed_groups() {
   const std::lock_guard guard{mutex_};
   return std::exchange(changed_groups_, {});
+}
+
+std::vector<std::weak_ptr<group_version>> program_registry::take_groups_for_old_leaders() {
+  const std::lock_guard guard{mutex_};
+  return std::exchange(groups_for_old_leaders_, {});
 }
 
 } // namespace caucus::upgrades

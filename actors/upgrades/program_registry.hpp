@@ -89,6 +89,7 @@ public:
     layout_ptr recorded_layout{};    ///< Null if none is known.
     bool has_discarded = false;      ///< A handler has written to a field that is too new.
     std::string unproven{};          ///< See `set_unproven`.
+    bool has_waiting_calls = false;  ///< A named actor's call has waited for the switch.
   };
 
   explicit program_registry(setup how) : how_{std::move(how)} {}
@@ -122,6 +123,8 @@ public:
   [[nodiscard]] bool has_undecided() const;
   /// The groups that were opened, or whose key has got another record, since the last call.
   std::vector<std::weak_ptr<group_version>> take_changed_groups();
+  /// The shards whose calls wouldn't have to wait if the old program led them.
+  std::vector<std::weak_ptr<group_version>> take_groups_for_old_leaders();
   /// Counts the changes of agreed records and of recorded layouts.
   [[nodiscard]] uint64_t changes() const noexcept { return changes_; }
   /// Counts those that end the way back to an earlier program.
@@ -151,6 +154,7 @@ private:
     std::atomic<bool> has_older_node{false};
     std::atomic<bool> has_dropped{false};
     std::atomic<bool> has_discarded{false};
+    std::atomic<bool> has_waiting_calls{false};
   };
 
   [[nodiscard]] result<void> check_layout(const std::string& key, const own_program& own,
@@ -173,6 +177,7 @@ private:
   /// By the first row and the declared version, because thousands of own actors may have one type.
   std::map<std::pair<const handler_row*, uint32_t>, own_program_ptr> own_programs_;
   std::vector<std::weak_ptr<group_version>> changed_groups_;
+  std::vector<std::weak_ptr<group_version>> groups_for_old_leaders_;
   std::map<std::string, uint64_t> unswitched_;
   uint64_t revision_ = 0;
 };

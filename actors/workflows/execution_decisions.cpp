@@ -30,8 +30,18 @@ std::string execution::default_key(const step_state& request) const {
 std::vector<event> execution::record(const event& wanted, const decision_terms& terms) const {
   const auto* limits = &terms.scope->limits;
   std::vector events{wanted};
-  if (wanted.type == event_type::completed)
+  const auto require_lossless = [limits](const classes::value_list& types,
+                                         const std::string& values, const std::string& what) {
+    if (!limits->empty()
+        && convert(types, lowered(types, values, limits), nullptr)
+             != convert(types, values, nullptr))
+      throw std::runtime_error{
+        what + " has a new field, and waits until all nodes run this program (see caucus kinds)"};
+  };
+  if (wanted.type == event_type::completed) {
+    require_lossless(code_.run().result, result_, "its result");
     events.front().payload = lowered(code_.run().result, result_, limits);
+  }
   if (wanted.type != event_type::began)
     return events;
   const auto& step = open_.at(wanted.step);
@@ -40,6 +50,7 @@ std::vector<event> execution::record(const event& wanted, const decision_terms& 
       && terms.scope->new_sent.contains(handlers::hash_of(step->message.content.name)))
     throw std::runtime_error{
       step->describe() + " is new, and waits until all nodes run this program (see caucus kinds)"};
+  require_lossless(step->types, step->values, step->describe());
   const bool has_additions = terms.level_in_force >= feature_level::release_0_4;
   if (step->request && step->request->addition && !has_additions)
     throw std::runtime_error{step->describe() + " needs "

@@ -9,8 +9,6 @@ namespace caucus::workflows {
 
 namespace {
 
-constexpr size_t signal_stack_bytes = size_t{128} << 10;
-
 struct sigaction programs_fault_action {};
 
 /// Uses only what is safe in a signal handler.
@@ -35,33 +33,16 @@ void on_segmentation_fault(int number, siginfo_t* fault, void* context) {
   const bool is_overflow = faulty != nullptr && faulty->memory().is_in_guard(fault->si_addr);
   if (is_overflow)
     write_overflow_line(execution::current());
-  const auto& next = programs_fault_action;
-  if (next.sa_handler == SIG_DFL || next.sa_handler == SIG_IGN) {
-    static_cast<void>(std::signal(number, SIG_DFL));
-    static_cast<void>(std::raise(number));
-  } else if ((next.sa_flags & SA_SIGINFO) != 0) {
-    next.sa_sigaction(number, fault, context);
-  } else {
-    next.sa_handler(number);
-  }
+  pass_fatal_signal(programs_fault_action, number, fault, context);
   if (is_overflow) // Otherwise a handler that returns would get the fault again and again.
     static_cast<void>(std::signal(number, SIG_DFL));
 }
 
 } // namespace
 
-overflow_report::overflow_report()
-  : signal_stack_{std::make_unique_for_overwrite<std::byte[]>(signal_stack_bytes)} {
-  [[maybe_unused]] static const int installed = [] {
-    struct sigaction action {};
-    action.sa_sigaction = on_segmentation_fault;
-    action.sa_flags = SA_SIGINFO | SA_ONSTACK;
-    return ::sigaction(SIGSEGV, &action, &programs_fault_action);
-  }();
-  const stack_t own{.ss_sp = signal_stack_.get(), .ss_flags = 0, .ss_size = signal_stack_bytes};
-  ::sigaltstack(&own, &previous_signal_stack_);
+overflow_report::overflow_report() {
+  [[maybe_unused]] static const int installed =
+    catch_signal(SIGSEGV, on_segmentation_fault, programs_fault_action);
 }
-
-overflow_report::~overflow_report() { ::sigaltstack(&previous_signal_stack_, nullptr); }
 
 } // namespace caucus::workflows

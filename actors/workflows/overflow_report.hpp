@@ -1,8 +1,6 @@
 #pragma once
 
-#include <csignal>
-#include <cstddef>
-#include <memory>
+#include "actors/workers/fatal_signals.hpp"
 
 namespace caucus::workflows {
 
@@ -11,13 +9,9 @@ namespace caucus::workflows {
 class overflow_report {
 public:
   overflow_report();
-  ~overflow_report();
-  overflow_report(const overflow_report&) = delete;
-  overflow_report& operator=(const overflow_report&) = delete;
 
 private:
-  std::unique_ptr<std::byte[]> signal_stack_;
-  stack_t previous_signal_stack_{};
+  signal_stack signal_stack_;
 };
 
 } // namespace caucus::workflows

@@ -11,6 +11,10 @@ namespace {
 /// With so many workflows in its queue, a shard takes no new ones from outside.
 constexpr uint64_t queued_workflows_max = 10'000;
 
+std::string name_of_former_id(std::string_view actor) {
+  return std::string{"workflow/"}.append(actor);
+}
+
 void run_decision(void* state, effects& out, std::string_view arguments, std::string& result) {
   transition change{*static_cast<instance*>(state), out};
   if (!out.exists() || change.apply(messaging::decode<decision>(arguments)).refused() != nullptr)
@@ -40,12 +44,35 @@ void workflow_module::declare(modules::command_table& table) {
                                  [this](const std::string& key) { note_attempt(key); });
 }
 
+void workflow_module::declare_copies(modules::copy_table& table) {
+  table.watch(key_spaces::workflow_list, [this](auto key, const auto& before, const auto& after) {
+    if (before.has_value() != after.has_value())
+      count(key, after.has_value());
+  });
+  table.watch(key_spaces::actor, [this](auto, const auto&, const auto& after) {
+    if (context_.now.term.value() != leading_term_)
+      functions_.reset();
+    else if (const auto pause = summary::of(after).pause;
+             pause.cause == pause_cause::code && pause.leader_stamp != leader_stamp())
+      plan_retries();
+  });
+}
+
+uint64_t workflow_module::seed_for(const modules::invocation& x) const {
+  const auto hash = modules::salted_hash(
+    context_, messaging::encode(context_.path_of(x.actor), std::string{x.arguments},
+                                former_ids_.find(name_of_former_id(x.actor))));
+  return messaging::number_in_key(hash, 0) | 1;
+}
+
 result<std::string> workflow_module::execute(const modules::invocation& x) {
-  if (x.is_from_outside && (queued_ >= queued_workflows_max || all_.has_full_queue())
-      && !states_.stored_state(x.actor))
+  const bool is_new = !states_.stored_state(x.actor);
+  if (x.is_from_outside && is_new && (queued_ >= queued_workflows_max || all_.has_full_queue()))
     return error{errc::machine_busy,
                  "too many workflows are waiting for their next steps; try again later"};
-  auto answer = states_.execute(x);
+  auto seeded = x;
+  seeded.seed = is_new && context_.draft ? seed_for(x) : 0;
+  auto answer = states_.execute(seeded);
   if (!answer || answer->front() != 0 || x.row->awaited_query == 0)
     return answer;
   return states_.evaluate({.row = context_.program.find(x.row->awaited_query), .actor = x.actor});
@@ -119,6 +146,8 @@ void workflow_module::prepare(modules::change_set& change) {
     return;
   const auto actor = change.call.actor;
   const auto& after = change.after;
+  if (context_.draft && !after)
+    former_ids_.keep(name_of_former_id(actor), load_instance(change.before)->id);
   const auto was = summary::of(change.before);
   const auto now = summary::of(after);
   const auto old_key = key_of(actor, was);
@@ -131,7 +160,8 @@ void workflow_module::prepare(modules::change_set& change) {
   if (old_key != new_key && !new_key.empty() && after) {
     records.replace(new_key, {}, messaging::encode(queue_entry{context_.now.term.value()}));
     count(new_key, true);
-    if (now.pause.cause == pause_cause::code && now.pause.leader_stamp != leader_stamp())
+    if (!context_.draft && now.pause.cause == pause_cause::code
+        && now.pause.leader_stamp != leader_stamp())
       plan_retries();
     if (now.queued_at != 0)
       context_.announce(0);

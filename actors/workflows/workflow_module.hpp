@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/modules/keys/causes.hpp"
 #include "actors/modules/pauses/pauses.hpp"
 #include "actors/modules/states/named_states.hpp"
 #include "actors/workflows/function_thread.hpp"
@@ -29,6 +30,7 @@ public:
     : context_{context}, all_{all}, states_{states}, pauses_{paused} {}
 
   void declare(modules::command_table& table) override;
+  void declare_copies(modules::copy_table& table) override;
   void prepare(modules::change_set& change) override;
   int64_t add_to_agenda(agenda& due, const agenda_query& asked) override;
   void publish(actor_gauge& gauge) override {
@@ -70,6 +72,8 @@ private:
   /// The key that a workflow has in one of the lists. Empty if it is in none.
   static std::string key_of(std::string_view actor, const summary& state);
   void count(std::string_view key, bool is_added);
+  /// A new workflow's id comes from it, so that a restore gives the same id again (ADR 0081).
+  [[nodiscard]] uint64_t seed_for(const modules::invocation& x) const;
   void apply_decision(const std::string& actor, std::string_view encoded);
   void plan_retries();
   void note_attempt(const std::string& key);
@@ -91,6 +95,7 @@ private:
   modules::named_states& states_;
   const modules::pauses& pauses_;
   const program& code_ = *context_.program.model->workflow;
+  modules::kept_numbers former_ids_{context_}; ///< Of the last workflow that has had each name.
   uint64_t queued_ = 0;
   uint64_t troubled_ = 0; ///< Paused, or with a failed compensation.
   int64_t next_trouble_line_ns_ = 0;

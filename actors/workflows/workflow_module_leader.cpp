@@ -39,7 +39,7 @@ private:
 
 using record_list = std::vector<std::pair<std::string, std::string>>;
 
-record_list read_list(const tables::record_table& records, const std::string& from,
+record_list read_list(const tables::record_store& records, const std::string& from,
                       const std::string& prefix) {
   record_list found;
   records.scan_range(from, data::end_of_prefix(prefix), [&](auto key, auto value) {

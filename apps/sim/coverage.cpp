@@ -17,7 +17,7 @@ constexpr std::array<string_view, std::variant_size_v<raft::input>> input_names{
   "applied",     "log_read_done",  "peer_unreachable", "campaign",       "read",
   "transfer",    "step_down",      "compact",          "snapshot_sent",  "snapshot_installed",
   "storage",     "peer_reachable", "reached",          "original",       "retire",
-  "found_group", "discard_state",  "peer_gone"};
+  "found_group", "discard_state",  "peer_gone",        "propose_outcome"};
 constexpr std::array<string_view, change_step_count> step_names{
   "voter_added",   "learner_added",  "staging_added",   "learner_promoted", "staging_promoted",
   "voter_demoted", "member_removed", "address_changed", "simple",           "joint_entered",

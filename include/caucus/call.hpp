@@ -40,7 +40,8 @@ public:
   [[nodiscard]] uint32_t version() const noexcept;
   /// Who has sent the message over HTTP. Any other sender `is_trusted`.
   [[nodiscard]] const end_user& user() const;
-  /// The same numbers on every replica. Not for secrets.
+  /// In a named actor, these numbers are fit for secrets. In a group of its own they are the same
+  /// on every replica, and who reads the log knows them.
   [[nodiscard]] uint64_t random() const noexcept;
   /// `bound` must not be 0.
   [[nodiscard]] uint64_t random_below(uint64_t bound) const noexcept;

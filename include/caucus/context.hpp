@@ -13,9 +13,9 @@ namespace handlers {
 class encoded_sender;
 }
 
-/// What a handler may know beside its state and its message: all of it is the same on every
-/// replica, but `is_replay`, which must not influence the state. A query gets that of the last
-/// command before it.
+/// What a handler may know beside its state and its message. In a group of its own, all of it is
+/// the same on every replica, except `is_replay`, which must not influence the state. A query gets
+/// that of the last command before it.
 class context {
 public:
   explicit context(const apply_context& of) : of_{of}, random_{seed_of(of)} {}
@@ -39,8 +39,8 @@ public:
     return scope_ == nullptr ? 1 : scope_->version;
   }
 
-  /// The command's place in the log: grows with each command. Only messages from other replicated
-  /// actors (`effects::tell`) may share one.
+  /// Grows with each command of the group or shard. Only messages from other replicated actors
+  /// (`effects::tell`) may share one. In a group of its own, it is the command's place in the log.
   [[nodiscard]] uint64_t index() const noexcept { return of_.index.value(); }
   [[nodiscard]] uint64_t term() const noexcept { return of_.term.value(); }
   /// When the leader took the command, by the log: runs evenly and never backwards, and differs
@@ -55,11 +55,14 @@ public:
     has_read_replay_ = true;
     return of_.is_replay;
   }
-  /// The next of this command's random numbers. Not for secrets: who reads the log knows them.
-  [[nodiscard]] uint64_t random() const noexcept { return random_.next(); }
+  /// The next random number. Those of a named actor are fit for secrets. In a group of its own they
+  /// aren't: who reads the log knows them.
+  [[nodiscard]] uint64_t random() const noexcept {
+    return draw_ != nullptr ? draw_() : random_.next();
+  }
   /// One below `bound`, which isn't 0.
   [[nodiscard]] uint64_t random_below(uint64_t bound) const noexcept {
-    return random_.below(bound);
+    return draw_ != nullptr ? rng{draw_()}.below(bound) : random_.below(bound);
   }
 
   // For whoever executes the command. Null: the group has recorded no version.
@@ -71,6 +74,9 @@ public:
   [[nodiscard]] const handlers::encoded_sender* sender() const noexcept { return sender_; }
   void set_sender(const handlers::encoded_sender* from) noexcept { sender_ = from; }
   void set_exists(bool has_state) noexcept { exists_ = has_state; }
+  /// `random` then calls this function.
+  void set_random_source(uint64_t (*draw)() noexcept) noexcept { draw_ = draw; }
+  void set_random_seed(uint64_t seed) noexcept { random_ = rng{seed}; }
   /// Whether the handler has called `is_replay`, so that its result may differ between replicas.
   [[nodiscard]] bool has_read_replay() const noexcept { return has_read_replay_; }
 
@@ -87,6 +93,7 @@ private:
   const version_scope* scope_ = nullptr;
   const handlers::encoded_sender* sender_ = nullptr;
   mutable rng random_;
+  uint64_t (*draw_)() noexcept = nullptr;
   mutable bool has_read_replay_ = false;
   bool exists_ = true;
 };

@@ -15,6 +15,7 @@
 #include "caucus/detail/message_choice.hpp"
 #include "caucus/detail/timer_delay.hpp"
 
+#include <stdexcept>
 #include <vector>
 
 namespace caucus {
@@ -107,10 +108,17 @@ private:
 /// becomes a dead letter. So does one message to a replicated actor that has refused it for as long
 /// because too many of its own wait: two that are full of messages for each other would stay so.
 ///
-/// During an upgrade, a message that the group's version doesn't have yet is dropped, because the
-/// old replicas don't ask for it either. Its id is 0.
+/// During an upgrade, a named actor's command waits if it asks for a message that the group's
+/// version doesn't have yet. In a group of its own such a message is dropped, because the old
+/// replicas don't ask for it either. Its id is 0.
 class effects : public context {
 public:
+  /// One command of a named actor asks for at most so many messages, timers, watches, outside calls
+  /// and cancellations together, and for so many bytes in them. The next one throws
+  /// `std::length_error`.
+  static constexpr uint64_t count_max = 250'000;
+  static constexpr uint64_t bytes_max = uint64_t{128} << 20;
+
   effects(const apply_context& of, uint64_t next_id) : context{of}, next_id_{next_id} {}
   effects(const context& about, uint64_t next_id) : context{about}, next_id_{next_id} {}
 
@@ -131,7 +139,7 @@ public:
         handlers::note_sent<Args...>();
         return handlers::encode_message(type_limits(), args...);
       };
-      messages_.push_back(
+      add_message(
         {std::move(to.kind), std::move(to.name), chosen::convert(encode, std::forward<Ts>(xs)...)});
       return pending_answer<typename chosen::result>{messages_, messages_.size() - 1,
                                                      type_limits()};
@@ -175,7 +183,10 @@ public:
     return add(effect::kind::watch, std::move(who), {}, xs...);
   }
   /// Takes back what has this id, if it hasn't happened. A message may be under way.
-  void cancel(uint64_t id) { cancelled_.push_back(id); }
+  void cancel(uint64_t id) {
+    count(1, 0);
+    cancelled_.push_back(id);
+  }
 
   // For whoever executes the command.
   [[nodiscard]] std::vector<effect>& asked() noexcept { return asked_; }
@@ -197,11 +208,27 @@ public:
   [[nodiscard]] bool has_dropped() const noexcept { return has_dropped_; }
 
   void note_dropped() noexcept { has_dropped_ = true; }
+  /// Switches `count_max` and `bytes_max` on or off.
+  void set_limited(bool is_limited) noexcept { is_limited_ = is_limited; }
+  [[nodiscard]] bool is_limited() const noexcept { return is_limited_; }
+  void count(uint64_t items, uint64_t bytes) {
+    if (is_limited_ && ((count_ += items) > count_max || (bytes_ += bytes) > bytes_max))
+      throw std::length_error{"one command asks for at most " + std::to_string(count_max)
+                              + " messages, timers and requests, and for "
+                              + std::to_string(bytes_max) + " bytes in them"};
+  }
+  /// Returns its position in `messages`.
+  size_t add_message(handlers::addressed_message x) {
+    count(1, x.kind.size() + x.name.size() + x.content.arguments.size());
+    messages_.push_back(std::move(x));
+    return messages_.size() - 1;
+  }
   uint64_t add_encoded(enum effect::kind kind, std::string to,
                        std::chrono::system_clock::time_point due,
                        handlers::encoded_message message) {
     if (drops(kind, message.name))
       return 0;
+    count(1, to.size() + message.arguments.size());
     asked_.push_back({next_id_,
                       kind,
                       std::move(to),
@@ -230,6 +257,8 @@ private:
     if (archive_writer{message.arguments, nullptr, type_limits()}(xs...)
         && !drops(kind, message.name))
       throw std::runtime_error{"an effect's message can't be written"};
+    if (type_limits() != nullptr && !type_limits()->empty())
+      handlers::look_for_lost_fields(message.arguments, xs...);
     return add_encoded(kind, std::move(to), due, std::move(message));
   }
 
@@ -238,6 +267,9 @@ private:
   std::vector<uint64_t> cancelled_;
   std::vector<handlers::addressed_message> messages_;
   std::vector<handlers::timer_naming> timer_namings_;
+  uint64_t count_ = 0;
+  uint64_t bytes_ = 0;
+  bool is_limited_ = false;
   bool is_erased_ = false;
   bool has_dropped_ = false;
 };

@@ -163,7 +163,8 @@ struct outcome {
   uint64_t term = 0;
   uint64_t session = 0; ///< Answer to `open_session`.
   /// With `session_gap`: the sequence to send again from. With `sessions_exhausted`: until when, by
-  /// the log's time in nanoseconds, there is room only if a session is closed.
+  /// the log's time in nanoseconds, there is room only if a session is closed. With `machine_busy`:
+  /// 1 if only the call's actor has to wait, so that the sender should repeat the call.
   uint64_t expected = 0;
   uint64_t leader = 0;  ///< Node that leads, if known and not this one.
   std::string detail{}; ///< For people.

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <deque>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,8 @@ namespace caucus {
 /// - What is refused with `invalid_proposal` is never taken: it isn't sent again.
 /// - An operation that certainly never executes gives its sequence away: to those behind it if
 ///   none of them is under way, else to a filler, which nobody waits for.
+/// - A call that a shard defers was not executed. It is repeated under a new sequence until its
+///   deadline, and the later calls for its actor stay behind it.
 class session_queue {
 public:
   using clock = std::chrono::steady_clock;
@@ -64,7 +67,7 @@ public:
   session_queue(shared_bytes filler, clock::duration retry_after, bool asks_one_node = false)
     : filler_{std::move(filler)}, retry_after_{retry_after}, asks_one_node_{asks_one_node} {}
 
-  [[nodiscard]] bool is_empty() const noexcept { return slots_.empty(); }
+  [[nodiscard]] bool is_empty() const noexcept { return slots_.empty() && waiting_.empty(); }
   /// 0: none is open.
   [[nodiscard]] uint64_t session() const noexcept { return session_; }
   [[nodiscard]] bool needs_session() const noexcept { return session_ == 0 && !slots_.empty(); }
@@ -98,11 +101,20 @@ private:
     bool may_be_executed = false; ///< An attempt's fate is unknown.
     bool is_settled = false;      ///< Its fate is known; only the front's leave the queue.
     bool is_dropped = false;      ///< It never got a sequence that anybody knows, and leaves now.
+    bool is_deferred = false;     ///< It moves to `waiting_` with the other calls for its actor.
     error obstacle;               ///< Why the last attempt failed.
+  };
+  /// The calls for an actor that has deferred one. Only the first is repeated.
+  struct waiting_calls {
+    std::deque<operation> calls;
+    error reason;
+    clock::time_point look_at{};
+    clock::duration pause{};
+    bool is_probing = false; ///< The first has got a slot again.
   };
 
   [[nodiscard]] static bool may_run(const slot& x) noexcept {
-    return x.attempt != 0 || x.may_be_executed || x.is_settled;
+    return x.attempt != 0 || x.may_be_executed || x.is_settled || x.is_deferred;
   }
   slot* find(const attempt& which);
   void lose(slot& x);
@@ -112,10 +124,19 @@ private:
   void leave_session();
   void give_up(size_t position, bool runs_behind, const error& obstacle);
 
+  // session_queue_deferrals.cpp
+  void defer(slot& x, const outcome& told);
+  void take_out_of_slots(std::string_view actor, waiting_calls& into);
+  /// Repeats the first call, or all once that has passed. Returns whether any is still waiting.
+  bool advance(std::string_view actor, waiting_calls& waiting, clock::time_point now);
+  void advance_waiting(clock::time_point now);
+  void expire_waiting(clock::time_point now);
+
   shared_bytes filler_;
   clock::duration retry_after_;
   bool asks_one_node_;
-  std::deque<slot> slots_; ///< Sequences first_, first_ + 1, …
+  std::deque<slot> slots_;                                    ///< Sequences first_, first_ + 1, …
+  std::map<std::string, waiting_calls, std::less<>> waiting_; ///< By actor.
   uint64_t first_ = 1;
   uint64_t sent_below_ = 0; ///< Each sequence below it is under way or settled.
   uint64_t session_ = 0;

@@ -1,5 +1,6 @@
 #include "actors/cluster/monitoring/replica_comparer.hpp"
 
+#include "actors/shards/shard_names.hpp"
 #include "actors/storage/progress_file.hpp"
 
 namespace caucus::cluster {
@@ -163,6 +164,8 @@ void replica_comparer::append_empty_entry(const std::string& group) {
 }
 
 bool replica_comparer::compares_in_log(const std::string& group) const {
+  if (parse_shard_name(group))
+    return false;
   const auto record = context_.copy->find(group);
   return context_.node.options.compare_entries != 0
          || (record && record->settings.contains("compare-entries"));

@@ -55,6 +55,7 @@ void upgrade_coordinator::on_tick() {
     begin_round();
   save(false);
   switch_led_groups();
+  hand_over_to_old_nodes();
 }
 
 void upgrade_coordinator::begin_round() {

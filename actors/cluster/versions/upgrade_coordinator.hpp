@@ -75,6 +75,8 @@ private:
   void collect_lagging();
   void switch_led_groups();
   void switch_group(const std::string& group);
+  /// Until the switch, a node with the old program can execute calls that would wait here.
+  void hand_over_to_old_nodes();
   /// Why a replica of the key on this node may be unable to run the node's new program; or empty.
   /// `awaits_leaders`: a replica that can't finish its replay without a leader counts, too.
   [[nodiscard]] std::string why_unproven(const key_status& x, bool awaits_leaders);

@@ -95,6 +95,29 @@ void upgrade_coordinator::switch_group(const std::string& group) {
       on_error);
 }
 
+void upgrade_coordinator::hand_over_to_old_nodes() {
+  for (const auto& wanted : context_.programs->take_groups_for_old_leaders()) {
+    const auto version = wanted.lock();
+    if (!version)
+      continue;
+    version->forget_wish_for_old_leader();
+    const auto gauge = context_.reports.board.find(version->group());
+    const auto members = gauge && gauge->role == raft::role::leader ? gauge->members() : nullptr;
+    const auto replica = context_.host.find_group(version->group());
+    const auto runs_old_program = [&, old = version->in_force()](const auto& x) {
+      const auto& [id, peer] = x;
+      const auto report = peer.reports.find(version->key());
+      return members->is_voter(node_id{id}) && peer.has_answered && report != peer.reports.end()
+             && report->second.program && *report->second.program == old->record.program;
+    };
+    if (const auto peer =
+          members && replica ? std::ranges::find_if(peers_, runs_old_program) : peers_.end();
+        peer != peers_.end())
+      request(*replica, caf::infinite, transfer_leadership{.target = peer->first})
+        .then([](const outcome&) {}, [](const caf::error&) {}); // The call's repetition asks again.
+  }
+}
+
 void upgrade_coordinator::wake_machine(const std::string& group) {
   if (const auto replica = context_.host.find_group(group))
     request(

@@ -42,6 +42,10 @@ std::vector<std::string> upgrade_coordinator::warnings_of(const key_status& x) {
     found.push_back("the new program writes " + x.agreed->unwritable
                     + " already, which old nodes can't read: give each removed field a function "
                       "that returns its value");
+  if (x.has_waiting_calls)
+    found.emplace_back(
+      "calls wait for the switch, because the version in force can't hold what they bring or do: "
+      "start the new program on all nodes, and with defer-upgrades run 'caucus upgrade'");
   if (x.has_dropped)
     found.emplace_back("a handler has sent a new message or set a new timer before the switch, and "
                        "it was dropped: check context.version() first");

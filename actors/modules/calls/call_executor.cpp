@@ -2,6 +2,8 @@
 
 #include "actors/call/visitor.hpp"
 #include "actors/modules/common/handler_run.hpp"
+#include "actors/modules/common/late_calls.hpp"
+#include "actors/modules/keys/causes.hpp"
 
 namespace caucus::modules {
 
@@ -44,7 +46,8 @@ invocation call_executor::invocation_of(const std::optional<call_envelope>& call
           .actor = call->actor.value_or(""),
           .is_from_outside = true,
           .message = call->message,
-          .visitor = call->visitor};
+          .visitor = call->visitor,
+          .cause = call->key && context_.draft ? cause_from(std::string{call->key->text}) : 0};
 }
 
 apply_result call_executor::execute(const std::optional<call_envelope>& call) {
@@ -62,12 +65,20 @@ apply_result call_executor::execute(const std::optional<call_envelope>& call) {
     return *std::move(refused);
   if (auto denied = check_command_rule(x))
     return *std::move(denied);
-  if (auto refused = pauses_.refusal_for(x.actor))
+  if (auto refused = refusal_for_pause(x))
     return *std::move(refused);
   if (x.row == nullptr || !x.row->is_command)
     throw_missing_command(x.row);
   const auto reply = run_in_version(x);
   return reply ? apply_result{shared_bytes::copy_of(*reply)} : reply.reason();
+}
+
+std::optional<error> call_executor::refusal_for_pause(const invocation& x) const {
+  auto refused = pauses_.refusal_for(x.actor);
+  // What is parked behind a late call waits for that one.
+  if (refused && refused->code == errc::call_deferred && context_.late->awaits(x))
+    return std::nullopt;
+  return refused;
 }
 
 template <class Run>
@@ -98,8 +109,8 @@ std::optional<apply_result> call_executor::check_rule(const invocation& x, Run r
 }
 
 std::optional<apply_result> call_executor::check_command_rule(const invocation& x) {
-  return check_rule(x, [this](const invocation& rule) -> result<std::string> {
-    if (auto refused = pauses_.refusal_for(rule.actor))
+  return check_rule(x, [&](const invocation& rule) -> result<std::string> {
+    if (auto refused = refusal_for_pause(x))
       return *std::move(refused);
     if (rule.row == nullptr)
       throw unreadable_command{"this program lacks the rule of a command in the log"};
@@ -158,7 +169,8 @@ result<std::string> call_executor::execute_probed(const invocation& x) {
   context_.depends_on_program = true;
   const auto& listener = context_.listener;
   auto* probe = listener.services ? listener.services->probe.get() : nullptr;
-  if (probe == nullptr || !listener.version) // Self-persisting states have no version.
+  // Self-persisting states have no version, and named actors needn't be deterministic.
+  if (probe == nullptr || !listener.version || context_.shard)
     return target_.execute(x);
   const auto& now = context_.now;
   const auto hash_state = [&] {

@@ -48,6 +48,7 @@ public:
 private:
   /// Without a row if this program has none.
   [[nodiscard]] invocation invocation_of(const std::optional<call_envelope>& call) const;
+  [[nodiscard]] std::optional<error> refusal_for_pause(const invocation& x) const;
   /// `run_rule` gets the call of the rule's query.
   template <class Run>
   [[nodiscard]] std::optional<apply_result> check_rule(const invocation& x, Run run_rule) const;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/data/actor_records.hpp"
 #include "actors/modules/changes/change_log.hpp"
 #include "actors/modules/changes/commands.hpp"
 #include "actors/modules/common/state_store.hpp"
@@ -21,17 +22,22 @@ public:
       return log_->after(index);
     });
   }
-  void commit(change_set& change) override {
-    if (log_)
-      log_->add(context_.now.index.value(),
-                context_.shard ? hash_actor_name(change.call.actor) : 0);
+  void declare_copies(copy_table& table) override {
+    table.watch(key_spaces::actor,
+                [this](auto key, const auto&, const auto&) { add(key.substr(1)); });
   }
+  void commit(change_set& change) override { add(change.call.actor); }
   void on_restore() override { forget(); }
 
   /// Any actor may have changed.
   void forget() { log_.reset(); }
 
 private:
+  void add(std::string_view actor) {
+    if (log_)
+      log_->add(context_.now.index.value(), context_.shard ? hash_actor_name(actor) : 0);
+  }
+
   const machine_context& context_;
   const state_store& states_;
   std::unique_ptr<change_log> log_; ///< Null until a subscriber asks.

@@ -13,16 +13,19 @@ void copy_changes(const data_model::collection& field, const classes::collection
   for (const auto& change : *from.changes) {
     auto value = change.second;
     if (value) {
-      if (limits != nullptr && !limits->empty())
-        value = convert_element(*field.thunks->value, *value, limits);
+      if (limits != nullptr && !limits->empty()) {
+        const auto& type = *field.thunks->value;
+        value = convert_element(type, *value, limits);
+        into.loses_fields |=
+          convert_element(type, *value, nullptr) != convert_element(type, *change.second, nullptr);
+      }
       if (const auto why = objection_to_element(field.name, change.first.size(), value->size());
           !why.empty() && !from.changes->migrated.contains(change.first))
         throw std::length_error{why};
       into.bytes += value->size();
     }
     if (into.bytes > element_reader::bytes_max)
-      throw std::length_error{"one command writes at most "
-                              + std::to_string(element_reader::bytes_max) + " bytes of elements"};
+      throw_too_many_written_bytes();
     into.records.emplace_back(element_key(from.header.id, change.first), std::move(value));
   }
 }

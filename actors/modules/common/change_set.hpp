@@ -18,6 +18,17 @@ struct invocation {
   uint32_t message = 0;                        ///< Its id, in a client's call.
   std::string_view visitor{};                  ///< Encoded. Empty for a trusted sender.
   const messaging::envelope* origin = nullptr; ///< If an actor has sent it.
+  uint64_t cause = 0;                          ///< See causes.hpp.
+  uint64_t seed = 0;                           ///< Unless it is 0, the random numbers come from it.
+};
+
+enum class wait_cause : uint8_t { slow_handler, upgrade };
+
+/// Thrown before a call has changed anything, if its actor has to wait. A client's call is refused
+/// for now, and a message or timer is parked.
+struct call_deferred {
+  wait_cause cause;
+  std::string reason; ///< Completes "KIND/NAME has to wait, because ".
 };
 
 /// What a command does to one actor. The modules turn it into records. An import and an operator's

@@ -25,6 +25,9 @@ public:
   virtual void enter() noexcept = 0;
   virtual void leave() noexcept = 0;
   virtual void record(const execution& x) = 0;
+
+  /// Unless this is 0, a named actor's next handler counts as late, and as taking so long.
+  virtual int64_t simulated_delay_ns(std::string_view /*actor*/) { return 0; }
 };
 
 } // namespace caucus

@@ -3,19 +3,21 @@
 #include "actors/call/visitor.hpp"
 #include "actors/call/written_error.hpp"
 #include "actors/modules/common/hashing_sink.hpp"
+#include "actors/outcomes/handler_watch.hpp"
 #include "actors/workers/thrown.hpp"
 
 #include <new>
 
 namespace caucus::modules {
 
-std::string run_handler(const machine_context& context, const invocation& x, void* state,
+std::string run_handler(const upgrades::version_terms* terms, const invocation& x, void* state,
                         effects& asked) {
   std::string result;
   const handlers::encoded_sender sender{x.visitor, x.origin};
   asked.set_sender(&sender);
   x.row->run(state, asked, x.arguments, result);
-  if (result.front() != 0 && !context.undoes_refusals()) // The old program writes no code.
+  if (result.front() != 0
+      && (terms == nullptr || !terms->scope.undoes_refusals)) // The old program writes no code.
     result.resize(result.size()
                   - read_written_error(std::string_view{result}.substr(1)).refusal_bytes);
   return result;
@@ -29,6 +31,10 @@ std::string result_of_thrown(const handler_row& row) {
   } catch (const std::bad_alloc&) {
     throw;
   } catch (const disk_failure&) {
+    throw;
+  } catch (const call_deferred&) {
+    throw;
+  } catch (const outcomes::run_abandoned&) {
     throw;
   } catch (...) {
     std::string result;

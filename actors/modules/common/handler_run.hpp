@@ -6,7 +6,7 @@
 namespace caucus::modules {
 
 /// Runs a handler on a state, and returns its result as the group's version has it.
-std::string run_handler(const machine_context& context, const invocation& x, void* state,
+std::string run_handler(const upgrades::version_terms* terms, const invocation& x, void* state,
                         effects& asked);
 
 /// Whether a command with this result leaves no changes.
@@ -15,7 +15,7 @@ inline bool is_undone(const machine_context& context, std::string_view result) {
 }
 
 /// Within a `catch` block: the result that tells a caller of the exception. Failures of this
-/// replica alone are thrown on.
+/// replica alone are thrown on, and so are deferrals.
 std::string result_of_thrown(const handler_row& row);
 
 /// Throws `unreadable_command`, because other replicas may have a program that has the handler.

@@ -1,8 +1,16 @@
 #include "actors/modules/common/machine_context.hpp"
+#include "actors/modules/common/late_calls.hpp"
+#include <cstdlib>
 
 namespace caucus::modules {
 
 namespace {
+
+uint64_t draw_secret() noexcept {
+  uint64_t number = 0;
+  ::arc4random_buf(&number, sizeof number);
+  return number;
+}
 
 std::optional<shard_id> find_shard(const handler_table& program, const std::string& group) {
   const auto shard = program.is_sharded ? parse_shard_name(group) : std::nullopt;
@@ -14,13 +22,35 @@ std::optional<shard_id> find_shard(const handler_table& program, const std::stri
 
 } // namespace
 
-machine_context::machine_context(handler_table table, machine_listener node, std::string name)
-  : program{std::move(table)},
+machine_context::machine_context(handler_table handlers, machine_listener node, std::string name,
+                                 const machine_context* committed)
+  : program{std::move(handlers)},
     listener{std::move(node)},
     group{std::move(name)},
     shard{find_shard(program, group)},
     kind{shard ? kind_of(group) : ""},
-    records{listener.services ? listener.services->scratch : nullptr, !shard} {}
+    table{listener.services && committed == nullptr ? listener.services->scratch : nullptr, !shard},
+    draft{committed != nullptr ? std::make_unique<tables::draft_table>(committed->table) : nullptr},
+    records{draft ? *draft : static_cast<tables::record_store&>(table)},
+    late{committed != nullptr ? committed->late
+         : shard              ? std::make_shared<late_calls>()
+                              : nullptr} {}
+
+error machine_context::deferral_of(std::string_view actor, std::string_view reason) const {
+  return {errc::call_deferred, (path_of(actor) + " has to wait, because ").append(reason)};
+}
+
+void machine_context::set_random_source(context& of) const {
+  if (!is_simulated())
+    of.set_random_source(draw_secret);
+}
+
+uint64_t machine_context::draw_random() {
+  if (!is_simulated())
+    return draw_secret();
+  return rng::mix(tables::digest_of(group, messaging::encode(now.index.value(), now.wall_ns))
+                  + ++simulated_draws_);
+}
 
 messaging::envelope machine_context::to_itself(std::string_view actor,
                                                handlers::encoded_message content) const {

@@ -3,18 +3,22 @@
 #include "actors/messaging/formats.hpp"
 #include "actors/modules/common/machine_services.hpp"
 #include "actors/shards/shard_names.hpp"
-#include "actors/tables/record_table.hpp"
+#include "actors/tables/draft_table.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "caucus/detail/handler_table.hpp"
 
 namespace caucus::modules {
+
+class late_calls;
 
 /// What all modules of one machine share. The machine is a shard with many named actors, or a
 /// *plain group* with one actor, whose name is empty here.
 class machine_context {
 public:
   /// Throws if the program has named actors, but `name` isn't that of a shard.
-  machine_context(handler_table table, machine_listener node, std::string name);
+  /// With `committed`, it is the context of that shard's draft.
+  machine_context(handler_table handlers, machine_listener node, std::string name,
+                  const machine_context* committed = nullptr);
 
   /// Whether a command for this name belongs to this group.
   [[nodiscard]] bool has_name(std::string_view actor) const {
@@ -48,6 +52,14 @@ public:
   /// The refusal of messages by a self-persisting state, which would forget them.
   [[nodiscard]] std::optional<error> refusal_of_messages() const;
 
+  /// The refusal of a client's call that has to wait. Its text begins the same for each reason.
+  [[nodiscard]] error deferral_of(std::string_view actor, std::string_view reason) const;
+
+  /// Gives a named actor's handler random numbers that are fit for secrets, unless it is simulated.
+  void set_random_source(context& of) const;
+  /// Such a number, for a draft's own use.
+  [[nodiscard]] uint64_t draw_random();
+
   /// Has the leader read the agenda at this log time at the latest. 0 means at once. Without a
   /// `layout` there is no agenda.
   void announce(int64_t due_ns);
@@ -62,8 +74,16 @@ public:
   const std::optional<shard_id> shard; ///< Nothing in a plain group, whose `kind` is empty.
   const std::string kind;
 
-  /// Replicated: snapshots and the comparison of replicas include all of them.
-  tables::record_table records;
+  tables::record_table table; ///< Empty in a draft.
+  /// Only in the leader's draft, where commands run before they are logged (ADR 0079).
+  const std::unique_ptr<tables::draft_table> draft;
+  /// One of these two. Replicated: snapshots and the comparison of replicas include all of them.
+  tables::record_store& records;
+  const std::shared_ptr<late_calls> late; ///< Only in a shard.
+  /// Random, and inherited by a restored shard. 0 until the shard's first outcome.
+  uint64_t salt = 0;
+  bool is_copying = false; ///< The replica has begun to copy outcomes.
+
   apply_context now; ///< Of the current entry. Between entries, of the last one.
   /// The message of the timer or watch that the current entry executes.
   std::optional<handlers::encoded_message> due;
@@ -75,6 +95,13 @@ public:
   /// Null without a node, and while a plain group stores nothing but its state and its effects.
   actor_board::gauge_ptr gauge;
   int64_t announced_ns = messaging::never_ns; ///< Since the agenda was last read.
+
+private:
+  [[nodiscard]] bool is_simulated() const noexcept {
+    return listener.services && listener.services->is_simulated;
+  }
+
+  uint64_t simulated_draws_ = 0;
 };
 
 } // namespace caucus::modules

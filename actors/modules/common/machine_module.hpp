@@ -3,6 +3,7 @@
 #include "actors/modules/common/agenda.hpp"
 #include "actors/modules/common/change_set.hpp"
 #include "actors/modules/common/command_table.hpp"
+#include "actors/modules/common/copy_table.hpp"
 #include "actors/modules/common/machine_context.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -16,7 +17,8 @@ inline constexpr size_t described_items_max = 20;
 /// and its records, and sees only what its constructor takes (docs/contributing/add-a-module.md).
 ///
 /// The machine calls each function for all modules in the order of `machine_parts`, unless it says
-/// otherwise. Whatever changes records must do the same on every replica.
+/// otherwise. In a plain group, whatever changes records must do the same on every replica. In a
+/// shard, commands run only in the leader's draft, and queries only on the committed state.
 class machine_module {
 public:
   machine_module() = default;
@@ -26,6 +28,9 @@ public:
 
   /// Adds the module's commands, queries and key spaces.
   virtual void declare(command_table& /*table*/) {}
+  /// In a shard: says how what the module keeps in memory follows the leader's outcomes. Its
+  /// records are copied anyway.
+  virtual void declare_copies(copy_table& /*table*/) {}
 
   // For each `change_set`. A handler that throws makes none, nor does one whose refusal is undone.
   // An import and an operator's erasure make one without a `call.row`, and skip `admit`.
@@ -59,7 +64,8 @@ public:
   virtual void on_version_change() {}
   /// The group has recorded a layout for the first time.
   virtual void on_first_layout() {}
-  /// A snapshot has replaced all records. Rebuilds what the module keeps in memory.
+  /// A snapshot has replaced all records, or a draft begins. Rebuilds what the module keeps in
+  /// memory.
   virtual void on_restore() {}
 };
 

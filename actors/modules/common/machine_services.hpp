@@ -9,6 +9,10 @@
 
 namespace caucus {
 
+namespace outcomes {
+class crash_file;
+}
+
 /// What a node gives to the machines of shards, and of groups that exchange messages. Machines may
 /// outlive their node, so they share it.
 struct machine_services {
@@ -21,6 +25,8 @@ struct machine_services {
   std::function<void(const actor_board::gauge_ptr&)> on_calls{};
   /// Only for what a leader proposes, because replicas may see different feature levels.
   std::function<uint16_t()> level_in_force = [] { return feature_level::newest; };
+  std::shared_ptr<outcomes::crash_file> crashes{}; ///< May be null.
+  bool is_simulated = false; ///< Random numbers are seeded, so that a run can be repeated.
 };
 
 } // namespace caucus

@@ -29,10 +29,13 @@ public:
     list_if_overridden(&Module::commit, committing_);
     list_if_overridden(&Module::publish, publishing_);
     all_.emplace_back(std::move(made))->declare(table_);
+    if (context_.shard)
+      all_.back()->declare_copies(copies_);
     return added;
   }
 
   [[nodiscard]] const command_table& table() const noexcept { return table_; }
+  [[nodiscard]] copy_table& copies() noexcept { return copies_; }
 
   /// Calls a function of `machine_module` in each module.
   void for_each(auto function, auto&&... arguments) const {
@@ -54,6 +57,7 @@ private:
   // The functions that run for each command skip the modules that lack them.
   std::vector<machine_module*> admitting_, queueing_, preparing_, committing_, publishing_;
   command_table table_;
+  copy_table copies_;
 };
 
 } // namespace caucus::modules

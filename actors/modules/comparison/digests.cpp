@@ -17,7 +17,8 @@ bool digests::is_due(index_t previous) const {
   const auto* option = context_.listener.compare_entries;
   const auto every = option != nullptr ? option->load(std::memory_order_relaxed) : 0;
   // A replay may run another program than the one that has voted.
-  return every != 0 && context_.now.index.value() / every != previous.value() / every
+  return every != 0 && !context_.shard
+         && context_.now.index.value() / every != previous.value() / every
          && !context_.now.is_replay;
 }
 

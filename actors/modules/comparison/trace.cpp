@@ -5,6 +5,8 @@
 namespace caucus::modules {
 
 void trace::prepare(change_set& change) {
+  if (context_.draft) // Replicas compare their records instead.
+    return;
   auto& asked = change.asked;
   if (context_.listener.services && context_.listener.services->probe)
     probed_effects =

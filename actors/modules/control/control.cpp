@@ -1,4 +1,5 @@
 #include "actors/modules/control/control.hpp"
+#include "actors/modules/common/late_calls.hpp"
 
 namespace caucus::modules {
 
@@ -33,6 +34,7 @@ result<void> control::apply(actor_control x) {
       if (auto allowed = target_.check_resume(x.actor); !allowed)
         return allowed;
       pauses_.resume(x.actor);
+      crashes_.forget(x.actor);
       break;
     case actor_action::erase:
       if (auto erased = target_.erase(x.actor); !erased)
@@ -44,19 +46,34 @@ result<void> control::apply(actor_control x) {
   return {};
 }
 
+bool control::can_go_on(const std::string& actor,
+                        const messaging::paused_actors::actor_queue& queue) const {
+  if (queue.has_work() || !queue.is_waiting())
+    return queue.has_work();
+  if (queue.cause == messaging::pause_cause::slow_handler)
+    return !context_.late->holds(actor);
+  const auto& scope = context_.terms->scope; // Only a newer program has anything to lose.
+  return scope.limits.empty() && scope.new_handlers.empty() && scope.new_sent.empty();
+}
+
 int64_t control::add_to_agenda(agenda& due, const agenda_query& asked) {
   constexpr size_t unparks_max = 64;
   const auto& queues = pauses_.queues().all();
-  const auto working = static_cast<size_t>(
-    std::ranges::count_if(queues, [](const auto& one) { return one.second.has_work(); }));
+  const auto working = static_cast<size_t>(std::ranges::count_if(
+    queues, [this](const auto& one) { return can_go_on(one.first, one.second); }));
+  constexpr int64_t slow_handler_check_ns = 20'000'000;
+  auto next_ns = messaging::never_ns;
   for (const auto& [actor, queue] : queues) {
     // A command may execute only one timer. Half of the room is left for due timers.
-    const auto share =
-      queue.has_work() ? std::min<uint64_t>(queue.end - queue.first, 1 + unparks_max / working) : 0;
+    const auto share = working != 0 && can_go_on(actor, queue)
+                         ? std::min<uint64_t>(queue.end - queue.first, 1 + unparks_max / working)
+                         : 0;
     for (size_t i = 0; i < share && 2 * due.commands.size() < asked.room(); ++i)
       due.add(commands::unpark, actor);
+    if (queue.cause == messaging::pause_cause::slow_handler)
+      next_ns = asked.now_ns + slow_handler_check_ns;
   }
-  return messaging::never_ns;
+  return next_ns;
 }
 
 result<void> control::unpark(const std::string& actor, handling how) {
@@ -66,7 +83,7 @@ result<void> control::unpark(const std::string& actor, handling how) {
   auto& queues = pauses_.queues();
   for (uint64_t position = 1; position <= items_in_entry; ++position) {
     const auto* queue = queues.find(actor);
-    if (queue == nullptr || !queue->has_work())
+    if (queue == nullptr || (!queue->has_work() && !queue->is_waiting()))
       break;
     const bool is_discarded = queue->is_discarding();
     const auto item = queues.front(actor);
@@ -78,9 +95,9 @@ result<void> control::unpark(const std::string& actor, handling how) {
       timers_.execute({actor, item.timer}, how);
       break;
     }
-    if (!is_discarded)
-      mail_.execute(item.message, position, how);
-    else if (!item.message.message.on_error.name.empty())
+    if (!is_discarded && !mail_.execute(item.message, position, how))
+      break;
+    if (is_discarded && !item.message.message.on_error.name.empty())
       mail_.conclude(item.message, {.error = "an operator has erased the receiver"});
   }
   return {};

@@ -32,6 +32,14 @@ void dead_letters::declare(command_table& table) {
                             [this](uint64_t first) { return list(first); });
 }
 
+void dead_letters::declare_copies(copy_table& table) {
+  table.watch(key_spaces::dead_letter, [this](auto key, const auto&, const auto& after) {
+    head.size = after ? head.size + 1 : head.size - 1;
+    if (after)
+      unreported_id_ = head.last_id = messaging::number_in_key(key, 1);
+  });
+}
+
 void dead_letters::add(messaging::envelope x, std::string reason, bool is_in_doubt) {
   shorten(x.message);
   reason.resize(std::min(reason.size(), messaging::reason_bytes_max));

@@ -24,6 +24,7 @@ public:
   explicit dead_letters(machine_context& context) : context_{context} {}
 
   void declare(command_table& table) override;
+  void declare_copies(copy_table& table) override;
   void publish(actor_gauge& gauge) override;
   void describe_actor(std::string_view actor, nlohmann::json& page) const override;
 

@@ -19,15 +19,18 @@ std::vector<uint64_t> outbox::timer_ids() const {
   return ids;
 }
 
-void outbox::take(effects& asked) {
-  next_id_ = asked.next_id();
-  for (auto& x : asked.asked()) {
-    if (x.kind == effect::kind::send) {
-      ++waiting_;
-      waiting_bytes_ += size_of(x);
-    }
-    left_.emplace(x.id, std::move(x));
+void outbox::add(effect x) {
+  if (x.kind == effect::kind::send) {
+    ++waiting_;
+    waiting_bytes_ += size_of(x);
   }
+  left_.emplace(x.id, std::move(x));
+}
+
+void outbox::take(effects& asked) {
+  skip_to(asked.next_id());
+  for (auto& x : asked.asked())
+    add(std::move(x));
   for (const auto id : asked.cancelled())
     remove(id);
 }

@@ -21,6 +21,9 @@ public:
   }
   [[nodiscard]] std::string first_receiver() const;
   [[nodiscard]] std::vector<uint64_t> timer_ids() const;
+  /// No later effect gets a lower id.
+  void skip_to(uint64_t id) noexcept { next_id_ = std::max(next_id_, id); }
+  void add(effect x);
   /// Adds what was asked for, then removes what was taken back.
   void take(effects& asked);
   /// What had this id, if it is there; it is done, or taken back.

@@ -1,4 +1,5 @@
 #include "actors/modules/effects/pending_effects.hpp"
+#include "actors/modules/common/late_calls.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,12 +16,52 @@ void pending_effects::declare(command_table& table) {
     for (const auto id : ids)
       remove(id);
   });
-  table.add_command<found_actor>(
-    commands::found, [this](auto x) { head.waiting.note_found(x.id, std::move(x.who)); });
+  table.add_command<found_actor>(commands::found, [this](auto x) {
+    head.waiting.note_found(x.id, std::move(x.who));
+    changed_.add(x.id);
+  });
   table.add_command<abandoned_effects>(commands::abandon,
                                        [this](const auto& x) { return abandon(x); });
   table.add_query<uint64_t>(commands::effects_after,
                             [this](uint64_t id) { return head.waiting.after(id, page_bytes); });
+}
+
+void pending_effects::declare_copies(copy_table& table) {
+  table.add_changes(
+    heads::effects, [this] { return take_changes(); },
+    [this](changes taken) { copy(std::move(taken)); });
+}
+
+std::optional<pending_effects::changes> pending_effects::take_changes() {
+  const auto next_id = head.waiting.next_id();
+  if (std::exchange(logged_next_id_, next_id) == next_id && changed_.is_empty())
+    return std::nullopt;
+  return changes{next_id, changed_.take([this](uint64_t id) {
+                   const auto* found = head.waiting.find(id);
+                   return found != nullptr ? std::optional{owned_effect{head.owners.at(id), *found}}
+                                           : std::nullopt;
+                 })};
+}
+
+void pending_effects::copy(changes taken) {
+  auto& [next_id, items] = taken;
+  std::vector<uint64_t> removed;
+  bool has_late = false;
+  for (auto& [id, item] : items) {
+    const bool was_there = remove(id).has_value();
+    if (!item) {
+      removed.push_back(id);
+      continue;
+    }
+    has_late = has_late || (!was_there && id < head.waiting.next_id());
+    set_owner(id, item->actor);
+    head.waiting.add(std::move(item->content));
+  }
+  head.waiting.skip_to(next_id);
+  if (!items.empty() && context_.listener.on_effects)
+    context_.listener.on_effects(removed);
+  if (has_late && context_.listener.on_late_effects)
+    context_.listener.on_late_effects();
 }
 
 std::optional<error> pending_effects::refusal_if_full() const {
@@ -49,19 +90,17 @@ void pending_effects::take(effects& asked, std::string_view actor) {
 }
 
 void pending_effects::assign(effects& asked, const std::string& actor) {
-  for (const auto& x : asked.asked()) {
-    head.owners.emplace(x.id, actor);
-    owned_.emplace(actor, x.id);
-  }
+  for (const auto& x : asked.asked())
+    set_owner(x.id, actor);
   auto& cancelled = asked.cancelled();
   std::erase_if(cancelled, [&](uint64_t id) { return !owned_.contains({actor, id}); });
   if (asked.is_erased()) {
-    const auto first_new = head.waiting.next_id();
+
     for (auto at = owned_.lower_bound({actor, 0}); at != owned_.end() && at->first == actor; ++at) {
       const auto id = at->second;
-      const auto& one = id >= first_new
-                          ? *std::ranges::lower_bound(asked.asked(), id, {}, &effect::id)
-                          : *head.waiting.find(id);
+      const auto* older = head.waiting.find(id);
+      const auto& one =
+        older != nullptr ? *older : *std::ranges::lower_bound(asked.asked(), id, {}, &effect::id);
       if (one.kind != effect::kind::send)
         cancelled.push_back(id);
     }
@@ -77,7 +116,14 @@ std::optional<pending_effects::owned_effect> pending_effects::remove(uint64_t id
   return owned_effect{forget_owner(id), *std::move(removed)};
 }
 
+void pending_effects::set_owner(uint64_t id, const std::string& actor) {
+  head.owners.emplace(id, actor);
+  owned_.emplace(actor, id);
+  changed_.add(id);
+}
+
 std::string pending_effects::forget_owner(uint64_t id) {
+  changed_.add(id);
   auto owner = head.owners.extract(id);
   if (!owner)
     return {};
@@ -118,6 +164,8 @@ void pending_effects::describe_actor(std::string_view /*actor*/, nlohmann::json&
 }
 
 void pending_effects::on_restore() {
+  if (context_.draft)
+    head.waiting.skip_to(context_.late->first_free_effect_id());
   owned_.clear();
   for (const auto& [id, actor] : head.owners)
     owned_.emplace(actor, id);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/data/actor_records.hpp"
 #include "actors/modules/exports/shard_exporter.hpp"
 #include "actors/modules/states/named_states.hpp"
 
@@ -14,6 +15,9 @@ public:
   void declare(command_table& table) override {
     table.add_query<data::export_query>(commands::export_actors,
                                         [this](const auto& x) { return read(x); });
+  }
+  void declare_copies(copy_table& table) override {
+    table.watch(key_spaces::actor, [this](auto&&...) { exporter_.expire(context_.now.wall_ns); });
   }
   void commit(change_set& /*change*/) override { exporter_.expire(context_.now.wall_ns); }
   void on_restore() override { exporter_.clear(); }

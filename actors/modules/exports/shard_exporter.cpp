@@ -25,7 +25,7 @@ struct shard_exporter::page_writer {
 };
 
 bool shard_exporter::add_actor(page_writer& page, std::string_view state,
-                               const tables::table_content& elements) const {
+                               const tables::table_content* elements) const {
   constexpr size_t elements_at_once_max = 64;
   size_t elements_at_once = 4; // It grows, so that few large elements are read in vain.
   data::element_reader reader{records_, elements};
@@ -60,13 +60,9 @@ void shard_exporter::keep_copy(const std::string& name, std::string_view state, 
     copies_.pop_front();
   auto& copy = copies_.emplace_back(
     actor_copy{name, std::string{state}, {}, now_ns + export_copy_lifetime_ns});
-  data::element_reader reader{records_, records_.content()};
+  data::element_reader reader{records_};
   load_actor(table_, state, &reader);
-  const auto& changes = records_.content().ordered_changes;
-  for (const auto id : reader.owned())
-    copy.elements.ordered_changes.insert(changes.lower_bound(data::element_key(id)),
-                                         changes.lower_bound(data::element_key(id + 1)));
-  copy.elements.runs = records_.content().runs;
+  reader.freeze(copy.elements);
 }
 
 bool shard_exporter::continue_actor(page_writer& page, int64_t now_ns) {
@@ -82,7 +78,7 @@ bool shard_exporter::continue_actor(page_writer& page, int64_t now_ns) {
     copy = std::prev(copies_.end());
   }
   copy->expiry_ns = now_ns + export_copy_lifetime_ns;
-  if (!add_actor(page, copy->state, copy->elements))
+  if (!add_actor(page, copy->state, &copy->elements))
     return false;
   copies_.erase(copy);
   return true;
@@ -98,7 +94,7 @@ reply<data::export_page> shard_exporter::read(const data::export_query& query, i
     if (page.is_full())
       return false;
     page.at = {std::string{name}};
-    const bool is_whole = add_actor(page, state, records_.content());
+    const bool is_whole = add_actor(page, state, nullptr);
     if (!is_whole)
       keep_copy(page.at.actor, state, now_ns);
     return is_whole;

@@ -12,7 +12,7 @@ namespace caucus {
 /// it was at its first one. That copy isn't replicated.
 class shard_exporter {
 public:
-  shard_exporter(const tables::record_table& records, const handler_table& table)
+  shard_exporter(const tables::record_store& records, const handler_table& table)
     : records_{records}, table_{table} {}
 
   reply<data::export_page> read(const data::export_query& query, int64_t now_ns, uint64_t format);
@@ -33,11 +33,11 @@ private:
 
   /// Each of these returns false if the page is full before the actor's end.
   bool add_actor(page_writer& page, std::string_view state,
-                 const tables::table_content& elements) const;
+                 const tables::table_content* elements) const;
   bool continue_actor(page_writer& page, int64_t now_ns);
   void keep_copy(const std::string& name, std::string_view state, int64_t now_ns);
 
-  const tables::record_table& records_;
+  const tables::record_store& records_;
   const handler_table& table_;
   std::list<actor_copy> copies_;
 };

@@ -22,7 +22,7 @@ std::string key_of_change(uint64_t number) {
   return messaging::make_key(key_spaces::change, number);
 }
 
-stored_change find_change(const tables::record_table& table, uint64_t number) {
+stored_change find_change(const tables::record_store& table, uint64_t number) {
   return messaging::decode<stored_change>(table.find(key_of_change(number)).value());
 }
 
@@ -55,7 +55,7 @@ void change_feed::add(const apply_context& now, std::string_view actor,
   std::string record; // A `stored_change`, without a copy of the state.
   record.reserve(other_bytes + actor.size() + (state ? state->size() : 0));
   classes::writer{record}(history_, now.wall_ns, std::string{actor}, state);
-  table_.set_derived(key_of_change(end_), std::move(record));
+  table_.set_derived(key_of_change(end_), std::move(record), key_of_actor(actor));
   advance(now);
   if (size() > settings_.keep_changes && ++first_ % changes_discarded_at_once == 0)
     discard_trimmed();

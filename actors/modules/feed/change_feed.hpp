@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/modules/feed/commands.hpp"
-#include "actors/tables/record_table.hpp"
+#include "actors/tables/record_store.hpp"
 
 namespace caucus::key_spaces {
 
@@ -16,7 +16,7 @@ class change_feed {
 public:
   static constexpr uint64_t keep_seconds_max = uint64_t{366} * 24 * 3600;
 
-  explicit change_feed(tables::record_table& table) : table_{table} {}
+  explicit change_feed(tables::record_store& table) : table_{table} {}
 
   [[nodiscard]] const feed_settings& settings() const noexcept { return settings_; }
   [[nodiscard]] bool was_used() const noexcept { return end_ != 0; }
@@ -49,7 +49,7 @@ private:
   [[nodiscard]] uint64_t history_before(uint64_t number) const;
   void discard_trimmed();
 
-  tables::record_table& table_;
+  tables::record_store& table_;
   feed_settings settings_ = default_settings;
   uint64_t first_ = 0;
   uint64_t end_ = 0;

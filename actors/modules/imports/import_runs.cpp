@@ -27,6 +27,7 @@ reply<import_counts> import_runs::take(const apply_context& now, import_batch ba
   constexpr int64_t lifetime_ns = int64_t{3600} * 1'000'000'000;
   if (runs_.size() == runs_max && !runs_.contains(batch.run))
     expire(next_expiry_ns());
+  changed_.add(batch.run);
   auto& run = runs_[batch.run];
   auto& staged = run.staged;
   run.expiry_ns = now.wall_ns + lifetime_ns;
@@ -66,8 +67,10 @@ int64_t import_runs::next_expiry_ns() const {
 
 void import_runs::expire(int64_t until_ns) {
   for (auto& [id, run] : runs_)
-    if (run.expiry_ns <= until_ns)
+    if (run.expiry_ns <= until_ns) {
       discard(run.staged);
+      changed_.add(id);
+    }
   std::erase_if(runs_, [until_ns](const auto& x) { return x.second.expiry_ns <= until_ns; });
 }
 

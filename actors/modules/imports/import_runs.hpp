@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/modules/collections/element_store.hpp"
+#include "actors/modules/common/changed_keys.hpp"
 #include "actors/modules/imports/commands.hpp"
 
 namespace caucus::data {
@@ -38,13 +39,19 @@ public:
   /// Makes a whole actor visible.
   using installer = std::function<void(const std::string& actor, const staged_actor&)>;
 
-  import_runs(const tables::record_table& table, element_store& elements)
+  import_runs(const tables::record_store& table, element_store& elements)
     : table_{table}, elements_{elements} {}
 
   reply<import_counts> take(const apply_context& now, import_batch batch, const installer& install);
   [[nodiscard]] int64_t next_expiry_ns() const;
   /// Forgets the runs that expire up to this time, and frees what they have staged.
   void expire(int64_t until_ns);
+
+  using changes = changed_items<uint64_t, import_run>;
+  [[nodiscard]] std::optional<changes> take_changes() {
+    return changed_.is_empty() ? std::nullopt : std::optional{changed_.take_from(runs_)};
+  }
+  void copy(changes taken) { copy_items(std::move(taken), runs_); }
 
   /// Call this before the head of a snapshot is read.
   void reset() { runs_.clear(); }
@@ -57,9 +64,10 @@ private:
   void stage(staged_actor& to, import_item& item);
   void discard(staged_actor& staged);
 
-  const tables::record_table& table_;
+  const tables::record_store& table_;
   element_store& elements_;
   std::map<uint64_t, import_run> runs_;
+  changed_keys<uint64_t> changed_{table_};
 };
 
 } // namespace caucus::data

@@ -3,6 +3,12 @@
 #include "actors/modules/imports/import_runs.hpp"
 #include "actors/modules/states/named_states.hpp"
 
+namespace caucus::heads {
+
+inline constexpr modules::head_id imports{7};
+
+} // namespace caucus::heads
+
 namespace caucus::modules {
 
 /// Takes the actors of an import piece by piece, and installs each when it is whole (ADR 0068).
@@ -12,6 +18,11 @@ public:
     : runs{context.records, elements}, context_{context}, states_{states} {}
 
   void declare(command_table& table) override;
+  void declare_copies(copy_table& table) override {
+    table.add_changes(
+      heads::imports, [this] { return runs.take_changes(); },
+      [this](auto changes) { runs.copy(std::move(changes)); });
+  }
 
   data::import_runs runs;
 

@@ -46,7 +46,7 @@ void indexes::commit(change_set& change) {
 }
 
 void indexes::on_version_change() {
-  if (context_.terms)
+  if (context_.terms && !context_.is_copying)
     table.switch_to(context_.terms->record.program.handlers, states_.head.actors != 0);
   if (table.find_unfilled() != 0)
     context_.announce(0);

@@ -4,6 +4,12 @@
 #include "actors/modules/indexes/index_table.hpp"
 #include "actors/modules/states/named_states.hpp"
 
+namespace caucus::heads {
+
+inline constexpr modules::head_id indexes{4};
+
+} // namespace caucus::heads
+
 namespace caucus::modules {
 
 /// Keeps a shard's indexes in step with its states, and searches them (ADR 0068). It has to come
@@ -17,6 +23,7 @@ public:
       calls_{calls} {}
 
   void declare(command_table& own) override;
+  void declare_copies(copy_table& own) override { own.add_values(heads::indexes, table); }
   void prepare(change_set& change) override;
   void commit(change_set& change) override;
   void publish(actor_gauge& gauge) override {

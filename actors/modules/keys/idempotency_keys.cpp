@@ -25,7 +25,7 @@ auto inspect(F& f, kept_result& x) {
 /// pass all erased records that no merge has dropped yet.
 using sweep_position = std::pair<int64_t, std::string>;
 
-sweep_position read_sweep_position(const tables::record_table::value& stored) {
+sweep_position read_sweep_position(const tables::record_store::value& stored) {
   return stored ? decode<sweep_position>(*stored)
                 : sweep_position{0, make_key(key_spaces::key_expiry)};
 }

@@ -3,6 +3,7 @@
 #include "actors/data/data_model.hpp"
 #include "actors/messaging/call_formats.hpp"
 #include "actors/messaging/message_rules.hpp"
+#include "actors/modules/keys/causes.hpp"
 #include "caucus/named_actors.hpp"
 
 #include <nlohmann/json.hpp>
@@ -24,7 +25,7 @@ void mail::declare(command_table& table) {
   using namespace messaging;
   table.add_key_spaces({key_spaces::incoming_stream, key_spaces::outgoing_message});
   table.add_command<delivery>(commands::deliver,
-                              [this](const auto& x) { return deliver(x, handling::run); });
+                              [this](auto x) { return deliver(std::move(x), handling::run); });
   // Otherwise the sender would have its messages executed once more.
   table.add_skip<delivery>(commands::deliver,
                            [this](const auto& x) { return deliver(x, handling::skip); });
@@ -36,6 +37,21 @@ void mail::declare(command_table& table) {
   table.add_command<hold>(commands::hold, [this](const auto& x) { return change_hold(x); });
   table.add_query<outgoing_query>(commands::outgoing, [this](const auto& cursors) {
     return is_held() ? outgoing_page{.is_held = true} : head.outgoing.read(cursors);
+  });
+}
+
+void mail::declare_copies(copy_table& table) {
+  using changes = std::tuple<decltype(head.holds), bool, std::string>;
+  const auto take = [this]() -> std::optional<changes> {
+    if (!std::exchange(has_news_for_relay_, false))
+      return std::nullopt;
+    return changes{head.holds, head.has_received, head.outgoing.take_changes()};
+  };
+  table.add_changes(heads::mail, take, [this](changes taken) {
+    std::string queues;
+    std::tie(head.holds, head.has_received, queues) = std::move(taken);
+    head.outgoing.copy(queues);
+    has_news_for_relay_ = true;
   });
 }
 
@@ -53,10 +69,21 @@ result<void> mail::admit(const change_set& change) const {
   return {};
 }
 
+uint64_t mail::cause_of(const change_set& change, size_t position) const {
+  // A step's continuations have the workflow's id and the step's number.
+  if (context_.draft && is_workflow(context_.program))
+    return cause_from(std::string{change.call.actor}, change.asked.messages()[position]);
+  return derive_cause(change.call.cause, position);
+}
+
 void mail::commit(change_set& change) {
   pause_if_flooding(change);
-  for (auto& x : change.asked.messages())
-    send({std::move(x), context_.kind, std::string{context_.public_name(change.call.actor)}});
+  auto& messages = change.asked.messages();
+  for (size_t i = 0; i < messages.size(); ++i) {
+    const auto cause = cause_of(change, i);
+    send({std::move(messages[i]), context_.kind,
+          std::string{context_.public_name(change.call.actor)}, false, cause});
+  }
 }
 
 void mail::pause_if_flooding(const change_set& change) {
@@ -102,7 +129,9 @@ void mail::conclude(messaging::envelope x, const execution& outcome) {
                         : outcome.result;
   send({{std::move(x.sender_kind), std::move(x.sender_name), std::move(answer)},
         std::move(x.message.kind),
-        std::move(x.message.name)});
+        std::move(x.message.name),
+        false,
+        derive_cause(x.cause, answer_detail)});
 }
 
 void mail::on_restore() {

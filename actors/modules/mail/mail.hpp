@@ -9,6 +9,12 @@ inline constexpr messaging::key_space incoming_stream{'i'};
 
 } // namespace caucus::key_spaces
 
+namespace caucus::heads {
+
+inline constexpr modules::head_id mail{10};
+
+} // namespace caucus::heads
+
 namespace caucus::modules {
 
 /// Takes the messages that are outside calls.
@@ -44,6 +50,7 @@ public:
        dead_letters& letters);
 
   void declare(command_table& table) override;
+  void declare_copies(copy_table& table) override;
   [[nodiscard]] result<void> admit(const change_set& change) const override;
   [[nodiscard]] bool has_full_queue() const override { return head.outgoing.has_full_queue(); }
   void commit(change_set& change) override;
@@ -59,8 +66,8 @@ public:
   /// Executes a message, or parks it if its receiver is paused. `position` is that in its entry,
   /// from 1.
   void receive(const messaging::envelope& x, uint64_t position, handling how);
-  /// Executes a message in any case.
-  void execute(const messaging::envelope& x, uint64_t position, handling how);
+  /// Executes a message although its receiver may be paused. False: it was deferred, and is parked.
+  bool execute(const messaging::envelope& x, uint64_t position, handling how);
   /// Sends the answer, if the sender has asked for this one.
   void conclude(messaging::envelope x, const execution& outcome);
 
@@ -68,12 +75,13 @@ public:
 
 private:
   void allow_lanes() { head.outgoing.set_opens_lanes(context_.shard && context_.layout); }
+  [[nodiscard]] uint64_t cause_of(const change_set& change, size_t position) const;
   /// Pauses an actor that answers a message with several although it has a huge backlog.
   void pause_if_flooding(const change_set& change);
 
   // mail_delivery.cpp
   /// Receives those messages that are the next ones of their stream.
-  result<messaging::receipt> deliver(const messaging::delivery& x, handling how);
+  result<messaging::receipt> deliver(messaging::delivery x, handling how);
   [[nodiscard]] std::string describe_delivery(const messaging::delivery& x,
                                               uint64_t position) const;
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const;

@@ -2,6 +2,7 @@
 
 #include "actors/call/written_error.hpp"
 #include "actors/modules/common/handler_run.hpp"
+#include "actors/modules/keys/causes.hpp"
 #include "actors/modules/mail/mail.hpp"
 
 namespace caucus::modules {
@@ -29,7 +30,9 @@ private:
 
 } // namespace
 
-result<messaging::receipt> mail::deliver(const messaging::delivery& x, handling how) {
+result<messaging::receipt> mail::deliver(messaging::delivery x, handling how) {
+  if (auto refused = pauses_.refusal_if_full())
+    return *std::move(refused);
   if (auto refused = context_.refusal_of_messages())
     return *std::move(refused);
   if (auto passed = pass_holds(); !passed)
@@ -46,6 +49,11 @@ result<messaging::receipt> mail::deliver(const messaging::delivery& x, handling 
     if (x.first_number + i != executed + 1)
       continue;
     ++executed;
+    auto& cause = x.messages[i].cause;
+    if (!context_.draft) // The sender's shard may log outcomes before this one does.
+      cause = 0;
+    else if (cause == 0)
+      cause = derive_cause(x.stream | 1, executed);
     receive(x.messages[i], i + 1, how);
   }
   context_.records.replace(key, stored, messaging::encode(executed, is_closed));
@@ -68,9 +76,13 @@ void mail::receive(const messaging::envelope& x, uint64_t position, handling how
     execute(x, position, how);
 }
 
-void mail::execute(const messaging::envelope& x, uint64_t position, handling how) {
+bool mail::execute(const messaging::envelope& x, uint64_t position, handling how) try {
   conclude(x,
            how == handling::run ? run(x, position) : execution{.error = "skipped by an operator"});
+  return true;
+} catch (const call_deferred& why) {
+  pauses_.wait(x.message.name, why, {.message = x});
+  return false;
 }
 
 bool mail::is_receiver(const handlers::addressed_message& x) const {
@@ -96,7 +108,8 @@ mail::execution mail::run(const messaging::envelope& x, uint64_t position) {
                                    .arguments = content.arguments,
                                    .actor = context_.shard ? x.message.name : std::string_view{},
                                    .position = position,
-                                   .origin = &x});
+                                   .origin = &x,
+                                   .cause = x.cause});
   } catch (...) {
     if (row->is_command)
       throw;

@@ -54,6 +54,7 @@ bool outgoing_queues::waits_for_shared_queue(uint64_t queue_id) const {
 }
 
 void outgoing_queues::close_queue(queue_map::iterator which) {
+  changed_queues_.add(which->first);
   if (const auto own = lanes_.extract(which->first))
     lane_ids_.erase({which->second.key.second, own.mapped().sender});
   else

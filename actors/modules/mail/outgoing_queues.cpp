@@ -12,7 +12,7 @@ constexpr size_t outgoing_page_batches_max = 1024;
 
 } // namespace
 
-outgoing_queues::outgoing_queues(tables::record_table& table, std::string_view group)
+outgoing_queues::outgoing_queues(tables::record_store& table, std::string_view group)
   : table_{table}, group_hash_{hash_group(group, 0).value()} {}
 
 outgoing_queues::queue_key outgoing_queues::key_for(const handlers::addressed_message& x) const {
@@ -33,11 +33,13 @@ outgoing_queues::queue_map::iterator outgoing_queues::open_queue(const queue_key
   if (const auto known = ids_.find(key); known != ids_.end())
     return queues_.find(known->second);
   ids_.emplace(key, ++last_queue_);
+  changed_queues_.add(last_queue_);
   return queues_.emplace(last_queue_, queue{key}).first;
 }
 
 void outgoing_queues::index(const queue_map::value_type& x) {
   const auto& [id, one] = x;
+  changed_queues_.add(id);
   size_ += one.end - one.first;
   if (one.first != one.end)
     by_age_.emplace(one.first_sent_ns, id);
@@ -92,7 +94,7 @@ void outgoing_queues::pop_while(queue_map::iterator from,
   auto& [id, one] = *from;
   unindex(*from);
   for (; one.first != one.end; ++one.first) {
-    const tables::record_table::value stored = stored_at(id, one.first);
+    const tables::record_store::value stored = stored_at(id, one.first);
     auto next = decode<queued_message>(*stored);
     one.first_sent_ns = next.sent_ns;
     if (!take(next))
@@ -130,6 +132,8 @@ void outgoing_queues::resolve(const apply_context& now, const resolution& x,
     return;
   const auto key = found->second.key;
   const auto& destination = key.second;
+  changed_kinds_.add(key.first == queue_type::unknown_kind ? destination
+                                                           : std::string{kind_of(destination)});
   if (x.exists) {
     if (key.first == queue_type::unknown_kind && (x.shards == 0 || x.shards > shards_max))
       return;
@@ -240,7 +244,45 @@ bool outgoing_queues::load(std::string_view bytes, std::string_view lane_bytes) 
       ids_.emplace(one.second.key, one.first);
     index(one);
   }
+  changed_queues_.clear();
   return true;
+}
+
+std::string outgoing_queues::take_changes() {
+  const auto queues = changed_queues_.take([this](uint64_t id) -> std::optional<queue_and_lane> {
+    const auto found = queues_.find(id);
+    if (found == queues_.end())
+      return std::nullopt;
+    return queue_and_lane{found->second,
+                          lanes_.contains(id) ? std::optional{lanes_.at(id)} : std::nullopt};
+  });
+  return encode(last_queue_, has_routes_, queues, changed_kinds_.take_from(shard_counts_));
+}
+
+void outgoing_queues::copy(std::string_view changes) {
+  changed_items<uint64_t, queue_and_lane> queues;
+  changed_items<std::string, uint32_t> kinds;
+  if (archive_reader{changes}(last_queue_, has_routes_, queues, kinds))
+    throw std::runtime_error{"the writes of an entry don't decode"};
+  copy_items(std::move(kinds), shard_counts_);
+  for (auto& [id, item] : queues) {
+    auto found = queues_.find(id);
+    if (found != queues_.end())
+      unindex(*found);
+    if (!item) {
+      if (found != queues_.end())
+        close_queue(found);
+      continue;
+    }
+    auto& [content, own] = *item;
+    if (found == queues_.end() && own) {
+      lane_ids_[{content.key.second, own->sender}] = id;
+      lanes_.emplace(id, *std::move(own));
+    } else if (found == queues_.end()) {
+      ids_[content.key] = id;
+    }
+    index(*queues_.insert_or_assign(id, std::move(content)).first);
+  }
 }
 
 } // namespace caucus::messaging

@@ -1,8 +1,9 @@
 #pragma once
 
+#include "actors/modules/common/changed_keys.hpp"
 #include "actors/modules/mail/commands.hpp"
 #include "actors/modules/mail/heavy_senders.hpp"
-#include "actors/tables/record_table.hpp"
+#include "actors/tables/record_store.hpp"
 #include "caucus/state_machine.hpp"
 
 #include <set>
@@ -36,7 +37,7 @@ public:
   using undeliverable = std::function<void(envelope, const std::string&, bool)>;
 
   /// `group`: the name of the group that sends.
-  outgoing_queues(tables::record_table& table, std::string_view group);
+  outgoing_queues(tables::record_store& table, std::string_view group);
 
   void set_opens_lanes(bool opens) noexcept { opens_lanes_ = opens; }
   void push(const apply_context& now, envelope x);
@@ -72,6 +73,10 @@ public:
   [[nodiscard]] std::string save_lanes() const;
   /// False if the bytes aren't those of these two functions. Empty bytes mean no queue.
   [[nodiscard]] bool load(std::string_view bytes, std::string_view lane_bytes);
+  /// What a draft has changed since the last call. The counts of heavy senders stay with the
+  /// leader.
+  [[nodiscard]] std::string take_changes();
+  void copy(std::string_view changes);
 
 private:
   using queue_key = std::pair<queue_type, std::string>;
@@ -115,6 +120,7 @@ private:
     }
   };
   using queue_map = std::map<uint64_t, queue>;
+  using queue_and_lane = std::pair<queue, std::optional<lane>>;
 
   [[nodiscard]] queue_key key_for(const handlers::addressed_message& x) const;
   queue_map::iterator open_queue(const queue_key& key);
@@ -137,7 +143,7 @@ private:
   /// @returns the bytes of the messages.
   size_t read_batch(const queue& from, queue_cursor at, outgoing_batch& into) const;
 
-  tables::record_table& table_;
+  tables::record_store& table_;
   uint64_t group_hash_;
   uint64_t last_queue_ = 0; ///< Ids aren't used twice.
   bool has_routes_ = false; ///< A destination was found once.
@@ -147,6 +153,8 @@ private:
   std::map<uint64_t, lane> lanes_;            ///< By the id of the lane's queue.
   std::map<uint64_t, heavy_senders> senders_; ///< By the id of a congested queue.
   bool opens_lanes_ = false;
+  changed_keys<uint64_t> changed_queues_{table_};
+  changed_keys<std::string> changed_kinds_{table_};
 
   // Derived from `queues_` and `lanes_`.
   std::map<std::pair<std::string, std::string>, uint64_t> lane_ids_; ///< By destination and sender.

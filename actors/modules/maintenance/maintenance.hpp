@@ -5,6 +5,12 @@
 #include "actors/modules/indexes/indexes.hpp"
 #include "actors/modules/maintenance/commands.hpp"
 
+namespace caucus::heads {
+
+inline constexpr modules::head_id maintenance{6};
+
+} // namespace caucus::heads
+
 namespace caucus::modules {
 
 /// Paces a shard's work in the background: it fills indexes, frees dropped collections, trims the
@@ -16,6 +22,9 @@ public:
     : context_{context}, indexes_{searched}, elements_{elements}, feed_{changes}, imports_{runs} {}
 
   void declare(command_table& table) override;
+  void declare_copies(copy_table& table) override {
+    table.add_values(heads::maintenance, next_step_ns_);
+  }
   void prepare(change_set& change) override;
   int64_t add_to_agenda(agenda& due, const agenda_query& asked) override;
   void on_restore() override { next_step_ns_ = 0; }
@@ -28,7 +37,7 @@ private:
   data::element_store& elements_;
   data::change_feed& feed_;
   data::import_runs& imports_;
-  int64_t next_step_ns_ = 0; ///< It isn't replicated.
+  int64_t next_step_ns_ = 0; ///< Snapshots don't have it.
 };
 
 } // namespace caucus::modules

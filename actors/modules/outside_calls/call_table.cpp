@@ -18,7 +18,7 @@ std::string queue_key(const std::string& destination, int64_t due_ns, uint64_t i
 
 } // namespace
 
-call_table::call_table(tables::record_table& table, std::string_view group)
+call_table::call_table(tables::record_store& table, std::string_view group)
   : table_{table}, group_hash_{tables::digest_of("", group)} {}
 
 void call_table::add(const apply_context& now, envelope call, bool is_in_doubt) {
@@ -39,6 +39,7 @@ void call_table::add(const apply_context& now, envelope call, bool is_in_doubt) 
 void call_table::schedule(const std::string& destination, uint64_t id,
                           const call_progress& progress, int64_t due_ns) {
   table_.replace(queue_key(destination, due_ns, id), {}, encode(progress));
+  changed_queues_.add(destination);
   auto& next_ns = queues_.at(destination).next_due_ns;
   next_ns = std::min(next_ns, due_ns);
 }
@@ -47,6 +48,7 @@ void call_table::retry(const std::string& destination, uint64_t id, int64_t due_
                        const std::string& reason) {
   auto& queue = queues_.at(destination);
   const auto progress = queue.running.extract(id).mapped().progress;
+  changed_attempts_.add(std::pair{destination, id});
   queue.failing += progress.attempts == 1 ? 1 : 0;
   queue.last_failure = reason;
   if (progress.is_in_doubt)
@@ -101,6 +103,7 @@ void call_table::change_scheme(const std::string& destination, const key_scheme&
 
 void call_table::claim_due(const call_claim& wanted, claimed_calls& into) {
   auto& queue = queues_.at(wanted.destination);
+  changed_queues_.add(wanted.destination);
   const auto count = std::min<size_t>(wanted.count, running_attempts_max - queue.running.size());
   const auto until_ns = wanted.ignores_due_time ? never_ns : into.now_ns;
   const auto prefix = actor_prefix(key_spaces::call_by_time, wanted.destination);
@@ -130,6 +133,7 @@ void call_table::claim_due(const call_claim& wanted, claimed_calls& into) {
       add_doubt(wanted.destination, id, progress, *into.addition);
     table_.replace(key, value, {});
     queue.running.emplace(id, running_attempt{into.now_ns + wanted.duration_ns, progress});
+    changed_attempts_.add(std::pair{wanted.destination, id});
     const auto stored = table_.find(make_key(key_spaces::call, id)).value_or("");
     bytes += stored.size();
     into.calls.push_back({id, progress, decode<envelope>(stored).message});
@@ -169,10 +173,49 @@ std::optional<call_table::finished_call> call_table::take_report(const apply_con
   doubts_.erase(report.id);
   table_.replace(key, stored, {});
   queue.running.erase(attempt);
+  changed_attempts_.add(std::pair{report.destination, report.id});
+  changed_queues_.add(report.destination);
   queue.failing -= report.attempt > 1 ? 1 : 0;
   if (--queue.size == 0)
     queues_.erase(found);
   return finished;
+}
+
+std::string call_table::take_changes() {
+  const auto without_attempts =
+    [this](const std::string& destination) -> std::optional<destination_queue> {
+    const auto found = queues_.find(destination);
+    if (found == queues_.end())
+      return std::nullopt;
+    const auto& x = found->second;
+    return destination_queue{x.size, x.failing, x.next_due_ns, {}, x.last_failure};
+  };
+  const auto attempt =
+    [this](const std::pair<std::string, uint64_t>& key) -> std::optional<running_attempt> {
+    const auto found = queues_.find(key.first);
+    if (found == queues_.end() || !found->second.running.contains(key.second))
+      return std::nullopt;
+    return found->second.running.at(key.second);
+  };
+  return encode(last_id_, restored_, changed_queues_.take(without_attempts),
+                changed_attempts_.take(attempt));
+}
+
+void call_table::copy(std::string_view changes) {
+  changed_items<std::string, destination_queue> queues;
+  changed_items<std::pair<std::string, uint64_t>, running_attempt> attempts;
+  if (archive_reader{changes}(last_id_, restored_, queues, attempts))
+    throw std::runtime_error{"the writes of an entry don't decode"};
+  for (auto& [destination, queue] : queues)
+    if (const auto found = queues_.find(destination); queue && found != queues_.end())
+      queue->running = std::move(found->second.running);
+  copy_items(std::move(queues), queues_);
+  for (const auto& [key, attempt] : attempts)
+    if (attempt)
+      queues_.at(key.first).running.insert_or_assign(key.second, *attempt);
+    else if (const auto found = queues_.find(key.first); found != queues_.end())
+      found->second.running.erase(key.second);
+  has_changed_ = true;
 }
 
 std::string call_table::save() const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/modules/common/changed_keys.hpp"
 #include "actors/modules/outside_calls/doubt_table.hpp"
 #include "caucus/state_machine.hpp"
 
@@ -62,7 +63,7 @@ public:
     bool is_in_doubt = false;
   };
 
-  call_table(tables::record_table& table, std::string_view group);
+  call_table(tables::record_store& table, std::string_view group);
 
   [[nodiscard]] bool has_room_for(const std::string& destination) const {
     return queues_.size() < destinations_max || queues_.contains(destination);
@@ -91,6 +92,10 @@ public:
   /// Whether the queues have changed since the last call. It isn't replicated.
   bool take_change() noexcept { return std::exchange(has_changed_, false); }
 
+  /// What a draft has changed since the last call.
+  [[nodiscard]] std::string take_changes();
+  void copy(std::string_view changes);
+
   /// Empty unless the table was used.
   [[nodiscard]] std::string save() const;
   [[nodiscard]] bool load(std::string_view saved);
@@ -106,13 +111,15 @@ private:
   void add_doubt(const std::string& destination, uint64_t id, const call_progress& progress,
                  std::map<uint64_t, call_doubt>& into);
 
-  tables::record_table& table_;
+  tables::record_store& table_;
   doubt_table doubts_{table_};
   uint64_t group_hash_;
   std::map<std::string, destination_queue> queues_;
   uint64_t last_id_ = 0;
   restoration restored_;
   bool has_changed_ = false;
+  changed_keys<std::string> changed_queues_{table_};
+  changed_keys<std::pair<std::string, uint64_t>> changed_attempts_{table_};
 };
 
 } // namespace caucus::messaging

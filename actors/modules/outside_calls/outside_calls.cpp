@@ -3,6 +3,7 @@
 #include "actors/messaging/message_rules.hpp"
 #include "actors/modules/outside_calls/commands.hpp"
 #include "actors/modules/outside_calls/read_answer.hpp"
+#include "base/hex.hpp"
 #include "caucus/named_actors.hpp"
 
 namespace caucus::modules {
@@ -28,13 +29,43 @@ void outside_calls::declare(command_table& own) {
                                         [this](auto x) { return read_answers(std::move(x)); });
 }
 
+void outside_calls::declare_copies(copy_table& own) {
+  own.add_changes(
+    heads::outside_calls,
+    [this] { return table.take_change() ? std::optional{table.take_changes()} : std::nullopt; },
+    [this](const std::string& changes) {
+      table.copy(changes);
+      letters_.doubt_calls_up_to(table.restored().last_dead_letter);
+    });
+}
+
+std::string outside_calls::hash_for_key(const messaging::envelope& call) const {
+  auto request = messaging::request_in(call.message);
+  request.key.clear();
+  return salted_hash(context_, messaging::encode(call.cause, call.sender_kind, call.sender_name,
+                                                 call.message.name, request));
+}
+
+void outside_calls::give_key(messaging::envelope& call) {
+  auto request = messaging::request_in(call.message);
+  if (!context_.draft || call.cause == 0 || !request.key.empty())
+    return;
+  const auto hash = hash_for_key(call);
+  const auto number = key_counts_.find(hash) + 1;
+  key_counts_.keep(hash, number, true);
+  request.key = to_hex(salted_hash(context_, messaging::encode(hash, number)));
+  call.message.content.arguments = messaging::encode(request);
+}
+
 void outside_calls::add(messaging::envelope call, bool is_in_doubt) {
   auto objection = messaging::objection_to(call.message);
   if (objection.empty() && !table.has_room_for(call.message.name))
     objection = "calls to " + std::to_string(messaging::call_table::destinations_max)
                 + " other destinations are waiting";
-  if (objection.empty())
+  if (objection.empty()) {
+    give_key(call);
     return table.add(context_.now, std::move(call), is_in_doubt);
+  }
   if (auto answer = conclude(std::move(call), {.verdict = messaging::attempt_verdict::failed,
                                                .is_in_doubt = is_in_doubt,
                                                .reason = std::move(objection)}))
@@ -53,7 +84,11 @@ outside_calls::conclude(messaging::envelope call, const messaging::attempt_repor
   }
   answer.arguments += has_failed ? encode_failure(report) : report.body;
   return messaging::envelope{
-    {call.sender_kind, call.sender_name, std::move(answer)}, call.sender_kind, call.sender_name};
+    {call.sender_kind, call.sender_name, std::move(answer)},
+    call.sender_kind,
+    call.sender_name,
+    false,
+    context_.draft ? cause_from(messaging::request_in(call.message).key, call.message.name) : 0};
 }
 
 messaging::claimed_calls outside_calls::step(const messaging::call_step& x, handling how) {
@@ -65,6 +100,10 @@ messaging::claimed_calls outside_calls::step(const messaging::call_step& x, hand
     if (!finished)
       continue;
     report.is_in_doubt = finished->is_in_doubt;
+    if (context_.draft && finished->content.cause != 0) // The service remembers it from now on.
+      if (const auto hash = hash_for_key(finished->content);
+          const auto number = key_counts_.find(hash))
+        key_counts_.keep(hash, number);
     if (const auto answer = conclude(std::move(finished->content), report))
       mail_.receive(*answer, position, how);
   }

@@ -1,7 +1,14 @@
 #pragma once
 
+#include "actors/modules/keys/causes.hpp"
 #include "actors/modules/mail/mail.hpp"
 #include "actors/modules/outside_calls/call_table.hpp"
+
+namespace caucus::heads {
+
+inline constexpr modules::head_id outside_calls{11};
+
+} // namespace caucus::heads
 
 namespace caucus::modules {
 
@@ -12,6 +19,7 @@ public:
   outside_calls(machine_context& context, mail& messages, dead_letters& letters);
 
   void declare(command_table& own) override;
+  void declare_copies(copy_table& own) override;
   [[nodiscard]] bool has_full_queue() const override { return table.has_full_queue(); }
   void publish(actor_gauge& gauge) override;
   void on_restore() override { letters_.doubt_calls_up_to(table.restored().last_dead_letter); }
@@ -23,6 +31,10 @@ private:
   [[nodiscard]] bool is_full_for(const handlers::addressed_message& x) const override {
     return table.is_full_for(x);
   }
+  /// All that the key of a call with a cause depends on, but for its number.
+  [[nodiscard]] std::string hash_for_key(const messaging::envelope& call) const;
+  /// Derives the key from the call's cause, unless it has one (ADR 0081).
+  void give_key(messaging::envelope& call);
   /// Has the continuations of the finished calls received, and claims further calls.
   messaging::claimed_calls step(const messaging::call_step& x, handling how);
   /// Returns the message for the call's continuation. A failure without one becomes a dead letter.
@@ -37,6 +49,7 @@ private:
   machine_context& context_;
   mail& mail_;
   dead_letters& letters_;
+  kept_numbers key_counts_{context_}; ///< How many calls have got a key, by `hash_for_key`.
 };
 
 } // namespace caucus::modules

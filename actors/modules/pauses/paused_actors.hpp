@@ -1,7 +1,8 @@
 #pragma once
 
 #include "actors/messaging/formats.hpp"
-#include "actors/tables/record_table.hpp"
+#include "actors/modules/common/changed_keys.hpp"
+#include "actors/tables/record_store.hpp"
 
 namespace caucus::key_spaces {
 
@@ -17,6 +18,9 @@ enum class pause_cause : uint8_t {
   operator_request,
   message_flood,
   timer_flood,
+  // These two end by themselves.
+  slow_handler,
+  upgrade,
 };
 
 /// Completes the sentence "the actor is paused, because ".
@@ -46,6 +50,7 @@ public:
     uint64_t discard_end = 0; ///< The items before this position belong to an erased actor.
 
     [[nodiscard]] bool is_discarding() const noexcept { return first < discard_end; }
+    [[nodiscard]] bool is_waiting() const noexcept { return cause >= pause_cause::slow_handler; }
     [[nodiscard]] bool has_work() const noexcept {
       return cause == pause_cause::resumed || is_discarding();
     }
@@ -57,7 +62,7 @@ public:
   };
   using queue_map = std::map<std::string, actor_queue, std::less<>>;
 
-  explicit paused_actors(tables::record_table& table) : table_{table} {}
+  explicit paused_actors(tables::record_store& table) : table_{table} {}
 
   /// Returns false if too many actors are paused.
   bool pause(std::string_view actor, pause_cause cause);
@@ -71,18 +76,26 @@ public:
   }
   /// Precondition: `find` finds the actor.
   void park(std::string_view actor, const parked_item& item);
+  /// For an item that has been deferred. It may have come from `pop`.
+  void park_first(std::string_view actor, pause_cause cause, const parked_item& item);
   /// These two need an actor whose queue has work.
   [[nodiscard]] parked_item front(std::string_view actor) const;
   void pop(std::string_view actor);
 
   [[nodiscard]] const queue_map& all() const noexcept { return queues_; }
+  using changes = changed_items<std::string, actor_queue>;
+  [[nodiscard]] std::optional<changes> take_changes() {
+    return changed_.is_empty() ? std::nullopt : std::optional{changed_.take_from(queues_)};
+  }
+  void copy(changes taken) { copy_items(std::move(taken), queues_); }
   void restore(queue_map queues) { queues_ = std::move(queues); }
 
 private:
   void forget_if_done(queue_map::iterator which);
 
-  tables::record_table& table_;
+  tables::record_store& table_;
   queue_map queues_;
+  changed_keys<std::string> changed_{table_};
 };
 
 } // namespace caucus::messaging

@@ -6,6 +6,31 @@
 
 namespace caucus::modules {
 
+void pauses::declare_copies(copy_table& table) {
+  table.add_changes(
+    heads::pauses, [this] { return queues_.take_changes(); },
+    [this](auto changes) {
+      queues_.copy(std::move(changes));
+      has_changed_ = true;
+    });
+}
+
+void pauses::wait(std::string_view actor, const call_deferred& why,
+                  const messaging::parked_item& item) {
+  using messaging::pause_cause;
+  queues_.park_first(
+    actor, why.cause == wait_cause::upgrade ? pause_cause::upgrade : pause_cause::slow_handler,
+    item);
+  context_.announce(0);
+}
+
+std::optional<error> pauses::refusal_if_full() const {
+  constexpr size_t waiting_actors_max = 10'000;
+  if (queues_.all().size() < waiting_actors_max)
+    return std::nullopt;
+  return error{errc::machine_busy, "too many actors are waiting for an upgrade (see caucus kinds)"};
+}
+
 bool pauses::pause(std::string_view actor, messaging::pause_cause cause) {
   if (!queues_.pause(actor, cause))
     return false;
@@ -25,6 +50,8 @@ std::optional<error> pauses::refusal_for(std::string_view actor) const {
   const auto* queue = queues_.find(actor);
   if (queue == nullptr)
     return std::nullopt;
+  if (queue->is_waiting())
+    return context_.deferral_of(actor, explain_pause(queue->cause));
   // New work could keep its queue from ever ending.
   if (queue->cause == messaging::pause_cause::resumed)
     return error{errc::machine_busy,

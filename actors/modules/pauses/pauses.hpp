@@ -3,6 +3,12 @@
 #include "actors/modules/common/machine_module.hpp"
 #include "actors/modules/pauses/paused_actors.hpp"
 
+namespace caucus::heads {
+
+inline constexpr modules::head_id pauses{9};
+
+} // namespace caucus::heads
+
 namespace caucus::modules {
 
 /// The actors that an operator or a flood has paused, and the timers and messages that are parked
@@ -12,6 +18,7 @@ public:
   explicit pauses(machine_context& context) : context_{context} {}
 
   void declare(command_table& table) override { table.add_key_spaces({key_spaces::parked_item}); }
+  void declare_copies(copy_table& table) override;
   void publish(actor_gauge& gauge) override;
   void describe_actor(std::string_view actor, nlohmann::json& page) const override;
   void on_restore() override { has_changed_ = true; }
@@ -19,6 +26,11 @@ public:
   /// Returns false if too many actors are paused.
   bool pause(std::string_view actor, messaging::pause_cause cause);
   void resume(std::string_view actor);
+  /// Parks a deferred timer or message, and all that follow it.
+  void wait(std::string_view actor, const call_deferred& why, const messaging::parked_item& item);
+  /// The refusal of further timers and messages while too many actors wait.
+  [[nodiscard]] std::optional<error> refusal_if_full() const;
+
   /// Whether the actor's timers and messages have to be parked.
   [[nodiscard]] bool parks(std::string_view actor) const { return queues_.find(actor) != nullptr; }
   /// The refusal of a client's command for such an actor.

@@ -5,6 +5,7 @@
 #include "actors/json/text_sink.hpp"
 #include "actors/messaging/message_rules.hpp"
 #include "actors/modules/states/commands.hpp"
+#include "actors/modules/states/watched_call.hpp"
 #include "caucus/named_actors.hpp"
 
 #include <nlohmann/json.hpp>
@@ -14,6 +15,8 @@ namespace caucus::modules {
 namespace {
 
 using data::key_of_actor;
+
+constexpr size_t result_bytes_max = size_t{16} << 20;
 
 bool is_large(size_t state_bytes) { return state_bytes > actor_state_bytes_max / 2; }
 
@@ -30,6 +33,21 @@ void named_states::declare(command_table& table) {
   });
 }
 
+void named_states::declare_copies(copy_table& table) {
+  table.watch(key_spaces::actor,
+              [this](auto, const auto& before, const auto& after) { count(before, after); });
+  table.add_changes(
+    heads::commands,
+    [this] {
+      return unlogged_commands_ != 0 ? std::optional{std::exchange(unlogged_commands_, 0)}
+                                     : std::nullopt;
+    },
+    [this](uint32_t commands) {
+      if (context_.gauge)
+        context_.gauge->commands.fetch_add(commands, std::memory_order_relaxed);
+    });
+}
+
 std::optional<std::string> named_states::stored_state(std::string_view actor) const {
   return context_.records.find(key_of_actor(actor));
 }
@@ -43,55 +61,82 @@ state_operations::pointer named_states::find_state(std::string_view actor) const
   return stored ? load(stored) : nullptr;
 }
 
-std::string named_states::run_limited(const invocation& x, void* state, effects& asked) const {
-  const auto call = [&] { return run_handler(context_, x, state, asked); };
-  return context_.program.model != nullptr ? reader_.limited(call) : call();
+handler_result named_states::run(const invocation& x,
+                                 const std::optional<std::string>& stored) const {
+  const bool is_in_draft = context_.draft != nullptr;
+  const handler_input input{x, stored, context_.terms, context_.now, is_in_draft};
+  auto& late = *context_.late;
+  if (late.watch.is_armed && !late.is_empty())
+    if (auto made = late.take_result(input))
+      return *std::move(made);
+
+  auto asked = effects_.effects_for(x);
+  asked.set_exists(stored.has_value());
+  // What runs for an entry of the log has to do the same on each replica.
+  if (is_in_draft || late.watch.is_armed) {
+    if (crashes_.has_crashed({context_.group, x.actor, x.row->name, x.arguments}))
+      return {.asked = std::move(asked),
+              .thrown = std::make_exception_ptr(std::runtime_error{
+                "this call has crashed a node, so it isn't run again (see its log)"})};
+    asked.set_limited(!is_workflow(context_.program));
+    if (x.seed != 0)
+      asked.set_random_seed(x.seed);
+    else
+      context_.set_random_source(asked);
+  }
+  return watched_call{context_, input, std::move(asked)}.execute();
 }
 
 std::string named_states::evaluate(const invocation& x) const {
-  const auto stored = stored_state(x.actor);
-  auto about = effects_.effects_for(x);
-  about.set_exists(stored.has_value());
-  return run_limited(x, load(stored).get(), about);
+  auto made = run(x, stored_state(x.actor));
+  if (made.thrown)
+    std::rethrow_exception(made.thrown);
+  return std::move(made.reply);
 }
 
 result<std::string> named_states::execute(const invocation& x) {
-  change_set change{x, effects_.effects_for(x), stored_state(x.actor)};
-  const auto state = load(change.before);
-  auto [reply, has_changes] = run(change, state.get());
-  if (!has_changes)
-    return std::move(reply);
+  auto before = stored_state(x.actor);
+  auto made = run(x, before);
+  change_set change{x, std::move(made.asked), std::move(before)};
+  if (!complete(change, made))
+    return std::move(made.reply);
   if (auto allowed = check_limits(change); !allowed)
     return allowed.reason();
   if (auto admitted = all_.admit(change); !admitted)
     return admitted.reason();
   if (change.after)
-    versions_.look_for_discarded_write(state.get(), *change.after);
+    versions_.look_for_discarded_write(made.state.get(), *change.after,
+                                       change.elements.loses_fields);
   commit_and_store(change);
-  return std::move(reply);
+  return std::move(made.reply);
 }
 
-std::pair<std::string, bool> named_states::run(change_set& change, void* state) const try {
+bool named_states::complete(change_set& change, handler_result& made) const try {
+  if (made.thrown)
+    std::rethrow_exception(made.thrown);
+  if (context_.draft && made.reply.size() > result_bytes_max)
+    throw std::length_error{"a command's result has at most " + std::to_string(result_bytes_max)
+                            + " bytes"};
+  if (is_undone(context_, made.reply))
+    return false;
   const auto& program = context_.program;
-  change.asked.set_exists(change.before.has_value());
-  auto reply = run_limited(change.call, state, change.asked);
-  if (is_undone(context_, reply))
-    return {std::move(reply), false};
   // The log records a workflow's messages, so no version of the program may refuse or drop them.
   if (!is_workflow(program))
     versions_.check_messages(change.asked);
   if (change.asked.is_erased()) {
-    change.elements.dropped = reader_.owned();
-    return {std::move(reply), true};
+    change.elements.dropped = std::move(made.owned);
+    return true;
   }
   if (program.model != nullptr)
-    change.elements = elements_.prepare(state, reader_.owned(), context_.type_limits());
+    change.elements =
+      elements_.prepare(made.state.get(), std::move(made.owned), context_.type_limits());
   change.after.emplace().reserve(size_of_state(change.before));
-  if (program.state.save(state, *change.after, nullptr, context_.type_limits()))
+  if (program.state.save(made.state.get(), *change.after, nullptr, context_.type_limits()))
     throw std::runtime_error{"its state can't be written"};
-  return {std::move(reply), true};
+  return true;
 } catch (...) {
-  return {result_of_thrown(*change.call.row), false};
+  made.reply = result_of_thrown(*change.call.row);
+  return false;
 }
 
 result<void> named_states::check_limits(const change_set& change) const {
@@ -139,11 +184,17 @@ void named_states::commit_and_store(change_set& change) {
   if (std::exchange(head.written_format, format_) != format_)
     head.format_history =
       rng::mix(rng::mix(head.format_history ^ format_) ^ context_.now.index.value());
-  head.actors = head.actors + (change.after ? 1 : 0) - (change.before ? 1 : 0);
-  count_large_actors(bytes_before, bytes);
+  count(change.before, change.after);
+  ++unlogged_commands_;
   context_.records.replace(key_of_actor(actor), change.before, std::move(change.after));
   if (context_.gauge)
     context_.gauge->commands.fetch_add(1, std::memory_order_relaxed);
+}
+
+void named_states::count(const std::optional<std::string>& before,
+                         const std::optional<std::string>& after) {
+  head.actors = head.actors + (after ? 1 : 0) - (before ? 1 : 0);
+  count_large_actors(size_of_state(before), size_of_state(after));
 }
 
 void named_states::count_large_actors(size_t bytes_before, size_t bytes_after) {

@@ -2,9 +2,17 @@
 
 #include "actors/modules/collections/element_store.hpp"
 #include "actors/modules/common/handler_run.hpp"
+#include "actors/modules/common/late_calls.hpp"
 #include "actors/modules/common/state_store.hpp"
+#include "actors/modules/crashes/crashes.hpp"
 #include "actors/modules/effects/pending_effects.hpp"
 #include "actors/modules/versions/versions.hpp"
+
+namespace caucus::heads {
+
+inline constexpr modules::head_id commands{1};
+
+} // namespace caucus::heads
 
 namespace caucus::modules {
 
@@ -23,10 +31,17 @@ public:
   };
 
   named_states(machine_context& context, const module_list& all, const versions& version,
-               const pending_effects& pending, const data::element_store& elements)
-    : context_{context}, all_{all}, versions_{version}, effects_{pending}, elements_{elements} {}
+               const pending_effects& pending, const data::element_store& elements,
+               const crashes& crashed)
+    : context_{context},
+      all_{all},
+      versions_{version},
+      effects_{pending},
+      elements_{elements},
+      crashes_{crashed} {}
 
   void declare(command_table& table) override;
+  void declare_copies(copy_table& table) override;
   void publish(actor_gauge& gauge) override;
   void describe_actor(std::string_view actor, nlohmann::json& page) const override;
   void before_switch(const upgrades::version_terms* previous,
@@ -56,13 +71,15 @@ public:
   counters head;
 
 private:
-  /// Runs a command's handler on `state`, and fills in the change. Writes no record. Returns the
-  /// handler's result, and whether the change is to be committed.
-  [[nodiscard]] std::pair<std::string, bool> run(change_set& change, void* state) const;
-  /// `run_handler` within the limits for collections.
-  [[nodiscard]] std::string run_limited(const invocation& x, void* state, effects& asked) const;
+  /// Runs a handler, or takes the result of its late run. Writes no record.
+  [[nodiscard]] handler_result run(const invocation& x,
+                                   const std::optional<std::string>& stored) const;
+  /// Fills in the rest of the change. Returns false if nothing is to be committed; `made` then has
+  /// the reason as its reply.
+  [[nodiscard]] bool complete(change_set& change, handler_result& made) const;
   [[nodiscard]] result<void> check_limits(const change_set& change) const;
   void commit_and_store(change_set& change);
+  void count(const std::optional<std::string>& before, const std::optional<std::string>& after);
   void count_large_actors(size_t bytes_before, size_t bytes_after);
   [[nodiscard]] shared_bytes list_names(uint32_t limit, const std::string& prefix,
                                         const std::string& after) const;
@@ -72,10 +89,12 @@ private:
   const versions& versions_;
   const pending_effects& effects_;
   const data::element_store& elements_;
-  mutable data::element_reader reader_{context_.records, context_.records.content()};
+  const crashes& crashes_;
+  mutable data::element_reader reader_{context_.records};
   uint64_t format_ = state_format(context_);
   uint64_t large_actors_ = 0; ///< Those above half of the limit for a state.
   int64_t next_large_actor_line_ns_ = 0;
+  uint32_t unlogged_commands_ = 0; ///< In a draft, for the gauge.
 };
 
 } // namespace caucus::modules

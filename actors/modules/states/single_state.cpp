@@ -46,7 +46,7 @@ void single_state::declare(command_table& table) {
 
 std::string single_state::evaluate(const invocation& x) const {
   auto about = effects_.effects_for(x);
-  return run_handler(context_, x, state_.get(), about);
+  return run_handler(context_.terms.get(), x, state_.get(), about);
 }
 
 result<std::string> single_state::execute(const invocation& x) {
@@ -60,7 +60,7 @@ result<std::string> single_state::execute(const invocation& x) {
   change_set change{x, effects_.effects_for(x)};
   std::string reply;
   try {
-    reply = run_handler(context_, x, state_.get(), change.asked);
+    reply = run_handler(context_.terms.get(), x, state_.get(), change.asked);
     if (is_undone(context_, reply)) {
       state_ = std::move(before);
       return reply;

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/messaging/formats.hpp"
-#include "actors/tables/record_table.hpp"
+#include "actors/tables/record_store.hpp"
 #include "caucus/effects.hpp"
 
 namespace caucus::key_spaces {
@@ -17,7 +17,7 @@ namespace caucus::messaging {
 /// same with and without a name. Replicated and deterministic.
 class timer_names {
 public:
-  timer_names(tables::record_table& table, std::string_view actor) : table_{table}, actor_{actor} {}
+  timer_names(tables::record_store& table, std::string_view actor) : table_{table}, actor_{actor} {}
 
   /// Returns the timer that has had the name so far.
   std::optional<uint64_t> assign(const handlers::timer_naming& naming);
@@ -33,7 +33,7 @@ private:
     return actor_prefix(key_spaces::timer_by_name, actor_) + name;
   }
 
-  tables::record_table& table_;
+  tables::record_store& table_;
   std::string_view actor_;
 };
 

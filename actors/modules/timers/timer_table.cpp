@@ -46,7 +46,7 @@ std::optional<stored_timer> timer_table::remove(const timer_id& id) {
   return timer;
 }
 
-void remove_numbered(const tables::record_table& table, const std::string& prefix,
+void remove_numbered(const tables::record_store& table, const std::string& prefix,
                      const std::function<void(uint64_t)>& remove) {
   constexpr size_t at_a_time = 4096;
   for (uint64_t from = 0;;) {
@@ -111,6 +111,13 @@ uint64_t timer_table::count_of(std::string_view actor, uint64_t count_max) const
   table_.scan_prefix(actor_prefix(key_spaces::timer, actor),
                      [&](auto, auto) { return ++count < count_max; });
   return count;
+}
+
+void timer_table::note_copied(std::string_view key, bool was_there, bool is_there) {
+  if (key.front() == static_cast<char>(key_spaces::timer))
+    size_ = size_ + (is_there ? 1 : 0) - (was_there ? 1 : 0);
+  else if (is_there && key < lowest_key_)
+    lowest_key_ = key;
 }
 
 void timer_table::restore(uint64_t size) {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/modules/timers/commands.hpp"
-#include "actors/tables/record_table.hpp"
+#include "actors/tables/record_store.hpp"
 
 namespace caucus::key_spaces {
 
@@ -16,15 +16,17 @@ struct stored_timer {
   int64_t due_ns = 0;
   handlers::encoded_message content{};
   bool is_parked = false; ///< It became due while its actor was paused.
+  uint64_t cause = 0;
 };
 
 template <class F>
-auto inspect(F& f, stored_timer& x) {
-  return f(x.due_ns, x.content, x.is_parked);
+caf::error inspect(F& f, stored_timer& x) {
+  auto failed = f(x.due_ns, x.content);
+  return failed ? failed : inspect_with_cause(f, x.is_parked, x.cause);
 }
 
 /// Calls `remove` with the number of each key that consists of the prefix and a number.
-void remove_numbered(const tables::record_table& table, const std::string& prefix,
+void remove_numbered(const tables::record_store& table, const std::string& prefix,
                      const std::function<void(uint64_t)>& remove);
 
 /// A group's pending timers. Each is a record under its actor's name, and a second record puts it
@@ -36,7 +38,7 @@ public:
     int64_t next_ns = never_ns;  ///< No other timer is due before this time.
   };
 
-  explicit timer_table(tables::record_table& table) : table_{table} {}
+  explicit timer_table(tables::record_store& table) : table_{table} {}
 
   void add(const timer_id& id, const stored_timer& timer);
   [[nodiscard]] std::optional<stored_timer> find(const timer_id& id) const;
@@ -52,11 +54,13 @@ public:
   [[nodiscard]] uint64_t count_of(std::string_view actor, uint64_t count_max) const;
   [[nodiscard]] uint64_t size() const noexcept { return size_; }
 
+  /// Call this for each record of a timer that is copied from an outcome.
+  void note_copied(std::string_view key, bool was_there, bool is_there);
   /// Call this when the table's records have been replaced.
   void restore(uint64_t size);
 
 private:
-  tables::record_table& table_;
+  tables::record_store& table_;
   uint64_t size_ = 0;
   /// No timer has a lower key. Scans begin here, so that they skip the erased records of the past.
   mutable std::string lowest_key_ = make_key(key_spaces::timer_by_time);

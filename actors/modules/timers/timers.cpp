@@ -2,6 +2,7 @@
 
 #include "actors/call/written_error.hpp"
 #include "actors/modules/common/handler_run.hpp"
+#include "actors/modules/keys/causes.hpp"
 #include "actors/modules/timers/timer_names.hpp"
 
 #include <nlohmann/json.hpp>
@@ -28,6 +29,8 @@ void timers::declare(command_table& own) {
   own.add_command<timer_id>(commands::fire_timer, [this](const auto& id) -> apply_result {
     if (auto refused = context_.refusal_before_layout())
       return *std::move(refused);
+    if (auto refused = pauses_.refusal_if_full())
+      return *std::move(refused);
     return fire(id);
   });
   // Otherwise the next leader would have the timer executed once more.
@@ -42,6 +45,24 @@ void timers::declare(command_table& own) {
   own.add_description<uint64_t>(commands::due, [](auto, auto) { return "a timer or watch"; });
 }
 
+void timers::declare_copies(copy_table& own) {
+  for (const auto space : {key_spaces::timer, key_spaces::timer_by_time})
+    own.watch(space, [this](auto key, const auto& before, const auto& after) {
+      table.note_copied(key, before.has_value(), after.has_value());
+    });
+}
+
+void timers::prepare(change_set& change) {
+  if (!change.asked.changes_effects())
+    return;
+  take(change.asked, change.call.actor, [&](size_t position) -> uint64_t {
+    if (!context_.draft || is_workflow(context_.program)) // Its steps have causes of their own.
+      return 0;
+    const auto cause = change.call.cause;
+    return cause != 0 ? derive_cause(cause, ~position) : context_.draw_random() | 1;
+  });
+}
+
 int64_t timers::add_to_agenda(agenda& due, const agenda_query& asked) {
   const auto room = asked.room();
   const auto found = table.find_due(asked.now_ns, room - std::min(room, due.commands.size()));
@@ -50,9 +71,10 @@ int64_t timers::add_to_agenda(agenda& due, const agenda_query& asked) {
   return found.next_ns;
 }
 
-void timers::add(std::string_view actor, effect x) {
+void timers::add(std::string_view actor, effect x, uint64_t cause) {
   const messaging::timer_id id{std::string{actor}, x.id};
-  const auto timer = to_timer(std::move(x));
+  auto timer = to_timer(std::move(x));
+  timer.cause = cause;
   table.add(id, timer);
   context_.announce(timer.due_ns);
 }
@@ -68,9 +90,8 @@ void timers::take_names(effects& asked, std::string_view actor) {
     names.clear();
 }
 
-void timers::take(effects& asked, std::string_view actor) {
-  if (!asked.changes_effects())
-    return;
+void timers::take(effects& asked, std::string_view actor,
+                  const std::function<uint64_t(size_t)>& cause_at) {
   if (context_.undoes_refusals())
     take_names(asked, actor);
   if (!context_.layout)
@@ -84,7 +105,7 @@ void timers::take(effects& asked, std::string_view actor) {
     }
     ++added;
     is_count_due = is_count_due || one.id % timers_between_counts == 0;
-    add(actor, std::move(one));
+    add(actor, std::move(one), cause_at(added));
   }
   const std::string name{actor};
   std::erase_if(asked.cancelled(), [&](uint64_t id) {
@@ -136,8 +157,12 @@ shared_bytes timers::execute(const messaging::timer_id& id, handling how) {
 
 shared_bytes timers::finish(const messaging::timer_id& id, messaging::stored_timer timer,
                             handling how) {
-  if (context_.undoes_refusals())
-    repeat_if_periodic(id, timer);
+  if (context_.draft && timer.cause == 0 && timer.due_ns != 0) // It is from release 0.3.0.
+    timer.cause = cause_from(id.number, timer.due_ns);
+  const auto naming = context_.undoes_refusals()
+                        ? messaging::timer_names{context_.records, id.actor}.remove(id.number)
+                        : std::nullopt;
+  const auto next_timer = naming ? repeat_if_periodic(id.actor, timer, *naming) : 0;
   if (how == handling::skip)
     return {};
   const auto& due = context_.due.emplace(std::move(timer.content));
@@ -145,9 +170,21 @@ shared_bytes timers::finish(const messaging::timer_id& id, messaging::stored_tim
   const auto removed = versions_.refusal_of_new(handlers::hash_of(due.name), due.name);
   if (!removed && row == nullptr)
     throw_missing_command(nullptr);
-  const auto reply = removed
-                       ? result<std::string>{*removed}
-                       : calls_.run({.row = row, .arguments = due.arguments, .actor = id.actor});
+  const auto cause = naming && naming->period_ns != 0
+                       ? derive_cause(timer.cause, static_cast<uint64_t>(timer.due_ns))
+                       : timer.cause;
+  result<std::string> reply = std::string{};
+  try {
+    reply =
+      removed
+        ? result<std::string>{*removed}
+        : calls_.run({.row = row, .arguments = due.arguments, .actor = id.actor, .cause = cause});
+  } catch (const call_deferred& why) {
+    timer.content = due;
+    put_back(id, std::move(timer), naming, next_timer);
+    pauses_.wait(id.actor, why, {.timer = id.number});
+    return {};
+  }
   // A timer has no caller who could get the error.
   if ((context_.shard || context_.layout) && (!reply || reply->front() != 0))
     letters_.add(context_.to_itself(id.actor, due),
@@ -157,24 +194,33 @@ shared_bytes timers::finish(const messaging::timer_id& id, messaging::stored_tim
   return reply ? shared_bytes::copy_of(*reply) : shared_bytes{}; // The timer is used up either way.
 }
 
-void timers::repeat_if_periodic(const messaging::timer_id& id,
-                                const messaging::stored_timer& timer) {
-  auto naming = messaging::timer_names{context_.records, id.actor}.remove(id.number);
-  if (!naming || naming->period_ns == 0)
-    return;
-  if (versions_.refusal_of_new(handlers::hash_of(timer.content.name), {}))
-    return; // Its message has been removed.
+void timers::put_back(const messaging::timer_id& id, messaging::stored_timer timer,
+                      const std::optional<handlers::timer_naming>& naming, uint64_t next_timer) {
+  if (naming) // That takes the name from the next timer.
+    messaging::timer_names{context_.records, id.actor}.assign(*naming);
+  if (next_timer != 0)
+    table.remove({id.actor, next_timer});
+  timer.is_parked = true;
+  table.add(id, timer);
+}
+
+uint64_t timers::repeat_if_periodic(const std::string& actor, const messaging::stored_timer& timer,
+                                    handlers::timer_naming naming) {
+  // Its message may have been removed.
+  if (naming.period_ns == 0 || versions_.refusal_of_new(handlers::hash_of(timer.content.name), {}))
+    return 0;
   // The next one has a new id, so that a repeated entry for this one executes nothing.
   effects asked{context_.now, effects_.head.waiting.next_id()};
   const auto late_ns = std::max<int64_t>(context_.now.wall_ns - timer.due_ns, 0);
   const std::chrono::system_clock::time_point last_due{
-    std::chrono::nanoseconds{timer.due_ns + late_ns - late_ns % naming->period_ns}};
-  naming->id = asked.add_encoded(
+    std::chrono::nanoseconds{timer.due_ns + late_ns - late_ns % naming.period_ns}};
+  const auto id = naming.id = asked.add_encoded(
     effect::kind::after, {},
-    handlers::due_time(last_due, std::chrono::nanoseconds{naming->period_ns}), timer.content);
-  asked.timer_namings().push_back(*std::move(naming));
-  take(asked, id.actor);
-  effects_.take(asked, id.actor);
+    handlers::due_time(last_due, std::chrono::nanoseconds{naming.period_ns}), timer.content);
+  asked.timer_namings().push_back(std::move(naming));
+  take(asked, actor, [&timer](size_t) { return timer.cause; });
+  effects_.take(asked, actor);
+  return id;
 }
 
 void timers::describe_actor(std::string_view actor, nlohmann::json& page) const {

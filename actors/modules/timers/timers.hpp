@@ -20,7 +20,8 @@ public:
       letters_{letters} {}
 
   void declare(command_table& own) override;
-  void prepare(change_set& change) override { take(change.asked, change.call.actor); }
+  void declare_copies(copy_table& own) override;
+  void prepare(change_set& change) override;
   int64_t add_to_agenda(agenda& due, const agenda_query& asked) override;
   void publish(actor_gauge& gauge) override {
     gauge.timers.store(table.size(), std::memory_order_relaxed);
@@ -35,15 +36,22 @@ public:
 
 private:
   /// Takes the new timers out of `asked`, and the cancellations that concern stored ones.
-  void take(effects& asked, std::string_view actor);
+  /// `cause_at` gives the cause of the new timer at a position.
+  void take(effects& asked, std::string_view actor,
+            const std::function<uint64_t(size_t)>& cause_at);
   void take_names(effects& asked, std::string_view actor);
-  void add(std::string_view actor, effect x);
+  void add(std::string_view actor, effect x, uint64_t cause = 0);
   /// Executes a timer, or parks it if its actor is paused.
   shared_bytes fire(const messaging::timer_id& id);
   shared_bytes fire_effect(uint64_t id, handling how);
   /// The timer has been removed. Frees its name or sets it again, and executes its message.
   shared_bytes finish(const messaging::timer_id& id, messaging::stored_timer timer, handling how);
-  void repeat_if_periodic(const messaging::timer_id& id, const messaging::stored_timer& timer);
+  /// `naming` is the one that the timer has had. Returns the id of the next timer, or 0.
+  uint64_t repeat_if_periodic(const std::string& actor, const messaging::stored_timer& timer,
+                              handlers::timer_naming naming);
+  /// Takes back what `finish` has done before the handler was deferred.
+  void put_back(const messaging::timer_id& id, messaging::stored_timer timer,
+                const std::optional<handlers::timer_naming>& naming, uint64_t next_timer);
 
   machine_context& context_;
   call_executor& calls_;

@@ -24,6 +24,11 @@ std::optional<shared_bytes> convert_request(std::span<const handler_row> rows,
     if (row->versioned_arguments.convert(call->arguments, older) || !older.has_lowered()
         || older.bytes == call->arguments)
       return std::nullopt;
+    conversion whole;
+    conversion kept;
+    if (row->versioned_arguments.convert(call->arguments, whole)
+        || row->versioned_arguments.convert(older.bytes, kept) || kept.bytes != whole.bytes)
+      return std::nullopt;
   } catch (const std::exception&) {
     return std::nullopt;
   }

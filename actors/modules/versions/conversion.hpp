@@ -10,7 +10,7 @@ namespace caucus {
 const handler_row* find_row(std::span<const handler_row> rows, uint32_t id);
 
 /// The request with its arguments in the versions of `limits`. Nothing if it has no newer ones, or
-/// can't be converted.
+/// can't be converted without loss.
 std::optional<shared_bytes> convert_request(std::span<const handler_row> rows,
                                             std::string_view request, const type_versions& limits);
 

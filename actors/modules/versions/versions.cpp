@@ -32,6 +32,28 @@ void versions::declare(command_table& table) {
                                      [this](const auto& x) { return convert_result(x); });
 }
 
+void versions::declare_copies(copy_table& table) {
+  using logged_version = std::pair<upgrades::version_record, std::optional<std::string>>;
+  const auto take = [this]() -> std::optional<logged_version> {
+    if (!std::exchange(has_changed_, false))
+      return std::nullopt;
+    return logged_version{context_.terms->record,
+                          context_.layout ? std::optional{*context_.layout} : std::nullopt};
+  };
+  table.add_changes(heads::version, take,
+                    [this](logged_version x) { copy_version(x.first, std::move(x.second)); });
+}
+
+void versions::copy_version(const upgrades::version_record& record,
+                            std::optional<std::string> layout) {
+  auto done =
+    context_.terms && context_.terms->record == record ? result<void>{} : restore_version(record);
+  if (done && layout)
+    done = restore_layout(*std::move(layout));
+  if (!done)
+    throw outdated_program{done.reason().what};
+}
+
 upgrades::group_version* versions::version() {
   if (!version_)
     version_ = upgrades::program_registry::open_alone(context_.program);
@@ -44,12 +66,15 @@ result<void> versions::switch_to(const upgrades::version_record& next) {
                  "an actor that keeps its own state (applied_index) has no versions"};
   if (context_.terms && !upgrades::supersedes(next, context_.terms->record))
     return {};
-  auto terms = version_->switch_to(next);
+  // A draft may be dropped, so the node learns nothing from it.
+  auto terms = context_.draft ? version_->terms_of(next) : version_->switch_to(next);
   if (!terms)
     throw outdated_program{terms.reason().what};
   all_.for_each(&machine_module::before_switch, context_.terms.get(), **terms);
   context_.terms = *std::move(terms);
+  has_changed_ = true;
   all_.for_each(&machine_module::on_version_change);
+  context_.announce(0); // Actors may have waited for it.
   return {};
 }
 
@@ -58,9 +83,11 @@ result<void> versions::record_layout(const upgrades::version_record& record, std
     return switched;
   if (layout.empty() || record != context_.terms->record)
     layout = context_.layout ? *context_.layout : "";
-  auto accepted = version_->accept_layout(std::move(layout));
+  auto accepted = context_.draft ? version_->check_layout(std::move(layout))
+                                 : version_->accept_layout(std::move(layout));
   if (!accepted)
     throw outdated_program{accepted.reason().what};
+  has_changed_ = true;
   if (std::exchange(context_.layout, *std::move(accepted))) {
     context_.depends_on_program = true; // The next program may refuse the old layout.
     return {};
@@ -104,10 +131,20 @@ std::optional<error> versions::refusal_of_new(uint32_t message, std::string_view
                                                : "this message");
 }
 
+void versions::defer(const std::string& lost, bool can_old_program_run_it) const {
+  if (version_)
+    version_->note_waiting_call(can_old_program_run_it);
+  throw call_deferred{wait_cause::upgrade,
+                      "the version that it runs can't hold " + lost
+                        + "; a new version begins once all nodes run it (see caucus kinds)"};
+}
+
 std::optional<error> versions::refusal_of_arguments(const invocation& x) const {
-  return context_.terms && context_.terms->are_newer(*x.row, x.arguments)
-           ? std::optional{refusal_until_switch("this version of the arguments of " + x.row->name)}
-           : std::nullopt;
+  if (!context_.terms || !context_.terms->are_newer(*x.row, x.arguments))
+    return std::nullopt;
+  if (context_.draft && x.is_from_outside)
+    defer("the arguments of " + x.row->name, false);
+  return refusal_until_switch("this version of the arguments of " + x.row->name);
 }
 
 void versions::check_messages(effects& asked) const {
@@ -126,30 +163,33 @@ void versions::check_messages(effects& asked) const {
   if (!context_.terms
       || (asked.asked().empty() && asked.messages().empty() && !asked.has_dropped()))
     return;
-  drop_new_messages(asked);
+  if (drop_new_messages(asked) || asked.has_dropped()) {
+    if (context_.draft)
+      defer("a message, timer or request of this call", true);
+    version_->note_dropped_effect();
+  }
   use_recorded_spellings(asked);
 }
 
-void versions::drop_new_messages(effects& asked) const {
+bool versions::drop_new_messages(effects& asked) const {
   const auto& scope = context_.terms->scope;
   if (scope.new_handlers.empty() && scope.new_sent.empty())
-    return;
+    return false;
   const auto kind = kind_of(context_.group);
-  bool has_dropped = asked.has_dropped();
+
   const auto is_new = [&](const handlers::addressed_message& x) {
     const auto id = handlers::hash_of(x.content.name);
     const bool is_for_own_kind = x.kind.empty() ? kind_of(x.name) == kind : x.kind == kind;
     return scope.new_sent.contains(id) || (is_for_own_kind && scope.new_handlers.contains(id));
   };
-  has_dropped |= std::erase_if(asked.messages(), is_new) != 0;
+  bool has_dropped = std::erase_if(asked.messages(), is_new) != 0;
   for (auto& x : asked.messages())
     for (auto* answer : {&x.on_result, &x.on_error})
       if (scope.new_handlers.contains(handlers::hash_of(answer->name))) {
         *answer = {};
         has_dropped = true;
       }
-  if (has_dropped)
-    version_->note_dropped_effect();
+  return has_dropped;
 }
 
 void versions::use_recorded_spellings(effects& asked) const {
@@ -169,17 +209,22 @@ void versions::use_recorded_spellings(effects& asked) const {
   }
 }
 
-void versions::look_for_discarded_write(const void* state, std::string_view stored) const {
+void versions::look_for_discarded_write(const void* state, std::string_view stored,
+                                        bool loses_elements) const {
   // A replayed command was executed by the old program, which has no such field to lose.
-  if (!context_.terms || !context_.terms->limits_state || context_.now.is_replay
-      || version_->has_discarded_write())
+  if (!context_.terms || (!context_.terms->limits_state && !loses_elements)
+      || context_.now.is_replay || (!context_.draft && version_->has_discarded_write()))
     return;
   const auto& type = context_.program.state;
   std::string written;
   conversion kept;
-  if (!type.save(state, written, nullptr, nullptr) && !type.convert(stored, kept)
-      && written != kept.bytes)
-    version_->note_discarded_write();
+  if (!loses_elements
+      && (type.save(state, written, nullptr, nullptr) || type.convert(stored, kept)
+          || written == kept.bytes))
+    return;
+  if (context_.draft)
+    defer("the state after this call", true);
+  version_->note_discarded_write();
 }
 
 std::optional<shared_bytes> versions::as_before_switch(std::string_view request) const {

@@ -64,7 +64,11 @@ machine_factory local_groups::replicated_factory(const std::string& name,
      .version = version,
      .on_agenda = [link](int64_t due_ns) { link->tell(machine_news{.due_ns = due_ns}); },
      .on_warning =
-       [link](std::string line) { link->tell(machine_news{.warning = std::move(line)}); }},
+       [link](std::string line) { link->tell(machine_news{.warning = std::move(line)}); },
+     .on_late_effects =
+       [link] {
+         link->tell(effects_changed{{}, true});
+       }},
     name);
 }
 

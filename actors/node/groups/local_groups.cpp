@@ -53,7 +53,8 @@ void local_groups::start(cluster::service* cluster) {
     [peers = std::weak_ptr{parts_.peers}] {
       const auto known = peers.lock();
       return known ? known->gate->level() : uint16_t{0};
-    }});
+    },
+    parts_.storage->crashes, parts_.node->environment->is_cooperative});
 }
 
 result<new_machine> local_groups::run_factory(const std::string& name,

@@ -109,15 +109,17 @@ replica_spawner::prepare_machine(const group_parts& from,
       .log_error = [lines = parts_.node->lines](const std::string& line) { lines->error(line); },
       .record = open_record(from),
       .pause = parts_.node->environment->pause};
+  // Frames and the log have room for so much, however low the option is.
+  const auto entry_bytes_max = std::max<size_t>(parts_.node->options.proposal_bytes_max, 512);
   return [home = from.machine_home, &system = threads_.system(), all = machines_,
-          machine = from.machine, name = name, skipped, metrics,
-          monitoring](const replica_actor& replica, index_t replay_until) {
+          machine = from.machine, name = name, skipped, metrics, monitoring,
+          entry_bytes_max](const replica_actor& replica, index_t replay_until) {
     caf::actor_config config{home};
     auto place = all->enter(name);
     auto who = system.spawn_class<machine_host, caf::no_spawn_options>(
       config, home,
       machine_host::setup{name, std::move(*machine), replica, replay_until, skipped, place, metrics,
-                          monitoring});
+                          monitoring, entry_bytes_max, [all, name] { return all->hold(name); }});
     who->attach_functor([place] { place->has_left.store(true, std::memory_order_release); });
     return who;
   };
@@ -137,6 +139,7 @@ open_group replica_spawner::spawn(group_parts from) {
   auto* handle_actor = static_cast<group_handle*>(handle->get());
 
   auto group = from_disk.descriptor.group;
+  auto* traced = dynamic_cast<traced_machine*>(from.machine->get());
   auto spawn_machine = prepare_machine(from, metrics);
   auto record = open_record(from);
   const auto last_entry = from_disk.last_entry(); // Its term moves into the core's state.
@@ -154,6 +157,7 @@ open_group replica_spawner::spawn(group_parts from) {
                            .leads_first = from.leads_first,
                            .is_successor = is_successor,
                            .awaits_catalog = from.awaits_catalog,
+                           .is_shard = traced != nullptr && traced->as_shard() != nullptr,
                            .descriptor = persistence::group_identity::of(from_disk.descriptor),
                            .core = raft::core{core_of_group, std::move(state)},
                            .boot = from.life,

@@ -33,7 +33,7 @@ runner_actor::behavior_type effect_runner::make_behavior() {
     [this](const leader_changed& x) { on_leader(x); },
     [this](const effects_changed& x) {
       on_cancelled(x.cancelled);
-      fetch();
+      x.has_late ? restart() : fetch();
     },
     [this](const machine_news& x) { on_news(x); },
     [this](const state_digest& x) { vote(x); },
@@ -75,9 +75,11 @@ void effect_runner::on_exit() {
 void effect_runner::on_leader(const leader_changed& now) {
   term_ = now.term;
   const bool leads = now.leader == how_.node->options.id.value();
-  if (leads == is_leading_)
-    return;
-  is_leading_ = leads;
+  if (std::exchange(is_leading_, leads) != leads)
+    restart();
+}
+
+void effect_runner::restart() {
   ++reign_;
   begun_ = 0;
   for (const auto& [to, link] : std::exchange(links_, {}))

@@ -17,6 +17,7 @@ namespace caucus {
 /// The replicated actor's machine here has new effects, and some were taken back.
 struct effects_changed {
   std::vector<uint64_t> cancelled;
+  bool has_late = false; ///< New ones have lower ids than some that were begun.
 };
 /// The machine has a new item on its agenda, or a line for the log.
 struct machine_news {
@@ -53,6 +54,8 @@ public:
 
 private:
   void on_leader(const leader_changed& now);
+  /// Forgets all that is under way, and begins with the first effect.
+  void restart();
   void on_cancelled(const std::vector<uint64_t>& ids);
   /// Asks the machine for the effects after those that were begun.
   void fetch();

@@ -307,6 +307,8 @@ void replicated_client::send_commands(std::vector<sent_command> sendable) {
 }
 
 std::pair<freshness, uint64_t> replicated_client::terms_of(const question& x) const {
+  if (x.floor != 0)
+    return {freshness::stale, x.floor};
   const auto seen = lanes_[x.what.sender % lanes_.size()].seen;
   const auto& terms = x.what.terms;
   switch (terms.how) {
@@ -353,12 +355,15 @@ void replicated_client::ask(std::vector<question> all, query_batch asked) {
 void replicated_client::on_answers(std::vector<question>& asked, std::vector<outcome>& told) {
   const answering now{*this};
   limit_.on_answers(told);
-  for (size_t i = 0; i < asked.size() && i < told.size(); ++i)
+  for (size_t i = 0; i < asked.size() && i < told.size(); ++i) {
+    if (is_deferral(told[i]) && asked[i].floor == 0)
+      asked[i].floor = told[i].index;
     if (told[i].kind == outcome_kind::committed || told[i].reason == errc::rejected_by_machine
         || told[i].reason == errc::reply_lost || is_final(told[i].reason))
       asked[i].what.who->answer(std::move(told[i]), waker());
     else
       ask_again(std::move(asked[i]), {told[i].reason, told[i].detail});
+  }
 }
 
 void replicated_client::expire_questions(clock_time now) {

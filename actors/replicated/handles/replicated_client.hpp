@@ -95,6 +95,7 @@ private:
     clock_time deadline;
     clock_time ask_at{}; ///< Not before.
     error obstacle{errc::no_leader, {}};
+    uint64_t floor = 0; ///< Once it was deferred: any state from this index on will do.
   };
 
   /// While it lives, those who get answers are woken together, at its end.

@@ -1,4 +1,5 @@
 #include "caucus/session_queue.hpp"
+#include "actors/interfaces/caller.hpp"
 
 namespace caucus {
 
@@ -31,20 +32,19 @@ bool is_of_older_state(const command& sent, const outcome& told) {
 
 } // namespace
 
-void session_queue::add(operation what) { slots_.push_back({.what = std::move(what)}); }
-
 void session_queue::opened(uint64_t session) { session_ = session; }
 
 std::vector<session_queue::attempt> session_queue::take_sendable(clock::time_point now,
                                                                  size_t via) {
   std::vector<attempt> result;
+  advance_waiting(now);
   if (session_ == 0 || is_expired_)
     return result;
   const auto end = std::min<size_t>(slots_.size(), window);
   size_t i = std::max(sent_below_, first_) - first_;
   for (; i < end; ++i) {
     auto& next = slots_[i];
-    if (next.attempt != 0 || next.is_settled)
+    if (next.attempt != 0 || next.is_settled || next.is_deferred)
       continue;
     if (next.send_at > now)
       break; // What comes behind it would only be answered with a gap.
@@ -81,6 +81,8 @@ void session_queue::on_outcome(const attempt& which, const outcome& told, clock:
            {.kind = answer::kind::ok, .value = told.reply, .term = told.term, .index = told.index});
     return;
   }
+  if (is_deferral(told))
+    return defer(*found, told);
   if (told.reason == errc::rejected_by_machine || told.reason == errc::machine_busy) {
     settle(*found, rejected(reason_of(told)));
     return;
@@ -179,6 +181,7 @@ void session_queue::leave_session() {
       return; // Its answer may still be a good one.
   std::deque<slot> kept;
   for (auto& x : slots_) {
+    x.is_deferred = false;
     if (x.may_be_executed)
       tell(x.what, {.kind = answer::kind::unknown,
                     .code = errc::reply_lost,
@@ -195,6 +198,7 @@ void session_queue::leave_session() {
 }
 
 void session_queue::expire(clock::time_point now, const error& obstacle) {
+  expire_waiting(now);
   bool runs_behind = false; // Of what comes behind the slot anything may be in a log.
   for (size_t i = slots_.size(); i-- > 0;) {
     const bool runs = may_run(slots_[i]);
@@ -207,6 +211,7 @@ void session_queue::expire(clock::time_point now, const error& obstacle) {
 }
 
 void session_queue::abandon(const error& why) {
+  expire_waiting(clock::time_point::max());
   for (auto& x : slots_) {
     if (x.attempt != 0 || x.is_settled)
       continue;
@@ -230,6 +235,8 @@ void session_queue::give_up(size_t position, bool runs_behind, const error& obst
     return;
   }
   tell(x.what, rejected(std::move(reason)));
+  if (x.is_deferred)
+    return;
   if (runs_behind)
     x.what.payload = filler_;
   else

@@ -3,8 +3,10 @@
 #include "actors/data/actor_records.hpp"
 #include "actors/modules/calls/call_executor.hpp"
 #include "actors/modules/changes/recent_changes.hpp"
+#include "actors/modules/common/late_calls.hpp"
 #include "actors/modules/comparison/digests.hpp"
 #include "actors/replicated/machine/group_snapshot.hpp"
+#include "actors/replicated/machine/shard_draft.hpp"
 #include "actors/replicated/machine/shard_snapshot.hpp"
 #include "actors/replicated/machine/snapshot_sections.hpp"
 
@@ -20,13 +22,9 @@ actor_machine::~actor_machine() = default;
 
 apply_result actor_machine::apply(const apply_context& entry, const shared_bytes& command) {
   const auto previous = std::exchange(parts_->context.now, entry).index;
-  parts_->context.due.reset();
   const auto bytes = command.view();
-  const auto id =
-    own_command_in(bytes); // The table also has the calls with a key, name or visitor.
-  auto reply = !id                   ? parts_->calls->execute(call_envelope::parse(bytes))
-               : bytes != own_prefix ? parts_->all.table().apply(bytes)
-                                     : apply_result{shared_bytes{}};
+  const auto id = own_command_in(bytes);
+  auto reply = parts_->execute(bytes);
   if (bytes != own_prefix)
     publish();
   // Otherwise comparing would go on by itself.
@@ -46,9 +44,7 @@ void actor_machine::pass(const apply_context& entry) {
 }
 
 apply_result actor_machine::query(const shared_bytes& question) const {
-  const auto bytes = question.view();
-  return own_command_in(bytes) ? parts_->all.table().query(bytes)
-                               : parts_->calls->evaluate(call_envelope::parse(bytes));
+  return parts_->evaluate(question.view());
 }
 
 std::optional<shared_bytes> actor_machine::heard_as(const shared_bytes& command) const {
@@ -70,7 +66,7 @@ void actor_machine::publish() {
     return;
   if (!has_records_section(*parts_)) { // Most plain groups never need a gauge, or memory.
     context.gauge.reset();
-    context.records.release_share();
+    context.table.release_share();
     return;
   }
   if (!context.gauge) {
@@ -78,8 +74,8 @@ void actor_machine::publish() {
     context.gauge->next_due_ns = context.announced_ns;
   }
   auto& gauge = *context.gauge;
-  gauge.memory_bytes.store(context.records.memory_bytes(), std::memory_order_relaxed);
-  gauge.file_bytes.store(context.records.file_bytes(), std::memory_order_relaxed);
+  gauge.memory_bytes.store(context.table.memory_bytes(), std::memory_order_relaxed);
+  gauge.file_bytes.store(context.table.file_bytes(), std::memory_order_relaxed);
   parts_->all.publish(gauge);
 }
 
@@ -135,12 +131,42 @@ bool actor_machine::is_self_persisting() const noexcept {
 void actor_machine::set_guard(call_guard* guard) noexcept { parts_->calls->set_guard(guard); }
 
 bool actor_machine::is_disk_bound() const noexcept {
-  return parts_->context.shard && parts_->context.records.is_disk_bound();
+  return parts_->context.shard && parts_->context.table.is_disk_bound();
 }
 
 void actor_machine::read_ahead(std::string_view request) const {
   if (const auto call = call_envelope::parse(request); call && call->actor)
-    parts_->context.records.read_ahead(data::key_of_actor(*call->actor));
+    parts_->context.table.read_ahead(data::key_of_actor(*call->actor));
+}
+
+outcomes::outcome_machine* actor_machine::as_shard() noexcept {
+  return parts_->context.shard ? this : nullptr;
+}
+
+bool actor_machine::has_changed_over() const noexcept { return parts_->chain.last != 0; }
+
+uint64_t actor_machine::predecessor() const noexcept {
+  return has_changed_over() ? parts_->chain.last : rng::mix(parts_->context.now.index.value()) | 1;
+}
+
+actor_machine::copied actor_machine::copy(const apply_context& entry,
+                                          const outcomes::outcome_entry& next) {
+  parts_->context.now = entry;
+  parts_->context.is_copying = true;
+  std::string joined;
+  const auto whole = parts_->chain.add(next, joined);
+  auto done = whole ? copy_outcome(*parts_, *whole) : copied{shared_bytes{}};
+  publish();
+  return done;
+}
+
+std::shared_ptr<outcomes::draft> actor_machine::make_draft() const {
+  return std::make_shared<shard_draft>(*parts_);
+}
+
+std::shared_ptr<outcomes::handler_watch> actor_machine::watch() const {
+  const auto& late = parts_->context.late;
+  return {late, &late->watch};
 }
 
 machine_factory make_machine(const handler_table& table, machine_listener tells,

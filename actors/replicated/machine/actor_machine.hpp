@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/interfaces/traced_machine.hpp"
+#include "actors/outcomes/outcome_machine.hpp"
 #include "caucus/detail/handler_table.hpp"
 
 namespace caucus {
@@ -9,7 +10,7 @@ struct machine_parts;
 
 /// The state machine of a shard, and of a group with one replicated actor. It only passes entries,
 /// queries and snapshots on to its modules (ADR 0078).
-class actor_machine final : public traced_machine {
+class actor_machine final : public traced_machine, public outcomes::outcome_machine {
 public:
   /// Throws if the table has named actors, but `group` isn't the name of a shard.
   explicit actor_machine(handler_table table, machine_listener listener = {},
@@ -37,6 +38,13 @@ public:
   void set_guard(call_guard* guard) noexcept override;
   [[nodiscard]] bool is_disk_bound() const noexcept override;
   void read_ahead(std::string_view request) const override;
+  [[nodiscard]] outcomes::outcome_machine* as_shard() noexcept override;
+
+  [[nodiscard]] bool has_changed_over() const noexcept override;
+  [[nodiscard]] uint64_t predecessor() const noexcept override;
+  copied copy(const apply_context& entry, const outcomes::outcome_entry& next) override;
+  [[nodiscard]] std::shared_ptr<outcomes::draft> make_draft() const override;
+  [[nodiscard]] std::shared_ptr<outcomes::handler_watch> watch() const override;
 
 private:
   /// After each change of the state: updates the gauge.

@@ -2,6 +2,7 @@
 
 #include "actors/modules/common/module_list.hpp"
 #include "actors/modules/common/state_store.hpp"
+#include "actors/outcomes/outcome_entry.hpp"
 
 namespace caucus {
 
@@ -28,7 +29,13 @@ class versions;
 /// The modules of one machine. The constructor lists them all. A module has a pointer here only if
 /// the machine calls it directly, or if snapshots have more of it than its records.
 struct machine_parts {
-  machine_parts(handler_table program, machine_listener listener, std::string group);
+  /// With `committed`, they are those of that shard's draft.
+  machine_parts(handler_table program, machine_listener listener, std::string group,
+                const modules::machine_context* committed = nullptr);
+
+  /// These pass a command or a query on to its module.
+  apply_result execute(std::string_view command);
+  [[nodiscard]] apply_result evaluate(std::string_view query) const;
 
   modules::machine_context context;
   modules::module_list all{context};
@@ -54,6 +61,7 @@ struct machine_parts {
   modules::indexes* indexes = nullptr;
   modules::feed* feed = nullptr;
   modules::imports* imports = nullptr;
+  outcomes::outcome_chain chain;
 };
 
 } // namespace caucus

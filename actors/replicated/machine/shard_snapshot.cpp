@@ -17,6 +17,8 @@ constexpr uint32_t versioned_shard_version = 2;
 constexpr uint32_t traced_shard_version = 3;
 /// The heads of collections, indexes, the feed and imports follow those.
 constexpr uint32_t data_shard_version = 4;
+/// The chain of outcomes and the salt follow those.
+constexpr uint32_t outcome_shard_version = 5;
 
 auto data_heads(const machine_parts& parts) {
   return std::tie(parts.collections->elements, parts.indexes->table, parts.feed->changes,
@@ -59,10 +61,11 @@ std::unique_ptr<snapshot_view> take_shard_view(const machine_parts& parts) {
   const auto& states = parts.named->head;
   const auto& effects = parts.effects->head;
   const auto data = save_data_heads(parts);
-  const auto version = !data.empty()    ? data_shard_version
-                       : context.layout ? traced_shard_version
-                       : context.terms  ? versioned_shard_version
-                                        : first_shard_version;
+  const auto version = parts.chain.last != 0 ? outcome_shard_version
+                       : !data.empty()       ? data_shard_version
+                       : context.layout      ? traced_shard_version
+                       : context.terms       ? versioned_shard_version
+                                             : first_shard_version;
   auto head =
     encode(version, context.shard->number, context.shard->count, context.now.index.value(),
            context.now.term.value(), context.now.wall_ns, states.actors, states.written_format,
@@ -73,6 +76,8 @@ std::unique_ptr<snapshot_view> take_shard_view(const machine_parts& parts) {
     head += encode(save_layout(parts));
   if (version >= data_shard_version)
     head += encode(data);
+  if (version >= outcome_shard_version)
+    head += encode(parts.chain.last, parts.chain.parts, context.salt);
   return join_views(encode_section(head), take_records_view(parts));
 }
 
@@ -92,13 +97,18 @@ result<void> restore_shard(machine_parts& parts, snapshot_source& from) {
   upgrades::version_record record;
   std::string layout;
   std::string data;
-  if (reader(version) || version == 0 || version > data_shard_version)
+  parts.chain = {};
+  context.salt = 0;
+  if (reader(version) || version == 0 || version > outcome_shard_version)
     return error{errc::version_mismatch, "it isn't a shard's, or a newer release has written it"};
   if (reader(shard.number, shard.count, index, term, wall_ns, states.actors, states.written_format,
              states.format_history, effects.waiting, effects.owners)
       || (version >= versioned_shard_version && reader(record))
       || (version >= traced_shard_version && reader(layout))
-      || (version >= data_shard_version && reader(data)) || !reader.at_end())
+      || (version >= data_shard_version && reader(data))
+      || (version >= outcome_shard_version
+          && reader(parts.chain.last, parts.chain.parts, context.salt))
+      || !reader.at_end())
     return error{errc::malformed, "its head doesn't decode"};
   if (shard != context.shard) // Its actors would seem to be gone.
     return error{errc::malformed, "it is one of the shard " + shard_name(context.kind, shard)};
@@ -112,6 +122,26 @@ result<void> restore_shard(machine_parts& parts, snapshot_source& from) {
     return done;
   context.now = {index_t{index}, term_t{term}, wall_ns};
   return restore_data_heads(parts, data);
+}
+
+void copy_shard_heads(const machine_parts& from, machine_parts& draft) {
+  auto& context = draft.context;
+  context.now = from.context.now;
+  context.now.is_replay = false;
+  context.terms = from.context.terms;
+  context.layout = from.context.layout;
+  context.salt = from.context.salt;
+  draft.named->head = from.named->head;
+  draft.effects->head = from.effects->head;
+  if (!restore_messages_head(draft, save_messages_head(from))
+      || !restore_data_heads(draft, save_data_heads(from)))
+    throw std::logic_error{"a shard's heads don't decode"};
+  draft.all.for_each(&modules::machine_module::on_version_change);
+  draft.all.for_each(&modules::machine_module::on_restore);
+}
+
+uint64_t fingerprint_of_shard(const machine_parts& parts) {
+  return digest_of_shard(parts) + tables::digest_of("", save_data_heads(parts));
 }
 
 } // namespace caucus

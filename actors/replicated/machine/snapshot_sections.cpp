@@ -54,24 +54,6 @@ struct messages_head {
   std::string calls{};
 };
 
-std::string save_messages_head(const machine_parts& parts) {
-  using messaging::encode;
-  const auto& mail = parts.mail->head;
-  const auto& letters = parts.dead_letters->head;
-  const auto& calls = parts.outside_calls->table;
-  const auto& paused = parts.pauses->queues().all();
-  const auto timers = parts.timers->table.size();
-  const auto lanes = mail.outgoing.save_lanes();
-  const bool is_extended = timers != 0 || !paused.empty() || !lanes.empty() || calls.was_used();
-  const auto version = calls.was_used() ? calling_messages_version
-                       : is_extended    ? extended_messages_version
-                                        : first_messages_version;
-  return encode(version, mail.outgoing.save(), mail.holds, letters.last_id, letters.size,
-                mail.has_received)
-         + (is_extended ? encode(timers, paused, lanes) : "")
-         + (calls.was_used() ? encode(calls.save()) : "");
-}
-
 bool load_messages_head(machine_parts& parts, messages_head head) {
   auto& mail = parts.mail->head;
   mail.holds = std::move(head.holds);
@@ -135,31 +117,44 @@ result<void> restore_layout(machine_parts& parts, std::string_view saved) {
   return parts.versions->restore_layout(std::move(layout));
 }
 
+std::string save_messages_head(const machine_parts& parts) {
+  using messaging::encode;
+  const auto& mail = parts.mail->head;
+  const auto& letters = parts.dead_letters->head;
+  const auto& calls = parts.outside_calls->table;
+  const auto& paused = parts.pauses->queues().all();
+  const auto timers = parts.timers->table.size();
+  const auto lanes = mail.outgoing.save_lanes();
+  const bool is_extended = timers != 0 || !paused.empty() || !lanes.empty() || calls.was_used();
+  const auto version = calls.was_used() ? calling_messages_version
+                       : is_extended    ? extended_messages_version
+                                        : first_messages_version;
+  return encode(version, mail.outgoing.save(), mail.holds, letters.last_id, letters.size,
+                mail.has_received)
+         + (is_extended ? encode(timers, paused, lanes) : "")
+         + (calls.was_used() ? encode(calls.save()) : "");
+}
+
 bool has_records_section(const machine_parts& parts) {
   const auto& mail = parts.mail->head;
-  return parts.context.shard || parts.context.records.size() != 0 || !mail.holds.empty()
+  return parts.context.shard || parts.context.table.size() != 0 || !mail.holds.empty()
          || mail.has_received || mail.outgoing.was_used() || parts.dead_letters->head.last_id != 0
          || !parts.pauses->queues().all().empty() || parts.outside_calls->table.was_used();
 }
 
 uint64_t digest_of_records(const machine_parts& parts) {
-  return rng::mix(parts.context.records.digest())
-         + tables::digest_of("", save_messages_head(parts));
+  return rng::mix(parts.context.table.digest()) + tables::digest_of("", save_messages_head(parts));
 }
 
 std::unique_ptr<snapshot_view> take_records_view(const machine_parts& parts) {
   return join_views(encode_section(save_messages_head(parts)),
-                    std::make_unique<records_view>(parts.context.records.content()));
+                    std::make_unique<records_view>(parts.context.table.content()));
 }
 
-result<void> restore_records(machine_parts& parts, snapshot_source& from,
-                             const tables::record_table::record_visitor& visit) {
-  const auto bytes = read_section(from);
-  if (!bytes)
-    return bytes.reason();
+result<void> restore_messages_head(machine_parts& parts, std::string_view saved) {
   uint32_t version = 0;
   messages_head head;
-  archive_reader reader{*bytes};
+  archive_reader reader{saved};
   if (reader(version) || version == 0 || version > calling_messages_version)
     return error{errc::version_mismatch, "a newer release of Caucus has written its messages"};
   if (reader(head.queues, head.holds, head.dead_letters.last_id, head.dead_letters.size,
@@ -168,12 +163,20 @@ result<void> restore_records(machine_parts& parts, snapshot_source& from,
       || (version >= calling_messages_version && reader(head.calls)) || !reader.at_end()
       || !load_messages_head(parts, std::move(head)))
     return error{errc::malformed, "its messages don't decode"};
-  return parts.context.records.restore(from, visit);
+  return {};
+}
+
+result<void> restore_records(machine_parts& parts, snapshot_source& from,
+                             const tables::record_table::record_visitor& visit) {
+  const auto head = read_section(from);
+  if (auto done = head ? restore_messages_head(parts, *head) : head.reason(); !done)
+    return done;
+  return parts.context.table.restore(from, visit);
 }
 
 void clear_records(machine_parts& parts) {
   load_messages_head(parts, {});
-  parts.context.records.clear();
+  parts.context.table.clear();
 }
 
 } // namespace caucus

@@ -23,6 +23,8 @@ result<void> restore_layout(machine_parts& parts, std::string_view saved);
 // The records of all modules. Before them stands what the format calls the head of the messages:
 // the counters and queues of mail, dead letters, timers, pauses and outside calls.
 
+std::string save_messages_head(const machine_parts& parts);
+result<void> restore_messages_head(machine_parts& parts, std::string_view saved);
 /// False for a plain group that has nothing to store there.
 bool has_records_section(const machine_parts& parts);
 uint64_t digest_of_records(const machine_parts& parts);

@@ -273,7 +273,7 @@ void remote_group::on_answer(uint64_t number, Answer& told) {
     if (told.session != 0)
       told.session = keep_session(told.session);
   who.deliver(std::move(told));
-  if (has_reached_machine(last)) {
+  if (has_reached_machine(last) || is_deferral(last)) {
     pause_ = std::chrono::milliseconds{0};
     fault_.clear();
     stopped_.clear();

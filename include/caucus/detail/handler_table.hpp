@@ -171,6 +171,8 @@ struct machine_listener {
   std::function<void(int64_t due_ns)> on_agenda{};
   /// A log line, beginning with `event=`, which the leader writes.
   std::function<void(std::string line)> on_warning{};
+  /// A slow handler has added effects whose ids are lower than those of earlier ones.
+  std::function<void()> on_late_effects{};
 };
 
 /// Runs a table's handlers as a state machine. `actor`: its name, for a state that keeps itself.

@@ -22,6 +22,9 @@ struct conversion {
   }
 };
 
+/// Set when a handler on this thread has sent a value that the group's version can't hold.
+inline thread_local bool has_lost_field = false;
+
 /// How a group's version restricts the handlers of this program. The sets hold hashes of names.
 struct version_scope {
   uint32_t version = 1;

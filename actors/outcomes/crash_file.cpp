@@ -1,0 +1,132 @@
+#include "actors/outcomes/crash_file.hpp"
+
+#include "actors/workers/fatal_signals.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstdlib>
+#include <fstream>
+
+namespace caucus::outcomes {
+
+namespace {
+
+/// One call in the file. Texts end with a zero, and may be cut.
+struct stored_crash {
+  using text = std::array<char, 512>;
+
+  uint64_t fingerprint = 0;
+  uint64_t program = 0;
+  text group{};
+  text actor{};
+  text message{};
+};
+
+constinit thread_local const crash_file::scope* running_scope = nullptr;
+
+void blame_running_call() noexcept {
+  if (const auto* running = std::exchange(running_scope, nullptr))
+    running->record();
+}
+
+template <int Signal>
+void catch_fatal_signal() {
+  static struct sigaction previous {};
+  const auto handle = [](int number, siginfo_t* cause, void* context) {
+    if (cause->si_code > 0 || cause->si_pid == ::getpid()) // Another process's kill blames nobody.
+      blame_running_call();
+    pass_fatal_signal(previous, number, cause, context);
+  };
+  catch_signal(Signal, handle, previous);
+}
+
+void watch_this_thread() {
+  [[maybe_unused]] static const int installed = [] {
+    catch_fatal_signal<SIGSEGV>();
+    catch_fatal_signal<SIGBUS>();
+    catch_fatal_signal<SIGILL>();
+    catch_fatal_signal<SIGFPE>();
+    catch_fatal_signal<SIGTRAP>();
+    catch_fatal_signal<SIGABRT>();
+    return std::atexit(blame_running_call);
+  }();
+  thread_local const signal_stack for_overflows;
+}
+
+} // namespace
+
+uint64_t checksum_of_program() {
+  static const uint64_t checksum = [] {
+    std::ifstream file{"/proc/self/exe", std::ios::binary};
+    uint64_t sum = 0;
+    std::string piece(size_t{1} << 20, '\0');
+    while (const auto got = file.read(piece.data(), std::ssize(piece)).gcount())
+      sum = rng::mix(sum + tables::checksum_of({piece.data(), static_cast<size_t>(got)}));
+    return sum;
+  }();
+  return checksum;
+}
+
+uint64_t running_call::fingerprint() const noexcept {
+  return rng::mix(tables::digest_of(group, actor)) + tables::digest_of(message, arguments);
+}
+
+crash_file::scope::scope(const crash_file* file, const running_call& call) noexcept
+  : file_{file}, call_{call} {
+  if (file == nullptr)
+    return;
+  watch_this_thread();
+  running_scope = this;
+}
+
+crash_file::scope::~scope() { running_scope = nullptr; }
+
+void crash_file::scope::record() const noexcept {
+  stored_crash stored{call_.fingerprint(), file_->program_};
+  call_.group.copy(stored.group.data(), stored.group.size() - 1);
+  call_.actor.copy(stored.actor.data(), stored.actor.size() - 1);
+  call_.message.copy(stored.message.data(), stored.message.size() - 1);
+  const int file =
+    ::open(file_->path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
+  [[maybe_unused]] const auto written = ::write(file, &stored, sizeof stored);
+  ::close(file);
+}
+
+crash_file::crash_file(const std::string& directory, uint32_t program)
+  : path_{directory + "/crashed-calls"}, program_{program} {
+  constexpr size_t crashes_max = 1000;
+  std::ifstream file{path_, std::ios::binary};
+  for (stored_crash x; file.read(reinterpret_cast<char*>(&x), sizeof x);) {
+    x.group.back() = x.actor.back() = x.message.back() = '\0';
+    if (x.program == program
+        && !std::ranges::contains(unreported_, x.fingerprint, &crash_report::fingerprint))
+      unreported_.push_back(
+        {x.group.data(), x.actor.data(), x.message.data(), x.fingerprint, checksum_of_program()});
+    if (unreported_.size() > crashes_max)
+      unreported_.erase(unreported_.begin());
+  }
+  is_empty_ = unreported_.empty();
+  if (is_empty_)
+    ::unlink(path_.c_str());
+}
+
+std::vector<crash_report> crash_file::unreported(std::string_view group) const {
+  const std::lock_guard guard{mutex_};
+  auto found = unreported_;
+  std::erase_if(found, [&](const auto& x) { return !group.empty() && x.group != group; });
+  return found;
+}
+
+void crash_file::note_reported(uint64_t fingerprint) {
+  const std::lock_guard guard{mutex_};
+  if (std::erase_if(unreported_, [&](const auto& x) { return x.fingerprint == fingerprint; }) == 0
+      || !unreported_.empty())
+    return;
+  is_empty_ = true;
+  ::unlink(path_.c_str());
+}
+
+} // namespace caucus::outcomes
