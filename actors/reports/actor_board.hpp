@@ -6,6 +6,7 @@
 #include <mutex>
 #include <string>
 #include <vector>
+#include <functional>
 
 namespace caucus {
 
@@ -112,7 +113,8 @@ private:
 struct slow_call {
   std::string actor; ///< KIND/NAME
   std::string message;
-  int64_t since_ns = 0; ///< By the actor system's clock.
+  std::function<int64_t()> running_ms;
+ bool is_logged = false; ///< Only the health monitor uses it.
 };
 
 /// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.
@@ -143,12 +145,12 @@ public:
     return listed;
   }
   /// The oldest first.
-  [[nodiscard]] std::vector<slow_call> slow_calls() {
-    std::vector<slow_call> found;
+  [[nodiscard]] std::vector<std::shared_ptr<slow_call>> slow_calls() {
+    std::vector<std::shared_ptr<slow_call>> found;
     const std::lock_guard guard{mutex_};
     for (const auto& x : slow_calls_)
-      if (const auto running = x.lock())
-        found.push_back(*running);
+      if (auto running = x.lock())
+        found.push_back(std::move(running));
     return found;
   }
 

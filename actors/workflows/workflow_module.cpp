@@ -3,6 +3,7 @@
 #include "actors/call/written_error.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/workflows/transition.hpp"
+#include "actors/data/actor_records.hpp"
 
 namespace caucus::workflows {
 

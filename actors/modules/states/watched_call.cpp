@@ -66,7 +66,8 @@ void watched_call::on_detached() {
   reader_.freeze(elements_);
   if (const auto* services = context_.listener.services.get())
     report_ = services->board->add_slow_call(
-      {context_.path_of(input_.call.actor), input_.call.row->name, detached_ns_});
+      {context_.path_of(input_.call.actor), input_.call.row->name,
+ [now_ns = host.now_ns, since_ns = detached_ns_] { return (now_ns() - since_ns) / 1'000'000; }});
 }
 
 } // namespace caucus::modules
