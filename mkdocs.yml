@@ -138,6 +138,7 @@ nav:
           - other-ways/actors-with-atoms.md
           - other-ways/own-actors.md
           - other-ways/placed-groups.md
+          - other-ways/deterministic-handlers.md
           - other-ways/state-machines.md
           - other-ways/fixed-members.md
           - other-ways/cluster-file.md
