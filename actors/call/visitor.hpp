@@ -35,6 +35,8 @@ public:
 
   [[nodiscard]] uint32_t rule() const;
   [[nodiscard]] const end_user& user() const;
+  /// The call's random numbers are the same after a restore.
+  bool is_seeded = false;
   /// Null unless an actor has sent the message.
   [[nodiscard]] const messaging::envelope* origin() const noexcept { return origin_; }
 

@@ -18,17 +18,17 @@ void add_naming(effects& out, handlers::timer_naming naming) {
 
 } // namespace
 
-void classes::look_for_lost_fields(std::initializer_list<const value_thunks*> types,
-                                   std::string_view lowered, std::string_view whole) {
+bool classes::loses_fields(std::initializer_list<const value_thunks*> types,
+                           std::string_view lowered, std::string_view whole) {
   if (lowered == whole)
-    return;
+    return false;
   std::string kept;
   reader from{lowered};
   writer to{kept};
   for (const auto* type : types)
     if (from.at_end() || type->copy(&from, &to))
       break;
-  has_lost_field = has_lost_field || kept != whole;
+  return kept != whole;
 }
 
 std::string call::name() const { return std::string{out_.name()}; }

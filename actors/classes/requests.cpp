@@ -65,7 +65,7 @@ raw_body classes::to_json_body(const value_thunks& type, std::string_view stored
     reader again{stored};
     writer within{lowered, nullptr, limits};
     if (!type.copy(&again, &within))
-      look_for_lost_fields({&type}, lowered, stored);
+      has_lost_field |= loses_fields({&type}, lowered, stored);
   }
   return {"application/json", json.take()};
 }

@@ -1,6 +1,7 @@
 // Another part of group_replica: it replaces a state that differs from the majority's (ADR 0058).
 
 #include "actors/group/group_replica.hpp"
+#include "actors/group/machine_host.hpp"
 #include "actors/storage/diverged_state.hpp"
 
 namespace caucus {
@@ -13,14 +14,17 @@ void group_replica::on_compared(const group_compared& x) {
   if (fault_ || healing_ != healing::none || x.newest < state_loaded_at_)
     return;
   if (!difference_ && !x.difference.empty())
-    node_->log().error("group=" + how_.descriptor.name + " event=state_differs reason=\""
-                       + x.difference
-                       + R"(" action="find the handler that has changed or isn't deterministic")");
+    node_->log().error(
+      "group=" + how_.descriptor.name + " event=state_differs reason=\"" + x.difference
+      + (leading_ && host_ != nullptr && host_->has_changed_over()
+           ? R"(" action="none: it gets the leader's state")"
+           : R"(" action="find the handler that has changed or isn't deterministic")"));
   if (x.difference.empty())
     difference_ = std::nullopt;
   else if (!difference_ || x.must_replace_state) // The first report names the earliest entry.
     difference_ = x.difference;
-  // A snapshot that is being made would get mixed up with the copy. The next comparison comes soon.
+  // A snapshot that is being made would get mixed up with the copy.
+  heals_after_snapshot_ = x.must_replace_state && snapshots_.is_making;
   if (x.must_replace_state && !snapshots_.is_making && !how_.core.lacks_state()) {
     healing_ = healing::setting_aside;
     gauge_->lacks_state = true;

@@ -327,6 +327,7 @@ private:
     awaiting_room,
     awaiting_snapshot
   } healing_ = healing::none;
+  bool heals_after_snapshot_ = false;
   bool was_newcomer_ = false;
   bool knew_room_ = true;     ///< On the disk, as the core knows it.
   bool needs_report_ = false; ///< The facts that it has reported may change with the next ready.

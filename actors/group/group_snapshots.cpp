@@ -212,6 +212,8 @@ outcome group_replica::newest_snapshot() const {
 
 void group_replica::end_snapshot(const outcome& told) {
   snapshots_.is_making = false;
+  if (std::exchange(heals_after_snapshot_, false) && difference_)
+    send(this, group_compared{handed_out_, *difference_, true});
   auto late = std::exchange(snapshots_.late_callers, {});
   if (!std::exchange(snapshots_.is_stop_late, false) || told.kind != outcome_kind::committed)
     snapshots_.stop_ticket.reset();

@@ -130,7 +130,8 @@ std::string node_runtime::what_still_runs() const {
   if (const auto busy = spawner_.machines().at_work(); !busy.empty())
     add(name_groups(busy));
   for (const auto& x : parts_.reports->actors->slow_calls())
-    add("the handler of " + x->message + " for " + json_codec::quoted(x->actor) + " hasn't returned");
+    add("the handler of " + x->message + " for " + json_codec::quoted(x->actor)
+        + " hasn't returned");
   if (ports_.is_answering()) {
     const auto path = ports_.pages().mounted().running();
     add(path.empty() ? "an HTTP handler hasn't returned"

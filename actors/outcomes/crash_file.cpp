@@ -75,14 +75,14 @@ uint64_t running_call::fingerprint() const noexcept {
 }
 
 crash_file::scope::scope(const crash_file* file, const running_call& call) noexcept
-  : file_{file}, call_{call} {
+  : file_{file}, call_{call}, outer_{running_scope} {
   if (file == nullptr)
     return;
   watch_this_thread();
   running_scope = this;
 }
 
-crash_file::scope::~scope() { running_scope = nullptr; }
+crash_file::scope::~scope() { running_scope = outer_; }
 
 void crash_file::scope::record() const noexcept {
   stored_crash stored{call_.fingerprint(), file_->program_};

@@ -59,6 +59,7 @@ public:
   private:
     const crash_file* file_;
     running_call call_;
+    const scope* outer_;
   };
 
   /// `program` changes when the executable is replaced. Other programs' crashes are forgotten.

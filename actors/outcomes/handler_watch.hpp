@@ -47,6 +47,8 @@ public:
   index_t query_floor{};
   /// Set if the query has got a late result, which is of the state at this index.
   std::optional<index_t> late_index{};
+  /// Grows whenever uncommitted outcomes are discarded, which a late handler may have read.
+  uint64_t history = 0;
   /// Whether a handler was detached since the last call.
   bool take_detachment() noexcept { return std::exchange(has_detached_, false); }
 

@@ -22,15 +22,19 @@ void shard_leader::take(leader_work work) {
 void shard_leader::begin_round(const leader_round& next) {
   round_ = next;
   now_ns_ = 0;
-  drop_draft();
-  uncommitted_.clear();
+  discard_uncommitted();
 }
 
 void shard_leader::stop() {
-  drop_draft();
-  uncommitted_.clear();
+  discard_uncommitted();
   while (!waiting_.empty())
     refuse_next();
+}
+
+void shard_leader::discard_uncommitted() {
+  drop_draft();
+  uncommitted_.clear();
+  ++watch_->history;
 }
 
 void shard_leader::drop_draft() {
@@ -63,7 +67,9 @@ std::vector<std::string_view> shard_leader::unheard_deferrals(const raft::comman
     if (kept.code == errc::call_deferred)
       reasons.push_back(kept.reply.view());
   if (const auto ahead = ahead_.find(x.session); ahead != ahead_.end())
-    reasons.insert(reasons.end(), ahead->second.deferrals.begin(), ahead->second.deferrals.end());
+    for (const auto& [reason, sequence] : ahead->second.deferrals)
+      if (sequence >= x.lowest_unanswered)
+        reasons.push_back(reason);
   return reasons;
 }
 
@@ -111,8 +117,11 @@ void shard_leader::finish_next(const draft::outcome& made) {
     auto& ahead = ahead_[session];
     ahead.last_id = entry.id;
     ahead.next = waiting_.front().body.sequence + 1;
-    if (!made.deferral.empty() && !std::ranges::contains(ahead.deferrals, made.deferral))
-      ahead.deferrals.emplace_back(made.deferral);
+    const auto& command = waiting_.front().body;
+    std::erase_if(ahead.deferrals,
+                  [&](const auto& x) { return x.second < command.lowest_unanswered; });
+    if (!made.deferral.empty())
+      ahead.deferrals[std::string{made.deferral}] = command.sequence;
   }
   answer_next(std::move(first_parts), entry.encode());
 }
@@ -128,8 +137,7 @@ void shard_leader::answer_next(std::vector<shared_bytes> first_parts, shared_byt
 void shard_leader::on_committed(uint64_t id, bool has_counted) {
   const bool is_own_entry = !uncommitted_.empty() && uncommitted_.front().id == id;
   if (is_own_entry != has_counted) { // No entry that is under way will count.
-    drop_draft();
-    uncommitted_.clear();
+    discard_uncommitted();
   }
   if (!is_own_entry || !has_counted)
     return;

@@ -5,6 +5,7 @@
 #include "raft/sessions.hpp"
 
 #include <deque>
+#include <map>
 
 namespace caucus::outcomes {
 
@@ -38,7 +39,7 @@ private:
   struct session_ahead {
     uint64_t last_id = 0; ///< Of the last one's entry.
     sequence_t next{};
-    std::vector<std::string> deferrals{};
+    std::map<std::string, sequence_t> deferrals{}; ///< The last command with each reason.
   };
   struct uncommitted_entry {
     uint64_t id = 0;
@@ -47,6 +48,7 @@ private:
   };
 
   void begin_round(const leader_round& next);
+  void discard_uncommitted();
   void refuse_next();
   /// Whether its session would have the command executed, after those that are under way.
   [[nodiscard]] bool would_execute(const raft::command& x) const;
@@ -58,6 +60,7 @@ private:
   const outcome_machine& machine_;
   const raft::session_table& sessions_;
   const size_t entry_bytes_max_;
+  const std::shared_ptr<handler_watch> watch_ = machine_.watch();
 
   leader_round round_;
   int64_t now_ns_ = 0;

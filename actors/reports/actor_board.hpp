@@ -1,12 +1,12 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <string>
 #include <vector>
-#include <functional>
 
 namespace caucus {
 
@@ -114,7 +114,7 @@ struct slow_call {
   std::string actor; ///< KIND/NAME
   std::string message;
   std::function<int64_t()> running_ms;
- bool is_logged = false; ///< Only the health monitor uses it.
+  bool is_logged = false; ///< Only the health monitor uses it.
 };
 
 /// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.

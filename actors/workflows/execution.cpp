@@ -98,6 +98,7 @@ void execution::read(event next) {
 }
 
 void execution::start(const event& started) {
+  has_repeatable_id_ = started.step == repeatable_id_mark;
   if (const auto signature = code_.run().signature(); signature != started.label)
     return pause("it was started as " + started.label + ", but the code has " + signature);
   if (auto function = code_.create(context_, started.payload, result_))

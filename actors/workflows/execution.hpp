@@ -134,6 +134,7 @@ private:
   const identity self_;
   caucus::steps context_{*this};
   rng random_;
+  bool has_repeatable_id_ = false;
   call::time_point time_{};
   uint64_t events_read_ = 0;
   uint64_t bytes_read_ = 0; ///< Begins anew with the first compensation.

@@ -1,6 +1,7 @@
 // Another part of execution: from what the function has asked for to an entry of the log.
 
 #include "actors/messaging/message_rules.hpp"
+#include "actors/modules/common/hashing_sink.hpp"
 #include "actors/workers/thrown.hpp"
 #include "actors/workflows/execution.hpp"
 #include "base/feature_level.hpp"
@@ -23,7 +24,10 @@ std::string objection_to_step(const step_record& record) {
 } // namespace
 
 std::string execution::default_key(const step_state& request) const {
-  return std::to_string(self_.id) + "-" + std::to_string(tables::checksum_of(self_.name)) + "-"
+  auto id = self_.id;
+  if (has_repeatable_id_)
+    id ^= hash_of_bytes(messaging::encode(request.message.name, *request.request, request.values));
+  return std::to_string(id) + "-" + std::to_string(tables::checksum_of(self_.name)) + "-"
          + std::to_string(request.number);
 }
 

@@ -36,6 +36,10 @@ enum class event_type : uint8_t {
   note,
 };
 
+/// The `step` of a `started` event if a restore can give the workflow's id again. Its keys then
+/// have to cover the requests' bytes.
+inline constexpr uint32_t repeatable_id_mark = 1;
+
 struct event {
   event_type type = event_type::note;
   uint32_t step = 0; ///< Steps count from 1.

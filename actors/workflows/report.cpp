@@ -84,7 +84,7 @@ std::string describe_workflow(const instance& state, const program& code, uint64
   }
   for (const auto& x : state.journal.from(first_event, events_in_page))
     page["events"].push_back({{"time_ms", x.time_ns / ns_per_ms},
-                              {"step", x.step},
+                              {"step", x.type == event_type::started ? 0 : x.step},
                               {"type", event_names.at(static_cast<size_t>(x.type))},
                               {"text", describe_event(x, code)}});
   return page.dump(-1, ' ', false, json::error_handler_t::replace);

@@ -76,6 +76,8 @@ reply<> transition::start(event started, const end_user& sender, std::string par
     return refusal{"too_large", describe_oversize("the list of arguments", started.payload.size()),
                    413};
   state_.id = out_.random();
+  if (out_.sender() != nullptr && out_.sender()->is_seeded)
+    started.step = repeatable_id_mark;
   state_.version = out_.version();
   state_.starter = sender.subject;
   state_.user = sender.is_trusted ? "" : messaging::encode(sender);

@@ -1,9 +1,9 @@
 #include "actors/workflows/workflow_module.hpp"
 
 #include "actors/call/written_error.hpp"
+#include "actors/data/actor_records.hpp"
 #include "actors/json/text_sink.hpp"
 #include "actors/workflows/transition.hpp"
-#include "actors/data/actor_records.hpp"
 
 namespace caucus::workflows {
 

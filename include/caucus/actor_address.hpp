@@ -3,10 +3,9 @@
 // Whom a handler sends messages to with `effects::tell` and `effects::ask`.
 
 #include "caucus/detail/handler_values.hpp"
-#include "caucus/detail/version_scope.hpp"
 
 #include <string>
-#include <tuple>
+
 #include <utility>
 
 namespace caucus {
@@ -45,20 +44,6 @@ auto inspect(F& f, encoded_message& x) {
   return f(x.name, x.arguments);
 }
 
-/// Sets `has_lost_field` unless `lowered` is read as the same arguments.
-template <class... Args>
-void look_for_lost_fields(std::string_view lowered, const Args&... args) {
-  if constexpr ((std::is_default_constructible_v<Args> && ...)) {
-    std::string whole;
-    std::string kept;
-    const auto copy = [&](auto&&... read) {
-      return !archive_reader{lowered}(read...) && !archive_writer{kept}(read...);
-    };
-    if (!archive_writer{whole}(args...) && whole != lowered && copy(Args{}...) && kept != whole)
-      has_lost_field = true;
-  }
-}
-
 /// `Appended`: the types of arguments that somebody adds to the bytes later.
 template <class... Appended, class... Args>
 encoded_message encode_message(const type_versions* limits, const Args&... args) {
@@ -66,8 +51,8 @@ encoded_message encode_message(const type_versions* limits, const Args&... args)
   encoded_message encoded{name};
   if (auto failed = archive_writer{encoded.arguments, nullptr, limits}(args...))
     throw std::runtime_error{"the arguments of " + name + " can't be written"};
-  if (limits != nullptr && !limits->empty())
-    look_for_lost_fields(encoded.arguments, args...);
+  if (loses_fields(limits, encoded.arguments, args...))
+    has_lost_field = true;
   return encoded;
 }
 

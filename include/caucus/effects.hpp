@@ -257,8 +257,8 @@ private:
     if (archive_writer{message.arguments, nullptr, type_limits()}(xs...)
         && !drops(kind, message.name))
       throw std::runtime_error{"an effect's message can't be written"};
-    if (type_limits() != nullptr && !type_limits()->empty())
-      handlers::look_for_lost_fields(message.arguments, xs...);
+    if (handlers::loses_fields(type_limits(), message.arguments, xs...))
+      has_lost_field = true;
     return add_encoded(kind, std::move(to), due, std::move(message));
   }
 

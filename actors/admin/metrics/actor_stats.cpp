@@ -85,11 +85,12 @@ std::string actor_stats_json(const node_view& node) {
                       {"large_actors", stats->large_actors.load()}});
   auto slow_calls = nlohmann::json::array();
   for (const auto& x : node.reports.actors->slow_calls())
-    slow_calls.push_back({{"actor", x->actor}, {"message", x->message}, {"running_ms", x->running_ms()}});
+    slow_calls.push_back(
+      {{"actor", x->actor}, {"message", x->message}, {"running_ms", x->running_ms()}});
   const nlohmann::json page{{"node", node.options.id.value()},
                             {"feature_level", node.peers.gate->level()},
                             {"groups", std::move(groups)},
- {"slow_calls", std::move(slow_calls)}};
+                            {"slow_calls", std::move(slow_calls)}};
   return to_json_body(page);
 }
 

@@ -74,7 +74,9 @@ void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
       warnings.emplace_back(text);
   };
   if (const auto slow = node.reports.actors->slow_calls(); !slow.empty())
-    warnings.push_back("the handler of " + slow.front()->message + " for " + on_one_line(slow.front()->actor) + " is taking a long time (see caucus actors)");
+    warnings.push_back("the handler of " + slow.front()->message + " for "
+                       + on_one_line(slow.front()->actor)
+                       + " is taking a long time (see caucus actors)");
   add(&actor_gauge::paused_actors, "actors are paused (see caucus actors)");
   add(&actor_gauge::troubled_workflows,
       "workflows are paused, or have failed compensations (see caucus workflows)");

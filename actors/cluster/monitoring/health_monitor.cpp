@@ -102,8 +102,11 @@ void health_monitor::look_for_stuck_handlers() {
                                   + describe_running_workflow(*context_.reports.actors, group));
   context_.reports.replicas.set_stuck(std::move(stuck));
   for (const auto& call : context_.reports.actors->slow_calls())
-    if (const auto running_ms = call->running_ms(); running_ms >= logged_after_ms && !std::exchange(call->is_logged, true))
-      context_.node.log().warning("event=handler_slow actor=" + json_codec::quoted(call->actor) + " message=" + json_codec::quoted(call->message) + " running_ms=" + std::to_string(running_ms));
+    if (const auto running_ms = call->running_ms();
+        running_ms >= logged_after_ms && !std::exchange(call->is_logged, true))
+      context_.node.log().warning("event=handler_slow actor=" + json_codec::quoted(call->actor)
+                                  + " message=" + json_codec::quoted(call->message)
+                                  + " running_ms=" + std::to_string(running_ms));
 }
 
 void health_monitor::update_link(node_id peer, const known_peers::peer& link) {

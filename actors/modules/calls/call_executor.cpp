@@ -47,7 +47,9 @@ invocation call_executor::invocation_of(const std::optional<call_envelope>& call
           .is_from_outside = true,
           .message = call->message,
           .visitor = call->visitor,
-          .cause = call->key && context_.draft ? cause_from(std::string{call->key->text}) : 0};
+          .cause = call->key && context_.draft
+                     ? cause_from(context_.path_of(*call->actor), std::string{call->key->text})
+                     : 0};
 }
 
 apply_result call_executor::execute(const std::optional<call_envelope>& call) {

@@ -19,7 +19,9 @@ struct invocation {
   std::string_view visitor{};                  ///< Encoded. Empty for a trusted sender.
   const messaging::envelope* origin = nullptr; ///< If an actor has sent it.
   uint64_t cause = 0;                          ///< See causes.hpp.
-  uint64_t seed = 0;                           ///< Unless it is 0, the random numbers come from it.
+  /// Other handlers run for the same command. If one of them is late, all runs are repeated.
+  bool shares_command = false;
+  uint64_t seed = 0; ///< Unless it is 0, the random numbers come from it.
 };
 
 enum class wait_cause : uint8_t { slow_handler, upgrade };

@@ -13,7 +13,8 @@ namespace caucus::modules {
 std::string run_handler(const upgrades::version_terms* terms, const invocation& x, void* state,
                         effects& asked) {
   std::string result;
-  const handlers::encoded_sender sender{x.visitor, x.origin};
+  handlers::encoded_sender sender{x.visitor, x.origin};
+  sender.is_seeded = x.seed != 0;
   asked.set_sender(&sender);
   x.row->run(state, asked, x.arguments, result);
   if (result.front() != 0

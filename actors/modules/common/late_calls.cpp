@@ -8,7 +8,8 @@ constexpr int64_t late_second_ns = 1'000'000'000;
 /// A caller repeats its call sooner. Other commands wait so long, because they would void the
 /// result.
 constexpr int64_t reservation_ns = late_second_ns;
-constexpr int64_t query_result_lifetime_ns = 2 * late_second_ns;
+/// A client's result has the time of its run, so a much later call mustn't get it.
+constexpr int64_t client_result_lifetime_ns = 2 * late_second_ns;
 constexpr int64_t late_lifetime_ns = 60 * late_second_ns;
 
 bool is_same_call(const late_calls::call& late, const invocation& x) {
@@ -27,16 +28,29 @@ int64_t late_calls::expire() {
     return 0;
   const auto now_ns = watch.connected().now_ns();
   calls_.remove_if([now_ns](const call_ptr& x) {
-    return now_ns - (x->is_in_draft ? late_lifetime_ns : query_result_lifetime_ns) > x->ready_ns;
+    return now_ns
+             - (x->is_in_draft && !x->is_from_outside ? late_lifetime_ns
+                                                      : client_result_lifetime_ns)
+           > x->ready_ns;
   });
   std::erase_if(slow_, [now_ns](const auto& x) { return now_ns - late_lifetime_ns > x.second; });
   is_empty_ = calls_.empty() && slow_.empty();
   return now_ns;
 }
 
+bool late_calls::knows(std::string_view actor) const {
+  const auto slow = slow_.lower_bound({std::string{actor}, nullptr});
+  return (slow != slow_.end() && slow->first.first == actor)
+         || std::ranges::any_of(
+           calls_, [&](const call_ptr& x) { return x->is_in_draft && x->actor == actor; });
+}
+
 std::optional<handler_result> late_calls::take_result(const handler_input& x) {
   const std::lock_guard guard{watch.mutex};
   const auto now_ns = expire();
+  // So that no other run can void the result of a slow one.
+  if (x.call.shares_command && knows(x.call.actor))
+    throw call_deferred{wait_cause::slow_handler, "one of its handlers is slow"};
   const call* obstacle = nullptr;
   for (auto next = calls_.begin(); next != calls_.end(); ++next) {
     auto& late = **next;
@@ -50,7 +64,7 @@ std::optional<handler_result> late_calls::take_result(const handler_input& x) {
       if (late.stored != x.stored)
         watch.late_index = late.now.index;
       return late.result;
-    } else if (x.is_in_draft && late.stored == x.stored && late.now.term == x.now.term) {
+    } else if (x.is_in_draft && late.stored == x.stored && late.history == watch.history) {
       if (!x.call.row->is_command) // A rule is checked at each repetition.
         return late.result;
       auto taken = std::move(late.result);
@@ -99,7 +113,7 @@ late_calls::call_ptr late_calls::add(const handler_input& x, uint64_t first_effe
   return calls_.emplace_back(
     std::make_shared<call>(std::string{x.call.actor}, x.call.row, std::string{x.call.arguments},
                            std::string{x.call.visitor}, x.stored, x.terms, x.now, x.is_in_draft,
-                           x.call.is_from_outside, first_effect_id));
+                           x.call.is_from_outside, watch.history, first_effect_id));
 }
 
 void late_calls::finish(const call_ptr& late, handler_result made, int64_t run_ns,

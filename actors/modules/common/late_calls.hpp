@@ -16,6 +16,7 @@ struct handler_result {
   std::vector<uint64_t> owned{}; ///< The collections that the stored state has.
   std::string reply{};
   std::exception_ptr thrown{};
+  bool loses_result = false; ///< The group's version can't hold all of the reply.
 };
 
 /// All that a handler's result depends on. It refers to the caller's values.
@@ -41,6 +42,7 @@ public:
     apply_context now;
     bool is_in_draft;
     bool is_from_outside;
+    uint64_t history;
     uint64_t first_effect_id;
     int64_t ready_ns = INT64_MAX;
     std::optional<handler_result> result{};
@@ -71,6 +73,7 @@ public:
 private:
   /// Forgets what is too old, and returns the time.
   int64_t expire();
+  [[nodiscard]] bool knows(std::string_view actor) const;
 
   std::atomic<bool> is_empty_{true};
   std::list<call_ptr> calls_;

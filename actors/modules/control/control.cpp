@@ -95,7 +95,7 @@ result<void> control::unpark(const std::string& actor, handling how) {
       timers_.execute({actor, item.timer}, how);
       break;
     }
-    if (!is_discarded && !mail_.execute(item.message, position, how))
+    if (!is_discarded && !mail_.execute(item.message, position, how, position > 1))
       break;
     if (is_discarded && !item.message.message.on_error.name.empty())
       mail_.conclude(item.message, {.error = "an operator has erased the receiver"});

@@ -72,7 +72,7 @@ result<void> mail::admit(const change_set& change) const {
 uint64_t mail::cause_of(const change_set& change, size_t position) const {
   // A step's continuations have the workflow's id and the step's number.
   if (context_.draft && is_workflow(context_.program))
-    return cause_from(std::string{change.call.actor}, change.asked.messages()[position]);
+    return cause_from(context_.path_of(change.call.actor), change.asked.messages()[position]);
   return derive_cause(change.call.cause, position);
 }
 

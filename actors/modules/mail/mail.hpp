@@ -67,7 +67,7 @@ public:
   /// from 1.
   void receive(const messaging::envelope& x, uint64_t position, handling how);
   /// Executes a message although its receiver may be paused. False: it was deferred, and is parked.
-  bool execute(const messaging::envelope& x, uint64_t position, handling how);
+  bool execute(const messaging::envelope& x, uint64_t position, handling how, bool shares_command);
   /// Sends the answer, if the sender has asked for this one.
   void conclude(messaging::envelope x, const execution& outcome);
 
@@ -85,7 +85,7 @@ private:
   [[nodiscard]] std::string describe_delivery(const messaging::delivery& x,
                                               uint64_t position) const;
   [[nodiscard]] bool is_receiver(const handlers::addressed_message& x) const;
-  execution run(const messaging::envelope& x, uint64_t position);
+  execution run(const messaging::envelope& x, uint64_t position, bool shares_command);
   result<void> settle(const messaging::settlement& receipts);
   void resolve(const messaging::resolution& x);
   bool change_hold(const messaging::hold& x);

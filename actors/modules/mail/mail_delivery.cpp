@@ -73,12 +73,13 @@ void mail::receive(const messaging::envelope& x, uint64_t position, handling how
   if (pauses_.parks(actor))
     pauses_.queues().park(actor, {.message = x});
   else
-    execute(x, position, how);
+    execute(x, position, how, true);
 }
 
-bool mail::execute(const messaging::envelope& x, uint64_t position, handling how) try {
-  conclude(x,
-           how == handling::run ? run(x, position) : execution{.error = "skipped by an operator"});
+bool mail::execute(const messaging::envelope& x, uint64_t position, handling how,
+                   bool shares_command) try {
+  conclude(x, how == handling::run ? run(x, position, shares_command)
+                                   : execution{.error = "skipped by an operator"});
   return true;
 } catch (const call_deferred& why) {
   pauses_.wait(x.message.name, why, {.message = x});
@@ -90,7 +91,7 @@ bool mail::is_receiver(const handlers::addressed_message& x) const {
          && (!context_.shard || (context_.has_name(x.name) && check_actor_name(x.name)));
 }
 
-mail::execution mail::run(const messaging::envelope& x, uint64_t position) {
+mail::execution mail::run(const messaging::envelope& x, uint64_t position, bool shares_command) {
   const auto& content = x.message.content;
   if (!is_receiver(x.message))
     return {.error = "the group '" + context_.group + "' doesn't have this actor"};
@@ -109,7 +110,8 @@ mail::execution mail::run(const messaging::envelope& x, uint64_t position) {
                                    .actor = context_.shard ? x.message.name : std::string_view{},
                                    .position = position,
                                    .origin = &x,
-                                   .cause = x.cause});
+                                   .cause = x.cause,
+                                   .shares_command = shares_command});
   } catch (...) {
     if (row->is_command)
       throw;

@@ -24,7 +24,9 @@ std::string_view explain_pause(pause_cause cause) {
 }
 
 bool paused_actors::pause(std::string_view actor, pause_cause cause) {
-  if (queues_.size() >= actors_max && !queues_.contains(actor))
+  const auto is_paused = [](const auto& x) { return !x.second.is_waiting(); };
+  if (queues_.size() >= actors_max && !queues_.contains(actor)
+      && std::cmp_greater_equal(std::ranges::count_if(queues_, is_paused), actors_max))
     return false;
   changed_.add(actor);
   queues_[std::string{actor}].cause = cause;

@@ -36,6 +36,7 @@ void named_states::declare(command_table& table) {
 void named_states::declare_copies(copy_table& table) {
   table.watch(key_spaces::actor,
               [this](auto, const auto& before, const auto& after) { count(before, after); });
+  table.add_values(heads::state_format, head.written_format, head.format_history);
   table.add_changes(
     heads::commands,
     [this] {
@@ -74,7 +75,7 @@ handler_result named_states::run(const invocation& x,
   asked.set_exists(stored.has_value());
   // What runs for an entry of the log has to do the same on each replica.
   if (is_in_draft || late.watch.is_armed) {
-    if (crashes_.has_crashed({context_.group, x.actor, x.row->name, x.arguments}))
+    if (crashes_.has_crashed(running_call_of(x)))
       return {.asked = std::move(asked),
               .thrown = std::make_exception_ptr(std::runtime_error{
                 "this call has crashed a node, so it isn't run again (see its log)"})};
@@ -87,16 +88,36 @@ handler_result named_states::run(const invocation& x,
   return watched_call{context_, input, std::move(asked)}.execute();
 }
 
+const outcomes::crash_file* named_states::crash_file() const {
+  const auto& services = context_.listener.services;
+  return services && context_.late->watch.is_armed ? services->crashes.get() : nullptr;
+}
+
+void named_states::require_whole_result(const invocation& x, const handler_result& made) const {
+  if (made.loses_result && context_.draft && x.origin != nullptr
+      && !x.origin->message.on_result.name.empty())
+    versions_.defer("the result of " + x.row->name, true);
+}
+
 std::string named_states::evaluate(const invocation& x) const {
+  const outcomes::crash_file::scope blamed{crash_file(), running_call_of(x)};
   auto made = run(x, stored_state(x.actor));
+  require_whole_result(x, made);
   if (made.thrown)
     std::rethrow_exception(made.thrown);
   return std::move(made.reply);
 }
 
 result<std::string> named_states::execute(const invocation& x) {
+  const outcomes::crash_file::scope blamed{crash_file(), running_call_of(x)};
   auto before = stored_state(x.actor);
   auto made = run(x, before);
+  require_whole_result(x, made);
+  // The run's reader is gone, and writing a removed field may read elements.
+  if (made.state)
+    for (const auto& field : data_model::of(context_.program).collections)
+      if (auto& source = field.thunks->in(made.state.get()).source; source != nullptr)
+        source = &reader_;
   change_set change{x, std::move(made.asked), std::move(before)};
   if (!complete(change, made))
     return std::move(made.reply);

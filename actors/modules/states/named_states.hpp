@@ -11,6 +11,7 @@
 namespace caucus::heads {
 
 inline constexpr modules::head_id commands{1};
+inline constexpr modules::head_id state_format{12};
 
 } // namespace caucus::heads
 
@@ -74,6 +75,13 @@ private:
   /// Runs a handler, or takes the result of its late run. Writes no record.
   [[nodiscard]] handler_result run(const invocation& x,
                                    const std::optional<std::string>& stored) const;
+  /// Null unless a crash in this call can be reported.
+  [[nodiscard]] const outcomes::crash_file* crash_file() const;
+  [[nodiscard]] outcomes::running_call running_call_of(const invocation& x) const {
+    return {context_.group, x.actor, x.row->name, x.arguments};
+  }
+  /// Throws `call_deferred` if an actor would get less than the handler has returned.
+  void require_whole_result(const invocation& x, const handler_result& made) const;
   /// Fills in the rest of the change. Returns false if nothing is to be committed; `made` then has
   /// the reason as its reply.
   [[nodiscard]] bool complete(change_set& change, handler_result& made) const;

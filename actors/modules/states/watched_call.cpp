@@ -2,7 +2,7 @@
 
 #include "actors/data/actor_loader.hpp"
 #include "actors/modules/common/handler_run.hpp"
-#include "actors/outcomes/crash_file.hpp"
+
 #include "actors/workers/worker.hpp"
 
 namespace caucus::modules {
@@ -10,10 +10,6 @@ namespace caucus::modules {
 handler_result watched_call::execute() {
   const auto& call = input_.call;
   const auto* services = context_.listener.services.get();
-  const outcomes::crash_file::scope blamed{
-    services != nullptr && (input_.is_in_draft || !call.row->is_command) ? services->crashes.get()
-                                                                         : nullptr,
-    {context_.group, call.actor, call.row->name, call.arguments}};
   made_.state = load_actor(context_.program, input_.stored, &reader_, context_.type_limits());
   made_.owned = reader_.owned();
   reader_.set_stops_early(input_.is_in_draft);
@@ -45,15 +41,19 @@ handler_result watched_call::execute() {
 }
 
 void watched_call::call_handler() noexcept {
-  has_lost_field = false;
+  has_lost_field = has_lost_result = false;
   try {
     const auto call = [this] {
       return run_handler(terms_.get(), input_.call, made_.state.get(), made_.asked);
     };
     made_.reply = has_collections_ ? reader_.limited(call) : call();
+  } catch (const std::bad_alloc& why) { // From the log, only this replica would refuse the command.
+    made_.thrown = input_.is_in_draft ? std::make_exception_ptr(std::runtime_error{why.what()})
+                                      : std::current_exception();
   } catch (...) {
     made_.thrown = std::current_exception();
   }
+  made_.loses_result = has_lost_result;
   if (has_lost_field && input_.is_in_draft)
     made_.asked.note_dropped();
 }
@@ -65,9 +65,11 @@ void watched_call::on_detached() {
   detached_ns_ = host.now_ns();
   reader_.freeze(elements_);
   if (const auto* services = context_.listener.services.get())
-    report_ = services->board->add_slow_call(
-      {context_.path_of(input_.call.actor), input_.call.row->name,
- [now_ns = host.now_ns, since_ns = detached_ns_] { return (now_ns() - since_ns) / 1'000'000; }});
+    report_ =
+      services->board->add_slow_call({context_.path_of(input_.call.actor), input_.call.row->name,
+                                      [now_ns = host.now_ns, since_ns = detached_ns_] {
+                                        return (now_ns() - since_ns) / 1'000'000;
+                                      }});
 }
 
 } // namespace caucus::modules

@@ -158,7 +158,7 @@ shared_bytes timers::execute(const messaging::timer_id& id, handling how) {
 shared_bytes timers::finish(const messaging::timer_id& id, messaging::stored_timer timer,
                             handling how) {
   if (context_.draft && timer.cause == 0 && timer.due_ns != 0) // It is from release 0.3.0.
-    timer.cause = cause_from(id.number, timer.due_ns);
+    timer.cause = cause_from(context_.path_of(id.actor), id.number, timer.due_ns);
   const auto naming = context_.undoes_refusals()
                         ? messaging::timer_names{context_.records, id.actor}.remove(id.number)
                         : std::nullopt;

@@ -14,7 +14,8 @@ const handler_row* find_row(std::span<const handler_row> rows, uint32_t id) {
 }
 
 std::optional<shared_bytes> convert_request(std::span<const handler_row> rows,
-                                            std::string_view request, const type_versions& limits) {
+                                            std::string_view request, const type_versions& limits,
+                                            bool may_lose_fields) {
   auto call = limits.empty() ? std::nullopt : call_envelope::parse(request);
   const auto* row = call ? find_row(rows, call->message) : nullptr;
   if (row == nullptr || row->versioned_arguments.convert == nullptr)
@@ -26,8 +27,9 @@ std::optional<shared_bytes> convert_request(std::span<const handler_row> rows,
       return std::nullopt;
     conversion whole;
     conversion kept;
-    if (row->versioned_arguments.convert(call->arguments, whole)
-        || row->versioned_arguments.convert(older.bytes, kept) || kept.bytes != whole.bytes)
+    if (!may_lose_fields
+        && (row->versioned_arguments.convert(call->arguments, whole)
+            || row->versioned_arguments.convert(older.bytes, kept) || kept.bytes != whole.bytes))
       return std::nullopt;
   } catch (const std::exception&) {
     return std::nullopt;

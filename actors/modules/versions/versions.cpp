@@ -233,7 +233,8 @@ std::optional<shared_bytes> versions::as_before_switch(std::string_view request)
     return std::nullopt;
   auto limits = terms->record.earlier_types;
   limits.insert(terms->scope.limits.begin(), terms->scope.limits.end());
-  return convert_request(context_.program.rows, request, limits);
+  // Release 0.3.0 has dropped new fields, and its log has to replay to the same answers.
+  return convert_request(context_.program.rows, request, limits, !context_.draft);
 }
 
 std::optional<shared_bytes> versions::in_other_spelling(std::string_view request) const {

@@ -31,6 +31,9 @@ public:
   void look_for_discarded_write(const void* state, std::string_view stored,
                                 bool loses_elements = false) const;
 
+  /// Throws `call_deferred`. `lost` is what the group's version can't hold.
+  [[noreturn]] void defer(const std::string& lost, bool can_old_program_run_it) const;
+
   /// The bytes that this request would have had before the last switch, if they differ.
   [[nodiscard]] std::optional<shared_bytes> as_before_switch(std::string_view request) const;
   /// The bytes that a node with the other version of CAF would have made of this request.
@@ -49,7 +52,7 @@ private:
   [[nodiscard]] apply_result convert_result(const result_conversion& asked) const;
   /// Returns whether it has dropped any.
   bool drop_new_messages(effects& asked) const;
-  [[noreturn]] void defer(const std::string& lost, bool can_old_program_run_it) const;
+
   /// What a replica does for the outcome of a switch.
   void copy_version(const upgrades::version_record& record, std::optional<std::string> layout);
   /// So that replicas with different versions of CAF store the same names.

@@ -5,6 +5,7 @@
 #include "caucus/compat.hpp"
 #include "caucus/detail/archive.hpp"
 #include "caucus/detail/type_names.hpp"
+#include "caucus/detail/version_scope.hpp"
 
 #include <caf/message.hpp>
 
@@ -117,11 +118,29 @@ void note_sent() {
 //     1 code category texts                       its error
 //     1 code category texts text status           its refusal, with the user's code
 
+/// Whether `lowered`, which was written within the limits, is read as other values.
+template <class... Value>
+bool loses_fields(const type_versions* limits, std::string_view lowered, const Value&... value) {
+  if constexpr (sizeof...(Value) != 0 && (std::is_default_constructible_v<Value> && ...)) {
+    std::string whole;
+    std::string kept;
+    const auto copy = [&](auto&&... read) {
+      return !archive_reader{lowered}(read...) && !archive_writer{kept}(read...);
+    };
+    return limits != nullptr && !limits->empty() && !archive_writer{whole}(value...)
+           && whole != lowered && copy(Value{}...) && kept != whole;
+  }
+  return false;
+}
+
 template <class... Value>
 void write_value_within(const type_versions* limits, std::string& to, const Value&... value) {
   to.push_back(0);
+  const auto first = to.size();
   if (auto failed = archive_writer{to, nullptr, limits}(value...))
     throw std::runtime_error{"its result can't be written"};
+  if (loses_fields(limits, std::string_view{to}.substr(first), value...))
+    has_lost_result = true;
 }
 
 template <class... Value>

@@ -24,6 +24,8 @@ struct conversion {
 
 /// Set when a handler on this thread has sent a value that the group's version can't hold.
 inline thread_local bool has_lost_field = false;
+/// The same for its result.
+inline thread_local bool has_lost_result = false;
 
 /// How a group's version restricts the handlers of this program. The sets hold hashes of names.
 struct version_scope {

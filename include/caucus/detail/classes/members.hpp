@@ -3,6 +3,7 @@
 // Member functions as messages: their types, their names, and the checks of their arguments.
 
 #include "caucus/detail/classes/dialect.hpp"
+#include "caucus/detail/version_scope.hpp"
 
 namespace caucus {
 
@@ -142,9 +143,9 @@ void write_arguments(writer& to, type_list<Parameter, Parameters...>, const Firs
   write_arguments(to, type_list<Parameters...>{}, given...);
 }
 
-/// Sets `has_lost_field` unless `lowered` is read as `whole`. Both may lack the last values.
-void look_for_lost_fields(std::initializer_list<const value_thunks*> types,
-                          std::string_view lowered, std::string_view whole);
+/// Whether `lowered` is read as other values than `whole`. Both may lack the last values.
+bool loses_fields(std::initializer_list<const value_thunks*> types, std::string_view lowered,
+                  std::string_view whole);
 
 template <auto Member, class... Given>
 std::string encode_arguments(const type_versions* limits, const Given&... given) {
@@ -153,8 +154,8 @@ std::string encode_arguments(const type_versions* limits, const Given&... given)
   write_arguments(to, arguments_of<Member>{}, given...);
   if (limits != nullptr && !limits->empty())
     [&]<class... Parameters>(type_list<Parameters...>) {
-      look_for_lost_fields({thunks_of<Parameters>...}, bytes,
-                           encode_arguments<Member>(nullptr, given...));
+      has_lost_field |= loses_fields({thunks_of<Parameters>...}, bytes,
+                                     encode_arguments<Member>(nullptr, given...));
     }(arguments_of<Member>{});
   return bytes;
 }

@@ -90,7 +90,18 @@ struct message_functions<Member, type_list<Args...>> {
   static void run_with(void* state, call& current, reader& from, std::string& to, Args... args) {
     require_read(from(args...), from);
     constexpr uint8_t success_tag = 0;
-    writer write{to, nullptr, current.type_limits()};
+    const auto* limits = current.type_limits();
+    writer write{to, nullptr, limits};
+    [[maybe_unused]] const auto write_result = [&](const auto& value) {
+      const auto first = to.size() + sizeof success_tag;
+      write(success_tag, value);
+      if (limits == nullptr || limits->empty())
+        return;
+      std::string whole;
+      writer{whole}(value);
+      has_lost_result |=
+        loses_fields({thunks_of<result>}, std::string_view{to}.substr(first), whole);
+    };
     if constexpr (shape::can_refuse) {
       const auto& returned = invoke(state, current, args...);
       if (const auto* reason = returned.refused())
@@ -98,12 +109,12 @@ struct message_functions<Member, type_list<Args...>> {
       else if constexpr (std::is_void_v<result>)
         write(success_tag);
       else
-        write(success_tag, returned.value());
+        write_result(returned.value());
     } else if constexpr (std::is_void_v<result>) {
       invoke(state, current, args...);
       write(success_tag);
     } else {
-      write(success_tag, invoke(state, current, args...));
+      write_result(invoke(state, current, args...));
     }
   }
   static void run(void* state, call& current, reader& from, std::string& to) {
