@@ -23,13 +23,16 @@ target_compile_definitions(caucus_actors PRIVATE CAUCUS_VERSION="${CAUCUS_VERSIO
 
 # Of an inline function that several units have, the linker keeps the copy that it meets first. The optimized units come
 # first in the archive for that reason.
+# tests/cluster_sim plants bugs in a copy of this unit.
+caucus_unit(caucus_actors outcomes
+            MATCHING "^actors/(outcomes/|modules/timers/|group/(group_outcomes|machine_host_shards)|.*/actor_machine)")
 caucus_unit(caucus_actors groups MATCHING "^actors/(workers|interfaces|peers|reports|shards|links|group|storage|skips)/")
 caucus_unit(caucus_actors streams
             MATCHING "^actors/(tables|messaging|data|modules/(collections|feed|indexes|mail|outside_calls))/")
 caucus_unit(caucus_actors outside MATCHING "^actors/(outside|users)/")
 caucus_unit(caucus_actors kinds MATCHING "^actors/named/(kind_(feed|import|search)|shard_requests)" COLD)
 caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/relay/)")
-caucus_unit(caucus_actors machines MATCHING "^actors/(call/|outcomes/|modules/|replicated/machine/.*(machine|snapshot|draft))")
+caucus_unit(caucus_actors machines MATCHING "^actors/(call/|modules/|replicated/machine/.*(machine|snapshot|draft))")
 caucus_unit(caucus_actors calls
             MATCHING "^actors/(replicated/|clients/|cluster/(calls/|common/rpc_))")
 caucus_unit(caucus_actors classes MATCHING "^actors/classes/")

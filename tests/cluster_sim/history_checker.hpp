@@ -54,6 +54,17 @@ public:
     ++acknowledged_;
   }
 
+  /// A query, or a handler's refusal, has shown the history without adding to it.
+  void on_observed(const command& x, const std::string& words) {
+    auto& known = histories_[{x.group, x.incarnation}];
+    if (!agree(known, words))
+      fail(x, "has two histories: " + known.longest + " and " + words);
+    else if (words.size() < x.acknowledged_before)
+      fail(x, "has answered " + x.word + " from an outdated state");
+    if (words.size() > known.longest.size())
+      known.longest = words;
+  }
+
   void on_not_executed(const command& x) {
     histories_[{x.group, x.incarnation}].refused.insert(x.word);
   }

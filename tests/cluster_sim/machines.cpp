@@ -45,7 +45,8 @@ machines::machines(uint64_t seed, uint64_t founders, bool uses_init, program wha
                    .seed = seed,
                    .adjust = what.adjust,
                    .is_one_cluster = false, // A restored group has its name and terms again.
-                   .has_directory = true}},
+                   .has_directory = true,
+                   .make_probe = what.make_probe}},
     uses_init_{uses_init},
     program_{std::move(what)} {
   network().set_refusing(seed % 3 == 0);

@@ -14,6 +14,7 @@ struct program {
   std::function<void(node_options&)> adjust;
   std::function<void(node&)> on_start;
   std::function<void(node&)> on_upgraded_start{};
+  std::function<std::shared_ptr<handler_probe>()> make_probe{}; ///< For each start of a node.
 };
 
 /// Offers the kind of the journals, and opens a journal of its own. With zones, the machines take

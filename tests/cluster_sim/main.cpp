@@ -5,6 +5,7 @@
 #include "tests/cluster_sim/data_scenario.hpp"
 #include "tests/cluster_sim/mistake_scenario.hpp"
 #include "tests/cluster_sim/operator_scenario.hpp"
+#include "tests/cluster_sim/outcome_scenario.hpp"
 #include "tests/cluster_sim/scenario.hpp"
 #include "tests/cluster_sim/shop_scenario.hpp"
 #include "tests/cluster_sim/transfer_scenario.hpp"
@@ -41,6 +42,7 @@ int main(int argc, char** argv) {
   bool has_calls = false;
   bool has_data = false;
   bool has_shop = false;
+  bool has_outcomes = false;
   transfer_scenario::size transfers{.accounts = 0};
   std::map<std::string, caucus::sim::plant> plants;
   for (const auto& x : caucus::sim::plant_table)
@@ -57,6 +59,7 @@ int main(int argc, char** argv) {
   app.add_flag("--calls", has_calls, "instead: orders charge an unreliable provider");
   app.add_flag("--shop", has_shop, "instead: workflows");
   app.add_flag("--data", has_data, "instead: collections, an index and a feed");
+  app.add_flag("--outcomes", has_outcomes, "instead: handlers are random, and some are slow");
   app.add_flag("--log", shows_log, "print what the nodes log");
   app.add_option("--plant", caucus::sim::planted, "a known bug; exit status 1 if no seed finds it")
     ->transform(CLI::CheckedTransformer(plants));
@@ -66,6 +69,8 @@ int main(int argc, char** argv) {
   tally counts;
   uint64_t failures = 0;
   const auto run = [&](uint64_t seed) {
+    if (has_outcomes)
+      return run_seed(outcome_scenario{seed, counts}, shows_log);
     if (has_shop)
       return run_seed(shop_scenario{seed, counts}, shows_log);
     if (has_data)

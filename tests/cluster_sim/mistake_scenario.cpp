@@ -67,8 +67,8 @@ void mistake_scenario::run() {
     {"refused skips", &self::refuse_to_skip_executed_command},
   });
   const auto& [name, cause] = faults.at(seed_ % faults.size());
-  if (cause == &self::throw_in_handler || cause == &self::refuse_to_skip_executed_command)
-    group_ = own_wallet; // A shard survives exceptions.
+  if (cause != &self::change_layout && cause != &self::flood)
+    group_ = own_wallet; // A shard runs each handler once, and survives exceptions.
   cluster_.tell(1, name + (" in " + group_));
   await_all_well();
   cluster_.pass(5s);

@@ -74,10 +74,9 @@ void mistake_scenario::remove_message() {
   await_status(any_machine(), "has no handler for a command");
   check_bystander(any_machine());
   cluster_.pass(1s * random_.below(20));
-  const auto kind = group_ == own_wallet ? own_wallet : "wallet";
   for (const auto key : cluster_.running())
-    if (node_on(key).version(kind) > 1)
-      throw violation{"a kind has switched to a program that can't replay its log"};
+    if (node_on(key).version(own_wallet) > 1)
+      throw violation{"a group has switched to a program that can't replay its log"};
   restart_all(static_cast<ending>(random_.below(2)), build::correct);
 }
 
