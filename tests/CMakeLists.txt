@@ -188,6 +188,7 @@ caucus_unit_tests(classes LINK caucus::testing LABELS actors UNITS "(both_forms|
 
 caucus_unit_tests(data LINK caucus::testing LABELS actors UNITS callers_test)
 caucus_unit_tests(workflows LINK caucus::testing LABELS actors UNITS steps_test)
+caucus_unit_tests(outcomes LINK caucus::testing LABELS actors)
 
 caucus_unit_tests(outside LINK caucus::testing LABELS actors UNITS rules_test)
 
