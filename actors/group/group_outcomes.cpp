@@ -8,6 +8,12 @@
 
 namespace caucus {
 
+namespace {
+
+raft::command sessionless(shared_bytes payload) { return {raft::entry_kind::command, {}, {}, {}, std::move(payload)}; }
+
+} // namespace
+
 bool group_replica::logs_outcomes() {
   if (leading_ && !leading_->logs_outcomes)
     leading_->logs_outcomes = peers_->gate->level() >= feature_level::release_0_4
@@ -66,7 +72,7 @@ void group_replica::on_outcomes(group_outcomes& made) {
     if (is_current && how_.core.refusal_of({}) == errc::none) {
       for (auto& part : x.first_parts)
         append_outcome(
-          {}, {.session = {}, .sequence = {}, .lowest_unanswered = {}, .payload = std::move(part)});
+          {}, sessionless(std::move(part)));
       append_outcome(x.origin, *std::move(x.entry));
       continue;
     }
@@ -120,11 +126,22 @@ void group_replica::report_crashes() {
   leading_->crashes_reported_in = soft_.term;
   leading_->next_crash_report_ns = waited_ns_ + node_->election_timeout_ns();
   for (const auto& report : crashes->unreported(how_.descriptor.name))
-    propose({.session = {},
-             .sequence = {},
-             .lowest_unanswered = {},
-             .payload = encode_own(commands::report_crash, report)},
+    propose(sessionless(encode_own(commands::report_crash, report)),
             {.who = {}, .deadline_ns = deadline_after(0)});
+}
+
+void group_replica::warn_of_crashes(node_id peer) {
+  const auto& crashes = storage_->crashes;
+  if (!leading_ || !crashes || crashes->is_empty() || peer == node_->options.id || !members_->is_member(peer) || !logs_outcomes())
+    return;
+  for (const auto& report : crashes->unreported(how_.descriptor.name))
+    send(peers_->sender, transport_send{how_.descriptor.group, {{peer, raft::forward_proposal{{}, sessionless(encode_own(commands::report_crash, report))}}}});
+}
+
+void group_replica::heed_crash(const raft::command& forwarded) {
+  if (leading_ && storage_->crashes && is_own(forwarded.payload, commands::report_crash))
+    if (auto report = try_body_of<outcomes::crash_report>(forwarded.payload.view()))
+      storage_->crashes->adopt(*std::move(report));
 }
 
 } // namespace caucus

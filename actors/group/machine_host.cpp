@@ -84,10 +84,10 @@ bool machine_host::try_take(machine_work& work) {
 }
 
 caf::resumable::resume_result machine_host::resume(spelling::run_queue* host, size_t messages) {
+  context(host);
   if (calls_)
     begin_turn();
   if (taken_) {
-    context(host);
     prefetch(how_.machine.get());
     prefetch(how_.place.get());
     prefetch(taken_->callers.data());

@@ -25,6 +25,8 @@ struct stored_crash {
   text message{};
 };
 
+constexpr size_t crashes_max = 1000;
+
 constinit thread_local const crash_file::scope* running_scope = nullptr;
 
 void blame_running_call() noexcept {
@@ -97,7 +99,7 @@ void crash_file::scope::record() const noexcept {
 
 crash_file::crash_file(const std::string& directory, uint32_t program)
   : path_{directory + "/crashed-calls"}, program_{program} {
-  constexpr size_t crashes_max = 1000;
+  
   std::ifstream file{path_, std::ios::binary};
   for (stored_crash x; file.read(reinterpret_cast<char*>(&x), sizeof x);) {
     x.group.back() = x.actor.back() = x.message.back() = '\0';
@@ -118,6 +120,15 @@ std::vector<crash_report> crash_file::unreported(std::string_view group) const {
   auto found = unreported_;
   std::erase_if(found, [&](const auto& x) { return !group.empty() && x.group != group; });
   return found;
+}
+
+void crash_file::adopt(crash_report report) {
+  if (report.program != checksum_of_program())
+    return;
+  const std::lock_guard guard{mutex_};
+  if (unreported_.size() < crashes_max && !std::ranges::contains(unreported_, report.fingerprint, &crash_report::fingerprint))
+    unreported_.push_back(std::move(report));
+  is_empty_ = false;
 }
 
 void crash_file::note_reported(uint64_t fingerprint) {

@@ -66,9 +66,11 @@ public:
   crash_file(const std::string& directory, uint32_t program);
 
   [[nodiscard]] bool is_empty() const noexcept { return is_empty_; }
-  /// Those that no shard has recorded yet. All of them if `group` is empty.
+  /// Those that no shard has recorded yet, with adopted ones. All of them if `group` is empty.
   [[nodiscard]] std::vector<crash_report> unreported(std::string_view group = {}) const;
-  void note_reported(uint64_t fingerprint);
+  /// Another node has crashed with this call. It counts if that has run the same executable.
+ void adopt(crash_report report);
+ void note_reported(uint64_t fingerprint);
 
 private:
   const std::string path_;

@@ -43,7 +43,7 @@ bool copy_difference(std::string_view& writes, record_table& into, write_observe
     base && checksum_of(*base) == checksum ? apply_difference(*base, steps) : std::nullopt;
   if (!after)
     return false;
-  if (other_key.empty())
+  if (other_key.empty() && !is_derived(key))
     copy_record(key, base, std::move(after), into, observer);
   else
     copy_record(key, find_unless_derived(into, key), std::move(after), into, observer);

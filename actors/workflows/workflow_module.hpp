@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/modules/keys/causes.hpp"
+#include "actors/modules/keys/kept_numbers.hpp"
 #include "actors/modules/pauses/pauses.hpp"
 #include "actors/modules/states/named_states.hpp"
 #include "actors/workflows/function_thread.hpp"

@@ -72,6 +72,11 @@ public:
   [[nodiscard]] uint64_t session() const noexcept { return session_; }
   [[nodiscard]] bool needs_session() const noexcept { return session_ == 0 && !slots_.empty(); }
 
+  /// Whether a shard has deferred a call, which may then stay unanswered for long.
+  [[nodiscard]] bool has_waiting_calls() const noexcept { return !waiting_.empty(); }
+  /// Whether a call for the same actor as `request` is unanswered, and has no later deadline.
+  [[nodiscard]] bool has_call_before(const shared_bytes& request, clock::time_point deadline) const;
+
   void add(operation what);
   void opened(uint64_t session);
 

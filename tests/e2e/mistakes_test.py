@@ -68,9 +68,8 @@ class Mistakes(ProcessTest):
         with self.assertRaisesRegex(Refused, "type 'wallet', the field 'points' stands where the field 'cents'"):
             node.start("--build=swapped_fields")
         node.start("--build=higher_fee")
-        for group in (SHARD, "own"):
-            self.await_output("ends in another state than before", "why", group)
-        self.assertEqual(self.call("other/bob", "cents"), 7)
+        self.await_output("ends in another state than before", "why", "own")
+        self.assertEqual([self.call(x, "cents") for x in ("wallet/ann", "other/bob")], [99, 7])
         for options in ([], ["--build=higher_fee"]):
             node.stop()
             node.start(*options)
@@ -84,31 +83,31 @@ class Mistakes(ProcessTest):
         start = int(self.await_line(node, r"--accept-change=replay@(\d+)")[1])
         node.kill()
         node.start("--build=higher_fee", f"--accept-change=retry@{start}")
-        self.await_line(node, f"group={SHARD} .*--accept-change=replay@{start + 1}")
+        self.await_line(node, f"group=own .*--accept-change=replay@{start + 1}")
         node.kill()
         node.start("--build=higher_fee", f"--accept-change=replay@{start + 1}")
-        self.assertEqual(self.call("wallet/ann", "cents"), 98)
-        self.await_line(node, f"group={SHARD} event=change_accepted")
+        self.assertEqual([self.call(x, "cents") for x in ("wallet/ann", "_/own")], [99, 98])
+        self.await_line(node, "group=own event=change_accepted")
 
     def test_a_handler_that_ends_the_process_costs_only_its_group(self):
         node, = self.found(1)
-        self.request(node, "POST", "/v1/actors/wallet/ann/act", '["abort", ""]')
+        self.request(node, "POST", "/v1/actors/_/own/act", '["abort", ""]')
         for _ in range(3):
             self.assertEqual(node.process.wait(60), -6)
             node.kill()
             node.launch()
         node.await_start()
-        index = self.await_line(node, r"repeatedly ended .* entry (\d+) \(act\(text, text\) for wallet/ann\)")[1]
+        index = self.await_line(node, r"repeatedly ended .* entry (\d+) \(act\(text, text\) for own\)")[1]
         self.await_line(node, f"event=ended_in_handler .*entry {index} ")
-        self.await_output(SHARD, "status")
+        self.await_output("repeatedly ended", "why", "own")
         self.assertEqual(self.call("other/bob", "pay", 2), 8)
         node.stop()
-        subprocess.run([BUILD / "bin/caucus", "log", "skip", node.data, "--group", SHARD, "--index", index], check=True)
+        subprocess.run([BUILD / "bin/caucus", "log", "skip", node.data, "--group", "own", "--index", index], check=True)
         node.start()
-        self.assertEqual(self.call("wallet/ann", "cents"), 99)
+        self.assertEqual(self.call("_/own", "cents"), 99)
 
     def skip_fatal_message(self, sender):
-        """Has `sender` end the nodes, restarts them until the shard has stopped, and skips the message."""
+        """Has `sender` end the nodes, restarts them until the own group has stopped, and skips the message."""
         def await_supervised(what, condition):
             def restart_and_check():
                 for node in self.x.nodes:
@@ -119,15 +118,15 @@ class Mistakes(ProcessTest):
             wait_until(what, restart_and_check, 120, poll=0.1)
 
         def skip(flag):
-            return self.x.tool("skip", SHARD, flag, "--timeout", 2000, status=None)
-        self.request(self.x.nodes[0], "POST", f"/v1/actors/{sender}/act", '["relay abort", "ann"]')
-        stopped = rf"repeatedly ended .*act\(text, text\) for wallet/ann from {sender}"
+            return self.x.tool("skip", "own", flag, "--timeout", 2000, status=None)
+        self.request(self.x.nodes[0], "POST", f"/v1/actors/{sender}/act", '["relay abort", ""]')
+        stopped = rf"repeatedly ended .*act\(text, text\) for own from {sender}"
         await_supervised("the crashes", lambda: sum(bool(re.search(stopped, x.log.read_text()))
                                                     for x in self.x.nodes) >= 2)
         await_supervised("the dry run", lambda: "would skip message 2 " in skip("--dry-run"))
         # The third node may still end during the skip, which then has to be repeated.
         await_supervised("the skip", lambda: "skipped: no replica" in skip("--yes")
-                         and "all 3 voters are well" in self.x.tool("why", SHARD, status=None))
+                         and "all 3 voters are well" in self.x.tool("why", "own", status=None))
 
     def replace_disk(self, node, *options):
         node.wipe()
@@ -138,13 +137,13 @@ class Mistakes(ProcessTest):
         nodes = self.found(3)
         if not (nodes[0].data / "executed").exists():
             self.skipTest("the file system doesn't overwrite in place")
-        self.assertIn("no replica", self.x.tool("skip", SHARD, "--yes", status=1))
+        self.assertIn("no replica", self.x.tool("skip", "own", "--yes", status=1))
         for sender, cents in (("other/eve", 113), ("other/ivy", 127)):
             self.skip_fatal_message(sender)
-            self.assertEqual(self.call("wallet/ann", "cents"), cents)
-        self.assertIn("skipped by an operator", self.inspect("wallet/ann")["dead_letters"][0]["reason"])
+            self.assertEqual(self.call("_/own", "cents"), cents)
+        self.assertIn("skipped by an operator", self.inspect("_/own")["dead_letters"][0]["reason"])
         self.replace_disk(nodes[2])  # Its new replica doesn't know of the skips.
-        self.await_output("all replicas have a snapshot", "snapshot-kind", "wallet")
+        self.await_output("all replicas have a snapshot", "snapshot-kind", "_/own")
 
     def test_snapshots_of_a_kind_keep_a_changed_handler_from_old_commands(self):
         nodes = self.found(3)
@@ -164,13 +163,13 @@ class Mistakes(ProcessTest):
 
     def test_a_handler_that_never_returns_is_logged_with_its_entry_and_can_be_skipped(self):
         node, = self.found(1)
-        self.request(node, "POST", "/v1/actors/wallet/ann/act", '["loop", ""]')
-        self.await_line(node, rf"group={SHARD} event=handler_stuck entry=[1-9]")
+        self.request(node, "POST", "/v1/actors/_/own/act", '["loop", ""]')
+        self.await_line(node, r"group=own event=handler_stuck entry=[1-9]")
         self.assertEqual(self.call("other/bob", "pay", 2), 8)
-        self.assertIn("only after a restart: 1.", self.x.tool("skip", SHARD, "--yes"))
+        self.assertIn("only after a restart: 1.", self.x.tool("skip", "own", "--yes"))
         node.kill()
         node.start()
-        self.assertEqual(self.call("wallet/ann", "cents"), 99)
+        self.assertEqual(self.call("_/own", "cents"), 99)
 
     def test_an_operator_chooses_between_replicas_that_all_differ(self):
         nodes = self.found(3)

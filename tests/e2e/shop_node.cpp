@@ -44,7 +44,7 @@ public:
     }
     for (int i = 0; i < buyers; ++i)
       threads_.emplace_back(
-        [this, name = std::to_string(::getpid()) + "-"
+        [this, name = "careful-" + std::to_string(::getpid()) + "-"
                       + std::to_string(next_++)](const std::stop_token& stop) { buy(name, stop); });
     return "ok";
   }

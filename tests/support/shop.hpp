@@ -100,7 +100,8 @@ struct shop {
   bill operator()(caucus::effects& out, order_atom, const item& what) {
     if (out.version() < 2 && !labels.empty()) // Old replicas would now have another amount.
       ++owed;
-    labels = labels.substr(labels.size() - std::min<size_t>(labels.size(), 40)) + what.label + ",";
+    if (out.version() >= 2 || !out.name().starts_with("careful"))
+ labels = labels.substr(labels.size() - std::min<size_t>(labels.size(), 40)) + what.label + ",";
     if (what.cents == audited_cents) {
       out.after(std::chrono::milliseconds{1}, audit_atom_v);
       out.tell(caucus::named<shop_actor>("shop", "auditor"), audit_atom_v);

@@ -3,7 +3,7 @@
 #include "actors/call/visitor.hpp"
 #include "actors/modules/common/handler_run.hpp"
 #include "actors/modules/common/late_calls.hpp"
-#include "actors/modules/keys/causes.hpp"
+#include "actors/modules/common/causes.hpp"
 
 namespace caucus::modules {
 

@@ -3,7 +3,7 @@
 #include "actors/data/data_model.hpp"
 #include "actors/messaging/call_formats.hpp"
 #include "actors/messaging/message_rules.hpp"
-#include "actors/modules/keys/causes.hpp"
+#include "actors/modules/common/causes.hpp"
 #include "caucus/named_actors.hpp"
 
 #include <nlohmann/json.hpp>

@@ -2,7 +2,7 @@
 
 #include "actors/call/written_error.hpp"
 #include "actors/modules/common/handler_run.hpp"
-#include "actors/modules/keys/causes.hpp"
+#include "actors/modules/common/causes.hpp"
 #include "actors/modules/mail/mail.hpp"
 
 namespace caucus::modules {

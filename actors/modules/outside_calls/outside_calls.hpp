@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/modules/keys/causes.hpp"
+#include "actors/modules/keys/kept_numbers.hpp"
 #include "actors/modules/mail/mail.hpp"
 #include "actors/modules/outside_calls/call_table.hpp"
 

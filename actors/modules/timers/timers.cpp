@@ -2,8 +2,9 @@
 
 #include "actors/call/written_error.hpp"
 #include "actors/modules/common/handler_run.hpp"
-#include "actors/modules/keys/causes.hpp"
+#include "actors/modules/common/causes.hpp"
 #include "actors/modules/timers/timer_names.hpp"
+#include "actors/data/data_model.hpp"
 
 #include <nlohmann/json.hpp>
 

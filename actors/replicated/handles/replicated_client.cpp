@@ -204,6 +204,12 @@ void replicated_client::flush() {
     quit(caf::exit_reason::user_shutdown);
 }
 
+bool replicated_client::follows_command(const question& x) {
+  const auto& of = lane_of(x.what);
+  // All requests have the same patience, so their deadlines are in their order.
+  return of.answered.upto() < x.after && (!of.queue.has_waiting_calls() || of.queue.has_call_before(x.what.bytes, x.deadline));
+}
+
 void replicated_client::send_questions(clock_time now) {
   std::map<std::pair<freshness, uint64_t>, std::vector<question>> due;
   auto kept = questions_.begin();
@@ -212,7 +218,7 @@ void replicated_client::send_questions(clock_time now) {
       how_.gate.obstacle_or(next.ask_at == clock_time::max() ? obstacle_ : next.obstacle);
     if (next.deadline <= now)
       next.what.who->answer(failed_outcome(obstacle.code, obstacle.what));
-    else if (next.ask_at <= now && lane_of(next.what).answered.upto() >= next.after
+    else if (next.ask_at <= now && !follows_command(next)
              && !how_.gate.holds_query(next.what.bytes))
       due[terms_of(next)].push_back(std::move(next));
     else if (auto& place = *kept++; &place != &next)

@@ -33,7 +33,7 @@ double measure_until_delivered(caf::actor_system& system, const question& ask,
   const auto began = steady::now();
   const auto sent = ask_while(system, options.clients.front(), ask,
                               [end = began + duration] { return steady::now() < end; });
-  const auto wanted = delivered_before + sent * std::min<uint64_t>(options.nodes, 3);
+  const auto wanted = delivered_before + sent;
   while (tally::deliveries < wanted) {
     if (steady::now() > began + duration + patience)
       fail("the messages aren't delivered");

@@ -29,7 +29,7 @@ struct tally {
   }
   int64_t operator()(caf::get_atom) const { return count; }
 
-  /// Executed by all replicas in this process. No part of any state.
+  /// Executed by the leaders in this process. No part of any state.
   static inline std::atomic<uint64_t> deliveries{0};
 };
 

@@ -103,7 +103,7 @@ void add_totals(json& summary, const actor_stats& stats) {
     summary[field] = total;
   }
   summary["slow_calls"] = stats.slow_calls;
- summary["paused"] = json::array();
+  summary["paused"] = json::array();
   for (const auto& [name, group] : stats.groups)
     for (const auto& actor : array_field(group, "paused"))
       summary["paused"].push_back(actor);
@@ -111,7 +111,10 @@ void add_totals(json& summary, const actor_stats& stats) {
 
 void print_totals(const json& summary) {
   for (const auto& call : summary["slow_calls"])
-    std::cout << "slow handler: " << caucus::printable(string_field(call, "message")) << " for " << caucus::printable(string_field(call, "actor")) << " has run on node " << int_field(call, "node") << " for " << int_field(call, "running_ms") / 1000 << " s\n";
+    std::cout << "slow handler: " << caucus::printable(string_field(call, "message")) << " for "
+              << caucus::printable(string_field(call, "actor")) << " has run on node "
+              << int_field(call, "node") << " for " << int_field(call, "running_ms") / 1000
+              << " s\n";
   if (summary["timers"] != 0)
     std::cout << "pending timers: " << summary["timers"] << '\n';
   if (summary["large_actors"] != 0)

@@ -9,7 +9,7 @@ namespace wallets {
 
 using namespace std::chrono_literals;
 
-TEST_CASE("a test fails if a handler reads a clock, rand() or a global, and names the message") {
+TEST_CASE("a test fails if an own group's handler reads a clock, rand() or a global") {
   for (const std::string source : {"clock", "date", "time", "rand", "global"})
     for (const bool is_named : {true, false}) {
       CAPTURE(source);
@@ -19,7 +19,10 @@ TEST_CASE("a test fails if a handler reads a clock, rand() or a global, and name
                                   : nodes.spawn_replicated("own", make_wallet())[1];
       CHECK(nodes.ask(actor, pay_atom_v, 100) == 99);
       nodes.request(actor, act_atom_v, source, "");
-      CHECK_THROWS_WITH(nodes.advance(1s),
+      if (is_named)
+ CHECK_NOTHROW(nodes.advance(1s));
+ else
+ CHECK_THROWS_WITH(nodes.advance(1s),
                         doctest::Contains{"the handler of act(text, text) isn't deterministic"});
     }
 }

@@ -56,9 +56,12 @@ struct wallet_cluster {
       ++count;
     return count;
   }
-  /// Waits for a line of each of the two groups.
+  bool logs(const std::string& words, size_t count = 1) {
+ return nodes.run_until([&] { return lines_with(words) >= count; }, 30s);
+ }
+ /// Waits for a line of each of the two groups.
   bool both_log(const std::string& words) {
-    return nodes.run_until([&] { return lines_with(words) >= 2; }, 30s);
+    return logs(words, 2);
   }
   void accept_last_refusal() {
     const std::string option = "--accept-change=";
@@ -143,22 +146,28 @@ TEST_CASE(
     for (const auto* group : {"own", "wallet/@0-of-1"})
       if (seed % 2 == 0)
         x.nodes.ask(*x.nodes.node(odd).group(group), caucus::transfer_leadership{odd});
-    for (const auto& actor : x.both(other))
-      REQUIRE_FALSE(x.nodes.ask(actor, pay_atom_v, 100).error());
+    const auto acknowledged = x.nodes.ask(x.both(other)[0], pay_atom_v, 100);
+    REQUIRE(acknowledged);
+    REQUIRE(x.nodes.ask(x.both(other)[1], pay_atom_v, 100));
+    const auto check_cents = [&] { // The shard keeps whatever its leader has answered.
+      CHECK(x.nodes.ask(x.both(odd)[0], cents_atom_v) == *acknowledged);
+      CHECK(x.nodes.ask(x.both(odd)[1], cents_atom_v) == 198);
+    };
     if (seed > 6) { // The healing is interrupted.
       x.nodes.advance(std::chrono::milliseconds{caucus::rng{seed}.below(4000)});
       x.nodes.crash(other);
       x.nodes.start(other);
     }
-    CHECK(x.both_log("event=state_replaced"));
+    CHECK(x.logs("event=state_replaced"));
     x.nodes.advance(10s);
-    CHECK(x.lines_with("event=state_replaced") == 2);
-    CHECK(x.lines_with("since entry ") >= 2);
-    x.check_cents(odd, 198);
+    CHECK(x.lines_with("event=state_replaced") == 1);
+    CHECK(x.lines_with("since entry ") >= 1);
+ CHECK(x.lines_with("of-1 event=state_differs") == 0);
+    check_cents();
     x.check_bystander(odd);
     x.nodes.crash(odd);
     x.nodes.start(odd);
-    x.check_cents(odd, 198);
+    check_cents();
   }
 }
 
@@ -173,7 +182,7 @@ TEST_CASE("a replica that waits to be healed doesn't help to outvote the last co
       x.nodes.crash(node);
       x.nodes.wipe(node);
       x.nodes.start(node);
-      REQUIRE(x.both_log("event=state_differs"));
+      REQUIRE(x.logs("event=state_differs"));
     }
     x.nodes.advance(30s);
     for (const uint64_t node : {1U, 2U, 3U})
@@ -186,13 +195,13 @@ TEST_CASE("if all replicas differ, none is overwritten, and the groups go on") {
   for (const auto& actor : x.both(1))
     REQUIRE_FALSE(x.nodes.ask(actor, act_atom_v, "global", "").error());
   x.nodes.advance(20s);
-  CHECK(x.lines_with("none has a majority") == 6);
+  CHECK(x.lines_with("none has a majority") == 3);
   CHECK(x.lines_with("state_replaced") == 0);
-  CHECK(x.nodes.node(2).metrics().find("caucus_replicas_disputed 2") != std::string::npos);
+  CHECK(x.nodes.node(2).metrics().find("caucus_replicas_disputed 1") != std::string::npos);
   CHECK(x.nodes.ask(x.nodes.node(1).actor<wallet_actor>("wallet", "abe"), pay_atom_v, 8) == 7);
 }
 
-TEST_CASE("a kind doesn't switch to a program that can't replay its log") {
+TEST_CASE("an own group doesn't switch to a program that can't replay its log, and a kind does") {
   for (const uint64_t count : {1U, 3U}) {
     CAPTURE(count);
     wallet_cluster x{count};
@@ -208,12 +217,14 @@ TEST_CASE("a kind doesn't switch to a program that can't replay its log") {
           == 104);
     x.deploy<build::without_bonus>();
     restart_all(&caucus::testing::cluster::crash);
-    CHECK(x.both_log("the command may have been acknowledged"));
+    CHECK(x.logs("the command may have been acknowledged"));
     CHECK(x.lines_with("skip") == 0);
-    CHECK(x.lines_with("version_switched") == 0);
+    CHECK(x.lines_with("version_switched kind=_/own") == 0);
+    CHECK(x.nodes.node(1).version("wallet") == 2);
+    CHECK(x.nodes.ask(x.both(1)[0], cents_atom_v) == 104);
     x.check_bystander(1);
 
-    x.deploy<build::correct>();
+    x.nodes.upgrade("own", make_wallet());
     restart_all(&caucus::testing::cluster::stop);
     x.check_cents(1, 104);
 
@@ -225,18 +236,21 @@ TEST_CASE("a kind doesn't switch to a program that can't replay its log") {
   }
 }
 
-TEST_CASE("a write to a new field before the switch is reported with the field") {
+TEST_CASE("a write to a new field before the switch is reported in an own group, and left to an old node in a shard") {
   wallet_cluster x{3};
   x.deploy<build::with_visits>();
   x.nodes.crash(1);
   x.nodes.start(1);
   x.nodes.advance(5s);
   CHECK(x.lines_with("upgrade_hazard") == 0);
+ x.nodes.ask(*x.nodes.node(1).group("wallet/@0-of-1"), caucus::transfer_leadership{1});
   for (const auto& actor : x.both(1))
     CHECK(x.nodes.ask(actor, pay_atom_v, 100) == 198);
-  CHECK(x.both_log("discarded (new fields: wallet.visits)"));
+  CHECK(x.logs("discarded (new fields: wallet.visits)"));
   x.nodes.advance(10s);
   CHECK(x.lines_with("state_differs") == 0);
+ CHECK(x.lines_with("discarded (new fields") == 1);
+ CHECK(x.lines_with("calls wait for the switch") == 1);
 }
 
 TEST_CASE("a message that is sent to a mistyped name becomes a dead letter, which is logged") {

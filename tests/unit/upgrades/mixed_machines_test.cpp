@@ -45,6 +45,8 @@ struct mixed_group {
   [[nodiscard]] shared_bytes new_order(int64_t cents) const {
     return request<second::shop_actor>(order_atom_v, second::item{cents, "tea"});
   }
+  /// Its new field has the initial value, so the old version can hold it.
+  [[nodiscard]] shared_bytes unlabelled_order(int64_t cents) const { return request<second::shop_actor>(order_atom_v, second::item{cents}); }
   /// Both have to give the same answer, and to reach the same state.
   apply_result apply(const shared_bytes& command) {
     const auto by_older = older.apply(command);
@@ -128,8 +130,8 @@ TEST_CASE("requests fit the version in force, although the next one has just bee
   REQUIRE(programs->enter("shop", table).ok());
   const auto version = programs->open("shop", "shop/main");
   const version_gate gate{table.rows, version};
-  const auto converted_order = [&] {
-    command order{.payload = x.new_order(5)};
+  const auto converted = [&](shared_bytes payload) {
+ command order{.payload = std::move(payload)};
     gate.convert({&order, 1});
     return std::string{order.payload.view()};
   };
@@ -140,11 +142,12 @@ TEST_CASE("requests fit the version in force, although the next one has just bee
   REQUIRE(version->switch_to(x.first_record).ok());
   REQUIRE_FALSE(gate.holds_commands());
   programs->adopt("shop", x.second_record);
-  CHECK(converted_order() == x.old_order(5).view());
+  CHECK(converted(x.unlabelled_order(5)) == x.old_order(5).view());
+ CHECK(converted(x.new_order(5)) == x.new_order(5).view());
   CHECK(gate.holds_delivery(delivery));
 
   REQUIRE(version->switch_to(x.second_record).ok());
-  CHECK(converted_order() == x.new_order(5).view());
+  CHECK(converted(x.unlabelled_order(5)) == x.unlabelled_order(5).view());
   CHECK_FALSE(gate.holds_delivery(delivery));
 }
 
@@ -166,12 +169,13 @@ TEST_CASE("a retry with an idempotency key is recognized across the switch") {
   };
   REQUIRE(x.apply(switch_to(x.first_record)).ok());
   const auto converted =
-    convert_request(make_second().table().rows, keyed(x.new_order(5)).view(), {{"item", 1}});
+    convert_request(make_second().table().rows, keyed(x.unlabelled_order(5)).view(), {{"item", 1}});
   REQUIRE(converted);
   CHECK(converted->view() == keyed(x.old_order(5)).view());
   CHECK(x.apply(*converted)->view().front() == 0);
   REQUIRE(x.newer.apply(switch_to(x.second_record)).ok());
-  CHECK(x.newer.apply(keyed(x.new_order(5)))->view().front() == 1);
+  CHECK(x.newer.apply(keyed(x.unlabelled_order(5)))->view().front() == 1);
+ CHECK(x.newer.apply(keyed(x.new_order(5)))->view().front() == 1); // As release 0.3.0 has answered.
   CHECK(x.newer.apply(keyed(x.new_order(6)))->view().front() == 2);
 }
 

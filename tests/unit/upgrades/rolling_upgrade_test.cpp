@@ -52,8 +52,8 @@ public:
   /// Each node sends all that the first release can, as its own program does.
   void order_on_all() {
     for (uint64_t id = 1; id <= count_; ++id)
-      for (const auto* name : {"", "alice", "bob", "carol"})
-        is_new_[id] ? order(shop_on<second::shop_actor>(id, name), name, second::item{2, "tea"})
+      for (const auto* name : {"", "careful-alice", "careful-bob", "careful-carol"})
+        is_new_[id] ? order(shop_on<second::shop_actor>(id, name), name, new_item())
                     : order(shop_on<first::shop_actor>(id, name), name, first::item{2});
   }
   /// The empty name stands for the program's own shop.
@@ -64,7 +64,7 @@ public:
   }
   [[nodiscard]] uint32_t version() { return nodes.node(1).version("shop"); }
   void check_end() {
-    const auto passed = shop_on<first::shop_actor>(1, "passed");
+    const auto passed = shop_on<first::shop_actor>(1, "careful-passed");
     nodes.advance(3s);
     CHECK(nodes.ask(passed, bill_atom_v)->owed == passed_);
     CHECK_MESSAGE(nodes.log().find("quarantined") == std::string::npos, nodes.log());
@@ -73,13 +73,16 @@ public:
   caucus::testing::cluster nodes;
 
 private:
+  /// Before the switch, a label of its own would be refused.
+  second::item new_item() { return version() == 2 ? second::item{2, "tea"} : second::item{2}; }
+
   template <class Interface, class Item>
   void order(const Interface& shop, const std::string& name, const Item& what) {
     const auto billed = nodes.ask(shop, order_atom_v, what);
     REQUIRE_MESSAGE(billed, caf::to_string(billed.error()), nodes.log());
     CHECK(billed->owed == (owed_[name] += what.cents));
     CHECK(nodes.ask(shop, quote_atom_v, what) == owed_[name] + what.cents);
-    CHECK(nodes.ask(shop, pass_atom_v, "passed", what));
+    CHECK(nodes.ask(shop, pass_atom_v, "careful-passed", what));
     passed_ += what.cents;
   }
 
@@ -104,11 +107,12 @@ TEST_CASE("upgrade, rollback, drain and lost disks in a mixed cluster fail nothi
       x.restart(id, true);
       x.order_on_all();
     }
-    for (const auto* name : {"", "alice"}) {
+    for (const auto* name : {"", "careful-alice"}) {
       const auto shop = x.shop_on<second::shop_actor>(2, name);
       CHECK(is_not_executed_for(x.nodes.ask(shop, audit_atom_v), "all nodes run"));
       CHECK(is_not_executed_for(x.nodes.ask(shop, details_atom_v), "details"));
       CHECK(x.nodes.ask(shop, version_atom_v) == 1);
+ CHECK(is_not_executed_for(x.nodes.ask(shop, order_atom_v, second::item{2, "tea"}), "the arguments of order(item)"));
     }
     x.restart(4, false);
     x.order_on_all();
@@ -120,7 +124,7 @@ TEST_CASE("upgrade, rollback, drain and lost disks in a mixed cluster fail nothi
     REQUIRE(x.nodes.node(1).keep(caucus::node_id{3}).ok());
     CHECK(x.version() == 1);
 
-    const auto waiting = x.shop_on<second::shop_actor>(2, "alice");
+    const auto waiting = x.shop_on<second::shop_actor>(2, "careful-alice");
     for (const uint64_t id : {1U, 4U}) {
       x.restart(id, true);
       x.order_on_all();
@@ -149,7 +153,7 @@ TEST_CASE("a deferred upgrade can be taken back, and afterwards the old program 
   }
   REQUIRE(x.nodes.node(2).finish_upgrade("shop").ok());
   REQUIRE(x.nodes.node(2).finish_upgrade("main").ok());
-  CHECK(x.nodes.ask(x.shop_on<second::shop_actor>(2, "alice"), audit_atom_v) == 1);
+  CHECK(x.nodes.ask(x.shop_on<second::shop_actor>(2, "careful-alice"), audit_atom_v) == 1);
   x.nodes.advance(1s);
   x.nodes.stop(3);
   x.deploy(3, false);

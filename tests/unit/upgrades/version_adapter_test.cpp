@@ -42,7 +42,7 @@ caucus::errc reason_after(int misled_questions) {
     caf::actor_cast<caucus::group_actor>(nodes.system().spawn(changing_nodes, misled_questions));
   const auto adapter = caf::actor_cast<caucus::group_actor>(
     nodes.system().spawn<caucus::version_adapter>(group, make_second().table().rows));
-  const auto order = caucus::payload_of<second::shop_actor>(order_atom_v, second::item{2, "tea"});
+  const auto order = caucus::payload_of<second::shop_actor>(order_atom_v, second::item{2});
   const auto told = nodes.ask(adapter, caucus::command_batch{{caucus::command{.payload = order}}});
   REQUIRE(told);
   return told->at(0).reason;

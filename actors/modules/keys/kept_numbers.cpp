@@ -1,20 +1,6 @@
-#include "actors/modules/keys/causes.hpp"
-
-#include <openssl/sha.h>
+#include "actors/modules/keys/kept_numbers.hpp"
 
 namespace caucus::modules {
-
-std::string salted_hash(const machine_context& context, std::string_view bytes) {
-  constexpr size_t hash_bytes = 16;
-  const auto salted = messaging::encode(context.salt).append(bytes);
-  std::string hash(SHA256_DIGEST_LENGTH, '\0');
-  if (SHA256(reinterpret_cast<const unsigned char*>(salted.data()), salted.size(),
-             reinterpret_cast<unsigned char*>(hash.data()))
-      == nullptr)
-    throw std::bad_alloc{};
-  hash.resize(hash_bytes);
-  return hash;
-}
 
 // No named actor has the empty name, so no caller can use these keys.
 uint64_t kept_numbers::find(std::string_view name) const {
