@@ -10,7 +10,9 @@ namespace caucus {
 
 namespace {
 
-raft::command sessionless(shared_bytes payload) { return {raft::entry_kind::command, {}, {}, {}, std::move(payload)}; }
+raft::command sessionless(shared_bytes payload) {
+  return {raft::entry_kind::command, {}, {}, {}, std::move(payload)};
+}
 
 } // namespace
 
@@ -71,8 +73,7 @@ void group_replica::on_outcomes(group_outcomes& made) {
     const bool is_current = x.entry && x.round == leading_->round.number;
     if (is_current && how_.core.refusal_of({}) == errc::none) {
       for (auto& part : x.first_parts)
-        append_outcome(
-          {}, sessionless(std::move(part)));
+        append_outcome({}, sessionless(std::move(part)));
       append_outcome(x.origin, *std::move(x.entry));
       continue;
     }
@@ -132,10 +133,14 @@ void group_replica::report_crashes() {
 
 void group_replica::warn_of_crashes(node_id peer) {
   const auto& crashes = storage_->crashes;
-  if (!leading_ || !crashes || crashes->is_empty() || peer == node_->options.id || !members_->is_member(peer) || !logs_outcomes())
+  if (!leading_ || !crashes || crashes->is_empty() || peer == node_->options.id
+      || !members_->is_member(peer) || !logs_outcomes())
     return;
   for (const auto& report : crashes->unreported(how_.descriptor.name))
-    send(peers_->sender, transport_send{how_.descriptor.group, {{peer, raft::forward_proposal{{}, sessionless(encode_own(commands::report_crash, report))}}}});
+    send(peers_->sender,
+         transport_send{how_.descriptor.group,
+                        {{peer, raft::forward_proposal{
+                                  {}, sessionless(encode_own(commands::report_crash, report))}}}});
 }
 
 void group_replica::heed_crash(const raft::command& forwarded) {

@@ -86,9 +86,9 @@ replica_actor::behavior_type group_replica::make_behavior() {
   guarded([this] {
     look_for_room();
     look_at_node();
- if (leading_)
- for (const auto id : members_->members())
- warn_of_crashes(id);
+    if (leading_)
+      for (const auto id : members_->members())
+        warn_of_crashes(id);
     // The program may have changed since the snapshot. A peer that lacks earlier entries gets the
     // state, because executing them again could have another outcome.
     if (how_.loaded && storage_->progress->find(how_.descriptor.group.value()).finished_index != 0)
@@ -280,7 +280,7 @@ void group_replica::on_received(node_id from, raft::message& body) {
   bool is_change = false;
   if (auto* proposal = std::get_if<raft::forward_proposal>(&body)) {
     heed_crash(proposal->body);
- if (take_passed_on(from, *proposal) || run_first(proposal->request, from, proposal->body))
+    if (take_passed_on(from, *proposal) || run_first(proposal->request, from, proposal->body))
       return;
     input_bytes_ += proposal->body.payload.size();
     is_change = proposal->body.kind == raft::entry_kind::configuration;
@@ -312,7 +312,7 @@ void group_replica::on_peer_down(group_peer_down x) {
 
 void group_replica::on_peer_up(group_peer_up x) {
   const auto peer = x.peer;
- warn_of_crashes(peer);
+  warn_of_crashes(peer);
   note_lack();
   if (soft_.role == raft::role::leader && !peers_->lost.contains(peer))
     step(raft::peer_reachable{peer});

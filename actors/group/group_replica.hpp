@@ -168,9 +168,9 @@ private:
   void mind_shard();
   /// Tells the leader of the calls that have ended this node's last process.
   void report_crashes();
- /// A peer needs them before it has a quorum with this replica, because it answers queries itself.
- void warn_of_crashes(node_id peer);
- void heed_crash(const raft::command& forwarded);
+  /// A peer needs them before it has a quorum with this replica, because it answers queries itself.
+  void warn_of_crashes(node_id peer);
+  void heed_crash(const raft::command& forwarded);
 
   // Requests that aren't commands (group_requests.cpp).
   void on_open_session(const open_session& asked);

@@ -99,7 +99,7 @@ void crash_file::scope::record() const noexcept {
 
 crash_file::crash_file(const std::string& directory, uint32_t program)
   : path_{directory + "/crashed-calls"}, program_{program} {
-  
+
   std::ifstream file{path_, std::ios::binary};
   for (stored_crash x; file.read(reinterpret_cast<char*>(&x), sizeof x);) {
     x.group.back() = x.actor.back() = x.message.back() = '\0';
@@ -126,7 +126,8 @@ void crash_file::adopt(crash_report report) {
   if (report.program != checksum_of_program())
     return;
   const std::lock_guard guard{mutex_};
-  if (unreported_.size() < crashes_max && !std::ranges::contains(unreported_, report.fingerprint, &crash_report::fingerprint))
+  if (unreported_.size() < crashes_max
+      && !std::ranges::contains(unreported_, report.fingerprint, &crash_report::fingerprint))
     unreported_.push_back(std::move(report));
   is_empty_ = false;
 }

@@ -69,8 +69,8 @@ public:
   /// Those that no shard has recorded yet, with adopted ones. All of them if `group` is empty.
   [[nodiscard]] std::vector<crash_report> unreported(std::string_view group = {}) const;
   /// Another node has crashed with this call. It counts if that has run the same executable.
- void adopt(crash_report report);
- void note_reported(uint64_t fingerprint);
+  void adopt(crash_report report);
+  void note_reported(uint64_t fingerprint);
 
 private:
   const std::string path_;

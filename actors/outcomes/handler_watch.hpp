@@ -31,6 +31,7 @@ public:
   public:
     /// Called under the `mutex`, on any thread, while the shard is as the handler has found it.
     virtual void on_detached() = 0;
+    [[nodiscard]] virtual int64_t late_after_ns() const noexcept { return patience_ns; }
 
   protected:
     ~run() = default;
@@ -79,7 +80,8 @@ public:
       return;
     if (std::exchange(seen_run_, runs_) != runs_)
       seen_ns_ = now_ns;
-    else if (now_ns - seen_ns_ >= patience_ns / 10 * 9) // Ticks may come a little early.
+    else if (now_ns - seen_ns_
+             >= running_->late_after_ns() / 10 * 9) // Ticks may come a little early.
       detach_running();
   }
 

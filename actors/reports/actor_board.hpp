@@ -81,16 +81,6 @@ struct actor_gauge {
     return backlogged_;
   }
 
-  void set_running_workflow(std::string_view name) {
-    const std::lock_guard guard{mutex_};
-    running_workflow_ = name;
-  }
-  /// The workflow whose function is running. Empty if there is none.
-  [[nodiscard]] std::string running_workflow() const {
-    const std::lock_guard guard{mutex_};
-    return running_workflow_;
-  }
-
   void set_calls(call_figures_map figures) {
     const std::lock_guard guard{mutex_};
     calls_.swap(figures);
@@ -106,7 +96,6 @@ private:
   call_figures_map calls_;
   std::vector<std::string> paused_names_;
   std::string backlogged_;
-  std::string running_workflow_;
 };
 
 /// A named actor's handler that its shard has left behind.

@@ -63,6 +63,7 @@ private:
   };
 
   class decision_batch;
+  class watched_function;
 
   [[nodiscard]] std::shared_ptr<const instance>
   load_instance(std::optional<std::string_view> stored) const {
@@ -81,12 +82,12 @@ private:
 
   // workflow_module_leader.cpp
   void run_functions(decision_batch& batch, uint64_t term);
-  void decide_queued(decision_batch& batch, uint64_t term, execution_cache& cache) const;
+  void decide_queued(decision_batch& batch, uint64_t term, execution_cache& cache);
   /// Queues some of the workflows that another leader or version has paused for their code.
   void retry_paused(decision_batch& batch);
   [[nodiscard]] uint64_t leader_stamp() const;
   [[nodiscard]] decision decide(const std::string& actor, decision_batch& batch,
-                                execution_cache& cache) const;
+                                execution_cache& cache);
   [[nodiscard]] decision pause_for_fault(const std::string& actor, std::string_view reason) const;
   [[nodiscard]] bool is_worth_caching(const execution& run, const decision& made) const;
 
@@ -101,7 +102,9 @@ private:
   int64_t next_trouble_line_ns_ = 0;
 
   // None of these is replicated.
-  std::unique_ptr<function_thread> functions_; ///< Null until this replica runs one.
+  std::shared_ptr<function_thread> functions_; ///< Null until this replica runs one.
+  /// The workflows whose functions were left behind. Each pointer expires when its function waits.
+  std::map<std::string, std::weak_ptr<void>> late_functions_;
   int64_t next_leak_line_ns_ = 0;
   uint64_t leading_term_ = 0; ///< In which the agenda was last read.
   /// The first key that `retry_paused` hasn't tried in this term and version. Empty if there is

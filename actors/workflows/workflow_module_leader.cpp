@@ -2,6 +2,7 @@
 
 #include "actors/call/visitor.hpp"
 #include "actors/json/text_sink.hpp"
+#include "actors/modules/common/late_calls.hpp"
 #include "actors/workflows/workflow_module.hpp"
 
 namespace caucus::workflows {
@@ -19,24 +20,6 @@ constexpr uint32_t attempts_max = 3;
 /// The name and the other fields of a decision, and the head of its command.
 constexpr size_t decision_overhead_bytes = 700;
 
-/// Lets the node's log name a function that never waits.
-class running_workflow_note {
-public:
-  running_workflow_note(actor_gauge* gauge, std::string_view actor) : gauge_{gauge} {
-    if (gauge_ != nullptr)
-      gauge_->set_running_workflow(actor);
-  }
-  ~running_workflow_note() {
-    if (gauge_ != nullptr)
-      gauge_->set_running_workflow({});
-  }
-  running_workflow_note(const running_workflow_note&) = delete;
-  running_workflow_note& operator=(const running_workflow_note&) = delete;
-
-private:
-  actor_gauge* gauge_;
-};
-
 using record_list = std::vector<std::pair<std::string, std::string>>;
 
 record_list read_list(const tables::record_store& records, const std::string& from,
@@ -50,6 +33,42 @@ record_list read_list(const tables::record_store& records, const std::string& fr
 }
 
 } // namespace
+
+/// Lets the shard go on with another thread if a function doesn't wait. A function that has been
+/// late and has then waited is known to end, so its next run holds the shard up instead.
+class workflow_module::watched_function final : private outcomes::handler_watch::run {
+public:
+  watched_function(workflow_module& owner, const std::string& actor)
+    : owner_{owner},
+      actor_{actor},
+      is_watched_{late_->watch.is_armed && owner.late_functions_.erase(actor) == 0} {}
+
+  /// Throws `run_abandoned` if the function was late.
+  void feed(execution& function, event next) {
+    if (!is_watched_)
+      return function.read(std::move(next));
+    late_->watch.begin(*this);
+    function.read(std::move(next));
+    if (!late_->watch.end(*this))
+      throw outcomes::run_abandoned{};
+  }
+
+private:
+  [[nodiscard]] int64_t late_after_ns() const noexcept override {
+    return 5 * outcomes::handler_watch::patience_ns;
+  }
+  void on_detached() override {
+    report_ = owner_.context_.report_late(actor_, "run");
+    owner_.late_functions_[actor_] = report_;
+    owner_.functions_.reset();
+  }
+
+  workflow_module& owner_; ///< Not for a late thread.
+  const std::string& actor_;
+  const std::shared_ptr<modules::late_calls> late_ = owner_.context_.late;
+  const bool is_watched_;
+  std::shared_ptr<void> report_;
+};
 
 /// Packs decisions into the commands of an agenda.
 class workflow_module::decision_batch {
@@ -103,14 +122,19 @@ int64_t workflow_module::add_to_agenda(agenda& due, const agenda_query& asked) {
   if (!next_retry_.empty())
     retry_paused(batch);
   batch.flush();
-  return next_retry_.empty() ? messaging::never_ns : asked.now_ns + retry_interval_ns;
+  if (!next_retry_.empty())
+    return asked.now_ns + retry_interval_ns;
+  return late_functions_.empty() || queued_ == 0
+           ? messaging::never_ns
+           : asked.now_ns + outcomes::handler_watch::patience_ns;
 }
 
 void workflow_module::run_functions(decision_batch& batch, uint64_t term) {
   if (!functions_)
-    functions_ = std::make_unique<function_thread>();
+    functions_ = std::make_shared<function_thread>();
+  const auto thread = functions_; // A late function keeps it.
   abandoned_functions abandoned;
-  functions_->run([&](execution_cache& cache) {
+  thread->run([&](execution_cache& cache) {
     decide_queued(batch, term, cache);
     abandoned = execution::take_abandoned();
   });
@@ -125,8 +149,7 @@ void workflow_module::run_functions(decision_batch& batch, uint64_t term) {
                     "wait in no destructor or noexcept function; it leaks memory\"");
 }
 
-void workflow_module::decide_queued(decision_batch& batch, uint64_t term,
-                                    execution_cache& cache) const {
+void workflow_module::decide_queued(decision_batch& batch, uint64_t term, execution_cache& cache) {
   const auto prefix = prefix_of(list::queued);
   for (const auto& [key, value] : read_list(context_.records, prefix, prefix)) {
     const auto actor = key.substr(prefix.size() + sizeof(uint64_t));
@@ -137,6 +160,9 @@ void workflow_module::decide_queued(decision_batch& batch, uint64_t term,
         paused != nullptr && paused->cause != messaging::pause_cause::resumed) {
       batch.add(actor, pause_for_fault(
                          actor, "its actor was paused; run caucus resume, and then use --resume"));
+    } else if (const auto late = late_functions_.find(actor);
+               late != late_functions_.end() && !late->second.expired()) {
+      continue;
     } else if (is_suspect && queued.term < term) {
       if (queued.attempts < attempts_max)
         return batch.add_attempt(key);
@@ -177,10 +203,10 @@ uint64_t workflow_module::leader_stamp() const {
 }
 
 decision workflow_module::decide(const std::string& actor, decision_batch& batch,
-                                 execution_cache& cache) const {
+                                 execution_cache& cache) {
   const auto state = load_instance(states_.stored_state(actor));
 
-  const running_workflow_note note{context_.gauge.get(), actor};
+  watched_function watched{*this, actor};
   const auto key = state->id + state->revision;
   auto run = cache.take(key);
   if (!run || run->self().name != actor)
@@ -192,10 +218,10 @@ decision workflow_module::decide(const std::string& actor, decision_batch& batch
   batch.events_read += unread;
   if (unread <= short_journal_events) // Unlike a scan, a lookup of a new element reads no file.
     while (run->events_read() < state->journal.size())
-      run->read(state->journal.at(run->events_read()));
+      watched.feed(*run, state->journal.at(run->events_read()));
   while (run->events_read() < state->journal.size())
     for (auto& next : state->journal.from(run->events_read(), short_journal_events))
-      run->read(std::move(next));
+      watched.feed(*run, std::move(next));
   auto made = run->decide(batch.terms);
   if (made.pause.is_on())
     made.pause.leader_stamp = leader_stamp();

@@ -71,11 +71,11 @@ class Crashes(ProcessTest):
         cluster.prepare(3).init().call("errand/stuck/start", {"deposits": 0, "seconds": -1})
 
         def is_named_by(node):
-            return 'workflow="errand/stuck"' in node.log.read_text()
-        leader = wait_until("the warning", lambda: next(filter(is_named_by, cluster.nodes), None), 120, poll=0.2)
-        self.assertIn(cluster.run_tool("pause", "errand/stuck").returncode, (0, 3))
-        leader.kill()
-        leader.start()
+            return 'event=handler_slow actor="errand/stuck"' in node.log.read_text()
+        wait_until("the warning", lambda: any(map(is_named_by, cluster.nodes)), 120, poll=0.2)
+        for number in range(20):
+            cluster.call(f"errand/other-{number}/run", {"deposits": 1, "seconds": 0})
+        self.assertEqual(cluster.run_tool("pause", "errand/stuck").returncode, 0)
         wait_until("the pause", lambda: "status: paused" in cluster.run_tool("workflow", "errand/stuck").stdout, 120)
 
     def test_a_function_that_ends_the_process_is_paused(self):

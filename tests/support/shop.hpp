@@ -101,7 +101,8 @@ struct shop {
     if (out.version() < 2 && !labels.empty()) // Old replicas would now have another amount.
       ++owed;
     if (out.version() >= 2 || !out.name().starts_with("careful"))
- labels = labels.substr(labels.size() - std::min<size_t>(labels.size(), 40)) + what.label + ",";
+      labels =
+        labels.substr(labels.size() - std::min<size_t>(labels.size(), 40)) + what.label + ",";
     if (what.cents == audited_cents) {
       out.after(std::chrono::milliseconds{1}, audit_atom_v);
       out.tell(caucus::named<shop_actor>("shop", "auditor"), audit_atom_v);

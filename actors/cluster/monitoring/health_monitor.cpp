@@ -80,16 +80,6 @@ void health_monitor::begin_round() {
   answer_waiters();
 }
 
-/// Further fields of a log line. Empty unless the group is in a workflow's function.
-static std::string describe_running_workflow(actor_board& board, const std::string& group) {
-  const auto gauge = board.find(group);
-  const auto name = gauge ? gauge->running_workflow() : "";
-  return name.empty()
-           ? ""
-           : " workflow=" + json_codec::quoted(messaging::actor_path(kind_of(group), name))
-               + R"( action="run caucus pause for this workflow, then kill this node")";
-}
-
 void health_monitor::look_for_stuck_handlers() {
   constexpr int64_t logged_after_ms = 10'000;
   auto before = context_.reports.replicas.stuck();
@@ -98,8 +88,7 @@ void health_monitor::look_for_stuck_handlers() {
     if (running_ms >= logged_after_ms && before[group] < logged_after_ms)
       context_.node.log().warning("group=" + group + " event=handler_stuck entry="
                                   + std::to_string(context_.host.running_entry(group))
-                                  + " running_ms=" + std::to_string(running_ms)
-                                  + describe_running_workflow(*context_.reports.actors, group));
+                                  + " running_ms=" + std::to_string(running_ms));
   context_.reports.replicas.set_stuck(std::move(stuck));
   for (const auto& call : context_.reports.actors->slow_calls())
     if (const auto running_ms = call->running_ms();

@@ -1,9 +1,9 @@
 #include "actors/modules/calls/call_executor.hpp"
 
 #include "actors/call/visitor.hpp"
+#include "actors/modules/common/causes.hpp"
 #include "actors/modules/common/handler_run.hpp"
 #include "actors/modules/common/late_calls.hpp"
-#include "actors/modules/common/causes.hpp"
 
 namespace caucus::modules {
 

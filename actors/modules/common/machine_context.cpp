@@ -45,6 +45,18 @@ void machine_context::set_random_source(context& of) const {
     of.set_random_source(draw_secret);
 }
 
+std::shared_ptr<void> machine_context::report_late(std::string_view actor,
+                                                   const std::string& message) const {
+  const auto& host = late->watch.connected();
+  const auto running_ms = [now_ns = host.now_ns, since_ns = host.now_ns()] {
+    return (now_ns() - since_ns) / 1'000'000;
+  };
+  return std::make_shared<std::array<std::shared_ptr<void>, 2>>(
+    std::array{host.hold_node(), listener.services ? listener.services->board->add_slow_call(
+                                   {path_of(actor), message, running_ms})
+                                                   : nullptr});
+}
+
 uint64_t machine_context::draw_random() {
   if (!is_simulated())
     return draw_secret();

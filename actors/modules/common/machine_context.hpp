@@ -60,6 +60,11 @@ public:
   /// Such a number, for a draft's own use.
   [[nodiscard]] uint64_t draw_random();
 
+  /// For code that the shard leaves behind. While the result exists, the status names it, and the
+  /// node doesn't end.
+  [[nodiscard]] std::shared_ptr<void> report_late(std::string_view actor,
+                                                  const std::string& message) const;
+
   /// Has the leader read the agenda at this log time at the latest. 0 means at once. Without a
   /// `layout` there is no agenda.
   void announce(int64_t due_ns);

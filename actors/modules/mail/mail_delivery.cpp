@@ -1,8 +1,8 @@
 // Another part of mail: the commands of the relay, and the holds that refuse them.
 
 #include "actors/call/written_error.hpp"
-#include "actors/modules/common/handler_run.hpp"
 #include "actors/modules/common/causes.hpp"
+#include "actors/modules/common/handler_run.hpp"
 #include "actors/modules/mail/mail.hpp"
 
 namespace caucus::modules {

@@ -59,17 +59,10 @@ void watched_call::call_handler() noexcept {
 }
 
 void watched_call::on_detached() {
-  const auto& host = late_calls_->watch.connected();
   late_ = late_calls_->add(input_, first_effect_id_);
-  node_hold_ = host.hold_node();
-  detached_ns_ = host.now_ns();
+  report_ = context_.report_late(input_.call.actor, input_.call.row->name);
+  detached_ns_ = late_calls_->watch.connected().now_ns();
   reader_.freeze(elements_);
-  if (const auto* services = context_.listener.services.get())
-    report_ =
-      services->board->add_slow_call({context_.path_of(input_.call.actor), input_.call.row->name,
-                                      [now_ns = host.now_ns, since_ns = detached_ns_] {
-                                        return (now_ns() - since_ns) / 1'000'000;
-                                      }});
 }
 
 } // namespace caucus::modules

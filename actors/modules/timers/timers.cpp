@@ -1,10 +1,10 @@
 #include "actors/modules/timers/timers.hpp"
 
 #include "actors/call/written_error.hpp"
-#include "actors/modules/common/handler_run.hpp"
-#include "actors/modules/common/causes.hpp"
-#include "actors/modules/timers/timer_names.hpp"
 #include "actors/data/data_model.hpp"
+#include "actors/modules/common/causes.hpp"
+#include "actors/modules/common/handler_run.hpp"
+#include "actors/modules/timers/timer_names.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -207,7 +207,8 @@ void replicated_client::flush() {
 bool replicated_client::follows_command(const question& x) {
   const auto& of = lane_of(x.what);
   // All requests have the same patience, so their deadlines are in their order.
-  return of.answered.upto() < x.after && (!of.queue.has_waiting_calls() || of.queue.has_call_before(x.what.bytes, x.deadline));
+  return of.answered.upto() < x.after
+         && (!of.queue.has_waiting_calls() || of.queue.has_call_before(x.what.bytes, x.deadline));
 }
 
 void replicated_client::send_questions(clock_time now) {

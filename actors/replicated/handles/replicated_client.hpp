@@ -128,9 +128,10 @@ private:
   void open(lane& of);
   void on_opened(lane& of, const outcome& told);
   void send_commands(std::vector<sent_command> sendable);
-  /// Whether an earlier command of its lane has to be answered first. Another actor's deferred one needn't.
- [[nodiscard]] bool follows_command(const question& x);
- /// Those that are due; the others stay in their order.
+  /// Whether an earlier command of its lane has to be answered first. Another actor's deferred one
+  /// needn't.
+  [[nodiscard]] bool follows_command(const question& x);
+  /// Those that are due; the others stay in their order.
   void send_questions(clock_time now);
   /// Asks questions whose answers may be equally old, as one.
   void ask(std::vector<question> all, query_batch asked);

@@ -33,9 +33,12 @@ void session_queue::add(operation what) {
 
 bool session_queue::has_call_before(const shared_bytes& request, clock::time_point deadline) const {
   const auto actor = actor_of_call(request);
-  const auto comes_before = [&](const operation& x) { return x.done && x.deadline <= deadline && actor_of_call(x.payload) == actor; };
+  const auto comes_before = [&](const operation& x) {
+    return x.done && x.deadline <= deadline && actor_of_call(x.payload) == actor;
+  };
   const auto waiting = waiting_.find(actor);
-  return (waiting != waiting_.end() && std::ranges::any_of(waiting->second.calls, comes_before)) || std::ranges::any_of(slots_, comes_before, &slot::what);
+  return (waiting != waiting_.end() && std::ranges::any_of(waiting->second.calls, comes_before))
+         || std::ranges::any_of(slots_, comes_before, &slot::what);
 }
 
 void session_queue::defer(slot& x, const outcome& told) {

@@ -20,10 +20,10 @@ TEST_CASE("a test fails if an own group's handler reads a clock, rand() or a glo
       CHECK(nodes.ask(actor, pay_atom_v, 100) == 99);
       nodes.request(actor, act_atom_v, source, "");
       if (is_named)
- CHECK_NOTHROW(nodes.advance(1s));
- else
- CHECK_THROWS_WITH(nodes.advance(1s),
-                        doctest::Contains{"the handler of act(text, text) isn't deterministic"});
+        CHECK_NOTHROW(nodes.advance(1s));
+      else
+        CHECK_THROWS_WITH(nodes.advance(1s),
+                          doctest::Contains{"the handler of act(text, text) isn't deterministic"});
     }
 }
 

@@ -57,12 +57,10 @@ struct wallet_cluster {
     return count;
   }
   bool logs(const std::string& words, size_t count = 1) {
- return nodes.run_until([&] { return lines_with(words) >= count; }, 30s);
- }
- /// Waits for a line of each of the two groups.
-  bool both_log(const std::string& words) {
-    return logs(words, 2);
+    return nodes.run_until([&] { return lines_with(words) >= count; }, 30s);
   }
+  /// Waits for a line of each of the two groups.
+  bool both_log(const std::string& words) { return logs(words, 2); }
   void accept_last_refusal() {
     const std::string option = "--accept-change=";
     const auto rest = nodes.log().substr(nodes.log().rfind(option) + option.size());
@@ -162,7 +160,7 @@ TEST_CASE(
     x.nodes.advance(10s);
     CHECK(x.lines_with("event=state_replaced") == 1);
     CHECK(x.lines_with("since entry ") >= 1);
- CHECK(x.lines_with("of-1 event=state_differs") == 0);
+    CHECK(x.lines_with("of-1 event=state_differs") == 0);
     check_cents();
     x.check_bystander(odd);
     x.nodes.crash(odd);
@@ -236,21 +234,22 @@ TEST_CASE("an own group doesn't switch to a program that can't replay its log, a
   }
 }
 
-TEST_CASE("a write to a new field before the switch is reported in an own group, and left to an old node in a shard") {
+TEST_CASE("a write to a new field before the switch is reported in an own group, and left to an "
+          "old node in a shard") {
   wallet_cluster x{3};
   x.deploy<build::with_visits>();
   x.nodes.crash(1);
   x.nodes.start(1);
   x.nodes.advance(5s);
   CHECK(x.lines_with("upgrade_hazard") == 0);
- x.nodes.ask(*x.nodes.node(1).group("wallet/@0-of-1"), caucus::transfer_leadership{1});
+  x.nodes.ask(*x.nodes.node(1).group("wallet/@0-of-1"), caucus::transfer_leadership{1});
   for (const auto& actor : x.both(1))
     CHECK(x.nodes.ask(actor, pay_atom_v, 100) == 198);
   CHECK(x.logs("discarded (new fields: wallet.visits)"));
   x.nodes.advance(10s);
   CHECK(x.lines_with("state_differs") == 0);
- CHECK(x.lines_with("discarded (new fields") == 1);
- CHECK(x.lines_with("calls wait for the switch") == 1);
+  CHECK(x.lines_with("discarded (new fields") == 1);
+  CHECK(x.lines_with("calls wait for the switch") == 1);
 }
 
 TEST_CASE("a message that is sent to a mistyped name becomes a dead letter, which is logged") {

@@ -46,7 +46,9 @@ struct mixed_group {
     return request<second::shop_actor>(order_atom_v, second::item{cents, "tea"});
   }
   /// Its new field has the initial value, so the old version can hold it.
-  [[nodiscard]] shared_bytes unlabelled_order(int64_t cents) const { return request<second::shop_actor>(order_atom_v, second::item{cents}); }
+  [[nodiscard]] shared_bytes unlabelled_order(int64_t cents) const {
+    return request<second::shop_actor>(order_atom_v, second::item{cents});
+  }
   /// Both have to give the same answer, and to reach the same state.
   apply_result apply(const shared_bytes& command) {
     const auto by_older = older.apply(command);
@@ -131,7 +133,7 @@ TEST_CASE("requests fit the version in force, although the next one has just bee
   const auto version = programs->open("shop", "shop/main");
   const version_gate gate{table.rows, version};
   const auto converted = [&](shared_bytes payload) {
- command order{.payload = std::move(payload)};
+    command order{.payload = std::move(payload)};
     gate.convert({&order, 1});
     return std::string{order.payload.view()};
   };
@@ -143,7 +145,7 @@ TEST_CASE("requests fit the version in force, although the next one has just bee
   REQUIRE_FALSE(gate.holds_commands());
   programs->adopt("shop", x.second_record);
   CHECK(converted(x.unlabelled_order(5)) == x.old_order(5).view());
- CHECK(converted(x.new_order(5)) == x.new_order(5).view());
+  CHECK(converted(x.new_order(5)) == x.new_order(5).view());
   CHECK(gate.holds_delivery(delivery));
 
   REQUIRE(version->switch_to(x.second_record).ok());
@@ -175,7 +177,8 @@ TEST_CASE("a retry with an idempotency key is recognized across the switch") {
   CHECK(x.apply(*converted)->view().front() == 0);
   REQUIRE(x.newer.apply(switch_to(x.second_record)).ok());
   CHECK(x.newer.apply(keyed(x.unlabelled_order(5)))->view().front() == 1);
- CHECK(x.newer.apply(keyed(x.new_order(5)))->view().front() == 1); // As release 0.3.0 has answered.
+  CHECK(x.newer.apply(keyed(x.new_order(5)))->view().front()
+        == 1); // As release 0.3.0 has answered.
   CHECK(x.newer.apply(keyed(x.new_order(6)))->view().front() == 2);
 }
 

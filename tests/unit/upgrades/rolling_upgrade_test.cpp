@@ -112,7 +112,8 @@ TEST_CASE("upgrade, rollback, drain and lost disks in a mixed cluster fail nothi
       CHECK(is_not_executed_for(x.nodes.ask(shop, audit_atom_v), "all nodes run"));
       CHECK(is_not_executed_for(x.nodes.ask(shop, details_atom_v), "details"));
       CHECK(x.nodes.ask(shop, version_atom_v) == 1);
- CHECK(is_not_executed_for(x.nodes.ask(shop, order_atom_v, second::item{2, "tea"}), "the arguments of order(item)"));
+      CHECK(is_not_executed_for(x.nodes.ask(shop, order_atom_v, second::item{2, "tea"}),
+                                "the arguments of order(item)"));
     }
     x.restart(4, false);
     x.order_on_all();
