@@ -65,13 +65,15 @@ std::optional<leader_work> group_replica::take_leader_work() {
 }
 
 void group_replica::on_outcomes(group_outcomes& made) {
+  // The call may have damaged the memory of any actor.
+  const bool is_crashing = outcomes::crash_file::fatal_call().has_value();
   for (auto& x : *made.all) {
     leading_->bytes_with_host -= x.origin.cost;
     if (fault_)
       continue;
     follow_leadership();
     const bool is_current = x.entry && x.round == leading_->round.number;
-    if (is_current && how_.core.refusal_of({}) == errc::none) {
+    if (is_current && !is_crashing && how_.core.refusal_of({}) == errc::none) {
       for (auto& part : x.first_parts)
         append_outcome({}, sessionless(std::move(part)));
       append_outcome(x.origin, *std::move(x.entry));
@@ -105,6 +107,13 @@ void group_replica::refuse_for_now(const command_origin& origin) {
 void group_replica::mind_shard() {
   if (!leading_ || fault_)
     return;
+  if (const auto fatal = outcomes::crash_file::fatal_call()) {
+    if (fatal->group != how_.descriptor.name)
+      return;
+    for (const auto peer : members_->members())
+      warn_of_crash(peer, *fatal);
+    return outcomes::crash_file::note_peers_warned();
+  }
   if (host_ != nullptr)
     host_->look_for_late_handler(waited_ns_);
   report_crashes();
@@ -132,15 +141,16 @@ void group_replica::report_crashes() {
 }
 
 void group_replica::warn_of_crashes(node_id peer) {
-  const auto& crashes = storage_->crashes;
-  if (!leading_ || !crashes || crashes->is_empty() || peer == node_->options.id
-      || !members_->is_member(peer) || !logs_outcomes())
+  if (const auto& crashes = storage_->crashes; crashes && !crashes->is_empty())
+    for (const auto& report : crashes->unreported(how_.descriptor.name))
+      warn_of_crash(peer, report);
+}
+
+void group_replica::warn_of_crash(node_id peer, const outcomes::crash_report& report) {
+  if (peer == node_->options.id || !members_->is_member(peer) || !logs_outcomes())
     return;
-  for (const auto& report : crashes->unreported(how_.descriptor.name))
-    send(peers_->sender,
-         transport_send{how_.descriptor.group,
-                        {{peer, raft::forward_proposal{
-                                  {}, sessionless(encode_own(commands::report_crash, report))}}}});
+  raft::forward_proposal warning{{}, sessionless(encode_own(commands::report_crash, report))};
+  send(peers_->sender, transport_send{how_.descriptor.group, {{peer, std::move(warning)}}});
 }
 
 void group_replica::heed_crash(const raft::command& forwarded) {

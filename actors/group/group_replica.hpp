@@ -10,6 +10,7 @@
 #include "actors/group/replica_snapshots.hpp"
 #include "actors/group/session_room.hpp"
 #include "actors/group/shard_leadership.hpp"
+#include "actors/outcomes/crash_file.hpp"
 #include "actors/peers/peer_context.hpp"
 #include "actors/reports/group_time.hpp"
 #include "actors/reports/report_context.hpp"
@@ -170,6 +171,7 @@ private:
   void report_crashes();
   /// A peer needs them before it has a quorum with this replica, because it answers queries itself.
   void warn_of_crashes(node_id peer);
+  void warn_of_crash(node_id peer, const outcomes::crash_report& report);
   void heed_crash(const raft::command& forwarded);
 
   // Requests that aren't commands (group_requests.cpp).

@@ -21,6 +21,7 @@
 #include "actors/storage/wal_writer.hpp"
 #include "caucus/port_protection.hpp"
 #include "persistence/disk/descriptors.hpp"
+#include "persistence/disk/origin_file.hpp"
 
 #include <caf/send.hpp>
 
@@ -213,6 +214,10 @@ result<void> node_runtime::open_execution_files() {
       how.stored_groups.insert(x.descriptor.group.value());
   parts_.storage->progress = std::make_shared<progress_file>(how);
   if (!is_simulated && !stored_.directory->path().empty()) {
+    parts_.storage->origin = std::make_shared<persistence::origin_file>(stored_.directory->path());
+    if (parts_.storage->origin->is_copy())
+      parts_.node->log().warning(
+        R"(event=directory_is_a_copy action="outside calls wait for caucus destinations --release")");
     parts_.storage->crashes =
       std::make_shared<outcomes::crash_file>(stored_.directory->path(), how.program);
     for (const auto& x : parts_.storage->crashes->unreported())

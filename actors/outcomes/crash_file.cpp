@@ -9,6 +9,7 @@
 #include <array>
 #include <cstdlib>
 #include <fstream>
+#include <poll.h>
 
 namespace caucus::outcomes {
 
@@ -27,7 +28,31 @@ struct stored_crash {
 
 constexpr size_t crashes_max = 1000;
 
+crash_report report_of(const stored_crash& x) {
+  return {x.group.data(), x.actor.data(), x.message.data(), x.fingerprint, checksum_of_program()};
+}
+
 constinit thread_local const crash_file::scope* running_scope = nullptr;
+
+constinit std::atomic_flag has_fatal_call;
+constinit stored_crash first_fatal_call;
+constinit std::atomic<bool> is_ending{false}; ///< Publishes `first_fatal_call`.
+constinit std::atomic<bool> are_peers_warned{false};
+
+/// Other threads send the warning, because a signal handler can't. They may be stuck too.
+void await_warning_of_peers(const stored_crash& fatal) noexcept {
+  constexpr int step_ms = 10;
+  constexpr int patience_ms = 1000;
+  constexpr int sending_ms = 50;
+  if (!has_fatal_call.test_and_set()) {
+    first_fatal_call = fatal;
+    is_ending = true;
+  }
+  for (int waited_ms = 0; waited_ms < patience_ms && !are_peers_warned; waited_ms += step_ms)
+    ::poll(nullptr, 0, step_ms);
+  ::poll(nullptr, 0, sending_ms);
+  is_ending = false; // The program's own signal handler may let it go on.
+}
 
 void blame_running_call() noexcept {
   if (const auto* running = std::exchange(running_scope, nullptr))
@@ -95,6 +120,7 @@ void crash_file::scope::record() const noexcept {
     ::open(file_->path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
   [[maybe_unused]] const auto written = ::write(file, &stored, sizeof stored);
   ::close(file);
+  await_warning_of_peers(stored);
 }
 
 crash_file::crash_file(const std::string& directory, uint32_t program)
@@ -105,8 +131,7 @@ crash_file::crash_file(const std::string& directory, uint32_t program)
     x.group.back() = x.actor.back() = x.message.back() = '\0';
     if (x.program == program
         && !std::ranges::contains(unreported_, x.fingerprint, &crash_report::fingerprint))
-      unreported_.push_back(
-        {x.group.data(), x.actor.data(), x.message.data(), x.fingerprint, checksum_of_program()});
+      unreported_.push_back(report_of(x));
     if (unreported_.size() > crashes_max)
       unreported_.erase(unreported_.begin());
   }
@@ -140,5 +165,11 @@ void crash_file::note_reported(uint64_t fingerprint) {
   is_empty_ = true;
   ::unlink(path_.c_str());
 }
+
+std::optional<crash_report> crash_file::fatal_call() {
+  return is_ending ? std::optional{report_of(first_fatal_call)} : std::nullopt;
+}
+
+void crash_file::note_peers_warned() noexcept { are_peers_warned = true; }
 
 } // namespace caucus::outcomes

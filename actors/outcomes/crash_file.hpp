@@ -41,7 +41,8 @@ struct running_call {
 };
 
 /// The file `crashed-calls` in the data directory (ADR 0080). A fatal signal adds the call that its
-/// thread was running. The next process reports it to its shard. Thread-safe.
+/// thread was running, and waits until the shard's other replicas are warned. The next process
+/// reports the call to its shard. Thread-safe.
 class crash_file {
 public:
   /// While it exists, a fatal signal or `exit` on this thread is blamed on the call.
@@ -71,6 +72,11 @@ public:
   /// Another node has crashed with this call. It counts if that has run the same executable.
   void adopt(crash_report report);
   void note_reported(uint64_t fingerprint);
+
+  /// The call with which this process is ending, if any.
+  [[nodiscard]] static std::optional<crash_report> fatal_call();
+  /// Lets the process end.
+  static void note_peers_warned() noexcept;
 
 private:
   const std::string path_;

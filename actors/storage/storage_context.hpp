@@ -9,6 +9,9 @@ namespace caucus {
 namespace outcomes {
 class crash_file;
 }
+namespace persistence {
+class origin_file;
+}
 class progress_file;
 class snapshot_store;
 namespace skips {
@@ -22,7 +25,8 @@ struct storage_context {
   snapshotter_actor snapshots;
   std::shared_ptr<const snapshot_store> store;
   std::shared_ptr<progress_file> progress;
-  std::shared_ptr<outcomes::crash_file> crashes; ///< Null in a simulation.
+  std::shared_ptr<outcomes::crash_file> crashes;    ///< Null in a simulation.
+  std::shared_ptr<persistence::origin_file> origin; ///< Null in a simulation.
   std::shared_ptr<caucus::skips::skip_registry> skips;
   storage_room room;
   snapshot_transfers transfers;

@@ -125,8 +125,11 @@ class Mistakes(ProcessTest):
                                                     for x in self.x.nodes) >= 2)
         await_supervised("the dry run", lambda: "would skip message 2 " in skip("--dry-run"))
         # The third node may still end during the skip, which then has to be repeated.
-        await_supervised("the skip", lambda: "skipped: no replica" in skip("--yes")
-                         and "all 3 voters are well" in self.x.tool("why", "own", status=None))
+        await_supervised("the skip", lambda: "skipped: no replica" in skip("--yes"))
+        for node in self.x.nodes:  # Only the program can open its own group again.
+            node.kill()
+            node.start()
+        self.await_output("all 3 voters are well", "why", "own")
 
     def replace_disk(self, node, *options):
         node.wipe()

@@ -266,40 +266,35 @@ class Crashes(OutcomesTest):
     def ended_nodes(self):
         return [x for x in self.nodes.nodes if x.process.poll() is not None]
 
+    def check_failure(self, response):
+        self.assertIn(response.status, (409, 422), response)
+        self.assertIn(b"has crashed a node", response.body)
+
     def check_crash(self, message, how, signal_number):
         """The caller repeats its call all the time, on any node."""
-        call = self.callers.submit(self.nodes.respond, f"tenant/ann/{message}", how)
-        wait_until("the end of two nodes", lambda: len(self.ended_nodes()) >= 2 or call.done(), TIMEOUT_SECONDS)
-        ended = self.ended_nodes()
-        self.assertIn(len(ended), (1, 2))
-        for node in ended:
-            self.assertEqual(node.process.returncode, -signal_number)
-            node.kill()
-            node.launch()
-        for node in ended:
-            node.await_start()
-
-        wait_until("the answer", lambda: call.done() or self.ended_nodes(), TIMEOUT_SECONDS)
-        self.assertEqual([x.id for x in self.ended_nodes()], [], f"after the restart of {[x.id for x in ended]}")
-        for response in call.result(), self.nodes.respond(f"tenant/ann/{message}", how):
-            self.assertIn(response.status, (409, 422), response)
-            self.assertIn(b"has crashed a node", response.body)
+        self.check_failure(self.nodes.respond(f"tenant/ann/{message}", how))
+        wait_until("the end of a node", self.ended_nodes, TIMEOUT_SECONDS)
+        node, = self.ended_nodes()
+        self.assertEqual(node.process.returncode, -signal_number)
+        node.kill()
+        node.start()
+        self.check_failure(self.nodes.respond(f"tenant/ann/{message}", how))
         self.nodes.call("tenant/ann/note", "after")
         self.assertEqual(self.nodes.call("tenant/ann/history"), ["before", "after"])
         self.assertEqual(self.ended_nodes(), [])
 
     @unittest.skipIf(IS_SANITIZED, "a sanitizer would report it")
-    def test_a_null_pointer_ends_at_most_two_nodes(self):
+    def test_a_null_pointer_ends_one_node(self):
         self.check_crash("crash", "null", signal.SIGSEGV)
 
     @unittest.skipIf(IS_SANITIZED, "a sanitizer would report it")
-    def test_an_endless_recursion_ends_at_most_two_nodes(self):
+    def test_an_endless_recursion_ends_one_node(self):
         self.check_crash("crash", "recursion", signal.SIGSEGV)
 
-    def test_an_abort_ends_at_most_two_nodes(self):
+    def test_an_abort_ends_one_node(self):
         self.check_crash("crash", "abort", signal.SIGABRT)
 
-    def test_an_abort_in_a_query_ends_at_most_two_nodes(self):
+    def test_an_abort_in_a_query_ends_one_node(self):
         self.check_crash("crash_in_query", "abort", signal.SIGABRT)
 
     def test_a_kill_during_a_handler_blames_nobody(self):

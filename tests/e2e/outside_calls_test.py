@@ -2,9 +2,11 @@
 """Actors call mock services through libcurl, and operators watch and steer that."""
 import base64
 import hmac
+import shutil
 import ssl
 import subprocess
 import unittest
+from pathlib import Path
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
@@ -171,6 +173,31 @@ class OutsideCalls(ProcessTest):
         restored.tool("destinations", "--release")
         self.assertEqual(restored.await_history("order/a"), [f"unknown: the answer has the status 403; {RESTORED}"])
         self.assertEqual(len({x.headers["Idempotency-Key"] for x in self.service.requests if x.method == "POST"}), 1)
+
+    def test_a_copy_of_a_directory_holds_its_calls_once_and_a_renamed_one_does_not(self):
+        cluster = self.start()
+        node, = cluster.nodes
+
+        def restart_from(replace):
+            node.stop()
+            replace(node.data.rename(self.directory / "aside"), node.data)
+            node.start()
+        restart_from(Path.rename)
+        cluster.place("a")
+        cluster.await_history("order/a")
+
+        restart_from(shutil.copytree)
+        self.assertIn("event=directory_is_a_copy", node.log.read_text())
+        cluster.place("b")
+        cluster.await_figures("payments", held=1)
+        self.assertEqual(len(self.service.requests), 1)
+        cluster.tool("destinations", "--release")
+        self.assertRegex(cluster.await_history("order/b")[0], "^paid")
+
+        node.stop()
+        node.start()
+        cluster.place("c")
+        self.assertRegex(cluster.await_history("order/c")[0], "^paid")
 
     def test_a_restored_call_is_not_sent_once_the_service_may_have_forgotten_its_key(self):
         original = self.start()

@@ -53,7 +53,8 @@ void destination_report::add_warnings(std::vector<std::string>& warnings) const 
     if (std::ranges::any_of(by_name, [&](const auto& x) { return x.second.*member != 0; }))
       warnings.push_back(std::string{cause} + " (see caucus destinations)");
   };
-  warn(&figures::has_held_groups, "outside calls are held after a restore or recovery");
+  warn(&figures::has_held_groups,
+       "outside calls are held after a restore, a recovery or a start from a copy");
   warn(&figures::unconfigured,
        "outside calls wait for a destination that the destinations-file lacks");
   warn(&figures::is_paused, "a destination is paused");

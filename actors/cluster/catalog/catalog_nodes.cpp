@@ -75,7 +75,8 @@ verdict catalog::operator()(const node_command& x) {
     all_.is_balance_paused = x.verb == node_verb::pause_balance;
     return done();
   }
-  if (x.verb >= node_verb::use_outside_world && x.verb <= node_verb::release_calls)
+  if ((x.verb >= node_verb::use_outside_world && x.verb <= node_verb::release_calls)
+      || x.verb == node_verb::hold_calls)
     return control_calls(x);
   if (x.verb >= node_verb::declare_issuer && x.verb <= node_verb::restore_issuer)
     return record_issuer(x);
@@ -167,6 +168,8 @@ verdict catalog::control_calls(const node_command& x) {
   auto& paused = all_.paused_destinations;
   if (x.verb == node_verb::release_calls)
     release_calls();
+  else if (x.verb == node_verb::hold_calls)
+    all_.calls_held_at = revision_;
   else if (x.verb == node_verb::resume_destination)
     paused.erase(x.text);
   else if (paused.size() < paused_max || paused.contains(x.text))

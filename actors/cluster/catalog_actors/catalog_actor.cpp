@@ -89,17 +89,17 @@ template <class F>
 auto inspect(F& f, node_list& x) {
   // A restored catalog has its issuer before it has reached format 6.
   const uint32_t needed = x.users.issuer.empty() ? x.format : std::max(x.format, 6U);
-  return lowest_version<6>(
-    f, "node_list", needed, field("founding", x.founding), field("nodes", x.nodes),
-    field("removed", x.removed), field("highest_id", x.highest_id), field("moving", x.moving),
-    field("obstacle", x.obstacle), field("skipped", x.skipped), since<2>("format", x.format),
-    since<2>("repairing", x.repairing), since<2>("deleting", x.deleting),
-    since<2>("deleted_after_adoption", x.deleted_after_adoption),
+  return lowest_version<7>(
+    f, "node_list", x.calls_held_at != 0 ? 7 : needed, field("founding", x.founding),
+    field("nodes", x.nodes), field("removed", x.removed), field("highest_id", x.highest_id),
+    field("moving", x.moving), field("obstacle", x.obstacle), field("skipped", x.skipped),
+    since<2>("format", x.format), since<2>("repairing", x.repairing),
+    since<2>("deleting", x.deleting), since<2>("deleted_after_adoption", x.deleted_after_adoption),
     since<3>("is_balance_paused", x.is_balance_paused), since<3>("kind_defaults", x.kind_defaults),
     since<4>("reservations", x.reservations), since<4>("last_reservation", x.last_reservation),
     since<5>("paused_destinations", x.paused_destinations),
     since<5>("calls_released_at", x.calls_released_at), since<6>("users", x.users),
-    since<6>("undeclared_nodes", x.undeclared_nodes));
+    since<6>("undeclared_nodes", x.undeclared_nodes), since<7>("calls_held_at", x.calls_held_at));
 }
 template <class F>
 auto inspect(F& f, catalog& x) {

@@ -1,5 +1,6 @@
 #include "actors/cluster/catalog_actors/node_reporter.hpp"
 
+#include "actors/cluster/rules/call_hold.hpp"
 #include "actors/peers/disowning.hpp"
 #include "base/ascii_case.hpp"
 
@@ -50,6 +51,7 @@ node_reporter::behavior_type node_reporter::make_behavior() {
             follow_nodes();
             report();
             declare_issuer();
+            report_copy();
           },
           [this](const catalog_changed& x) {
             follow_nodes();
@@ -171,6 +173,16 @@ void node_reporter::declare_issuer() {
     is_declaring_issuer_ = true;
     command({*std::move(next)}, [this](const auto&) { is_declaring_issuer_ = false; });
   }
+}
+
+void node_reporter::report_copy() {
+  if (is_reporting_copy_ || !context_.must_report_copy() || !context_.can_reach_catalog())
+    return;
+  if (call_hold::of(*context_.copy->all(), {}, false).is_held)
+    return context_.storage.origin->accept_as_original();
+  is_reporting_copy_ = true;
+  command({node_command{node_verb::hold_calls}},
+          [this](const auto&) { is_reporting_copy_ = false; });
 }
 
 void node_reporter::update_bans(const node_list& all) {

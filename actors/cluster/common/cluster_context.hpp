@@ -14,6 +14,7 @@
 #include "actors/routing/routing_context.hpp"
 #include "actors/storage/storage_context.hpp"
 #include "persistence/disk/file.hpp"
+#include "persistence/disk/origin_file.hpp"
 
 namespace caucus::cluster {
 
@@ -102,6 +103,11 @@ struct cluster_context {
             .configured = {node.options.oidc_issuer, node.options.oidc_user_claim},
             .former_issuer = former_issuer,
             .is_restored = has_begun_with_data(peers.registry->founding())};
+  }
+  /// Whether the data directory is a copy, and the catalog has yet to hold outside calls for that.
+  [[nodiscard]] bool must_report_copy() const {
+    return storage.origin && storage.origin->is_copy()
+           && peers.gate->level() >= feature_level::release_0_4;
   }
   /// Whether the catalog takes this node's `replica_reports`.
   [[nodiscard]] bool has_announced_storage() const {

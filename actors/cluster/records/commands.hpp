@@ -41,6 +41,7 @@ enum class node_verb : uint8_t {
   declare_issuer, ///< What a node's options say. The first issuer is recorded.
   change_issuer,  ///< An operator replaces the record.
   restore_issuer, ///< The record from a cluster's backup.
+  hold_calls,     ///< Without a node: a data directory is a copy.
 };
 
 struct node_command {

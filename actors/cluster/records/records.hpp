@@ -226,6 +226,8 @@ struct node_list {
   /// The nodes of format 5 that have yet to say whether they have had end users, while `users` is
   /// empty.
   node_set undeclared_nodes{};
+  /// The revision of the last `hold_calls`. Stored in version 7, whatever the format is.
+  uint64_t calls_held_at = 0;
 
   [[nodiscard]] const node_record* find(uint64_t node) const {
     const auto found = nodes.find(node);

@@ -118,7 +118,8 @@ void call_runner::take_turn() {
 
 std::optional<call_hold> call_runner::hold_of(const std::string& group,
                                               const group_gauge& raft) const {
-  if (raft.leader != context_.self() || !context_.copy->status()->is_fresh())
+  if (raft.leader != context_.self() || context_.must_report_copy()
+      || !context_.copy->status()->is_fresh())
     return std::nullopt;
   const auto all = context_.copy->all();
   const auto record = context_.copy->find(group);

@@ -15,7 +15,7 @@ struct call_hold {
     // A catalog skips revisions when it is recovered, and when it goes on in a new cluster.
     const uint64_t first = is_restored_cluster ? 1 : 0;
     const auto of_cluster = all.skipped.empty() ? first : all.skipped.rbegin()->second;
-    const auto restored_at = std::max(of_cluster, group.history.recovered_at);
+    const auto restored_at = std::max({of_cluster, all.calls_held_at, group.history.recovered_at});
     const bool is_held = restored_at > all.calls_released_at;
     const bool is_created_after_release =
       is_placed(group.generation) && revision_of(group.generation) > all.calls_released_at;

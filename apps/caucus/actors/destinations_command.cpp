@@ -28,7 +28,7 @@ void print_destinations(const json& destinations) {
       table.add_note("disabled in a destinations-file: its calls fail");
     if (bool_field(calls, "has_held_groups"))
       table.add_note(
-        "restored or recovered groups hold their calls (" + number("held")
+        "restored, recovered or copied groups hold their calls (" + number("held")
         + " so far), which may have been sent before: 'caucus destinations --release' sends them");
     if (int_field(calls, "unconfigured") != 0)
       table.add_note(number("unconfigured")

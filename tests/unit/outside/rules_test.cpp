@@ -193,6 +193,7 @@ TEST_CASE("each restore and recovery holds calls until the next release") {
   CHECK_FALSE(released.is_held);
   SUBCASE("the group") { group.history.recovered_at = 6; }
   SUBCASE("the catalog") { all.skipped.emplace(5, 100); }
+  SUBCASE("a copy of a directory") { all.calls_held_at = 6; }
   CHECK(call_hold::of(all, group, false).is_held);
   CHECK(call_hold::of(all, group, true).restoration != released.restoration);
 }
