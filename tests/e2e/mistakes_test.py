@@ -119,17 +119,21 @@ class Mistakes(ProcessTest):
 
         def skip(flag):
             return self.x.tool("skip", "own", flag, "--timeout", 2000, status=None)
+
+        def skip_and_reopen():
+            output = skip("--yes")
+            if "only after a restart" in output:  # Only the program can open its own group again.
+                for node in self.x.nodes:
+                    node.kill()
+                    node.launch()
+            return "skipped: no replica" in output and "all 3 voters are well" in self.x.tool("why", "own", status=None)
         self.request(self.x.nodes[0], "POST", f"/v1/actors/{sender}/act", '["relay abort", ""]')
         stopped = rf"repeatedly ended .*act\(text, text\) for own from {sender}"
         await_supervised("the crashes", lambda: sum(bool(re.search(stopped, x.log.read_text()))
                                                     for x in self.x.nodes) >= 2)
         await_supervised("the dry run", lambda: "would skip message 2 " in skip("--dry-run"))
         # The third node may still end during the skip, which then has to be repeated.
-        await_supervised("the skip", lambda: "skipped: no replica" in skip("--yes"))
-        for node in self.x.nodes:  # Only the program can open its own group again.
-            node.kill()
-            node.start()
-        self.await_output("all 3 voters are well", "why", "own")
+        await_supervised("the skip", skip_and_reopen)
 
     def replace_disk(self, node, *options):
         node.wipe()
