@@ -167,7 +167,7 @@ void machine_host::apply_all(machine_work& batch) {
   auto* wakes = worker::answered();
   const auto began = clock().now();
   outcome_counts::counts ended{};
-  if (should_read_ahead(batch.entries.size()) && !has_changed_over())
+  if (!has_changed_over() && should_read_ahead(batch.entries.size()))
     for (const auto& next : batch.entries) // The machine finds no name in a compressed command.
       traced_->read_ahead(next->body.payload.view());
   auto waiting = batch.callers.begin();
