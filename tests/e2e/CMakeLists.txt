@@ -168,6 +168,8 @@ caucus_e2e_test(shop_page TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shop_p
 caucus_allocate_across_threads(workflow_node) # workflow_speed.py measures it.
 set(shop_rounds ${CMAKE_CURRENT_SOURCE_DIR}/shop_rounds.py)
 caucus_e2e_test(shop_rounds TIMEOUT 900 COMMAND ${shop_rounds} --orders 400 --rounds 4)
+caucus_e2e_test(shop_rounds_from_the_release TIMEOUT 3600 LABELS slow COMMAND ${shop_rounds} --orders 1200 --rounds 6
+                --from-release)
 caucus_e2e_test(shop_rounds_10000_orders TIMEOUT 1800 LABELS slow COMMAND ${shop_rounds})
 set(order_rounds ${CMAKE_CURRENT_SOURCE_DIR}/order_rounds.py)
 caucus_e2e_test(order_rounds TIMEOUT 900 COMMAND ${order_rounds} --orders 400 --rounds 2)

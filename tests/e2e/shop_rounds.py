@@ -15,7 +15,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from checkout_cluster import CheckoutCluster
-from e2e import BUILD, wait_until
+from e2e import BUILD, released_program, wait_until
 from mock_service import Answer, MockService
 
 PRICES = {f"product-{x}": 100 + x for x in range(10)}
@@ -49,8 +49,14 @@ class Provider:
 
 
 class Shop:
-    def __init__(self, cluster, provider):
+    def __init__(self, cluster, provider, provider_url):
         self.cluster, self.provider, self.orders, self.stock = cluster, provider, {}, Counter()
+        self.provider_url = provider_url
+
+    def configure_payments(self, is_for_release=False):
+        """Release 0.3.0 refuses a file with `idempotency`. Its running nodes then keep the one that they have read."""
+        keys = {} if is_for_release else {"idempotency": "stripe"}
+        self.cluster.configure(payments={"url": self.provider_url, "timeout-ms": 2000, **keys})
 
     def supply(self, pieces):
         for name, cents in PRICES.items():
@@ -115,14 +121,18 @@ class Shop:
 
 
 @contextlib.contextmanager
-def open_shop(nodes, *options):
+def open_shop(nodes, *options, is_released=False):
     provider = Provider()
     with (tempfile.TemporaryDirectory(prefix="caucus-shop-") as folder, MockService(provider) as service,
-          CheckoutCluster(Path(folder), *options, program="example-shop",
-                          payments={"url": service.url, "timeout-ms": 2000, "idempotency": "stripe"}) as cluster,
+          CheckoutCluster(Path(folder), *options, program="example-shop") as cluster,
           ThreadPoolExecutor(8) as carriers):
         service.requests = deque(maxlen=0)
-        shop = Shop(cluster.prepare(nodes).init(), provider)
+        shop = Shop(cluster, provider, service.url)
+        shop.configure_payments(is_released)
+        cluster.prepare(nodes)
+        for node in cluster.nodes if is_released else ():
+            node.program = released_program("example-shop")
+        cluster.init()
         provider.on_charge = lambda order: carriers.submit(shop.ship_or_cancel, order)
         yield shop
 
@@ -136,17 +146,22 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--orders", type=int, default=10000)
     parser.add_argument("--rounds", type=int, default=10, help="at least 4")
+    parser.add_argument("--from-release", action="store_true", help="upgrade from 0.3.0, instead of to the next shop")
     arguments = parser.parse_args()
-    with open_shop(3) as shop, ThreadPoolExecutor(64) as callers:
+    with open_shop(3, is_released=arguments.from_release) as shop, ThreadPoolExecutor(64) as callers:
         upgrades = dict(enumerate(shop.cluster.nodes, (arguments.rounds - 4) // 2))
         for number in range(arguments.rounds):
             victim = upgrades.get(number, random.choice(shop.cluster.nodes))
             if number in upgrades:
-                victim.program = BUILD / "bin/next_shop"
+                victim.program = BUILD / "bin" / ("example-shop" if arguments.from_release else "next_shop")
+                shop.configure_payments()
             shop.run_round(callers, range(number, arguments.orders, arguments.rounds),
                            lambda: restart(victim, wipes=number % 2 == 1))
         print(f"stock and money are exact after {len(shop.orders)} checkouts: {dict(shop.check(callers))}")
-        wait_until("the new version", shop.begins_at_new_version, 120, poll=0.2)
+        if arguments.from_release:
+            assert any("event=feature_level level=15" in x.log.read_text() for x in shop.cluster.nodes)
+        else:
+            wait_until("the new version", shop.begins_at_new_version, 120, poll=0.2)
 
 
 if __name__ == "__main__":
