@@ -332,7 +332,10 @@ bool world::propose(uint8_t node, caller who, const raft::command& body) {
     return false;
   const request_id request{next_request_++};
   n.waiting.add(request, who);
-  step(n, raft::propose{request, body});
+  if (request.value() % 2 == 0 && n.core->refusal_of(body) == errc::none) // As a shard's leader.
+    step(n, raft::propose_outcome{request, n.id(), body});
+  else
+    step(n, raft::propose{request, body});
   return true;
 }
 
