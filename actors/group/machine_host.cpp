@@ -179,8 +179,8 @@ void machine_host::apply_all(machine_work& batch) {
       monitor_.after_entry(next->id.index, next->wall_ns);
     applied_ = next->id.index;
     wall_ns_ = next->wall_ns;
-    while (waiting != batch.callers.end() && waiting->index <= applied_) {
-      if (waiting->index == applied_ && waiting->who.is_waiting()) {
+    if (waiting != batch.callers.end() && waiting->index == applied_) { // An entry has at most one.
+      if (waiting->who.is_waiting()) {
         ++ended.at(static_cast<size_t>(outcome_counts::ending_of(result)));
         waiting->who.answer(std::move(result), wakes);
       }

@@ -31,6 +31,18 @@ std::string run_seed(auto&& one, bool shows_log) {
   return found;
 }
 
+std::map<std::string, caucus::sim::plant> plants_by_name() {
+  std::map<std::string, caucus::sim::plant> plants;
+  for (const auto& x : caucus::sim::plant_table)
+    plants.emplace(x.name, x.which);
+  return plants;
+}
+
+void print(const tally& counts) {
+  for (const auto& [what, count] : counts)
+    std::cout << what << ": " << count << '\n';
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
@@ -44,9 +56,6 @@ int main(int argc, char** argv) {
   bool has_shop = false;
   bool has_outcomes = false;
   transfer_scenario::size transfers{.accounts = 0};
-  std::map<std::string, caucus::sim::plant> plants;
-  for (const auto& x : caucus::sim::plant_table)
-    plants.emplace(x.name, x.which);
   CLI::App app{"Simulates whole clusters. Exit status 1: a promise was broken."};
   app.add_option("--first", first, "the first seed");
   app.add_option("--seeds", seeds, "how many");
@@ -62,7 +71,7 @@ int main(int argc, char** argv) {
   app.add_flag("--outcomes", has_outcomes, "instead: handlers are random, and some are slow");
   app.add_flag("--log", shows_log, "print what the nodes log");
   app.add_option("--plant", caucus::sim::planted, "a known bug; exit status 1 if no seed finds it")
-    ->transform(CLI::CheckedTransformer(plants));
+    ->transform(CLI::CheckedTransformer(plants_by_name()));
   CLI11_PARSE(app, argc, argv);
 
   const bool has_plant = caucus::sim::planted != caucus::sim::plant::none;
@@ -89,8 +98,7 @@ int main(int argc, char** argv) {
       std::cout << "seed " << seed << ": " << found << std::endl;
       ++failures;
     }
-  for (const auto& [what, count] : counts)
-    std::cout << what << ": " << count << '\n';
+  print(counts);
   if (transfers.accounts != 0 && failures == 0 && !counts.contains("restored backups")) {
     std::cout << "no backup was completed, so nothing is known about them\n";
     return 1;

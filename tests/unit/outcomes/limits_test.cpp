@@ -54,7 +54,8 @@ struct spender {
   }
   std::string give(uint32_t bytes) {
     ++commands;
-    return std::string(bytes, 'x');
+    std::string text(bytes, 'x');
+    return text;
   }
   [[nodiscard]] int32_t count_commands() const { return commands; }
   [[nodiscard]] uint64_t count_elements() const { return elements.size(); }
