@@ -307,6 +307,12 @@ void service::submit(std::variant<lookup, node_command, group_command> what,
   if (const auto* command = std::get_if<group_command>(&what))
     if (const auto sound = check(*command); !sound)
       return done(sound.reason());
+  if (const auto* command = std::get_if<node_command>(&what);
+      command != nullptr && command->verb == node_verb::release_calls
+      && context_.has_copied_directory() && !context_.can_hold_calls_in_catalog())
+    return done(error{errc::invalid_change,
+                      "this node's data directory is a copy, and releasing its calls needs "
+                        + feature_level::describe(feature_level::release_0_4)});
   post(
     {std::move(what), static_cast<int64_t>(context_.node.options.proposal_timeout_ms) * 1'000'000},
     done);

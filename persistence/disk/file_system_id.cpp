@@ -25,6 +25,12 @@ dev_t device_of(const path_status& status) {
   return makedev(status.stx_dev_major, status.stx_dev_minor);
 }
 
+/// 0 where the file system doesn't record it.
+std::string creation_time_of(const path_status& status) {
+  const auto created = (status.stx_mask & STATX_BTIME) != 0 ? status.stx_btime : statx_timestamp{};
+  return std::to_string(created.tv_sec) + "." + std::to_string(created.tv_nsec);
+}
+
 } // namespace
 
 std::filesystem::path nearest_existing(std::filesystem::path path) {
@@ -57,9 +63,14 @@ result<std::string> file_system_id(const std::filesystem::path& path) {
   // Some file systems, such as XFS, give their device number as their id. The time at which the
   // root was created tells those apart.
   const auto lasting_id = volume.f_fsid == device_of(*root) ? 0 : volume.f_fsid;
-  const auto created = (root->stx_mask & STATX_BTIME) != 0 ? root->stx_btime : statx_timestamp{};
-  return std::to_string(lasting_id) + " " + std::to_string(created.tv_sec) + "."
-         + std::to_string(created.tv_nsec) + " " + mount_point.string();
+  return std::to_string(lasting_id) + " " + creation_time_of(*root) + " " + mount_point.string();
+}
+
+result<std::string> file_id(const std::filesystem::path& path) {
+  const auto status = status_of(path);
+  if (!status)
+    return status.reason();
+  return std::to_string(status->stx_ino) + " " + creation_time_of(*status);
 }
 
 } // namespace caucus::persistence

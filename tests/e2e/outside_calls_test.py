@@ -199,6 +199,28 @@ class OutsideCalls(ProcessTest):
         cluster.place("c")
         self.assertRegex(cluster.await_history("order/c")[0], "^paid")
 
+    def test_a_copy_of_a_directory_holds_its_calls_at_level_14_too(self):
+        cluster = CheckoutCluster(self.directory / "old", payments=self.payments)
+        self.clusters.append(cluster)
+        node, = cluster.prepare(1).nodes
+        node.launch("--caucus.feature-level=14")
+        cluster.init()
+        node.stop()
+        shutil.copytree(node.data.rename(self.directory / "aside"), node.data)
+        node.start("--caucus.feature-level=14")
+        cluster.place("a")
+        cluster.await_figures("payments", held=1)
+        self.assertIn("is a copy", cluster.tool("destinations", "--release", status=1))
+
+        node.stop()
+        node.start()
+        wait_until("the catalog's hold", lambda: (node.data / "origin").read_text()
+                   != (self.directory / "aside/origin").read_text(), 60)
+        cluster.await_figures("payments", held=1)
+        self.assertEqual(self.service.requests, [])
+        cluster.tool("destinations", "--release")
+        self.assertRegex(cluster.await_history("order/a")[0], "^paid")
+
     def test_a_restored_call_is_not_sent_once_the_service_may_have_forgotten_its_key(self):
         original = self.start()
         original.tool("destinations", "payments", "--pause")

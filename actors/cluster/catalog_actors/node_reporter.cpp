@@ -51,7 +51,7 @@ node_reporter::behavior_type node_reporter::make_behavior() {
             follow_nodes();
             report();
             declare_issuer();
-            report_copy();
+            report_copied_directory();
           },
           [this](const catalog_changed& x) {
             follow_nodes();
@@ -175,14 +175,15 @@ void node_reporter::declare_issuer() {
   }
 }
 
-void node_reporter::report_copy() {
-  if (is_reporting_copy_ || !context_.must_report_copy() || !context_.can_reach_catalog())
+void node_reporter::report_copied_directory() {
+  if (is_holding_calls_ || !context_.has_copied_directory() || !context_.can_hold_calls_in_catalog()
+      || !context_.can_reach_catalog())
     return;
   if (call_hold::of(*context_.copy->all(), {}, false).is_held)
     return context_.storage.origin->accept_as_original();
-  is_reporting_copy_ = true;
+  is_holding_calls_ = true;
   command({node_command{node_verb::hold_calls}},
-          [this](const auto&) { is_reporting_copy_ = false; });
+          [this](const auto&) { is_holding_calls_ = false; });
 }
 
 void node_reporter::update_bans(const node_list& all) {

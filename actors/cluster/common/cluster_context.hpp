@@ -105,9 +105,12 @@ struct cluster_context {
             .is_restored = has_begun_with_data(peers.registry->founding())};
   }
   /// Whether the data directory is a copy, and the catalog has yet to hold outside calls for that.
-  [[nodiscard]] bool must_report_copy() const {
-    return storage.origin && storage.origin->is_copy()
-           && peers.gate->level() >= feature_level::release_0_4;
+  [[nodiscard]] bool has_copied_directory() const {
+    return storage.origin && storage.origin->is_copy();
+  }
+  /// Below the level of release 0.4, the catalog can't record that.
+  [[nodiscard]] bool can_hold_calls_in_catalog() const {
+    return peers.gate->level() >= feature_level::release_0_4;
   }
   /// Whether the catalog takes this node's `replica_reports`.
   [[nodiscard]] bool has_announced_storage() const {

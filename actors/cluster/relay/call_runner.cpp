@@ -118,15 +118,18 @@ void call_runner::take_turn() {
 
 std::optional<call_hold> call_runner::hold_of(const std::string& group,
                                               const group_gauge& raft) const {
-  if (raft.leader != context_.self() || context_.must_report_copy()
-      || !context_.copy->status()->is_fresh())
+  if (raft.leader != context_.self() || !context_.copy->status()->is_fresh())
     return std::nullopt;
+  // First, because it turns false only after the catalog's copy has the hold.
+  const bool has_copied_directory = context_.has_copied_directory();
   const auto all = context_.copy->all();
   const auto record = context_.copy->find(group);
   const auto founding = context_.peers.registry->founding();
   if (!record || record->generation != raft.generation || all->founding != founding.id.value())
     return std::nullopt;
-  return call_hold::of(*all, *record, has_begun_with_data(founding));
+  auto hold = call_hold::of(*all, *record, has_begun_with_data(founding));
+  hold.is_held = hold.is_held || has_copied_directory;
+  return hold;
 }
 
 int64_t call_runner::log_time(const calling_group& group) const {
