@@ -69,7 +69,7 @@ ROOMS = {
         "routing": {"interfaces"},
         "peers": {"context", "interfaces"},
         "storage": SHARED - {"reports"},
-        "links": {"storage", *SHARED},
+        "links": {"storage", *OUTCOMES, *SHARED},
         "group": {"storage", *OUTCOMES, *SHARED},
         "messaging": {"tables", "shards", "workers"},
         "data": {"messaging", "tables", "shards", "workers"},

@@ -65,8 +65,8 @@ std::optional<leader_work> group_replica::take_leader_work() {
 }
 
 void group_replica::on_outcomes(group_outcomes& made) {
-  // The call may have damaged the memory of any actor.
-  const bool is_crashing = outcomes::crash_file::fatal_call().has_value();
+  // A fatal call may have damaged the memory of any actor.
+  const bool is_crashing = outcomes::crash_file::is_crashing();
   for (auto& x : *made.all) {
     leading_->bytes_with_host -= x.origin.cost;
     if (fault_)
@@ -104,16 +104,11 @@ void group_replica::refuse_for_now(const command_origin& origin) {
   send(peers_->sender, transport_send{how_.descriptor.group, {{origin.asker, std::move(reply)}}});
 }
 
-void group_replica::mind_shard() {
+void group_replica::check_shard() {
   if (!leading_ || fault_)
     return;
-  if (const auto fatal = outcomes::crash_file::fatal_call()) {
-    if (fatal->group != how_.descriptor.name)
-      return;
-    for (const auto peer : members_->members())
-      warn_of_crash(peer, *fatal);
-    return outcomes::crash_file::note_peers_warned();
-  }
+  if (outcomes::crash_file::is_crashing())
+    return warn_of_fatal_call();
   if (host_ != nullptr)
     host_->look_for_late_handler(waited_ns_);
   report_crashes();
@@ -138,6 +133,15 @@ void group_replica::report_crashes() {
   for (const auto& report : crashes->unreported(how_.descriptor.name))
     propose(sessionless(encode_own(commands::report_crash, report)),
             {.who = {}, .deadline_ns = deadline_after(0)});
+}
+
+void group_replica::warn_of_fatal_call() {
+  const auto fatal = outcomes::crash_file::fatal_call();
+  if (!fatal || fatal->group != how_.descriptor.name)
+    return;
+  for (const auto peer : members_->members())
+    warn_of_crash(peer, *fatal);
+  outcomes::crash_file::note_peers_warned();
 }
 
 void group_replica::warn_of_crashes(node_id peer) {

@@ -126,7 +126,7 @@ void group_replica::on_node_news(group_node_news) {
   look_at_node();
   report_members();
   refresh_now();
-  mind_shard();
+  check_shard();
 }
 
 void group_replica::on_reconfigured(const group_reconfigured& x) {
@@ -361,7 +361,7 @@ void group_replica::on_tick(group_tick x) {
   for (auto& asked : std::exchange(asked_asleep_, {})) // The others have answered by now.
     step(std::move(asked));
   refresh_now();
-  mind_shard();
+  check_shard();
   if (counts)
     step(raft::tick{});
   if (how_.leads_first && soft_.term == term_t{} && eager_ticks_ < node_->options.election_ticks) {

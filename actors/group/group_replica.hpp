@@ -166,12 +166,14 @@ private:
   void append_outcome(const command_origin& origin, raft::command entry);
   void refuse_for_now(const command_origin& origin);
   /// At each tick, and when the feature level may have changed.
-  void mind_shard();
+  void check_shard();
   /// Tells the leader of the calls that have ended this node's last process.
   void report_crashes();
   /// A peer needs them before it has a quorum with this replica, because it answers queries itself.
   void warn_of_crashes(node_id peer);
   void warn_of_crash(node_id peer, const outcomes::crash_report& report);
+  /// While this process is ending with a call of this shard.
+  void warn_of_fatal_call();
   void heed_crash(const raft::command& forwarded);
 
   // Requests that aren't commands (group_requests.cpp).

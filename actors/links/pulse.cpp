@@ -1,5 +1,7 @@
 #include "actors/links/pulse.hpp"
 
+#include "actors/outcomes/crash_file.hpp"
+
 namespace caucus {
 
 pulse::pulse(caf::actor_config& cfg, spelling::run_queue* home, node_context_ptr node,
@@ -45,9 +47,10 @@ void pulse::tick() {
   for (size_t worker = 0; worker < due.size(); ++worker)
     if (!due[worker].all.empty())
       send(routing_->dispatchers[worker].actor(), std::move(due[worker]));
-  // Of a disk that is full, or has room again, all must hear at once, sleepers, too.
+  // Of a disk that is full, or has room again, all must hear at once, sleepers, too. The same holds
+  // for a crash, because a slow handler can outlast its shard's last tick.
   if (const bool has_room = storage_->room.is_there();
-      std::exchange(knew_room_, has_room) != has_room)
+      std::exchange(knew_room_, has_room) != has_room || outcomes::crash_file::is_crashing())
     routing_->ticks.for_each([this](const replica_actor& who) { send(who, group_tick{false}); });
 }
 

@@ -3,13 +3,13 @@
 #include "actors/workers/fatal_signals.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
 #include <cstdlib>
 #include <fstream>
-#include <poll.h>
 
 namespace caucus::outcomes {
 
@@ -34,24 +34,28 @@ crash_report report_of(const stored_crash& x) {
 
 constinit thread_local const crash_file::scope* running_scope = nullptr;
 
-constinit std::atomic_flag has_fatal_call;
-constinit stored_crash first_fatal_call;
-constinit std::atomic<bool> is_ending{false}; ///< Publishes `first_fatal_call`.
-constinit std::atomic<bool> are_peers_warned{false};
+enum class crash_stage : uint8_t { none, recording, warning, warned };
+
+constinit std::atomic<crash_stage> stage_of_crash{crash_stage::none};
+constinit stored_crash first_fatal_call; ///< Valid from the stage `warning` on.
 
 /// Other threads send the warning, because a signal handler can't. They may be stuck too.
 void await_warning_of_peers(const stored_crash& fatal) noexcept {
   constexpr int step_ms = 10;
   constexpr int patience_ms = 1000;
   constexpr int sending_ms = 50;
-  if (!has_fatal_call.test_and_set()) {
+  auto before = crash_stage::none;
+  const bool is_first = stage_of_crash.compare_exchange_strong(before, crash_stage::recording);
+  if (is_first) {
     first_fatal_call = fatal;
-    is_ending = true;
+    stage_of_crash = crash_stage::warning;
   }
-  for (int waited_ms = 0; waited_ms < patience_ms && !are_peers_warned; waited_ms += step_ms)
+  for (int waited_ms = 0; waited_ms < patience_ms && stage_of_crash != crash_stage::warned;
+       waited_ms += step_ms)
     ::poll(nullptr, 0, step_ms);
   ::poll(nullptr, 0, sending_ms);
-  is_ending = false; // The program's own signal handler may let it go on.
+  if (is_first) // The program's own signal handler may let it go on.
+    stage_of_crash = crash_stage::none;
 }
 
 void blame_running_call() noexcept {
@@ -166,10 +170,16 @@ void crash_file::note_reported(uint64_t fingerprint) {
   ::unlink(path_.c_str());
 }
 
+bool crash_file::is_crashing() noexcept { return stage_of_crash != crash_stage::none; }
+
 std::optional<crash_report> crash_file::fatal_call() {
-  return is_ending ? std::optional{report_of(first_fatal_call)} : std::nullopt;
+  return stage_of_crash == crash_stage::warning ? std::optional{report_of(first_fatal_call)}
+                                                : std::nullopt;
 }
 
-void crash_file::note_peers_warned() noexcept { are_peers_warned = true; }
+void crash_file::note_peers_warned() noexcept {
+  auto before = crash_stage::warning;
+  stage_of_crash.compare_exchange_strong(before, crash_stage::warned);
+}
 
 } // namespace caucus::outcomes

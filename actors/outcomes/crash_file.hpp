@@ -73,7 +73,9 @@ public:
   void adopt(crash_report report);
   void note_reported(uint64_t fingerprint);
 
-  /// The call with which this process is ending, if any.
+  /// Whether a call is ending this process.
+  [[nodiscard]] static bool is_crashing() noexcept;
+  /// That call, until its shard's other replicas are warned.
   [[nodiscard]] static std::optional<crash_report> fatal_call();
   /// Lets the process end.
   static void note_peers_warned() noexcept;

@@ -94,6 +94,10 @@ struct tenant {
     call.tell<&tenant::note>(call.name(), "message");
   }
   void crash(const std::string& how) { end_process(how); }
+  void crash_at(const std::string& gate) {
+    wait_at(gate);
+    end_process("abort");
+  }
 
   [[nodiscard]] int64_t balance() const { return cents; }
   [[nodiscard]] std::vector<std::string> history() const { return events; }
@@ -112,20 +116,26 @@ struct tenant {
     kind.name("tenant").shards(1).field<&tenant::cents>("cents").field<&tenant::events>("events");
     kind.field<&tenant::home>("home").field<&tenant::letters>("letters");
     kind.message<&tenant::pay_at>("pay_at");
-    for (auto message :
-         {kind.message<&tenant::deposit>("deposit"), kind.message<&tenant::draw_code>("draw_code"),
-          kind.message<&tenant::note_region>("note_region"), kind.message<&tenant::note>("note"),
-          kind.message<&tenant::move_to>("move_to"),
-          kind.message<&tenant::copy_letter>("copy_letter"), kind.message<&tenant::pay>("pay"),
-          kind.message<&tenant::pay_by_timer>("pay_by_timer"), kind.message<&tenant::pass>("pass"),
-          kind.message<&tenant::pass_by_timer>("pass_by_timer"),
-          kind.message<&tenant::pass_by_message>("pass_by_message"),
-          kind.message<&tenant::note_later>("note_later"), kind.message<&tenant::crash>("crash"),
-          kind.message<&tenant::balance>("balance"), kind.message<&tenant::history>("history"),
-          kind.message<&tenant::address>("address"),
-          kind.message<&tenant::count_letters>("count_letters"),
-          kind.message<&tenant::peek>("peek"),
-          kind.message<&tenant::crash_in_query>("crash_in_query")})
+    for (auto message : {kind.message<&tenant::deposit>("deposit"),
+                         kind.message<&tenant::draw_code>("draw_code"),
+                         kind.message<&tenant::note_region>("note_region"),
+                         kind.message<&tenant::note>("note"),
+                         kind.message<&tenant::move_to>("move_to"),
+                         kind.message<&tenant::copy_letter>("copy_letter"),
+                         kind.message<&tenant::pay>("pay"),
+                         kind.message<&tenant::pay_by_timer>("pay_by_timer"),
+                         kind.message<&tenant::pass>("pass"),
+                         kind.message<&tenant::pass_by_timer>("pass_by_timer"),
+                         kind.message<&tenant::pass_by_message>("pass_by_message"),
+                         kind.message<&tenant::note_later>("note_later"),
+                         kind.message<&tenant::crash>("crash"),
+                         kind.message<&tenant::crash_at>("crash_at"),
+                         kind.message<&tenant::balance>("balance"),
+                         kind.message<&tenant::history>("history"),
+                         kind.message<&tenant::address>("address"),
+                         kind.message<&tenant::count_letters>("count_letters"),
+                         kind.message<&tenant::peek>("peek"),
+                         kind.message<&tenant::crash_in_query>("crash_in_query")})
       message.expose();
   }
 };

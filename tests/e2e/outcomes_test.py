@@ -297,6 +297,16 @@ class Crashes(OutcomesTest):
     def test_an_abort_in_a_query_ends_one_node(self):
         self.check_crash("crash_in_query", "abort", signal.SIGABRT)
 
+    def test_a_slow_handler_that_crashes_after_its_shard_has_fallen_asleep_ends_one_node(self):
+        self.assertEqual(request(self.nodes.nodes[0], "/v1/actors/tenant/ann/crash_at", self.gate.path).status, 503)
+        self.gate.await_run()
+        wait_until("sleep", lambda: all(b"caucus_groups_awake 0" in request(x, "/metrics").body
+                                        for x in self.nodes.nodes), TIMEOUT_SECONDS)
+        self.gate.open()
+        wait_until("the end of a node", self.ended_nodes, TIMEOUT_SECONDS)
+        self.check_failure(self.nodes.respond("tenant/ann/crash_at", self.gate.path))
+        self.assertEqual(len(self.ended_nodes()), 1)
+
     def test_a_kill_during_a_handler_blames_nobody(self):
         call = self.callers.submit(self.nodes.call, "tenant/ann/pass", self.gate.path)
 
