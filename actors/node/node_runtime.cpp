@@ -217,7 +217,7 @@ result<void> node_runtime::open_execution_files() {
     parts_.storage->origin = std::make_shared<persistence::origin_file>(stored_.directory->path());
     if (parts_.storage->origin->is_copy())
       parts_.node->log().warning(
-        R"(event=directory_is_a_copy action="release its outside calls, or disable them")");
+        R"(event=directory_is_a_copy action="see caucus destinations for held calls")");
     parts_.storage->crashes =
       std::make_shared<outcomes::crash_file>(stored_.directory->path(), how.program);
     for (const auto& x : parts_.storage->crashes->unreported())

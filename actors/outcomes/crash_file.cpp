@@ -34,6 +34,44 @@ crash_report report_of(const stored_crash& x) {
 
 constinit thread_local const crash_file::scope* running_scope = nullptr;
 
+/// Shows other threads what one thread is running. Only that thread changes it.
+struct alignas(64) thread_slot {
+  std::atomic<bool> is_taken{false};
+  std::atomic<const crash_file::scope*> running{nullptr};
+  std::atomic<uint64_t> changes{0};
+};
+
+constinit std::array<thread_slot, 256> thread_slots;
+
+/// Holds a slot while its thread lives. Further threads get none.
+struct slot_holder {
+  slot_holder() {
+    const auto take = [](thread_slot& x) { return !x.is_taken.exchange(true); };
+    if (const auto free = std::ranges::find_if(thread_slots, take); free != thread_slots.end())
+      slot = &*free;
+  }
+  ~slot_holder() {
+    if (slot != nullptr)
+      slot->is_taken = false;
+  }
+  slot_holder(const slot_holder&) = delete;
+  slot_holder& operator=(const slot_holder&) = delete;
+
+  thread_slot* slot = nullptr;
+};
+
+void set_running_scope(const crash_file::scope* running) noexcept {
+  running_scope = running;
+  thread_local const slot_holder own;
+  if (own.slot == nullptr)
+    return;
+  own.slot->changes.store(own.slot->changes.load(std::memory_order_relaxed) + 1,
+                          std::memory_order_relaxed);
+  own.slot->running.store(running, std::memory_order_release);
+}
+
+constinit std::atomic<int> crashing_threads{0};
+
 enum class crash_stage : uint8_t { none, recording, warning, warned };
 
 constinit std::atomic<crash_stage> stage_of_crash{crash_stage::none};
@@ -58,9 +96,32 @@ void await_warning_of_peers(const stored_crash& fatal) noexcept {
     stage_of_crash = crash_stage::none;
 }
 
-void blame_running_call() noexcept {
-  if (const auto* running = std::exchange(running_scope, nullptr))
-    running->record();
+/// A handler may have started the thread that has crashed. It then waits for that thread for ever,
+/// while quick handlers return.
+void blame_stuck_calls() noexcept {
+  constexpr int patience_ms = 200;
+  if (std::ranges::none_of(thread_slots, [](const auto& x) { return x.running != nullptr; }))
+    return;
+  std::array<uint64_t, thread_slots.size()> changes{};
+  std::ranges::transform(thread_slots, changes.begin(),
+                         [](const auto& x) { return x.changes.load(); });
+  ::poll(nullptr, 0, patience_ms);
+  for (size_t i = 0; i < changes.size(); ++i)
+    if (const auto* running = thread_slots.at(i).running.load();
+        running != nullptr && thread_slots.at(i).changes == changes.at(i))
+      running->record();
+}
+
+void blame_call(bool is_signal) noexcept {
+  constinit thread_local bool has_blamed = false; // A program's signal handler may abort.
+  if ((running_scope == nullptr && !is_signal) || std::exchange(has_blamed, true))
+    return;
+  ++crashing_threads;
+  if (running_scope != nullptr)
+    running_scope->record();
+  else
+    blame_stuck_calls();
+  --crashing_threads;
 }
 
 template <int Signal>
@@ -68,7 +129,7 @@ void catch_fatal_signal() {
   static struct sigaction previous {};
   const auto handle = [](int number, siginfo_t* cause, void* context) {
     if (cause->si_code > 0 || cause->si_pid == ::getpid()) // Another process's kill blames nobody.
-      blame_running_call();
+      blame_call(true);
     pass_fatal_signal(previous, number, cause, context);
   };
   catch_signal(Signal, handle, previous);
@@ -82,7 +143,7 @@ void watch_this_thread() {
     catch_fatal_signal<SIGFPE>();
     catch_fatal_signal<SIGTRAP>();
     catch_fatal_signal<SIGABRT>();
-    return std::atexit(blame_running_call);
+    return std::atexit([] { blame_call(false); });
   }();
   thread_local const signal_stack for_overflows;
 }
@@ -102,7 +163,9 @@ uint64_t checksum_of_program() {
 }
 
 uint64_t running_call::fingerprint() const noexcept {
-  return rng::mix(tables::digest_of(group, actor)) + tables::digest_of(message, arguments);
+  const auto of_handler =
+    rng::mix(tables::digest_of(group, actor) + tables::digest_of(message, {}));
+  return (of_handler << argument_bits) | (tables::digest_of(message, arguments) >> argument_bits);
 }
 
 crash_file::scope::scope(const crash_file* file, const running_call& call) noexcept
@@ -110,10 +173,13 @@ crash_file::scope::scope(const crash_file* file, const running_call& call) noexc
   if (file == nullptr)
     return;
   watch_this_thread();
-  running_scope = this;
+  set_running_scope(this);
 }
 
-crash_file::scope::~scope() { running_scope = outer_; }
+crash_file::scope::~scope() {
+  if (file_ != nullptr)
+    set_running_scope(outer_);
+}
 
 void crash_file::scope::record() const noexcept {
   stored_crash stored{call_.fingerprint(), file_->program_};
@@ -170,7 +236,7 @@ void crash_file::note_reported(uint64_t fingerprint) {
   ::unlink(path_.c_str());
 }
 
-bool crash_file::is_crashing() noexcept { return stage_of_crash != crash_stage::none; }
+bool crash_file::is_crashing() noexcept { return crashing_threads != 0; }
 
 std::optional<crash_report> crash_file::fatal_call() {
   return stage_of_crash == crash_stage::warning ? std::optional{report_of(first_fatal_call)}

@@ -36,8 +36,9 @@ struct running_call {
   std::string_view message;
   std::string_view arguments;
 
-  /// The same for each repetition of the call.
+  /// The same for each repetition of the call. Only its lower half depends on the arguments.
   [[nodiscard]] uint64_t fingerprint() const noexcept;
+  static constexpr int argument_bits = 32;
 };
 
 /// The file `crashed-calls` in the data directory (ADR 0080). A fatal signal adds the call that its
@@ -45,7 +46,8 @@ struct running_call {
 /// reports the call to its shard. Thread-safe.
 class crash_file {
 public:
-  /// While it exists, a fatal signal or `exit` on this thread is blamed on the call.
+  /// While it exists, a fatal signal or `exit` on this thread is blamed on the call. So is a
+  /// fatal signal on a thread without a call, if this call doesn't end soon after it.
   class scope {
   public:
     /// `file` may be null.

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <fstream>
 #include <random>
+#include <thread>
 
 namespace {
 
@@ -32,6 +33,8 @@ void end_process(const std::string& how) {
   const volatile int32_t depth = 0;
   if (how == "null")
     *nowhere = 1;
+  if (how == "thread")
+    std::thread{[] { std::abort(); }}.join();
   if (how == "recursion")
     recurse(depth);
   std::abort();
@@ -77,6 +80,15 @@ struct tenant {
     call.after<&tenant::pay_at>(std::chrono::seconds{0}, gate);
   }
 
+  void subscribe(caucus::call& call) {
+    call.timer("fee").every<&tenant::pay_fee>(std::chrono::seconds{1});
+  }
+  void pay_fee(caucus::call& call) {
+    pay(call, 10);
+    if (++cents == 2)
+      call.timer("fee").cancel();
+  }
+
   void pass(const std::string& gate) {
     wait_at(gate);
     note("passed");
@@ -116,6 +128,7 @@ struct tenant {
     kind.name("tenant").shards(1).field<&tenant::cents>("cents").field<&tenant::events>("events");
     kind.field<&tenant::home>("home").field<&tenant::letters>("letters");
     kind.message<&tenant::pay_at>("pay_at");
+    kind.message<&tenant::pay_fee>("pay_fee");
     for (auto message : {kind.message<&tenant::deposit>("deposit"),
                          kind.message<&tenant::draw_code>("draw_code"),
                          kind.message<&tenant::note_region>("note_region"),
@@ -130,6 +143,7 @@ struct tenant {
                          kind.message<&tenant::note_later>("note_later"),
                          kind.message<&tenant::crash>("crash"),
                          kind.message<&tenant::crash_at>("crash_at"),
+                         kind.message<&tenant::subscribe>("subscribe"),
                          kind.message<&tenant::balance>("balance"),
                          kind.message<&tenant::history>("history"),
                          kind.message<&tenant::address>("address"),

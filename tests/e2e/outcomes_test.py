@@ -177,6 +177,30 @@ class Restores(OutcomesTest):
         self.assertEqual(keys[:2], [ann, bob])
         self.assertNotIn(keys[2], (ann, bob, eve))
 
+    def test_the_repeating_timer_of_a_repeated_request_pays_with_its_keys(self):
+        def subscribe(cluster):
+            path = "/v1/actors/tenant/ann/subscribe"
+            wait_until("the timer", lambda: request(cluster.nodes[0], path, {}, "once").status == 200, TIMEOUT_SECONDS)
+
+        def end_after_two_fees(cluster):
+            def keys():
+                return [*dict.fromkeys(x.headers["Idempotency-Key"] for x in list(self.service.requests))]
+            wait_until("two fees", lambda: len(keys()) == 2, TIMEOUT_SECONDS)
+            cluster.end()
+            paid = keys()
+            self.service.requests.clear()
+            return paid
+        original = self.prepare(1).init()
+        original.call("tenant/ann/note", "before")
+        original.tool("backup-cluster", self.directory / "backup")
+        subscribe(original)
+        paid = end_after_two_fees(original)
+
+        restored = self.restore()
+        subscribe(restored)
+        self.release(restored, 2)
+        self.assertIn(paid[0], end_after_two_fees(restored))  # A late firing skips periods, so the second may differ.
+
     def test_a_workflow_that_is_started_again_after_a_restore_pays_with_its_key(self):
         original = self.prepare(1).init()
         original.call("booking/first/start", {"cents": 100})
@@ -262,6 +286,7 @@ class Crashes(OutcomesTest):
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
         self.nodes = self.prepare(3).init()
         self.nodes.call("tenant/ann/note", "before")
+        self.history = ["before"]
 
     def ended_nodes(self):
         return [x for x in self.nodes.nodes if x.process.poll() is not None]
@@ -280,7 +305,8 @@ class Crashes(OutcomesTest):
         node.start()
         self.check_failure(self.nodes.respond(f"tenant/ann/{message}", how))
         self.nodes.call("tenant/ann/note", "after")
-        self.assertEqual(self.nodes.call("tenant/ann/history"), ["before", "after"])
+        self.history.append("after")
+        self.assertEqual(self.nodes.call("tenant/ann/history"), self.history)
         self.assertEqual(self.ended_nodes(), [])
 
     @unittest.skipIf(IS_SANITIZED, "a sanitizer would report it")
@@ -296,6 +322,15 @@ class Crashes(OutcomesTest):
 
     def test_an_abort_in_a_query_ends_one_node(self):
         self.check_crash("crash_in_query", "abort", signal.SIGABRT)
+
+    def test_an_abort_in_a_thread_of_the_handler_ends_one_node(self):
+        self.check_crash("crash", "thread", signal.SIGABRT)
+
+    def test_after_two_crashes_an_actors_message_fails_with_any_arguments(self):
+        for how in "first", "second":
+            self.check_crash("crash", how, signal.SIGABRT)
+        self.check_failure(self.nodes.respond("tenant/ann/crash", "third"))
+        self.assertEqual(self.ended_nodes(), [])
 
     def test_a_slow_handler_that_crashes_after_its_shard_has_fallen_asleep_ends_one_node(self):
         self.assertEqual(request(self.nodes.nodes[0], "/v1/actors/tenant/ann/crash_at", self.gate.path).status, 503)

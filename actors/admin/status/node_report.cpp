@@ -77,7 +77,8 @@ void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
     warnings.push_back("the handler of " + slow.front()->message + " for "
                        + on_one_line(slow.front()->actor)
                        + " is taking a long time (see caucus actors)");
-  add(&actor_gauge::paused_actors, "actors are paused (see caucus actors)");
+  add(&actor_gauge::paused_actors,
+      "actors are paused, or wait for a slow handler or an upgrade (see caucus actors)");
   add(&actor_gauge::troubled_workflows,
       "workflows are paused, or have failed compensations (see caucus workflows)");
   add(&actor_gauge::large_actors, "actors are near the limit for a state (see caucus actors)");

@@ -62,6 +62,7 @@ int64_t control::add_to_agenda(agenda& due, const agenda_query& asked) {
   const auto working = static_cast<size_t>(std::ranges::count_if(
     queues, [this](const auto& one) { return can_go_on(one.first, one.second); }));
   constexpr int64_t slow_handler_check_ns = 20'000'000;
+  constexpr int64_t old_leader_check_ns = 1'000'000'000;
   auto next_ns = messaging::never_ns;
   for (const auto& [actor, queue] : queues) {
     // A command may execute only one timer. Half of the room is left for due timers.
@@ -72,6 +73,10 @@ int64_t control::add_to_agenda(agenda& due, const agenda_query& asked) {
       due.add(commands::unpark, actor);
     if (queue.cause == messaging::pause_cause::slow_handler)
       next_ns = asked.now_ns + slow_handler_check_ns;
+    if (queue.cause == messaging::pause_cause::upgrade && !can_go_on(actor, queue)) {
+      versions_.ask_for_old_leader(); // The last handover may have failed, or been undone.
+      next_ns = std::min(next_ns, asked.now_ns + old_leader_check_ns);
+    }
   }
   return next_ns;
 }

@@ -10,10 +10,11 @@ namespace caucus::modules {
 /// An operator's `pause`, `resume` and `erase`. After the last two, it works off what was parked.
 class control final : public machine_module {
 public:
-  control(machine_context& context, command_target& target, pauses& paused, mail& messages,
-          timers& pending, crashes& crashed)
+  control(machine_context& context, command_target& target, const versions& upgrades,
+          pauses& paused, mail& messages, timers& pending, crashes& crashed)
     : context_{context},
       target_{target},
+      versions_{upgrades},
       pauses_{paused},
       mail_{messages},
       timers_{pending},
@@ -31,6 +32,7 @@ private:
 
   machine_context& context_;
   command_target& target_;
+  const versions& versions_;
   pauses& pauses_;
   mail& mail_;
   timers& timers_;

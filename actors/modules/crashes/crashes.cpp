@@ -2,6 +2,8 @@
 
 #include "actors/json/text_sink.hpp"
 
+#include <set>
+
 namespace caucus::modules {
 
 namespace {
@@ -14,6 +16,10 @@ using crash_record = std::pair<uint64_t, int64_t>;
 std::string key_of_crash(std::string_view actor, uint64_t fingerprint) {
   return messaging::with_number(messaging::actor_prefix(key_spaces::crashed_call, actor),
                                 fingerprint);
+}
+
+uint64_t fingerprint_in(std::string_view key) {
+  return messaging::number_in_key(key, key.size() - sizeof(uint64_t));
 }
 
 } // namespace
@@ -42,7 +48,7 @@ void crashes::on_restore() {
 void crashes::note_recorded(std::string_view key) {
   may_have_records_ = true;
   if (file_ != nullptr && !context_.now.is_replay)
-    file_->note_reported(messaging::number_in_key(key, key.size() - sizeof(uint64_t)));
+    file_->note_reported(fingerprint_in(key));
 }
 
 void crashes::record(const outcomes::crash_report& report) {
@@ -61,17 +67,25 @@ void crashes::record(const outcomes::crash_report& report) {
 }
 
 bool crashes::has_crashed(const outcomes::running_call& call) const {
-  if (file_ != nullptr && !file_->is_empty()
-      && std::ranges::contains(file_->unreported(call.group), call.fingerprint(),
-                               &outcomes::crash_report::fingerprint))
-    return true;
-  const auto stored = may_have_records_
-                        ? context_.records.find(key_of_crash(call.actor, call.fingerprint()))
-                        : std::nullopt;
-  if (!stored)
+  std::set<uint64_t> crashed;
+  if (file_ != nullptr && !file_->is_empty())
+    for (const auto& x : file_->unreported(call.group))
+      crashed.insert(x.fingerprint);
+  if (may_have_records_)
+    context_.records.scan_prefix(
+      messaging::actor_prefix(key_spaces::crashed_call, call.actor), [&](auto key, auto stored) {
+        const auto [program, expires_ns] = messaging::decode<crash_record>(stored);
+        if (expires_ns > context_.now.wall_ns && program == outcomes::checksum_of_program())
+          crashed.insert(fingerprint_in(key));
+        return true;
+      });
+  if (crashed.empty())
     return false;
-  const auto [program, expires_ns] = messaging::decode<crash_record>(*stored);
-  return expires_ns > context_.now.wall_ns && program == outcomes::checksum_of_program();
+  const auto own = call.fingerprint();
+  const auto has_same_handler = [own](uint64_t x) {
+    return (x ^ own) >> outcomes::running_call::argument_bits == 0;
+  };
+  return crashed.contains(own) || std::ranges::count_if(crashed, has_same_handler) >= 2;
 }
 
 void crashes::forget(std::string_view actor) {

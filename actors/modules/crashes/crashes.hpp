@@ -21,6 +21,7 @@ public:
   void declare_copies(copy_table& table) override;
   void on_restore() override;
 
+  /// Also true once two other calls with its actor and message have.
   [[nodiscard]] bool has_crashed(const outcomes::running_call& call) const;
   /// An operator wants the actor's calls to be run again.
   void forget(std::string_view actor);

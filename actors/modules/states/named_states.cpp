@@ -78,7 +78,8 @@ handler_result named_states::run(const invocation& x,
     if (crashes_.has_crashed(running_call_of(x)))
       return {.asked = std::move(asked),
               .thrown = std::make_exception_ptr(std::runtime_error{
-                "this call has crashed a node, so it isn't run again (see its log)"})};
+                "this call or one like it has crashed a node, so it isn't run (see call_crashed in "
+                "the logs, and caucus resume)"})};
     asked.set_limited(!is_workflow(context_.program));
     if (x.seed != 0)
       asked.set_random_seed(x.seed);

@@ -21,6 +21,17 @@ messaging::stored_timer to_timer(effect x) {
   return {due_ns_of(x), {std::move(x.message), std::move(x.arguments)}};
 }
 
+// A timer stores its cause minus an even number from its first due time, and each firing adds the
+// one from its own. So a firing's cause depends only on how many periods have passed.
+
+uint64_t cause_to_store(uint64_t cause, int64_t first_due_ns) {
+  return cause - 2 * static_cast<uint64_t>(first_due_ns);
+}
+
+uint64_t cause_of_firing(const messaging::stored_timer& x) {
+  return x.cause == 0 ? 0 : x.cause + 2 * static_cast<uint64_t>(x.due_ns);
+}
+
 } // namespace
 
 void timers::declare(command_table& own) {
@@ -56,11 +67,12 @@ void timers::declare_copies(copy_table& own) {
 void timers::prepare(change_set& change) {
   if (!change.asked.changes_effects())
     return;
-  take(change.asked, change.call.actor, [&](size_t position) -> uint64_t {
+  take(change.asked, change.call.actor, [&](size_t position, int64_t due_ns) -> uint64_t {
     if (!context_.draft || is_workflow(context_.program)) // Its steps have causes of their own.
       return 0;
     const auto cause = change.call.cause;
-    return cause != 0 ? derive_cause(cause, ~position) : context_.draw_random() | 1;
+    return cause_to_store(cause != 0 ? derive_cause(cause, ~position) : context_.draw_random() | 1,
+                          due_ns);
   });
 }
 
@@ -92,7 +104,7 @@ void timers::take_names(effects& asked, std::string_view actor) {
 }
 
 void timers::take(effects& asked, std::string_view actor,
-                  const std::function<uint64_t(size_t)>& cause_at) {
+                  const std::function<uint64_t(size_t, int64_t)>& cause_at) {
   if (context_.undoes_refusals())
     take_names(asked, actor);
   if (!context_.layout)
@@ -106,7 +118,8 @@ void timers::take(effects& asked, std::string_view actor,
     }
     ++added;
     is_count_due = is_count_due || one.id % timers_between_counts == 0;
-    add(actor, std::move(one), cause_at(added));
+    const auto cause = cause_at(added, due_ns_of(one));
+    add(actor, std::move(one), cause);
   }
   const std::string name{actor};
   std::erase_if(asked.cancelled(), [&](uint64_t id) {
@@ -171,9 +184,7 @@ shared_bytes timers::finish(const messaging::timer_id& id, messaging::stored_tim
   const auto removed = versions_.refusal_of_new(handlers::hash_of(due.name), due.name);
   if (!removed && row == nullptr)
     throw_missing_command(nullptr);
-  const auto cause = naming && naming->period_ns != 0
-                       ? derive_cause(timer.cause, static_cast<uint64_t>(timer.due_ns))
-                       : timer.cause;
+  const auto cause = cause_of_firing(timer);
   result<std::string> reply = std::string{};
   try {
     reply =
@@ -219,7 +230,7 @@ uint64_t timers::repeat_if_periodic(const std::string& actor, const messaging::s
     effect::kind::after, {},
     handlers::due_time(last_due, std::chrono::nanoseconds{naming.period_ns}), timer.content);
   asked.timer_namings().push_back(std::move(naming));
-  take(asked, actor, [&timer](size_t) { return timer.cause; });
+  take(asked, actor, [&timer](size_t, int64_t) { return timer.cause; });
   effects_.take(asked, actor);
   return id;
 }

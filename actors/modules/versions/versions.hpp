@@ -34,6 +34,12 @@ public:
   /// Throws `call_deferred`. `lost` is what the group's version can't hold.
   [[noreturn]] void defer(const std::string& lost, bool can_old_program_run_it) const;
 
+  /// A timer or message is parked until the switch, or until the old program leads the shard.
+  void ask_for_old_leader() const {
+    if (version_)
+      version_->note_waiting_call(true);
+  }
+
   /// The bytes that this request would have had before the last switch, if they differ.
   [[nodiscard]] std::optional<shared_bytes> as_before_switch(std::string_view request) const;
   /// The bytes that a node with the other version of CAF would have made of this request.

@@ -44,7 +44,7 @@ machine_parts::machine_parts(handler_table program, machine_listener listener, s
   mail = all.add<modules::mail>(context, *calls, *versions, *pauses, *dead_letters);
   outside_calls = all.add<modules::outside_calls>(context, *mail, *dead_letters);
   timers = all.add<modules::timers>(context, *calls, *versions, *pauses, *effects, *dead_letters);
-  all.add<modules::control>(context, target, *pauses, *mail, *timers, *crashes);
+  all.add<modules::control>(context, target, *versions, *pauses, *mail, *timers, *crashes);
   if (workflows)
     all.adopt(std::move(workflows));
   if (context.shard) {

@@ -217,6 +217,19 @@ TEST_CASE_FIXTURE(half_upgraded_cluster,
   CHECK(visit(place::arguments).wait().is_not_executed());
 }
 
+TEST_CASE_FIXTURE(half_upgraded_cluster,
+                  "parked messages run on the old program once its node can be reached again") {
+  cluster.cut({3});
+  cluster.advance(10s);
+  REQUIRE(cluster.actor<new_guest>("ann").call<&new_guest::invite>("messages").ok());
+  cluster.advance(10s);
+  CHECK(describe("ann") == "0");
+
+  cluster.heal();
+  cluster.advance(10s);
+  CHECK(describe("ann") == "2");
+}
+
 TEST_CASE("a leader defers an actor's calls until their sender has heard of the first deferral") {
   for (const bool commits_each : {false, true}) {
     CAPTURE(commits_each);
