@@ -81,12 +81,12 @@ uint64_t call::add_timer(time_point start, std::chrono::nanoseconds delay, conte
                           {message.name.signature, std::move(message.arguments)});
 }
 
-void named_timer::give_name(uint64_t id, std::chrono::nanoseconds period) {
+void named_timer::give_name(uint64_t id, std::chrono::nanoseconds period, bool is_daily) {
   if (id == 0) // The group's version doesn't have the message, so the old timer has to stay.
     return;
   auto& out = call_.out_;
   if (keeps_names())
-    add_naming(out, {name_, id, period.count()});
+    add_naming(out, {name_, id, period.count(), is_daily});
   else if (period.count() != 0)
     out.note_dropped();
 }

@@ -3,7 +3,7 @@
 
 #include "actors/group/group_replica.hpp"
 #include "actors/group/machine_host.hpp"
-#include "actors/outcomes/crash_file.hpp"
+#include "actors/outcomes/crash_watch.hpp"
 #include "persistence/records/compressed_command.hpp"
 
 namespace caucus {
@@ -66,7 +66,7 @@ std::optional<leader_work> group_replica::take_leader_work() {
 
 void group_replica::on_outcomes(group_outcomes& made) {
   // A fatal call may have damaged the memory of any actor.
-  const bool is_crashing = outcomes::crash_file::is_crashing();
+  const bool is_crashing = outcomes::is_crashing();
   for (auto& x : *made.all) {
     leading_->bytes_with_host -= x.origin.cost;
     if (fault_)
@@ -107,7 +107,7 @@ void group_replica::refuse_for_now(const command_origin& origin) {
 void group_replica::check_shard() {
   if (!leading_ || fault_)
     return;
-  if (outcomes::crash_file::is_crashing())
+  if (outcomes::is_crashing())
     return warn_of_fatal_call();
   if (host_ != nullptr)
     host_->look_for_late_handler(waited_ns_);
@@ -136,12 +136,12 @@ void group_replica::report_crashes() {
 }
 
 void group_replica::warn_of_fatal_call() {
-  const auto fatal = outcomes::crash_file::fatal_call();
+  const auto fatal = outcomes::fatal_call();
   if (!fatal || fatal->group != how_.descriptor.name)
     return;
   for (const auto peer : members_->members())
     warn_of_crash(peer, *fatal);
-  outcomes::crash_file::note_peers_warned();
+  outcomes::note_peers_warned();
 }
 
 void group_replica::warn_of_crashes(node_id peer) {

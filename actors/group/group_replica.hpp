@@ -10,7 +10,7 @@
 #include "actors/group/replica_snapshots.hpp"
 #include "actors/group/session_room.hpp"
 #include "actors/group/shard_leadership.hpp"
-#include "actors/outcomes/crash_file.hpp"
+#include "actors/outcomes/crash_report.hpp"
 #include "actors/peers/peer_context.hpp"
 #include "actors/reports/group_time.hpp"
 #include "actors/reports/report_context.hpp"

@@ -1,6 +1,6 @@
 #include "actors/links/pulse.hpp"
 
-#include "actors/outcomes/crash_file.hpp"
+#include "actors/outcomes/crash_watch.hpp"
 
 namespace caucus {
 
@@ -50,7 +50,7 @@ void pulse::tick() {
   // Of a disk that is full, or has room again, all must hear at once, sleepers, too. The same holds
   // for a crash, because a slow handler can outlast its shard's last tick.
   if (const bool has_room = storage_->room.is_there();
-      std::exchange(knew_room_, has_room) != has_room || outcomes::crash_file::is_crashing())
+      std::exchange(knew_room_, has_room) != has_room || outcomes::is_crashing())
     routing_->ticks.for_each([this](const replica_actor& who) { send(who, group_tick{false}); });
 }
 

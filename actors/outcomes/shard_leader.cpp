@@ -1,6 +1,6 @@
 #include "actors/outcomes/shard_leader.hpp"
 
-#include "actors/outcomes/crash_file.hpp"
+#include "actors/outcomes/crash_report.hpp"
 #include "base/rng.hpp"
 #include "persistence/records/compressed_command.hpp"
 

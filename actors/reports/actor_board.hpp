@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <map>
@@ -106,6 +107,15 @@ struct slow_call {
   bool is_logged = false; ///< Only the health monitor uses it.
 };
 
+/// A call that has ended a process with this node's executable.
+struct crashed_call {
+  std::string kind;
+  std::string actor;
+  std::string message;
+  uint64_t fingerprint = 0;
+  int64_t expires_ns = INT64_MAX; ///< By the log's time.
+};
+
 /// The gauges of this node's replicas, as long as their machines keep them. Thread-safe.
 class actor_board {
 public:
@@ -143,6 +153,34 @@ public:
     return found;
   }
 
+  /// It is listed while the result exists.
+  std::shared_ptr<void> add_crashed_call(crashed_call x) {
+    auto listed = std::make_shared<crashed_call>(std::move(x));
+    const std::lock_guard guard{mutex_};
+    crashed_calls_.push_back(listed);
+    last_crash_expiry_ns_ = std::max(last_crash_expiry_ns_.load(), listed->expires_ns);
+    return listed;
+  }
+  /// Those that haven't expired. It takes no lock if there are none.
+  [[nodiscard]] std::vector<crashed_call> crashed_calls(int64_t now_ns) {
+    std::vector<crashed_call> found;
+    if (now_ns >= last_crash_expiry_ns_)
+      return found;
+    int64_t last_expiry_ns = 0;
+    const std::lock_guard guard{mutex_};
+    std::erase_if(crashed_calls_, [&](const auto& x) {
+      const auto call = x.lock();
+      if (!call)
+        return true;
+      last_expiry_ns = std::max(last_expiry_ns, call->expires_ns);
+      if (call->expires_ns > now_ns)
+        found.push_back(*call);
+      return false;
+    });
+    last_crash_expiry_ns_ = last_expiry_ns;
+    return found;
+  }
+
   /// In the order of the groups' names.
   [[nodiscard]] std::vector<gauge_ptr> all() {
     std::vector<gauge_ptr> found;
@@ -161,6 +199,8 @@ private:
   std::mutex mutex_;
   std::map<std::string, std::weak_ptr<actor_gauge>> gauges_;
   std::vector<std::weak_ptr<slow_call>> slow_calls_;
+  std::vector<std::weak_ptr<crashed_call>> crashed_calls_;
+  std::atomic<int64_t> last_crash_expiry_ns_{0};
 };
 
 } // namespace caucus

@@ -283,7 +283,7 @@ public:
   template <auto Message, class Duration, class... Args>
   void daily(Duration time_of_day, const Args&... args) {
     give_name(call_.after<Message>(delay_until(call::to_delay(time_of_day)), args...),
-              std::chrono::days{1});
+              std::chrono::days{1}, true);
   }
   /// Does nothing if the timer isn't set.
   void cancel();
@@ -292,7 +292,7 @@ private:
   /// False until a group from the form with atoms has switched.
   [[nodiscard]] bool keeps_names() const;
   static std::chrono::nanoseconds to_period(std::chrono::nanoseconds wanted);
-  void give_name(uint64_t id, std::chrono::nanoseconds period);
+  void give_name(uint64_t id, std::chrono::nanoseconds period, bool is_daily = false);
   [[nodiscard]] std::chrono::nanoseconds delay_until(std::chrono::nanoseconds time_of_day) const;
 
   call& call_;

@@ -60,6 +60,7 @@ struct timer_naming {
   std::string name;
   uint64_t id = 0;       ///< Of the new timer; 0 if there is none.
   int64_t period_ns = 0; ///< 0: it comes once.
+  bool is_daily = false; ///< Its firings stand for days of the calendar.
 };
 
 } // namespace handlers

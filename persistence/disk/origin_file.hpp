@@ -13,8 +13,8 @@ public:
   explicit origin_file(const std::string& directory);
 
   [[nodiscard]] bool is_copy() const noexcept { return is_copy_; }
-  /// If the disk loses this change, the next start takes the directory for a copy again. If it is
-  /// full, that start writes the file.
+  /// If the disk loses this change, the next start takes the directory for a copy again. A full
+  /// disk leaves the file empty, and the next start fills it.
   void accept_as_original();
 
 private:

@@ -1,5 +1,6 @@
 // Handlers that aren't deterministic, that block, and that crash (outcomes_test.py). The variables
-// FEE and REGION change what they do. With HAS_FLOOR, it is the program's second version.
+// FEE and REGION change what they do, and HAS_SHARDS spreads the tenants. With HAS_FLOOR, it is the
+// program's second version.
 
 #include <caucus/workflow.hpp>
 #include <unistd.h>
@@ -35,6 +36,8 @@ void end_process(const std::string& how) {
     *nowhere = 1;
   if (how == "thread")
     std::thread{[] { std::abort(); }}.join();
+  if (how == "exit")
+    std::exit(0); // NOLINT(concurrency-mt-unsafe)
   if (how == "recursion")
     recurse(depth);
   std::abort();
@@ -106,6 +109,9 @@ struct tenant {
     call.tell<&tenant::note>(call.name(), "message");
   }
   void crash(const std::string& how) { end_process(how); }
+  void crash_by_timer(caucus::call& call) {
+    call.after<&tenant::crash>(std::chrono::seconds{0}, "abort");
+  }
   void crash_at(const std::string& gate) {
     wait_at(gate);
     end_process("abort");
@@ -125,7 +131,8 @@ struct tenant {
   }
 
   static void define(caucus::kind<tenant>& kind) {
-    kind.name("tenant").shards(1).field<&tenant::cents>("cents").field<&tenant::events>("events");
+    kind.name("tenant").shards(variable("HAS_SHARDS").empty() ? 1 : 8);
+    kind.field<&tenant::cents>("cents").field<&tenant::events>("events");
     kind.field<&tenant::home>("home").field<&tenant::letters>("letters");
     kind.message<&tenant::pay_at>("pay_at");
     kind.message<&tenant::pay_fee>("pay_fee");
@@ -142,6 +149,7 @@ struct tenant {
                          kind.message<&tenant::pass_by_message>("pass_by_message"),
                          kind.message<&tenant::note_later>("note_later"),
                          kind.message<&tenant::crash>("crash"),
+                         kind.message<&tenant::crash_by_timer>("crash_by_timer"),
                          kind.message<&tenant::crash_at>("crash_at"),
                          kind.message<&tenant::subscribe>("subscribe"),
                          kind.message<&tenant::balance>("balance"),

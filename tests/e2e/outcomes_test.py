@@ -10,7 +10,7 @@ from pathlib import Path
 
 from checkout_cluster import CheckoutCluster
 from e2e import HAS_SANITIZER, HAS_THREAD_SANITIZER, ProcessTest, wait_until
-from gateway_client import TIMEOUT_SECONDS, request
+from gateway_client import CONNECTION_ERRORS, TIMEOUT_SECONDS, request
 from mock_service import Answer, MockService
 
 IS_SANITIZED = HAS_SANITIZER or HAS_THREAD_SANITIZER
@@ -295,15 +295,15 @@ class Crashes(OutcomesTest):
         self.assertIn(response.status, (409, 422), response)
         self.assertIn(b"has crashed a node", response.body)
 
-    def check_crash(self, message, how, signal_number):
-        """The caller repeats its call all the time, on any node."""
-        self.check_failure(self.nodes.respond(f"tenant/ann/{message}", how))
+    def check_crash(self, message, how, status, name="ann"):
+        """The caller repeats its call all the time, on any node. A negative `status` is a signal."""
+        self.check_failure(self.nodes.respond(f"tenant/{name}/{message}", how))
         wait_until("the end of a node", self.ended_nodes, TIMEOUT_SECONDS)
         node, = self.ended_nodes()
-        self.assertEqual(node.process.returncode, -signal_number)
+        self.assertEqual(node.process.returncode, status)
         node.kill()
         node.start()
-        self.check_failure(self.nodes.respond(f"tenant/ann/{message}", how))
+        self.check_failure(self.nodes.respond(f"tenant/{name}/{message}", how))
         self.nodes.call("tenant/ann/note", "after")
         self.history.append("after")
         self.assertEqual(self.nodes.call("tenant/ann/history"), self.history)
@@ -311,24 +311,41 @@ class Crashes(OutcomesTest):
 
     @unittest.skipIf(IS_SANITIZED, "a sanitizer would report it")
     def test_a_null_pointer_ends_one_node(self):
-        self.check_crash("crash", "null", signal.SIGSEGV)
+        self.check_crash("crash", "null", -signal.SIGSEGV)
 
     @unittest.skipIf(IS_SANITIZED, "a sanitizer would report it")
     def test_an_endless_recursion_ends_one_node(self):
-        self.check_crash("crash", "recursion", signal.SIGSEGV)
+        self.check_crash("crash", "recursion", -signal.SIGSEGV)
 
     def test_an_abort_ends_one_node(self):
-        self.check_crash("crash", "abort", signal.SIGABRT)
+        self.check_crash("crash", "abort", -signal.SIGABRT)
 
     def test_an_abort_in_a_query_ends_one_node(self):
-        self.check_crash("crash_in_query", "abort", signal.SIGABRT)
+        self.check_crash("crash_in_query", "abort", -signal.SIGABRT)
 
     def test_an_abort_in_a_thread_of_the_handler_ends_one_node(self):
-        self.check_crash("crash", "thread", signal.SIGABRT)
+        self.check_crash("crash", "thread", -signal.SIGABRT)
+
+    @unittest.skipIf(IS_SANITIZED, "a sanitizer would report leaks and running threads")
+    def test_an_exit_with_status_0_ends_one_node_as_a_failure(self):
+        self.check_crash("crash", "exit", 1)
+
+    def test_a_crashed_call_of_the_longest_name_is_listed_until_it_is_resumed(self):
+        name = "x" * 512
+        self.check_crash("crash", "abort", -signal.SIGABRT, name)
+        wait_until("the list", lambda: f"crashed call: crash(text) for tenant/{name} "
+                   in self.nodes.tool("actors", status=None), TIMEOUT_SECONDS)
+        wait_until("the warning", lambda: "have crashed a node" in self.nodes.tool("status", status=None),
+                   TIMEOUT_SECONDS)
+        wait_until("the report", lambda: not any((x.data / "crashed-calls").exists() for x in self.nodes.nodes),
+                   TIMEOUT_SECONDS)
+        self.nodes.tool("resume", f"tenant/{name}")
+        wait_until("an empty list", lambda: not self.nodes.actors()["crashed_calls"], TIMEOUT_SECONDS)
+        self.check_crash("crash", "abort", -signal.SIGABRT, name)
 
     def test_after_two_crashes_an_actors_message_fails_with_any_arguments(self):
         for how in "first", "second":
-            self.check_crash("crash", how, signal.SIGABRT)
+            self.check_crash("crash", how, -signal.SIGABRT)
         self.check_failure(self.nodes.respond("tenant/ann/crash", "third"))
         self.assertEqual(self.ended_nodes(), [])
 
@@ -357,6 +374,37 @@ class Crashes(OutcomesTest):
         self.assertEqual(self.nodes.call("tenant/ann/history"), ["before", "passed"])
         for node in self.nodes.nodes:
             self.assertNotIn("call_crashed", node.log.read_text())
+
+
+class CrashesOfManyActors(OutcomesTest):
+    def test_timers_that_crash_for_all_actors_of_many_shards_end_three_processes(self):
+        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+        cluster = self.prepare(1)
+        node, crashes, actors = cluster.nodes[0], [], 24
+        node.prefix = ["env", "HAS_SHARDS=1"]
+        cluster.init()
+
+        def supervised(attempt):
+            def step():
+                if node.process.poll() is not None:
+                    crashes.append(node.process.returncode)
+                    node.kill()
+                    node.start()
+                try:
+                    return attempt()
+                except CONNECTION_ERRORS:
+                    return False
+            wait_until("a supervised step", step, TIMEOUT_SECONDS)
+
+        def count_dead_letters():
+            return sum(x["dead_letters"] for x in request(node, "/v1/actor-stats").json()["groups"])
+        for name in range(actors):
+            supervised(lambda: request(node, f"/v1/actors/tenant/{name}/crash_by_timer", {}, "once").status == 200)
+            supervised(lambda: count_dead_letters() == name + 1)
+        self.assertEqual(crashes, [-signal.SIGABRT] * 3)
+        self.assertIn(b"has crashed a node", cluster.respond("tenant/new/crash", "abort").body)
+        cluster.call("tenant/new/note", "served")
+        self.assertEqual([x["actor"] for x in cluster.actors()["crashed_calls"]], ["tenant/0", "tenant/1", "tenant/2"])
 
 
 if __name__ == "__main__":

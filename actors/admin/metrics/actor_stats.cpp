@@ -87,10 +87,14 @@ std::string actor_stats_json(const node_view& node) {
   for (const auto& x : node.reports.actors->slow_calls())
     slow_calls.push_back(
       {{"actor", x->actor}, {"message", x->message}, {"running_ms", x->running_ms()}});
+  auto crashed_calls = nlohmann::json::array();
+  for (const auto& x : node.reports.actors->crashed_calls(wall_ns))
+    crashed_calls.push_back({{"actor", x.kind + "/" + x.actor}, {"message", x.message}});
   const nlohmann::json page{{"node", node.options.id.value()},
                             {"feature_level", node.peers.gate->level()},
                             {"groups", std::move(groups)},
-                            {"slow_calls", std::move(slow_calls)}};
+                            {"slow_calls", std::move(slow_calls)},
+                            {"crashed_calls", std::move(crashed_calls)}};
   return to_json_body(page);
 }
 

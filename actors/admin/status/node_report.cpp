@@ -77,6 +77,8 @@ void warn_of_actors(const node_view& node, std::vector<std::string>& warnings) {
     warnings.push_back("the handler of " + slow.front()->message + " for "
                        + on_one_line(slow.front()->actor)
                        + " is taking a long time (see caucus actors)");
+  if (!node.reports.actors->crashed_calls(node.context.environment->wall_clock_ns()).empty())
+    warnings.emplace_back("calls fail because they have crashed a node (see caucus actors)");
   add(&actor_gauge::paused_actors,
       "actors are paused, or wait for a slow handler or an upgrade (see caucus actors)");
   add(&actor_gauge::troubled_workflows,

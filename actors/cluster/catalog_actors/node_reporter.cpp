@@ -176,14 +176,14 @@ void node_reporter::declare_issuer() {
 }
 
 void node_reporter::report_copied_directory() {
-  if (is_holding_calls_ || !context_.has_copied_directory() || !context_.can_hold_calls_in_catalog()
-      || !context_.can_reach_catalog())
+  if (is_requesting_hold_ || !context_.has_copied_directory()
+      || !context_.can_hold_calls_in_catalog() || !context_.can_reach_catalog())
     return;
   if (call_hold::of(*context_.copy->all(), {}, false).is_held)
     return context_.storage.origin->accept_as_original();
-  is_holding_calls_ = true;
+  is_requesting_hold_ = true;
   command({node_command{node_verb::hold_calls}},
-          [this](const auto&) { is_holding_calls_ = false; });
+          [this](const auto&) { is_requesting_hold_ = false; });
 }
 
 void node_reporter::update_bans(const node_list& all) {

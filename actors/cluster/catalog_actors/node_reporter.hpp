@@ -33,7 +33,7 @@ private:
   bool are_groups_reported_ = false;
   bool is_announcing_ = false;
   bool is_declaring_issuer_ = false;
-  bool is_holding_calls_ = false;
+  bool is_requesting_hold_ = false;
 
   uint64_t written_version_ = 0;     ///< Of the storage; durable once `own_past` has it.
   uint64_t executed_at_version_ = 0; ///< Entries of all groups, when that version was written.

@@ -108,7 +108,7 @@ struct cluster_context {
   [[nodiscard]] bool has_copied_directory() const {
     return storage.origin && storage.origin->is_copy();
   }
-  /// Below the level of release 0.4, the catalog can't record that.
+  /// Whether the catalog can record that a copied directory holds the cluster's outside calls.
   [[nodiscard]] bool can_hold_calls_in_catalog() const {
     return peers.gate->level() >= feature_level::release_0_4;
   }

@@ -10,6 +10,10 @@ namespace {
 
 constexpr int64_t crash_lifetime_ns = std::chrono::nanoseconds{std::chrono::days{1}}.count();
 
+/// After so many crashes of one message, ordinary traffic would end node after node.
+constexpr size_t crashes_of_actor_max = 2;
+constexpr size_t crashed_actors_max = 3;
+
 /// The executable's checksum, and the log time at which the record expires.
 using crash_record = std::pair<uint64_t, int64_t>;
 
@@ -22,6 +26,11 @@ uint64_t fingerprint_in(std::string_view key) {
   return messaging::number_in_key(key, key.size() - sizeof(uint64_t));
 }
 
+std::string_view actor_of_crash(std::string_view key) {
+  key.remove_prefix(1);
+  return tables::take_bytes(key).value_or("");
+}
+
 } // namespace
 
 void crashes::declare(command_table& table) {
@@ -32,23 +41,36 @@ void crashes::declare(command_table& table) {
 
 void crashes::declare_copies(copy_table& table) {
   table.watch(key_spaces::crashed_call, [this](auto key, const auto&, const auto& after) {
-    if (after)
-      note_recorded(key);
+    list(key, after);
+    if (after && file_ != nullptr && !context_.now.is_replay)
+      file_->note_reported(fingerprint_in(key));
   });
 }
 
 void crashes::on_restore() {
-  may_have_records_ = false;
-  context_.records.scan_prefix(messaging::make_key(key_spaces::crashed_call), [this](auto, auto) {
-    may_have_records_ = true;
-    return false;
-  });
+  if (context_.draft)
+    return;
+  const auto outdated = std::exchange(listed_, {}); // Other shards must see no gap.
+  context_.records.scan_prefix(messaging::make_key(key_spaces::crashed_call),
+                               [this](auto key, auto stored) {
+                                 list(key, stored);
+                                 return true;
+                               });
 }
 
-void crashes::note_recorded(std::string_view key) {
-  may_have_records_ = true;
-  if (file_ != nullptr && !context_.now.is_replay)
-    file_->note_reported(fingerprint_in(key));
+void crashes::list(std::string_view key, std::optional<std::string_view> stored) {
+  const auto [program, expires_ns] =
+    stored ? messaging::decode<crash_record>(*stored) : crash_record{};
+  if (!stored || file_ == nullptr || program != outcomes::checksum_of_program()) {
+    listed_.erase(std::string{key});
+    return;
+  }
+  crashed_call call{
+    context_.kind, std::string{actor_of_crash(key)}, {}, fingerprint_in(key), expires_ns};
+  for (const auto& row : context_.program.rows)
+    if (outcomes::running_call{context_.group, call.actor, row.name, {}}.is_like(call.fingerprint))
+      call.message = row.name;
+  listed_[std::string{key}] = context_.listener.services->board->add_crashed_call(std::move(call));
 }
 
 void crashes::record(const outcomes::crash_report& report) {
@@ -60,32 +82,42 @@ void crashes::record(const outcomes::crash_report& report) {
   context_.records.replace(
     key, context_.records.find(key),
     messaging::encode(crash_record{report.program, now_ns + crash_lifetime_ns}));
-  may_have_records_ = true;
   context_.warn("event=call_crashed actor=" + json_codec::quoted(context_.path_of(report.actor))
                 + " message=" + json_codec::quoted(report.message)
                 + R"( action="correct the handler; until then, this call fails")");
 }
 
-bool crashes::has_crashed(const outcomes::running_call& call) const {
-  std::set<uint64_t> crashed;
-  if (file_ != nullptr && !file_->is_empty())
-    for (const auto& x : file_->unreported(call.group))
-      crashed.insert(x.fingerprint);
-  if (may_have_records_)
-    context_.records.scan_prefix(
-      messaging::actor_prefix(key_spaces::crashed_call, call.actor), [&](auto key, auto stored) {
-        const auto [program, expires_ns] = messaging::decode<crash_record>(stored);
-        if (expires_ns > context_.now.wall_ns && program == outcomes::checksum_of_program())
-          crashed.insert(fingerprint_in(key));
-        return true;
-      });
-  if (crashed.empty())
+std::vector<crashed_call> crashes::known_crashes() const {
+  std::vector<crashed_call> known;
+  if (file_ == nullptr)
+    return known;
+  // A crash is on the board before it leaves the file, so the file is read first. It never leaves
+  // the file if its shard has left this node.
+  auto& board = *context_.listener.services->board;
+  if (!file_->is_empty())
+    for (auto& x : file_->unreported())
+      if (board.find(x.group))
+        known.push_back(
+          {kind_of(x.group), std::move(x.actor), std::move(x.message), x.fingerprint});
+  known.append_range(board.crashed_calls(context_.now.wall_ns));
+  std::erase_if(known, [this](const auto& x) { return x.kind != context_.kind; });
+  return known;
+}
+
+bool crashes::is_blocked(const outcomes::running_call& call) const {
+  const auto known = known_crashes();
+  if (known.empty())
     return false;
-  const auto own = call.fingerprint();
-  const auto has_same_handler = [own](uint64_t x) {
-    return (x ^ own) >> outcomes::running_call::argument_bits == 0;
-  };
-  return crashed.contains(own) || std::ranges::count_if(crashed, has_same_handler) >= 2;
+  std::set<uint64_t> of_actor;
+  std::set<std::string_view> actors;
+  for (const auto& x : known) {
+    if (call.is_like(x.fingerprint))
+      of_actor.insert(x.fingerprint);
+    if (x.message == call.message)
+      actors.insert(x.actor);
+  }
+  return of_actor.contains(call.fingerprint()) || of_actor.size() >= crashes_of_actor_max
+         || actors.size() >= crashed_actors_max;
 }
 
 void crashes::forget(std::string_view actor) {
@@ -95,12 +127,11 @@ void crashes::forget(std::string_view actor) {
 void crashes::erase_if(const std::string& prefix,
                        const std::function<bool(std::string_view)>& goes) {
   std::vector<std::pair<std::string, std::string>> found;
-  if (may_have_records_)
-    context_.records.scan_prefix(prefix, [&](auto key, auto stored) {
-      if (goes(stored))
-        found.emplace_back(key, stored);
-      return true;
-    });
+  context_.records.scan_prefix(prefix, [&](auto key, auto stored) {
+    if (goes(stored))
+      found.emplace_back(key, stored);
+    return true;
+  });
   for (const auto& [key, stored] : found)
     context_.records.replace(key, stored, {});
 }

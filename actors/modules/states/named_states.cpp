@@ -6,6 +6,7 @@
 #include "actors/messaging/message_rules.hpp"
 #include "actors/modules/states/commands.hpp"
 #include "actors/modules/states/watched_call.hpp"
+#include "actors/outcomes/crash_watch.hpp"
 #include "caucus/named_actors.hpp"
 
 #include <nlohmann/json.hpp>
@@ -19,6 +20,19 @@ using data::key_of_actor;
 constexpr size_t result_bytes_max = size_t{16} << 20;
 
 bool is_large(size_t state_bytes) { return state_bytes > actor_state_bytes_max / 2; }
+
+/// Throws if another actor has asked for this result, and it can't be sent. A workflow learns that
+/// by itself, and pauses.
+void require_fitting_answer(const invocation& x, std::string_view reply) {
+  if (x.origin == nullptr || is_step(*x.origin) || !reply.starts_with('\0'))
+    return;
+  const auto& answer = x.origin->message.on_result;
+  if (const auto bytes = answer.arguments.size() + reply.size() - 1;
+      !answer.name.empty() && bytes > actor_message_bytes_max)
+    throw std::length_error{"the answer would have " + std::to_string(bytes)
+                            + " bytes, and one between actors has at most "
+                            + std::to_string(actor_message_bytes_max)};
+}
 
 size_t size_of_state(const std::optional<std::string>& state) { return state ? state->size() : 0; }
 
@@ -75,11 +89,11 @@ handler_result named_states::run(const invocation& x,
   asked.set_exists(stored.has_value());
   // What runs for an entry of the log has to do the same on each replica.
   if (is_in_draft || late.watch.is_armed) {
-    if (crashes_.has_crashed(running_call_of(x)))
-      return {.asked = std::move(asked),
-              .thrown = std::make_exception_ptr(std::runtime_error{
-                "this call or one like it has crashed a node, so it isn't run (see call_crashed in "
-                "the logs, and caucus resume)"})};
+    if (crashes_.is_blocked(running_call_of(x)))
+      return {
+        .asked = std::move(asked),
+        .thrown = std::make_exception_ptr(std::runtime_error{
+          "this call or one like it has crashed a node, so it isn't run (see caucus actors)"})};
     asked.set_limited(!is_workflow(context_.program));
     if (x.seed != 0)
       asked.set_random_seed(x.seed);
@@ -101,16 +115,18 @@ void named_states::require_whole_result(const invocation& x, const handler_resul
 }
 
 std::string named_states::evaluate(const invocation& x) const {
-  const outcomes::crash_file::scope blamed{crash_file(), running_call_of(x)};
+  const outcomes::blame_scope blamed{crash_file(), running_call_of(x)};
   auto made = run(x, stored_state(x.actor));
   require_whole_result(x, made);
   if (made.thrown)
     std::rethrow_exception(made.thrown);
+  if (context_.draft)
+    require_fitting_answer(x, made.reply);
   return std::move(made.reply);
 }
 
 result<std::string> named_states::execute(const invocation& x) {
-  const outcomes::crash_file::scope blamed{crash_file(), running_call_of(x)};
+  const outcomes::blame_scope blamed{crash_file(), running_call_of(x)};
   auto before = stored_state(x.actor);
   auto made = run(x, before);
   require_whole_result(x, made);
@@ -139,6 +155,8 @@ bool named_states::complete(change_set& change, handler_result& made) const try 
   if (context_.draft && made.reply.size() > result_bytes_max)
     throw std::length_error{"a command's result has at most " + std::to_string(result_bytes_max)
                             + " bytes"};
+  if (context_.draft)
+    require_fitting_answer(change.call, made.reply);
   if (is_undone(context_, made.reply))
     return false;
   const auto& program = context_.program;

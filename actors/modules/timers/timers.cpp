@@ -8,6 +8,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <set>
+
 namespace caucus::modules {
 
 namespace {
@@ -21,11 +23,10 @@ messaging::stored_timer to_timer(effect x) {
   return {due_ns_of(x), {std::move(x.message), std::move(x.arguments)}};
 }
 
-// A timer stores its cause minus an even number from its first due time, and each firing adds the
-// one from its own. So a firing's cause depends only on how many periods have passed.
-
-uint64_t cause_to_store(uint64_t cause, int64_t first_due_ns) {
-  return cause - 2 * static_cast<uint64_t>(first_due_ns);
+/// The firings of a timer with this stored cause are told apart by the time since `start_ns`.
+/// Causes are odd, so times are doubled.
+uint64_t cause_to_store(uint64_t cause, int64_t start_ns) {
+  return cause - 2 * static_cast<uint64_t>(start_ns);
 }
 
 uint64_t cause_of_firing(const messaging::stored_timer& x) {
@@ -67,12 +68,18 @@ void timers::declare_copies(copy_table& own) {
 void timers::prepare(change_set& change) {
   if (!change.asked.changes_effects())
     return;
-  take(change.asked, change.call.actor, [&](size_t position, int64_t due_ns) -> uint64_t {
+  std::set<uint64_t> daily;
+  for (const auto& naming : change.asked.timer_namings())
+    if (naming.is_daily)
+      daily.insert(naming.id);
+  take(change.asked, change.call.actor, [&](size_t position, const effect& timer) -> uint64_t {
     if (!context_.draft || is_workflow(context_.program)) // Its steps have causes of their own.
       return 0;
     const auto cause = change.call.cause;
+    // A request may be repeated days after a restore. Its timer then begins with the same firing
+    // again, but a daily one with that of another day.
     return cause_to_store(cause != 0 ? derive_cause(cause, ~position) : context_.draw_random() | 1,
-                          due_ns);
+                          daily.contains(timer.id) ? 0 : due_ns_of(timer));
   });
 }
 
@@ -104,7 +111,7 @@ void timers::take_names(effects& asked, std::string_view actor) {
 }
 
 void timers::take(effects& asked, std::string_view actor,
-                  const std::function<uint64_t(size_t, int64_t)>& cause_at) {
+                  const std::function<uint64_t(size_t, const effect&)>& cause_at) {
   if (context_.undoes_refusals())
     take_names(asked, actor);
   if (!context_.layout)
@@ -118,7 +125,7 @@ void timers::take(effects& asked, std::string_view actor,
     }
     ++added;
     is_count_due = is_count_due || one.id % timers_between_counts == 0;
-    const auto cause = cause_at(added, due_ns_of(one));
+    const auto cause = cause_at(added, one);
     add(actor, std::move(one), cause);
   }
   const std::string name{actor};
@@ -230,7 +237,7 @@ uint64_t timers::repeat_if_periodic(const std::string& actor, const messaging::s
     effect::kind::after, {},
     handlers::due_time(last_due, std::chrono::nanoseconds{naming.period_ns}), timer.content);
   asked.timer_namings().push_back(std::move(naming));
-  take(asked, actor, [&timer](size_t, int64_t) { return timer.cause; });
+  take(asked, actor, [&timer](size_t, const effect&) { return timer.cause; });
   effects_.take(asked, actor);
   return id;
 }

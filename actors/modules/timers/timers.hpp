@@ -36,9 +36,9 @@ public:
 
 private:
   /// Takes the new timers out of `asked`, and the cancellations that concern stored ones.
-  /// `cause_at` gives the cause to store for the new timer with a position and a due time.
+  /// `cause_at` gives the cause to store for a new timer, which has this position among them.
   void take(effects& asked, std::string_view actor,
-            const std::function<uint64_t(size_t, int64_t)>& cause_at);
+            const std::function<uint64_t(size_t, const effect&)>& cause_at);
   void take_names(effects& asked, std::string_view actor);
   void add(std::string_view actor, effect x, uint64_t cause = 0);
   /// Executes a timer, or parks it if its actor is paused.

@@ -103,6 +103,7 @@ void add_totals(json& summary, const actor_stats& stats) {
     summary[field] = total;
   }
   summary["slow_calls"] = stats.slow_calls;
+  summary["crashed_calls"] = stats.crashed_calls;
   summary["paused"] = json::array();
   for (const auto& [name, group] : stats.groups)
     for (const auto& actor : array_field(group, "paused"))
@@ -115,6 +116,10 @@ void print_totals(const json& summary) {
               << caucus::printable(string_field(call, "actor")) << " has run on node "
               << int_field(call, "node") << " for " << int_field(call, "running_ms") / 1000
               << " s\n";
+  for (const auto& call : summary["crashed_calls"])
+    std::cout << "crashed call: " << caucus::printable(string_field(call, "message")) << " for "
+              << caucus::printable(string_field(call, "actor"))
+              << " (correct the handler, or see caucus resume)\n";
   if (summary["timers"] != 0)
     std::cout << "pending timers: " << summary["timers"] << '\n';
   if (summary["large_actors"] != 0)

@@ -46,6 +46,8 @@ actor_stats actor_stats::gather(cluster_client& client, const node_response& clu
     }
     for (const auto& call : array_field(response->fields, "slow_calls"))
       stats.slow_calls.emplace_back(call)["node"] = id;
+    for (const auto& call : array_field(response->fields, "crashed_calls"))
+      stats.crashed_calls.insert(call);
     for (const auto& group : array_field(response->fields, "groups")) {
       const auto name = string_field(group, "group");
       auto& memory = stats.memory_bytes[name];

@@ -3,6 +3,7 @@
 #include "apps/caucus/cluster/cluster_options.hpp"
 
 #include <map>
+#include <set>
 
 namespace caucus_tool {
 
@@ -13,6 +14,7 @@ struct actor_stats {
   /// The memory use of each group's largest replica.
   std::map<std::string, int64_t> memory_bytes;
   std::vector<json> slow_calls; ///< Of all nodes, each with its `node`.
+  std::set<json> crashed_calls;
   std::vector<uint64_t> unresponsive_nodes;
   /// A node didn't respond although the cluster is connected to it.
   bool has_unqueried_replicas = false;

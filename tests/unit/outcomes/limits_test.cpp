@@ -26,6 +26,7 @@ struct spender {
   static inline uint64_t items_spent = 0; ///< By the last command, also if it has failed.
 
   int32_t commands = 0;
+  std::string heard;
   stored_list<std::string> elements;
 
   void spend(caucus::call& call, expense what, uint64_t count, uint32_t bytes) {
@@ -57,12 +58,29 @@ struct spender {
     std::string text(bytes, 'x');
     return text;
   }
+  void ask_for(caucus::call& call, uint32_t bytes, bool is_query) {
+    (is_query ? call.ask<&spender::show>("other", bytes) : call.ask<&spender::give>("other", bytes))
+      .then<&spender::hear>()
+      .or_else<&spender::hear_error>();
+  }
+  void hear(const std::string& text) { heard = std::to_string(text.size()) + " bytes"; }
+  void hear_error(const std::string& why) { heard = why; }
+  [[nodiscard]] std::string show(uint32_t bytes) const {
+    std::string text(bytes, 'x');
+    return text;
+  }
+  [[nodiscard]] std::string last_heard() const { return heard; }
   [[nodiscard]] int32_t count_commands() const { return commands; }
   [[nodiscard]] uint64_t count_elements() const { return elements.size(); }
 
   static void define(caucus::kind<spender>& kind) {
     kind.name("spender").shards(1).field<&spender::commands>("commands");
-    kind.field<&spender::elements>("elements");
+    kind.field<&spender::heard>("heard").field<&spender::elements>("elements");
+    kind.message<&spender::ask_for>("ask_for");
+    kind.message<&spender::hear>("hear");
+    kind.message<&spender::hear_error>("hear_error");
+    kind.message<&spender::show>("show");
+    kind.message<&spender::last_heard>("last_heard");
     kind.message<&spender::spend>("spend");
     kind.message<&spender::take>("take");
     kind.message<&spender::name_timer>("name_timer");
@@ -145,6 +163,22 @@ TEST_CASE_FIXTURE(spender_cluster, "a command whose result has more than 16 MiB 
   CHECK_FALSE(actor.call<&spender::give>(limit - 100).is_refused());
   CHECK(actor.call<&spender::give>(limit / 4)->size() == limit / 4);
   CHECK(executed_commands() == 2);
+}
+
+TEST_CASE_FIXTURE(spender_cluster, "an ask whose answer is too large is undone, and runs or_else") {
+  const auto answer_to = [this](uint32_t bytes, bool is_query) {
+    REQUIRE(actor.call<&spender::ask_for>(bytes, is_query).ok());
+    cluster.advance(2s);
+    return *actor.call<&spender::last_heard>();
+  };
+  constexpr uint32_t fitting = (256 << 10) - 3; // Its length takes three bytes.
+  for (const bool is_query : {true, false}) {
+    CAPTURE(is_query);
+    CHECK(answer_to(fitting + 1, is_query).contains("the answer would have 262145 bytes"));
+    CHECK(executed_commands() == 0);
+    CHECK(answer_to(fitting, is_query) == "262141 bytes");
+  }
+  CHECK(executed_commands() == 1);
 }
 
 } // namespace outcomes_test
