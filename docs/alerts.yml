@@ -298,6 +298,15 @@ groups:
           summary: "Paused actors: {{ $value }}"
           description: "`caucus actors` lists them, and `caucus inspect` says why each is paused."
 
+      - alert: CaucusCallsCrashed
+        expr: max by (job) (caucus_crashed_calls) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Calls fail because they have crashed a node"
+          description: "`caucus actors` lists them. Deploy a corrected program."
+
       - alert: CaucusWorkflowsTroubled
         expr: sum by (job, kind) (caucus_troubled_workflows) > 0
         for: 1m

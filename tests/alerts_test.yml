@@ -60,6 +60,7 @@ tests:
     input_series:
       - {series: 'caucus_node_info{job="shop",instance="a",node="1"}', values: "1x20"}
       - {series: 'caucus_paused_actors{job="shop",instance="a"}', values: "1x20"}
+      - {series: 'caucus_crashed_calls{job="shop",instance="a"}', values: "1x20"}
       - {series: 'caucus_troubled_workflows{job="shop",instance="a",kind="order"}', values: "1x20"}
       - {series: 'caucus_large_actors{job="shop",instance="a",kind="cart"}', values: "1x20"}
       - {series: 'caucus_replicas_disputed{job="shop",instance="a"}', values: "1x20"}
@@ -70,6 +71,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="CaucusActorsLarge"}', value: 1}
           - {labels: '{alertname="CaucusActorsPaused"}', value: 1}
+          - {labels: '{alertname="CaucusCallsCrashed"}', value: 1}
           - {labels: '{alertname="CaucusWorkflowsTroubled"}', value: 1}
           - {labels: '{alertname="CaucusStatesDiffer"}', value: 2}
 

@@ -292,7 +292,7 @@ class Crashes(OutcomesTest):
         return [x for x in self.nodes.nodes if x.process.poll() is not None]
 
     def check_failure(self, response):
-        self.assertIn(response.status, (409, 422), response)
+        self.assertEqual((response.status, response.json()["outcome"]), (409, "not_executed"), response)
         self.assertIn(b"has crashed a node", response.body)
 
     def check_crash(self, message, how, status, name="ann"):
@@ -333,7 +333,7 @@ class Crashes(OutcomesTest):
     def test_a_crashed_call_of_the_longest_name_is_listed_until_it_is_resumed(self):
         name = "x" * 512
         self.check_crash("crash", "abort", -signal.SIGABRT, name)
-        wait_until("the list", lambda: f"crashed call: crash(text) for tenant/{name} "
+        wait_until("the list", lambda: f"crashed call: crash(text) for tenant/{name}\n"
                    in self.nodes.tool("actors", status=None), TIMEOUT_SECONDS)
         wait_until("the warning", lambda: "have crashed a node" in self.nodes.tool("status", status=None),
                    TIMEOUT_SECONDS)
@@ -405,6 +405,13 @@ class CrashesOfManyActors(OutcomesTest):
         self.assertIn(b"has crashed a node", cluster.respond("tenant/new/crash", "abort").body)
         cluster.call("tenant/new/note", "served")
         self.assertEqual([x["actor"] for x in cluster.actors()["crashed_calls"]], ["tenant/0", "tenant/1", "tenant/2"])
+        self.assertIn("crash(text) fails for all actors of the kind tenant", cluster.tool("actors"))
+        self.assertIn(b"caucus_crashed_calls 3", request(node, "/metrics").body)
+        self.assertIn("still blocked after crashes: crash(text)", cluster.tool("resume", "tenant/new"))
+        wait_until("the reports", lambda: not (node.data / "crashed-calls").exists(), TIMEOUT_SECONDS)
+        self.assertNotIn("blocked", cluster.tool("resume", "tenant/0"))
+        self.assertNotIn("blocked", cluster.tool("inspect", "tenant/new"))
+        self.assertIn("blocked after crashes: crash(text)", cluster.tool("inspect", "tenant/1"))
 
 
 if __name__ == "__main__":

@@ -155,6 +155,9 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
           &kind_totals::abandoned_stacks);
   out.write("caucus_timers", gauge, "Pending timers of the groups led here.", timers);
   out.write("caucus_paused_actors", gauge, "Paused actors of the groups led here.", paused);
+  out.write("caucus_crashed_calls", gauge,
+            "Calls in the shards here that fail because they have crashed a node.",
+            uint64_t{node.reports.actors->crashed_calls(wall_ns).size()});
   write_comparison_stats(out, node);
   write_destination_stats(out, node);
 }

@@ -1,6 +1,9 @@
 #include "actors/modules/crashes/crashes.hpp"
 
 #include "actors/json/text_sink.hpp"
+#include "actors/shards/crash_limits.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <set>
 
@@ -9,10 +12,6 @@ namespace caucus::modules {
 namespace {
 
 constexpr int64_t crash_lifetime_ns = std::chrono::nanoseconds{std::chrono::days{1}}.count();
-
-/// After so many crashes of one message, ordinary traffic would end node after node.
-constexpr size_t crashes_of_actor_max = 2;
-constexpr size_t crashed_actors_max = 3;
 
 /// The executable's checksum, and the log time at which the record expires.
 using crash_record = std::pair<uint64_t, int64_t>;
@@ -118,6 +117,15 @@ bool crashes::is_blocked(const outcomes::running_call& call) const {
   }
   return of_actor.contains(call.fingerprint()) || of_actor.size() >= crashes_of_actor_max
          || actors.size() >= crashed_actors_max;
+}
+
+void crashes::describe_actor(std::string_view actor, nlohmann::json& page) const {
+  std::map<std::string, std::set<std::string, std::less<>>> actors_by_message;
+  for (const auto& x : known_crashes())
+    actors_by_message[x.message].insert(x.actor);
+  for (const auto& [message, actors] : actors_by_message)
+    if (actors.contains(actor) || actors.size() >= crashed_actors_max)
+      page["blocked_messages"].push_back(message);
 }
 
 void crashes::forget(std::string_view actor) {

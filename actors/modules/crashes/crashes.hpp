@@ -20,10 +20,10 @@ public:
 
   void declare(command_table& table) override;
   void declare_copies(copy_table& table) override;
+  void describe_actor(std::string_view actor, nlohmann::json& page) const override;
   void on_restore() override;
 
-  /// Whether the call has crashed. So it is if its message has crashed with two other arguments for
-  /// its actor, or for three actors of its kind.
+  /// Whether the call has crashed, or its message has reached a limit in crash_limits.hpp.
   [[nodiscard]] bool is_blocked(const outcomes::running_call& call) const;
   /// An operator wants the actor's calls to be run again.
   void forget(std::string_view actor);

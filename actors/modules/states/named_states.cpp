@@ -18,6 +18,8 @@ namespace {
 using data::key_of_actor;
 
 constexpr size_t result_bytes_max = size_t{16} << 20;
+constexpr auto blocked_call_text =
+  "this call or one like it has crashed a node, so it isn't run (see caucus actors)";
 
 bool is_large(size_t state_bytes) { return state_bytes > actor_state_bytes_max / 2; }
 
@@ -87,13 +89,7 @@ handler_result named_states::run(const invocation& x,
 
   auto asked = effects_.effects_for(x);
   asked.set_exists(stored.has_value());
-  // What runs for an entry of the log has to do the same on each replica.
-  if (is_in_draft || late.watch.is_armed) {
-    if (crashes_.is_blocked(running_call_of(x)))
-      return {
-        .asked = std::move(asked),
-        .thrown = std::make_exception_ptr(std::runtime_error{
-          "this call or one like it has crashed a node, so it isn't run (see caucus actors)"})};
+  if (!runs_for_entry()) {
     asked.set_limited(!is_workflow(context_.program));
     if (x.seed != 0)
       asked.set_random_seed(x.seed);
@@ -101,6 +97,10 @@ handler_result named_states::run(const invocation& x,
       context_.set_random_source(asked);
   }
   return watched_call{context_, input, std::move(asked)}.execute();
+}
+
+bool named_states::is_blocked(const invocation& x) const {
+  return !runs_for_entry() && crashes_.is_blocked(running_call_of(x));
 }
 
 const outcomes::crash_file* named_states::crash_file() const {
@@ -115,6 +115,8 @@ void named_states::require_whole_result(const invocation& x, const handler_resul
 }
 
 std::string named_states::evaluate(const invocation& x) const {
+  if (is_blocked(x))
+    throw std::runtime_error{blocked_call_text};
   const outcomes::blame_scope blamed{crash_file(), running_call_of(x)};
   auto made = run(x, stored_state(x.actor));
   require_whole_result(x, made);
@@ -126,6 +128,8 @@ std::string named_states::evaluate(const invocation& x) const {
 }
 
 result<std::string> named_states::execute(const invocation& x) {
+  if (is_blocked(x))
+    return error{errc::rejected_by_machine, blocked_call_text};
   const outcomes::blame_scope blamed{crash_file(), running_call_of(x)};
   auto before = stored_state(x.actor);
   auto made = run(x, before);

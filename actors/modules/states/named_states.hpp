@@ -75,6 +75,11 @@ private:
   /// Runs a handler, or takes the result of its late run. Writes no record.
   [[nodiscard]] handler_result run(const invocation& x,
                                    const std::optional<std::string>& stored) const;
+  /// What runs for an entry of the log has to do the same on each replica.
+  [[nodiscard]] bool runs_for_entry() const {
+    return !context_.draft && !context_.late->watch.is_armed;
+  }
+  [[nodiscard]] bool is_blocked(const invocation& x) const;
   /// Null unless a crash in this call can be reported.
   [[nodiscard]] const outcomes::crash_file* crash_file() const;
   [[nodiscard]] outcomes::running_call running_call_of(const invocation& x) const {

@@ -18,6 +18,11 @@ node_response fetch_inspection(cluster_client& client, const actor_address& acto
   return value_or_throw(client.get(actor.page_path("inspect"), node_timeout));
 }
 
+void print_blocked_messages(const json& actor, const char* label) {
+  if (const auto& blocked = array_field(actor, "blocked_messages"); !blocked.empty())
+    std::cout << label << caucus::printable(join_with_commas(blocked)) << " (see caucus actors)\n";
+}
+
 void print_summary(const json& actor) {
   int64_t undelivered = 0;
   for (const auto& queue : array_field(actor, "undelivered"))
@@ -34,6 +39,7 @@ void print_summary(const json& actor) {
             << "\nparked for it: " << int_field(actor, "parked")
             << "\nsent by it and undelivered: " << undelivered
             << "\ndead letters in its group: " << int_field(actor, "dead_letter_count") << '\n';
+  print_blocked_messages(actor, "blocked after crashes: ");
   if (!bool_field(actor, "is_complete"))
     std::cout << "not everything could be counted, so these numbers may be too low\n";
 }
@@ -111,6 +117,8 @@ int run_actor_control(const cluster_options& options, const std::string& verb) {
     print_summary(before.fields);
   else if (verb == "erase" && bool_field(before.fields, "is_paused"))
     std::cout << "it stays paused until caucus resume\n";
+  else if (verb == "resume" && before.fields.contains("blocked_messages"))
+    print_blocked_messages(fetch_inspection(client, actor).fields, "still blocked after crashes: ");
   return 0;
 }
 

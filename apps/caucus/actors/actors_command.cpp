@@ -1,5 +1,6 @@
 // `caucus actors`: the kinds of named actors, their busiest shards, and undelivered messages.
 
+#include "actors/shards/crash_limits.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "apps/caucus/cluster/actor_stats.hpp"
 #include "apps/caucus/cluster/cluster_info.hpp"
@@ -110,16 +111,28 @@ void add_totals(json& summary, const actor_stats& stats) {
       summary["paused"].push_back(actor);
 }
 
+void print_crashed_calls(const json& calls) {
+  std::map<std::pair<std::string, std::string>, size_t> actors; // By kind and message.
+  for (const auto& call : calls) {
+    const auto actor = caucus::printable(string_field(call, "actor"));
+    const auto message = caucus::printable(string_field(call, "message"));
+    std::cout << "crashed call: " << message << " for " << actor << '\n';
+    ++actors[{caucus::kind_of(actor), message}];
+  }
+  for (const auto& [key, count] : actors)
+    if (count >= caucus::crashed_actors_max)
+      std::cout << key.second << " fails for all actors of the kind " << key.first << '\n';
+  if (!calls.empty())
+    std::cout << "deploy a corrected program, or run caucus resume for each of these actors\n";
+}
+
 void print_totals(const json& summary) {
   for (const auto& call : summary["slow_calls"])
     std::cout << "slow handler: " << caucus::printable(string_field(call, "message")) << " for "
               << caucus::printable(string_field(call, "actor")) << " has run on node "
               << int_field(call, "node") << " for " << int_field(call, "running_ms") / 1000
               << " s\n";
-  for (const auto& call : summary["crashed_calls"])
-    std::cout << "crashed call: " << caucus::printable(string_field(call, "message")) << " for "
-              << caucus::printable(string_field(call, "actor"))
-              << " (correct the handler, or see caucus resume)\n";
+  print_crashed_calls(summary["crashed_calls"]);
   if (summary["timers"] != 0)
     std::cout << "pending timers: " << summary["timers"] << '\n';
   if (summary["large_actors"] != 0)

@@ -104,7 +104,8 @@ void add_control_commands(command_builder& builder) {
   };
   add("inspect", "show an actor's size, timers, waiting messages and dead letters", run_inspect);
   add_order("pause", "refuse an actor's commands, and park its messages and timers");
-  add_order("resume", "end an actor's pause; it then executes what was parked, in order");
+  add_order("resume",
+            "end an actor's pause, so that it executes what was parked, and forget its crashes");
   add_order("erase", "erase a named actor's state, timers and parked messages")
     ->add_flag("--yes", builder.options().is_confirmed, "without this nothing is erased")
     ->excludes("--dry-run");
