@@ -52,6 +52,12 @@ void write_comparison_stats(metrics_writer& out, const node_view& node) {
             node.context.metrics->replaced_states.load());
 }
 
+void write_crash_stats(metrics_writer& out, const node_view& node, int64_t wall_ns) {
+  out.write("caucus_crashed_calls", metrics_writer::kind::gauge,
+            "Calls in the shards here that fail because they have crashed a node.",
+            uint64_t{node.reports.actors->crashed_calls(wall_ns).size()});
+}
+
 struct kind_totals {
   uint64_t actors = 0;
   uint64_t memory_bytes = 0;
@@ -155,9 +161,7 @@ void write_actor_stats(metrics_writer& out, const node_view& node) {
           &kind_totals::abandoned_stacks);
   out.write("caucus_timers", gauge, "Pending timers of the groups led here.", timers);
   out.write("caucus_paused_actors", gauge, "Paused actors of the groups led here.", paused);
-  out.write("caucus_crashed_calls", gauge,
-            "Calls in the shards here that fail because they have crashed a node.",
-            uint64_t{node.reports.actors->crashed_calls(wall_ns).size()});
+  write_crash_stats(out, node, wall_ns);
   write_comparison_stats(out, node);
   write_destination_stats(out, node);
 }
