@@ -30,6 +30,14 @@ std::string_view actor_of_crash(std::string_view key) {
   return tables::take_bytes(key).value_or("");
 }
 
+bool is_blocked_for_kind(const std::vector<crashed_call>& known, std::string_view message) {
+  std::set<std::string_view> actors;
+  for (const auto& x : known)
+    if (x.message == message)
+      actors.insert(x.actor);
+  return actors.size() >= crashed_actors_max;
+}
+
 } // namespace
 
 void crashes::declare(command_table& table) {
@@ -49,7 +57,7 @@ void crashes::declare_copies(copy_table& table) {
 void crashes::on_restore() {
   if (context_.draft)
     return;
-  const auto outdated = std::exchange(listed_, {}); // Other shards must see no gap.
+  const auto outdated = std::exchange(listed_, {}); // Listed until the new ones are.
   context_.records.scan_prefix(messaging::make_key(key_spaces::crashed_call),
                                [this](auto key, auto stored) {
                                  list(key, stored);
@@ -90,8 +98,8 @@ std::vector<crashed_call> crashes::known_crashes() const {
   std::vector<crashed_call> known;
   if (file_ == nullptr)
     return known;
-  // A crash is on the board before it leaves the file, so the file is read first. It never leaves
-  // the file if its shard has left this node.
+  // A crash is added to the board before it is removed from the file, so the file is read first.
+  // Crashes of shards that have left this node stay in the file, and don't count.
   auto& board = *context_.listener.services->board;
   if (!file_->is_empty())
     for (auto& x : file_->unreported())
@@ -107,25 +115,23 @@ bool crashes::is_blocked(const outcomes::running_call& call) const {
   const auto known = known_crashes();
   if (known.empty())
     return false;
+  const outcomes::running_call without_arguments{call.group, call.actor, call.message, {}};
   std::set<uint64_t> of_actor;
-  std::set<std::string_view> actors;
-  for (const auto& x : known) {
-    if (call.is_like(x.fingerprint))
+  for (const auto& x : known)
+    if (without_arguments.is_like(x.fingerprint))
       of_actor.insert(x.fingerprint);
-    if (x.message == call.message)
-      actors.insert(x.actor);
-  }
-  return of_actor.contains(call.fingerprint()) || of_actor.size() >= crashes_of_actor_max
-         || actors.size() >= crashed_actors_max;
+  return is_blocked_for_kind(known, call.message) || of_actor.size() >= crashes_of_actor_max
+         || (!of_actor.empty() && of_actor.contains(call.fingerprint()));
 }
 
 void crashes::describe_actor(std::string_view actor, nlohmann::json& page) const {
-  std::map<std::string, std::set<std::string, std::less<>>> actors_by_message;
-  for (const auto& x : known_crashes())
-    actors_by_message[x.message].insert(x.actor);
-  for (const auto& [message, actors] : actors_by_message)
-    if (actors.contains(actor) || actors.size() >= crashed_actors_max)
-      page["blocked_messages"].push_back(message);
+  const auto known = known_crashes();
+  std::set<std::string> blocked;
+  for (const auto& x : known)
+    if (x.actor == actor || is_blocked_for_kind(known, x.message))
+      blocked.insert(x.message);
+  if (!blocked.empty())
+    page["blocked_messages"] = blocked;
 }
 
 void crashes::forget(std::string_view actor) {
