@@ -28,7 +28,7 @@ caucus_unit(caucus_actors outcomes
             MATCHING "^actors/(outcomes/|modules/timers/|group/(group_outcomes|machine_host_shards)|.*/actor_machine)")
 caucus_unit(caucus_actors groups MATCHING "^actors/(workers|interfaces|peers|reports|shards|links|group|storage|skips)/")
 caucus_unit(caucus_actors streams
-            MATCHING "^actors/(tables|messaging|data|modules/(collections|feed|indexes|mail|outside_calls))/")
+            MATCHING "^actors/(records|messaging|data|modules/(collections|feed|indexes|mail|outside_calls))/")
 caucus_unit(caucus_actors outside MATCHING "^actors/(outside|users)/")
 caucus_unit(caucus_actors kinds MATCHING "^actors/named/(kind_(feed|import|search)|shard_requests)" COLD)
 caucus_unit(caucus_actors named MATCHING "^actors/(named/|cluster/relay/)")

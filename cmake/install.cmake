@@ -79,7 +79,7 @@ write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/caucusConfigVersi
 install(
   FILES ${PROJECT_BINARY_DIR}/package/caucusConfig.cmake ${PROJECT_BINARY_DIR}/package/caucusConfigVersion.cmake
         ${CMAKE_CURRENT_LIST_DIR}/find_caf.cmake ${CMAKE_CURRENT_LIST_DIR}/find_lz4.cmake
-        ${CMAKE_CURRENT_LIST_DIR}/find_nghttp2.cmake
+        ${CMAKE_CURRENT_LIST_DIR}/find_nghttp2.cmake ${CMAKE_CURRENT_LIST_DIR}/find_rocksdb.cmake
   DESTINATION ${package_dir})
 
 # Its paths begin at the file itself, so that the whole may be moved.

@@ -1,12 +1,16 @@
 include(GNUInstallDirs)
 
 # One target per folder: caucus_<name>, visible as caucus::<name>. What a folder may use is what it links.
+# The sources that match APART are a unit of their own, so that programs which don't use them leave them out.
 function(caucus_layer name)
-  cmake_parse_arguments(arg "" "" "DEPENDS;LINK;PRIVATE" ${ARGN})
+  cmake_parse_arguments(arg "" "APART" "DEPENDS;LINK;PRIVATE" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${name}/*.cpp ${PROJECT_SOURCE_DIR}/${name}/*/*.cpp)
   set(target caucus_${name})
   if(sources)
     add_library(${target} STATIC ${sources})
+    if(arg_APART)
+      caucus_unit(${target} apart MATCHING ${arg_APART})
+    endif()
     caucus_unit(${target} all)
     set(scope PUBLIC)
     target_compile_features(${target} PUBLIC cxx_std_23)

@@ -24,7 +24,7 @@ ROOT = Path(__file__).resolve().parents[1]
 UNIT_TESTS = ROOT / "tests" / "unit"
 # Where the folder of tests/unit has another name than the source's folder.
 SUITE_OF_FOLDER = {"actors/json": "gateway", "actors/call": "named", "actors/messaging": "named",
-                   "actors/modules": "named", "actors/shards": "named", "actors/tables": "named",
+                   "actors/modules": "named", "actors/shards": "named", "actors/records": "named",
                    "apps/serving": "counter", "include": "actors"}
 # The programs that a suite runs besides its test program.
 PROGRAMS_OF_SUITE = {"bench": ["caucus-bench-core"], "sim": ["caucus-sim"]}

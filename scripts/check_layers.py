@@ -45,8 +45,8 @@ ALLOWED = {
 # What the actors of a node share, and the messages between them.
 SHARED = {"context", "peers", "routing", "reports", "interfaces", "shards", "skips", "workers"}
 OUTSIDE = {"outside", "users"}
-OUTCOMES = {"outcomes", "call", "messaging", "tables"}
-BELOW_MODULES = {"outcomes", "call", "upgrades", "data", "json", "messaging", "tables", *SHARED}
+OUTCOMES = {"outcomes", "call", "messaging", "records"}
+BELOW_MODULES = {"outcomes", "call", "upgrades", "data", "json", "messaging", "records", *SHARED}
 BELOW_REPLICATED = {"modules", *BELOW_MODULES}
 
 # The rooms of a folder: which others of it each may use, directly or not.
@@ -55,6 +55,7 @@ ROOMS = {
         "disk": set(),
         "records": set(),
         "snapshots": {"disk"},
+        "database": {"disk"},
         "log": {"disk", "records", "snapshots"},
     },
     "actors": {
@@ -63,7 +64,7 @@ ROOMS = {
         "skips": set(),
         "reports": set(),
         "json": set(),
-        "tables": {"workers"},
+        "records": {"workers"},
         "interfaces": {"workers"},
         "context": {"interfaces"},
         "routing": {"interfaces"},
@@ -71,13 +72,13 @@ ROOMS = {
         "storage": SHARED - {"reports"},
         "links": {"storage", *OUTCOMES, *SHARED},
         "group": {"storage", *OUTCOMES, *SHARED},
-        "messaging": {"tables", "shards", "workers"},
-        "data": {"messaging", "tables", "shards", "workers"},
-        "upgrades": {"data", "messaging", "tables", "shards", "workers"},
-        "outside": {"json", "messaging", "tables", "shards", "workers"},
+        "messaging": {"records", "shards", "workers"},
+        "data": {"messaging", "records", "shards", "workers"},
+        "upgrades": {"data", "messaging", "records", "shards", "workers"},
+        "outside": {"json", "messaging", "records", "shards", "workers"},
         "users": {"outside", "json"},
-        "call": {"messaging", "tables"},
-        "outcomes": {"call", "messaging", "tables", "interfaces", "workers"},
+        "call": {"messaging", "records"},
+        "outcomes": {"call", "messaging", "records", "interfaces", "workers"},
         "modules": BELOW_MODULES,
         "replicated": BELOW_REPLICATED,
         "named": {"replicated", *BELOW_REPLICATED},
@@ -99,6 +100,7 @@ FOREIGN = [
     (re.compile(r"boost/(?!context/)"), {"transport", "apps", "tests"}, "Boost"),
     (re.compile(r"boost/context/"), {"actors"}, "Boost.Context"),
     (re.compile(r"lz4"), {"persistence"}, "LZ4"),
+    (re.compile(r"rocksdb/"), {"persistence"}, "RocksDB"),
     (re.compile(r"nghttp2/"), {"transport", "apps", "tests"}, "nghttp2"),
     (re.compile(r"msgpack"), {"transport", "actors", "apps", "tests"}, "msgpack"),
     (re.compile(r"(spdlog|fmt)/"), {"actors", "apps", "tests"}, "spdlog"),

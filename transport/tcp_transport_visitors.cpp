@@ -32,7 +32,7 @@ void tcp_transport::close_door() {
 void tcp_transport::on_http(stream x) {
   if (!http_)
     http_ = std::make_unique<http::server>(
-      http::server_limits{}, visitors_.on_http,
+      visitors_.http_limits, visitors_.on_http,
       [this](stream inside) { door_.take_back(std::move(inside)); }, visitors_.format_http_refusal,
       visitors_.http_threads);
   const auto admitted = tls::admit_client(own_.get(), x.encrypted.get());

@@ -4,6 +4,7 @@
 #include "base/result.hpp"
 #include "transport/frame.hpp"
 #include "transport/http/exchange.hpp"
+#include "transport/http/server_limits.hpp"
 #include "transport/http/server_threads.hpp"
 
 #include <functional>
@@ -54,6 +55,7 @@ struct visitors {
   http::request_handler on_http;
   http::refusal_formatter format_http_refusal{};
   http::server_threads http_threads{};
+  http::server_limits http_limits{};
 };
 
 } // namespace caucus::transport

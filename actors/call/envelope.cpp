@@ -9,7 +9,7 @@ namespace {
 /// The part's byte, and a text behind its length.
 std::string encode_part(own_command id, std::string_view text) {
   auto bytes = head_of(id);
-  tables::append_length(bytes, text.size());
+  records::append_length(bytes, text.size());
   return bytes.append(text);
 }
 
@@ -18,7 +18,7 @@ std::optional<std::string_view> take_part(own_command id, std::string_view& byte
   if (own_command_in(bytes) != id)
     return std::nullopt;
   auto rest = bytes.substr(own_prefix.size() + 1);
-  const auto length = tables::take_length(rest);
+  const auto length = records::take_length(rest);
   if (!length || *length > rest.size())
     return std::nullopt;
   bytes = rest.substr(*length);

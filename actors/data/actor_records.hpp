@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/messaging/formats.hpp"
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 
 namespace caucus::key_spaces {
 
@@ -18,10 +18,10 @@ inline std::string key_of_actor(std::string_view name) {
 /// Visits names and stored states from `first` on, until `visit` returns false. Returns whether it
 /// has reached the end.
 inline bool
-scan_actors(const tables::record_store& table, std::string_view first,
+scan_actors(const records::record_store& table, std::string_view first,
             const std::function<bool(std::string_view name, std::string_view state)>& visit) {
   bool goes_on = true;
-  table.expect_scans();
+
   table.scan_prefix(
     key_of_actor({}), [&](auto key, auto value) { return goes_on = visit(key.substr(1), value); },
     key_of_actor(first));

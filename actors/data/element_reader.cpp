@@ -12,7 +12,7 @@ std::unique_lock<std::mutex> element_reader::lock() const {
   return mutex_ != nullptr ? std::unique_lock{*mutex_} : std::unique_lock<std::mutex>{};
 }
 
-void element_reader::freeze(tables::table_content& into) {
+void element_reader::freeze(records::table_content& into) {
   for (const auto id : owned_)
     table_.copy_range(element_key(id), element_key(id + 1), into);
   copy_ = &into;
@@ -21,13 +21,7 @@ void element_reader::freeze(tables::table_content& into) {
 std::optional<std::string> element_reader::find(uint64_t collection, std::string_view key) try {
   const auto guard = lock();
   const auto record = element_key(collection, key);
-  auto value = copy_ == nullptr ? table_.find(record) : std::nullopt;
-  if (copy_ != nullptr)
-    copy_->merge(record, 0, [&](const tables::record& x) {
-      if (x.key == record)
-        value = x.value;
-      return false;
-    });
+  auto value = copy_ == nullptr ? table_.find(record) : copy_->find(record);
   count_read(value ? value->size() : 0);
   return value;
 } catch (const disk_failure&) {
@@ -46,9 +40,7 @@ void element_reader::scan(
   const auto guard = lock();
   if (copy_ == nullptr)
     return table_.scan_range(prefix + keys.from, end, read);
-  copy_->merge(prefix + keys.from, 0, [&](const tables::record& x) {
-    return x.key < end && (!x.value || read(x.key, *x.value));
-  });
+  copy_->scan(prefix + keys.from, end, read);
 } catch (const disk_failure&) {
   fail_replica(std::current_exception());
 }

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/data/formats.hpp"
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 #include "caucus/detail/classes/collection.hpp"
 #include <mutex>
 
@@ -27,14 +27,14 @@ public:
   static constexpr uint64_t bytes_max = uint64_t{16} << 20; ///< For reads, and for writes.
 
   /// With `copy`, it reads that earlier copy of the table's elements.
-  explicit element_reader(const tables::record_store& table,
-                          const tables::table_content* copy = nullptr)
+  explicit element_reader(const records::record_store& table,
+                          const records::table_content* copy = nullptr)
     : table_{table}, copy_{copy} {}
 
   /// Each read holds this mutex, so that another thread can call `freeze` under it.
   void set_mutex(std::mutex& mutex) noexcept { mutex_ = &mutex; }
   /// Copies the loaded actor's elements, and reads only that copy from now on.
-  void freeze(tables::table_content& into);
+  void freeze(records::table_content& into);
   /// Otherwise the bytes that a command writes are only counted at its end, as older logs need it.
   void set_stops_early(bool stops_early) noexcept { stops_early_ = stops_early; }
 
@@ -86,8 +86,8 @@ private:
 
   static inline thread_local std::exception_ptr replica_failure;
 
-  const tables::record_store& table_;
-  const tables::table_content* copy_;
+  const records::record_store& table_;
+  const records::table_content* copy_;
   std::mutex* mutex_ = nullptr;
   bool stops_early_ = false;
   std::vector<uint64_t> owned_;

@@ -13,15 +13,6 @@ inline constexpr size_t key_bytes_max = 1024;
 inline constexpr size_t element_bytes_max = size_t{256} << 10;
 inline constexpr size_t page_items_max = 1000;
 
-/// The first key after all that have this prefix. Empty if there is none.
-inline std::string end_of_prefix(std::string prefix) {
-  while (prefix.ends_with('\xff'))
-    prefix.pop_back();
-  if (!prefix.empty())
-    prefix.back() = static_cast<char>(static_cast<uint8_t>(prefix.back()) + 1);
-  return prefix;
-}
-
 /// A reply to any of these requests begins with a refusal's code, message and status.
 template <class T>
 shared_bytes encode_reply(const reply<T>& x) {

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/service.hpp"
 #include "actors/gateway/open_streams.hpp"
+#include "actors/gateway/page_budget.hpp"
 #include "actors/replicated/handles/actor_target.hpp"
 #include "base/recent_map.hpp"
 
@@ -49,6 +50,7 @@ public:
   /// Lets go of all handles, so that their clients end.
   void close();
   [[nodiscard]] const std::shared_ptr<open_streams>& streams() const noexcept { return streams_; }
+  [[nodiscard]] const std::shared_ptr<page_budget>& pages() const noexcept { return pages_; }
 
   [[nodiscard]] cluster::service& cluster() const noexcept { return *cluster_; }
   [[nodiscard]] const own_actors& own() const noexcept { return own_; }
@@ -73,6 +75,7 @@ private:
   const own_actors own_;
   const bool is_alone_;
   const std::shared_ptr<open_streams> streams_ = std::make_shared<open_streams>();
+  const std::shared_ptr<page_budget> pages_ = std::make_shared<page_budget>();
   std::mutex mutex_;                                ///< Guards what follows.
   recent_map<cached_handle> handles_{handles_kept}; ///< Of placed groups.
   bool is_closed_ = false;

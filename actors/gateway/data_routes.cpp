@@ -50,8 +50,28 @@ void answer_changes(const kind_request& request, const reply<kind_feed_page>& pa
   request.answer_lines(std::move(lines), page_end(page.value().cursor, page.value().has_more));
 }
 
+void answer_feed_settings(const kind_request& request, uint64_t keep_bytes,
+                          const reply<data::feed_settings>& now) {
+  if (const auto* refused = now.refused())
+    return refuse_change(request, *refused);
+  const nlohmann::json settings{{"is_on", now.value().is_on},
+                                {"keep_seconds", now.value().keep_seconds},
+                                {"keep_changes", now.value().keep_changes}};
+  if (!request.has_newest_level)
+    return request.exchange->answer(to_response(settings.dump()));
+  limit_feed(request.kind, keep_bytes, [request, settings](const reply<uint64_t>& bytes) {
+    if (const auto* refused = bytes.refused())
+      return refuse_change(request, *refused);
+    auto answer = settings;
+    answer["keep_bytes"] = bytes.value();
+    request.exchange->answer(to_response(answer.dump()));
+  });
+}
+
 nlohmann::json describe_position(const import_position& end) {
-  return {{"cursor", encode_cursor(messaging::encode(end))}, {"unfinished", end.unfinished}};
+  return {{"cursor", encode_cursor(messaging::encode(end))},
+          {"unfinished", end.unfinished},
+          {"is_in_export", end.is_in_export}};
 }
 
 void answer_check(const kind_request& request, const import_block& part) {
@@ -74,6 +94,12 @@ void answer_import(const kind_request& request, const import_position& end,
   request.exchange->answer(to_response(answer.dump()));
 }
 
+/// `more` continues the members of the last line.
+void answer_export(const kind_request& request, data::export_page page, const std::string& more) {
+  const auto cursor = page.next ? encode_cursor(messaging::encode(*page.next)) : "";
+  request.answer_lines(std::move(page.lines), page_end(cursor, page.next.has_value()) + more);
+}
+
 } // namespace
 
 void serve_changes(const kind_request& request) {
@@ -89,7 +115,8 @@ void serve_changes(const kind_request& request) {
 }
 
 void serve_feed_settings(const kind_request& request) {
-  request.allow_parameters({"state", "keep_seconds", "keep_changes"});
+  request.allow_parameters({"state", "keep_seconds", "keep_changes", "keep_bytes"});
+  const auto keep_bytes = request.number("keep_bytes", 0);
   const auto state = request.find("state");
   const data::feed_settings wanted{state == "on", request.number("keep_seconds", 0),
                                    request.number("keep_changes", 0)};
@@ -97,14 +124,10 @@ void serve_feed_settings(const kind_request& request) {
     throw refused_request{"'state' must be on or off"};
   if (wanted.keep_seconds > data::change_feed::keep_seconds_max)
     throw refused_request{"a feed keeps changes for at most 366 days"};
-  configure_feed(request.kind, wanted, [request](const reply<data::feed_settings>& now) {
-    if (const auto* refused = now.refused())
-      return refuse_change(request, *refused);
-    const nlohmann::json answer{{"is_on", now.value().is_on},
-                                {"keep_seconds", now.value().keep_seconds},
-                                {"keep_changes", now.value().keep_changes}};
-    request.exchange->answer(to_response(answer.dump()));
-  });
+  if (keep_bytes != 0 && !request.has_newest_level)
+    throw refused_request{"'keep_bytes' needs "
+                          + feature_level::describe(feature_level::release_0_4)};
+  configure_feed(request.kind, wanted, std::bind_front(answer_feed_settings, request, keep_bytes));
 }
 
 void serve_refill(const kind_request& request) {
@@ -134,16 +157,17 @@ void serve_export(const kind_request& request) {
                                             << 20; // The tool holds one page of each shard.
       if (shard >= hashes.size())
         return refuse({"invalid_argument", "the kind has no such shard", 400});
-      const auto query = encode_own(commands::export_actors,
-                                    data::export_query{from, bytes_of_all_pages / hashes.size()});
-      ask_shards<data::export_page>(
-        request.kind, {{hashes[shard], query}}, refuse,
-        [request, shards = hashes.size()](auto pages) {
-          const auto& next = pages.front().next;
-          request.answer_lines(
-            std::move(pages.front().lines),
-            page_end(next ? encode_cursor(messaging::encode(*next)) : "", next.has_value())
-              + R"(,"shards":)" + std::to_string(shards));
+      const data::export_query query{from, bytes_of_all_pages / hashes.size()};
+      const auto shards = R"(,"shards":)" + std::to_string(hashes.size());
+      if (!request.has_newest_level)
+        return ask_shards<data::export_page>(
+          request.kind, {{hashes[shard], encode_own(commands::export_states, query)}}, refuse,
+          [request, shards](auto pages) { answer_export(request, std::move(pages[0]), shards); });
+      ask_shards<data::checked_export_page>(
+        request.kind, {{hashes[shard], encode_own(commands::export_actors, query)}}, refuse,
+        [request, shards](auto pages) {
+          answer_export(request, std::move(pages[0].page),
+                        shards + R"(,"left_out":)" + nlohmann::json(pages[0].left_out).dump());
         });
     });
 }
@@ -152,7 +176,9 @@ void serve_import(const kind_request& request, uint64_t proposal_bytes_max) {
   if (is_workflow(*request.table))
     throw refused_request{"workflows can't be imported, because an export lacks their timers and "
                           "messages; restore a backup"};
-  request.allow_parameters({"mode", "run", "cursor"});
+  request.allow_parameters({"mode", "run", "cursor", "partial"});
+  const import_terms terms{proposal_bytes_max, request.has_newest_level,
+                           request.find("partial") == "true"};
   const auto mode = request.find("mode");
   const data::import_batch settings{request.number("run", 0), mode == "replace"};
   if (mode != "check" && ((mode != "add" && mode != "replace") || settings.run == 0))
@@ -160,19 +186,17 @@ void serve_import(const kind_request& request, uint64_t proposal_bytes_max) {
   const auto from = position_of<import_position>(request);
   if (!is_utf8(from.unfinished))
     throw refused_request{invalid_cursor().message};
-  run_after(request.kind->system(), {},
-            [request, mode, batch = settings, from, proposal_bytes_max]() mutable {
-              const auto part = parse_import(*request.table, request.exchange->asked().body, from,
-                                             proposal_bytes_max);
-              if (const auto* refused = part.refused())
-                return request.refuse(*refused);
-              if (mode == "check")
-                return answer_check(request, part.value());
-              request.table->state.list_types(batch.types, nullptr);
-              batch.items = part.value().items;
-              import_items(request.kind, std::move(batch), proposal_bytes_max,
-                           std::bind_front(answer_import, request, part.value().end));
-            });
+  run_after(request.kind->system(), {}, [request, mode, batch = settings, from, terms]() mutable {
+    const auto part = parse_import(*request.table, request.exchange->asked().body, from, terms);
+    if (const auto* refused = part.refused())
+      return request.refuse(*refused);
+    if (mode == "check")
+      return answer_check(request, part.value());
+    request.table->state.list_types(batch.types, nullptr);
+    batch.items = part.value().items;
+    import_items(request.kind, std::move(batch), terms.proposal_bytes_max,
+                 std::bind_front(answer_import, request, part.value().end));
+  });
 }
 
 } // namespace caucus::gateway

@@ -115,9 +115,10 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
   try {
     if (method == "POST")
       check_post(*exchange, peers.node->options);
-    const auto request = open_kind(
+    auto request = open_kind(
       exchange, http::from_percent(path.substr(root.size(), slash - root.size())).value_or(""),
       finder);
+    request.has_newest_level = peers.gate->level() >= feature_level::release_0_4;
     if (route == "changes" && !finder.streams()->add_waiting(exchange))
       return true;
     if (route == "changes")
@@ -133,7 +134,8 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
     else if (route == "import")
       serve_import(request, peers.node->options.proposal_bytes_max);
     else
-      serve_search(request, http::from_percent(route.substr(index_route.size())).value_or(""));
+      serve_search(request, http::from_percent(route.substr(index_route.size())).value_or(""),
+                   finder.pages());
   } catch (const refused_request& refused) {
     exchange->answer(to_response(refused.why));
   }

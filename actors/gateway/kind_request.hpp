@@ -14,6 +14,7 @@ struct kind_request {
   std::shared_ptr<const handler_table> table;
   kind_ptr kind;
   std::vector<std::pair<std::string, std::string>> parameters;
+  bool has_newest_level = false; ///< All nodes know the commands that release 0.4 adds.
 
   /// A misspelled parameter must not widen a request. Only `equal` may be repeated.
   void allow_parameters(std::initializer_list<std::string_view> names) const;
@@ -37,7 +38,8 @@ struct refused_request : std::exception {
 std::string page_end(const std::string& cursor, bool has_more);
 
 // search_route.cpp
-void serve_search(const kind_request& request, const std::string& index_name);
+void serve_search(const kind_request& request, const std::string& index_name,
+                  std::shared_ptr<page_budget> budget);
 // workflow_route.cpp
 void serve_workflow(const kind_request& request);
 

@@ -105,29 +105,65 @@ std::string describe_match(const addressed_message& query, const std::string& na
          + "}";
 }
 
+/// A search that has been checked, and may have to wait for memory.
+struct page_search {
+  kind_request request;
+  classes::search_request search;
+  addressed_message query;
+  std::shared_ptr<page_budget> budget;
+  int waits_left = 100;
+
+  void start() const {
+    using reservation_ptr = std::shared_ptr<page_budget::reservation>;
+    if (query.message == nullptr)
+      return search_kind(request.kind, search, "",
+                         std::bind_front(&page_search::answer, *this, reservation_ptr{}));
+    const auto held =
+      budget->try_reserve(request.exchange->asked().path + ' ' + query.message->name,
+                          std::min<size_t>(search.limit, data::page_items_max));
+    if (!held)
+      return wait();
+    search_kind(request.kind, search,
+                query.visitor_prefix + messaging::encode(query.message->id) + query.arguments,
+                std::bind_front(&page_search::answer, *this, held));
+  }
+
+  void wait() const {
+    auto next = *this;
+    if (next.waits_left-- == 0)
+      return request.refuse({"too_many_pages",
+                             "too many large pages are being made or sent; try again, or ask for "
+                             "fewer items",
+                             503});
+    run_after(request.kind->system(), std::chrono::milliseconds{50}, [next] { next.start(); });
+  }
+
+  void answer(const std::shared_ptr<page_budget::reservation>& held,
+              const reply<search_page>& found) const {
+    if (const auto* refused = found.refused())
+      return request.refuse(*refused);
+    const auto& page = found.value();
+    std::string body = R"({"items":[)";
+    for (const auto& [name, result] : page.matches)
+      body.append(body.back() == '[' ? "" : ",").append(describe_match(query, name, result));
+    body += "]," + page_end(page.cursor, page.has_more) + "}";
+    if (held)
+      held->note_page(page.matches.size(), body.size());
+    request.exchange->answer(to_response(std::move(body)));
+    if (held) // The server drops this function once the page is sent, or its client has gone.
+      request.exchange->on_progress([held, exchange = request.exchange] {});
+  }
+};
+
 } // namespace
 
-void serve_search(const kind_request& request, const std::string& index_name) {
+void serve_search(const kind_request& request, const std::string& index_name,
+                  std::shared_ptr<page_budget> budget) {
   const auto& index = find_open_index(request, index_name);
   request.allow_parameters(
     {"equal", "from", "below", "starting_with", "limit", "cursor", "query", "arguments"});
-  const auto query = read_search_query(request);
-  const auto bytes =
-    query.message == nullptr
-      ? ""
-      : query.visitor_prefix + messaging::encode(query.message->id) + query.arguments;
-  search_kind(
-    request.kind, read_search(request, index), bytes,
-    [request, query](const reply<search_page>& found) {
-      if (const auto* refused = found.refused())
-        return request.refuse(*refused);
-      std::string items;
-      for (const auto& [name, answer] : found.value().matches)
-        items.append(items.empty() ? "" : ",").append(describe_match(query, name, answer));
-      request.exchange->answer(to_response(R"({"items":[)" + items + "],"
-                                           + page_end(found.value().cursor, found.value().has_more)
-                                           + "}"));
-    });
+  auto query = read_search_query(request);
+  page_search{request, read_search(request, index), std::move(query), std::move(budget)}.start();
 }
 
 } // namespace caucus::gateway

@@ -320,7 +320,7 @@ void group_replica::on_peer_up(group_peer_up x) {
 
 void group_replica::look_for_room() {
   const bool has_room = is_shown()
-                          ? storage_->room.is_there()
+                          ? storage_->room.takes_entries()
                           : storage_->room.has_room_for_catalog(node_->options.segment_bytes);
   if (has_room != knew_room_) {
     knew_room_ = has_room;

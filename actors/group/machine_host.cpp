@@ -6,6 +6,7 @@
 #include "caucus/detail/handler_table.hpp"
 #include "persistence/records/compressed_command.hpp"
 
+#include <caf/send.hpp>
 #include <nlohmann/json.hpp>
 
 namespace caucus {
@@ -22,6 +23,11 @@ machine_host::machine_host(caf::actor_config& cfg, spelling::run_queue* home, se
 
 machine_actor::behavior_type machine_host::make_behavior() {
   set_down_handler([this](caf::down_msg& down) { listeners_.remove(down.source); });
+  if (traced_ != nullptr)
+    traced_->set_memory_waker([self = address()] {
+      if (const auto host = caf::actor_cast<machine_actor>(self))
+        caf::anon_send(host, machine_release_memory{});
+    });
   return shared_behavior();
 }
 
@@ -34,6 +40,7 @@ machine_actor::behavior_type machine_host::shared_behavior() {
     [](machine_take_view) { self::actor().on_take_view(); },
     [](const machine_restore& from) { self::actor().on_restore(from); },
     [](const machine_listen& x) { self::actor().on_listen(x); },
+    [](machine_release_memory) { self::actor().on_release_memory(); },
     [](machine_stop) { self::actor().quit(); },
   };
   return shared;
@@ -69,6 +76,10 @@ void machine_host::on_restore(const machine_restore& from) {
       send(how_.replica, group_applied{applied_});
     tell_listeners(); // Of what the snapshot has left out.
   });
+}
+
+void machine_host::on_release_memory() {
+  guarded([this] { traced_->release_memory(); });
 }
 
 void machine_host::on_listen(const machine_listen& x) {
@@ -167,9 +178,7 @@ void machine_host::apply_all(machine_work& batch) {
   auto* wakes = worker::answered();
   const auto began = clock().now();
   outcome_counts::counts ended{};
-  if (!has_changed_over() && should_read_ahead(batch.entries.size()))
-    for (const auto& next : batch.entries) // The machine finds no name in a compressed command.
-      traced_->read_ahead(next->body.payload.view());
+
   auto waiting = batch.callers.begin();
   for (auto& next : batch.entries) {
     how_.place->count_call();
@@ -299,9 +308,7 @@ index_t machine_host::seen() const { return std::max(applied_, kept_.value_or(in
 
 void machine_host::answer_all(std::vector<question>& due) {
   auto* wakes = worker::answered();
-  if (should_read_ahead(due.size()))
-    for (const auto& x : due)
-      traced_->read_ahead(x.payload.view());
+
   for (auto& x : due) {
     x.who.answer(answer(x.payload), wakes);
     if (wakes)

@@ -91,9 +91,7 @@ private:
   void on_take_view();
   void on_restore(const machine_restore& from);
   void on_listen(const machine_listen& x);
-  [[nodiscard]] bool should_read_ahead(size_t requests) const noexcept {
-    return requests > 1 && !fault_ && traced_ != nullptr && traced_->is_disk_bound();
-  }
+  void on_release_memory();
   void apply_all(machine_work& batch);
   /// The whole batch at once: counting each command would cost more than many of them do.
   void measure(const machine_work& executed, caf::actor_clock::time_point began);

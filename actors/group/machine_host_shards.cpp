@@ -52,7 +52,7 @@ void machine_host::after_shard_entries() {
   if (!calls_->difference.empty()) {
     send(how_.replica, group_compared{applied_, calls_->difference, true});
     calls_->leader.stop();
-  } else if (std::exchange(calls_->wants_snapshot, false)) {
+  } else if (std::exchange(calls_->wants_snapshot, false) || shard_->has_shrunk()) {
     send(how_.replica, group_make_snapshot{applied_});
   }
   send_outcomes();
@@ -100,9 +100,7 @@ void machine_host::answer_questions() {
     return;
   const at_work now{*how_.place};
   auto* wakes = worker::answered();
-  if (should_read_ahead(questions.size()))
-    for (const auto& x : questions)
-      traced_->read_ahead(x.payload.view());
+
   paced([&] {
     for (auto count = questions.size(); count > 0; --count) {
       const auto asked = questions.front().payload; // A late handler outlasts the question.

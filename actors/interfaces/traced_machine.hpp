@@ -2,6 +2,8 @@
 
 #include "caucus/state_machine.hpp"
 
+#include <functional>
+
 namespace caucus {
 
 namespace outcomes {
@@ -39,10 +41,10 @@ public:
                                                   uint64_t position) const = 0;
   [[nodiscard]] virtual bool is_self_persisting() const noexcept = 0;
   virtual void set_guard(call_guard* guard) noexcept = 0;
-  /// Whether the machine has lately waited for the disk, so that `read_ahead` is worth its cost.
-  [[nodiscard]] virtual bool is_disk_bound() const noexcept { return false; }
-  /// Begins to load the state that a command or query will need. Changes no result.
-  virtual void read_ahead(std::string_view /*request*/) const {}
+  /// The machine calls `wake` on any thread when it wants a call of `release_memory`.
+  virtual void set_memory_waker(const std::function<void()>& /*wake*/) {}
+  /// Gives back the memory that the node has asked for. Changes no result.
+  virtual void release_memory() {}
   /// Null unless the group is a shard.
   [[nodiscard]] virtual outcomes::outcome_machine* as_shard() noexcept = 0;
 };

@@ -49,7 +49,7 @@ void pulse::tick() {
       send(routing_->dispatchers[worker].actor(), std::move(due[worker]));
   // Of a disk that is full, or has room again, all must hear at once, sleepers, too. The same holds
   // for a crash, because a slow handler can outlast its shard's last tick.
-  if (const bool has_room = storage_->room.is_there();
+  if (const bool has_room = storage_->room.takes_entries();
       std::exchange(knew_room_, has_room) != has_room || outcomes::is_crashing())
     routing_->ticks.for_each([this](const replica_actor& who) { send(who, group_tick{false}); });
 }

@@ -3,7 +3,7 @@
 // What replicated actors store and send for `tell` and `ask`. All of it is in logs or snapshots
 // (docs/internals/typed-values.md), so enumerations are append only.
 
-#include "actors/tables/record.hpp"
+#include "actors/records/record.hpp"
 #include "caucus/actor_address.hpp"
 
 #include <map>
@@ -11,18 +11,22 @@
 
 namespace caucus::messaging {
 
-/// Inspects a flag and a cause. Without a cause, the bytes are those of the flag alone.
+/// Inspects up to two flags and a cause. With only the first flag, the bytes are those of a `bool`.
 template <class F>
-caf::error inspect_with_cause(F& f, bool& flag, uint64_t& cause) {
+caf::error inspect_with_cause(F& f, bool& flag, uint64_t& cause, bool* second_flag = nullptr) {
   constexpr unsigned has_cause = 2;
-  auto both = static_cast<uint8_t>((flag ? 1 : 0) | (cause != 0 ? has_cause : 0));
-  if (auto failed = f(both))
+  constexpr unsigned has_second_flag = 4;
+  auto all = static_cast<uint8_t>((flag ? 1 : 0) | (cause != 0 ? has_cause : 0)
+                                  | (second_flag != nullptr && *second_flag ? has_second_flag : 0));
+  if (auto failed = f(all))
     return failed;
   if constexpr (F::is_loading) {
-    flag = (both & 1U) != 0;
+    flag = (all & 1U) != 0;
     cause = 0;
+    if (second_flag != nullptr)
+      *second_flag = (all & has_second_flag) != 0;
   }
-  return (both & has_cause) != 0 ? f(cause) : caf::error{};
+  return (all & has_cause) != 0 ? f(cause) : caf::error{};
 }
 
 /// A message with its sender.
@@ -32,13 +36,16 @@ struct envelope {
   std::string sender_name{};
   /// Only in a delivery: the receiver's program has said that it can't read the message.
   bool is_unreadable = false;
-  uint64_t cause = 0; ///< See actors/modules/keys/causes.hpp.
+  uint64_t cause = 0; ///< See actors/modules/common/causes.hpp.
+  /// Only in a delivery: a plain group undoes the command if its answer can't be sent. Older
+  /// entries lack this, and replay as they have run.
+  bool needs_fitting_answer = false;
 };
 
 template <class F>
 caf::error inspect(F& f, envelope& x) {
   auto failed = f(x.message, x.sender_kind, x.sender_name);
-  return failed ? failed : inspect_with_cause(f, x.is_unreadable, x.cause);
+  return failed ? failed : inspect_with_cause(f, x.is_unreadable, x.cause, &x.needs_fitting_answer);
 }
 
 /// The continuation for a workflow's failed message. Only this one also learns of a message in
@@ -108,7 +115,7 @@ std::string make_key(key_space space, Numbers... numbers) {
 /// The prefix of one actor's keys in a key space. The actor of a plain group has an empty name.
 inline std::string actor_prefix(key_space space, std::string_view actor) {
   auto key = make_key(space);
-  tables::append_length(key, actor.size());
+  records::append_length(key, actor.size());
   return key.append(actor);
 }
 

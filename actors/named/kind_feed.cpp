@@ -84,6 +84,17 @@ private:
   kind_feed_page page_;
 };
 
+/// Each shard answers with what is in force now.
+template <class Setting>
+void change_all_shards(const kind_ptr& kind, own_command command, const Setting& wanted,
+                       const reply_handler<Setting>& done) {
+  find_shards(kind, done, [=](const auto& hashes) {
+    ask_shards<Setting>(kind,
+                        to_each_shard(hashes, encode_own(command, wanted), request_type::command),
+                        done, [done](const auto& all) { done(all.front()); });
+  });
+}
+
 } // namespace
 
 void read_changes(const kind_ptr& kind, feed_request request,
@@ -97,12 +108,11 @@ void read_changes(const kind_ptr& kind, feed_request request,
 
 void configure_feed(const kind_ptr& kind, const data::feed_settings& wanted,
                     const reply_handler<data::feed_settings>& done) {
-  find_shards(kind, done, [kind, wanted, done](const auto& hashes) {
-    ask_shards<data::feed_settings>(
-      kind,
-      to_each_shard(hashes, encode_own(commands::configure_feed, wanted), request_type::command),
-      done, [done](const auto& all) { done(all.front()); });
-  });
+  change_all_shards(kind, commands::configure_feed, wanted, done);
+}
+
+void limit_feed(const kind_ptr& kind, uint64_t bytes, const reply_handler<uint64_t>& done) {
+  change_all_shards(kind, commands::limit_feed, bytes, done);
 }
 
 } // namespace caucus

@@ -22,5 +22,7 @@ void read_changes(const kind_ptr& kind, feed_request request,
 /// After a failure, some shards may have the new settings.
 void configure_feed(const kind_ptr& kind, const data::feed_settings& wanted,
                     const reply_handler<data::feed_settings>& done);
+/// Sets the bytes that each shard keeps, unless they are 0. Needs feature level 15.
+void limit_feed(const kind_ptr& kind, uint64_t bytes, const reply_handler<uint64_t>& done);
 
 } // namespace caucus

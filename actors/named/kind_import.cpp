@@ -2,8 +2,11 @@
 
 #include "actors/shards/shard_names.hpp"
 #include "actors/workers/thrown.hpp"
+#include "base/feature_level.hpp"
 #include "base/printable.hpp"
 #include "persistence/disk/saved_text.hpp"
+
+#include <ranges>
 
 namespace caucus {
 
@@ -18,7 +21,37 @@ size_t item_bytes(const data::import_item& x) {
   return other_fields + x.actor.size() + x.key.size() + x.value.size();
 }
 
-void add_line(import_block& to, data::import_item line, uint64_t proposal_bytes_max) {
+/// Returns false unless it is the first or the last line of an export.
+bool take_frame_line(import_position& at, const json_codec::value& line, bool accepts_partial) {
+  const auto* version = find_member(line, "export");
+  const auto* left_out = find_member(line, "left_out");
+  if ((version == nullptr && left_out == nullptr) || find_member(line, "name") != nullptr)
+    return false;
+  if (version != nullptr && version->text != "2")
+    throw invalid_line{"a newer release of Caucus has written this export"};
+  if (version != nullptr && at.is_in_export)
+    throw invalid_line{"an export begins here, but the one before it is cut"};
+  at.is_in_export = version != nullptr;
+  if (left_out == nullptr || left_out->children.empty() || accepts_partial)
+    return true;
+  std::string all;
+  for (const auto& x : left_out->children | std::views::take(10))
+    all += (all.empty() ? "" : ", ") + printable((x.key + ": " + x.text).substr(0, 100));
+  throw invalid_line{"the export couldn't carry everything (" + all
+                     + "). Export again when nothing is under way, or add --partial to do without"};
+}
+
+void count_timer(import_position& at, const data::import_item& timer, const import_terms& terms) {
+  constexpr uint64_t timer_bytes_max = uint64_t{128} << 20; // One command sets all of them.
+  if (!terms.takes_timers)
+    throw invalid_line{"a timer needs " + feature_level::describe(feature_level::release_0_4)};
+  at.timer_bytes += item_bytes(timer);
+  if (at.timer_bytes > timer_bytes_max)
+    throw invalid_line{"the timers of one actor have more than " + std::to_string(timer_bytes_max)
+                       + " bytes"};
+}
+
+void add_line(import_block& to, data::import_item line, const import_terms& terms) {
   using part = data::import_item::part;
   auto& at = to.end;
   if (at.items != 0 && at.unfinished != line.actor)
@@ -29,6 +62,10 @@ void add_line(import_block& to, data::import_item line, uint64_t proposal_bytes_
       to.identities.end(),
       {std::hash<std::string>{}(messaging::encode(line.actor, line.collection, line.key)),
        at.lines});
+  if (line.collection == data::import_item::timers)
+    count_timer(at, line, terms);
+  if (line.is != part::element && at.is_in_export && terms.takes_timers)
+    line.key = data::import_item::with_all_timers;
   const auto value = std::exchange(line.value, {});
   const auto piece_bytes = line.is == part::element ? data::element_bytes_max : state_piece_bytes;
   for (size_t piece = 0; piece == 0 || piece * piece_bytes < value.size(); ++piece) {
@@ -38,14 +75,14 @@ void add_line(import_block& to, data::import_item line, uint64_t proposal_bytes_
     item.value = value.substr(piece * piece_bytes, piece_bytes);
     if ((piece + 1) * piece_bytes < value.size())
       item.is = part::piece_of_state;
-    if (item_bytes(item) > proposal_bytes_max / 2)
+    if (item_bytes(item) > terms.proposal_bytes_max / 2)
       throw invalid_line{"it needs a proposal-bytes-max of "
                          + std::to_string(2 * item_bytes(item))};
   }
   if (line.is == part::element)
     at.unfinished = line.actor;
   else
-    at = {at.lines};
+    at = {.lines = at.lines, .is_in_export = at.is_in_export};
 }
 
 /// Each round has one command for each shard that has items left.
@@ -90,15 +127,18 @@ struct import_rounds : std::enable_shared_from_this<import_rounds> {
 } // namespace
 
 reply<import_block> parse_import(const handler_table& table, std::string_view lines,
-                                 const import_position& from, uint64_t proposal_bytes_max) {
+                                 const import_position& from, const import_terms& terms) {
   import_block part{from};
   try {
     while (!lines.empty()) {
       const auto line = lines.substr(0, lines.find('\n'));
       lines.remove_prefix(std::min(line.size() + 1, lines.size()));
       ++part.end.lines;
-      if (line.starts_with('{') || !says_nothing(line))
-        add_line(part, actor_lines{table}.parse(line), proposal_bytes_max);
+      if (!line.starts_with('{') && says_nothing(line))
+        continue;
+      const auto object = actor_lines::parse_object(line);
+      if (!take_frame_line(part.end, object, terms.accepts_partial))
+        add_line(part, actor_lines{table}.parse(object), terms);
     }
   } catch (...) {
     return refusal{"invalid_line",

@@ -8,13 +8,15 @@ namespace caucus {
 /// What a part of a file needs to know of the parts before it.
 struct import_position {
   uint64_t lines = 0;
-  std::string unfinished{}; ///< The actor whose state hasn't followed its elements yet.
-  uint64_t items = 0;       ///< Of that actor.
+  std::string unfinished{};  ///< The actor whose state hasn't followed its elements yet.
+  uint64_t items = 0;        ///< Of that actor.
+  uint64_t timer_bytes = 0;  ///< The same.
+  bool is_in_export = false; ///< An export's first line has come, and its last one hasn't.
 };
 
 template <class F>
 auto inspect(F& f, import_position& x) {
-  return f(x.lines, x.unfinished, x.items);
+  return f(x.lines, x.unfinished, x.items, x.timer_bytes, x.is_in_export);
 }
 
 /// Some whole lines of a file, converted.
@@ -25,9 +27,15 @@ struct import_block {
   std::vector<uint64_t> identities{};
 };
 
+struct import_terms {
+  uint64_t proposal_bytes_max = 0;
+  bool takes_timers = true;     ///< Feature level 15 is in force.
+  bool accepts_partial = false; ///< An export may say that it has left something out.
+};
+
 /// A refusal names the line and the field.
 reply<import_block> parse_import(const handler_table& table, std::string_view lines,
-                                 const import_position& from, uint64_t proposal_bytes_max);
+                                 const import_position& from, const import_terms& terms);
 
 /// By a hash that stands for the shard.
 using shard_import_counts = std::map<uint32_t, data::import_counts>;

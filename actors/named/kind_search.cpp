@@ -11,6 +11,11 @@ namespace {
 
 using found_entries = std::vector<data::index_entry>;
 
+/// A cursor begins with this, so that no other search takes it.
+uint32_t identity_of(const classes::search_request& x) {
+  return records::checksum_of(messaging::encode(x.index, x.equal, x.text_prefix, x.from, x.below));
+}
+
 reply<data::index_query> plan_search(const classes::search_request& x) {
   if (x.limit == 0 || x.limit > data::page_items_max)
     return refusal{"invalid_argument", "a page has 1 to 1,000 items", 400};
@@ -21,14 +26,14 @@ reply<data::index_query> plan_search(const classes::search_request& x) {
     return refusal{"invalid_argument",
                    "a search has keys of at most " + std::to_string(data::key_bytes_max) + " bytes",
                    400};
-  data::index_query query{x.index, std::max(prefix, x.equal + x.from), data::end_of_prefix(prefix),
-                          x.limit + 1};
+  data::index_query query{x.index, std::max(prefix, x.equal + x.from),
+                          records::end_of_prefix(prefix), x.limit + 1};
   if (!x.below.empty() && (query.end.empty() || x.equal + x.below < query.end))
     query.end = x.equal + x.below;
   if (x.cursor.empty())
     return query;
   const auto last = read_cursor<std::pair<uint32_t, std::string>>(x.cursor);
-  if (!last || last->first != x.index)
+  if (!last || last->first != identity_of(x))
     return invalid_cursor();
   query.from = std::max(query.from, last->second + '\0');
   return query;
@@ -117,7 +122,7 @@ void search_kind(const kind_ptr& kind, const classes::search_request& request,
     if (page.has_more)
       entries.pop_back();
     if (!entries.empty())
-      page.cursor = encode_cursor(messaging::encode(request.index, entries.back().bytes));
+      page.cursor = encode_cursor(messaging::encode(identity_of(request), entries.back().bytes));
     std::vector<shard_request> queries;
     const auto known = result_types_of(*kind, query);
     for (const auto& entry : entries) {

@@ -11,7 +11,6 @@ namespace {
 
 /// The answers of shards, which arrive on any thread.
 struct shard_answers {
-  static constexpr size_t bytes_max = size_t{64} << 20;
 
   std::mutex mutex;
   std::vector<shared_bytes> all;
@@ -25,11 +24,12 @@ struct shard_answers {
     if (has_failed)
       return std::nullopt;
     bytes += x.reply.size();
-    has_failed = x.kind != outcome_kind::committed || bytes > bytes_max;
-    if (bytes > bytes_max)
-      return refusal{
-        "page_too_large",
-        "the page has more than " + std::to_string(bytes_max) + " bytes; ask for fewer items", 413};
+    has_failed = x.kind != outcome_kind::committed || bytes > answers_bytes_max;
+    if (bytes > answers_bytes_max)
+      return refusal{"page_too_large",
+                     "the page has more than " + std::to_string(answers_bytes_max)
+                       + " bytes; ask for fewer items",
+                     413};
     if (has_failed)
       return refusal{std::string{to_string(x.reason)},
                      x.detail.empty() ? std::string{explain(x.reason)} : x.detail,
@@ -101,7 +101,7 @@ std::vector<shard_request> to_each_shard(const std::vector<uint32_t>& hashes,
 }
 
 std::string encode_cursor(std::string bytes) {
-  bytes += messaging::encode(tables::checksum_of(bytes));
+  bytes += messaging::encode(records::checksum_of(bytes));
   std::string text;
   append_base64(text, bytes);
   std::erase(text, '=');
@@ -117,7 +117,7 @@ std::optional<std::string> decode_cursor(std::string_view text) {
 }
 
 refusal invalid_cursor() {
-  return {"invalid_cursor", "the cursor is damaged, or comes from another sort of request", 400};
+  return {"invalid_cursor", "the cursor is damaged, or comes from another request or search", 400};
 }
 
 } // namespace caucus

@@ -13,6 +13,9 @@ using kind_ptr = std::shared_ptr<kind_client>;
 template <class T>
 using reply_handler = std::function<void(const reply<T>&)>;
 
+/// Of all shards' answers for one request.
+inline constexpr size_t answers_bytes_max = size_t{64} << 20;
+
 enum class request_type { query, command };
 
 struct shard_request {

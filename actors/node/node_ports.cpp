@@ -10,6 +10,7 @@
 #include "actors/node/change_body.hpp"
 #include "actors/node/startup/waiting_node.hpp"
 #include "actors/node/thread_counts.hpp"
+#include "actors/shards/import_limits.hpp"
 
 namespace caucus {
 
@@ -146,7 +147,8 @@ transport::visitors node_ports::serve(std::shared_ptr<cluster::service> cluster,
             },
           .on_http = access_->guard([this](const http::exchange_ptr& x) { pages_.serve(x); }),
           .format_http_refusal = access_->refusal_formatter(),
-          .http_threads = {http_threads, std::string{gateway::actors_root}}};
+          .http_threads = {http_threads, std::string{gateway::actors_root}},
+          .http_limits = {.upload_suffix = "/import", .upload_bytes_max = import_body_bytes_max}};
 }
 
 result<caf::strong_actor_ptr> node_ports::find_for_client(const std::string& name) const {

@@ -321,7 +321,8 @@ node_health node_runtime::health() const {
   std::lock_guard guard{mutex_};
   auto told = health_;
   if (told.healthy)
-    told.trouble = ports_.has_started() ? parts_.storage->room.why_not() : "the node is starting";
+    told.trouble =
+      ports_.has_started() ? parts_.storage->room.why_no_entries() : "the node is starting";
   if (told.healthy && cluster_
       && cluster_->copy().all()->removed.contains(parts_.node->options.id.value()))
     told.trouble = "this node was removed from the cluster: stop it and delete its data directory";

@@ -17,7 +17,7 @@ uint64_t checksum_of_program() {
     uint64_t sum = 0;
     std::string piece(size_t{1} << 20, '\0');
     while (const auto got = file.read(piece.data(), std::ssize(piece)).gcount())
-      sum = rng::mix(sum + tables::checksum_of({piece.data(), static_cast<size_t>(got)}));
+      sum = rng::mix(sum + records::checksum_of({piece.data(), static_cast<size_t>(got)}));
     return sum;
   }();
   return checksum;
@@ -25,8 +25,8 @@ uint64_t checksum_of_program() {
 
 uint64_t running_call::fingerprint() const noexcept {
   const auto of_handler =
-    rng::mix(tables::digest_of(group, actor) + tables::digest_of(message, {}));
-  return (of_handler << argument_bits) | (tables::digest_of(message, arguments) >> argument_bits);
+    rng::mix(records::digest_of(group, actor) + records::digest_of(message, {}));
+  return (of_handler << argument_bits) | (records::digest_of(message, arguments) >> argument_bits);
 }
 
 bool running_call::is_like(uint64_t other) const noexcept {

@@ -37,6 +37,8 @@ public:
       false; ///< It is the first outcome, and handlers have run for earlier entries.
   };
 
+  /// Whether it wants a snapshot, because much was erased since the older ones.
+  [[nodiscard]] virtual bool has_shrunk() const noexcept = 0;
   /// From its first outcome on, a shard executes no command from the log.
   [[nodiscard]] virtual bool has_changed_over() const noexcept = 0;
   /// What the next entry must name in order to count.

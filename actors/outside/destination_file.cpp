@@ -57,7 +57,7 @@ public:
       return refuse(entry, "a header of the destination would replace each call's key");
     // A call in doubt mustn't outlive its key by becoming a webhook.
     made_.keys.url_hash =
-      tables::digest_of(made_.relies_on_webhook_ids() ? "webhook" : "", made_.url);
+      records::digest_of(made_.relies_on_webhook_ids() ? "webhook" : "", made_.url);
     return std::move(made_);
   }
 

@@ -4,8 +4,9 @@
 
 namespace caucus {
 
-// Together, these two fit the body of an HTTP request.
-inline constexpr size_t import_line_bytes_max = size_t{1792} << 10;
+inline constexpr size_t import_line_bytes_max = size_t{8} << 20;
 inline constexpr size_t import_block_bytes = size_t{256} << 10;
+/// The tool sends a line with the rest of its block.
+inline constexpr size_t import_body_bytes_max = import_line_bytes_max + import_block_bytes;
 
 } // namespace caucus

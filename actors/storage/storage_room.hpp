@@ -19,6 +19,14 @@ public:
     return why_not_;
   }
 
+  /// Entries also need memory for the records that they change, or room for those in files.
+  [[nodiscard]] bool takes_entries() const noexcept { return is_there() && !is_memory_full_; }
+  [[nodiscard]] std::string why_no_entries() const {
+    return is_there() && is_memory_full_
+             ? "actor-memory-bytes is used up, and the disk has no room for scratch files"
+             : why_not();
+  }
+
   /// An empty `why_not`: there is room.
   void tell(std::string why_not) {
     const std::lock_guard guard{mutex_};
@@ -61,13 +69,30 @@ public:
   }
   void note_room_for_files() noexcept { file_bytes_needed_ = 0; }
 
+  /// The same for the database alone, which may need far less than a snapshot.
+  [[nodiscard]] uint64_t record_bytes_needed() const noexcept { return record_bytes_needed_; }
+  [[nodiscard]] bool is_memory_full() const noexcept { return is_memory_full_; }
+  void note_no_room_for_records(uint64_t bytes, bool is_memory_full) {
+    note_no_room_for_file(bytes);
+    const std::lock_guard guard{mutex_};
+    record_bytes_needed_ = bytes + file_bytes_min;
+    is_memory_full_ = is_memory_full_ || is_memory_full;
+  }
+  void note_room_for_records() {
+    const std::lock_guard guard{mutex_};
+    record_bytes_needed_ = 0;
+    is_memory_full_ = false;
+  }
+
   /// With less free space a disk counts as too full for files.
   static constexpr uint64_t file_bytes_min = uint64_t{1} << 20;
 
 private:
   std::atomic<bool> is_there_{true};
+  std::atomic<bool> is_memory_full_{false};
   std::atomic<uint64_t> log_bytes_left_{0};
   std::atomic<uint64_t> file_bytes_needed_{0};
+  std::atomic<uint64_t> record_bytes_needed_{0};
   mutable std::mutex mutex_;
   std::string why_not_;
   uint64_t snapshot_budget_ = 0;

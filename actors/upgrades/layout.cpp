@@ -1,6 +1,6 @@
 #include "actors/upgrades/layout.hpp"
 
-#include "actors/tables/record.hpp"
+#include "actors/records/record.hpp"
 #include "base/change_code.hpp"
 
 #include <algorithm>
@@ -63,7 +63,7 @@ std::string acceptance_code(std::string description, const field_list& stored,
     for (const auto& field : *fields)
       description.append(field.name).append(":").append(field.type).append(",");
   }
-  return std::string{change_code::layout} + std::to_string(tables::checksum_of(description));
+  return std::string{change_code::layout} + std::to_string(records::checksum_of(description));
 }
 
 /// A recorded type, the program's type at the same place, and that place in words.

@@ -2,7 +2,7 @@
 
 #include "actors/data/data_model.hpp"
 #include "actors/messaging/formats.hpp"
-#include "actors/tables/record.hpp"
+#include "actors/records/record.hpp"
 
 #include <mutex>
 
@@ -195,7 +195,7 @@ version_record merge(const version_record& a, const version_record& b) {
 }
 
 uint64_t fingerprint(const version_record& x) {
-  return x.serial == 0 ? 0 : tables::digest_of("", messaging::encode(x)) | 1;
+  return x.serial == 0 ? 0 : records::digest_of("", messaging::encode(x)) | 1;
 }
 
 } // namespace upgrades

@@ -27,7 +27,7 @@ std::string execution::default_key(const step_state& request) const {
   auto id = self_.id;
   if (has_repeatable_id_)
     id ^= hash_of_bytes(messaging::encode(request.message.name, *request.request, request.values));
-  return std::to_string(id) + "-" + std::to_string(tables::checksum_of(self_.name)) + "-"
+  return std::to_string(id) + "-" + std::to_string(records::checksum_of(self_.name)) + "-"
          + std::to_string(request.number);
 }
 

@@ -31,10 +31,11 @@ void function_thread::run(const job& work) {
     std::rethrow_exception(std::exchange(thrown_, nullptr));
 }
 
-void function_thread::serve() {
+void function_thread::serve(std::shared_ptr<records::memory_pool> pool,
+                            records::memory_pool::waker wake) {
   ::pthread_setname_np(::pthread_self(), "caucus.workflow");
   const overflow_report report;
-  execution_cache cache;
+  execution_cache cache{std::move(pool), std::move(wake)};
   for (;;) {
     std::unique_lock lock{mutex_};
     has_changed_.wait(lock, [this] { return job_ != nullptr || is_stopping_; });

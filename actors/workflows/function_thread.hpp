@@ -14,7 +14,9 @@ class function_thread {
 public:
   using job = std::function<void(execution_cache&)>;
 
-  function_thread() = default;
+  /// The arguments are those of its `execution_cache`.
+  function_thread(std::shared_ptr<records::memory_pool> pool, records::memory_pool::waker wake)
+    : thread_{&function_thread::serve, this, std::move(pool), std::move(wake)} {}
   /// Drops the cached functions.
   ~function_thread();
   function_thread(const function_thread&) = delete;
@@ -24,14 +26,14 @@ public:
   void run(const job& work);
 
 private:
-  void serve();
+  void serve(std::shared_ptr<records::memory_pool> pool, records::memory_pool::waker wake);
 
   std::mutex mutex_; ///< Guards the next three.
   const job* job_ = nullptr;
   std::exception_ptr thrown_;
   bool is_stopping_ = false;
   std::condition_variable has_changed_;
-  std::thread thread_{[this] { serve(); }};
+  std::thread thread_;
 };
 
 } // namespace caucus::workflows

@@ -5,7 +5,7 @@ namespace caucus::workflows {
 namespace {
 
 uint64_t fingerprint_of(const step_state& step, std::string_view values) {
-  return tables::digest_of(
+  return records::digest_of(
     step.request ? step.request->target + step.request->key : step.result_type, values);
 }
 

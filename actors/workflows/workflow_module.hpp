@@ -32,6 +32,7 @@ public:
   void declare(modules::command_table& table) override;
   void declare_copies(modules::copy_table& table) override;
   void prepare(modules::change_set& change) override;
+  void release_memory() override;
   int64_t add_to_agenda(agenda& due, const agenda_query& asked) override;
   void publish(actor_gauge& gauge) override {
     gauge.troubled_workflows.store(troubled_, std::memory_order_relaxed);

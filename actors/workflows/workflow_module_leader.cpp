@@ -22,10 +22,10 @@ constexpr size_t decision_overhead_bytes = 700;
 
 using record_list = std::vector<std::pair<std::string, std::string>>;
 
-record_list read_list(const tables::record_store& records, const std::string& from,
+record_list read_list(const records::record_store& records, const std::string& from,
                       const std::string& prefix) {
   record_list found;
-  records.scan_range(from, data::end_of_prefix(prefix), [&](auto key, auto value) {
+  records.scan_range(from, records::end_of_prefix(prefix), [&](auto key, auto value) {
     found.emplace_back(key, value);
     return found.size() < workflows_at_once;
   });
@@ -130,8 +130,9 @@ int64_t workflow_module::add_to_agenda(agenda& due, const agenda_query& asked) {
 }
 
 void workflow_module::run_functions(decision_batch& batch, uint64_t term) {
-  if (!functions_)
-    functions_ = std::make_shared<function_thread>();
+  if (const auto& services = context_.listener.services; !functions_)
+    functions_ = std::make_shared<function_thread>(services ? services->scratch->memory : nullptr,
+                                                   context_.memory_waker);
   const auto thread = functions_; // A late function keeps it.
   abandoned_functions abandoned;
   thread->run([&](execution_cache& cache) {
@@ -147,6 +148,11 @@ void workflow_module::run_functions(decision_batch& batch, uint64_t term) {
                   + json_codec::quoted(context_.path_of(abandoned.last_name))
                   + " action=\"let its function rethrow in catch (...), and "
                     "wait in no destructor or noexcept function; it leaks memory\"");
+}
+
+void workflow_module::release_memory() {
+  if (functions_)
+    functions_->run([](execution_cache& cache) { cache.release_memory(); });
 }
 
 void workflow_module::decide_queued(decision_batch& batch, uint64_t term, execution_cache& cache) {
@@ -226,9 +232,7 @@ decision workflow_module::decide(const std::string& actor, decision_batch& batch
   if (made.pause.is_on())
     made.pause.leader_stamp = leader_stamp();
   if (is_worth_caching(*run, made))
-    cache.add(key, std::move(run),
-              context_.listener.services ? context_.listener.services->scratch->share_bytes() / 2
-                                         : SIZE_MAX);
+    cache.add(key, std::move(run));
   return made;
 }
 

@@ -30,6 +30,7 @@ file(GLOB base_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/base/*.cpp)
 file(GLOB sim_sources CONFIGURE_DEPENDS *.cpp ${PROJECT_SOURCE_DIR}/testing/disk/*.cpp oracles/*.cpp history/*.cpp)
 list(FILTER sim_sources EXCLUDE REGEX "/(main|blocks)\\.cpp$")
 list(FILTER plant_outputs INCLUDE REGEX "\\.cpp$")
+list(FILTER plant_outputs EXCLUDE REGEX "/persistence/database/")
 
 add_library(caucus_sim STATIC ${base_sources} ${plant_outputs} ${sim_sources})
 caucus_unit(caucus_sim storage MATCHING "/planted/(persistence|actors)/|^testing/|wal_storage_snapshots")

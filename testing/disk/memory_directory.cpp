@@ -34,11 +34,6 @@ public:
     return static_cast<size_t>(count);
   }
 
-  void begin_reading(uint64_t /*offset*/, uint64_t /*bytes*/) override {
-    const std::lock_guard guard{disk_->mutex};
-    ++disk_->read_hints;
-  }
-
   result<void> write_at(uint64_t offset, std::span<const std::byte> bytes) override {
     const std::lock_guard guard{disk_->mutex};
     const auto failed = disk_->begin(life_, disk_call::kind::write, name_, bytes, offset);
@@ -217,9 +212,8 @@ void memory_disk::kill() {
   state_->end_life();
 }
 
-uint64_t memory_disk::read_hints() const {
-  const std::lock_guard guard{state_->mutex};
-  return state_->read_hints;
+;
+return state_->read_hints;
 }
 
 void memory_disk::on_call(std::function<std::optional<error>(const disk_call&)> fault) {

@@ -57,9 +57,6 @@ public:
   /// while an earlier one lives.
   result<std::unique_ptr<persistence::directory>> open();
 
-  /// The calls of `begin_reading`. They depend on the real time, so `on_call` doesn't see them.
-  [[nodiscard]] uint64_t read_hints() const;
-
   /// The process ends, the machine doesn't: everything written is kept.
   void kill();
   /// The power fails: of everything unsynced a subset drawn from `seed` is kept.

@@ -47,7 +47,7 @@ struct memory_disk::state {
   uint64_t stops_at = 0;
   uint64_t syncs = 0;
   uint64_t writes = 0;
-  uint64_t read_hints = 0;
+
   uint64_t calls = 0;
   std::function<std::optional<error>(const disk_call&)> fault;
   std::function<write_fate(const disk_call&)> fate;

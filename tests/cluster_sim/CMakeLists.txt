@@ -6,7 +6,7 @@ set(planted_dir ${CMAKE_CURRENT_BINARY_DIR}/planted)
 set(apply ${PROJECT_SOURCE_DIR}/apps/sim/plants/apply.py)
 set(planted_folders actors/cluster/catalog actors/cluster/health actors/cluster/rules actors/data actors/messaging
     actors/modules/collections actors/modules/feed actors/modules/indexes actors/modules/mail
-    actors/modules/outside_calls actors/modules/timers actors/outcomes actors/tables actors/workflows raft)
+    actors/modules/outside_calls actors/modules/timers actors/outcomes actors/records actors/workflows raft)
 list(TRANSFORM planted_folders REPLACE ".+" "${PROJECT_SOURCE_DIR}/\\0/*.cpp")
 file(GLOB rules CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${planted_folders})
 list(APPEND rules actors/group/group_outcomes.cpp actors/group/machine_host_shards.cpp
@@ -29,7 +29,7 @@ add_executable(cluster_sim ${sources} ${planted_rules})
 caucus_unit(cluster_sim raft MATCHING "/planted/raft/")
 caucus_unit(cluster_sim workflows MATCHING "/planted/actors/workflows/")
 caucus_unit(cluster_sim outcomes MATCHING "/planted/actors/(outcomes|modules/timers|group|replicated)/")
-caucus_unit(cluster_sim streams MATCHING "/planted/actors/(tables|messaging|data|modules)/")
+caucus_unit(cluster_sim streams MATCHING "/planted/actors/(records|messaging|data|modules)/")
 caucus_unit(cluster_sim rules MATCHING "/planted/")
 caucus_unit(cluster_sim mistakes MATCHING "/(mistake_|(accident|call|data|shop)_scenario)")
 caucus_unit(cluster_sim diaries MATCHING "/(diary|main|outcome_|run_book)")

@@ -1,6 +1,6 @@
 #include "tests/cluster_sim/machines.hpp"
 
-#include "actors/tables/scratch_space.hpp"
+#include "persistence/database/scratch_files.hpp"
 #include "persistence/log/last_segment.hpp"
 
 namespace caucus::cluster_sim {
@@ -139,7 +139,8 @@ void machines::leave_no_room_for_files(uint64_t key) {
 void machines::fail_scratch_reads(uint64_t key) {
   tell(key, "can't read its scratch files");
   disk(key).on_call([](const testing::disk_call& call) -> std::optional<error> {
-    if (call.kind == testing::disk_call::kind::read && call.name.starts_with(scratch_prefix))
+    if (call.kind == testing::disk_call::kind::read
+        && call.name.starts_with(persistence::scratch_prefix))
       return error{errc::io_failed, "input/output error"};
     return std::nullopt;
   });

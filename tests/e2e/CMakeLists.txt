@@ -116,7 +116,7 @@ caucus_e2e_test(member_rounds TIMEOUT 240 COMMAND ${member_rounds} --transfers $
 caucus_e2e_test(demo TIMEOUT 240 COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo.py --increments ${changes}000
                 --program $<TARGET_FILE:caucus-counter>)
 foreach(program bank_client poison_node two_counters fragile_counter placed_node accounts_load faulty_node undefined_message
-                checkout_node data_node next_shop workflow_node journal_node outcome_node)
+                checkout_node data_node document_node next_shop workflow_node journal_node outcome_node)
   add_executable(${program} ${program}.cpp)
   caucus_unit(${program} all UNOPTIMIZED)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
@@ -161,6 +161,9 @@ caucus_e2e_test(issuer SYSTEM_PYTHON TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_
 caucus_e2e_test(sign_in TIMEOUT 900 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sign_in_test.py)
 caucus_allocate_across_threads(checkout_node) # token_speed.py measures it.
 caucus_e2e_test(data TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/data_test.py)
+foreach(name exports resources)
+  caucus_e2e_test(${name} TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+endforeach()
 caucus_allocate_across_threads(data_node) # data_speed.py measures it.
 caucus_e2e_test(workflows TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/workflows_test.py)
 caucus_e2e_test(outcomes TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/outcomes_test.py)

@@ -45,7 +45,9 @@ class Data(ProcessTest):
     def export(self, cluster):
         done = cluster.run_tool("export", "product")
         self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stdout
+        first, *lines, last = done.stdout.split("\n")[:-1]
+        self.assertEqual((first, last), ('{"export":2}', '{"left_out":{}}'))
+        return "".join(x + "\n" for x in lines)
 
     def test_an_export_is_the_imported_file_with_any_number_of_shards(self):
         text = (product('"', "\ufffdbase64://4=") + "".join(product(f"{x:04}", cents=x) for x in range(3000))
@@ -63,6 +65,10 @@ class Data(ProcessTest):
         wait_until("the index", lambda: request(node, search).status == 200, 120)
         page = request(node, f"{search}?equal=tea&from=2998").json()
         self.assertEqual((page["items"], page["has_more"]), (["2998", "2999"], False))
+        cursor = request(node, f"{search}?equal=tea&limit=1").json()["cursor"]
+        self.assertEqual(request(node, f"{search}?equal=tea&limit=2&cursor={cursor}").status, 200)
+        for other in "equal=rice", "equal=tea&below=7", "limit=1":
+            self.assertIn(b"invalid_cursor", request(node, f"{search}?{other}&cursor={cursor}").body)
         self.assertIn("left as they are: 1", self.load(cluster, product("large")))
         self.load(cluster, product("large", prices=[7]), "--replace")
         self.assertEqual(cluster.call("product/large/recent_prices"), [7])
@@ -74,7 +80,12 @@ class Data(ProcessTest):
                             (2 * element + product("b"), "line 3: its actor or key is also in line 2"),
                             (element, "ends before the line with the state of 'b'"),
                             (element + product("c"), "line 3: the line with the state of 'b'"),
-                            (product("b", "x" * 3_000_000), "line 2: it has more than")]:
+                            (line(export=2) + product("b"), "it is cut"),
+                            (line(export=2) * 2, "line 3: an export begins here"),
+                            (line(export=3), "line 2: a newer release"),
+                            (line(left_out={"dead_letters": 2}), "(dead_letters: 2)"),
+                            (line(name="b", timer="1", due_ns="1", message="offer()", arguments=""), "no command"),
+                            (product("b", "x" * 9_000_000), "line 2: it has more than")]:
             self.assertIn(cause, self.load(cluster, product("a") + rest, status=1))
         self.assertEqual(self.export(cluster), "")
 

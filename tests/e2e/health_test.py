@@ -116,16 +116,16 @@ class Health(OperatorCase):
     def test_a_damaged_scratch_file_is_not_blamed_on_a_command(self) -> None:
         nodes = self.found(3, "--caucus.actor-memory-bytes=100000")
         self.make_leader(nodes[0])
-        self.deposit_each(nodes[0], ["alice"] * 200, 1, key_bytes=250)
-        expected = 1200
+        self.deposit_each(nodes[0], ["alice"] * 400, 1, key_bytes=250)
+        expected = 1400
 
         def is_retried() -> bool:
             nonlocal expected
             for file in scratch_files_of(nodes[1].process.pid):
                 with suppress(FileNotFoundError), open(file, "r+b") as opened:  # The node may have merged it.
                     opened.write(bytes(len(file.read_bytes())))
-            self.deposit_each(nodes[0], ["alice"] * 30, 1, key_bytes=250)
-            expected += 30
+            self.deposit_each(nodes[0], ["alice"] * 100, 1, key_bytes=250)
+            expected += 100
             return "event=replica_retried" in nodes[1].log.read_text()
         wait_until("a new attempt", is_retried, TIMEOUT_SECONDS, poll=1)
         self.await_all_well()

@@ -95,7 +95,7 @@ class Handlers(OutcomesTest):
             cluster.call(f"tenant/{name}/note_region", {})
         for node in cluster.nodes:
             lines = cluster.run_tool("export", "tenant", nodes=[node]).stdout.splitlines()
-            exported = {x["name"]: x["state"] for x in map(json.loads, lines)}
+            exported = {x["name"]: x["state"] for x in map(json.loads, lines[1:-1])}
             self.assertEqual(len(exported), 10)
             for other in cluster.nodes:
                 self.assertEqual(follow(other, start)[0], exported)

@@ -29,7 +29,7 @@ class ChangedTestsTest(unittest.TestCase):
 
     def test_a_source_selects_the_tests_of_its_folder(self):
         for file, suite in {"raft/new.cpp": "raft", "actors/cluster/rules/new.cpp": "cluster",
-                            "actors/storage/new.hpp": "actors", "actors/tables/new.cpp": "named",
+                            "actors/storage/new.hpp": "actors", "actors/records/new.cpp": "named",
                             "apps/kv/store/new.cpp": "kv", "tests/unit/gateway/new_test.cpp": "gateway"}.items():
             self.assertEqual(select(file).suites, {suite}, file)
 

@@ -68,7 +68,8 @@ class Classes(RecordingTest, scenario="classes"):
         self.await_equal(lambda: search(cluster.nodes[0]), [])
         cluster.tool("import", "folder", self.directory / "folders.jsonl")
         self.await_data(cluster, self.facts["notes"])
-        self.assertEqual(cluster.run_tool("export", "folder").stdout, (self.directory / "folders.jsonl").read_text())
+        self.assertEqual(cluster.run_tool("export", "folder").stdout.splitlines()[1:-1],
+                         (self.directory / "folders.jsonl").read_text().splitlines())
 
 
 if __name__ == "__main__":

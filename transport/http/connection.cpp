@@ -199,13 +199,14 @@ void connection::start() {
 void connection::close() {
   error_code ignored;
   client_.socket.close(ignored);
+  sending_.clear();
+  sent_ = 0;
+  of_->unsent.remove(unsent_, unsent_.bytes);
   if (const auto open = current_.lock())
     open->note_over();
 }
 
-void connection::reset_reader() {
-  reader_.emplace(request_reader::limits{limits_.header_bytes_max, limits_.body_bytes_max});
-}
+void connection::reset_reader() { reader_.emplace(limits_); }
 
 void connection::read_next() {
   reset_reader();
@@ -392,9 +393,10 @@ void connection::send_text(std::string text, bool is_last) {
 }
 
 void connection::enqueue(std::string text) {
+  of_->unsent.add(unsent_, text.size());
   sending_.push_back(std::move(text));
   if (sending_.size() > 1)
-    return;
+    return of_->unsent.make_room(unsent_, limits_.unsent_bytes_max);
   deadline_ = clock::now() + limits_.request_max;
   send_first();
 }
@@ -405,21 +407,30 @@ void connection::send_first() {
     error_code failed;
     sent_ += client_.write_some(asio::buffer(sending_.front()) + sent_, failed);
     if (failed == asio::error::would_block)
-      return client_.socket.async_wait(asio::ip::tcp::socket::wait_write,
-                                       [self = shared_from_this()](error_code broken) {
-                                         if (broken)
-                                           return self->close();
-                                         self->deadline_ = clock::now() + self->limits_.request_max;
-                                         self->send_first();
-                                       });
+      return wait_for_socket();
     if (failed)
       return close();
     if (sent_ == sending_.front().size()) {
+      of_->unsent.remove(unsent_, std::exchange(sent_, 0));
       sending_.pop_front();
-      sent_ = 0;
     }
   }
   on_sent();
+}
+
+void connection::wait_for_socket() {
+  client_.socket.async_wait(asio::ip::tcp::socket::wait_write,
+                            [self = shared_from_this()](error_code broken) {
+                              if (broken || !self->client_.socket.is_open())
+                                return self->close();
+                              self->deadline_ = clock::now() + self->limits_.request_max;
+                              self->send_first();
+                            });
+  of_->unsent.note_behind(unsent_, [weak = weak_from_this()] {
+    if (const auto self = weak.lock())
+      self->close();
+  });
+  of_->unsent.make_room(unsent_, limits_.unsent_bytes_max);
 }
 
 void connection::on_sent() {

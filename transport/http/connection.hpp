@@ -1,5 +1,6 @@
 #pragma once
 
+#include "transport/http/backlog.hpp"
 #include "transport/http/channel.hpp"
 #include "transport/http/request_reader.hpp"
 #include "transport/http/server.hpp"
@@ -30,6 +31,7 @@ struct server_context {
   };
   std::shared_ptr<partial_requests> partial = std::make_shared<partial_requests>();
   std::shared_ptr<std::atomic<size_t>> connections = std::make_shared<std::atomic<size_t>>();
+  mutable backlog unsent{};
   std::string parallel_prefix{}; ///< See `server_threads`.
   std::shared_ptr<std::mutex> serial_handlers = std::make_shared<std::mutex>();
 
@@ -80,6 +82,7 @@ private:
   void send_text(std::string text, bool is_last);
   void enqueue(std::string text);
   void send_first();
+  void wait_for_socket();
   void on_sent();
   void linger();
 
@@ -96,6 +99,7 @@ private:
   std::optional<uint64_t> stream_bytes_left_; ///< Set if that head has a `Content-Length`.
   std::deque<std::string> sending_;           ///< The first one is under way.
   size_t sent_ = 0;                           ///< Of that one.
+  backlog::place unsent_;                     ///< Has the bytes of `sending_`.
   clock::time_point deadline_ = clock::time_point::max(); ///< Of what is under way.
   size_t held_header_ = 0;
   size_t held_body_ = 0;

@@ -26,9 +26,9 @@ void join_lines(request_reader::header_type& header, boost::beast::http::field n
 
 } // namespace
 
-request_reader::request_reader(limits given) : header_bytes_max_{given.header_bytes_max} {
-  parser_.header_limit(static_cast<uint32_t>(given.header_bytes_max));
-  parser_.body_limit(given.body_bytes_max);
+request_reader::request_reader(const server_limits& limits) : limits_{limits} {
+  parser_.header_limit(static_cast<uint32_t>(limits.header_bytes_max));
+  parser_.body_limit(std::max(limits.body_bytes_max, limits.upload_bytes_max));
 }
 
 request_reader::error_code request_reader::read(boost::beast::flat_buffer& input) {
@@ -38,7 +38,7 @@ request_reader::error_code request_reader::read(boost::beast::flat_buffer& input
     input.consume(parsed);
     // Beast applies its limit to the request line, and again to each part that it is given.
     header_bytes_ += parsed;
-    if (header_bytes_ > 2 * header_bytes_max_)
+    if (header_bytes_ > 2 * limits_.header_bytes_max)
       return parse_error::header_limit;
     if (!failed)
       failed = take_header();
@@ -61,12 +61,22 @@ request_reader::error_code request_reader::take_header() {
     codings == 0
     || (codings == 1 && header_.version() >= 11 && header_.count(field::content_length) == 0
         && boost::beast::iequals(header_[field::transfer_encoding], "chunked"));
-  return is_clear ? error_code{} : parse_error::bad_transfer_encoding;
+  return is_clear ? limit_body() : parse_error::bad_transfer_encoding;
+}
+
+request_reader::error_code request_reader::limit_body() {
+  const std::string_view target{header_.target().data(), header_.target().size()};
+  if (limits_.upload_suffix.empty()
+      || target.substr(0, target.find('?')).ends_with(limits_.upload_suffix))
+    return {};
+  parser_.body_limit(limits_.body_bytes_max); // From here on, Beast applies it only to chunks.
+  return parser_.content_length().value_or(0) > limits_.body_bytes_max ? parse_error::body_limit
+                                                                       : error_code{};
 }
 
 request_reader::error_code request_reader::read_body(boost::beast::flat_buffer& input) {
   // The parser sees no more than the extras may take, because it throws at very long trailers.
-  const auto room = header_bytes_max_ - extras_bytes_ + plain_chunk_line_bytes;
+  const auto room = limits_.header_bytes_max - extras_bytes_ + plain_chunk_line_bytes;
   const auto body_before = body().size();
   error_code failed;
   const auto parsed = parser_.put(boost::asio::buffer(input.data(), room), failed);

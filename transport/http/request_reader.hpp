@@ -1,6 +1,7 @@
 #pragma once
 
 #include "transport/http/body_blocks.hpp"
+#include "transport/http/server_limits.hpp"
 
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/parser.hpp>
@@ -15,12 +16,8 @@ public:
   using error_code = boost::beast::error_code;
   using header_type = boost::beast::http::request_header<>;
 
-  struct limits {
-    size_t header_bytes_max; ///< Also applies to trailers and chunk extensions together.
-    size_t body_bytes_max;
-  };
-
-  explicit request_reader(limits given);
+  /// `header_bytes_max` also applies to trailers and chunk extensions together.
+  explicit request_reader(const server_limits& limits);
 
   /// Consumes the part of `input` that can be parsed now. An incomplete request is no error.
   error_code read(boost::beast::flat_buffer& input);
@@ -35,9 +32,10 @@ public:
 
 private:
   error_code take_header();
+  error_code limit_body();
   error_code read_body(boost::beast::flat_buffer& input);
 
-  const size_t header_bytes_max_;
+  const server_limits limits_;
   boost::beast::http::request_parser<body_blocks> parser_;
   header_type header_;
   size_t header_bytes_ = 0;

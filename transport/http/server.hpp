@@ -3,27 +3,14 @@
 #include "base/endpoint.hpp"
 #include "base/result.hpp"
 #include "transport/http/exchange.hpp"
+#include "transport/http/server_limits.hpp"
 #include "transport/http/server_threads.hpp"
 #include "transport/stream.hpp"
 
 #include <atomic>
-#include <chrono>
 #include <vector>
 
 namespace caucus::http {
-
-/// Beyond these a request is refused at once.
-struct server_limits {
-  size_t connections_max = 20'000;
-  size_t header_bytes_max = size_t{16} << 10;
-  size_t body_bytes_max = size_t{2} << 20;
-  size_t partial_bytes_max = size_t{16} << 20; ///< Of all requests that come in parts, together.
-  /// For all requests with an incomplete header. A header mostly arrives in one piece, so few
-  /// clients count here.
-  size_t partial_headers_max = size_t{4} << 20;
-  std::chrono::seconds idle_max{120};   ///< Between requests.
-  std::chrono::seconds request_max{30}; ///< To receive a request, or to send an answer.
-};
 
 /// Gets a connection that has become a WebSocket at `websocket::frames_path`, on the server's
 /// thread.

@@ -138,7 +138,7 @@ result<group_page> group_pages::make_page(const std::string& name,
   if (const auto members = gauge ? gauge->members() : nullptr)
     page.old_voters = members->outgoing;
   const node_id leader{page.status.leader};
-  page.has_room = node_.room.is_there();
+  page.has_room = node_.room.takes_entries();
   page.has_vote = !node_.peers.past->is_blank();
   page.has_state = !gauge || !gauge->lacks_state;
   page.reaches_leader =

@@ -196,7 +196,7 @@ void request_router::consider_return(route& by, uint64_t answered_index) {
     const auto own = context_.reports.board.find(by.name);
     const bool can_serve = own && !own->has_failed && !own->lacks_state
                            && is_alive(context_.peers, own->leader)
-                           && context_.storage.room.is_there();
+                           && context_.storage.room.takes_entries();
     return can_serve ? own->applied.load() : 0;
   });
 }

@@ -151,7 +151,7 @@ void node_reporter::announce() {
     .node = context_.self(),
     .text = to_string(context_.peers.own_address()),
     .kinds = kinds_,
-    .storage = {past.own().value(), past.storage_version(), !context_.storage.room.is_there()},
+    .storage = {past.own().value(), past.storage_version(), !context_.storage.room.takes_entries()},
     .traits = node_traits{to_lower_case(node.options.zone),
                           is_short_of_space(node, known->traits.is_short_of_space),
                           node.options.defer_upgrades}};

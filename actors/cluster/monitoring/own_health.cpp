@@ -1,6 +1,6 @@
 #include "actors/cluster/monitoring/own_health.hpp"
 
-#include "actors/tables/scratch_space.hpp"
+#include "persistence/database/scratch_files.hpp"
 #include "raft/newcomer.hpp"
 
 namespace caucus::cluster {
@@ -8,10 +8,11 @@ namespace caucus::cluster {
 namespace {
 
 /// A quota doesn't show in the free space of the file system.
-bool can_write_file(persistence::directory& directory) {
-  const auto name = std::string{scratch_prefix} + "room.tmp";
+bool can_write_file(persistence::directory& directory, uint64_t bytes) {
+
+  const auto name = std::string{persistence::scratch_prefix} + "room.tmp";
   const auto file = directory.create(name);
-  const bool has_room = file && (*file)->allocate(storage_room::file_bytes_min);
+  const bool has_room = file && (*file)->allocate(bytes);
   static_cast<void>(directory.remove(name)); // Otherwise the next start does.
   return has_room;
 }
@@ -24,7 +25,7 @@ health_page read_own_health(const cluster_context& context, replica_table::posit
   const auto certificate = context.peers.links->certificate_state();
   return {.host = {.storage = context.peers.past->own().value(),
                    .has_replaced_disk = bool{context.peers.past->replaces()},
-                   .has_room_for_log = context.storage.room.is_there(),
+                   .has_room_for_log = context.storage.room.takes_entries(),
                    .has_room_for_files = context.storage.room.has_room_for_files(),
                    .is_stopping = context.reports.led.has_begun() || node.is_stopping,
                    .has_reserved_stop = context.copy->all()->reservations.contains(context.self()),
@@ -60,16 +61,24 @@ void file_room_watch::look(const cluster_context& context, int64_t now_ns) {
   };
   if (!has_free(storage_room::file_bytes_min))
     context.storage.room.note_no_room_for_file(0);
-  const auto needed = context.storage.room.file_bytes_needed();
+  auto& room = context.storage.room;
+  if (!std::exchange(was_memory_full_, room.is_memory_full()) && was_memory_full_)
+    node.log().error("event=memory_full action=\"make room on the disk; until then this node leads "
+                     "no group and accepts no entries\"");
+  if (const auto bytes = room.record_bytes_needed();
+      bytes != 0 && has_free(bytes) && can_write_file(context.directory, bytes))
+    room.note_room_for_records();
+  const auto needed = room.file_bytes_needed();
   if (needed == 0)
     return;
   if (!std::exchange(has_warned_, true)) {
     node.log().error("event=no_room_for_files needed_bytes=" + std::to_string(needed)
                      + " action=\"make room on the disk for snapshots and scratch files; then the "
                        "node continues by itself\"");
-  } else if (has_free(needed) && can_write_file(context.directory)) {
+  } else if (room.record_bytes_needed() == 0 && has_free(needed)
+             && can_write_file(context.directory, storage_room::file_bytes_min)) {
     has_warned_ = false;
-    context.storage.room.note_room_for_files();
+    room.note_room_for_files();
     node.log().info("event=room_for_files");
   }
 }

@@ -22,6 +22,7 @@ public:
 private:
   int64_t next_look_ns_ = 0;
   bool has_warned_ = false;
+  bool was_memory_full_ = false;
 };
 
 } // namespace caucus::cluster

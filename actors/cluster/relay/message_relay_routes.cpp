@@ -125,7 +125,11 @@ void message_relay::deliver(const std::string& destination, link& to) {
   for (size_t bytes = 0;
        !to.waiting.empty() && bytes < shipped_bytes_max && sent->size() < shipped_batches_max;
        to.waiting.pop_front()) {
-    auto payload = encode_own(commands::deliver, to.waiting.front().batch.content);
+    auto& content = to.waiting.front().batch.content;
+    if (context_.peers.gate->level() >= feature_level::release_0_4)
+      for (auto& x : content.messages)
+        x.needs_fitting_answer = !x.message.on_result.name.empty();
+    auto payload = encode_own(commands::deliver, content);
     bytes += payload.size();
     batch.commands.push_back({.payload = std::move(payload)});
     sent->push_back(std::move(to.waiting.front()));

@@ -75,7 +75,7 @@ uint64_t element_store::apply(element_changes changes) {
   last_id_ += changes.new_collections;
   uint64_t hash = 0;
   for (auto& record : changes.records) {
-    hash += tables::digest_of(record.first, record.second ? *record.second : std::string_view{});
+    hash += records::digest_of(record.first, record.second ? *record.second : std::string_view{});
     table_.replace(record.first, table_.find(record.first), std::move(record.second));
   }
   for (const auto id : changes.dropped)

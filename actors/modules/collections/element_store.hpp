@@ -23,7 +23,7 @@ std::string objection_to_element(const std::string& collection, size_t key_bytes
 /// dropped collection while they wait to be freed. Replicated and deterministic.
 class element_store {
 public:
-  element_store(tables::record_store& table, const data_model& model)
+  element_store(records::record_store& table, const data_model& model)
     : table_{table}, model_{model} {}
 
   /// Collects the changes of a state, and updates its headers. `owned` are the collections that it
@@ -56,7 +56,7 @@ private:
   /// Visits each dropped collection's elements, and then its record in the queue.
   void scan_garbage(const std::function<bool(std::string_view, std::string_view)>& visit) const;
 
-  tables::record_store& table_;
+  records::record_store& table_;
   const data_model& model_;
   uint64_t last_id_ = 0;
   uint64_t first_dropped_ = 0; ///< A position in the queue of dropped collections.

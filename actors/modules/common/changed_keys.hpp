@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 
 #include <algorithm>
 
@@ -14,7 +14,7 @@ using changed_items = std::vector<std::pair<Key, std::optional<Value>>>;
 template <class Key>
 class changed_keys {
 public:
-  explicit changed_keys(const tables::record_store& table) : is_on_{table.is_draft()} {}
+  explicit changed_keys(const records::record_store& table) : is_on_{table.is_draft()} {}
 
   void add(const auto& key) {
     if (is_on_ && (keys_.empty() || keys_.back() != key))

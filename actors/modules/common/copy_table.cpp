@@ -8,7 +8,7 @@ void copy_table::add_head(head_id id, decltype(head::write) write, decltype(head
   heads_.push_back({id, std::move(write), std::move(copy)});
 }
 
-void copy_table::write_heads(tables::write_list& into) {
+void copy_table::write_heads(records::write_list& into) {
   for (const auto& one : heads_) {
     buffer_.clear();
     one.write(buffer_);

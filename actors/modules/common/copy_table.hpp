@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/messaging/formats.hpp"
-#include "actors/tables/write_list.hpp"
+#include "actors/records/write_list.hpp"
 
 namespace caucus::modules {
 
@@ -10,9 +10,9 @@ enum class head_id : char {};
 
 /// How the modules of a shard follow the outcomes that their replica copies (ADR 0079). Only the
 /// modules of the leader's draft have run the command.
-class copy_table final : public tables::write_observer {
+class copy_table final : public records::write_observer {
 public:
-  using value = tables::record_store::value;
+  using value = records::record_store::value;
   using record_watcher =
     std::function<void(std::string_view key, const value& before, const value& after)>;
 
@@ -50,7 +50,7 @@ public:
   }
 
   /// In a draft, after each command.
-  void write_heads(tables::write_list& into);
+  void write_heads(records::write_list& into);
   void on_record(std::string_view key, const value& before, const value& after) override;
   void on_head(char id, std::string_view content) override;
 

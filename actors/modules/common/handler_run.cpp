@@ -5,6 +5,7 @@
 #include "actors/modules/common/hashing_sink.hpp"
 #include "actors/outcomes/handler_watch.hpp"
 #include "actors/workers/thrown.hpp"
+#include "caucus/named_actors.hpp"
 
 #include <new>
 
@@ -22,6 +23,17 @@ std::string run_handler(const upgrades::version_terms* terms, const invocation& 
     result.resize(result.size()
                   - read_written_error(std::string_view{result}.substr(1)).refusal_bytes);
   return result;
+}
+
+void require_fitting_answer(const invocation& x, std::string_view reply) {
+  if (x.origin == nullptr || is_step(*x.origin) || !reply.starts_with('\0'))
+    return;
+  const auto& answer = x.origin->message.on_result;
+  if (const auto bytes = answer.arguments.size() + reply.size() - 1;
+      !answer.name.empty() && bytes > actor_message_bytes_max)
+    throw std::length_error{"the answer would have " + std::to_string(bytes)
+                            + " bytes, and one between actors has at most "
+                            + std::to_string(actor_message_bytes_max)};
 }
 
 std::string result_of_thrown(const handler_row& row) {

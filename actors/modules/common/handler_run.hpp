@@ -14,6 +14,10 @@ inline bool is_undone(const machine_context& context, std::string_view result) {
   return result.front() != 0 && context.undoes_refusals();
 }
 
+/// Throws `std::length_error` if another actor has asked for this result, and it can't be sent. A
+/// workflow learns that by itself, and pauses.
+void require_fitting_answer(const invocation& x, std::string_view reply);
+
 /// Within a `catch` block: the result that tells a caller of the exception. Failures of this
 /// replica alone are thrown on, and so are deferrals.
 std::string result_of_thrown(const handler_row& row);

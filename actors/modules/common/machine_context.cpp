@@ -29,9 +29,10 @@ machine_context::machine_context(handler_table handlers, machine_listener node, 
     group{std::move(name)},
     shard{find_shard(program, group)},
     kind{shard ? kind_of(group) : ""},
-    table{listener.services && committed == nullptr ? listener.services->scratch : nullptr, !shard},
-    draft{committed != nullptr ? std::make_unique<tables::draft_table>(committed->table) : nullptr},
-    records{draft ? *draft : static_cast<tables::record_store&>(table)},
+    table{listener.services && committed == nullptr ? listener.services->scratch : nullptr},
+    draft{committed != nullptr ? std::make_unique<records::draft_table>(committed->table)
+                               : nullptr},
+    records{draft ? *draft : static_cast<records::record_store&>(table)},
     late{committed != nullptr ? committed->late
          : shard              ? std::make_shared<late_calls>()
                               : nullptr} {}
@@ -60,7 +61,7 @@ std::shared_ptr<void> machine_context::report_late(std::string_view actor,
 uint64_t machine_context::draw_random() {
   if (!is_simulated())
     return draw_secret();
-  return rng::mix(tables::digest_of(group, messaging::encode(now.index.value(), now.wall_ns))
+  return rng::mix(records::digest_of(group, messaging::encode(now.index.value(), now.wall_ns))
                   + ++simulated_draws_);
 }
 

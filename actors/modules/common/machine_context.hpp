@@ -2,8 +2,8 @@
 
 #include "actors/messaging/formats.hpp"
 #include "actors/modules/common/machine_services.hpp"
+#include "actors/records/draft_table.hpp"
 #include "actors/shards/shard_names.hpp"
-#include "actors/tables/draft_table.hpp"
 #include "actors/upgrades/group_version.hpp"
 #include "caucus/detail/handler_table.hpp"
 
@@ -47,6 +47,11 @@ public:
   [[nodiscard]] const type_versions* type_limits() const noexcept {
     return terms ? &terms->scope.limits : nullptr;
   }
+  /// Whether so much was erased that new snapshots would free most of the older ones' space.
+  [[nodiscard]] bool has_shrunk() const noexcept {
+    constexpr uint64_t freed_bytes_min = uint64_t{256} << 10;
+    return std::ranges::max(snapshot_bytes) > 2 * table.bytes() + freed_bytes_min;
+  }
   /// The refusal of a command that a group takes only once it has a `layout`.
   [[nodiscard]] std::optional<error> refusal_before_layout() const;
   /// The refusal of messages by a self-persisting state, which would forget them.
@@ -79,11 +84,13 @@ public:
   const std::optional<shard_id> shard; ///< Nothing in a plain group, whose `kind` is empty.
   const std::string kind;
 
-  tables::record_table table; ///< Empty in a draft.
+  /// Mutable, because taking a view may move its changes to the database. Empty in a draft.
+  mutable records::record_table table;
+  records::memory_pool::waker memory_waker; ///< For the modules' own shares. May be null.
   /// Only in the leader's draft, where commands run before they are logged (ADR 0079).
-  const std::unique_ptr<tables::draft_table> draft;
+  const std::unique_ptr<records::draft_table> draft;
   /// One of these two. Replicated: snapshots and the comparison of replicas include all of them.
-  tables::record_store& records;
+  records::record_store& records;
   const std::shared_ptr<late_calls> late; ///< Only in a shard.
   /// Random, and inherited by a restored shard. 0 until the shard's first outcome.
   uint64_t salt = 0;
@@ -97,6 +104,7 @@ public:
   /// contained, and the trace and the agenda are kept (ADR 0056).
   upgrades::layout_ptr layout;
   bool depends_on_program = false; ///< An entry since the loaded snapshot needs this program.
+  std::array<uint64_t, 2> snapshot_bytes{}; ///< Of the records in this replica's last two.
   /// Null without a node, and while a plain group stores nothing but its state and its effects.
   actor_board::gauge_ptr gauge;
   int64_t announced_ns = messaging::never_ns; ///< Since the agenda was last read.

@@ -51,11 +51,17 @@ public:
   virtual int64_t add_to_agenda(agenda& /*due*/, const agenda_query& /*asked*/) {
     return messaging::never_ns;
   }
+  /// Shrinks a cache whose share of the node's memory is asked for.
+  virtual void release_memory() {}
   /// After each entry, if the context has a gauge: updates the figures that other threads read.
   virtual void publish(actor_gauge& /*gauge*/) {}
   /// Adds fields to what `caucus inspect --json` shows of an actor. Sets `is_complete` to false if
   /// it ends early.
   virtual void describe_actor(std::string_view /*actor*/, nlohmann::json& /*page*/) const {}
+
+  /// Counts what the module holds for actors, and an export can't carry. An import refuses a file
+  /// that lacks any of it.
+  virtual void count_unexported(std::map<std::string, uint64_t>& /*counts*/) const {}
 
   /// The group is about to switch to the version `next`. At its first switch `previous` is null.
   virtual void before_switch(const upgrades::version_terms* /*previous*/,

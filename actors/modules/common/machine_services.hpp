@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/modules/common/handler_probe.hpp"
+#include "actors/records/scratch_space.hpp"
 #include "actors/reports/actor_board.hpp"
-#include "actors/tables/scratch_space.hpp"
 #include "base/feature_level.hpp"
 
 #include <functional>

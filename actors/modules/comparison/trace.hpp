@@ -6,7 +6,7 @@
 namespace caucus::modules {
 
 inline uint64_t extend_hash(uint64_t hash, std::string_view bytes) {
-  return rng::mix(hash ^ tables::checksum_of(bytes)) + bytes.size();
+  return rng::mix(hash ^ records::checksum_of(bytes)) + bytes.size();
 }
 
 /// A running hash of what the handlers have produced, by which replicas and replays are compared

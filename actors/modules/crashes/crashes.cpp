@@ -27,7 +27,7 @@ uint64_t fingerprint_in(std::string_view key) {
 
 std::string_view actor_of_crash(std::string_view key) {
   key.remove_prefix(1);
-  return tables::take_bytes(key).value_or("");
+  return records::take_bytes(key).value_or("");
 }
 
 bool is_blocked_for_kind(const std::vector<crashed_call>& known, std::string_view message) {

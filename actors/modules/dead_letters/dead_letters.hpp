@@ -26,6 +26,9 @@ public:
   void declare(command_table& table) override;
   void declare_copies(copy_table& table) override;
   void publish(actor_gauge& gauge) override;
+  void count_unexported(std::map<std::string, uint64_t>& counts) const override {
+    counts["dead_letters"] = head.size;
+  }
   void describe_actor(std::string_view actor, nlohmann::json& page) const override;
 
   void add(messaging::envelope x, std::string reason, bool is_in_doubt);

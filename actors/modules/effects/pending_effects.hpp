@@ -38,6 +38,9 @@ public:
   void declare_copies(copy_table& table) override;
   [[nodiscard]] result<void> admit(const change_set& change) const override;
   void commit(change_set& change) override { take(change.asked, change.call.actor); }
+  void count_unexported(std::map<std::string, uint64_t>& counts) const override {
+    counts["watches_and_effects"] = head.owners.size();
+  }
   void describe_actor(std::string_view actor, nlohmann::json& page) const override;
   void on_restore() override;
 

@@ -5,7 +5,10 @@
 
 namespace caucus::commands {
 
-inline constexpr own_command export_actors{39}; ///< A query: `export_query`
+// Both are queries with an `export_query`.
+inline constexpr own_command export_states{39}; ///< Below feature level 15. Gives an `export_page`.
+inline constexpr own_command export_actors{
+  46}; ///< Also with timers. Gives a `checked_export_page`.
 
 } // namespace caucus::commands
 
@@ -15,9 +18,9 @@ struct export_position {
   std::string actor{}; ///< The first name that may be left.
   /// Of its state, if some of its elements are exported already. Otherwise 0.
   uint64_t state_hash = 0;
-  uint32_t collection = 0;
-  std::string key{};   ///< The first that may be left in that collection.
-  uint64_t format = 0; ///< A hash of the layout that the first page had.
+  uint32_t collection = 0; ///< Its timers count as one more.
+  std::string key{};       ///< The first that may be left in that collection.
+  uint64_t format = 0;     ///< A hash of the layout that the first page had.
 };
 
 template <class F>
@@ -43,6 +46,16 @@ struct export_page {
 template <class F>
 auto inspect(F& f, export_page& x) {
   return f(x.lines, x.next);
+}
+
+struct checked_export_page {
+  export_page page{};
+  std::map<std::string, uint64_t> left_out{}; ///< What the shard has besides. No count is 0.
+};
+
+template <class F>
+auto inspect(F& f, checked_export_page& x) {
+  return f(x.page, x.left_out);
 }
 
 } // namespace caucus::data

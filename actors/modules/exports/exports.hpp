@@ -3,18 +3,26 @@
 #include "actors/data/actor_records.hpp"
 #include "actors/modules/exports/shard_exporter.hpp"
 #include "actors/modules/states/named_states.hpp"
+#include "actors/modules/timers/timer_table.hpp"
 
 namespace caucus::modules {
 
 /// Answers the queries of an export (ADR 0068). Nothing of it is replicated.
 class exports final : public machine_module {
 public:
-  exports(const machine_context& context, const named_states& states)
-    : context_{context}, states_{states} {}
+  exports(const machine_context& context, const module_list& all, const named_states& states,
+          const messaging::timer_table& timers)
+    : context_{context}, all_{all}, states_{states}, timers_{timers} {}
 
   void declare(command_table& table) override {
-    table.add_query<data::export_query>(commands::export_actors,
-                                        [this](const auto& x) { return read(x); });
+    table.add_query<data::export_query>(commands::export_actors, [this](const auto& x) {
+      return read(x, timers_.size() != 0 && !is_workflow(context_.program));
+    });
+    table.add_query<data::export_query>(commands::export_states, [this](const auto& x) {
+      const auto found = read(x, false);
+      return found.refused() != nullptr ? reply<data::export_page>{*found.refused()}
+                                        : found.value().page;
+    });
   }
   void declare_copies(copy_table& table) override {
     table.watch(key_spaces::actor, [this](auto&&...) { exporter_.expire(context_.now.wall_ns); });
@@ -23,14 +31,18 @@ public:
   void on_restore() override { exporter_.clear(); }
 
 private:
-  reply<data::export_page> read(const data::export_query& query) {
+  reply<data::checked_export_page> read(const data::export_query& query, bool with_timers) {
     if (context_.terms && context_.terms->limits_state)
       return refusal{"version_mismatch", "the kind is being upgraded (see caucus kinds)", 503};
-    return exporter_.read(query, context_.now.wall_ns, states_.format());
+    shard_exporter::request asked{query, context_.now.wall_ns, states_.format(), with_timers};
+    all_.for_each(&machine_module::count_unexported, asked.left_out);
+    return exporter_.read(std::move(asked));
   }
 
   const machine_context& context_;
+  const module_list& all_;
   const named_states& states_;
+  const messaging::timer_table& timers_;
   shard_exporter exporter_{context_.records, context_.program};
 };
 

@@ -19,13 +19,15 @@ uint64_t hash_of_state(std::string_view state) { return hash_of_bytes(state) | 1
 struct shard_exporter::page_writer {
   data::export_position at;
   size_t bytes_max;
+  bool with_timers;
   std::string lines{};
+  uint64_t large_timers = 0;
 
   [[nodiscard]] bool is_full() const { return lines.size() >= bytes_max; }
 };
 
 bool shard_exporter::add_actor(page_writer& page, std::string_view state,
-                               const tables::table_content* elements) const {
+                               const records::table_content* elements) const {
   constexpr size_t elements_at_once_max = 64;
   size_t elements_at_once = 4; // It grows, so that few large elements are read in vain.
   data::element_reader reader{records_, elements};
@@ -49,9 +51,34 @@ bool shard_exporter::add_actor(page_writer& page, std::string_view state,
     }
     elements_at_once = std::min(2 * elements_at_once, elements_at_once_max);
   }
+  if (page.with_timers && !add_timers(page, elements)) {
+    at.state_hash = hash_of_state(state);
+    return false;
+  }
   page.lines += actor_lines{table_}.export_state(at.actor, object.get());
   at = {at.actor + '\0'};
   return true;
+}
+
+bool shard_exporter::add_timers(page_writer& page, const records::table_content* copy) const {
+  auto& at = page.at;
+  records::table_content present;
+  if (copy == nullptr)
+    messaging::copy_timers(records_, at.actor, present);
+  bool has_room = true;
+  const auto add = [&](const messaging::portable_timer& timer) {
+    has_room = !page.is_full();
+    if (!has_room)
+      at.key = messaging::with_number({}, timer.id);
+    else if (const auto line = actor_lines::export_timer(at.actor, timer))
+      page.lines += *line;
+    else
+      ++page.large_timers;
+    return has_room;
+  };
+  messaging::scan_timers(copy != nullptr ? *copy : present, at.actor,
+                         messaging::number_in_key(at.key, 0), add);
+  return has_room;
 }
 
 void shard_exporter::keep_copy(const std::string& name, std::string_view state, int64_t now_ns) {
@@ -63,6 +90,7 @@ void shard_exporter::keep_copy(const std::string& name, std::string_view state, 
   data::element_reader reader{records_};
   load_actor(table_, state, &reader);
   reader.freeze(copy.elements);
+  messaging::copy_timers(records_, name, copy.elements);
 }
 
 bool shard_exporter::continue_actor(page_writer& page, int64_t now_ns) {
@@ -84,12 +112,13 @@ bool shard_exporter::continue_actor(page_writer& page, int64_t now_ns) {
   return true;
 }
 
-reply<data::export_page> shard_exporter::read(const data::export_query& query, int64_t now_ns,
-                                              uint64_t format) {
+reply<data::checked_export_page> shard_exporter::read(request asked) {
   constexpr uint64_t page_bytes_max = uint64_t{128} << 10;
+  auto& [query, now_ns, format, with_timers, left_out] = asked;
   if (query.from.format != 0 && query.from.format != format)
     return refusal{"export_failed", "the kind was upgraded meanwhile; repeat the export", 409};
-  page_writer page{query.from, std::clamp<uint64_t>(query.bytes_max, 1, page_bytes_max)};
+  page_writer page{query.from, std::clamp<uint64_t>(query.bytes_max, 1, page_bytes_max),
+                   with_timers};
   const auto add = [&](std::string_view name, std::string_view state) {
     if (page.is_full())
       return false;
@@ -103,8 +132,11 @@ reply<data::export_page> shard_exporter::read(const data::export_query& query, i
     const bool is_last = (page.at.state_hash == 0 || continue_actor(page, now_ns))
                          && data::scan_actors(records_, page.at.actor, add);
     page.at.format = format;
-    return data::export_page{std::move(page.lines),
-                             is_last ? std::nullopt : std::optional{page.at}};
+    left_out["large_timers"] = page.large_timers;
+    std::erase_if(left_out, [](const auto& x) { return x.second == 0; });
+    return data::checked_export_page{
+      {std::move(page.lines), is_last ? std::nullopt : std::optional{page.at}},
+      std::move(left_out)};
   } catch (const disk_failure&) {
     throw;
   } catch (...) {

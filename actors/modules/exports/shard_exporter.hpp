@@ -2,7 +2,7 @@
 
 #include "actors/modules/exports/actor_lines.hpp"
 #include "actors/modules/exports/commands.hpp"
-#include "actors/tables/record_table.hpp"
+#include "actors/records/record_table.hpp"
 
 #include <list>
 
@@ -12,10 +12,18 @@ namespace caucus {
 /// it was at its first one. That copy isn't replicated.
 class shard_exporter {
 public:
-  shard_exporter(const tables::record_store& records, const handler_table& table)
+  struct request {
+    data::export_query query;
+    int64_t now_ns = 0;
+    uint64_t format = 0;
+    bool with_timers = false;
+    std::map<std::string, uint64_t> left_out{}; ///< By the other modules.
+  };
+
+  shard_exporter(const records::record_store& records, const handler_table& table)
     : records_{records}, table_{table} {}
 
-  reply<data::export_page> read(const data::export_query& query, int64_t now_ns, uint64_t format);
+  reply<data::checked_export_page> read(request asked);
   /// Frees the copies of abandoned exports.
   void expire(int64_t now_ns) {
     copies_.remove_if([now_ns](const auto& x) { return x.expiry_ns < now_ns; });
@@ -26,18 +34,19 @@ private:
   struct actor_copy {
     std::string name;
     std::string state;
-    tables::table_content elements{};
+    records::table_content elements{}; ///< With its timers.
     int64_t expiry_ns = 0;
   };
   struct page_writer;
 
   /// Each of these returns false if the page is full before the actor's end.
   bool add_actor(page_writer& page, std::string_view state,
-                 const tables::table_content* elements) const;
+                 const records::table_content* elements) const;
+  bool add_timers(page_writer& page, const records::table_content* copy) const;
   bool continue_actor(page_writer& page, int64_t now_ns);
   void keep_copy(const std::string& name, std::string_view state, int64_t now_ns);
 
-  const tables::record_store& records_;
+  const records::record_store& records_;
   const handler_table& table_;
   std::list<actor_copy> copies_;
 };

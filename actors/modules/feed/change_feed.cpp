@@ -11,19 +11,23 @@ struct stored_change {
   uint64_t history = 0;
   int64_t time_ns = 0;
   change content{};
+  uint64_t offset = 0; ///< The bytes of all earlier changes. Release 0.3.0 has counted none.
 };
 
-template <class F>
-auto inspect(F& f, stored_change& x) {
-  return f(x.history, x.time_ns, x.content);
+stored_change decode_change(std::string_view bytes) {
+  stored_change x;
+  archive_reader from{bytes};
+  if (from(x.history, x.time_ns, x.content) || (!from.at_end() && from(x.offset)))
+    throw std::runtime_error{"a change of the feed doesn't decode"};
+  return x;
 }
 
 std::string key_of_change(uint64_t number) {
   return messaging::make_key(key_spaces::change, number);
 }
 
-stored_change find_change(const tables::record_store& table, uint64_t number) {
-  return messaging::decode<stored_change>(table.find(key_of_change(number)).value());
+stored_change find_change(const records::record_store& table, uint64_t number) {
+  return decode_change(table.find(key_of_change(number)).value());
 }
 
 } // namespace
@@ -51,14 +55,62 @@ void change_feed::configure(const apply_context& now, const feed_settings& wante
 void change_feed::add(const apply_context& now, std::string_view actor,
                       const std::optional<std::string>& state) {
   constexpr uint64_t changes_discarded_at_once = 64;
-  constexpr size_t other_bytes = 24;
+  constexpr size_t other_bytes = 32;
   std::string record; // A `stored_change`, without a copy of the state.
   record.reserve(other_bytes + actor.size() + (state ? state->size() : 0));
   classes::writer{record}(history_, now.wall_ns, std::string{actor}, state);
+  if (table_.is_draft()) // Commands in the log replay without the limit.
+    record += messaging::encode(take_offset(record.size()));
   table_.set_derived(key_of_change(end_), std::move(record), key_of_actor(actor));
   advance(now);
   if (size() > settings_.keep_changes && ++first_ % changes_discarded_at_once == 0)
     discard_trimmed();
+}
+
+uint64_t change_feed::keep_bytes() const {
+  constexpr uint64_t default_keep_bytes = uint64_t{256} << 20;
+  const auto stored = table_.find(messaging::make_key(key_spaces::feed_limit));
+  return stored ? messaging::decode<uint64_t>(*stored) : default_keep_bytes;
+}
+
+uint64_t change_feed::limit_bytes(uint64_t wanted) {
+  const auto key = messaging::make_key(key_spaces::feed_limit);
+  if (wanted != 0)
+    table_.replace(key, table_.find(key), messaging::encode(wanted));
+  if (wanted != 0 && table_.is_draft())
+    trim_bytes();
+  return keep_bytes();
+}
+
+uint64_t change_feed::take_offset(uint64_t bytes) {
+  if (!end_offset_ || *end_offset_ >= next_trim_offset_)
+    trim_bytes();
+  return std::exchange(*end_offset_, *end_offset_ + bytes);
+}
+
+void change_feed::trim_bytes() {
+  if (!end_offset_) {
+    const auto last = size() != 0 ? table_.find(key_of_change(end_ - 1)) : std::nullopt;
+    end_offset_ = last ? decode_change(*last).offset + last->size() : 0;
+  }
+  // A sixteenth at a time, so that the search is rare.
+  const auto limit = keep_bytes();
+  const auto kept = limit - limit / 16;
+  next_trim_offset_ = *end_offset_ + limit / 16;
+  if (*end_offset_ > kept)
+    trim_while(
+      [&](uint64_t number) { return *end_offset_ - find_change(table_, number).offset > kept; });
+}
+
+void change_feed::trim_while(const std::function<bool(uint64_t)>& is_too_old) {
+  for (auto kept = end_; first_ < kept;) {
+    const auto middle = first_ + (kept - first_) / 2;
+    if (is_too_old(middle))
+      first_ = middle + 1;
+    else
+      kept = middle;
+  }
+  discard_trimmed();
 }
 
 void change_feed::discard_trimmed() { table_.discard(key_of_change(0), key_of_change(first_)); }
@@ -77,14 +129,7 @@ int64_t change_feed::next_trim_ns() const {
 
 void change_feed::trim(const apply_context& now) {
   first_ = end_ - std::min(size(), settings_.keep_changes);
-  for (auto kept = end_; first_ < kept;) {
-    const auto middle = first_ + (kept - first_) / 2;
-    if (expiry_of(middle) <= now.wall_ns)
-      first_ = middle + 1;
-    else
-      kept = middle;
-  }
-  discard_trimmed();
+  trim_while([&](uint64_t number) { return expiry_of(number) <= now.wall_ns; });
 }
 
 uint64_t change_feed::history_before(uint64_t number) const {
@@ -116,12 +161,12 @@ reply<shard_feed_page> change_feed::read(const feed_query& query) const {
     return ++count < page_items_max && bytes < query.bytes_max;
   };
   if (at.next != end_)
-    table_.scan(key_of_change(at.next), [&](auto, auto value) {
-      auto next = messaging::decode<stored_change>(value).content;
+    table_.scan_range(key_of_change(at.next), key_of_change(end_), [&](auto, auto value) {
+      auto next = decode_change(value).content;
       if (!at.listed || next.actor <= *at.listed) // Later names are listed with a newer state.
         page.changes.push_back(std::move(next));
       ++at.next;
-      return has_room_after(value.size()) && at.next != end_;
+      return has_room_after(value.size());
     });
   const auto list = [&](std::string_view name, std::string_view state) {
     page.changes.push_back({at.listed.emplace(name), std::string{state}});

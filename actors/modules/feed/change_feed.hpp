@@ -1,11 +1,12 @@
 #pragma once
 
 #include "actors/modules/feed/commands.hpp"
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 
 namespace caucus::key_spaces {
 
-inline constexpr messaging::key_space change{'s'}; ///< `tables::is_derived`
+inline constexpr messaging::key_space change{'s'}; ///< `records::is_derived`
+inline constexpr messaging::key_space feed_limit{'b'};
 
 } // namespace caucus::key_spaces
 
@@ -16,13 +17,15 @@ class change_feed {
 public:
   static constexpr uint64_t keep_seconds_max = uint64_t{366} * 24 * 3600;
 
-  explicit change_feed(tables::record_store& table) : table_{table} {}
+  explicit change_feed(records::record_store& table) : table_{table} {}
 
   [[nodiscard]] const feed_settings& settings() const noexcept { return settings_; }
   [[nodiscard]] bool was_used() const noexcept { return end_ != 0; }
   [[nodiscard]] uint64_t size() const noexcept { return end_ - first_; }
 
   void configure(const apply_context& now, const feed_settings& wanted);
+  /// Returns the limit in force, which 0 leaves as it is.
+  uint64_t limit_bytes(uint64_t wanted);
   /// The feed must be on.
   void add(const apply_context& now, std::string_view actor,
            const std::optional<std::string>& state);
@@ -34,6 +37,7 @@ public:
   void reset() {
     settings_ = default_settings;
     first_ = end_ = history_ = 0;
+    end_offset_.reset();
   }
   template <class F>
   friend auto inspect(F& f, change_feed& x) {
@@ -47,13 +51,23 @@ private:
   void advance(const apply_context& now);
   [[nodiscard]] int64_t expiry_of(uint64_t number) const;
   [[nodiscard]] uint64_t history_before(uint64_t number) const;
+  [[nodiscard]] uint64_t keep_bytes() const;
+  /// Returns the offset of a new change with so many bytes, and makes room for it.
+  uint64_t take_offset(uint64_t bytes);
+  void trim_bytes();
+  /// Trims the oldest changes, up to the first that isn't `is_too_old`.
+  void trim_while(const std::function<bool(uint64_t number)>& is_too_old);
   void discard_trimmed();
 
-  tables::record_store& table_;
+  records::record_store& table_;
   feed_settings settings_ = default_settings;
   uint64_t first_ = 0;
   uint64_t end_ = 0;
   uint64_t history_ = 0; ///< See `feed_position`.
+  /// Only in a draft, from its first change on: the bytes of all changes so far, and the sum at
+  /// which the limit is next applied.
+  std::optional<uint64_t> end_offset_;
+  uint64_t next_trim_offset_ = 0;
 };
 
 } // namespace caucus::data

@@ -7,6 +7,8 @@ namespace caucus::commands {
 
 inline constexpr own_command configure_feed{34}; ///< `feed_settings`
 inline constexpr own_command read_feed{38};      ///< A query: `feed_query`
+/// The bytes that a shard's feed keeps. 0 leaves them as they are. From feature level 15 on.
+inline constexpr own_command limit_feed{45};
 
 } // namespace caucus::commands
 

@@ -5,11 +5,14 @@
 namespace caucus::modules {
 
 void feed::declare(command_table& table) {
-  table.add_key_spaces({key_spaces::change});
+  table.add_key_spaces({key_spaces::change, key_spaces::feed_limit});
   table.add_command<data::feed_settings>(commands::configure_feed, [this](const auto& wanted) {
     changes.configure(context_.now, wanted);
     context_.announce(changes.next_trim_ns());
     return reply<data::feed_settings>{changes.settings()};
+  });
+  table.add_command<uint64_t>(commands::limit_feed, [this](uint64_t bytes) {
+    return reply<uint64_t>{changes.limit_bytes(bytes)};
   });
   table.add_query<data::feed_query>(commands::read_feed, [this](const auto& x) { return read(x); });
 }

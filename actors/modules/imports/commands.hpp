@@ -15,6 +15,12 @@ namespace caucus::data {
 struct import_item {
   enum class part : uint8_t { element, piece_of_state, end_of_state };
 
+  // Both are used from feature level 15 on.
+  /// The elements of this collection are the actor's `portable_timer`s, by their ids.
+  static constexpr uint32_t timers = UINT32_MAX;
+  /// As the `key` of a state: the actor has no other timers than those that came with it.
+  static constexpr std::string_view with_all_timers = "t";
+
   uint64_t number = 0;        ///< Grows within a run.
   uint64_t earlier_items = 0; ///< Of the same actor.
   std::string actor{};

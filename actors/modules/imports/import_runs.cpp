@@ -52,7 +52,7 @@ reply<import_counts> import_runs::take(const apply_context& now, import_batch ba
       discard(staged);
     } else if (is_last) {
       ++run.counts.imported;
-      install(item.actor, std::exchange(staged, {}));
+      install(item, std::exchange(staged, {}));
     }
   }
   return run.counts;

@@ -36,10 +36,10 @@ auto inspect(F& f, import_run& x) {
 /// deterministic.
 class import_runs {
 public:
-  /// Makes a whole actor visible.
-  using installer = std::function<void(const std::string& actor, const staged_actor&)>;
+  /// Makes a whole actor visible. Gets its last item.
+  using installer = std::function<void(const import_item& last, const staged_actor&)>;
 
-  import_runs(const tables::record_store& table, element_store& elements)
+  import_runs(const records::record_store& table, element_store& elements)
     : table_{table}, elements_{elements} {}
 
   reply<import_counts> take(const apply_context& now, import_batch batch, const installer& install);
@@ -64,7 +64,7 @@ private:
   void stage(staged_actor& to, import_item& item);
   void discard(staged_actor& staged);
 
-  const tables::record_store& table_;
+  const records::record_store& table_;
   element_store& elements_;
   std::map<uint64_t, import_run> runs_;
   changed_keys<uint64_t> changed_{table_};

@@ -12,14 +12,30 @@ reply<data::import_counts> imports::take(data::import_batch batch) {
     return refusal{"version_mismatch",
                    "the kind doesn't run the version of this node's program yet (see caucus kinds)",
                    503};
-  for (const auto& item : batch.items)
+  for (const auto& item : batch.items) {
     if (!context_.has_name(item.actor))
       return refusal{"import_interrupted", "the kind has other shards now; repeat the import", 409};
+    if (item.collection == data::import_item::timers && !context_.layout)
+      return refusal{"version_mismatch", context_.refusal_before_layout()->what, 503};
+  }
   context_.announce(0); // The run will expire, and may drop collections that it has staged.
   return runs.take(context_.now, std::move(batch), std::bind_front(&imports::install, this));
 }
 
-void imports::install(const std::string& actor, const data::staged_actor& staged) {
+std::vector<messaging::portable_timer> imports::take_timers(const data::staged_actor& staged) {
+  std::vector<messaging::portable_timer> all;
+  const auto found = staged.collections.find(data::import_item::timers);
+  if (found == staged.collections.end())
+    return all;
+  context_.records.scan_prefix(data::element_key(found->second.first), [&](auto, auto value) {
+    all.push_back(messaging::decode<messaging::portable_timer>(value));
+    return true;
+  });
+  elements_.drop(found->second.first);
+  return all;
+}
+
+void imports::install(const data::import_item& last, const data::staged_actor& staged) {
   auto after = staged.state;
   if (!staged.collections.empty()) {
     const auto state = states_.load(after);
@@ -34,7 +50,10 @@ void imports::install(const std::string& actor, const data::staged_actor& staged
     if (context_.program.state.save(state.get(), after, nullptr, context_.type_limits()))
       throw unreadable_command{"an imported state can't be written"};
   }
-  states_.replace(actor, std::move(after));
+  states_.replace(last.actor, std::move(after));
+  if (auto imported = take_timers(staged);
+      !imported.empty() || last.key == data::import_item::with_all_timers)
+    timers_.replace_all(last.actor, std::move(imported));
 }
 
 } // namespace caucus::modules

@@ -34,7 +34,7 @@ const data_model::index* index_table::declaration_of(uint32_t id) const {
 void index_table::switch_to(const std::set<uint32_t>& ids, bool has_actors) {
   for (const auto& [id, index] : indexes_)
     if (!ids.contains(id) && !index.prefix.empty())
-      table_.discard(index.prefix, end_of_prefix(index.prefix));
+      table_.discard(index.prefix, records::end_of_prefix(index.prefix));
   std::erase_if(indexes_, [&](const auto& x) { return !ids.contains(x.first); });
   for (const auto& index : model_.indexes)
     if (ids.contains(index.id) && !indexes_.contains(index.id))
@@ -172,7 +172,7 @@ reply<std::vector<index_entry>> index_table::search(const index_query& query) co
       "the index's function throws for the actor '" + failed
         + "'; change or erase that actor, or correct the function and raise the index's version",
       409};
-  const auto end = query.end.empty() ? end_of_prefix(prefix) : prefix + query.end;
+  const auto end = query.end.empty() ? records::end_of_prefix(prefix) : prefix + query.end;
   std::vector<index_entry> found;
   table_.scan_range(prefix + query.from, end, [&](auto key, auto value) {
     found.push_back({std::string{key.substr(prefix.size())}, classes::take_key<uint16_t>(value)});

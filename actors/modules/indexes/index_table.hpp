@@ -6,7 +6,7 @@
 
 namespace caucus::key_spaces {
 
-inline constexpr messaging::key_space index_entry{'r'}; ///< `tables::is_derived`
+inline constexpr messaging::key_space index_entry{'r'}; ///< `records::is_derived`
 
 } // namespace caucus::key_spaces
 
@@ -31,7 +31,7 @@ public:
   /// The keys of one actor's records, in order.
   using entry_list = std::vector<std::string>;
 
-  index_table(tables::record_store& table, const data_model& model, element_reader& reader)
+  index_table(records::record_store& table, const data_model& model, element_reader& reader)
     : table_{table}, model_{model}, reader_{reader} {}
 
   [[nodiscard]] const auto& all() const noexcept { return indexes_; }
@@ -82,7 +82,7 @@ private:
   /// The prefix of the entries, if the index can answer.
   [[nodiscard]] reply<std::string> open(uint32_t id) const;
 
-  tables::record_store& table_;
+  records::record_store& table_;
   const data_model& model_;
   element_reader& reader_;
   std::map<uint32_t, stored_index> indexes_; ///< By id.

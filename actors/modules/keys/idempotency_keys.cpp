@@ -25,7 +25,7 @@ auto inspect(F& f, kept_result& x) {
 /// pass all erased records that no merge has dropped yet.
 using sweep_position = std::pair<int64_t, std::string>;
 
-sweep_position read_sweep_position(const tables::record_store::value& stored) {
+sweep_position read_sweep_position(const records::record_store::value& stored) {
   return stored ? decode<sweep_position>(*stored)
                 : sweep_position{0, make_key(key_spaces::key_expiry)};
 }
@@ -83,9 +83,8 @@ void idempotency_keys::remove_expired(const apply_context& now) {
     return;
   sweep_position next{now.wall_ns + sweep_interval_ns, expiry_key(now.wall_ns + 1, 0)};
   std::vector<std::string> expired;
-  table_.scan(first, [&](std::string_view key, std::string_view record_key) {
-    if (key >= next.second)
-      return false;
+  const auto end = next.second;
+  table_.scan_range(first, end, [&](std::string_view key, std::string_view record_key) {
     if (expired.size() == swept_keys_max) { // The next command goes on.
       next = {now.wall_ns, std::string{key}};
       return false;

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/modules/keys/commands.hpp"
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 #include "caucus/state_machine.hpp"
 
 namespace caucus::key_spaces {
@@ -26,7 +26,7 @@ public:
     uint64_t timeout_ms = 0;
   };
 
-  explicit idempotency_keys(tables::record_store& table) : table_{table} {}
+  explicit idempotency_keys(records::record_store& table) : table_{table} {}
 
   /// The reply to a request that mustn't be executed; nothing if the key is unknown or expired.
   [[nodiscard]] std::optional<std::string> find(const apply_context& now, const use& x) const;
@@ -40,7 +40,7 @@ public:
 private:
   void remove(const std::string& record_key);
 
-  tables::record_store& table_;
+  records::record_store& table_;
 };
 
 } // namespace caucus::messaging

@@ -55,6 +55,9 @@ public:
   [[nodiscard]] bool has_full_queue() const override { return head.outgoing.has_full_queue(); }
   void commit(change_set& change) override;
   void publish(actor_gauge& gauge) override;
+  void count_unexported(std::map<std::string, uint64_t>& counts) const override {
+    counts["undelivered_messages"] = head.outgoing.size();
+  }
   void describe_actor(std::string_view actor, nlohmann::json& page) const override;
   void on_first_layout() override { allow_lanes(); }
   void on_restore() override;

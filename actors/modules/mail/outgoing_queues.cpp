@@ -12,7 +12,7 @@ constexpr size_t outgoing_page_batches_max = 1024;
 
 } // namespace
 
-outgoing_queues::outgoing_queues(tables::record_store& table, std::string_view group)
+outgoing_queues::outgoing_queues(records::record_store& table, std::string_view group)
   : table_{table}, group_hash_{hash_group(group, 0).value()} {}
 
 outgoing_queues::queue_key outgoing_queues::key_for(const handlers::addressed_message& x) const {
@@ -94,7 +94,7 @@ void outgoing_queues::pop_while(queue_map::iterator from,
   auto& [id, one] = *from;
   unindex(*from);
   for (; one.first != one.end; ++one.first) {
-    const tables::record_store::value stored = stored_at(id, one.first);
+    const records::record_store::value stored = stored_at(id, one.first);
     auto next = decode<queued_message>(*stored);
     one.first_sent_ns = next.sent_ns;
     if (!take(next))

@@ -3,7 +3,7 @@
 #include "actors/modules/common/changed_keys.hpp"
 #include "actors/modules/mail/commands.hpp"
 #include "actors/modules/mail/heavy_senders.hpp"
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 #include "caucus/state_machine.hpp"
 
 #include <set>
@@ -37,7 +37,7 @@ public:
   using undeliverable = std::function<void(envelope, const std::string&, bool)>;
 
   /// `group`: the name of the group that sends.
-  outgoing_queues(tables::record_store& table, std::string_view group);
+  outgoing_queues(records::record_store& table, std::string_view group);
 
   void set_opens_lanes(bool opens) noexcept { opens_lanes_ = opens; }
   void push(const apply_context& now, envelope x);
@@ -143,7 +143,7 @@ private:
   /// @returns the bytes of the messages.
   size_t read_batch(const queue& from, queue_cursor at, outgoing_batch& into) const;
 
-  tables::record_store& table_;
+  records::record_store& table_;
   uint64_t group_hash_;
   uint64_t last_queue_ = 0; ///< Ids aren't used twice.
   bool has_routes_ = false; ///< A destination was found once.

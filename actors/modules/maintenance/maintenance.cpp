@@ -12,12 +12,18 @@ void maintenance::prepare(change_set& change) {
     context_.announce(next_step_ns_);
 }
 
+int64_t maintenance::next_snapshot_ns() const {
+  constexpr int64_t pause_ns = 1'000'000'000;
+  return context_.has_shrunk() ? context_.now.wall_ns + pause_ns : messaging::never_ns;
+}
+
 int64_t maintenance::add_to_agenda(agenda& due, const agenda_query& asked) {
   const auto unfilled = indexes_.table.find_unfilled();
   const auto due_ns =
-    std::max(next_step_ns_, unfilled != 0 || elements_.has_garbage()
-                              ? 0
-                              : std::min(feed_.next_trim_ns(), imports_.next_expiry_ns()));
+    std::max(next_step_ns_,
+             unfilled != 0 || elements_.has_garbage()
+               ? 0
+               : std::min({feed_.next_trim_ns(), imports_.next_expiry_ns(), next_snapshot_ns()}));
   if (due_ns <= asked.now_ns)
     due.add(commands::maintain, data::maintenance_step{unfilled, indexes_.plan_filling(unfilled),
                                                        elements_.plan_freeing()});

@@ -26,10 +26,14 @@ public:
     table.add_values(heads::maintenance, next_step_ns_);
   }
   void prepare(change_set& change) override;
+  void publish(actor_gauge& /*gauge*/) override { context_.announce(next_snapshot_ns()); }
   int64_t add_to_agenda(agenda& due, const agenda_query& asked) override;
   void on_restore() override { next_step_ns_ = 0; }
 
 private:
+  /// A replica makes a snapshot only after a new entry. So a shard that has shrunk gets steps until
+  /// its old snapshots are gone.
+  [[nodiscard]] int64_t next_snapshot_ns() const;
   void take_step(const data::maintenance_step& step);
 
   machine_context& context_;

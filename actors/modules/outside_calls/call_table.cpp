@@ -18,8 +18,8 @@ std::string queue_key(const std::string& destination, int64_t due_ns, uint64_t i
 
 } // namespace
 
-call_table::call_table(tables::record_store& table, std::string_view group)
-  : table_{table}, group_hash_{tables::digest_of("", group)} {}
+call_table::call_table(records::record_store& table, std::string_view group)
+  : table_{table}, group_hash_{records::digest_of("", group)} {}
 
 void call_table::add(const apply_context& now, envelope call, bool is_in_doubt) {
   const auto id = ++last_id_;

@@ -63,7 +63,7 @@ public:
     bool is_in_doubt = false;
   };
 
-  call_table(tables::record_store& table, std::string_view group);
+  call_table(records::record_store& table, std::string_view group);
 
   [[nodiscard]] bool has_room_for(const std::string& destination) const {
     return queues_.size() < destinations_max || queues_.contains(destination);
@@ -111,7 +111,7 @@ private:
   void add_doubt(const std::string& destination, uint64_t id, const call_progress& progress,
                  std::map<uint64_t, call_doubt>& into);
 
-  tables::record_store& table_;
+  records::record_store& table_;
   doubt_table doubts_{table_};
   uint64_t group_hash_;
   std::map<std::string, destination_queue> queues_;

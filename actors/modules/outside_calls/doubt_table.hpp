@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/messaging/call_formats.hpp"
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 
 namespace caucus::key_spaces {
 
@@ -16,7 +16,7 @@ namespace caucus::messaging {
 /// that has carried the key. A part of `call_table`.
 class doubt_table {
 public:
-  explicit doubt_table(tables::record_store& table) : table_{table} {}
+  explicit doubt_table(records::record_store& table) : table_{table} {}
 
   /// Steps from below feature level 15 add no records, so that they replay as they ran.
   void begin_step(const call_step& step) noexcept { is_noting_ = step.addition.has_value(); }
@@ -51,7 +51,7 @@ private:
     return make_key(key_spaces::key_scheme) + destination;
   }
 
-  tables::record_store& table_;
+  records::record_store& table_;
   bool is_noting_ = false;
 };
 

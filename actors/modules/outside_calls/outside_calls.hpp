@@ -22,6 +22,10 @@ public:
   void declare_copies(copy_table& own) override;
   [[nodiscard]] bool has_full_queue() const override { return table.has_full_queue(); }
   void publish(actor_gauge& gauge) override;
+  void count_unexported(std::map<std::string, uint64_t>& counts) const override {
+    for (const auto& [destination, queue] : table.queues())
+      counts["outside_calls"] += queue.size;
+  }
   void on_restore() override { letters_.doubt_calls_up_to(table.restored().last_dead_letter); }
 
   messaging::call_table table;

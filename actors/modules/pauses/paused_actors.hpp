@@ -2,7 +2,7 @@
 
 #include "actors/messaging/formats.hpp"
 #include "actors/modules/common/changed_keys.hpp"
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 
 namespace caucus::key_spaces {
 
@@ -62,7 +62,7 @@ public:
   };
   using queue_map = std::map<std::string, actor_queue, std::less<>>;
 
-  explicit paused_actors(tables::record_store& table) : table_{table} {}
+  explicit paused_actors(records::record_store& table) : table_{table} {}
 
   /// Returns false if too many actors are paused.
   bool pause(std::string_view actor, pause_cause cause);
@@ -93,7 +93,7 @@ public:
 private:
   void forget_if_done(queue_map::iterator which);
 
-  tables::record_store& table_;
+  records::record_store& table_;
   queue_map queues_;
   changed_keys<std::string> changed_{table_};
 };

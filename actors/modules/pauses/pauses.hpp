@@ -20,6 +20,9 @@ public:
   void declare(command_table& table) override { table.add_key_spaces({key_spaces::parked_item}); }
   void declare_copies(copy_table& table) override;
   void publish(actor_gauge& gauge) override;
+  void count_unexported(std::map<std::string, uint64_t>& counts) const override {
+    counts["paused_actors"] = queues_.all().size();
+  }
   void describe_actor(std::string_view actor, nlohmann::json& page) const override;
   void on_restore() override { has_changed_ = true; }
 

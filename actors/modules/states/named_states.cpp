@@ -23,19 +23,6 @@ constexpr auto blocked_call_text =
 
 bool is_large(size_t state_bytes) { return state_bytes > actor_state_bytes_max / 2; }
 
-/// Throws if another actor has asked for this result, and it can't be sent. A workflow learns that
-/// by itself, and pauses.
-void require_fitting_answer(const invocation& x, std::string_view reply) {
-  if (x.origin == nullptr || is_step(*x.origin) || !reply.starts_with('\0'))
-    return;
-  const auto& answer = x.origin->message.on_result;
-  if (const auto bytes = answer.arguments.size() + reply.size() - 1;
-      !answer.name.empty() && bytes > actor_message_bytes_max)
-    throw std::length_error{"the answer would have " + std::to_string(bytes)
-                            + " bytes, and one between actors has at most "
-                            + std::to_string(actor_message_bytes_max)};
-}
-
 size_t size_of_state(const std::optional<std::string>& state) { return state ? state->size() : 0; }
 
 } // namespace
@@ -256,10 +243,9 @@ void named_states::before_switch(const upgrades::version_terms* previous,
   const auto prefix = key_of_actor({});
   for (auto from = prefix; !from.empty();) {
     std::vector<std::pair<std::string, std::string>> some;
-    context_.records.scan(from, [&](auto key, auto value) {
-      if (key.starts_with(prefix))
-        some.emplace_back(key, value);
-      return key.starts_with(prefix) && some.size() < at_a_time;
+    context_.records.scan_range(from, records::end_of_prefix(prefix), [&](auto key, auto value) {
+      some.emplace_back(key, value);
+      return some.size() < at_a_time;
     });
     from = some.size() < at_a_time ? std::string{} : some.back().first + '\0';
     for (const auto& [key, before] : some) {
@@ -275,13 +261,13 @@ void named_states::before_switch(const upgrades::version_terms* previous,
 void named_states::on_version_change() { format_ = state_format(context_); }
 
 result<void> named_states::restore_records(
-  const std::function<result<void>(const tables::record_table::record_visitor&)>& read) {
+  const std::function<result<void>(const records::record_table::record_visitor&)>& read) {
   // Without a layout, only reading the states shows that a new class has other fields.
   const bool reads_states =
     !context_.layout && context_.program.undoes_refusals && !context_.undoes_refusals();
   caf::error unreadable;
   large_actors_ = 0;
-  auto restored = read([&](const tables::record& x) {
+  auto restored = read([&](const records::record& x) {
     if (x.key.front() != static_cast<char>(key_spaces::actor))
       return;
     count_large_actors(0, x.value.value_or("").size());

@@ -67,7 +67,7 @@ public:
   [[nodiscard]] uint64_t format() const noexcept { return format_; }
   /// Has `read` load a snapshot's records, and checks the states among them.
   result<void> restore_records(
-    const std::function<result<void>(const tables::record_table::record_visitor&)>& read);
+    const std::function<result<void>(const records::record_table::record_visitor&)>& read);
 
   counters head;
 

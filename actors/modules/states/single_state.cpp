@@ -3,6 +3,7 @@
 #include "actors/data/state_bytes.hpp"
 #include "actors/modules/common/handler_run.hpp"
 #include "actors/modules/states/state_view.hpp"
+#include "caucus/named_actors.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -33,6 +34,17 @@ constexpr size_t traced_bytes_per_command = 64;
 /// In `trace::untraced_commands`: the state has been too large, so results are traced in its place.
 constexpr uint32_t traces_results = UINT32_MAX;
 
+/// False for a result that is at most a number, because the check needs a copy of the state.
+bool must_check_answer(const invocation& x) {
+  constexpr std::array<std::string_view, 8> small_results{"nothing", "bool",   "int32", "int64",
+                                                          "uint32",  "uint64", "float", "double"};
+  if (x.origin == nullptr || !x.origin->needs_fitting_answer || is_step(*x.origin))
+    return false;
+  return !std::ranges::contains(small_results, x.row->result)
+         || x.origin->message.on_result.arguments.size() + sizeof(uint64_t)
+              > actor_message_bytes_max;
+}
+
 } // namespace
 
 void single_state::declare(command_table& table) {
@@ -46,15 +58,19 @@ void single_state::declare(command_table& table) {
 
 std::string single_state::evaluate(const invocation& x) const {
   auto about = effects_.effects_for(x);
-  return run_handler(context_.terms.get(), x, state_.get(), about);
+  auto reply = run_handler(context_.terms.get(), x, state_.get(), about);
+  if (must_check_answer(x))
+    require_fitting_answer(x, reply);
+  return reply;
 }
 
 result<std::string> single_state::execute(const invocation& x) {
   const auto thrown = context_.program.thrown;
   // Only the handler knows whom it sends to, so the command may have to be taken back.
   const bool may_be_refused = x.is_from_outside && all_.has_full_queue();
+  const bool checks_answer = must_check_answer(x);
   state_operations::pointer before;
-  if (may_be_refused || thrown == on_throw::reject
+  if (may_be_refused || checks_answer || thrown == on_throw::reject
       || (x.row->can_refuse && context_.undoes_refusals()))
     before = copy_state();
   change_set change{x, effects_.effects_for(x)};
@@ -74,6 +90,13 @@ result<std::string> single_state::execute(const invocation& x) {
     reply = result_of_thrown(*x.row);
     state_ = std::move(before);
     return reply;
+  }
+  try {
+    if (checks_answer)
+      require_fitting_answer(x, reply);
+  } catch (const std::length_error&) { // No fault of the handler, so it never stops the group.
+    state_ = std::move(before);
+    return result_of_thrown(*x.row);
   }
   if (auto admitted = may_be_refused ? all_.admit(change) : result<void>{}; !admitted) {
     state_ = std::move(before);

@@ -32,7 +32,7 @@ private:
 
   // Once it is detached.
   late_calls::call_ptr late_;
-  tables::table_content elements_;
+  records::table_content elements_;
 
   std::shared_ptr<void> report_;
   int64_t detached_ns_ = 0;

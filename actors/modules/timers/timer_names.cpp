@@ -18,7 +18,7 @@ std::optional<handlers::timer_naming> timer_names::find(uint64_t id) const {
   const auto stored = table_.find(key_of(id));
   if (!stored)
     return std::nullopt;
-  auto [name, period_ns] = decode<std::pair<std::string, int64_t>>(*stored);
+  auto [name, period_ns] = decode<stored_naming>(*stored);
   return handlers::timer_naming{std::move(name), id, period_ns};
 }
 

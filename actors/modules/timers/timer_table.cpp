@@ -30,6 +30,13 @@ void timer_table::add(const timer_id& id, const stored_timer& timer) {
     lowest_key_ = std::move(key);
 }
 
+void timer_table::add_imported(const timer_id& id, stored_timer timer) {
+  const int64_t step_ns = timer.due_ns < never_ns / 2 ? 1 : -1;
+  while (table_.find(key_by_time(id, timer)))
+    timer.due_ns += step_ns;
+  add(id, timer);
+}
+
 std::optional<stored_timer> timer_table::find(const timer_id& id) const {
   const auto stored = size_ != 0 ? table_.find(key_by_actor(id)) : std::nullopt;
   return stored ? std::optional{decode<stored_timer>(*stored)} : std::nullopt;
@@ -46,7 +53,7 @@ std::optional<stored_timer> timer_table::remove(const timer_id& id) {
   return timer;
 }
 
-void remove_numbered(const tables::record_store& table, const std::string& prefix,
+void remove_numbered(const records::record_store& table, const std::string& prefix,
                      const std::function<void(uint64_t)>& remove) {
   constexpr size_t at_a_time = 4096;
   for (uint64_t from = 0;;) {
@@ -73,27 +80,23 @@ void timer_table::remove_all_of(const std::string& actor) {
 }
 
 timer_table::due_timers timer_table::find_due(int64_t now_ns, size_t count_max) const {
-  // Millions of cancelled timers may lie ahead, so a scan skips only those of the next second.
-  constexpr int64_t horizon_ns = 1'000'000'000;
+
   due_timers found;
   if (size_ == 0)
     return found;
   const auto from = lowest_key_;
-  table_.content().merge(from, 0, [&](const tables::record& x) {
-    if (x.key.front() != static_cast<char>(key_spaces::timer_by_time))
-      return false;
+  const auto take = [&](std::string_view key, std::string_view actor) {
     if (found.ids.empty())
-      lowest_key_ = x.key;
-    const auto due_ns = static_cast<int64_t>(number_in_key(x.key, 1));
-    if (!x.value && due_ns - horizon_ns <= now_ns)
-      return true;
-    if (!x.value || due_ns > now_ns || found.ids.size() >= count_max) {
+      lowest_key_ = key;
+    const auto due_ns = static_cast<int64_t>(number_in_key(key, 1));
+    if (due_ns > now_ns || found.ids.size() >= count_max) {
       found.next_ns = due_ns;
       return false;
     }
-    found.ids.push_back({std::string{*x.value}, timer_number_in(x.key)});
+    found.ids.push_back({std::string{actor}, timer_number_in(key)});
     return true;
-  });
+  };
+  table_.scan_prefix(make_key(key_spaces::timer_by_time), take, from);
   return found;
 }
 

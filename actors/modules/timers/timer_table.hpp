@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/modules/timers/commands.hpp"
-#include "actors/tables/record_store.hpp"
+#include "actors/records/record_store.hpp"
 
 namespace caucus::key_spaces {
 
@@ -26,7 +26,7 @@ caf::error inspect(F& f, stored_timer& x) {
 }
 
 /// Calls `remove` with the number of each key that consists of the prefix and a number.
-void remove_numbered(const tables::record_store& table, const std::string& prefix,
+void remove_numbered(const records::record_store& table, const std::string& prefix,
                      const std::function<void(uint64_t)>& remove);
 
 /// A group's pending timers. Each is a record under its actor's name, and a second record puts it
@@ -38,10 +38,13 @@ public:
     int64_t next_ns = never_ns;  ///< No other timer is due before this time.
   };
 
-  explicit timer_table(tables::record_store& table) : table_{table} {}
+  explicit timer_table(records::record_store& table) : table_{table} {}
 
   void add(const timer_id& id, const stored_timer& timer);
   [[nodiscard]] std::optional<stored_timer> find(const timer_id& id) const;
+  /// `add` for a timer from another shard, whose number and time another actor's timer may have
+  /// too. It then comes a nanosecond later.
+  void add_imported(const timer_id& id, stored_timer timer);
   /// Returns nothing if the timer has come or was cancelled.
   std::optional<stored_timer> remove(const timer_id& id);
   void remove_all_of(const std::string& actor);
@@ -60,7 +63,7 @@ public:
   void restore(uint64_t size);
 
 private:
-  tables::record_store& table_;
+  records::record_store& table_;
   uint64_t size_ = 0;
   /// No timer has a lower key. Scans begin here, so that they skip the erased records of the past.
   mutable std::string lowest_key_ = make_key(key_spaces::timer_by_time);

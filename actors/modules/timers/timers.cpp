@@ -139,6 +139,22 @@ void timers::take(effects& asked, std::string_view actor,
     pauses_.pause(actor, messaging::pause_cause::timer_flood);
 }
 
+void timers::replace_all(const std::string& actor,
+                         std::vector<messaging::portable_timer> imported) {
+  messaging::timer_names names{context_.records, actor};
+  if (table.size() != 0) {
+    names.clear();
+    table.remove_all_of(actor);
+  }
+  for (auto& x : imported) {
+    if (const auto replaced = x.name ? names.assign({*x.name, x.id, x.period_ns}) : std::nullopt)
+      table.remove({actor, *replaced});
+    table.add_imported({actor, x.id}, {x.due_ns, std::move(x.content)});
+    effects_.head.waiting.skip_to(x.id + 1);
+    context_.announce(x.due_ns);
+  }
+}
+
 void timers::on_first_layout() {
   const auto ids = effects_.head.waiting.timer_ids();
   for (const auto id : ids)

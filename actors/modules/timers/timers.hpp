@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/modules/calls/call_executor.hpp"
+#include "actors/modules/timers/portable_timer.hpp"
 #include "actors/modules/timers/timer_table.hpp"
 
 namespace caucus::modules {
@@ -31,6 +32,9 @@ public:
 
   /// Removes a timer and executes its message, also if its actor is paused. Returns the result.
   shared_bytes execute(const messaging::timer_id& id, handling how);
+
+  /// Gives an imported actor these timers instead of its own. Their ids differ.
+  void replace_all(const std::string& actor, std::vector<messaging::portable_timer> imported);
 
   messaging::timer_table table;
 

@@ -4,7 +4,7 @@
 #include "actors/group/group_handle.hpp"
 #include "actors/modules/common/machine_services.hpp"
 #include "actors/node/groups/final_snapshots.hpp"
-#include "actors/node/open_files.hpp"
+
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "raft/newcomer.hpp"
@@ -17,13 +17,19 @@ namespace caucus {
 
 namespace {
 
-/// Scratch files get half of the process's descriptors.
-scratch_resources resources_for_tables(const node_context& node, const thread_counts& threads) {
-  if (node.environment->is_cooperative)
-    return {};
-  return {threads.machines, open_files_limit() / 2, [log = node.environment->log](uint64_t needed) {
-            check_open_files_limit(*log, 2 * needed, "the shards need more scratch files");
-          }};
+scratch_resources resources_for_records(const node_parts& parts) {
+  const std::weak_ptr storage{parts.storage};
+  return {.has_threads = !parts.node->environment->is_cooperative,
+          .may_have_room =
+            [storage] {
+              const auto known = storage.lock();
+              return known && known->room.record_bytes_needed() == 0;
+            },
+          .on_no_room =
+            [storage](uint64_t bytes, bool is_memory_full) {
+              if (const auto known = storage.lock())
+                known->room.note_no_room_for_records(bytes, is_memory_full);
+            }};
 }
 
 /// A group that begins anew writes its descriptor, and then that its vote is forgotten. A crash
@@ -47,7 +53,7 @@ void local_groups::start(cluster::service* cluster) {
   cluster_ = cluster;
   machine_services_ = std::make_shared<const machine_services>(machine_services{
     std::make_shared<scratch_space>(stored_.directory, parts_.node->options.actor_memory_bytes,
-                                    resources_for_tables(*parts_.node, threads_.counts())),
+                                    resources_for_records(parts_)),
     parts_.reports->actors, cluster != nullptr ? cluster->line_to_relay() : nullptr,
     parts_.node->environment->probe, cluster != nullptr ? cluster->line_to_call_runner() : nullptr,
     [peers = std::weak_ptr{parts_.peers}] {

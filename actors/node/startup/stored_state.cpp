@@ -11,7 +11,7 @@
 #include "actors/peers/disowning.hpp"
 #include "actors/peers/founding_origin.hpp"
 #include "actors/storage/backup_reader.hpp"
-#include "actors/tables/scratch_space.hpp"
+#include "persistence/database/scratch_files.hpp"
 #include "persistence/log/missing_tail.hpp"
 
 namespace caucus {
@@ -88,7 +88,7 @@ result<void> stored_state::open(backups& from) {
     return tidied.reason();
   if (const auto names = directory->list())
     for (const auto& name : *names)
-      if (((name.starts_with(upload_prefix) || name.starts_with(scratch_prefix))
+      if (((name.starts_with(upload_prefix) || name.starts_with(persistence::scratch_prefix))
            && name.ends_with(".tmp"))
           || name == member_calls::file_name)
         static_cast<void>(directory->remove(name)); // It only takes room.

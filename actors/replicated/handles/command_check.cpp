@@ -53,6 +53,8 @@ bool can_read(const handler_table& table, const shared_bytes& command) noexcept 
       return table.is_sharded;
     if (is_own(command, commands::configure_feed))
       return table.is_sharded && try_body_of<data::feed_settings>(bytes);
+    if (is_own(command, commands::limit_feed))
+      return table.is_sharded && try_body_of<uint64_t>(bytes);
     if (is_own(command, commands::import_actors))
       return table.is_sharded && try_body_of<data::import_batch>(bytes);
     const auto call = call_envelope::parse(bytes);

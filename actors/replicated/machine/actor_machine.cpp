@@ -1,6 +1,5 @@
 #include "actors/replicated/machine/actor_machine.hpp"
 
-#include "actors/data/actor_records.hpp"
 #include "actors/modules/calls/call_executor.hpp"
 #include "actors/modules/changes/recent_changes.hpp"
 #include "actors/modules/common/late_calls.hpp"
@@ -64,9 +63,8 @@ void actor_machine::publish() {
   auto& context = parts_->context;
   if (!context.listener.services)
     return;
-  if (!has_records_section(*parts_)) { // Most plain groups never need a gauge, or memory.
+  if (!has_records_section(*parts_)) { // Most plain groups never need a gauge.
     context.gauge.reset();
-    context.table.release_share();
     return;
   }
   if (!context.gauge) {
@@ -84,6 +82,8 @@ uint64_t actor_machine::digest() const {
 }
 
 std::unique_ptr<snapshot_view> actor_machine::take_view() const {
+  auto& bytes = parts_->context.snapshot_bytes;
+  bytes = {parts_->context.table.bytes(), bytes.front()};
   return parts_->context.shard ? take_shard_view(*parts_) : take_group_view(*parts_);
 }
 
@@ -93,6 +93,7 @@ result<void> actor_machine::restore(snapshot_source& from) {
       !done)
     return done;
   context.depends_on_program = false;
+  context.snapshot_bytes.fill(context.table.bytes());
   parts_->all.for_each(&modules::machine_module::on_restore);
   context.announce(0);
   publish();
@@ -130,14 +131,18 @@ bool actor_machine::is_self_persisting() const noexcept {
 
 void actor_machine::set_guard(call_guard* guard) noexcept { parts_->calls->set_guard(guard); }
 
-bool actor_machine::is_disk_bound() const noexcept {
-  return parts_->context.shard && parts_->context.table.is_disk_bound();
+void actor_machine::set_memory_waker(const std::function<void()>& wake) {
+  parts_->context.memory_waker = wake;
+  parts_->context.table.set_waker(wake);
 }
 
-void actor_machine::read_ahead(std::string_view request) const {
-  if (const auto call = call_envelope::parse(request); call && call->actor)
-    parts_->context.table.read_ahead(data::key_of_actor(*call->actor));
+void actor_machine::release_memory() {
+  parts_->context.table.release_memory();
+  parts_->all.for_each(&modules::machine_module::release_memory);
+  publish();
 }
+
+bool actor_machine::has_shrunk() const noexcept { return parts_->context.has_shrunk(); }
 
 outcomes::outcome_machine* actor_machine::as_shard() noexcept {
   return parts_->context.shard ? this : nullptr;

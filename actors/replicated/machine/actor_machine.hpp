@@ -36,10 +36,11 @@ public:
                                           uint64_t position) const override;
   [[nodiscard]] bool is_self_persisting() const noexcept override;
   void set_guard(call_guard* guard) noexcept override;
-  [[nodiscard]] bool is_disk_bound() const noexcept override;
-  void read_ahead(std::string_view request) const override;
+  void set_memory_waker(const std::function<void()>& wake) override;
+  void release_memory() override;
   [[nodiscard]] outcomes::outcome_machine* as_shard() noexcept override;
 
+  [[nodiscard]] bool has_shrunk() const noexcept override;
   [[nodiscard]] bool has_changed_over() const noexcept override;
   [[nodiscard]] uint64_t predecessor() const noexcept override;
   copied copy(const apply_context& entry, const outcomes::outcome_entry& next) override;

@@ -72,7 +72,7 @@ shard_draft::outcome shard_draft::run(const apply_context& now, const shared_byt
   if (const auto fingerprint = std::exchange(fingerprint_, std::nullopt))
     outcome_ += messaging::encode(*fingerprint, context.salt);
   const auto text = reply ? reply->view() : std::string_view{reply.reason().what};
-  tables::append_bytes(outcome_, text);
+  records::append_bytes(outcome_, text);
   const auto text_offset = outcome_.size() - text.size();
   outcome_ += writes.bytes();
   const bool is_deferred = !reply && reply.reason().code == errc::call_deferred;
@@ -94,10 +94,10 @@ outcomes::outcome_machine::copied copy_outcome(machine_parts& parts, std::string
         "its records had other bytes than the leader's when the shard began to log outcomes";
     context.salt = take_fixed<uint64_t>(outcome);
   }
-  const auto text = tables::take_bytes(outcome);
+  const auto text = records::take_bytes(outcome);
   if (!text)
     throw std::runtime_error{"an outcome doesn't decode"};
-  if (!tables::copy_writes(outcome, context.table, parts.all.copies()))
+  if (!records::copy_writes(outcome, context.table, parts.all.copies()))
     difference = "a record has other bytes than the one that the leader has changed";
   context.announce(due_ns);
   parts.trace->value = {.hash = context.table.digest()};

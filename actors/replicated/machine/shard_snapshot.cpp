@@ -50,9 +50,9 @@ result<void> restore_data_heads(machine_parts& parts, std::string_view saved) {
 uint64_t digest_of_shard(const machine_parts& parts) {
   const auto& feed = parts.feed->changes;
   const auto& effects = parts.effects->head;
-  return (feed.was_used() ? tables::digest_of("", messaging::encode(feed)) : 0)
+  return (feed.was_used() ? records::digest_of("", messaging::encode(feed)) : 0)
          + digest_of_records(parts)
-         + tables::digest_of("", messaging::encode(effects.waiting, effects.owners));
+         + records::digest_of("", messaging::encode(effects.waiting, effects.owners));
 }
 
 std::unique_ptr<snapshot_view> take_shard_view(const machine_parts& parts) {
@@ -141,7 +141,7 @@ void copy_shard_heads(const machine_parts& from, machine_parts& draft) {
 }
 
 uint64_t fingerprint_of_shard(const machine_parts& parts) {
-  return digest_of_shard(parts) + tables::digest_of("", save_data_heads(parts));
+  return digest_of_shard(parts) + records::digest_of("", save_data_heads(parts));
 }
 
 } // namespace caucus

@@ -32,16 +32,6 @@ private:
   std::array<std::unique_ptr<snapshot_view>, 2> rest_;
 };
 
-class records_view final : public snapshot_view {
-public:
-  explicit records_view(tables::table_content records) : records_{std::move(records)} {}
-
-  result<void> write(snapshot_sink& into) const override { return records_.write(into); }
-
-private:
-  tables::table_content records_;
-};
-
 /// As it is read. The initial values are those of a group without messages.
 struct messages_head {
   std::string queues{};
@@ -143,12 +133,11 @@ bool has_records_section(const machine_parts& parts) {
 }
 
 uint64_t digest_of_records(const machine_parts& parts) {
-  return rng::mix(parts.context.table.digest()) + tables::digest_of("", save_messages_head(parts));
+  return rng::mix(parts.context.table.digest()) + records::digest_of("", save_messages_head(parts));
 }
 
 std::unique_ptr<snapshot_view> take_records_view(const machine_parts& parts) {
-  return join_views(encode_section(save_messages_head(parts)),
-                    std::make_unique<records_view>(parts.context.table.content()));
+  return join_views(encode_section(save_messages_head(parts)), parts.context.table.take_view());
 }
 
 result<void> restore_messages_head(machine_parts& parts, std::string_view saved) {
@@ -167,7 +156,7 @@ result<void> restore_messages_head(machine_parts& parts, std::string_view saved)
 }
 
 result<void> restore_records(machine_parts& parts, snapshot_source& from,
-                             const tables::record_table::record_visitor& visit) {
+                             const records::record_table::record_visitor& visit) {
   const auto head = read_section(from);
   if (auto done = head ? restore_messages_head(parts, *head) : head.reason(); !done)
     return done;

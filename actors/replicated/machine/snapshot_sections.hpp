@@ -31,7 +31,7 @@ uint64_t digest_of_records(const machine_parts& parts);
 std::unique_ptr<snapshot_view> take_records_view(const machine_parts& parts);
 /// Reads what such a view has written, and no more.
 result<void> restore_records(machine_parts& parts, snapshot_source& from,
-                             const tables::record_table::record_visitor& visit = {});
+                             const records::record_table::record_visitor& visit = {});
 /// For a snapshot without that section.
 void clear_records(machine_parts& parts);
 

@@ -126,6 +126,8 @@ void add_data_commands(command_builder& builder) {
     ->expected(1);
   importing->add_flag("--replace", builder.options().may_replace,
                       "overwrite the actors that exist");
+  importing->add_flag("--partial", builder.options().accepts_partial,
+                      "also if the export says that it couldn't carry everything");
   importing->add_flag("--dry-run", builder.options().is_dry_run, "only check the file");
   builder.add_json_flag();
   auto* changes = add(

@@ -58,6 +58,7 @@ struct cluster_options {
   std::string feed; ///< on, off, or empty
   uint64_t feed_seconds = 0;
   uint64_t feed_changes = 0;
+  uint64_t feed_bytes = 0;
   std::string actor; ///< KIND/NAME
   std::string message;
   std::optional<std::string> arguments; ///< JSON text, or `-` for standard input.

@@ -195,6 +195,11 @@ void add_data_options(CLI::App& configure, cluster_options& options) {
     ->type_name("N")
     ->transform(whole_number<uint64_t>(1))
     ->needs(feed);
+  configure
+    .add_option("--feed-bytes", options.feed_bytes, "how many in each shard [at first: 256 MiB]")
+    ->type_name("N")
+    ->transform(whole_number<uint64_t>(1))
+    ->needs(feed);
 }
 
 void add_placement_commands(command_builder& builder) {

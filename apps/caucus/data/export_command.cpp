@@ -33,6 +33,8 @@ public:
 
   std::string_view line;
   std::string name;
+  /// The most that any page has reported, of what an export can't carry.
+  std::map<std::string, int64_t> left_out;
 
 private:
   void fetch() {
@@ -40,6 +42,10 @@ private:
                            + "&cursor=" + string_field(page_.end, "cursor"),
                          {});
     rest_ = page_.lines;
+    // Below feature level 15, a shard gives no timers, and doesn't say what else it has.
+    const auto counts = page_.end.value("left_out", json{{"shards_without_timers", 1}});
+    for (const auto& [what, count] : counts.items())
+      left_out[what] = std::max(left_out[what], count.get<int64_t>());
   }
 
   kind_pages& pages_;
@@ -88,8 +94,18 @@ int run_export(const cluster_options& options) {
     shards.emplace_back(pages, shards.size());
   while (shards.size() < shards.front().shard_count());
   try {
+    print_lines("{\"export\":2}\n");
     const auto actors = export_shards(shards);
+    std::map<std::string, int64_t> left_out;
+    for (const auto& shard : shards)
+      for (const auto& [what, count] : shard.left_out)
+        left_out[what] += count;
+    print_lines(json{{"left_out", left_out}}.dump() + '\n');
     std::cerr << "actors exported: " << actors << '\n';
+    if (!left_out.empty())
+      std::cerr << "caucus: an export can't carry " << json(left_out)
+                << ", so an import refuses this one without --partial. For a whole copy, export "
+                   "again when nothing is under way, or make a backup.\n";
   } catch (const failure& why) {
     throw failure{1, std::string{why.what()} + "\nThe export is incomplete."};
   }

@@ -24,15 +24,18 @@ int run_changes(const cluster_options& options) {
 }
 
 int run_configure_feed(const cluster_options& options) {
-  const auto route = "feed?state=" + options.feed
-                     + "&keep_seconds=" + std::to_string(options.feed_seconds)
-                     + "&keep_changes=" + std::to_string(options.feed_changes);
+  const auto route =
+    "feed?state=" + options.feed + "&keep_seconds=" + std::to_string(options.feed_seconds)
+    + "&keep_changes=" + std::to_string(options.feed_changes)
+    + (options.feed_bytes != 0 ? "&keep_bytes=" + std::to_string(options.feed_bytes) : "");
   const auto now = kind_pages{options, 3}.fetch(route, "{}", "is_on").end;
   if (options.as_json)
     std::cout << now << '\n';
   else if (bool_field(now, "is_on"))
-    std::cout << "The feed is on. Each shard keeps up to " << now.at("keep_changes")
-              << " changes, for " << now.at("keep_seconds") << " seconds.\n";
+    std::cout << "The feed is on. Each shard keeps up to " << now.at("keep_changes") << " changes"
+              << (now.contains("keep_bytes") ? " and " + now.at("keep_bytes").dump() + " bytes"
+                                             : "")
+              << ", for " << now.at("keep_seconds") << " seconds.\n";
   else
     std::cout << "The feed is off, and its cursors have expired.\n";
   return 0;

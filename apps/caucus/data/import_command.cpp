@@ -15,7 +15,9 @@ namespace {
 class file_import {
 public:
   explicit file_import(const cluster_options& options)
-    : path_{options.files.front()}, pages_{options} {}
+    : path_{options.files.front()},
+      pages_{options},
+      route_{options.accepts_partial ? "import?partial=true&" : "import?"} {}
 
   void check() try {
     repeated_lines repeated;
@@ -59,11 +61,12 @@ private:
       if (block_hashes_[number] != hash)
         throw failure{1, "the file has changed since it was checked"};
       answer =
-        pages_.fetch("import?" + parameters + "&cursor=" + string_field(answer, "cursor"), block)
-          .end;
+        pages_.fetch(route_ + parameters + "&cursor=" + string_field(answer, "cursor"), block).end;
       on_answer(answer);
       progress.show(activity + std::to_string(file.percent_read()) + " %");
     }
+    if (bool_field(answer, "is_in_export"))
+      throw failure{1, "it is cut: the export's last line is missing"};
     if (const auto actor = string_field(answer, "unfinished"); !actor.empty())
       throw failure{1,
                     "it ends before the line with the state of '" + caucus::printable(actor) + "'"};
@@ -71,6 +74,7 @@ private:
 
   std::string path_;
   kind_pages pages_;
+  std::string route_;
   std::vector<size_t> block_hashes_;
 };
 

@@ -19,6 +19,7 @@ caucus::http::server_limits http1_limits_for(const port_limits& limits) {
           .header_bytes_max = limits.header_bytes_max,
           .body_bytes_max = limits.body_bytes_max,
           .partial_bytes_max = limits.partial_bytes_max,
+          .unsent_bytes_max = SIZE_MAX, // The store has a budget of its own for answers.
           .idle_max = limits.idle_max,
           .request_max = limits.request_max};
 }

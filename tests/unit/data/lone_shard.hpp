@@ -71,7 +71,7 @@ public:
     std::string lines;
     for (std::optional at = data::export_position{}; at; between_pages()) {
       const auto page =
-        ask<data::export_page>(commands::export_actors, data::export_query{*at, 200});
+        ask<data::export_page>(commands::export_states, data::export_query{*at, 200});
       lines += page.lines;
       at = page.next;
     }
@@ -79,7 +79,7 @@ public:
   }
   data::import_counts import_lines(const std::string& lines, uint64_t run, bool replaces = false,
                                    const import_position& from = {}) {
-    const auto part = parse_import(table, lines, from, 1 << 20);
+    const auto part = parse_import(table, lines, from, {1 << 20});
     if (const auto* refused = part.refused())
       throw std::runtime_error{refused->message};
     return ask<data::import_counts>(commands::import_actors,

@@ -97,11 +97,25 @@ TEST_CASE_FIXTURE(binder_shard, "an index function that throws stops searches, b
   CHECK(entries(0) == std::set{std::string(1024, 'x') + "a"});
 }
 
+TEST_CASE("a state that JSON can't express is exported as it is stored") {
+  lone_shard source{table_for<dial<1, 1>>()};
+  lone_shard same{source.table};
+  lone_shard other{table_for<journal<1>>()};
+  for (auto* shard : {&source, &same, &other})
+    shard->switch_to(shard->table);
+  source.send<&dial<1, 1>::touch>("a");
+  const auto lines = source.export_all();
+  CHECK(lines.contains(R"("stored":)")); // JSON has only one null.
+  CHECK(same.import_lines(lines, 1).imported == 1);
+  CHECK(same.export_all() == lines);
+  CHECK_THROWS_WITH(other.import_lines(lines, 1), doctest::Contains("has other fields"));
+}
+
 TEST_CASE("a changed index refuses searches until it has a new version") {
   lone_shard first{table_for<dial<1, 1>>()};
   first.switch_to(first.table);
   first.send<&dial<1, 1>::touch>("a");
-  CHECK_THROWS_WITH(first.export_all(), "export_failed"); // JSON has only one null.
+
   lone_shard changed{table_for<dial<2, 1>>()};
   changed.take_over(first);
   CHECK_THROWS_WITH(changed.entries(0), "index_outdated");

@@ -138,17 +138,20 @@ TEST_CASE("a node lets into a log only commands that its program can read") {
           == (size == named.size()));
 }
 
-TEST_CASE("a shard reads ahead only for actors that are in files") {
-  lone_machine shard{only_shard, 4096};
-  for (int i = 0; i < 100; ++i)
-    REQUIRE(shard.command(std::to_string(i), note_atom_v, string(100, 'x')).ok());
-  const auto& machine = dynamic_cast<const traced_machine&>(*shard.machine);
-  machine.read_ahead("");
-  machine.read_ahead(shard.request("nobody", read_atom_v).view());
-  CHECK(shard.disk.read_hints() == 0);
-  machine.read_ahead(shard.request("1", read_atom_v).view());
-  machine.read_ahead(shard.keyed("key", 1000, "2", erase_atom_v).view());
-  CHECK(shard.disk.read_hints() == 2);
+TEST_CASE("a plain group undoes a command whose answer can't be sent, except in an old log") {
+  for (const bool is_new_entry : {true, false}) {
+    lone_machine group{"plain"};
+    const string word(actor_message_bytes_max * 2 / 3, 'x');
+    REQUIRE(group.command("", note_atom_v, word).ok());
+    messaging::envelope asked{
+      {"", "plain", handlers::encode_message(nullptr, note_atom_v, word)}, "", "sender"};
+    asked.message.on_result.name = "then";
+    asked.message.on_error.name = "or_else";
+    asked.needs_fitting_answer = is_new_entry;
+    group.own<messaging::receipt>(commands::deliver, messaging::delivery{1, 0, 1, {asked}});
+    CHECK(group.read("").size() == (is_new_entry ? 1 : 2) * word.size());
+    CHECK(group.dead_letters().size() == (is_new_entry ? 0 : 1));
+  }
 }
 
 } // namespace notebooks

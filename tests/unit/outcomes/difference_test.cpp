@@ -1,5 +1,5 @@
-#include "actors/tables/difference.hpp"
-#include "actors/tables/record.hpp"
+#include "actors/records/difference.hpp"
+#include "actors/records/record.hpp"
 #include "tests/unit/outcomes/random_bytes.hpp"
 
 #include <doctest/doctest.h>
@@ -14,9 +14,9 @@ namespace {
 size_t size_of_difference(const std::string& base, const std::string& target) {
   const std::string earlier = "earlier bytes";
   auto bytes = earlier;
-  tables::append_difference(bytes, base, target);
+  records::append_difference(bytes, base, target);
   REQUIRE(bytes.starts_with(earlier));
-  const bool makes_target = tables::apply_difference(base, bytes.substr(earlier.size())) == target;
+  const bool makes_target = records::apply_difference(base, bytes.substr(earlier.size())) == target;
   REQUIRE(makes_target);
   return bytes.size() - earlier.size();
 }
@@ -47,9 +47,9 @@ void edit_anywhere(rng& random, std::string& text) {
 
 std::string step_of(std::string_view added, uint64_t offset, uint64_t length) {
   std::string step;
-  tables::append_bytes(step, added);
-  tables::append_length(step, offset);
-  tables::append_length(step, length);
+  records::append_bytes(step, added);
+  records::append_length(step, offset);
+  records::append_length(step, length);
   return step;
 }
 
@@ -107,7 +107,7 @@ TEST_CASE("a difference doesn't repeat bytes that have only moved") {
 }
 
 TEST_CASE("steps that are cut, or reach beyond their base, are refused") {
-  using tables::apply_difference;
+  using records::apply_difference;
   const auto step = step_of("new ", 2, 4);
   CHECK(apply_difference("a base", step) == "new base");
   CHECK(apply_difference("a base", step_of("", 6, 0)) == "");

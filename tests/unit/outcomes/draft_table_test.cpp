@@ -1,4 +1,4 @@
-#include "actors/tables/draft_table.hpp"
+#include "actors/records/draft_table.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "tests/unit/outcomes/random_bytes.hpp"
 
@@ -12,7 +12,7 @@ namespace {
 
 using record_map = std::map<std::string, std::string>;
 using record_vector = std::vector<std::pair<std::string, std::string>>;
-using stored_value = tables::record_store::value;
+using stored_value = records::record_store::value;
 
 stored_value value_in(const record_map& records, const std::string& key) {
   return records.contains(key) ? stored_value{records.at(key)} : std::nullopt;
@@ -45,11 +45,11 @@ record_vector records_between(const record_map& all, const std::string& from,
 }
 
 /// Builds its own copy of what it is shown.
-struct map_observer final : tables::write_observer {
+struct map_observer final : records::write_observer {
   void on_record(std::string_view key, const stored_value& before,
                  const stored_value& after) override {
     const std::string name{key};
-    REQUIRE(before == (tables::is_derived(key) ? std::nullopt : value_in(records, name)));
+    REQUIRE(before == (records::is_derived(key) ? std::nullopt : value_in(records, name)));
     set_in(records, name, after);
   }
   void on_head(char id, std::string_view content) override { heads[id] = content; }
@@ -70,7 +70,7 @@ struct drafted_table {
     draft.begin_command(copied + uncopied.size() + 1);
   }
   [[nodiscard]] bool copy_next() {
-    const bool has_fitted = tables::copy_writes(uncopied.front(), committed, observer);
+    const bool has_fitted = records::copy_writes(uncopied.front(), committed, observer);
     uncopied.pop_front();
     draft.forget_up_to(++copied);
     return has_fitted;
@@ -78,8 +78,8 @@ struct drafted_table {
 
   testing::memory_disk disk;
   std::shared_ptr<persistence::directory> directory = *disk.open();
-  tables::record_table committed{std::make_shared<scratch_space>(directory, 8192)};
-  tables::draft_table draft{committed};
+  records::record_table committed{std::make_shared<scratch_space>(directory, 8192)};
+  records::draft_table draft{committed};
   map_observer observer;
   std::deque<std::string> uncopied;
   uint64_t copied = 0;
@@ -93,7 +93,7 @@ std::string any_record_key(rng& random) {
 
 void write_any_record(rng& random, drafted_table& into, record_map& model) {
   const auto key = any_record_key(random);
-  const auto similar_key = tables::is_derived(key) ? any_record_key(random) : key;
+  const auto similar_key = records::is_derived(key) ? any_record_key(random) : key;
   auto value = value_in(model, similar_key);
   if (random.chance(30))
     value.reset();
@@ -101,20 +101,20 @@ void write_any_record(rng& random, drafted_table& into, record_map& model) {
     value = random_bytes(random, random.chance(50) ? random.below(3) : random.below(600));
   else if (random.chance(80))
     value->insert(random.below(value->size() + 1), "x");
-  if (tables::is_derived(key))
+  if (records::is_derived(key))
     into.draft.set_derived(key, value, similar_key);
   else
     into.set(key, value);
   set_in(model, key, value);
 }
 
-void compare_any_reads(rng& random, const tables::record_store& table, const record_map& model) {
+void compare_any_reads(rng& random, const records::record_store& table, const record_map& model) {
   const auto from = any_record_key(random);
   const auto end = std::max(from, any_record_key(random));
   const auto prefix = any_record_key(random).substr(0, 1 + random.below(2));
   const auto limit = 1 + random.below(30);
   REQUIRE(table.find(from) == value_in(model, from));
-  REQUIRE(scanned([&](const auto& visit) { table.scan(from, visit); }, limit)
+  REQUIRE(scanned([&](const auto& visit) { table.scan_range(from, "~", visit); }, limit)
           == records_between(model, from, "~", limit));
   REQUIRE(scanned([&](const auto& visit) { table.scan_range(from, end, visit); }, limit)
           == records_between(model, from, end, limit));
@@ -157,18 +157,17 @@ TEST_CASE("a copy of a draft's range has its uncommitted writes, and no later on
   x.set("t2", {});
   x.set("t4", "drafted");
   x.set("t5", "outside");
-  tables::table_content copy;
+  records::table_content copy;
   x.draft.copy_range("t1", "t5", copy);
   x.set("t1", "later");
   x.end_command();
   REQUIRE(x.copy_next());
 
   record_map seen;
-  copy.merge("t1", 0, [&](const tables::record& one) {
-    set_in(seen, std::string{one.key}, stored_value{one.value});
-    return true;
-  });
-  CHECK(seen == record_map{{"t1", "committed"}, {"t3", "committed"}, {"t4", "drafted"}});
+  copy.scan("t1", "t5", [&](auto key, auto value) { return seen.emplace(key, value).second; });
+  return true;
+});
+CHECK(seen == record_map{{"t1", "committed"}, {"t3", "committed"}, {"t4", "drafted"}});
 }
 
 TEST_CASE("a write whose base differs is reported, and leaves only that record as it was") {
@@ -203,7 +202,7 @@ TEST_CASE("heads and erased fronts are copied, and a front that is missing is re
   x.end_command();
   CHECK(x.copy_next());
   CHECK(x.committed.size() == 1);
-  CHECK(x.committed.digest() == tables::digest_of("t3", "three"));
+  CHECK(x.committed.digest() == records::digest_of("t3", "three"));
   CHECK(x.observer.heads.at(7) == "a head");
 
   x.draft.erase_front("u", record_vector{{"u1", "never written"}});
@@ -215,7 +214,7 @@ TEST_CASE("writes that are cut, or of an unknown type, throw") {
   drafted_table x;
   x.set("key", "value");
   const auto copy = [&](std::string_view writes) {
-    return tables::copy_writes(writes, x.committed, x.observer);
+    return records::copy_writes(writes, x.committed, x.observer);
   };
   const auto whole = x.draft.writes().bytes();
   for (size_t size = 1; size < whole.size(); ++size)

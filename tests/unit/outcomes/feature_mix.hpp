@@ -164,9 +164,9 @@ private:
   /// Imports the next part of an earlier export. Some runs are never finished.
   void import_desks() {
     if (unimported_.empty() || random_.chance(20)) {
-      const auto page = shard.own->ask_data<data::export_page>(commands::export_actors,
+      const auto page = shard.own->ask_data<data::export_page>(commands::export_states,
                                                                data::export_query{{}, 1 << 20});
-      const auto block = parse_import(program_of<desk>(), page.lines, {}, 1 << 20);
+      const auto block = parse_import(program_of<desk>(), page.lines, {}, {1 << 20});
       REQUIRE(block.refused() == nullptr);
       unimported_ = block.value().items;
       ++import_run_;

@@ -210,6 +210,22 @@ TEST_CASE("a replica that lacks the base of a difference says so") {
   CHECK(of_follower.value().difference.contains("other bytes"));
 }
 
+TEST_CASE("a feed keeps no more bytes than its limit, and nearly as many") {
+  constexpr uint64_t state_bytes = 10'000;
+  scroll_shard shard;
+  shard.execute(encode_own(commands::configure_feed, data::feed_settings{true}));
+  shard.execute(encode_own(commands::limit_feed, uint64_t{50 * state_bytes}));
+  shard.execute(prepend(std::string(state_bytes, 'x')));
+  for (int i = 0; i < 200; ++i) {
+    shard.execute(prepend("x"));
+    const auto bytes = shard.follower->snapshot().size();
+    REQUIRE(bytes < 54 * state_bytes);
+    REQUIRE((i < 50 || bytes > 45 * state_bytes));
+  }
+  shard.execute(encode_own(commands::limit_feed, uint64_t{5 * state_bytes}));
+  CHECK(shard.follower->snapshot().size() < 7 * state_bytes);
+}
+
 TEST_CASE("a small change to a state of 100 kB logs at most 2 kB, also with a feed") {
   for (const bool has_feed : {false, true}) {
     CAPTURE(has_feed);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <format>
 #include <future>
 #include <mutex>
 #include <sstream>
@@ -202,6 +203,43 @@ TEST_SUITE("transport/http") {
       const auto told = x.read_rest();
       CHECK_MESSAGE(told.starts_with("HTTP/1.1 " + std::string{status}), told);
     }
+  }
+
+  TEST_CASE("only an upload may have a larger body") {
+    echo_server server{{.body_bytes_max = 10, .upload_suffix = "/up", .upload_bytes_max = 20}};
+    const auto status_of = [&](const std::string& target, size_t bytes, bool is_chunked) {
+      client x{server.address()};
+      const std::string body(bytes, 'x');
+      x.send("POST " + target + " HTTP/1.1\r\nHost: x\r\n"
+             + (is_chunked ? std::format(
+                  "Transfer-Encoding: chunked\r\n\r\n{:x}\r\n{}\r\n0\r\n\r\n", bytes, body)
+                           : std::format("Content-Length: {}\r\n\r\n{}", bytes, body)));
+      return x.read_answer().first.substr(9, 3);
+    };
+    for (const bool is_chunked : {false, true}) {
+      CHECK(status_of("/a/up?b", 20, is_chunked) == "200");
+      CHECK(status_of("/a/up", 21, is_chunked) == "413");
+      CHECK(status_of("/a?/up", 10, is_chunked) == "200");
+      CHECK(status_of("/a?/up", 11, is_chunked) == "413");
+    }
+  }
+
+  TEST_CASE("unsent answers have a limit together, and the client that is behind longest goes") {
+    constexpr size_t mib = 1 << 20; // Sockets take a few of these.
+    echo_server server{
+      {.body_bytes_max = 20 * mib, .partial_bytes_max = 40 * mib, .unsent_bytes_max = 40 * mib}};
+    std::vector<std::unique_ptr<client>> slow;
+    for (int i = 0; i < 3; ++i) {
+      slow.push_back(std::make_unique<client>(server.address()));
+      slow.back()->send(
+        std::format("POST / HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: {}\r\n\r\n",
+                    16 * mib)
+        + std::string(16 * mib, 'x'));
+      slow.back()->read_to("\r\n\r\n");
+    }
+    CHECK(slow[2]->read_rest().size() > 16 * mib);
+    CHECK(slow[1]->read_rest().size() > 16 * mib);
+    CHECK(slow[0]->read_rest().size() < 16 * mib);
   }
 
   TEST_CASE("requests that come in parts have a limit together, and others are served meanwhile") {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/tables/record_table.hpp"
+#include "actors/records/record_table.hpp"
 
-namespace caucus::tables {
+namespace caucus::records {
 
 /// What one command has written, in its order and as the log has it
 /// (docs/internals/typed-values.md).
@@ -40,4 +40,4 @@ protected:
 [[nodiscard]] bool copy_writes(std::string_view writes, record_table& into,
                                write_observer& observer);
 
-} // namespace caucus::tables
+} // namespace caucus::records

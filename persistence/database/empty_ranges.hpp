@@ -1,23 +1,25 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <utility>
 
-namespace caucus::tables {
+namespace caucus::persistence {
 
 /// Some ranges of a table that have only erased keys. A map that is used as a queue would otherwise
-/// pass all its erased elements at each read, until a merge reaches the oldest run.
+/// pass all its erased elements at each read, until they are compacted.
 class empty_ranges {
 public:
-  /// The first key from `from` on that may have a value.
-  [[nodiscard]] std::string skip(const std::string& from) const {
-    const auto range = starts_.upper_bound(from);
-    return range != starts_.end() && range->second <= from ? range->first : from;
+  static constexpr uint64_t erased_keys_worth_noting = 8;
+
+  /// The end of the range that has this key, or null. Valid until the next change.
+  [[nodiscard]] const std::string* find_end(std::string_view key) const {
+    const auto range = starts_.upper_bound(key);
+    return range != starts_.end() && range->second <= key ? &range->first : nullptr;
   }
   /// Adds the keys [from, end).
   void add(std::string from, std::string end) {
-    constexpr size_t ranges_max = 128;
     for (auto next = starts_.lower_bound(from); next != starts_.end() && next->second <= end;
          next = starts_.erase(next)) {
       from = std::min(from, next->second);
@@ -32,13 +34,18 @@ public:
     const auto range = starts_.upper_bound(key);
     if (range == starts_.end() || key < range->second)
       return;
-    const auto start = std::exchange(range->second, std::string{key} + '\0');
-    if (start < key)
-      add(start, std::string{key});
+    auto start = std::exchange(range->second, std::string{key} + '\0');
+    if (range->second == range->first)
+      starts_.erase(range);
+    // Writes alone never fill the map, so they don't push out the ranges that scans have found.
+    if (start < key && starts_.size() < ranges_max / 2)
+      starts_.emplace(key, std::move(start));
   }
 
 private:
+  static constexpr size_t ranges_max = 128;
+
   std::map<std::string, std::string, std::less<>> starts_; ///< By their ends. They don't overlap.
 };
 
-} // namespace caucus::tables
+} // namespace caucus::persistence

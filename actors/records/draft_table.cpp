@@ -1,6 +1,6 @@
-#include "actors/tables/draft_table.hpp"
+#include "actors/records/draft_table.hpp"
 
-namespace caucus::tables {
+namespace caucus::records {
 
 void draft_table::begin_command(uint64_t number) {
   command_ = number;
@@ -39,48 +39,28 @@ void draft_table::write(std::string_view key, value after) {
     by_command_.emplace_back(command_, place);
 }
 
-void draft_table::merge(std::string_view from, const auto& is_in_range, const auto& scan_committed,
-                        const visitor& visit) const {
+void draft_table::scan_range(std::string_view from, std::string_view end,
+                             const visitor& visit) const {
   auto next = changes_.lower_bound(from);
   bool goes_on = true;
   const auto visit_changes_while = [&](const auto& is_included) {
     for (; goes_on && next != changes_.end() && is_included(next->first); ++next)
       goes_on = !next->second.content || visit(next->first, *next->second.content);
   };
-  scan_committed([&](std::string_view key, std::string_view stored) {
+  committed_.scan_range(from, end, [&](std::string_view key, std::string_view stored) {
     visit_changes_while([key](std::string_view changed) { return changed < key; });
     if (goes_on && (next == changes_.end() || next->first != key))
       goes_on = visit(key, stored);
     return goes_on;
   });
-  visit_changes_while(is_in_range);
-}
-
-void draft_table::scan(std::string_view from, const visitor& visit) const {
-  merge(
-    from, [](std::string_view) { return true; },
-    [&](const visitor& each) { committed_.scan(from, each); }, visit);
-}
-
-void draft_table::scan_prefix(std::string_view prefix, const visitor& visit,
-                              std::string_view from) const {
-  merge(
-    std::max(prefix, from), [prefix](std::string_view key) { return key.starts_with(prefix); },
-    [&](const visitor& each) { committed_.scan_prefix(prefix, each, from); }, visit);
-}
-
-void draft_table::scan_range(const std::string& from, const std::string& end,
-                             const visitor& visit) const {
-  merge(
-    from, [&end](std::string_view key) { return key < end; },
-    [&](const visitor& each) { committed_.scan_range(from, end, each); }, visit);
+  visit_changes_while([end](std::string_view changed) { return changed < end; });
 }
 
 void draft_table::copy_range(const std::string& from, const std::string& end,
                              table_content& into) const {
   committed_.copy_range(from, end, into);
   for (auto next = changes_.lower_bound(from); next != changes_.end() && next->first < end; ++next)
-    into.ordered_changes.insert_or_assign(next->first, next->second.content);
+    into.changes[next->first].content = next->second.content;
 }
 
-} // namespace caucus::tables
+} // namespace caucus::records

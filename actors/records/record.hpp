@@ -1,21 +1,37 @@
 #pragma once
 
-// One key and its value, as scratch files and snapshots have them (docs/internals/typed-values.md).
+// One key and its value, as snapshots and outcomes have them (docs/internals/typed-values.md).
 
 #include "base/crc32c.hpp"
 #include "base/rng.hpp"
+#include "persistence/database/database.hpp"
 
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
-namespace caucus::tables {
+namespace caucus::records {
 
-struct record {
-  std::string_view key;
-  std::optional<std::string_view> value; ///< Nothing: the key is erased.
-};
+using record = persistence::table_record;
+
+/// All keys are lower than this one.
+inline constexpr std::string_view end_of_keys = "\xff";
+
+/// The key spaces `r` and `s` are derived from other records, and can differ between replicas. They
+/// count towards neither the size nor the digest, so they can be changed without being read.
+constexpr bool is_derived(std::string_view key) {
+  return key.starts_with('r') || key.starts_with('s');
+}
+
+/// The first key after all that have this prefix. Empty if there is none.
+inline std::string end_of_prefix(std::string prefix) {
+  while (prefix.ends_with('\xff'))
+    prefix.pop_back();
+  if (!prefix.empty())
+    prefix.back() = static_cast<char>(static_cast<uint8_t>(prefix.back()) + 1);
+  return prefix;
+}
 
 inline uint32_t checksum_of(std::string_view bytes) {
   return crc32c(std::as_bytes(std::span{bytes}));
@@ -80,4 +96,4 @@ inline void append_record(std::string& to, const record& x) {
   return found;
 }
 
-} // namespace caucus::tables
+} // namespace caucus::records

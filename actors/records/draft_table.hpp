@@ -1,10 +1,10 @@
 #pragma once
 
-#include "actors/tables/write_list.hpp"
+#include "actors/records/write_list.hpp"
 
 #include <deque>
 
-namespace caucus::tables {
+namespace caucus::records {
 
 /// A leader's uncommitted writes, over the committed records of its replica. It lists the writes of
 /// each command for the log, and keeps them until they have reached that table.
@@ -19,9 +19,7 @@ public:
   void forget_up_to(uint64_t number);
 
   [[nodiscard]] bool is_draft() const noexcept override { return true; }
-  [[nodiscard]] const table_content& content() const noexcept override {
-    return committed_.content();
-  }
+
   [[nodiscard]] value find(std::string_view key) const override;
   void replace(std::string_view key, const value& before, value after) override;
   void set_derived(std::string_view key, value after, std::string_view similar_key = {}) override;
@@ -31,12 +29,7 @@ public:
   void erase_front(const std::string& prefix, record_list records) override {
     writes_.add_erased_front(prefix, records);
   }
-  void expect_scans() const override { committed_.expect_scans(); }
-  void scan(std::string_view from, const visitor& visit) const override;
-  void scan_prefix(std::string_view prefix, const visitor& visit,
-                   std::string_view from = {}) const override;
-  void scan_range(const std::string& from, const std::string& end,
-                  const visitor& visit) const override;
+  void scan_range(std::string_view from, std::string_view end, const visitor& visit) const override;
   void copy_range(const std::string& from, const std::string& end,
                   table_content& into) const override;
 
@@ -48,9 +41,6 @@ private:
   using change_map = std::map<std::string, change, std::less<>>;
 
   void write(std::string_view key, value after);
-  /// Mixes the changes from `from` on into a scan of the committed table.
-  void merge(std::string_view from, const auto& is_in_range, const auto& scan_committed,
-             const visitor& visit) const;
 
   const record_store& committed_;
   change_map changes_;
@@ -59,4 +49,4 @@ private:
   write_list writes_;
 };
 
-} // namespace caucus::tables
+} // namespace caucus::records

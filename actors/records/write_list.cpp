@@ -1,10 +1,10 @@
-#include "actors/tables/write_list.hpp"
+#include "actors/records/write_list.hpp"
 
-#include "actors/tables/difference.hpp"
+#include "actors/records/difference.hpp"
 
 #include <stdexcept>
 
-namespace caucus::tables {
+namespace caucus::records {
 
 namespace {
 
@@ -134,4 +134,4 @@ bool copy_writes(std::string_view writes, record_table& into, write_observer& ob
   return has_fitted;
 }
 
-} // namespace caucus::tables
+} // namespace caucus::records

@@ -1,13 +1,13 @@
-#include "actors/tables/difference.hpp"
+#include "actors/records/difference.hpp"
 
-#include "actors/tables/record.hpp"
+#include "actors/records/record.hpp"
 
 #include <algorithm>
 #include <bit>
 #include <cstring>
 #include <vector>
 
-namespace caucus::tables {
+namespace caucus::records {
 
 namespace {
 
@@ -123,4 +123,4 @@ std::optional<std::string> apply_difference(std::string_view base, std::string_v
   return made;
 }
 
-} // namespace caucus::tables
+} // namespace caucus::records

@@ -1,0 +1,288 @@
+#include "actors/records/record_table.hpp"
+
+#include "actors/workers/thrown.hpp"
+#include "actors/workers/worker.hpp"
+
+namespace caucus::records {
+
+namespace {
+
+/// The nodes of both maps, and the allocator's share.
+constexpr uint64_t change_overhead_bytes = 192;
+/// What a record takes in the database besides its key and value.
+constexpr uint64_t stored_overhead_bytes = 16;
+constexpr uint64_t flush_batch_bytes = uint64_t{1} << 20;
+/// So much of a snapshot stays in memory, so that a small node never opens its database.
+constexpr uint64_t restored_in_memory_max = uint64_t{4} << 20;
+constexpr uint64_t garbage_bytes_min = uint64_t{256} << 10;
+constexpr size_t discarded_ranges_max = 4096;
+
+uint64_t memory_of(std::string_view key, const record_table::value& x) {
+  return change_overhead_bytes + key.size() + (x ? x->size() : 0);
+}
+
+class table_view final : public snapshot_view {
+public:
+  table_view(table_content content, std::shared_ptr<memory_pool> pool, uint64_t bytes)
+    : content_{std::move(content)}, share_{std::move(pool), memory_pool::share::never_asked} {
+    share_.set_bytes(bytes);
+  }
+
+  result<void> write(snapshot_sink& into) const override { return content_.write(into); }
+
+private:
+  const table_content content_;
+  memory_pool::share share_;
+};
+
+/// Gives the records of a snapshot chunk by chunk, and checks their order.
+class chunk_reader {
+public:
+  explicit chunk_reader(snapshot_source& from) : from_{from} {}
+
+  result<std::span<const record>> next() {
+    if (!records_.empty())
+      last_key_ = records_.back().key;
+    records_.clear();
+    if (auto done = read_chunk(from_, bytes_); !done)
+      return done.reason();
+    for (std::string_view rest{bytes_}; !rest.empty();) {
+      const auto x = take_record(rest);
+      const std::string_view previous = records_.empty() ? last_key_ : records_.back().key;
+      if (!x || !x->value || x->key <= previous || x->key >= end_of_keys)
+        return error{errc::malformed, "its records don't decode"};
+      records_.push_back(*x);
+    }
+    return std::span<const record>{records_};
+  }
+
+private:
+  snapshot_source& from_;
+  std::string bytes_;
+  std::string last_key_;
+  std::vector<record> records_;
+};
+
+} // namespace
+
+record_table::value record_table::find(std::string_view key) const {
+  const auto found = by_key_.find(key);
+  return found != by_key_.end() ? found->second->second.content : content_.find_stored(key);
+}
+
+void record_table::count(std::string_view key, std::string_view content) {
+  ++size_;
+  bytes_ += key.size() + content.size();
+  digest_ += digest_of(key, content);
+}
+
+void record_table::uncount(std::string_view key, std::string_view content) {
+  --size_;
+  bytes_ -= key.size() + content.size();
+  digest_ -= digest_of(key, content);
+}
+
+void record_table::replace(std::string_view key, const value& before, value after) {
+  if (before == after)
+    return;
+  if (before)
+    uncount(key, *before);
+  if (after)
+    count(key, *after);
+  write(key, std::move(after), before ? key.size() + before->size() : 0);
+}
+
+void record_table::write(std::string_view key, value after, std::optional<uint64_t> bytes_before) {
+  const auto found = by_key_.find(key);
+  const auto change =
+    found != by_key_.end() ? found->second : add_change(key, stored_ && bytes_before != 0);
+  auto& [content, may_be_stored] = change->second;
+  if (after) {
+    empty_ranges_.remove(key);
+    if (after->capacity() > after->size() + change_overhead_bytes / 4)
+      after->shrink_to_fit(); // Only its size is counted.
+  }
+  if (const auto before = bytes_before.value_or(key.size()); may_be_stored)
+    garbage_bytes_ += after ? before - std::min(before, 2 * (key.size() + after->size()))
+                            : before + stored_overhead_bytes;
+  changes_bytes_ += memory_of(key, after) - memory_of(key, content);
+  content = std::move(after);
+  if (!content && !may_be_stored)
+    remove_change(change);
+  after_change();
+}
+
+record_table::change_map::iterator record_table::add_change(std::string_view key,
+                                                            bool may_be_stored) {
+  auto& changes = content_.changes;
+  const auto added =
+    changes.emplace_hint(changes.end(), key, table_content::change{{}, may_be_stored});
+  by_key_.emplace(added->first, added);
+  changes_bytes_ += memory_of(key, {});
+  return added;
+}
+
+record_table::change_map::iterator record_table::remove_change(change_map::iterator which) {
+  changes_bytes_ -= memory_of(which->first, which->second.content);
+  by_key_.erase(which->first);
+  return content_.changes.erase(which);
+}
+
+void record_table::discard(const std::string& from, std::string end) {
+  auto& changes = content_.changes;
+  for (auto next = changes.lower_bound(from); next != changes.end() && next->first < end;)
+    next = remove_change(next);
+  if (stored_ && from < end) {
+    auto& known_end = content_.discarded.try_emplace(from, from).first->second;
+    if (known_end < end) {
+      garbage_bytes_ += stored_->bytes_in({known_end, end});
+      known_end = std::move(end);
+    }
+  }
+  after_change();
+}
+
+void record_table::erase_front(const std::string& prefix, record_list records) {
+  for (const auto& [key, before] : records)
+    uncount(key, before);
+  discard(prefix, records.back().first + '\0');
+}
+
+void record_table::after_change() {
+  share_.set_bytes(changes_bytes_);
+  // Reclaiming rewrites the whole table, so it waits until a quarter of that is garbage.
+  if (content_.discarded.size() > discarded_ranges_max
+      || (garbage_bytes_ > garbage_bytes_min
+          && garbage_bytes_ > std::max(bytes_, file_bytes()) / 4))
+    try_on_disk([this] { return reclaim(); });
+  release_memory();
+}
+
+void record_table::release_memory() {
+  if (!share_.should_release())
+    return;
+  const bool has_flushed = try_on_disk([this] { return flush(); });
+  share_.on_released(changes_bytes_);
+  if (!has_flushed && !space_->memory->has_room_for(0))
+    space_->resources.on_no_room(space_->database->room_needed(), true);
+}
+
+bool record_table::try_on_disk(const std::function<result<void>()>& step) {
+  if (!space_->resources.may_have_room())
+    return false;
+  worker::step_aside();
+  const auto done = step();
+  share_.set_bytes(changes_bytes_);
+  if (!done && done.reason().code != errc::no_space)
+    throw disk_failure{done.reason().what};
+  if (!done)
+    space_->resources.on_no_room(space_->database->room_needed(), false);
+  return done.ok();
+}
+
+result<void> record_table::open_stored() {
+  if (stored_)
+    return {};
+  auto made = space_->database->make_table();
+  if (!made)
+    return made.reason();
+  content_.stored = stored_ = *std::move(made);
+  return {};
+}
+
+result<void> record_table::flush() {
+  auto& changes = content_.changes;
+  std::vector<record> batch;
+  while (!changes.empty()) {
+    batch.clear();
+    auto end = changes.begin();
+    for (uint64_t bytes = 0; end != changes.end() && bytes < flush_batch_bytes; ++end) {
+      batch.push_back({end->first, end->second.content});
+      bytes += memory_of(end->first, end->second.content);
+    }
+    auto written = open_stored();
+    if (written)
+      written = stored_->write(batch);
+    if (!written)
+      return written;
+    for (auto next = changes.begin(); next != end;)
+      next = remove_change(next);
+  }
+  by_key_ = decltype(by_key_){};
+  empty_ranges_ = {};
+  return {};
+}
+
+result<void> record_table::reclaim() {
+  std::vector<persistence::key_range> ranges;
+  for (const auto& [from, end] : content_.discarded)
+    ranges.push_back({from, end});
+  auto done = flush();
+  if (done)
+    done = stored_->reclaim(ranges);
+  if (done) {
+    content_.discarded.clear();
+    garbage_bytes_ = 0;
+  }
+  return done;
+}
+
+void record_table::copy_range(const std::string& from, const std::string& end,
+                              table_content& into) const {
+  into.changes.insert(content_.changes.lower_bound(from), content_.changes.lower_bound(end));
+  if (stored_ && !into.stored)
+    into.stored = stored_->freeze();
+}
+
+std::unique_ptr<snapshot_view> record_table::take_view() {
+  const auto pool = space_ ? space_->memory : nullptr;
+  if (pool && !pool->has_room_for(changes_bytes_))
+    try_on_disk([this] { return flush(); });
+  auto copy = content_;
+  copy.stored = stored_ ? stored_->freeze() : nullptr;
+  return std::make_unique<table_view>(std::move(copy), pool, changes_bytes_);
+}
+
+void record_table::clear() {
+  by_key_ = decltype(by_key_){};
+  content_ = {};
+  stored_.reset();
+  empty_ranges_ = {};
+  size_ = bytes_ = digest_ = changes_bytes_ = garbage_bytes_ = 0;
+  share_.on_released(0);
+}
+
+result<void> record_table::restore(snapshot_source& from, const record_visitor& visit) {
+  clear();
+  chunk_reader chunks{from};
+  const auto read = [&] {
+    auto some = chunks.next();
+    for (const auto& x : some ? *some : std::span<const record>{}) {
+      if (visit)
+        visit(x);
+      if (!is_derived(x.key))
+        count(x.key, *x.value);
+    }
+    return some;
+  };
+  auto some = read();
+  for (; some && !some->empty(); some = read()) {
+    uint64_t more = 0;
+    for (const auto& x : *some)
+      more += change_overhead_bytes + x.key.size() + x.value->size();
+    if (space_
+        && (changes_bytes_ + more > restored_in_memory_max || !space_->memory->has_room_for(more)))
+      break;
+    for (const auto& x : *some)
+      changes_bytes_ += add_change(x.key, false)->second.content.emplace(*x.value).size();
+    share_.set_bytes(changes_bytes_);
+  }
+  if (!some || some->empty())
+    return some ? result<void>{} : some.reason();
+  if (auto opened = open_stored(); !opened)
+    return opened;
+  bool is_first = true;
+  return stored_->load([&] { return std::exchange(is_first, false) ? some : read(); });
+}
+
+} // namespace caucus::records

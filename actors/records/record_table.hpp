@@ -1,0 +1,88 @@
+#pragma once
+
+#include "actors/records/record_store.hpp"
+#include "actors/records/scratch_space.hpp"
+
+#include <unordered_map>
+
+namespace caucus::records {
+
+/// A replica's records, which may be larger than memory. It collects changes, and moves them to the
+/// node's database when memory is short. It is a part of a machine's state, so the group's log and
+/// snapshots make it durable (ADR 0082). Writing throws `disk_failure` too.
+class record_table final : public record_store {
+public:
+  using record_visitor = std::function<void(const record&)>;
+
+  /// Without a scratch space all records stay in memory.
+  explicit record_table(std::shared_ptr<scratch_space> space)
+    : space_{std::move(space)}, share_{space_ ? space_->memory : nullptr} {}
+
+  [[nodiscard]] bool is_draft() const noexcept override { return false; }
+  [[nodiscard]] value find(std::string_view key) const override;
+  void replace(std::string_view key, const value& before, value after) override;
+  void set_derived(std::string_view key, value after,
+                   std::string_view /*similar_key*/ = {}) override {
+    write(key, std::move(after), std::nullopt);
+  }
+  void discard(const std::string& from, std::string end) override;
+  void erase_front(const std::string& prefix, record_list records) override;
+  void scan_range(std::string_view from, std::string_view end,
+                  const visitor& visit) const override {
+    content_.scan(from, end, visit, &empty_ranges_);
+  }
+  void copy_range(const std::string& from, const std::string& end,
+                  table_content& into) const override;
+
+  /// All records as they are now.
+  [[nodiscard]] std::unique_ptr<snapshot_view> take_view();
+  /// Replaces all records by those that such a view has written, and shows each to `visit`.
+  result<void> restore(snapshot_source& from, const record_visitor& visit = {});
+  void clear();
+
+  /// `wake` makes the owner call `release_memory`.
+  void set_waker(memory_pool::waker wake) { share_.set_waker(std::move(wake)); }
+  /// Does nothing unless the pool has asked for the table's memory.
+  void release_memory();
+
+  // These three leave out the derived records.
+  [[nodiscard]] uint64_t size() const noexcept { return size_; }
+  [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
+  [[nodiscard]] uint64_t digest() const noexcept { return digest_; }
+
+  [[nodiscard]] uint64_t memory_bytes() const noexcept { return changes_bytes_; }
+  [[nodiscard]] uint64_t file_bytes() const noexcept { return stored_ ? stored_->bytes() : 0; }
+
+private:
+  using change_map = table_content::change_map;
+
+  void count(std::string_view key, std::string_view content);
+  void uncount(std::string_view key, std::string_view content);
+  /// `bytes_before` has the key and its old value. It is 0 for a new key, and nothing if unknown.
+  void write(std::string_view key, value after, std::optional<uint64_t> bytes_before);
+  change_map::iterator add_change(std::string_view key, bool may_be_stored);
+  change_map::iterator remove_change(change_map::iterator which);
+  void after_change();
+
+  result<void> open_stored();
+  /// Runs `step` unless the disk is known to be full. Returns whether it has succeeded.
+  bool try_on_disk(const std::function<result<void>()>& step);
+  /// Moves the changes to the database.
+  result<void> flush();
+  result<void> reclaim();
+
+  const std::shared_ptr<scratch_space> space_;
+  memory_pool::share share_;
+  std::shared_ptr<persistence::database_table> stored_; ///< Null until memory has been short.
+  table_content content_;
+  /// The changes again, because a search of the tree costs a dozen cache misses.
+  std::unordered_map<std::string_view, change_map::iterator> by_key_;
+  mutable persistence::empty_ranges empty_ranges_;
+  uint64_t size_ = 0;
+  uint64_t bytes_ = 0;
+  uint64_t digest_ = 0;
+  uint64_t changes_bytes_ = 0; ///< Of memory, about.
+  uint64_t garbage_bytes_ = 0; ///< What the database still has of erased records, about.
+};
+
+} // namespace caucus::records

@@ -1,0 +1,81 @@
+#pragma once
+
+// Where a node keeps the records that don't fit into its memory (ADR 0082).
+
+#include "base/result.hpp"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace caucus::persistence {
+
+struct table_record {
+  std::string_view key;
+  std::optional<std::string_view> value; ///< Nothing: the key is erased.
+};
+
+/// The keys [from, end).
+struct key_range {
+  std::string_view from;
+  std::string_view end;
+};
+
+/// Goes through a range of keys in their order. Its table mustn't be written meanwhile.
+class table_cursor {
+public:
+  virtual ~table_cursor() = default;
+
+  /// Goes to the first key that isn't below `from`. Call this first.
+  virtual result<void> seek(std::string_view from) = 0;
+  virtual result<void> advance() = 0;
+  /// Nothing at the end. Valid until the cursor moves.
+  [[nodiscard]] virtual std::optional<table_record> current() const = 0;
+};
+
+/// A sorted map of byte strings. What can't be read, or is damaged, is an error.
+class table_reader {
+public:
+  virtual ~table_reader() = default;
+
+  [[nodiscard]] virtual result<std::optional<std::string>> find(std::string_view key) const = 0;
+  [[nodiscard]] virtual std::unique_ptr<table_cursor> make_cursor(std::string_view end) const = 0;
+};
+
+/// One thread at a time. Its records go with it and its last frozen copy. A change that fails with
+/// `no_space` may be repeated. After any other failure the table is lost.
+class database_table : public table_reader {
+public:
+  /// Gives records with ascending keys, and none at the end. They are valid until the next call.
+  using record_source = std::function<result<std::span<const table_record>>()>;
+
+  /// All or nothing.
+  virtual result<void> write(std::span<const table_record> records) = 0;
+  /// Fills an empty table faster than `write` does.
+  virtual result<void> load(const record_source& next) = 0;
+  /// Erases the ranges. Then frees the space of all that is erased, in the background.
+  virtual result<void> reclaim(std::span<const key_range> erased) = 0;
+
+  /// A copy that stays as it is, for any thread.
+  [[nodiscard]] virtual std::shared_ptr<const table_reader> freeze() const = 0;
+  // Both are estimates. The second is cheap.
+  [[nodiscard]] virtual uint64_t bytes_in(key_range keys) const = 0;
+  [[nodiscard]] virtual uint64_t bytes() const noexcept = 0;
+};
+
+/// Nothing in it survives the process. Thread-safe.
+class database {
+public:
+  virtual ~database() = default;
+
+  /// An empty table, which may outlive this object.
+  virtual result<std::shared_ptr<database_table>> make_table() = 0;
+  /// How much free space it needs to go on after `no_space`.
+  [[nodiscard]] virtual uint64_t room_needed() const noexcept = 0;
+};
+
+} // namespace caucus::persistence

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "persistence/database/database.hpp"
+#include "persistence/disk/file.hpp"
+
+namespace caucus::persistence {
+
+/// For simulations: it keeps its records in memory, and has no threads. Each read and write also
+/// touches a scratch file, so that the faults of a simulated disk reach it.
+std::unique_ptr<database> make_memory_database(std::weak_ptr<directory> disk);
+
+} // namespace caucus::persistence
