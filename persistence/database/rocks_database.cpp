@@ -150,13 +150,13 @@ public:
     rocksdb::IngestExternalFileOptions how;
     how.move_files = true;
     how.write_global_seqno = false;
-    return instance_.modify([&] { return instance_.db().IngestExternalFile({name_}, how); });
+    return result_of(instance_.db().IngestExternalFile({name_}, how));
   }
 
 private:
   const table_keys& keys_;
   rocks_instance& instance_ = *keys_.instance;
-  const std::string name_ = "/scratch/loading-" + std::to_string(keys_.number);
+  const std::string name_ = "/scratch/loading-" + std::to_string(keys_.number) + ".sst";
   std::string key_ = keys_.full_key({});
   std::optional<rocksdb::SstFileWriter> writer_;
 };

@@ -1,6 +1,7 @@
 #include "persistence/database/rocks_files.hpp"
 
 #include "persistence/database/scratch_files.hpp"
+#include "persistence/disk/scratch_directory.hpp"
 
 #include <map>
 #include <mutex>
@@ -13,9 +14,14 @@ using io_debug = rocksdb::IODebugContext;
 using io_options = rocksdb::IOOptions;
 using io_status = rocksdb::IOStatus;
 
-/// RocksDB can resume only after this sort of failure. That is safe after any failed write, because
-/// it then begins a new file.
-io_status failure_to_write(const error& why) { return io_status::NoSpace(why.what); }
+/// Each failure counts as a lack of room, because no such file is needed yet.
+io_status write_with(const retry_rule& retries, const std::string& name,
+                     const std::function<result<void>()>& attempt) {
+  auto done = attempt();
+  while (!done && retries(name, done.reason()))
+    done = attempt();
+  return done ? io_status::OK() : io_status::NoSpace(done.reason().what);
+}
 
 struct rocks_file {
   std::unique_ptr<file> content;
@@ -68,16 +74,17 @@ private:
 
 class appender final : public rocksdb::FSWritableFile {
 public:
-  explicit appender(rocks_file_ptr to) : to_{std::move(to)} {}
+  appender(rocks_file_ptr to, std::string name, retry_rule retries)
+    : to_{std::move(to)}, name_{std::move(name)}, retries_{std::move(retries)} {}
 
   using FSWritableFile::Append;
   io_status Append(const rocksdb::Slice& bytes, const io_options&, io_debug*) override {
-    const auto written =
-      to_->content->write_at(to_->size, std::as_bytes(std::span{bytes.data(), bytes.size()}));
-    if (!written)
-      return failure_to_write(written.reason());
-    to_->size += bytes.size();
-    return io_status::OK();
+    auto status = write_with(retries_, name_, [&] {
+      return to_->content->write_at(to_->size,
+                                    std::as_bytes(std::span{bytes.data(), bytes.size()}));
+    });
+    to_->size += status.ok() ? bytes.size() : 0;
+    return status;
   }
   io_status Close(const io_options&, io_debug*) override { return io_status::OK(); }
   io_status Flush(const io_options&, io_debug*) override { return io_status::OK(); }
@@ -87,6 +94,8 @@ public:
 
 private:
   const rocks_file_ptr to_;
+  const std::string name_;
+  const retry_rule retries_;
 };
 
 class only_folder final : public rocksdb::FSDirectory {
@@ -100,7 +109,8 @@ public:
   using path = const std::string&;
   using file_options = rocksdb::FileOptions;
 
-  explicit rocks_files(std::weak_ptr<directory> disk) : disk_{std::move(disk)} {}
+  rocks_files(std::weak_ptr<directory> disk, retry_rule retries)
+    : disk_{std::move(disk)}, retries_{std::move(retries)} {}
 
   [[nodiscard]] const char* Name() const override { return "caucus"; }
 
@@ -115,11 +125,19 @@ public:
   }
   io_status NewWritableFile(path name, const file_options&,
                             std::unique_ptr<rocksdb::FSWritableFile>* to, io_debug*) override {
-    auto content = make_scratch_file(disk_);
-    if (!content)
-      return failure_to_write(content.reason());
-    const auto made = std::make_shared<rocks_file>(*std::move(content));
-    *to = std::make_unique<appender>(made);
+    const auto made = std::make_shared<rocks_file>();
+    auto status = write_with(retries_, name, [&]() -> result<void> {
+      // The other files are small, and RocksDB couldn't go on after a failure to write them.
+      auto content =
+        name.ends_with(".sst") ? make_scratch_file(disk_) : scratch_directory{}.create(name);
+      if (!content)
+        return content.reason();
+      made->content = *std::move(content);
+      return {};
+    });
+    if (!status.ok())
+      return status;
+    *to = std::make_unique<appender>(made, name, retries_);
     const std::lock_guard guard{mutex_};
     files_.insert_or_assign(name, made);
     return io_status::OK();
@@ -197,6 +215,7 @@ private:
   }
 
   const std::weak_ptr<directory> disk_;
+  const retry_rule retries_;
   rocksdb::FileLock lock_;
   std::mutex mutex_;
   std::map<std::string, rocks_file_ptr> files_;
@@ -204,8 +223,9 @@ private:
 
 } // namespace
 
-std::shared_ptr<rocksdb::FileSystem> make_rocks_files(std::weak_ptr<directory> disk) {
-  return std::make_shared<rocks_files>(std::move(disk));
+std::shared_ptr<rocksdb::FileSystem> make_rocks_files(std::weak_ptr<directory> disk,
+                                                      retry_rule retries) {
+  return std::make_shared<rocks_files>(std::move(disk), std::move(retries));
 }
 
 } // namespace caucus::persistence

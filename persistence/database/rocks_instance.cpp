@@ -3,6 +3,7 @@
 #include "persistence/database/rocks_files.hpp"
 
 #include <rocksdb/cache.h>
+#include <rocksdb/convenience.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/table.h>
 #include <rocksdb/utilities/table_properties_collectors.h>
@@ -15,6 +16,8 @@ namespace caucus::persistence {
 namespace {
 
 constexpr uint64_t rocks_file_bytes = uint64_t{32} << 20;
+
+std::atomic<int> instance_count{0};
 
 class silent_logger final : public rocksdb::Logger {
 public:
@@ -62,8 +65,7 @@ rocksdb::Options options_for(uint64_t memory_bytes) {
 } // namespace
 
 error error_of(const rocksdb::Status& failed) {
-  // A write is incomplete if it would have to wait for a compaction that has found no room.
-  return {failed.IsNoSpace() || failed.IsIncomplete() ? errc::no_space : errc::io_failed,
+  return {failed.IsNoSpace() ? errc::no_space : errc::io_failed,
           "the scratch files: " + failed.ToString()};
 }
 
@@ -71,16 +73,17 @@ class rocks_instance::failure_listener final : public rocksdb::EventListener {
 public:
   explicit failure_listener(rocks_instance& of) : of_{of} {}
 
-  void OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* failure) override {
-    if (failure
-          ->IsNoSpace()) // Also after a compaction, so that the next write notices and resumes.
-      *failure = rocksdb::Status{*failure, rocksdb::Status::kHardError};
+  void OnTableFileCreationStarted(const rocksdb::TableFileCreationBriefInfo& file) override {
+    const std::lock_guard guard{of_.mutex_};
+    if (file.reason == rocksdb::TableFileCreationReason::kFlush)
+      of_.flushed_file_ = file.file_path;
+  }
+  void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* failure) override {
+    // Without the error, RocksDB repeats the compaction a second later.
+    if (reason == rocksdb::BackgroundErrorReason::kCompaction && failure->IsNoSpace())
+      *failure = rocksdb::Status::OK();
     else
       of_.is_broken_ = true;
-  }
-  void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status /*failure*/,
-                            bool* resumes_by_itself) override {
-    *resumes_by_itself = false;
   }
 
 private:
@@ -99,45 +102,61 @@ std::string rocks_instance::prefix_of(uint64_t table) {
 result<std::shared_ptr<rocks_instance>> rocks_instance::open(std::weak_ptr<directory> disk,
                                                              uint64_t memory_bytes) {
   auto made = std::make_shared<rocks_instance>();
-  made->environment_ = rocksdb::NewCompositeEnv(make_rocks_files(std::move(disk)));
+  made->environment_ = rocksdb::NewCompositeEnv(make_rocks_files(
+    std::move(disk), std::bind_front(&rocks_instance::waits_for_room, made.get())));
   made->options_ = options_for(memory_bytes);
   made->options_.env = made->environment_.get();
   made->options_.listeners.push_back(std::make_shared<failure_listener>(*made));
   rocksdb::DB* opened = nullptr;
   if (const auto status = rocksdb::DB::Open(made->options_, "/scratch", &opened); !status.ok())
-    return error{errc::no_space, error_of(status).what}; // Nothing is lost, so it may be repeated.
+    return error_of(status);
   made->db_.reset(opened);
   made->compactor_ =
     std::jthread{[self = made.get()](const std::stop_token& stop) { self->compact_until(stop); }};
   return made;
 }
 
+rocks_instance::rocks_instance() {
+  // All databases of the process share these threads, and a flush may keep its own for long.
+  rocksdb::Env::Default()->IncBackgroundThreadsIfNeeded(++instance_count, rocksdb::Env::HIGH);
+}
+
 rocks_instance::~rocks_instance() {
+  --instance_count;
+  is_closing_ = true;
   if (!db_)
     return;
   compactor_.request_stop();
-  db_->DisableManualCompaction();
+  rocksdb::CancelAllBackgroundWork(db_.get());
   compactor_ = {};
   db_.reset();
 }
 
-result<void> rocks_instance::modify(const std::function<rocksdb::Status()>& change) {
-  auto status = change();
-  if (status.IsNoSpace()) {
-    const std::lock_guard guard{resuming_};
-    status = db_->Resume();
-    if (status.ok())
-      status = change();
-  }
-  if (status.ok())
-    return {};
-  return is_broken_ ? error{errc::io_failed, error_of(status).what} : error_of(status);
+// A failed flush would stop RocksDB until `Resume`, which in version 7.8 may never return on a full
+// disk. A compaction gives up instead, because that frees what it has written.
+bool rocks_instance::waits_for_room(const std::string& name, const error& why) {
+  ++failed_writes_;
+  if (const std::lock_guard guard{mutex_};
+      name != flushed_file_ || is_closing_ || why.code == errc::stopping)
+    return false;
+  std::this_thread::sleep_for(std::chrono::milliseconds{50});
+  return true;
 }
 
 result<void> rocks_instance::write(rocksdb::WriteBatch& batch) {
   rocksdb::WriteOptions how;
   how.disableWAL = true;
-  return modify([&] { return db_->Write(how, &batch); });
+  how.no_slowdown = true; // RocksDB's own wait wouldn't end on a full disk.
+  for (const uint64_t failed_before = failed_writes_;;) {
+    const auto status = db_->Write(how, &batch);
+    if (!status.ok() && is_broken_)
+      return error{errc::io_failed, error_of(status).what};
+    if (!status.IsIncomplete())
+      return result_of(status);
+    if (failed_writes_ != failed_before)
+      return error{errc::no_space, "the disk has no room for scratch files"};
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  }
 }
 
 uint64_t rocks_instance::bytes_in(const std::string& from, const std::string& end) const {
@@ -190,7 +209,7 @@ result<void> rocks_instance::compact(const table_sizes& tables) {
       end = prefix_of(next->first + 1);
     while (++next != tables.end() && bytes_in(end, prefix_of(next->first)) < rocks_file_bytes);
     const rocksdb::Range keys{from, end};
-    done = modify([&] { return db_->CompactRange(how, &keys.start, &keys.limit); });
+    done = result_of(db_->CompactRange(how, &keys.start, &keys.limit));
   }
   for (const auto& [table, size] : tables)
     if (size)

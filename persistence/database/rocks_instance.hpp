@@ -6,7 +6,7 @@
 
 #include <atomic>
 #include <condition_variable>
-#include <functional>
+
 #include <map>
 #include <mutex>
 #include <thread>
@@ -16,6 +16,9 @@ namespace caucus::persistence {
 inline std::string_view view_of(const rocksdb::Slice& x) { return {x.data(), x.size()}; }
 /// `no_space` if the database may work again, and otherwise `io_failed`.
 error error_of(const rocksdb::Status& failed);
+inline result<void> result_of(const rocksdb::Status& x) {
+  return x.ok() ? result<void>{} : error_of(x);
+}
 
 /// One open RocksDB, without a log of its own. A table's keys begin with its number, which is never
 /// used again. Thread-safe.
@@ -29,7 +32,7 @@ public:
   static uint64_t buffer_bytes(uint64_t memory_bytes) noexcept;
   static std::string prefix_of(uint64_t table);
 
-  rocks_instance() = default;
+  rocks_instance();
   ~rocks_instance();
   rocks_instance(const rocks_instance&) = delete;
   rocks_instance& operator=(const rocks_instance&) = delete;
@@ -40,8 +43,7 @@ public:
   [[nodiscard]] bool is_broken() const noexcept { return is_broken_; }
   [[nodiscard]] uint64_t new_number() noexcept { return ++last_number_; }
 
-  /// Runs `change`. If a lack of room has stopped the database, it resumes that and tries again.
-  result<void> modify(const std::function<rocksdb::Status()>& change);
+  /// Waits while the buffers are full, unless they find no room on the disk.
   result<void> write(rocksdb::WriteBatch& batch);
   [[nodiscard]] uint64_t bytes_in(const std::string& from, const std::string& end) const;
 
@@ -53,6 +55,8 @@ private:
   class failure_listener;
   using table_sizes = std::map<uint64_t, size_ptr>;
 
+  /// See `retry_rule`.
+  bool waits_for_room(const std::string& name, const error& why);
   void compact_until(const std::stop_token& stop);
   result<void> compact(const table_sizes& tables);
 
@@ -61,11 +65,14 @@ private:
   std::unique_ptr<rocksdb::DB> db_;
 
   std::atomic<bool> is_broken_{false};
+  std::atomic<uint64_t> failed_writes_{0}; ///< Of files.
+  std::atomic<bool> is_closing_{false};
   std::atomic<uint64_t> last_number_{0};
-  std::mutex resuming_;
 
   std::mutex mutex_;
-  table_sizes to_compact_; ///< Guarded by `mutex_`.
+  // Guarded by `mutex_`.
+  std::string flushed_file_;
+  table_sizes to_compact_;
   std::condition_variable_any has_work_;
   std::jthread compactor_;
 };

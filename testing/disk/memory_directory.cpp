@@ -212,10 +212,6 @@ void memory_disk::kill() {
   state_->end_life();
 }
 
-;
-return state_->read_hints;
-}
-
 void memory_disk::on_call(std::function<std::optional<error>(const disk_call&)> fault) {
   const std::lock_guard guard{state_->mutex};
   state_->fault = std::move(fault);
