@@ -35,9 +35,10 @@ page_budget::reservation::~reservation() {
 
 void page_budget::reservation::note_page(size_t items, size_t bytes) {
   const std::lock_guard guard{of_->mutex_};
-  // A short page makes the prediction fall only slowly.
-  auto& known = of_->item_bytes_.find_or_add(sort_);
-  known = std::max(bytes / std::max<size_t>(items, 1), known - known / 8);
+  if (items != 0) {
+    auto& known = of_->item_bytes_.find_or_add(sort_);
+    known = std::max(bytes / items, known - known / 8); // Small items lower it only slowly.
+  }
   of_->bytes_ += bytes - std::exchange(bytes_, bytes);
 }
 

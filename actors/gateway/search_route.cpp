@@ -105,41 +105,29 @@ std::string describe_match(const addressed_message& query, const std::string& na
          + "}";
 }
 
-/// A search that has been checked, and may have to wait for memory.
-struct page_search {
+/// The page of one search, which may have to wait for memory.
+struct search_answer : std::enable_shared_from_this<search_answer> {
   kind_request request;
-  classes::search_request search;
   addressed_message query;
   std::shared_ptr<page_budget> budget;
+  std::shared_ptr<page_budget::reservation> held;
   int waits_left = 100;
 
-  void start() const {
-    using reservation_ptr = std::shared_ptr<page_budget::reservation>;
-    if (query.message == nullptr)
-      return search_kind(request.kind, search, "",
-                         std::bind_front(&page_search::answer, *this, reservation_ptr{}));
-    const auto held =
-      budget->try_reserve(request.exchange->asked().path + ' ' + query.message->name,
-                          std::min<size_t>(search.limit, data::page_items_max));
-    if (!held)
-      return wait();
-    search_kind(request.kind, search,
-                query.visitor_prefix + messaging::encode(query.message->id) + query.arguments,
-                std::bind_front(&page_search::answer, *this, held));
-  }
-
-  void wait() const {
-    auto next = *this;
-    if (next.waits_left-- == 0)
+  void admit(size_t items, const std::function<void()>& go_on) {
+    held = budget->try_reserve(request.exchange->asked().path + ' ' + query.message->name, items);
+    if (held)
+      return go_on();
+    if (waits_left-- == 0)
       return request.refuse({"too_many_pages",
                              "too many large pages are being made or sent; try again, or ask for "
                              "fewer items",
                              503});
-    run_after(request.kind->system(), std::chrono::milliseconds{50}, [next] { next.start(); });
+    run_after(request.kind->system(), std::chrono::milliseconds{50},
+              std::bind_front(&search_answer::admit, shared_from_this(), items, go_on));
   }
 
-  void answer(const std::shared_ptr<page_budget::reservation>& held,
-              const reply<search_page>& found) const {
+  void send(const reply<search_page>& found) {
+    const auto reserved = std::move(held);
     if (const auto* refused = found.refused())
       return request.refuse(*refused);
     const auto& page = found.value();
@@ -147,11 +135,11 @@ struct page_search {
     for (const auto& [name, result] : page.matches)
       body.append(body.back() == '[' ? "" : ",").append(describe_match(query, name, result));
     body += "]," + page_end(page.cursor, page.has_more) + "}";
-    if (held)
-      held->note_page(page.matches.size(), body.size());
+    if (reserved)
+      reserved->note_page(page.matches.size(), body.size());
     request.exchange->answer(to_response(std::move(body)));
-    if (held) // The server drops this function once the page is sent, or its client has gone.
-      request.exchange->on_progress([held, exchange = request.exchange] {});
+    if (reserved) // The server drops this function once the page is sent, or its client has gone.
+      request.exchange->on_progress([reserved, exchange = request.exchange] {});
   }
 };
 
@@ -162,8 +150,17 @@ void serve_search(const kind_request& request, const std::string& index_name,
   const auto& index = find_open_index(request, index_name);
   request.allow_parameters(
     {"equal", "from", "below", "starting_with", "limit", "cursor", "query", "arguments"});
-  auto query = read_search_query(request);
-  page_search{request, read_search(request, index), std::move(query), std::move(budget)}.start();
+  const auto answer = std::make_shared<search_answer>();
+  answer->request = request;
+  answer->budget = std::move(budget);
+  const auto& query = answer->query = read_search_query(request);
+  const auto bytes =
+    query.message == nullptr
+      ? ""
+      : query.visitor_prefix + messaging::encode(query.message->id) + query.arguments;
+  search_kind(request.kind, read_search(request, index), bytes,
+              std::bind_front(&search_answer::send, answer),
+              std::bind_front(&search_answer::admit, answer));
 }
 
 } // namespace caucus::gateway

@@ -41,6 +41,7 @@ machine_actor::behavior_type machine_host::shared_behavior() {
     [](const machine_restore& from) { self::actor().on_restore(from); },
     [](const machine_listen& x) { self::actor().on_listen(x); },
     [](machine_release_memory) { self::actor().on_release_memory(); },
+    [](machine_drop_copies) { self::actor().on_drop_copies(); },
     [](machine_stop) { self::actor().quit(); },
   };
   return shared;

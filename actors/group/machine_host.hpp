@@ -81,6 +81,7 @@ private:
     std::deque<question> questions{};
     bool is_running_command = false;
     bool wants_snapshot = false;
+    bool will_drop_copies = false;
     std::string
       difference{}; ///< How the state differs from the leader's, until a snapshot replaces it.
   };
@@ -139,6 +140,9 @@ private:
   [[nodiscard]] bool run_calls();
   void answer_questions();
   void run_commands();
+  /// A copy keeps old records of all shards on the disk, and a quiet shard's log time stands still.
+  void drop_copies_later();
+  void on_drop_copies();
 
   std::optional<machine_work> taken_; ///< Comes before the messages in the mailbox.
   std::atomic<uint64_t> executed_{0}; ///< `applied_` after the last whole batch.

@@ -117,6 +117,20 @@ void machine_host::answer_questions() {
         wakes->hand_over_if_late();
     }
   });
+  drop_copies_later();
+}
+
+void machine_host::drop_copies_later() {
+  // The tool merges the shards' pages, so it may first read a large actor of another shard.
+  constexpr std::chrono::hours unused_time_min{1};
+  if (shard_->has_copies() && !std::exchange(calls_->will_drop_copies, true))
+    delayed_send(this, unused_time_min, machine_drop_copies{});
+}
+
+void machine_host::on_drop_copies() {
+  calls_->will_drop_copies = false;
+  shard_->drop_unused_copies();
+  drop_copies_later();
 }
 
 void machine_host::run_commands() {

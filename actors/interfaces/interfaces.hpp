@@ -245,12 +245,15 @@ struct machine_listen {
 /// The node's memory is short, and this machine holds much of it.
 struct machine_release_memory {};
 
+/// INTERNAL: an export may have been abandoned.
+struct machine_drop_copies {};
+
 /// Comes behind everything there is to apply.
 struct machine_stop {};
 
 using machine_actor =
   one_way_actor<machine_apply, machine_query, machine_status, machine_take_view, machine_restore,
-                machine_listen, machine_release_memory, machine_stop>;
+                machine_listen, machine_release_memory, machine_drop_copies, machine_stop>;
 using machine_starter = std::function<machine_actor(const replica_actor&, index_t replay_until)>;
 
 // -- to the transport
@@ -398,6 +401,7 @@ CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_take_view)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_restore)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_listen)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_release_memory)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_drop_copies)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::machine_stop)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::transport_send)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::transport_flush)

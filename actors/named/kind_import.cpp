@@ -32,6 +32,7 @@ bool take_frame_line(import_position& at, const json_codec::value& line, bool ac
   if (version != nullptr && at.is_in_export)
     throw invalid_line{"an export begins here, but the one before it is cut"};
   at.is_in_export = version != nullptr;
+  at.has_all_timers = at.is_in_export && find_member(line, "lacks_timers") == nullptr;
   if (left_out == nullptr || left_out->children.empty() || accepts_partial)
     return true;
   std::string all;
@@ -41,10 +42,15 @@ bool take_frame_line(import_position& at, const json_codec::value& line, bool ac
                      + "). Export again when nothing is under way, or add --partial to do without"};
 }
 
-void count_timer(import_position& at, const data::import_item& timer, const import_terms& terms) {
+void count_timer(import_block& to, const data::import_item& timer, const import_terms& terms) {
   constexpr uint64_t timer_bytes_max = uint64_t{128} << 20; // One command sets all of them.
   if (!terms.takes_timers)
     throw invalid_line{"a timer needs " + feature_level::describe(feature_level::release_0_4)};
+  auto& at = to.end;
+  if (const auto name = messaging::decode<messaging::portable_timer>(timer.value).name)
+    to.identities.insert(
+      to.identities.end(),
+      {std::hash<std::string>{}(messaging::encode(timer.actor, *name)), at.lines});
   at.timer_bytes += item_bytes(timer);
   if (at.timer_bytes > timer_bytes_max)
     throw invalid_line{"the timers of one actor have more than " + std::to_string(timer_bytes_max)
@@ -63,8 +69,8 @@ void add_line(import_block& to, data::import_item line, const import_terms& term
       {std::hash<std::string>{}(messaging::encode(line.actor, line.collection, line.key)),
        at.lines});
   if (line.collection == data::import_item::timers)
-    count_timer(at, line, terms);
-  if (line.is != part::element && at.is_in_export && terms.takes_timers)
+    count_timer(to, line, terms);
+  if (line.is != part::element && at.has_all_timers && terms.takes_timers)
     line.key = data::import_item::with_all_timers;
   const auto value = std::exchange(line.value, {});
   const auto piece_bytes = line.is == part::element ? data::element_bytes_max : state_piece_bytes;
@@ -82,7 +88,7 @@ void add_line(import_block& to, data::import_item line, const import_terms& term
   if (line.is == part::element)
     at.unfinished = line.actor;
   else
-    at = {.lines = at.lines, .is_in_export = at.is_in_export};
+    at = {.lines = at.lines, .is_in_export = at.is_in_export, .has_all_timers = at.has_all_timers};
 }
 
 /// Each round has one command for each shard that has items left.

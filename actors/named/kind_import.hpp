@@ -8,15 +8,16 @@ namespace caucus {
 /// What a part of a file needs to know of the parts before it.
 struct import_position {
   uint64_t lines = 0;
-  std::string unfinished{};  ///< The actor whose state hasn't followed its elements yet.
-  uint64_t items = 0;        ///< Of that actor.
-  uint64_t timer_bytes = 0;  ///< The same.
-  bool is_in_export = false; ///< An export's first line has come, and its last one hasn't.
+  std::string unfinished{};    ///< The actor whose state hasn't followed its elements yet.
+  uint64_t items = 0;          ///< Of that actor.
+  uint64_t timer_bytes = 0;    ///< The same.
+  bool is_in_export = false;   ///< An export's first line has come, and its last one hasn't.
+  bool has_all_timers = false; ///< That export has them.
 };
 
 template <class F>
 auto inspect(F& f, import_position& x) {
-  return f(x.lines, x.unfinished, x.items, x.timer_bytes, x.is_in_export);
+  return f(x.lines, x.unfinished, x.items, x.timer_bytes, x.is_in_export, x.has_all_timers);
 }
 
 /// Some whole lines of a file, converted.

@@ -108,7 +108,8 @@ void add_results(const kind_ptr& kind, const std::vector<shard_request>& queries
 } // namespace
 
 void search_kind(const kind_ptr& kind, const classes::search_request& request,
-                 const std::string& query, const reply_handler<search_page>& done) {
+                 const std::string& query, const reply_handler<search_page>& done,
+                 const query_admission& admit) {
   constexpr size_t query_bytes_max = size_t{16} << 10; // Each match gets a copy.
   if (query.size() > query_bytes_max)
     return done(refusal{
@@ -117,7 +118,7 @@ void search_kind(const kind_ptr& kind, const classes::search_request& request,
   const auto planned = plan_search(request);
   if (const auto* refused = planned.refused())
     return done(*refused);
-  const auto on_entries = [kind, request, query, done](found_entries entries) {
+  const auto on_entries = [kind, request, query, done, admit](found_entries entries) {
     search_page page{{}, request.cursor, entries.size() > request.limit};
     if (page.has_more)
       entries.pop_back();
@@ -132,7 +133,13 @@ void search_kind(const kind_ptr& kind, const classes::search_request& request,
                            encode_own(commands::read_match,
                                       data::match_query{request.index, entry, query, known})});
     }
-    query.empty() ? done(std::move(page)) : add_results(kind, queries, page, done);
+    if (queries.empty())
+      return done(std::move(page));
+    const auto count = queries.size();
+    const auto go_on = [kind, queries = std::move(queries), page = std::move(page), done] {
+      add_results(kind, queries, page, done);
+    };
+    admit ? admit(count, go_on) : go_on();
   };
   find_shards(kind, done,
               [search = entry_search{kind, planned.value(), done, on_entries}](const auto& hashes) {

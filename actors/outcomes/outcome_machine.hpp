@@ -39,6 +39,10 @@ public:
 
   /// Whether it wants a snapshot, because much was erased since the older ones.
   [[nodiscard]] virtual bool has_shrunk() const noexcept = 0;
+  /// Whether it keeps a frozen copy of records for later queries.
+  [[nodiscard]] virtual bool has_copies() const noexcept = 0;
+  /// Frees those that no query has used since the last call.
+  virtual void drop_unused_copies() = 0;
   /// From its first outcome on, a shard executes no command from the log.
   [[nodiscard]] virtual bool has_changed_over() const noexcept = 0;
   /// What the next entry must name in order to count.

@@ -28,10 +28,11 @@ public:
   /// The same for a derived key. The value of `similar_key` may have most of the same bytes.
   virtual void set_derived(std::string_view key, value after,
                            std::string_view similar_key = {}) = 0;
-  /// Frees the derived keys [from, end). Nobody may read or write them any more.
+  /// Frees the derived keys [from, end). Nobody may read or write them any more. Each `from`
+  /// stays in memory, so there must be few.
   virtual void discard(const std::string& from, std::string end) = 0;
   /// Erases the first records that are left of a prefix, which is never written again. Unlike
-  /// `replace` it mostly takes no memory, but nobody may scan these keys any more.
+  /// `replace`, it logs only the first and the last key.
   virtual void erase_front(const std::string& prefix, record_list records) = 0;
 
   /// Visits the keys [from, end). Nothing may be written meanwhile.

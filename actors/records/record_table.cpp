@@ -15,7 +15,6 @@ constexpr uint64_t flush_batch_bytes = uint64_t{1} << 20;
 /// So much of a snapshot stays in memory, so that a small node never opens its database.
 constexpr uint64_t restored_in_memory_max = uint64_t{4} << 20;
 constexpr uint64_t garbage_bytes_min = uint64_t{256} << 10;
-constexpr size_t discarded_ranges_max = 4096;
 
 uint64_t memory_of(std::string_view key, const record_table::value& x) {
   return change_overhead_bytes + key.size() + (x ? x->size() : 0);
@@ -142,18 +141,15 @@ void record_table::discard(const std::string& from, std::string end) {
   after_change();
 }
 
-void record_table::erase_front(const std::string& prefix, record_list records) {
+void record_table::erase_front(const std::string& /*prefix*/, record_list records) {
   for (const auto& [key, before] : records)
-    uncount(key, before);
-  discard(prefix, records.back().first + '\0');
+    replace(key, before, {});
 }
 
 void record_table::after_change() {
   share_.set_bytes(changes_bytes_);
   // Reclaiming rewrites the whole table, so it waits until a quarter of that is garbage.
-  if (content_.discarded.size() > discarded_ranges_max
-      || (garbage_bytes_ > garbage_bytes_min
-          && garbage_bytes_ > std::max(bytes_, file_bytes()) / 4))
+  if (garbage_bytes_ > garbage_bytes_min && garbage_bytes_ > std::max(bytes_, file_bytes()) / 4)
     try_on_disk([this] { return reclaim(); });
   release_memory();
 }
@@ -220,10 +216,8 @@ result<void> record_table::reclaim() {
   auto done = flush();
   if (done)
     done = stored_->reclaim(ranges);
-  if (done) {
-    content_.discarded.clear();
+  if (done)
     garbage_bytes_ = 0;
-  }
   return done;
 }
 

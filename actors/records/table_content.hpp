@@ -22,7 +22,7 @@ struct table_content {
 
   change_map changes;
   std::shared_ptr<const persistence::table_reader> stored{}; ///< Null: there are only changes.
-  /// The keys [first, second) are left out of snapshots, and are yet to be erased in the database.
+  /// The keys [first, second) are left out of snapshots. The database may still have them.
   std::map<std::string, std::string, std::less<>> discarded{};
 
   [[nodiscard]] value find(std::string_view key) const;

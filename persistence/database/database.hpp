@@ -57,7 +57,8 @@ public:
   virtual result<void> write(std::span<const table_record> records) = 0;
   /// Fills an empty table faster than `write` does.
   virtual result<void> load(const record_source& next) = 0;
-  /// Erases the ranges. Then frees the space of all that is erased, in the background.
+  /// Frees the space of erased records and of these ranges, in the background. Until then, reading
+  /// the ranges may give any of their former values.
   virtual result<void> reclaim(std::span<const key_range> erased) = 0;
 
   /// A copy that stays as it is, for any thread.

@@ -11,6 +11,14 @@ namespace caucus::persistence {
 
 namespace {
 
+/// With erased ranges, an iterator of RocksDB 7.8 takes a read error at the beginning of a file for
+/// the end of its level. Nobody reads those ranges, so they can be ignored.
+rocksdb::ReadOptions how_to_read() {
+  rocksdb::ReadOptions how;
+  how.ignore_range_deletions = true;
+  return how;
+}
+
 /// The keys of one table, which are erased with this object.
 class table_keys {
 public:
@@ -117,7 +125,7 @@ public:
 private:
   const std::shared_ptr<const table_keys> keys_;
   rocksdb::ManagedSnapshot snapshot_{&keys_->instance->db()};
-  rocksdb::ReadOptions how_;
+  rocksdb::ReadOptions how_ = how_to_read();
 };
 
 /// Writes sorted records into whole files, which RocksDB takes as they are.
@@ -167,10 +175,10 @@ public:
     : keys_{std::make_shared<const table_keys>(std::move(in))} {}
 
   [[nodiscard]] result<std::optional<std::string>> find(std::string_view key) const override {
-    return keys_->find({}, key);
+    return keys_->find(how_, key);
   }
   [[nodiscard]] std::unique_ptr<table_cursor> make_cursor(std::string_view end) const override {
-    return std::make_unique<rocks_cursor>(*keys_, rocksdb::ReadOptions{}, end, &empty_ranges_);
+    return std::make_unique<rocks_cursor>(*keys_, how_, end, &empty_ranges_);
   }
 
   result<void> write(std::span<const table_record> records) override {
@@ -226,6 +234,7 @@ private:
 
   const std::shared_ptr<const table_keys> keys_;
   const rocks_instance::size_ptr bytes_ = std::make_shared<std::atomic<uint64_t>>(0);
+  const rocksdb::ReadOptions how_ = how_to_read();
   mutable empty_ranges empty_ranges_;
 };
 
@@ -246,13 +255,20 @@ public:
     return std::shared_ptr<database_table>{std::make_shared<rocks_table>(std::move(instance))};
   }
   [[nodiscard]] uint64_t room_needed() const noexcept override {
-    return 2 * rocks_instance::buffer_bytes(memory_bytes_);
+    constexpr uint64_t compaction_bytes_max = uint64_t{1} << 30;
+    const std::lock_guard guard{mutex_};
+    uint64_t pending = 0;
+    if (const auto instance = instance_.lock())
+      instance->db().GetIntProperty(rocksdb::DB::Properties::kEstimatePendingCompactionBytes,
+                                    &pending);
+    return 2 * rocks_instance::buffer_bytes(memory_bytes_)
+           + std::min(pending, compaction_bytes_max);
   }
 
 private:
   const std::weak_ptr<directory> disk_;
   const uint64_t memory_bytes_;
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::weak_ptr<rocks_instance> instance_;
 };
 

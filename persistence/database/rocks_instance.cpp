@@ -47,6 +47,9 @@ rocksdb::Options options_for(uint64_t memory_bytes) {
   x.stats_dump_period_sec = x.stats_persist_period_sec = 0;
   x.write_buffer_size = buffer_bytes;
   x.max_write_buffer_number = 2;
+  // A write goes at full speed, or waits. RocksDB's slowdown would charge for each refused attempt.
+  x.level0_slowdown_writes_trigger = x.level0_stop_writes_trigger = 20;
+  x.soft_pending_compaction_bytes_limit = 0;
   x.memtable_whole_key_filtering = true;
   x.memtable_prefix_bloom_size_ratio = 0.02;
   x.target_file_size_base = rocks_file_bytes;
@@ -196,8 +199,15 @@ void rocks_instance::compact_until(const std::stop_token& stop) {
 result<void> rocks_instance::compact(const table_sizes& tables) {
   rocksdb::WriteBatch erasures;
   for (const auto& [table, size] : tables)
-    if (!size)
-      erasures.DeleteRange(prefix_of(table), prefix_of(table + 1));
+    if (!size) {
+      const auto from = prefix_of(table);
+      const auto end = prefix_of(table + 1);
+      const rocksdb::Range keys{from, end};
+      // Whole files go at once, because that needs no room on the disk.
+      static_cast<void>(rocksdb::DeleteFilesInRange(db_.get(), db_->DefaultColumnFamily(),
+                                                    &keys.start, &keys.limit, false));
+      erasures.DeleteRange(from, end);
+    }
   auto done = write(erasures);
   rocksdb::CompactRangeOptions how;
   how.exclusive_manual_compaction = false;

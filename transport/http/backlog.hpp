@@ -13,6 +13,8 @@ namespace caucus::http {
 /// share the sum of the bytes.
 class backlog {
 public:
+  explicit backlog(size_t threads = 1) : threads_{threads} {}
+
   /// One connection's part.
   struct place {
     size_t bytes = 0;
@@ -22,12 +24,12 @@ public:
   void add(place& of, size_t bytes) {
     of.bytes += bytes;
     if (of.ticket != 0)
-      *bytes_ += bytes;
+      count(bytes);
   }
   void remove(place& of, size_t bytes) {
     of.bytes -= bytes;
     if (of.ticket != 0)
-      *bytes_ -= bytes;
+      count(-bytes);
     if (of.ticket != 0 && of.bytes == 0)
       closers_.erase(std::exchange(of.ticket, 0));
   }
@@ -36,12 +38,12 @@ public:
     if (of.ticket != 0)
       return;
     closers_.emplace(of.ticket = ++last_ticket_, std::move(close));
-    *bytes_ += of.bytes;
+    count(of.bytes);
   }
-  /// Closes this thread's other connections while the server has more than `bytes_max`, beginning
-  /// with those that have been behind for longest.
+  /// Closes this thread's other connections while the server has more than `bytes_max`, and this
+  /// thread more than its share of that. It begins with those that have been behind for longest.
   void make_room(const place& spared, size_t bytes_max) {
-    while (spared.ticket != 0 && *bytes_ > bytes_max) {
+    while (spared.ticket != 0 && *bytes_ > bytes_max && own_bytes_ > bytes_max / threads_) {
       auto oldest = closers_.begin();
       if (oldest != closers_.end() && oldest->first == spared.ticket)
         ++oldest;
@@ -52,6 +54,14 @@ public:
   }
 
 private:
+  /// Unsigned: also for fewer bytes.
+  void count(size_t more) {
+    own_bytes_ += more;
+    *bytes_ += more;
+  }
+
+  size_t threads_;
+  size_t own_bytes_ = 0;
   std::shared_ptr<std::atomic<size_t>> bytes_ = std::make_shared<std::atomic<size_t>>();
   std::map<uint64_t, std::function<void()>> closers_; ///< By ticket.
   uint64_t last_ticket_ = 0;

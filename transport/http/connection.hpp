@@ -31,7 +31,7 @@ struct server_context {
   };
   std::shared_ptr<partial_requests> partial = std::make_shared<partial_requests>();
   std::shared_ptr<std::atomic<size_t>> connections = std::make_shared<std::atomic<size_t>>();
-  mutable backlog unsent{};
+  mutable backlog unsent = backlog{};
   std::string parallel_prefix{}; ///< See `server_threads`.
   std::shared_ptr<std::mutex> serial_handlers = std::make_shared<std::mutex>();
 

@@ -144,6 +144,7 @@ server::server(server_limits limits, request_handler handler, tunnel_handler on_
   server_context shared{limits, std::move(handler), std::move(on_tunnel), nullptr,
                         std::move(format_refusal)};
   shared.parallel_prefix = threads.parallel_prefix;
+  shared.unsent = backlog{std::max<size_t>(threads.count, 1)};
   while (threads_.size() < std::max<size_t>(threads.count, 1))
     threads_.push_back(std::make_unique<impl>(shared));
 }

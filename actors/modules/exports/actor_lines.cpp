@@ -8,6 +8,7 @@
 #include "actors/upgrades/layout.hpp"
 #include "base/base64.hpp"
 #include "base/utf8.hpp"
+#include "caucus/call.hpp"
 #include "caucus/named_actors.hpp"
 
 #include <charconv>
@@ -146,9 +147,21 @@ std::string actor_lines::export_state(std::string_view actor, void* state) const
                         [&] { return save_without_elements(state); }, begin_line(actor));
 }
 
-std::optional<std::string> actor_lines::export_timer(std::string_view actor,
-                                                     const messaging::portable_timer& timer) {
+std::string actor_lines::objection_to(const messaging::portable_timer& timer) const {
+  const auto* row = table_.find_command(timer.content.name);
+  if (row == nullptr || !row->can_read(timer.content.arguments))
+    return "this program has no command that can read the timer's message "
+           + json_codec::quoted(timer.content.name.substr(0, actor_name_bytes_max));
+  if (timer.period_ns != 0 && std::chrono::nanoseconds{timer.period_ns} < named_timer::period_min)
+    return "'period_ns' is shorter than a timer's period may be";
   if (messaging::encode(timer).size() > data::element_bytes_max)
+    return "the timer has more than " + std::to_string(data::element_bytes_max) + " bytes";
+  return {};
+}
+
+std::optional<std::string> actor_lines::export_timer(std::string_view actor,
+                                                     const messaging::portable_timer& timer) const {
+  if (!objection_to(timer).empty())
     return std::nullopt;
   const auto quoted = [](auto number) { return '"' + std::to_string(number) + '"'; };
   auto line = begin_line(actor) + R"(,"timer":)" + quoted(timer.id) + R"(,"due_ns":)"
@@ -245,20 +258,16 @@ void actor_lines::parse_timer(const json_codec::value& line, data::import_item& 
   messaging::portable_timer timer{static_cast<uint64_t>(id),
                                   read_large_number(line, "due_ns"),
                                   {read_text(line, "message"), read_base64(line, "arguments")}};
-  const auto* row = table_.find_command(timer.content.name);
-  if (row == nullptr || !row->can_read(timer.content.arguments))
-    throw invalid_line{"this program has no command that can read the timer's message "
-                       + json_codec::quoted(timer.content.name.substr(0, actor_name_bytes_max))};
+
   if (find_member(line, "timer_name") != nullptr || find_member(line, "period_ns") != nullptr) {
     timer.name = read_text(line, "timer_name");
     timer.period_ns = read_large_number(line, "period_ns");
   }
+  if (const auto why = objection_to(timer); !why.empty())
+    throw invalid_line{why};
   into.collection = data::import_item::timers;
   into.key = messaging::with_number({}, timer.id);
   into.value = messaging::encode(timer);
-  if (into.value.size() > data::element_bytes_max)
-    throw invalid_line{"the timer has more than " + std::to_string(data::element_bytes_max)
-                       + " bytes"};
 }
 
 json_codec::value actor_lines::parse_object(std::string_view line) {

@@ -35,9 +35,9 @@ public:
   [[nodiscard]] std::string
   export_element(std::string_view actor, const data_model::collection& field,
                  const std::pair<std::string, std::string>& element) const;
-  /// Nothing if it is too large for an import.
-  [[nodiscard]] static std::optional<std::string>
-  export_timer(std::string_view actor, const messaging::portable_timer& timer);
+  /// Nothing if an import would refuse it.
+  [[nodiscard]] std::optional<std::string>
+  export_timer(std::string_view actor, const messaging::portable_timer& timer) const;
 
   [[nodiscard]] static json_codec::value parse_object(std::string_view line);
   /// An element, a timer or a whole state, without its numbers.
@@ -47,6 +47,8 @@ private:
   [[nodiscard]] std::string save_without_elements(void* state) const;
   [[nodiscard]] std::string parse_state(const json_codec::value& line) const;
   void parse_element(const json_codec::value& line, data::import_item& into) const;
+  /// Empty if an import takes it.
+  [[nodiscard]] std::string objection_to(const messaging::portable_timer& timer) const;
   void parse_timer(const json_codec::value& line, data::import_item& into) const;
   /// The line that `write_json` makes, if an import would read it as `value`. Otherwise `beginning`
   /// with the stored bytes.

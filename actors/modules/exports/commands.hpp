@@ -16,7 +16,7 @@ namespace caucus::data {
 
 struct export_position {
   std::string actor{}; ///< The first name that may be left.
-  /// Of its state, if some of its elements are exported already. Otherwise 0.
+  /// Of its state and timers, if some of its lines are exported already. Otherwise 0.
   uint64_t state_hash = 0;
   uint32_t collection = 0; ///< Its timers count as one more.
   std::string key{};       ///< The first that may be left in that collection.

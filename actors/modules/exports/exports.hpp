@@ -12,11 +12,15 @@ class exports final : public machine_module {
 public:
   exports(const machine_context& context, const module_list& all, const named_states& states,
           const messaging::timer_table& timers)
-    : context_{context}, all_{all}, states_{states}, timers_{timers} {}
+    : exporter{context.records, context.program},
+      context_{context},
+      all_{all},
+      states_{states},
+      timers_{timers} {}
 
   void declare(command_table& table) override {
     table.add_query<data::export_query>(commands::export_actors, [this](const auto& x) {
-      return read(x, timers_.size() != 0 && !is_workflow(context_.program));
+      return read(x, !is_workflow(context_.program));
     });
     table.add_query<data::export_query>(commands::export_states, [this](const auto& x) {
       const auto found = read(x, false);
@@ -24,26 +28,23 @@ public:
                                         : found.value().page;
     });
   }
-  void declare_copies(copy_table& table) override {
-    table.watch(key_spaces::actor, [this](auto&&...) { exporter_.expire(context_.now.wall_ns); });
-  }
-  void commit(change_set& /*change*/) override { exporter_.expire(context_.now.wall_ns); }
-  void on_restore() override { exporter_.clear(); }
+  void on_restore() override { exporter.clear(); }
+
+  shard_exporter exporter;
 
 private:
   reply<data::checked_export_page> read(const data::export_query& query, bool with_timers) {
     if (context_.terms && context_.terms->limits_state)
       return refusal{"version_mismatch", "the kind is being upgraded (see caucus kinds)", 503};
-    shard_exporter::request asked{query, context_.now.wall_ns, states_.format(), with_timers};
+    shard_exporter::request asked{query, states_.format(), with_timers, timers_.size() != 0};
     all_.for_each(&machine_module::count_unexported, asked.left_out);
-    return exporter_.read(std::move(asked));
+    return exporter.read(std::move(asked));
   }
 
   const machine_context& context_;
   const module_list& all_;
   const named_states& states_;
   const messaging::timer_table& timers_;
-  shard_exporter exporter_{context_.records, context_.program};
 };
 
 } // namespace caucus::modules

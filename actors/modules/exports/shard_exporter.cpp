@@ -7,21 +7,13 @@
 
 namespace caucus {
 
-namespace {
-
-/// The tool merges the shards' pages, so it may first read a large actor of another shard.
-constexpr int64_t export_copy_lifetime_ns = int64_t{3600} * 1'000'000'000;
-
-uint64_t hash_of_state(std::string_view state) { return hash_of_bytes(state) | 1; }
-
-} // namespace
-
 struct shard_exporter::page_writer {
   data::export_position at;
   size_t bytes_max;
   bool with_timers;
+  bool has_timers;
   std::string lines{};
-  uint64_t large_timers = 0;
+  uint64_t unusable_timers = 0;
 
   [[nodiscard]] bool is_full() const { return lines.size() >= bytes_max; }
 };
@@ -38,10 +30,8 @@ bool shard_exporter::add_actor(page_writer& page, std::string_view state,
     const auto& field = fields[at.collection];
     const auto some = field.thunks->in(object.get()).scan({at.key}, elements_at_once);
     for (const auto& element : some) {
-      if (page.is_full()) {
-        at.state_hash = hash_of_state(state);
+      if (page.is_full())
         return false;
-      }
       page.lines += actor_lines{table_}.export_element(at.actor, field, element);
       at.key = element.first + '\0';
     }
@@ -51,10 +41,8 @@ bool shard_exporter::add_actor(page_writer& page, std::string_view state,
     }
     elements_at_once = std::min(2 * elements_at_once, elements_at_once_max);
   }
-  if (page.with_timers && !add_timers(page, elements)) {
-    at.state_hash = hash_of_state(state);
+  if (page.with_timers && (page.has_timers || elements != nullptr) && !add_timers(page, elements))
     return false;
-  }
   page.lines += actor_lines{table_}.export_state(at.actor, object.get());
   at = {at.actor + '\0'};
   return true;
@@ -70,10 +58,10 @@ bool shard_exporter::add_timers(page_writer& page, const records::table_content*
     has_room = !page.is_full();
     if (!has_room)
       at.key = messaging::with_number({}, timer.id);
-    else if (const auto line = actor_lines::export_timer(at.actor, timer))
+    else if (const auto line = actor_lines{table_}.export_timer(at.actor, timer))
       page.lines += *line;
     else
-      ++page.large_timers;
+      ++page.unusable_timers;
     return has_room;
   };
   messaging::scan_timers(copy != nullptr ? *copy : present, at.actor,
@@ -81,31 +69,36 @@ bool shard_exporter::add_timers(page_writer& page, const records::table_content*
   return has_room;
 }
 
-void shard_exporter::keep_copy(const std::string& name, std::string_view state, int64_t now_ns) {
+uint64_t shard_exporter::keep_copy(const page_writer& page, std::string_view state) {
   constexpr size_t copies_max = 2;
   if (copies_.size() == copies_max)
     copies_.pop_front();
-  auto& copy = copies_.emplace_back(
-    actor_copy{name, std::string{state}, {}, now_ns + export_copy_lifetime_ns});
+  auto& copy = copies_.emplace_back(actor_copy{page.at.actor, std::string{state}});
   data::element_reader reader{records_};
   load_actor(table_, state, &reader);
   reader.freeze(copy.elements);
-  messaging::copy_timers(records_, name, copy.elements);
+  messaging::copy_timers(records_, copy.name, copy.elements);
+  auto hash = hash_of_bytes(state); // It has the revisions of the collections.
+  if (page.with_timers)
+    messaging::scan_timers(copy.elements, copy.name, 0, [&](const auto& timer) {
+      hash = rng::mix(hash + timer.id);
+      return true;
+    });
+  return copy.hash = hash | 1;
 }
 
-bool shard_exporter::continue_actor(page_writer& page, int64_t now_ns) {
+bool shard_exporter::continue_actor(page_writer& page) {
   auto copy = std::ranges::find_if(copies_, [&](const auto& x) {
-    return x.name == page.at.actor && hash_of_state(x.state) == page.at.state_hash;
+    return x.name == page.at.actor && x.hash == page.at.state_hash;
   });
   if (copy == copies_.end()) {
     const auto state = records_.find(data::key_of_actor(page.at.actor));
-    if (!state || hash_of_state(*state) != page.at.state_hash)
+    if (!state || keep_copy(page, *state) != page.at.state_hash)
       throw invalid_line{"it has changed since its first lines, and this replica has no copy of "
                          "that time; repeat the export"};
-    keep_copy(page.at.actor, *state, now_ns);
     copy = std::prev(copies_.end());
   }
-  copy->expiry_ns = now_ns + export_copy_lifetime_ns;
+  copy->is_used = true;
   if (!add_actor(page, copy->state, &copy->elements))
     return false;
   copies_.erase(copy);
@@ -114,25 +107,25 @@ bool shard_exporter::continue_actor(page_writer& page, int64_t now_ns) {
 
 reply<data::checked_export_page> shard_exporter::read(request asked) {
   constexpr uint64_t page_bytes_max = uint64_t{128} << 10;
-  auto& [query, now_ns, format, with_timers, left_out] = asked;
+  auto& [query, format, with_timers, has_timers, left_out] = asked;
   if (query.from.format != 0 && query.from.format != format)
     return refusal{"export_failed", "the kind was upgraded meanwhile; repeat the export", 409};
   page_writer page{query.from, std::clamp<uint64_t>(query.bytes_max, 1, page_bytes_max),
-                   with_timers};
+                   with_timers, has_timers};
   const auto add = [&](std::string_view name, std::string_view state) {
     if (page.is_full())
       return false;
     page.at = {std::string{name}};
     const bool is_whole = add_actor(page, state, nullptr);
     if (!is_whole)
-      keep_copy(page.at.actor, state, now_ns);
+      page.at.state_hash = keep_copy(page, state);
     return is_whole;
   };
   try {
-    const bool is_last = (page.at.state_hash == 0 || continue_actor(page, now_ns))
+    const bool is_last = (page.at.state_hash == 0 || continue_actor(page))
                          && data::scan_actors(records_, page.at.actor, add);
     page.at.format = format;
-    left_out["large_timers"] = page.large_timers;
+    left_out["unusable_timers"] = page.unusable_timers;
     std::erase_if(left_out, [](const auto& x) { return x.second == 0; });
     return data::checked_export_page{
       {std::move(page.lines), is_last ? std::nullopt : std::optional{page.at}},

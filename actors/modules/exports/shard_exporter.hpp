@@ -14,9 +14,10 @@ class shard_exporter {
 public:
   struct request {
     data::export_query query;
-    int64_t now_ns = 0;
+
     uint64_t format = 0;
     bool with_timers = false;
+    bool has_timers = false; ///< The shard, now. A copy may have some without that.
     std::map<std::string, uint64_t> left_out{}; ///< By the other modules.
   };
 
@@ -24,9 +25,10 @@ public:
     : records_{records}, table_{table} {}
 
   reply<data::checked_export_page> read(request asked);
-  /// Frees the copies of abandoned exports.
-  void expire(int64_t now_ns) {
-    copies_.remove_if([now_ns](const auto& x) { return x.expiry_ns < now_ns; });
+  [[nodiscard]] bool has_copies() const noexcept { return !copies_.empty(); }
+  /// Frees those that no page has needed since the last call.
+  void drop_unused_copies() {
+    copies_.remove_if([](auto& x) { return !std::exchange(x.is_used, false); });
   }
   void clear() { copies_.clear(); }
 
@@ -35,7 +37,8 @@ private:
     std::string name;
     std::string state;
     records::table_content elements{}; ///< With its timers.
-    int64_t expiry_ns = 0;
+    uint64_t hash = 0;                 ///< See `export_position::state_hash`.
+    bool is_used = true;
   };
   struct page_writer;
 
@@ -43,8 +46,9 @@ private:
   bool add_actor(page_writer& page, std::string_view state,
                  const records::table_content* elements) const;
   bool add_timers(page_writer& page, const records::table_content* copy) const;
-  bool continue_actor(page_writer& page, int64_t now_ns);
-  void keep_copy(const std::string& name, std::string_view state, int64_t now_ns);
+  bool continue_actor(page_writer& page);
+  /// Returns its hash.
+  uint64_t keep_copy(const page_writer& page, std::string_view state);
 
   const records::record_store& records_;
   const handler_table& table_;

@@ -15,8 +15,16 @@ reply<data::import_counts> imports::take(data::import_batch batch) {
   for (const auto& item : batch.items) {
     if (!context_.has_name(item.actor))
       return refusal{"import_interrupted", "the kind has other shards now; repeat the import", 409};
-    if (item.collection == data::import_item::timers && !context_.layout)
+    if (item.collection != data::import_item::timers)
+      continue;
+    if (!context_.layout)
       return refusal{"version_mismatch", context_.refusal_before_layout()->what, 503};
+    // Replicas with other programs would disagree on this.
+    if (context_.draft
+        && !timers_.is_in_version(messaging::decode<messaging::portable_timer>(item.value).content))
+      return refusal{
+        "version_mismatch",
+        "the kind doesn't run a version with this timer's message yet (see caucus kinds)", 503};
   }
   context_.announce(0); // The run will expire, and may drop collections that it has staged.
   return runs.take(context_.now, std::move(batch), std::bind_front(&imports::install, this));

@@ -36,8 +36,8 @@ constexpr uint32_t traces_results = UINT32_MAX;
 
 /// False for a result that is at most a number, because the check needs a copy of the state.
 bool must_check_answer(const invocation& x) {
-  constexpr std::array<std::string_view, 8> small_results{"nothing", "bool",   "int32", "int64",
-                                                          "uint32",  "uint64", "float", "double"};
+  constexpr std::array<std::string_view, 8> small_results{
+    "nothing", "bool", "int32", "int64", "uint32", "uint64", "float32", "float64"};
   if (x.origin == nullptr || !x.origin->needs_fitting_answer || is_step(*x.origin))
     return false;
   return !std::ranges::contains(small_results, x.row->result)

@@ -31,9 +31,12 @@ void timer_table::add(const timer_id& id, const stored_timer& timer) {
 }
 
 void timer_table::add_imported(const timer_id& id, stored_timer timer) {
-  const int64_t step_ns = timer.due_ns < never_ns / 2 ? 1 : -1;
-  while (table_.find(key_by_time(id, timer)))
-    timer.due_ns += step_ns;
+  const auto wanted_ns = timer.due_ns;
+  const int64_t direction = wanted_ns < never_ns / 2 ? 1 : -1;
+  // Millions of timers may want one key, so each attempt chooses among twice as many.
+  rng random{records::digest_of(id.actor, {})};
+  for (uint64_t choices = 2; table_.find(key_by_time(id, timer)); choices *= 2)
+    timer.due_ns = wanted_ns + direction * static_cast<int64_t>(random.below(choices));
   add(id, timer);
 }
 

@@ -43,7 +43,7 @@ public:
   void add(const timer_id& id, const stored_timer& timer);
   [[nodiscard]] std::optional<stored_timer> find(const timer_id& id) const;
   /// `add` for a timer from another shard, whose number and time another actor's timer may have
-  /// too. It then comes a nanosecond later.
+  /// too. It then comes some nanoseconds later.
   void add_imported(const timer_id& id, stored_timer timer);
   /// Returns nothing if the timer has come or was cancelled.
   std::optional<stored_timer> remove(const timer_id& id);

@@ -139,6 +139,12 @@ void timers::take(effects& asked, std::string_view actor,
     pauses_.pause(actor, messaging::pause_cause::timer_flood);
 }
 
+bool timers::is_in_version(const handlers::encoded_message& content) const {
+  const auto* row = context_.program.find_command(content.name);
+  return row != nullptr && !versions_.refusal_of_new(row->id, content.name)
+         && !context_.terms->are_newer(*row, content.arguments);
+}
+
 void timers::replace_all(const std::string& actor,
                          std::vector<messaging::portable_timer> imported) {
   messaging::timer_names names{context_.records, actor};
@@ -188,7 +194,14 @@ shared_bytes timers::fire_effect(uint64_t id, handling how) {
 }
 
 shared_bytes timers::execute(const messaging::timer_id& id, handling how) {
+  constexpr int64_t early_ns_max = 60'000'000'000;
   auto timer = table.remove(id);
+  // An import has given the id of a due or parked timer to another one.
+  if (timer && context_.draft && !timer->is_parked
+      && timer->due_ns - early_ns_max > context_.now.wall_ns) {
+    table.add(id, *timer);
+    return {};
+  }
   return timer ? finish(id, *std::move(timer), how) : shared_bytes{};
 }
 

@@ -33,6 +33,8 @@ public:
   /// Removes a timer and executes its message, also if its actor is paused. Returns the result.
   shared_bytes execute(const messaging::timer_id& id, handling how);
 
+  /// Whether the group's version has this message, with all fields of its arguments.
+  [[nodiscard]] bool is_in_version(const handlers::encoded_message& content) const;
   /// Gives an imported actor these timers instead of its own. Their ids differ.
   void replace_all(const std::string& actor, std::vector<messaging::portable_timer> imported);
 

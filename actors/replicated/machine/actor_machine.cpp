@@ -4,6 +4,7 @@
 #include "actors/modules/changes/recent_changes.hpp"
 #include "actors/modules/common/late_calls.hpp"
 #include "actors/modules/comparison/digests.hpp"
+#include "actors/modules/exports/exports.hpp"
 #include "actors/replicated/machine/group_snapshot.hpp"
 #include "actors/replicated/machine/shard_draft.hpp"
 #include "actors/replicated/machine/shard_snapshot.hpp"
@@ -141,6 +142,10 @@ void actor_machine::release_memory() {
   parts_->all.for_each(&modules::machine_module::release_memory);
   publish();
 }
+
+bool actor_machine::has_copies() const noexcept { return parts_->exports->exporter.has_copies(); }
+
+void actor_machine::drop_unused_copies() { parts_->exports->exporter.drop_unused_copies(); }
 
 bool actor_machine::has_shrunk() const noexcept { return parts_->context.has_shrunk(); }
 

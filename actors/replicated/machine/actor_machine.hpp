@@ -41,6 +41,8 @@ public:
   [[nodiscard]] outcomes::outcome_machine* as_shard() noexcept override;
 
   [[nodiscard]] bool has_shrunk() const noexcept override;
+  [[nodiscard]] bool has_copies() const noexcept override;
+  void drop_unused_copies() override;
   [[nodiscard]] bool has_changed_over() const noexcept override;
   [[nodiscard]] uint64_t predecessor() const noexcept override;
   copied copy(const apply_context& entry, const outcomes::outcome_entry& next) override;

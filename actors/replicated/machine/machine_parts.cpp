@@ -51,7 +51,7 @@ machine_parts::machine_parts(handler_table program, machine_listener listener, s
     indexes = all.add<modules::indexes>(context, *named, *calls);
     feed = all.add<modules::feed>(context);
     imports = all.add<modules::imports>(context, *named, collections->elements, *timers);
-    all.add<modules::exports>(context, all, *named, timers->table);
+    exports = all.add<modules::exports>(context, all, *named, timers->table);
     all.add<modules::maintenance>(context, *indexes, collections->elements, feed->changes,
                                   imports->runs);
   }

@@ -11,6 +11,7 @@ class call_executor;
 class collections;
 class dead_letters;
 class digests;
+class exports;
 class feed;
 class imports;
 class indexes;
@@ -61,6 +62,7 @@ struct machine_parts {
   modules::indexes* indexes = nullptr;
   modules::feed* feed = nullptr;
   modules::imports* imports = nullptr;
+  modules::exports* exports = nullptr;
   outcomes::outcome_chain chain;
 };
 

@@ -8,6 +8,8 @@ namespace caucus_tool {
 
 namespace {
 
+constexpr auto lack_of_timers = "shards_without_timers";
+
 /// The lines of one shard, in the order of their names.
 class exported_shard {
 public:
@@ -33,7 +35,7 @@ public:
 
   std::string_view line;
   std::string name;
-  /// The most that any page has reported, of what an export can't carry.
+  /// What an export can't carry: the pages' timers, and of the rest the most that a page has seen.
   std::map<std::string, int64_t> left_out;
 
 private:
@@ -43,9 +45,10 @@ private:
                          {});
     rest_ = page_.lines;
     // Below feature level 15, a shard gives no timers, and doesn't say what else it has.
-    const auto counts = page_.end.value("left_out", json{{"shards_without_timers", 1}});
+    const auto counts = page_.end.value("left_out", json{{lack_of_timers, 1}});
     for (const auto& [what, count] : counts.items())
-      left_out[what] = std::max(left_out[what], count.get<int64_t>());
+      left_out[what] = what == "unusable_timers" ? left_out[what] + count.get<int64_t>()
+                                                 : std::max(left_out[what], count.get<int64_t>());
   }
 
   kind_pages& pages_;
@@ -94,7 +97,10 @@ int run_export(const cluster_options& options) {
     shards.emplace_back(pages, shards.size());
   while (shards.size() < shards.front().shard_count());
   try {
-    print_lines("{\"export\":2}\n");
+    json first_line{{"export", 2}};
+    if (shards.front().left_out.contains(lack_of_timers))
+      first_line["lacks_timers"] = true;
+    print_lines(first_line.dump() + '\n');
     const auto actors = export_shards(shards);
     std::map<std::string, int64_t> left_out;
     for (const auto& shard : shards)

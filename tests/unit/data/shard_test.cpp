@@ -178,6 +178,12 @@ TEST_CASE_FIXTURE(binder_shard, "a large actor is exported as it was at its firs
         })
         == before);
   fill(0, 200);
+  auto& shard = dynamic_cast<actor_machine&>(*machine);
+  ask<data::export_page>(commands::export_states, data::export_query{{}, 200}); // It is abandoned.
+  for (const bool is_kept : {true, false}) {
+    shard.drop_unused_copies();
+    CHECK(shard.has_copies() == is_kept);
+  }
   CHECK_THROWS_WITH(export_all([&] {
                       take(action::push);
                       restart();

@@ -63,12 +63,8 @@ void change_any_keys(database_on_disk& x) {
     REQUIRE(x.set(std::to_string(key),
                   erases ? std::nullopt : std::optional{std::string(x.random.below(500), 'v')})
               .ok());
-  if (!x.random.chance(1))
-    return;
-  const auto from = std::to_string(first);
-  const auto to = std::to_string(first + 20);
-  REQUIRE(x.table->reclaim({{key_range{from, to}}}).ok());
-  x.model.erase(x.model.lower_bound(from), x.model.lower_bound(to));
+  if (x.random.chance(1))
+    REQUIRE(x.table->reclaim({{key_range{"0", "1"}}}).ok());
 }
 
 TEST_CASE("a table of a database is a sorted map, and its frozen copy stays as it was") {
@@ -125,6 +121,29 @@ TEST_CASE("a database that can't be read says so, and later tables get a new one
   x.model.clear();
   REQUIRE(x.fill().ok());
   CHECK((*read_range(*x.table) == x.model));
+}
+
+TEST_CASE("a scan fails if any one of its reads does, also at the beginning of a file") {
+  database_on_disk x;
+  const std::string value(5000, 'x');
+  for (const auto* key : {"a", "b", "c"}) { // Each gets a file of its own.
+    const table_record only{key, value};
+    size_t count = 1;
+    REQUIRE(x.table->load([&] { return result{std::span{&only, std::exchange(count, 0)}}; }).ok());
+  }
+  const auto frozen = x.table->freeze();
+  int failed_scans = 0;
+  for (int failing = 1; failing <= 10; ++failing) {
+    x.disk.on_call([left = failing](const testing::disk_call& call) mutable {
+      return call.kind == call_kind::read && --left == 0
+               ? std::optional{error{errc::io_failed, "the disk fails"}}
+               : std::nullopt;
+    });
+    const auto found = read_range(*frozen);
+    REQUIRE((!found || found->size() == 3));
+    failed_scans += found ? 0 : 1;
+  }
+  CHECK(failed_scans >= 3);
 }
 
 TEST_CASE("a database leaves no file, and outlives its directory") {
