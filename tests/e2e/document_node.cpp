@@ -1,5 +1,6 @@
 // Actors with large states, many elements and timers, in as many shards as SHARDS says.
 
+#include "caucus/actor.hpp"
 #include "caucus/node.hpp"
 
 namespace {

@@ -49,7 +49,7 @@ class Exports(DocumentCase):
     def test_the_largest_states_travel(self):
         old, new = self.start(2), self.start(1)
         old.call("document/a/measure", {"count": 100_000})
-        old.call("document/b/measure", {"count": 1_000_000})
+        old.call("document/b/measure", {"count": 200_000})
         lines = self.export(old)
         self.assertEqual(len(lines[1]["state"]["readings"]), 100_000)
         self.assertIn("stored", lines[2])

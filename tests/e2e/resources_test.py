@@ -30,11 +30,16 @@ def disk_bytes(node):
     return total
 
 
+def make_snapshots(cluster):
+    for shard in range(2):
+        cluster.tool("snapshot", f"document/@{shard}-of-2")
+
+
 class Resources(DocumentCase):
     def await_shrinking(self, cluster, fill, empty):
         node = cluster.nodes[0]
         self.call_each(cluster, 300, *fill)
-        cluster.tool("snapshot", "document")
+        make_snapshots(cluster)
         self.assertGreater(disk_bytes(node), 50_000_000)
         self.call_each(cluster, 300, empty, {})
         wait_until("the disk", lambda: disk_bytes(node) < 12_000_000, TIMEOUT_SECONDS, poll=0.2)
@@ -48,7 +53,7 @@ class Resources(DocumentCase):
     def test_states_beyond_the_memory_survive_a_kill(self):
         cluster = self.start(2, SMALL_MEMORY)
         self.call_each(cluster, 200, "write", {"bytes": 50_000})
-        cluster.tool("snapshot", "document")
+        make_snapshots(cluster)
         self.call_each(cluster, 100, "write", {"bytes": 50_000})
         texts = self.call_each(cluster, 200, "read")
         cluster.nodes[0].kill()

@@ -74,7 +74,8 @@ TEST_CASE("a table is a sorted map, whatever its memory") {
       const auto first = random.below(200 * seed);
       for (auto i = random.chance(1) ? 100U : random.chance(20) ? 1U : 0U; i > 0; --i)
         set(any_key(first + i), {});
-      set(any_key(first), std::string(random.below(random.chance(2) ? 5000 : 60), 'a' + step % 26));
+      set(any_key(first), std::string(random.below(random.chance(2) ? 5000 : 60),
+                                      static_cast<char>('a' + step % 26)));
       compare_scan(small.table, model, any_key(random.below(200 * seed)), 1 + random.below(20));
       if (step % 500 != 0)
         continue;

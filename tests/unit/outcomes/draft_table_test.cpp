@@ -165,9 +165,7 @@ TEST_CASE("a copy of a draft's range has its uncommitted writes, and no later on
 
   record_map seen;
   copy.scan("t1", "t5", [&](auto key, auto value) { return seen.emplace(key, value).second; });
-  return true;
-});
-CHECK(seen == record_map{{"t1", "committed"}, {"t3", "committed"}, {"t4", "drafted"}});
+  CHECK(seen == record_map{{"t1", "committed"}, {"t3", "committed"}, {"t4", "drafted"}});
 }
 
 TEST_CASE("a write whose base differs is reported, and leaves only that record as it was") {

@@ -125,7 +125,7 @@ TEST_CASE("a database that can't be read says so, and later tables get a new one
 
 TEST_CASE("a scan fails if any one of its reads does, also at the beginning of a file") {
   database_on_disk x;
-  const std::string value(5000, 'x');
+  const std::string value(500'000, 'x');    // Too large for the cache.
   for (const auto* key : {"a", "b", "c"}) { // Each gets a file of its own.
     const table_record only{key, value};
     size_t count = 1;
