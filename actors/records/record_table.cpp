@@ -65,8 +65,15 @@ private:
 } // namespace
 
 record_table::value record_table::find(std::string_view key) const {
-  const auto found = by_key_.find(key);
-  return found != by_key_.end() ? found->second->second.content : content_.find_stored(key);
+  if (const auto found = by_key_.find(key); found != by_key_.end())
+    return found->second->second.content;
+  if (!stored_)
+    return std::nullopt;
+  if (const auto* known = reads_.find(key))
+    return *known;
+  auto found = content_.find_stored(key);
+  reads_.add(key, found);
+  return found;
 }
 
 void record_table::count(std::string_view key, std::string_view content) {
@@ -113,6 +120,7 @@ void record_table::write(std::string_view key, value after, std::optional<uint64
 
 record_table::change_map::iterator record_table::add_change(std::string_view key,
                                                             bool may_be_stored) {
+  reads_.remove(key);
   auto& changes = content_.changes;
   const auto added =
     changes.emplace_hint(changes.end(), key, table_content::change{{}, may_be_stored});
@@ -155,6 +163,7 @@ void record_table::after_change() {
 }
 
 void record_table::release_memory() {
+  reads_.release_memory();
   if (!share_.should_release())
     return;
   const bool has_flushed = try_on_disk([this] { return flush(); });
@@ -229,18 +238,18 @@ void record_table::copy_range(const std::string& from, const std::string& end,
 }
 
 std::unique_ptr<snapshot_view> record_table::take_view() {
-  const auto pool = space_ ? space_->memory : nullptr;
-  if (pool && !pool->has_room_for(changes_bytes_))
+  if (space_ && !space_->memory->has_room_for(changes_bytes_))
     try_on_disk([this] { return flush(); });
   auto copy = content_;
   copy.stored = stored_ ? stored_->freeze() : nullptr;
-  return std::make_unique<table_view>(std::move(copy), pool, changes_bytes_);
+  return std::make_unique<table_view>(std::move(copy), pool(), changes_bytes_);
 }
 
 void record_table::clear() {
   by_key_ = decltype(by_key_){};
   content_ = {};
   stored_.reset();
+  reads_.clear();
   empty_ranges_ = {};
   size_ = bytes_ = digest_ = changes_bytes_ = garbage_bytes_ = 0;
   share_.on_released(0);

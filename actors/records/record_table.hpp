@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/records/read_cache.hpp"
 #include "actors/records/record_store.hpp"
 #include "actors/records/scratch_space.hpp"
 
@@ -16,7 +17,7 @@ public:
 
   /// Without a scratch space all records stay in memory.
   explicit record_table(std::shared_ptr<scratch_space> space)
-    : space_{std::move(space)}, share_{space_ ? space_->memory : nullptr} {}
+    : space_{std::move(space)}, share_{pool()}, reads_{pool()} {}
 
   [[nodiscard]] bool is_draft() const noexcept override { return false; }
   [[nodiscard]] value find(std::string_view key) const override;
@@ -41,7 +42,10 @@ public:
   void clear();
 
   /// `wake` makes the owner call `release_memory`.
-  void set_waker(memory_pool::waker wake) { share_.set_waker(std::move(wake)); }
+  void set_waker(const memory_pool::waker& wake) {
+    share_.set_waker(wake);
+    reads_.set_waker(wake);
+  }
   /// Does nothing unless the pool has asked for the table's memory.
   void release_memory();
 
@@ -50,12 +54,15 @@ public:
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
   [[nodiscard]] uint64_t digest() const noexcept { return digest_; }
 
-  [[nodiscard]] uint64_t memory_bytes() const noexcept { return changes_bytes_; }
+  [[nodiscard]] uint64_t memory_bytes() const noexcept { return changes_bytes_ + reads_.bytes(); }
   [[nodiscard]] uint64_t file_bytes() const noexcept { return stored_ ? stored_->bytes() : 0; }
 
 private:
   using change_map = table_content::change_map;
 
+  [[nodiscard]] std::shared_ptr<memory_pool> pool() const {
+    return space_ ? space_->memory : nullptr;
+  }
   void count(std::string_view key, std::string_view content);
   void uncount(std::string_view key, std::string_view content);
   /// `bytes_before` has the key and its old value. It is 0 for a new key, and nothing if unknown.
@@ -73,6 +80,7 @@ private:
 
   const std::shared_ptr<scratch_space> space_;
   memory_pool::share share_;
+  mutable read_cache reads_;                            ///< Has no key that has a change.
   std::shared_ptr<persistence::database_table> stored_; ///< Null until memory has been short.
   table_content content_;
   /// The changes again, because a search of the tree costs a dozen cache misses.

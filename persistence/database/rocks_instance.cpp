@@ -56,7 +56,7 @@ rocksdb::Options options_for(uint64_t memory_bytes) {
   x.max_bytes_for_level_base = std::max(4 * buffer_bytes, rocks_file_bytes);
   x.level_compaction_dynamic_level_bytes = true;
   x.max_manifest_file_size = uint64_t{4} << 20;
-  x.compression = rocksdb::kLZ4Compression;
+  x.compression = rocksdb::kNoCompression; // Each read would have to unpack a whole block.
   x.table_factory.reset(rocksdb::NewBlockBasedTableFactory(
     table_options_for(std::max(memory_bytes, 4 * buffer_bytes) - 2 * buffer_bytes)));
   // A file with a long row of erased keys slows scans down, so it is compacted early.

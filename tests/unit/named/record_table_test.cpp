@@ -112,6 +112,22 @@ TEST_CASE("memory goes to the table that uses it, and an idle one is asked for i
   CHECK(idle.space->memory->used() <= pool_bytes);
 }
 
+TEST_CASE("a table reads a record from the database once, as far as its memory goes") {
+  table_on_disk x{1 << 20};
+  fill(x.table, 30'000);
+  int reads = 0;
+  x.disk.on_call([&](const testing::disk_call& call) -> std::optional<error> {
+    reads += call.kind == testing::disk_call::kind::read ? 1 : 0;
+    return std::nullopt;
+  });
+  for (int i = 0; i < 10; ++i)
+    REQUIRE(x.table.find("key7") == std::string(100, 'x'));
+  CHECK(reads <= 2);
+  for (int i = 0; i < 30'000; ++i)
+    REQUIRE(x.table.find("key" + std::to_string(i)));
+  CHECK(x.table.memory_bytes() < 1 << 20);
+}
+
 TEST_CASE("a table that doesn't give its memory back lets no other grow") {
   constexpr uint64_t pool_bytes = 1 << 20;
   table_on_disk stuck{2 * pool_bytes};
