@@ -2,6 +2,7 @@
 """A payment is made once, over HTTP/1.1 and HTTP/2. The mocks behave as the providers' documents say."""
 import gzip
 import json
+import os
 import re
 import ssl
 import subprocess
@@ -147,7 +148,8 @@ class OverHttp1(Payments, ProcessTest):
     def test_a_new_authority_of_the_system_needs_no_restart(self):
         bundle = self.directory / "bundle.pem"
         bundle.write_bytes(SYSTEM_AUTHORITIES.read_bytes())
-        prefix = ["unshare", "--mount", "--map-root-user", "sh", "-c",
+        as_root = [] if os.geteuid() == 0 else ["--map-root-user"]  # A chroot allows no user namespace.
+        prefix = ["unshare", "--mount", *as_root, "sh", "-c",
                   f'mount --bind "$0" {SYSTEM_AUTHORITIES} && exec "$@"', str(bundle)]
         if subprocess.run([*prefix, "true"], capture_output=True, check=False).returncode != 0:
             self.skipTest("it needs mounts of its own")

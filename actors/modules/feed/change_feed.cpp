@@ -60,7 +60,7 @@ void change_feed::add(const apply_context& now, std::string_view actor,
   record.reserve(other_bytes + actor.size() + (state ? state->size() : 0));
   classes::writer{record}(history_, now.wall_ns, std::string{actor}, state);
   if (table_.is_draft()) // Commands in the log replay without the limit.
-    record += messaging::encode(take_offset(record.size()));
+    record += messaging::encode(take_offset(record.size() + sizeof(uint64_t)));
   table_.set_derived(key_of_change(end_), std::move(record), key_of_actor(actor));
   advance(now);
   if (size() > settings_.keep_changes && ++first_ % changes_discarded_at_once == 0)
@@ -78,28 +78,33 @@ uint64_t change_feed::limit_bytes(uint64_t wanted) {
   if (wanted != 0)
     table_.replace(key, table_.find(key), messaging::encode(wanted));
   if (wanted != 0 && table_.is_draft())
-    trim_bytes();
+    trim_bytes(end_offset(), wanted);
   return keep_bytes();
 }
 
-uint64_t change_feed::take_offset(uint64_t bytes) {
-  if (!end_offset_ || *end_offset_ >= next_trim_offset_)
-    trim_bytes();
-  return std::exchange(*end_offset_, *end_offset_ + bytes);
+uint64_t& change_feed::end_offset() {
+  if (size() == 0) {
+    end_offset_ = 0;
+  } else if (!end_offset_) {
+    const auto last = table_.find(key_of_change(end_ - 1)).value();
+    end_offset_ = decode_change(last).offset + last.size();
+  }
+  return *end_offset_;
 }
 
-void change_feed::trim_bytes() {
-  if (!end_offset_) {
-    const auto last = size() != 0 ? table_.find(key_of_change(end_ - 1)) : std::nullopt;
-    end_offset_ = last ? decode_change(*last).offset + last->size() : 0;
-  }
+uint64_t change_feed::take_offset(uint64_t bytes) {
+  auto& end = end_offset();
+  const auto offset = std::exchange(end, end + bytes);
   // A sixteenth at a time, so that the search is rare.
   const auto limit = keep_bytes();
-  const auto kept = limit - limit / 16;
-  next_trim_offset_ = *end_offset_ + limit / 16;
-  if (*end_offset_ > kept)
-    trim_while(
-      [&](uint64_t number) { return *end_offset_ - find_change(table_, number).offset > kept; });
+  if (const auto step = limit / 16 + 1; offset / step != end / step)
+    trim_bytes(end, limit - step);
+  return offset;
+}
+
+void change_feed::trim_bytes(uint64_t end, uint64_t kept) {
+  if (end > kept)
+    trim_while([&](uint64_t number) { return end - find_change(table_, number).offset > kept; });
 }
 
 void change_feed::trim_while(const std::function<bool(uint64_t)>& is_too_old) {

@@ -54,7 +54,9 @@ private:
   [[nodiscard]] uint64_t keep_bytes() const;
   /// Returns the offset of a new change with so many bytes, and makes room for it.
   uint64_t take_offset(uint64_t bytes);
-  void trim_bytes();
+  /// The bytes of all changes since the feed was last empty.
+  uint64_t& end_offset();
+  void trim_bytes(uint64_t end, uint64_t kept);
   /// Trims the oldest changes, up to the first that isn't `is_too_old`.
   void trim_while(const std::function<bool(uint64_t number)>& is_too_old);
   void discard_trimmed();
@@ -63,11 +65,8 @@ private:
   feed_settings settings_ = default_settings;
   uint64_t first_ = 0;
   uint64_t end_ = 0;
-  uint64_t history_ = 0; ///< See `feed_position`.
-  /// Only in a draft, from its first change on: the bytes of all changes so far, and the sum at
-  /// which the limit is next applied.
-  std::optional<uint64_t> end_offset_;
-  uint64_t next_trim_offset_ = 0;
+  uint64_t history_ = 0;               ///< See `feed_position`.
+  std::optional<uint64_t> end_offset_; ///< Only in a draft, once it has needed that.
 };
 
 } // namespace caucus::data
