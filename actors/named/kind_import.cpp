@@ -21,25 +21,33 @@ size_t item_bytes(const data::import_item& x) {
   return other_fields + x.actor.size() + x.key.size() + x.value.size();
 }
 
-/// Returns false unless it is the first or the last line of an export.
-bool take_frame_line(import_position& at, const json_codec::value& line, bool accepts_partial) {
-  const auto* version = find_member(line, "export");
-  const auto* left_out = find_member(line, "left_out");
-  if ((version == nullptr && left_out == nullptr) || find_member(line, "name") != nullptr)
-    return false;
-  if (version != nullptr && version->text != "2")
+void begin_export(import_position& at, const json_codec::value& first_line) {
+  if (find_member(first_line, "export")->text != "2")
     throw invalid_line{"a newer release of Caucus has written this export"};
-  if (version != nullptr && at.is_in_export)
+  if (std::exchange(at.is_in_export, true))
     throw invalid_line{"an export begins here, but the one before it is cut"};
-  at.is_in_export = version != nullptr;
-  at.has_all_timers = at.is_in_export && find_member(line, "lacks_timers") == nullptr;
-  if (left_out == nullptr || left_out->children.empty() || accepts_partial)
-    return true;
+  at.has_all_timers = find_member(first_line, "lacks_timers") == nullptr;
+  at.export_lines = 0;
+}
+
+void end_export(import_position& at, const json_codec::value& last_line, bool accepts_partial) {
+  if (!std::exchange(at.is_in_export, false))
+    throw invalid_line{"it is cut: an export ends here, but its first line is missing"};
+  at.has_all_timers = false;
+  if (accepts_partial)
+    return;
+  if (const auto* lines = find_member(last_line, "lines");
+      lines == nullptr || lines->text != std::to_string(at.export_lines))
+    throw invalid_line{"the export was written with another number of lines than its "
+                       + std::to_string(at.export_lines)
+                       + ". Add --partial if you have changed that on purpose"};
   std::string all;
-  for (const auto& x : left_out->children | std::views::take(10))
+  for (const auto& x : find_member(last_line, "left_out")->children | std::views::take(10))
     all += (all.empty() ? "" : ", ") + printable((x.key + ": " + x.text).substr(0, 100));
-  throw invalid_line{"the export couldn't carry everything (" + all
-                     + "). Export again when nothing is under way, or add --partial to do without"};
+  if (!all.empty())
+    throw invalid_line{
+      "the export couldn't carry everything (" + all
+      + "). Export again when nothing is under way, or add --partial to do without"};
 }
 
 void count_timer(import_block& to, const data::import_item& timer, const import_terms& terms) {
@@ -85,10 +93,13 @@ void add_line(import_block& to, data::import_item line, const import_terms& term
       throw invalid_line{"it needs a proposal-bytes-max of "
                          + std::to_string(2 * item_bytes(item))};
   }
-  if (line.is == part::element)
+  if (line.is == part::element) {
     at.unfinished = line.actor;
-  else
-    at = {.lines = at.lines, .is_in_export = at.is_in_export, .has_all_timers = at.has_all_timers};
+  } else {
+    at.unfinished.clear();
+    at.items = at.timer_bytes = 0;
+  }
+  ++at.export_lines;
 }
 
 /// Each round has one command for each shard that has items left.
@@ -143,7 +154,12 @@ reply<import_block> parse_import(const handler_table& table, std::string_view li
       if (!line.starts_with('{') && says_nothing(line))
         continue;
       const auto object = actor_lines::parse_object(line);
-      if (!take_frame_line(part.end, object, terms.accepts_partial))
+      const auto has = [&](auto name) { return find_member(object, name) != nullptr; };
+      if (!has("name") && has("export"))
+        begin_export(part.end, object);
+      else if (!has("name") && has("left_out"))
+        end_export(part.end, object, terms.accepts_partial);
+      else
         add_line(part, actor_lines{table}.parse(object), terms);
     }
   } catch (...) {

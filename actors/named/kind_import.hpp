@@ -13,11 +13,13 @@ struct import_position {
   uint64_t timer_bytes = 0;    ///< The same.
   bool is_in_export = false;   ///< An export's first line has come, and its last one hasn't.
   bool has_all_timers = false; ///< That export has them.
+  uint64_t export_lines = 0;   ///< Those of its actors, so far.
 };
 
 template <class F>
 auto inspect(F& f, import_position& x) {
-  return f(x.lines, x.unfinished, x.items, x.timer_bytes, x.is_in_export, x.has_all_timers);
+  return f(x.lines, x.unfinished, x.items, x.timer_bytes, x.is_in_export, x.has_all_timers,
+           x.export_lines);
 }
 
 /// Some whole lines of a file, converted.

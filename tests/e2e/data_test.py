@@ -46,7 +46,7 @@ class Data(ProcessTest):
         done = cluster.run_tool("export", "product")
         self.assertEqual(done.returncode, 0, done.stderr)
         first, *lines, last = done.stdout.split("\n")[:-1]
-        self.assertEqual((first, last), ('{"export":2}', '{"left_out":{}}'))
+        self.assertEqual([json.loads(first), json.loads(last)], [{"export": 2}, {"lines": len(lines), "left_out": {}}])
         return "".join(x + "\n" for x in lines)
 
     def test_an_export_is_the_imported_file_with_any_number_of_shards(self):
@@ -83,7 +83,9 @@ class Data(ProcessTest):
                             (line(export=2) + product("b"), "it is cut"),
                             (line(export=2) * 2, "line 3: an export begins here"),
                             (line(export=3), "line 2: a newer release"),
-                            (line(left_out={"dead_letters": 2}), "(dead_letters: 2)"),
+                            (line(lines=1, left_out={}), "its first line is missing"),
+                            (line(export=2) + line(lines=1, left_out={}), "another number of lines than its 0"),
+                            (line(export=2) + line(lines=0, left_out={"dead_letters": 2}), "(dead_letters: 2)"),
                             (line(name="b", timer="1", due_ns="1", message="offer()", arguments=""), "no command"),
                             (product("b", "x" * 9_000_000), "line 2: it has more than")]:
             self.assertIn(cause, self.load(cluster, product("a") + rest, status=1))
@@ -92,6 +94,8 @@ class Data(ProcessTest):
     def test_a_file_of_the_wrong_sort_is_named(self):
         cluster, file = self.start(1), self.directory / "products"
         self.assertIn("No such file", cluster.tool("import", "product", file, status=2))
+        file.write_text(cluster.run_tool("export", "nothing").stdout)
+        self.assertIn("it is cut", cluster.tool("import", "product", file, status=1))
         self.assertIn("directory", cluster.tool("import", "product", self.directory, status=2))
         for module in gzip, lzma:
             file.write_bytes(module.compress(product("a").encode()))

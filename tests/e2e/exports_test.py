@@ -43,7 +43,7 @@ class Exports(DocumentCase):
         wait_until("the timers", lambda: self.call_each(new, 20, "count") == [2, 2] + [1] * 18
                    and new.call("document/many/count") == 1200, TIMEOUT_SECONDS)
         self.assertEqual([x["name"] for x in self.export(new) if "timer" in x], ["0", "1"])
-        self.load(new, [x for x in lines if "timer" not in x], "--replace")
+        self.load(new, [x for x in lines if "timer" not in x], "--replace", "--partial")
         self.assertEqual([x for x in self.export(new) if "timer" in x], [])
 
     def test_the_largest_states_travel(self):
@@ -60,8 +60,7 @@ class Exports(DocumentCase):
         old, new = self.start(2), self.start(1)
         old.call("document/a/refuse_later", {})
         old.call("document/b/view", {"times": 7})
-        wait_until("the dead letter", lambda: self.export(old)[-1] == {"left_out": {"dead_letters": 1}},
-                   TIMEOUT_SECONDS)
+        wait_until("the dead letter", lambda: self.export(old)[-1]["left_out"] == {"dead_letters": 1}, TIMEOUT_SECONDS)
         lines = self.export(old)
         self.assertIn("--partial", self.load(new, lines, status=1))
         self.assertIn("it is cut", self.load(new, lines[:-1], "--partial", status=1))

@@ -63,7 +63,7 @@ int64_t read_large_number(const json_codec::value& line, const char* name) {
   int64_t number = 0;
   if (const auto read = std::from_chars(digits.data(), end, number);
       read.ptr != end || read.ec != std::errc{} || number < 0)
-    throw invalid_line{"'" + std::string{name} + "' isn't a whole number from 0 on"};
+    throw invalid_line{"'" + std::string{name} + "' must be a whole number from 0 to 2^63 - 1"};
   return number;
 }
 

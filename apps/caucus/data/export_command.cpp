@@ -57,8 +57,13 @@ private:
   std::string_view rest_;
 };
 
+struct export_counts {
+  uint64_t actors = 0;
+  uint64_t lines = 0;
+};
+
 /// Merges the shards by name, so that the file doesn't depend on their number.
-uint64_t export_shards(std::deque<exported_shard>& shards) {
+export_counts export_shards(std::deque<exported_shard>& shards) {
   constexpr size_t output_bytes = size_t{1} << 20;
   const auto is_later = [](const exported_shard* a, const exported_shard* b) {
     return a->name > b->name;
@@ -70,8 +75,10 @@ uint64_t export_shards(std::deque<exported_shard>& shards) {
   progress_line progress;
   std::string output;
   std::string last_name;
-  uint64_t actors = 0;
-  for (uint64_t lines = 1; !waiting.empty(); ++lines) {
+  export_counts counts;
+  auto& [actors, lines] = counts;
+  while (!waiting.empty()) {
+    ++lines;
     auto* first = waiting.top();
     waiting.pop();
     output += first->line;
@@ -85,28 +92,38 @@ uint64_t export_shards(std::deque<exported_shard>& shards) {
       progress.show(std::to_string(actors) + " actors, " + std::to_string(lines) + " lines");
     }
   }
-  return actors;
+  return counts;
+}
+
+std::deque<exported_shard> begin_export(kind_pages& pages) {
+  json first_line{{"export", 2}};
+  std::deque<exported_shard> shards;
+  try {
+    do
+      shards.emplace_back(pages, shards.size());
+    while (shards.size() < shards.front().shard_count());
+  } catch (const failure&) {
+    print_lines(first_line.dump() + '\n'); // An import would take an empty file for a whole one.
+    throw;
+  }
+  if (shards.front().left_out.contains(lack_of_timers))
+    first_line["lacks_timers"] = true;
+  print_lines(first_line.dump() + '\n');
+  return shards;
 }
 
 } // namespace
 
 int run_export(const cluster_options& options) {
   kind_pages pages{options};
-  std::deque<exported_shard> shards;
-  do
-    shards.emplace_back(pages, shards.size());
-  while (shards.size() < shards.front().shard_count());
+  auto shards = begin_export(pages);
   try {
-    json first_line{{"export", 2}};
-    if (shards.front().left_out.contains(lack_of_timers))
-      first_line["lacks_timers"] = true;
-    print_lines(first_line.dump() + '\n');
-    const auto actors = export_shards(shards);
+    const auto [actors, lines] = export_shards(shards);
     std::map<std::string, int64_t> left_out;
     for (const auto& shard : shards)
       for (const auto& [what, count] : shard.left_out)
         left_out[what] += count;
-    print_lines(json{{"left_out", left_out}}.dump() + '\n');
+    print_lines(json{{"lines", lines}, {"left_out", left_out}}.dump() + '\n');
     std::cerr << "actors exported: " << actors << '\n';
     if (!left_out.empty())
       std::cerr << "caucus: an export can't carry " << json(left_out)
