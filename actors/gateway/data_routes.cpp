@@ -57,7 +57,7 @@ void answer_feed_settings(const kind_request& request, uint64_t keep_bytes,
   const nlohmann::json settings{{"is_on", now.value().is_on},
                                 {"keep_seconds", now.value().keep_seconds},
                                 {"keep_changes", now.value().keep_changes}};
-  if (!request.has_newest_level)
+  if (!request.has_level_15)
     return request.exchange->answer(to_response(settings.dump()));
   limit_feed(request.kind, keep_bytes, [request, settings](const reply<uint64_t>& bytes) {
     if (const auto* refused = bytes.refused())
@@ -124,7 +124,7 @@ void serve_feed_settings(const kind_request& request) {
     throw refused_request{"'state' must be on or off"};
   if (wanted.keep_seconds > data::change_feed::keep_seconds_max)
     throw refused_request{"a feed keeps changes for at most 366 days"};
-  if (keep_bytes != 0 && !request.has_newest_level)
+  if (keep_bytes != 0 && !request.has_level_15)
     throw refused_request{"'keep_bytes' needs "
                           + feature_level::describe(feature_level::release_0_4)};
   configure_feed(request.kind, wanted, std::bind_front(answer_feed_settings, request, keep_bytes));
@@ -159,7 +159,7 @@ void serve_export(const kind_request& request) {
         return refuse({"invalid_argument", "the kind has no such shard", 400});
       const data::export_query query{from, bytes_of_all_pages / hashes.size()};
       const auto shards = R"(,"shards":)" + std::to_string(hashes.size());
-      if (!request.has_newest_level)
+      if (!request.has_level_15)
         return ask_shards<data::export_page>(
           request.kind, {{hashes[shard], encode_own(commands::export_states, query)}}, refuse,
           [request, shards](auto pages) { answer_export(request, std::move(pages[0]), shards); });
@@ -177,7 +177,7 @@ void serve_import(const kind_request& request, uint64_t proposal_bytes_max) {
     throw refused_request{"workflows can't be imported, because an export lacks their timers and "
                           "messages; restore a backup"};
   request.allow_parameters({"mode", "run", "cursor", "partial"});
-  const import_terms terms{proposal_bytes_max, request.has_newest_level,
+  const import_terms terms{proposal_bytes_max, request.has_level_15,
                            request.find("partial") == "true"};
   const auto mode = request.find("mode");
   const data::import_batch settings{request.number("run", 0), mode == "replace"};

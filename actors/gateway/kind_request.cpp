@@ -118,7 +118,7 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
     auto request = open_kind(
       exchange, http::from_percent(path.substr(root.size(), slash - root.size())).value_or(""),
       finder);
-    request.has_newest_level = peers.gate->level() >= feature_level::release_0_4;
+    request.has_level_15 = peers.gate->level() >= feature_level::release_0_4;
     if (route == "changes" && !finder.streams()->add_waiting(exchange))
       return true;
     if (route == "changes")

@@ -14,7 +14,7 @@ struct kind_request {
   std::shared_ptr<const handler_table> table;
   kind_ptr kind;
   std::vector<std::pair<std::string, std::string>> parameters;
-  bool has_newest_level = false; ///< All nodes know the commands that release 0.4 adds.
+  bool has_level_15 = false; ///< All nodes know the commands that release 0.4 adds.
 
   /// A misspelled parameter must not widen a request. Only `equal` may be repeated.
   void allow_parameters(std::initializer_list<std::string_view> names) const;

@@ -12,8 +12,8 @@ struct import_position {
   uint64_t items = 0;          ///< Of that actor.
   uint64_t timer_bytes = 0;    ///< The same.
   bool is_in_export = false;   ///< An export's first line has come, and its last one hasn't.
-  bool has_all_timers = false; ///< That export has them.
-  uint64_t export_lines = 0;   ///< Those of its actors, so far.
+  bool has_all_timers = false; ///< The export includes its actors' timers.
+  uint64_t export_lines = 0;   ///< The lines of actors in the export so far.
 };
 
 template <class F>

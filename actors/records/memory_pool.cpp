@@ -62,7 +62,8 @@ void memory_pool::share::count(uint64_t bytes) {
     return;
   if (used > pool.promised_ + pool.limit_)
     pool.ask_largest(*this);
-  // Those who were asked are busy, so nobody else may grow.
+  // The holders that were asked haven't released their memory yet, so this one must release its
+  // own.
   if (cost_ != never_asked && used > pool.limit_ + pool.limit_ / 4) {
     const std::lock_guard guard{pool.mutex_};
     if (!should_release())

@@ -104,7 +104,7 @@ public:
   /// contained, and the trace and the agenda are kept (ADR 0056).
   upgrades::layout_ptr layout;
   bool depends_on_program = false; ///< An entry since the loaded snapshot needs this program.
-  std::array<uint64_t, 2> snapshot_bytes{}; ///< Of the records in this replica's last two.
+  std::array<uint64_t, 2> snapshot_bytes{}; ///< `table.bytes()` at the last two snapshots.
   /// Null without a node, and while a plain group stores nothing but its state and its effects.
   actor_board::gauge_ptr gauge;
   int64_t announced_ns = messaging::never_ns; ///< Since the agenda was last read.

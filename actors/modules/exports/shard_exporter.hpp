@@ -17,7 +17,7 @@ public:
 
     uint64_t format = 0;
     bool with_timers = false;
-    bool has_timers = false; ///< The shard, now. A copy may have some without that.
+    bool has_timers = false; ///< Whether the shard has timers now. An older copy may differ.
     std::map<std::string, uint64_t> left_out{}; ///< By the other modules.
   };
 

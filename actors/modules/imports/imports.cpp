@@ -19,7 +19,7 @@ reply<data::import_counts> imports::take(data::import_batch batch) {
       continue;
     if (!context_.layout)
       return refusal{"version_mismatch", context_.refusal_before_layout()->what, 503};
-    // Replicas with other programs would disagree on this.
+    // Only the leader checks this, because replicas may run different programs.
     if (context_.draft
         && !timers_.is_in_version(messaging::decode<messaging::portable_timer>(item.value).content))
       return refusal{
