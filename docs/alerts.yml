@@ -257,7 +257,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The disk of {{ $labels.instance }} has no room for snapshots or scratch files"
+          summary: "The disk of {{ $labels.instance }} has no room for snapshots or the database"
           description: >-
             The node can't shorten its log, and replicas that are behind can't catch up. Delete other files on this file
             system, or enlarge it. The node goes on by itself.

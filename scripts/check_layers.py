@@ -55,7 +55,7 @@ ROOMS = {
         "disk": set(),
         "records": set(),
         "snapshots": {"disk"},
-        "database": {"disk"},
+        "database": {"disk", "records", "snapshots", "log"},
         "log": {"disk", "records", "snapshots"},
     },
     "actors": {

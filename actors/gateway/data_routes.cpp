@@ -80,6 +80,8 @@ void answer_check(const kind_request& request, const import_block& part) {
                              std::span{part.identities}.size_bytes()});
   auto answer = describe_position(part.end);
   answer["identities"] = std::move(identities);
+  answer["has_timers"] =
+    std::ranges::contains(part.items, data::import_item::timers, &data::import_item::collection);
   request.exchange->answer(to_response(answer.dump()));
 }
 

@@ -67,6 +67,8 @@ replica_actor::behavior_type group_replica::shared_behavior() {
     message_handler<const group_snapshot_damaged&, &self::on_snapshot_damaged>(),
     message_handler<const group_marked&, &self::on_marked>(),
     message_handler<const group_make_snapshot&, &self::on_snapshot_wanted>(),
+    message_handler<group_state_saved, &self::on_state_saved>(),
+    message_handler<group_look_at_files, &self::on_look_at_files>(),
     message_handler<const group_reconfigured&, &self::on_reconfigured>(),
     message_handler<const group_compared&, &self::on_compared>(),
     message_handler<const group_final_snapshot&, &self::on_final_snapshot>(),

@@ -145,6 +145,7 @@ void group_replica::announce_members() {
   members_ = core.members;
   was_demoted_ = was_demoted_ || !members_->is_voter(node_->options.id);
   gauge_->tell_members(members_);
+  review_schedule();
   note_lack();
   const auto generation = how_.descriptor.generation;
   report_members();

@@ -55,6 +55,7 @@ group_replica::group_replica(caf::actor_config& cfg, spelling::run_queue* home, 
   gauge_->tell_last(how_.recovered_last);
   if (how_.loaded)
     handed_out_ = how_.loaded->at.last.index;
+  snapshots_.is_saved = how_.loaded && how_.loaded->is_in_database;
   gauge_->committed = handed_out_.value();
   reported_.replay_end = std::max(handed_out_, how_.core.describe().commit);
 }
@@ -90,8 +91,10 @@ replica_actor::behavior_type group_replica::make_behavior() {
       for (const auto id : members_->members())
         warn_of_crashes(id);
     // The program may have changed since the snapshot. A peer that lacks earlier entries gets the
-    // state, because executing them again could have another outcome.
-    if (how_.loaded && storage_->progress->find(how_.descriptor.group.value()).finished_index != 0)
+    // state, because executing them again could have another outcome. A state in the
+    // database is made of outcomes.
+    if (how_.loaded && !snapshots_.is_saved
+        && storage_->progress->find(how_.descriptor.group.value()).finished_index != 0)
       step(raft::compact{how_.loaded->at.last.index, how_.loaded->wall_ns});
     if (how_.leads_first
         || (members_->voters == std::set{node_->options.id} && members_->outgoing.empty()))

@@ -99,7 +99,8 @@ private:
   /// Whether the next message runs no code of the application but its logger. The application is
   /// called to spawn the machine, log an election and drop a snapshot's view.
   [[nodiscard]] bool is_quick() const noexcept {
-    return machine_ && soft_.leader != node_id{} && !snapshots_.is_making;
+    return machine_ && soft_.leader != node_id{}
+           && (!snapshots_.is_making || snapshots_.awaits_sync);
   }
   template <class F>
   void run_for_dispatcher(const clock_reading& now, F&& work) noexcept;
@@ -219,6 +220,7 @@ private:
   void answer_if_full();
   void on_view(const group_view& x);
   void on_snapshot_made(const group_snapshot_made& x);
+  void forget_file(raft::entry_id last);
   /// Tells the log of one that is durable, and that it needs to begin after `begins_after` only.
   void mark(persistence::kept_snapshot durable, const raft::snapshot_boundary& begins_after);
   void on_marked(const group_marked& x);
@@ -235,6 +237,28 @@ private:
   persistence::kept_snapshot load_received(raft::entry_id last);
   void forget_superseded();
   void load_snapshot(const persistence::kept_snapshot& from);
+
+  // A state in the database (group_saved_state.cpp).
+  void on_state_saved(group_state_saved);
+  /// Whether each snapshot is a file too.
+  [[nodiscard]] bool keeps_files() const;
+  /// After a change of the members, the snapshots, or where the state is.
+  void review_schedule();
+  /// Whether the newest snapshot is a file where it should be in the database, or the reverse.
+  [[nodiscard]] bool is_newest_misplaced(bool needs_file);
+  [[nodiscard]] bool has_peer_behind(index_t last) const;
+  /// Asks for the database's flush if somebody waits for it.
+  void hurry_sync();
+  /// Takes the file of a snapshot that the database has too, unless the group keeps files.
+  void take_extra_file(made_snapshot& made);
+  void add_extra_file(replica_snapshots::extra_file added);
+  /// The database has made the files of the kept snapshots needless.
+  void drop_kept_files();
+  /// The newest snapshot with its bytes that ends at `at_least` or later, or null.
+  const persistence::kept_snapshot* find_for_peer(index_t at_least);
+  const persistence::kept_snapshot* find_for_reader(index_t last);
+  void keep_for_callers();
+  void on_look_at_files(group_look_at_files);
 
   // A state that differs from that of other replicas (group_healing.cpp).
   void on_compared(const group_compared& x);

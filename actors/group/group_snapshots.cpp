@@ -6,6 +6,8 @@
 
 #include "base/assert.hpp"
 
+#include <format>
+
 namespace caucus {
 
 using persistence::kept_snapshot;
@@ -38,9 +40,8 @@ void group_replica::on_read_snapshot(const read_snapshot& asked) {
   }
   snapshot_read what{
     .group = named_group(), .what = asked, .known = {}, .who = std::make_shared<caller>()};
-  for (const auto& one : snapshots_.kept)
-    if (one.at.last.index.value() == asked.index)
-      what.known = one;
+  if (const auto* found = find_for_reader(index_t{asked.index}))
+    what.known = *found;
   *what.who = std::move(who);
   send(storage_->snapshots, std::move(what));
 }
@@ -52,7 +53,9 @@ snapshot_group group_replica::named_group() const {
 void group_replica::make_snapshot_if_due() {
   // Not of a machine that still executes again what the log has: that one would be out of date.
   const bool is_there = handed_out_ >= how_.recovered_last.index;
-  if (is_there && !snapshots_.is_making && snapshots_.schedule.is_due(waited_ns_))
+  const auto& schedule = snapshots_.schedule;
+  if (is_there && !snapshots_.is_making && schedule.is_due(waited_ns_)
+      && (schedule.is_overdue() || !has_peer_behind(snapshots_.newest().index)))
     make_snapshot();
 }
 
@@ -65,8 +68,12 @@ void group_replica::answer_if_full() {
 }
 
 void group_replica::make_snapshot() {
-  if (fault_ || snapshots_.is_making)
+  if (fault_)
     return;
+  if (snapshots_.is_making)
+    return hurry_sync();
+  const bool needs_file =
+    std::exchange(snapshots_.peer_waits, false) || !snapshots_.callers.empty() || keeps_files();
   if (how_.core.lacks_state()) {
     end_snapshot(failed_outcome(errc::snapshot_failed,
                                 "this node has lost the group's state and is waiting for the "
@@ -80,14 +87,14 @@ void group_replica::make_snapshot() {
     return;
   }
   if (const auto newest = snapshots_.newest().index;
-      newest != index_t{} && handed_out_ <= newest) { // Nothing new: spares the machine a copy.
-    end_snapshot(newest_snapshot());
+      newest != index_t{} && handed_out_ <= newest && !is_newest_misplaced(needs_file)) {
+    end_snapshot(newest_snapshot()); // Nothing new: spares the machine a copy.
     return;
   }
   snapshots_.is_making = true;
   refresh_now();
   snapshots_.schedule.begin(waited_ns_);
-  send(machine(), machine_take_view{});
+  send(machine(), machine_take_view{.may_save = true, .needs_image = needs_file});
 }
 
 void group_replica::on_view(const group_view& x) {
@@ -103,12 +110,16 @@ void group_replica::on_view(const group_view& x) {
     end_snapshot(failed_outcome(errc::snapshot_failed, "this replica's state is being replaced"));
     return;
   }
-  if (!*x.image) {
+  snapshots_.is_saved = x.saved_bytes.has_value();
+  if (!*x.image && !x.saved_bytes) {
     snapshots_.schedule.turn_off();
     end_snapshot(failed_outcome(errc::snapshot_failed, "the state machine has no snapshots"));
     return;
   }
-  if (x.index <= snapshots_.newest().index) {
+  const auto newest = snapshots_.newest().index;
+  const bool is_of_database =
+    x.saved_bytes || (x.index == newest && snapshots_.is_newest_in_database());
+  if (x.index < newest || (x.index == newest && !is_of_database)) {
     end_snapshot(newest_snapshot());
     return;
   }
@@ -126,35 +137,57 @@ void group_replica::on_view(const group_view& x) {
       failed_outcome(errc::snapshot_failed, "this node doesn't know the group's members yet"));
     return;
   }
-  send(storage_->snapshots,
-       snapshot_make{{named_group(), std::move(at), x.wall_ns, *x.image}, replica_actor{this}});
+  send(storage_->snapshots, snapshot_make{{named_group(), std::move(at), x.wall_ns, *x.image, false,
+                                           x.saved_bytes, is_of_database},
+                                          replica_actor{this}});
+  snapshots_.awaits_sync = !*x.image;
+  hurry_sync();
 }
 
 void group_replica::on_snapshot_made(const group_snapshot_made& x) {
   if (healing_ == healing::setting_aside)
     return on_set_aside(x.made);
-  const auto group = how_.descriptor.group;
+  snapshots_.awaits_sync = false;
   if (!x.made) {
     node_->log().warning("group=" + how_.descriptor.name + " event=snapshot_failed reason=\""
                          + to_string(x.made.reason()) + "\"");
     end_snapshot(failed_outcome(errc::snapshot_failed, to_string(x.made.reason())));
     return;
   }
-  auto made = x.made->snapshot;
+  auto made = *x.made;
+  const auto last = made.snapshot.at.last;
+  const bool is_remade =
+    last == snapshots_.newest() && (snapshots_.is_saved || snapshots_.is_newest_in_database());
   // A newer one was installed meanwhile: it stays (N-09, S-52).
-  if (fault_ || made.at.last.index <= snapshots_.newest().index) {
-    if (made.at.last != snapshots_.newest())
-      send(storage_->snapshots, snapshot_forget{group, made.at.last});
+  if (fault_ || (last.index <= snapshots_.newest().index && !is_remade)) {
+    if (last != snapshots_.newest())
+      forget_file(last);
     end_snapshot(failed_outcome(errc::snapshot_failed, "a newer snapshot was installed meanwhile"));
     return;
   }
-  snapshots_.schedule.finish(x.made->bytes);
-  snapshots_.newest_bytes = x.made->bytes;
-  // The log stays back to the one before: if this one turns out to be damaged, that is the way.
+  snapshots_.schedule.finish(made.bytes);
+  snapshots_.newest_bytes = made.bytes;
+  take_extra_file(made);
+  const bool is_in_database = made.snapshot.is_in_database;
+  if (is_remade) { // The log knows it.
+    if (is_in_database)
+      drop_kept_files();
+    else
+      snapshots_.kept.front().is_in_database = false;
+    return end_snapshot(newest_snapshot());
+  }
+  // The log stays back to the one before: if this one turns out to be damaged, that is the way. The
+  // database has no older state, so there only a peer can need those entries.
   const auto previous =
     snapshots_.kept.empty() ? raft::snapshot_boundary{} : snapshots_.kept.front().at;
-  const auto begins_after = node_->options.snapshots_kept == 1 ? made.at : previous;
-  mark(std::move(made), begins_after);
+  const bool keeps_one =
+    node_->options.snapshots_kept == 1 || (is_in_database && !has_peer_behind(last.index));
+  mark(made.snapshot, keeps_one ? made.snapshot.at : previous);
+}
+
+void group_replica::forget_file(raft::entry_id last) {
+  if (snapshots_.find_extra(last.index) == nullptr)
+    send(storage_->snapshots, snapshot_forget{how_.descriptor.group, last});
 }
 
 void group_replica::mark(kept_snapshot durable, const raft::snapshot_boundary& begins_after) {
@@ -190,12 +223,15 @@ void group_replica::on_marked(const group_marked& x) {
 void group_replica::keep(kept_snapshot newest) {
   for (const auto& last : std::exchange(snapshots_.unwanted, {}))
     if (last != newest.at.last) // Else the new one has its name.
-      send(storage_->snapshots, snapshot_forget{how_.descriptor.group, last});
+      forget_file(last);
   auto& kept = snapshots_.kept;
   kept.insert(kept.begin(), std::move(newest));
+  if (snapshots_.is_newest_in_database())
+    drop_kept_files();
   const auto wanted = static_cast<size_t>(node_->options.snapshots_kept);
-  while (kept.size() > std::min(wanted, persistence::snapshots_kept)) {
-    if (!kept.back().is_small)
+  while (kept.size() > std::min(wanted, persistence::snapshots_kept)
+         || kept.back().at.last.index < snapshots_.marking_cuts.upto) {
+    if (kept.back().has_file())
       send(storage_->snapshots, snapshot_forget{how_.descriptor.group, kept.back().at.last,
                                                 persistence::spare_snapshot_files(wanted)});
     kept.pop_back();
@@ -212,6 +248,11 @@ outcome group_replica::newest_snapshot() const {
 
 void group_replica::end_snapshot(const outcome& told) {
   snapshots_.is_making = false;
+  review_schedule();
+  if (told.kind == outcome_kind::committed)
+    keep_for_callers();
+  else
+    snapshots_.peer_waits = false;
   if (std::exchange(heals_after_snapshot_, false) && difference_)
     send(this, group_compared{handed_out_, *difference_, true});
   auto late = std::exchange(snapshots_.late_callers, {});
@@ -222,7 +263,7 @@ void group_replica::end_snapshot(const outcome& told) {
   if (told.kind != outcome_kind::committed) {
     for (auto& who : late)
       who.answer(told);
-  } else if (!late.empty() || snapshots_.stop_ticket) {
+  } else if (!late.empty() || snapshots_.stop_ticket || snapshots_.peer_waits) {
     snapshots_.callers = std::move(late);
     make_snapshot();
   }
@@ -235,12 +276,13 @@ void group_replica::send_snapshot(const raft::snapshot_wanted& wanted) {
     return;
   // What was compacted, a snapshot goes beyond: the newest is the one that helps most. But who has
   // lost its state may have compacted more than we have. It asks again from time to time.
-  if (snapshots_.newest().index < wanted.at_least) {
+  const auto* found = find_for_peer(wanted.at_least);
+  if (found == nullptr) {
+    snapshots_.peer_waits = snapshots_.is_saved || snapshots_.is_newest_in_database();
     make_snapshot();
     return;
   }
-  send(storage_->snapshots,
-       snapshot_send{named_group(), wanted.to, snapshots_.kept.front(), replica_actor{this}});
+  send(storage_->snapshots, snapshot_send{named_group(), wanted.to, *found, replica_actor{this}});
 }
 
 // Whoever asks for one again gets the older one, or the one that is made now: without it a peer
@@ -248,11 +290,16 @@ void group_replica::send_snapshot(const raft::snapshot_wanted& wanted) {
 void group_replica::on_snapshot_damaged(const group_snapshot_damaged& x) {
   auto& kept = snapshots_.kept;
   const auto* found = persistence::find(kept, x.last);
-  if (fault_ || found == nullptr)
+  const auto* extra = snapshots_.find_extra(x.last.index);
+  if (fault_ || (extra == nullptr && (found == nullptr || found->is_in_database)))
     return;
   node_->log().warning("group=" + how_.descriptor.name
                        + " event=snapshot_damaged index=" + std::to_string(x.last.index.value())
                        + " reason=\"" + to_string(x.reason) + "\"");
+  if (extra != nullptr) { // The peer's next request makes another one.
+    snapshots_.extra.erase(snapshots_.extra.begin() + (extra - snapshots_.extra.data()));
+    return forget_file(x.last);
+  }
   if (!found->is_small)
     snapshots_.unwanted.push_back(x.last);
   kept.erase(kept.begin() + (found - kept.data()));
@@ -265,7 +312,9 @@ void group_replica::on_snapshot_sent(const group_snapshot_sent& x) {
 
 void group_replica::on_snapshot_wanted(const group_make_snapshot& x) {
   // Else the next one will let them go; but a full disk has no next one.
-  if (x.last > snapshots_.newest().index || !storage_->room.is_there())
+  const auto newest = snapshots_.newest().index;
+  const bool waits = x.can_wait && snapshots_.is_saved && !keeps_files() && has_peer_behind(newest);
+  if ((x.last > newest && !waits) || !storage_->room.is_there())
     make_snapshot();
 }
 
@@ -279,13 +328,16 @@ void group_replica::on_snapshot_received(const group_snapshot_received& x) {
     step(raft::snapshot_installed{x.got.at, x.got.wall_ns});
   flush();
   const auto rest = std::exchange(snapshots_.received, std::nullopt);
-  if (!rest || rest->is_small || persistence::find(snapshots_.kept, rest->at.last) != nullptr)
+  if (!rest || rest->is_small)
+    return;
+  if (const auto* known = persistence::find(snapshots_.kept, rest->at.last);
+      known != nullptr && !known->is_in_database)
     return;
   // The core didn't need it. The one that is being made may be the same file.
   if (snapshots_.is_making)
     snapshots_.unwanted.push_back(rest->at.last);
   else
-    send(storage_->snapshots, snapshot_forget{how_.descriptor.group, rest->at.last});
+    forget_file(rest->at.last);
 }
 
 // Returned for the log, which begins anew.
@@ -321,6 +373,11 @@ kept_snapshot group_replica::load_received(raft::entry_id last) {
   CAUCUS_ASSERT(snapshots_.received && snapshots_.received->at.last == last);
   auto got = *std::exchange(snapshots_.received, std::nullopt);
   load_snapshot(got);
+  snapshots_.is_saved = false; // Until the machine says so again.
+  review_schedule();
+  for (const auto& x : std::exchange(snapshots_.extra, {})) // They may have a wrong state.
+    if (x.snapshot.at.last != last)
+      forget_file(x.snapshot.at.last);
   gauge_->lacks_state = false;
   end_healing(last.index);
   reported_.replay_end = std::max(reported_.replay_end, last.index);
@@ -337,14 +394,21 @@ void group_replica::forget_superseded() {
     if (snapshots_.persisted < x.log_restart || snapshots_.applied < x.loaded)
       return false;
     for (const auto& file : x.files)
-      send(storage_->snapshots, snapshot_forget{how_.descriptor.group, file});
+      forget_file(file);
     return true;
   });
 }
 
 void group_replica::load_snapshot(const kept_snapshot& from) {
-  const auto open = [store = storage_->store, group = how_.descriptor.group, from] {
-    return store->open(group, from);
+  const auto tell = [node = node_, name = how_.descriptor.name](uint64_t bytes, uint64_t of) {
+    node->log().info(
+      std::format("group={} event=loading_snapshot bytes={} of={}", name, bytes, of));
+  };
+  const auto open = [store = storage_->store, group = how_.descriptor.group, from, tell,
+                     is_shard = how_.is_shard]() -> result<std::unique_ptr<snapshot_source>> {
+    if (auto room = is_shard ? store->check_room_for_copy(group, from) : result<void>{}; !room)
+      return room.reason();
+    return store->open(group, from, tell);
   };
   // A replica that the cluster has opened stops, and is opened again. The program's own can't be.
   const auto await_room = [node = node_, storage = storage_,
@@ -358,7 +422,10 @@ void group_replica::load_snapshot(const kept_snapshot& from) {
       node->environment->pause(pause);
     return !node->is_stopping;
   };
-  send(machine(), machine_restore{from.at.last.index, from.wall_ns, open, await_room});
+  machine_restore order{from.at.last, from.wall_ns, open, await_room};
+  if (from.is_in_database)
+    order.open = nullptr;
+  send(machine(), std::move(order));
 }
 
 } // namespace caucus

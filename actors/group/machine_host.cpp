@@ -37,7 +37,7 @@ machine_actor::behavior_type machine_host::shared_behavior() {
     [](machine_apply& batch) { self::actor().on_apply(*batch.work); },
     [](machine_query& asked) { self::actor().on_query(asked); },
     [](machine_status& asked) { self::actor().guarded([&] { self::actor().tell_status(asked); }); },
-    [](machine_take_view) { self::actor().on_take_view(); },
+    [](machine_take_view asked) { self::actor().on_take_view(asked); },
     [](const machine_restore& from) { self::actor().on_restore(from); },
     [](const machine_listen& x) { self::actor().on_listen(x); },
     [](machine_release_memory) { self::actor().on_release_memory(); },
@@ -57,10 +57,24 @@ void machine_host::on_query(machine_query& asked) {
   paced([&] { answer_all(*asked.all); });
 }
 
-void machine_host::on_take_view() {
-  const at_work now{*how_.place};
-  if (!fault_)
-    take_view();
+void machine_host::on_take_view(machine_take_view asked) {
+  group_view view{applied_, wall_ns_, std::shared_ptr<const machine_image>{},
+                  calls_ && !calls_->difference.empty()};
+  const bool is_done = guarded([&] {
+    worker::step_aside();           // Perhaps it copies the whole state.
+    if (kept_ && *kept_ > applied_) // Its state is of an index that the session table hasn't seen.
+      view.image = error{errc::machine_failed, "the machine is still ahead of the replay"};
+    else if (monitor_.awaits_check())
+      view.image = error{errc::machine_failed, "the machine is still replaying its log"};
+    else if (asked.may_save && belongs_in_database())
+      save_for(view);
+    if (view.saved_bytes && !asked.needs_image)
+      shard_->note_snapshot();
+    else if (view.image)
+      take_view(view);
+  });
+  if (is_done)
+    send(how_.replica, std::move(view));
 }
 
 void machine_host::on_restore(const machine_restore& from) {
@@ -69,18 +83,25 @@ void machine_host::on_restore(const machine_restore& from) {
     while (!loaded && loaded.reason().code == errc::no_space && from.await_room
            && from.await_room())
       loaded = load(from);
-    if (!loaded)
+    if (how_.slot)
+      how_.slot->beginning.reset();
+    if (!loaded) {
       fail({loaded.reason().code, "loading the snapshot that ends at "
-                                    + std::to_string(from.index.value()) + ": "
+                                    + std::to_string(from.last.index.value()) + ": "
                                     + loaded.reason().what});
-    else
+    } else {
       send(how_.replica, group_applied{applied_});
+      begin_saving();
+    }
     tell_listeners(); // Of what the snapshot has left out.
   });
 }
 
 void machine_host::on_release_memory() {
-  guarded([this] { traced_->release_memory(); });
+  guarded([this] {
+    save_if_wanted();
+    traced_->release_memory();
+  });
 }
 
 void machine_host::on_listen(const machine_listen& x) {
@@ -171,6 +192,7 @@ void machine_host::on_exit() {
   calls_.reset();
   has_calls_ = false;
   how_.machine.reset();
+  how_.slot.reset();
   listeners_.clear();
   how_.replica = nullptr;
 }
@@ -188,6 +210,7 @@ void machine_host::apply_all(machine_work& batch) {
     if (monitor_.needs_entry(next->id.index, batch.entries.back()->id.index))
       monitor_.after_entry(next->id.index, next->wall_ns);
     applied_ = next->id.index;
+    applied_term_ = next->id.term;
     wall_ns_ = next->wall_ns;
     if (waiting != batch.callers.end() && waiting->index == applied_) { // An entry has at most one.
       if (waiting->who.is_waiting()) {
@@ -196,6 +219,7 @@ void machine_host::apply_all(machine_work& batch) {
       }
       ++waiting;
     }
+    save_if_wanted();
     if (wakes)
       wakes->hand_over_if_late();
   }
@@ -325,6 +349,8 @@ outcome machine_host::answer(const shared_bytes& asked) {
   how_.place->count_call();
   try {
     auto told = how_.machine->query(asked);
+    if (how_.slot && how_.slot->is_revoked())
+      return failed_outcome(errc::node_stopped, "the group was closed on this node");
     if (told)
       return {.kind = outcome_kind::committed, .index = seen().value(), .reply = *std::move(told)};
     const bool is_deferred = code_of_refusal(told.reason()) == errc::call_deferred;
@@ -369,27 +395,20 @@ std::string machine_host::describe() const {
 }
 
 // It changes nothing, so a failure concerns the snapshot alone.
-void machine_host::take_view() {
-  worker::step_aside(); // Perhaps it copies the whole state.
-  group_view view{applied_, wall_ns_, std::shared_ptr<const machine_image>{},
-                  calls_ && !calls_->difference.empty()};
+void machine_host::take_view(group_view& into) {
   try {
-    if (kept_ && *kept_ > applied_) // Its state is of an index that the session table hasn't seen.
-      view.image = error{errc::machine_failed, "the machine is still ahead of the replay"};
-    else if (monitor_.awaits_check())
-      view.image = error{errc::machine_failed, "the machine is still replaying its log"};
-    else if (auto state = how_.machine->take_view())
-      view.image = std::make_shared<const machine_image>(
+    if (auto state = how_.machine->take_view())
+      into.image = std::make_shared<const machine_image>(
         machine_image{.sessions = sessions_.save(), .state = std::move(state)});
   } catch (...) {
-    view.image = error{errc::machine_failed, "taking a view threw: " + describe_thrown()};
+    into.image = error{errc::machine_failed, "taking a view threw: " + describe_thrown()};
   }
-  send(how_.replica, std::move(view));
 }
 
 result<void> machine_host::load(const machine_restore& from) {
   worker::step_aside();
-  auto source = from.open();
+  const auto index = from.last.index;
+  auto source = open_source(from);
   if (!source)
     return std::move(source).reason();
   const auto rule =
@@ -397,7 +416,7 @@ result<void> machine_host::load(const machine_restore& from) {
   auto sessions = read_sessions(**source, rule);
   if (!sessions)
     return std::move(sessions).reason();
-  if (sessions->applied() != from.index)
+  if (sessions->applied() != index)
     return error{errc::malformed,
                  "its sessions end at " + std::to_string(sessions->applied().value())};
   sessions_ = *std::move(sessions);
@@ -406,11 +425,12 @@ result<void> machine_host::load(const machine_restore& from) {
     calls_->difference.clear();
     send_outcomes();
   }
-  listeners_.miss(from.index.value() - std::min(applied_, from.index).value());
-  applied_ = from.index;
+  listeners_.miss(index.value() - std::min(applied_, index).value());
+  applied_ = index;
+  applied_term_ = from.last.term;
   wall_ns_ = from.wall_ns;
-  if (kept_ && *kept_ >= from.index) { // What it has itself is newer (ADR 0010).
-    how_.machine->pass({.index = from.index, .wall_ns = from.wall_ns, .is_replay = true});
+  if (kept_ && *kept_ >= index) { // What it has itself is newer (ADR 0010).
+    how_.machine->pass({.index = index, .wall_ns = from.wall_ns, .is_replay = true});
     return {};
   }
   if (auto restored = how_.machine->restore(**source); !restored)
@@ -422,7 +442,7 @@ result<void> machine_host::load(const machine_restore& from) {
   if (*left != 0)
     return error{errc::malformed, "the state machine didn't read the whole snapshot"};
   has_changed_over_ = shard_ != nullptr && shard_->has_changed_over();
-  monitor_.after_restore(from.index, from.wall_ns);
+  monitor_.after_restore(index, from.wall_ns);
   return {};
 }
 

@@ -38,6 +38,7 @@ public:
     // Only for a shard.
     size_t entry_bytes_max = size_t{1} << 20;
     std::function<std::shared_ptr<void>()> hold_node = [] { return nullptr; };
+    std::shared_ptr<persistence::state_slot> slot{}; ///< Null: its state is never saved.
   };
 
   machine_host(caf::actor_config& cfg, spelling::run_queue* home, setup how);
@@ -89,7 +90,7 @@ private:
   static machine_actor::behavior_type shared_behavior();
   void on_apply(machine_work& batch);
   void on_query(machine_query& asked);
-  void on_take_view();
+  void on_take_view(machine_take_view asked);
   void on_restore(const machine_restore& from);
   void on_listen(const machine_listen& x);
   void on_release_memory();
@@ -112,7 +113,7 @@ private:
   /// What was executed, to those who have heard the last.
   void tell_listeners();
   [[nodiscard]] std::string describe() const;
-  void take_view();
+  void take_view(group_view& into);
   result<void> load(const machine_restore& from);
   /// For the application's code: if it throws, the group is quarantined with the reason.
   template <class F>
@@ -144,14 +145,30 @@ private:
   void drop_copies_later();
   void on_drop_copies();
 
+  // machine_host_saving.cpp
+  [[nodiscard]] bool belongs_in_database() const;
+  /// Between two entries.
+  void save_if_wanted() {
+    if (records_ != nullptr && records_->wants_saving() && belongs_in_database())
+      save_state();
+  }
+  /// Saves a state that has come to belong in the database, and tells the replica.
+  void begin_saving();
+  /// Returns the state's size, or nothing if the disk is full.
+  std::optional<uint64_t> save_state();
+  /// For a snapshot.
+  void save_for(group_view& view);
+  result<std::unique_ptr<snapshot_source>> open_source(const machine_restore& from);
+
   std::optional<machine_work> taken_; ///< Comes before the messages in the mailbox.
   std::atomic<uint64_t> executed_{0}; ///< `applied_` after the last whole batch.
   setup how_;
   traced_machine* traced_ = dynamic_cast<traced_machine*>(how_.machine.get());
-  // These three are null unless the group is a shard.
+  // These four are null unless the group is a shard.
   outcomes::outcome_machine* const shard_ = traced_ != nullptr ? traced_->as_shard() : nullptr;
   const std::shared_ptr<outcomes::handler_watch> watch_ =
     shard_ != nullptr ? shard_->watch() : nullptr;
+  records::record_table* const records_ = shard_ != nullptr ? &shard_->records() : nullptr;
   std::unique_ptr<shard_calls> calls_;
   std::atomic<bool> has_calls_{false};
   std::atomic<bool> has_changed_over_{false};
@@ -163,6 +180,7 @@ private:
   machine_speed speed_;
   command_listeners listeners_;
   index_t applied_;
+  term_t applied_term_;
   std::optional<std::string> fault_; ///< Why nothing is executed any more.
   std::optional<index_t> executing_; ///< Now; left behind by a machine that throws.
   int64_t wall_ns_ = 0;              ///< Of the entry there.

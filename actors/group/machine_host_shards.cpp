@@ -49,6 +49,7 @@ outcome machine_host::pass_over() {
 }
 
 void machine_host::after_shard_entries() {
+  begin_saving();
   if (!calls_->difference.empty()) {
     send(how_.replica, group_compared{applied_, calls_->difference, true});
     calls_->leader.stop();

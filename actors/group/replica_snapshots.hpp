@@ -22,9 +22,17 @@ struct replica_snapshots {
     index_t loaded;
   };
 
+  /// A file that was made on demand, of a state in the database. The log needn't know it.
+  struct extra_file {
+    persistence::kept_snapshot snapshot;
+    uint64_t bytes = 0;
+    int minutes_left = 0;
+  };
+
   // What each ready looks at comes before `kept`.
   snapshot_schedule schedule;
   bool is_making = false;
+  bool awaits_sync = false; ///< The one being made has no image, and waits for the database.
   boxed<persistence::kept_snapshot> marking; ///< Made; the log is being told,
   raft::compact marking_cuts;                ///< and forgets its entries up to here.
   std::vector<superseded> old;
@@ -44,6 +52,20 @@ struct replica_snapshots {
   bool is_stop_late = false;         ///< The stop came during a snapshot, so another is due.
   int64_t withholds_until_ns = 0;    ///< For a skipped entry that isn't known to be committed.
 
+  bool is_saved = false;         ///< The machine saves its state in the database.
+  bool peer_waits = false;       ///< For a file.
+  bool looks_at_files = false;   ///< A `group_look_at_files` is under way.
+  std::vector<extra_file> extra; ///< Oldest first.
+  index_t told_to_callers;       ///< The last one that they may want to read.
+
+  [[nodiscard]] extra_file* find_extra(index_t last) {
+    const auto found =
+      std::ranges::find(extra, last, [](const auto& x) { return x.snapshot.at.last.index; });
+    return found != extra.end() ? &*found : nullptr;
+  }
+  [[nodiscard]] bool is_newest_in_database() const {
+    return !kept.empty() && kept.front().is_in_database;
+  }
   [[nodiscard]] raft::entry_id newest() const {
     return kept.empty() ? raft::entry_id{} : kept.front().at.last;
   }

@@ -41,14 +41,27 @@ public:
     ++entries_;
   }
 
+  /// A snapshot costs only a write of what has changed.
+  void set_cheap(bool x) noexcept { is_cheap_ = x; }
+  /// One is wanted however short the log is.
+  void set_urgent(bool x) noexcept { is_urgent_ = x; }
+
   /// One is due, or will be with time alone.
   [[nodiscard]] bool is_wanted() const noexcept {
-    const auto bytes =
-      std::max(limits_.log_bytes, snapshot_bytes_ * limits_.snapshot_percent / 100);
-    return is_on_ && (bytes_ >= bytes || (limits_.entries != 0 && entries_ >= limits_.entries));
+    // The shards of a node then have about as much log as one other group.
+    constexpr uint64_t cheap_divisor = 64;
+    return is_overdue() || (is_cheap_ && bytes_ > limits_.log_bytes / cheap_divisor);
   }
   [[nodiscard]] bool is_due(int64_t now_ns) const noexcept {
     return is_wanted() && now_ns >= not_before_ns_;
+  }
+  /// It would be wanted also if it cost a write of the whole state.
+  [[nodiscard]] bool is_overdue() const noexcept {
+    const auto bytes =
+      std::max(limits_.log_bytes, snapshot_bytes_ * limits_.snapshot_percent / 100);
+    return is_urgent_
+           || (is_on_
+               && (bytes_ >= bytes || (limits_.entries != 0 && entries_ >= limits_.entries)));
   }
 
   /// One is being made of the state as it is now.
@@ -78,6 +91,8 @@ private:
   uint64_t snapshot_bytes_; ///< Of the last one.
   int64_t not_before_ns_ = INT64_MIN;
   bool is_on_ = true;
+  bool is_cheap_ = false;
+  bool is_urgent_ = false;
 };
 
 } // namespace caucus

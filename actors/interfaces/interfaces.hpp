@@ -72,7 +72,13 @@ struct group_view {
   int64_t wall_ns = 0; ///< Of that entry.
   result<std::shared_ptr<const machine_image>> image;
   bool is_wrong = false; ///< The machine knows that its state differs from the leader's.
+  /// The state's size, if the database has it now. There may be no image then.
+  std::optional<uint64_t> saved_bytes{};
 };
+/// From now on, the machine saves its state in the database.
+struct group_state_saved {};
+/// INTERNAL: time to see whether the snapshot files that were made on demand are still needed.
+struct group_look_at_files {};
 /// A snapshot of this group is durable, or why not.
 struct group_snapshot_made {
   result<made_snapshot> made;
@@ -99,6 +105,7 @@ struct group_marked {
 /// let them go.
 struct group_make_snapshot {
   index_t last;
+  bool can_wait = false; ///< For a peer that needs these entries.
 };
 /// The node is stopping. The replica holds `ticket` until it has made a snapshot, or has failed to.
 struct group_final_snapshot {
@@ -138,9 +145,9 @@ using replica_actor =
   with_one_way<group_actor, group_tick, group_received, group_persisted, group_applied,
                group_outcomes, group_log_read, group_peer_down, group_peer_up, group_view,
                group_snapshot_made, group_snapshot_received, group_snapshot_sent,
-               group_snapshot_damaged, group_marked, group_make_snapshot, group_node_news,
-               group_found, group_left_out, group_flush, group_reconfigured, group_compared,
-               group_final_snapshot, group_fault>;
+               group_snapshot_damaged, group_marked, group_make_snapshot, group_state_saved,
+               group_look_at_files, group_node_news, group_found, group_left_out, group_flush,
+               group_reconfigured, group_compared, group_final_snapshot, group_fault>;
 
 /// Is told what happens to the node's replicas, on their threads.
 class replica_observer {
@@ -225,13 +232,17 @@ struct machine_query {
 };
 
 /// Asks for a view of the state, once everything handed out before is applied: `group_view`.
-struct machine_take_view {};
+struct machine_take_view {
+  bool may_save = false;   ///< A shard's state may go to the database,
+  bool needs_image = true; ///< and that is enough unless this is set.
+};
 
-/// The state becomes that of a snapshot that ends at `index`; `open` runs on the machine's thread.
+/// The state becomes that of a snapshot that ends at `last`; `open` runs on the machine's thread.
 /// Acknowledged like entries.
 struct machine_restore {
-  index_t index;
+  raft::entry_id last;
   int64_t wall_ns = 0; ///< Of that entry.
+  /// Null: it is the state that the start has found in the database.
   std::function<result<std::unique_ptr<snapshot_source>>()> open;
   /// Called if the disk is too full for the state. May block, and returns whether to try again.
   std::function<bool()> await_room{};
@@ -391,6 +402,8 @@ CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_snapshot_sent)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_snapshot_damaged)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_marked)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_make_snapshot)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_state_saved)
+CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_look_at_files)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_node_news)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_flush)
 CAUCUS_LOCAL_MESSAGE(caucus_actors, caucus::group_fault)

@@ -29,16 +29,17 @@ result<void> read_exactly(snapshot_source& from, std::span<std::byte> into) {
   return {};
 }
 
-result<void> machine_image::write(snapshot_sink& into) const {
+std::string encode_sessions(std::span<const std::byte> sessions) {
   std::vector<std::byte> head;
-  byte_writer out{head};
-  out.u8(image_version);
-  out.u64(sessions.size());
-  if (auto done = into.write(head); !done)
-    return done;
-  if (auto done = into.write(sessions); !done)
-    return done;
-  return state->write(into);
+  byte_writer{head}.numbers(image_version, uint64_t{sessions.size()});
+  return std::string{reinterpret_cast<const char*>(head.data()), head.size()}.append(
+    reinterpret_cast<const char*>(sessions.data()), sessions.size());
+}
+
+result<void> machine_image::write(snapshot_sink& into) const {
+  const auto front = encode_sessions(sessions);
+  const auto done = into.write(std::as_bytes(std::span{front}));
+  return done ? state->write(into) : done;
 }
 
 result<raft::session_table> read_sessions(snapshot_source& from,

@@ -21,6 +21,8 @@ struct machine_image {
   result<void> write(snapshot_sink& into) const;
 };
 
+/// What an image has before the machine's own bytes.
+std::string encode_sessions(std::span<const std::byte> sessions);
 /// Reads the front of an image; the machine's own bytes are what is left in `from`.
 result<raft::session_table> read_sessions(snapshot_source& from, raft::session_table::replies rule);
 

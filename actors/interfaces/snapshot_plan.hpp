@@ -22,6 +22,9 @@ struct snapshot_plan {
   int64_t wall_ns = 0; ///< Of the last entry.
   std::shared_ptr<const machine_image> image;
   bool is_set_aside = false; ///< It becomes a backup file, which the node never loads.
+  /// The state's size, if the database has it. That must become durable, and `image` may be null.
+  std::optional<uint64_t> saved_bytes{};
+  bool must_be_file = false; ///< However small it is.
 };
 
 struct made_snapshot {

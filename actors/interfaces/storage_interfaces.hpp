@@ -128,6 +128,11 @@ struct snapshot_make {
   snapshot_plan plan;
   replica_actor replica;
 };
+/// Makes the states in the database durable. Each such flush costs a file, so those that can wait
+/// share one.
+struct snapshot_sync {
+  bool can_wait = false;
+};
 /// Sends one to a peer, unless one is on its way there; answered with group_snapshot_sent.
 struct snapshot_send {
   snapshot_group group;
@@ -174,9 +179,9 @@ struct snapshot_go_on {};
 struct snapshot_drop_unused {};
 
 using snapshotter_actor =
-  one_way_actor<snapshot_make, snapshot_send, snapshot_read, snapshot_forget, snapshot_forget_all,
-                snapshot_bulk, snapshot_peer_ready, snapshot_peer_down, snapshot_go_on,
-                snapshot_drop_unused>;
+  one_way_actor<snapshot_make, snapshot_sync, snapshot_send, snapshot_read, snapshot_forget,
+                snapshot_forget_all, snapshot_bulk, snapshot_peer_ready, snapshot_peer_down,
+                snapshot_go_on, snapshot_drop_unused>;
 
 } // namespace caucus
 
@@ -197,6 +202,7 @@ CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::wal_confirm)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::wal_close)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::log_read_request)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_make)
+CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_sync)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_send)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_read)
 CAUCUS_LOCAL_MESSAGE(caucus_storage, caucus::snapshot_forget)

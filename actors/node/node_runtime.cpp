@@ -178,6 +178,7 @@ void node_runtime::spawn_services() {
   storage->wal = threads_.spawn_blocking<wal_writer>(
     disk_hangs, threads_.start_thread("caucus.wal"), std::move(stored_.log), node, storage);
   spawner_.spawn_dispatchers();
+  storage->states = stored_.states;
   storage->store = std::make_shared<const snapshot_store>(*stored_.directory, stored_.reader,
                                                           hash_cluster_name(node->options.cluster));
   collector_ = threads_.spawn_blocking<gc>(disk_hangs, threads_.start_thread("caucus.gc"),

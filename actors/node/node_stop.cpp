@@ -199,9 +199,12 @@ void node_runtime::release_all() {
   seeker_ = nullptr;
   ports_.release();
   parts_.node->supervisor = nullptr;
+  if (stored_.states)
+    stored_.states->tables->close();
   // Who is opening a group may still be reading there.
   parts_.node->environment->wait_until([this] { return stored_.directory.use_count() <= 1; },
                                        std::chrono::minutes{1});
+
   stored_.directory.reset(); // Last: whoever starts next on it finds the log closed.
   has_ended_ = true;
 }

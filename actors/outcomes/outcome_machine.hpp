@@ -2,6 +2,7 @@
 
 #include "actors/outcomes/handler_watch.hpp"
 #include "actors/outcomes/outcome_entry.hpp"
+#include "actors/records/record_table.hpp"
 #include "caucus/state_machine.hpp"
 
 #include <span>
@@ -37,6 +38,11 @@ public:
       false; ///< It is the first outcome, and handlers have run for earlier entries.
   };
 
+  [[nodiscard]] virtual records::record_table& records() noexcept = 0;
+  /// Adds what it keeps outside its records.
+  virtual void save_heads(persistence::saved_state& into) const = 0;
+  /// Call this for a snapshot without a view.
+  virtual void note_snapshot() const = 0;
   /// Whether it wants a snapshot, because much was erased since the older ones.
   [[nodiscard]] virtual bool has_shrunk() const noexcept = 0;
   /// Whether it keeps a frozen copy of records for later queries.

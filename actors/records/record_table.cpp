@@ -1,5 +1,6 @@
 #include "actors/records/record_table.hpp"
 
+#include "actors/records/saved_source.hpp"
 #include "actors/workers/thrown.hpp"
 #include "actors/workers/worker.hpp"
 
@@ -14,6 +15,9 @@ constexpr uint64_t stored_overhead_bytes = 16;
 constexpr uint64_t flush_batch_bytes = uint64_t{1} << 20;
 /// So much of a snapshot stays in memory, so that a small node never opens its database.
 constexpr uint64_t restored_in_memory_max = uint64_t{4} << 20;
+constexpr uint64_t unsaved_bytes_max = uint64_t{1} << 20;
+/// The keys and values of one save are in memory three times.
+constexpr uint64_t saved_batch_bytes = uint64_t{8} << 20;
 constexpr uint64_t garbage_bytes_min = uint64_t{256} << 10;
 
 uint64_t memory_of(std::string_view key, const record_table::value& x) {
@@ -156,20 +160,71 @@ void record_table::erase_front(const std::string& /*prefix*/, record_list record
 
 void record_table::after_change() {
   share_.set_bytes(changes_bytes_);
-  // Reclaiming rewrites the whole table, so it waits until a quarter of that is garbage.
-  if (garbage_bytes_ > garbage_bytes_min && garbage_bytes_ > std::max(bytes_, file_bytes()) / 4)
+  if (!is_saved_ && has_much_garbage())
     try_on_disk([this] { return reclaim(); });
   release_memory();
 }
 
+bool record_table::is_large() const noexcept { return stored_ || bytes_ > unsaved_bytes_max; }
+
+bool record_table::has_full_batch() const noexcept {
+  return changes_bytes_ - content_.changes.size() * change_overhead_bytes > saved_batch_bytes;
+}
+
+// Reclaiming rewrites the whole table, so it waits until a quarter of that is garbage.
+bool record_table::has_much_garbage() const noexcept {
+  return garbage_bytes_ > garbage_bytes_min && garbage_bytes_ > std::max(bytes_, file_bytes()) / 4;
+}
+
 void record_table::release_memory() {
   reads_.release_memory();
-  if (!share_.should_release())
-    return;
-  const bool has_flushed = try_on_disk([this] { return flush(); });
+  if (!is_saved_ && share_.should_release())
+    end_release(try_on_disk([this] { return flush(); }));
+}
+
+void record_table::end_release(bool has_written) {
   share_.on_released(changes_bytes_);
-  if (!has_flushed && !space_->memory->has_room_for(0))
+  if (!has_written && !space_->memory->has_room_for(0))
     space_->resources.on_no_room(space_->database->room_needed(), true);
+}
+
+std::optional<uint64_t>
+record_table::save(persistence::state_slot& into,
+                   const std::function<persistence::saved_state()>& describe) {
+  const bool is_asked = share_.should_release();
+  std::optional<uint64_t> saved_bytes;
+  try_on_disk([&]() -> result<void> {
+    auto done = open_stored();
+    if (done && !is_saved_ && has_full_batch())
+      done = flush();
+    if (!done)
+      return done;
+    auto state = describe();
+    state.summary = {size_, bytes_, digest_, garbage_bytes_};
+    state.discarded = content_.discarded;
+    state.table = stored_;
+    std::vector<record> batch;
+    for (const auto& [key, change] : content_.changes)
+      batch.push_back({key, change.content});
+    if (done = into.save(state, batch); !done)
+      return done;
+    is_saved_ = true;
+    saved_bytes = state.bytes();
+    drop_changes(!is_asked && !has_full_batch());
+    return has_much_garbage() ? reclaim() : done;
+  });
+  if (is_asked)
+    end_release(saved_bytes.has_value());
+  return saved_bytes;
+}
+
+void record_table::drop_changes(bool keeps_values) {
+  by_key_ = decltype(by_key_){};
+  empty_ranges_ = {};
+  share_.set_bytes(changes_bytes_ = 0);
+  for (auto changes = std::exchange(content_.changes, {}); keeps_values && !changes.empty();)
+    if (const auto x = changes.extract(changes.begin()); x.mapped().content)
+      reads_.add(x.key(), x.mapped().content);
 }
 
 bool record_table::try_on_disk(const std::function<result<void>()>& step) {
@@ -213,8 +268,7 @@ result<void> record_table::flush() {
     for (auto next = changes.begin(); next != end;)
       next = remove_change(next);
   }
-  by_key_ = decltype(by_key_){};
-  empty_ranges_ = {};
+  drop_changes(false);
   return {};
 }
 
@@ -238,7 +292,7 @@ void record_table::copy_range(const std::string& from, const std::string& end,
 }
 
 std::unique_ptr<snapshot_view> record_table::take_view() {
-  if (space_ && !space_->memory->has_room_for(changes_bytes_))
+  if (space_ && !is_saved_ && !space_->memory->has_room_for(changes_bytes_))
     try_on_disk([this] { return flush(); });
   auto copy = content_;
   copy.stored = stored_ ? stored_->freeze() : nullptr;
@@ -249,14 +303,40 @@ void record_table::clear() {
   by_key_ = decltype(by_key_){};
   content_ = {};
   stored_.reset();
+  is_saved_ = false;
   reads_.clear();
   empty_ranges_ = {};
   size_ = bytes_ = digest_ = changes_bytes_ = garbage_bytes_ = 0;
   share_.on_released(0);
 }
 
+result<void> record_table::adopt(const persistence::saved_state& state) {
+  size_ = state.summary.size;
+  bytes_ = state.summary.bytes;
+  digest_ = state.summary.digest;
+  content_.discarded = state.discarded;
+  if (state.is_writable) {
+    garbage_bytes_ = state.summary.garbage_bytes;
+    content_.stored = stored_ = state.table;
+    is_saved_ = true;
+    return {};
+  }
+  if (auto opened = open_stored(); !opened)
+    return opened;
+  const auto from = state.table->make_cursor(end_of_keys);
+  std::optional<record> next;
+  return stored_->load([&]() -> result<std::span<const record>> {
+    if (auto moved = next ? from->advance() : from->seek(""); !moved)
+      return moved.reason();
+    next = from->current();
+    return next ? std::span<const record>{&*next, 1} : std::span<const record>{};
+  });
+}
+
 result<void> record_table::restore(snapshot_source& from, const record_visitor& visit) {
   clear();
+  if (const auto* saved = dynamic_cast<const saved_source*>(&from))
+    return adopt(saved->state);
   chunk_reader chunks{from};
   const auto read = [&] {
     auto some = chunks.next();

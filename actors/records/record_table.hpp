@@ -1,22 +1,24 @@
 #pragma once
 
 #include "actors/records/read_cache.hpp"
+#include "actors/records/record_space.hpp"
 #include "actors/records/record_store.hpp"
-#include "actors/records/scratch_space.hpp"
+#include "persistence/database/saved_states.hpp"
 
 #include <unordered_map>
 
 namespace caucus::records {
 
 /// A replica's records, which may be larger than memory. It collects changes, and moves them to the
-/// node's database when memory is short. It is a part of a machine's state, so the group's log and
-/// snapshots make it durable (ADR 0082). Writing throws `disk_failure` too.
+/// node's database when memory is short. Once it was saved there, changes move only with the next
+/// `save`, so that a crash leaves a state between two entries (ADR 0082). Writing throws
+/// `disk_failure` too.
 class record_table final : public record_store {
 public:
   using record_visitor = std::function<void(const record&)>;
 
-  /// Without a scratch space all records stay in memory.
-  explicit record_table(std::shared_ptr<scratch_space> space)
+  /// Without a `space` all records stay in memory.
+  explicit record_table(std::shared_ptr<record_space> space)
     : space_{std::move(space)}, share_{pool()}, reads_{pool()} {}
 
   [[nodiscard]] bool is_draft() const noexcept override { return false; }
@@ -37,11 +39,24 @@ public:
 
   /// All records as they are now.
   [[nodiscard]] std::unique_ptr<snapshot_view> take_view();
-  /// Replaces all records by those that such a view has written, and shows each to `visit`.
+  /// Replaces all records by those that such a view has written, and shows each to `visit`. Of a
+  /// `saved_source` it reads none.
   result<void> restore(snapshot_source& from, const record_visitor& visit = {});
   void clear();
 
-  /// `wake` makes the owner call `release_memory`.
+  /// Whether a snapshot of it would be worth saving.
+  [[nodiscard]] bool is_large() const noexcept;
+  [[nodiscard]] bool is_saved() const noexcept { return is_saved_; }
+  /// It is saved, and has memory or disk space to give back. Cheap.
+  [[nodiscard]] bool wants_saving() const noexcept {
+    return is_saved_ && (share_.should_release() || has_full_batch() || has_much_garbage());
+  }
+  /// Makes the records, with the rest of the state from `describe`, the slot's state. That is
+  /// durable after the database's next sync. Returns its size, or nothing if the disk is full.
+  std::optional<uint64_t> save(persistence::state_slot& into,
+                               const std::function<persistence::saved_state()>& describe);
+
+  /// `wake` makes the owner call `release_memory`, and look at `wants_saving`.
   void set_waker(const memory_pool::waker& wake) {
     share_.set_waker(wake);
     reads_.set_waker(wake);
@@ -70,15 +85,22 @@ private:
   change_map::iterator add_change(std::string_view key, bool may_be_stored);
   change_map::iterator remove_change(change_map::iterator which);
   void after_change();
+  [[nodiscard]] bool has_full_batch() const noexcept;
+  [[nodiscard]] bool has_much_garbage() const noexcept;
+  /// Answers the pool's request.
+  void end_release(bool has_written);
 
   result<void> open_stored();
   /// Runs `step` unless the disk is known to be full. Returns whether it has succeeded.
   bool try_on_disk(const std::function<result<void>()>& step);
   /// Moves the changes to the database.
   result<void> flush();
+  /// The database has all changes now.
+  void drop_changes(bool keeps_values);
+  result<void> adopt(const persistence::saved_state& state);
   result<void> reclaim();
 
-  const std::shared_ptr<scratch_space> space_;
+  const std::shared_ptr<record_space> space_;
   memory_pool::share share_;
   mutable read_cache reads_;                            ///< Has no key that has a change.
   std::shared_ptr<persistence::database_table> stored_; ///< Null until memory has been short.
@@ -86,6 +108,7 @@ private:
   /// The changes again, because a search of the tree costs a dozen cache misses.
   std::unordered_map<std::string_view, change_map::iterator> by_key_;
   mutable persistence::empty_ranges empty_ranges_;
+  bool is_saved_ = false;
   uint64_t size_ = 0;
   uint64_t bytes_ = 0;
   uint64_t digest_ = 0;

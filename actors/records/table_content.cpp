@@ -6,8 +6,6 @@ namespace caucus::records {
 
 namespace {
 
-/// A snapshot has its records in chunks. Each but the last ends with the record that reaches this.
-constexpr size_t table_chunk_bytes = size_t{64} << 10;
 constexpr size_t read_bytes_max = size_t{8} << 20;
 
 void require_read(const result<void>& read) {
@@ -50,15 +48,6 @@ private:
   const std::unique_ptr<persistence::table_cursor> stored_;
   table_content::change_map::const_iterator change_;
 };
-
-result<void> write_chunk(snapshot_sink& into, std::string& records) {
-  const auto size = static_cast<uint32_t>(records.size());
-  auto written = into.write(std::as_bytes(std::span{&size, 1}));
-  if (written && size != 0)
-    written = into.write(std::as_bytes(std::span{records}));
-  records.clear();
-  return written;
-}
 
 } // namespace
 
@@ -122,28 +111,16 @@ void table_content::scan(std::string_view from, std::string_view end, const visi
 }
 
 result<void> table_content::write(snapshot_sink& into) const {
-  std::string records;
-  result<void> written;
-  const auto add = [&](std::string_view key, std::string_view content) {
-    append_record(records, {key, content});
-    if (records.size() >= table_chunk_bytes)
-      written = write_chunk(into, records);
-    return written.ok();
+  const auto scan_range = [this](persistence::key_range keys, const visitor& visit) {
+    scan(keys.from, keys.end, visit);
+    return result<void>{};
   };
   try {
-    std::string_view from;
-    for (auto next = discarded.begin(); written && next != discarded.end(); ++next) {
-      scan(from, next->first, add);
-      from = std::max<std::string_view>(from, next->second);
-    }
-    if (written)
-      scan(from, end_of_keys, add);
+    return persistence::write_chunks(scan_range, discarded,
+                                     std::bind_front(&snapshot_sink::write, &into));
   } catch (const disk_failure& why) {
     return error{errc::io_failed, why.what()};
   }
-  if (written && !records.empty())
-    written = write_chunk(into, records);
-  return written ? write_chunk(into, records) : written;
 }
 
 } // namespace caucus::records

@@ -12,8 +12,7 @@ namespace caucus::records {
 /// Recent changes in memory, over the records in the database. Reading throws `disk_failure`.
 struct table_content {
   using value = std::optional<std::string>;
-  /// Gets a key and its value. Returns whether to go on.
-  using visitor = std::function<bool(std::string_view, std::string_view)>;
+  using visitor = persistence::record_visitor;
   struct change {
     value content;             ///< Nothing: the key is erased.
     bool may_be_stored = true; ///< The database may have an older value.
@@ -22,8 +21,8 @@ struct table_content {
 
   change_map changes;
   std::shared_ptr<const persistence::table_reader> stored{}; ///< Null: there are only changes.
-  /// The keys [first, second) are left out of snapshots. The database may still have them.
-  std::map<std::string, std::string, std::less<>> discarded{};
+  /// Left out of snapshots. The database may still have these keys.
+  persistence::key_ranges discarded{};
 
   [[nodiscard]] value find(std::string_view key) const;
   /// Ignores the changes.

@@ -91,7 +91,7 @@ void gc::on_usage(const gc_usage& x) {
 void gc::ask_for_snapshots(const std::vector<persistence::log_usage::holder>& holders) {
   for (size_t i = 0; i < std::min(holders.size(), told_max); ++i)
     if (auto replica = routing_->routes.find(holders[i].group))
-      send(replica, group_make_snapshot{holders[i].last});
+      send(replica, group_make_snapshot{holders[i].last, true});
 }
 
 bool gc::is_worth_it(const persistence::log_usage& x) const {

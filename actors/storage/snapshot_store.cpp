@@ -1,6 +1,7 @@
 #include "actors/storage/snapshot_store.hpp"
 
 #include "persistence/disk/scratch_directory.hpp"
+#include "persistence/disk/scratch_files.hpp"
 #include "persistence/snapshots/snapshot_writer.hpp"
 
 #include <algorithm>
@@ -15,12 +16,21 @@ namespace {
 
 class file_source final : public snapshot_source {
 public:
-  explicit file_source(snapshot_reader from) : from_{std::move(from)} {}
+  file_source(snapshot_reader from, snapshot_store::progress_listener tell)
+    : from_{std::move(from)}, tell_{std::move(tell)} {}
 
-  result<size_t> read(std::span<std::byte> into) override { return from_.read(into); }
+  result<size_t> read(std::span<std::byte> into) override {
+    constexpr uint64_t progress_bytes = uint64_t{256} << 20;
+    const auto before = std::exchange(bytes_, bytes_ + into.size());
+    if (tell_ && before / progress_bytes != bytes_ / progress_bytes)
+      tell_(before, from_.content_bytes());
+    return from_.read(into);
+  }
 
 private:
   snapshot_reader from_;
+  snapshot_store::progress_listener tell_;
+  uint64_t bytes_ = 0;
 };
 
 class small_source final : public snapshot_source {
@@ -58,6 +68,8 @@ result<made_snapshot> snapshot_store::make(const snapshot_plan& plan, persistenc
                                            spilling_sink::pacer keep_pace) const {
   spilling_sink sink{directory_, header_of(plan.group, plan.at, plan.wall_ns, uid),
                      std::move(keep_pace)};
+  if (auto done = plan.must_be_file ? sink.spill() : result<void>{}; !done)
+    return done.reason();
   if (auto done = plan.image->write(sink); !done)
     return std::move(done).reason();
   auto kept = sink.finish();
@@ -66,14 +78,14 @@ result<made_snapshot> snapshot_store::make(const snapshot_plan& plan, persistenc
   return made_snapshot{*std::move(kept), sink.bytes()};
 }
 
-result<std::unique_ptr<snapshot_source>> snapshot_store::open(group_id group,
-                                                              const kept_snapshot& from) const {
+result<std::unique_ptr<snapshot_source>>
+snapshot_store::open(group_id group, const kept_snapshot& from, progress_listener tell) const {
   using source = std::unique_ptr<snapshot_source>;
   if (!from.is_small) {
     auto opened = snapshot_reader::open(directory_, {group, from.at.last});
     if (!opened)
       return std::move(opened).reason();
-    return source{std::make_unique<file_source>(*std::move(opened))};
+    return source{std::make_unique<file_source>(*std::move(opened), std::move(tell))};
   }
   if (!from.bytes.empty())
     return source{std::make_unique<small_source>(from.bytes)};
@@ -81,6 +93,18 @@ result<std::unique_ptr<snapshot_source>> snapshot_store::open(group_id group,
   if (!read)
     return std::move(read).reason();
   return source{std::make_unique<small_source>(read->bytes)};
+}
+
+result<void> snapshot_store::check_room_for_copy(group_id group, const kept_snapshot& of) const {
+  constexpr uint64_t checked_bytes_min = uint64_t{16} << 20;
+  if (!of.has_file())
+    return {};
+  const auto file = snapshot_reader::open(directory_, {group, of.at.last});
+  if (!file || file->content_bytes() < checked_bytes_min
+      || persistence::has_room_for(directory_, file->content_bytes()))
+    return {};
+  return error{errc::no_space, "the database needs " + std::to_string(file->content_bytes() >> 20)
+                                 + " MiB of free space for it"};
 }
 
 result<snapshot_reader> snapshot_store::open_file(const snapshot_group& group,

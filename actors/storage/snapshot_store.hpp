@@ -26,10 +26,14 @@ public:
   result<made_snapshot> make(const snapshot_plan& plan, persistence::snapshot_uid uid,
                              spilling_sink::pacer keep_pace = {}) const;
 
+  using progress_listener = std::function<void(uint64_t bytes, uint64_t of)>;
   /// The machine's bytes. `malformed` or `wal_corrupt` if what the disk has is damaged; `not_found`
   /// if a newer one took its place.
-  result<std::unique_ptr<snapshot_source>> open(group_id group,
-                                                const persistence::kept_snapshot& from) const;
+  result<std::unique_ptr<snapshot_source>>
+  open(group_id group, const persistence::kept_snapshot& from, progress_listener tell = {}) const;
+
+  /// Fails with `no_space` at once if a large snapshot's records won't fit into the database.
+  result<void> check_room_for_copy(group_id group, const persistence::kept_snapshot& of) const;
 
   /// A whole snapshot file, for a peer: a small one's is made in memory, under `uid`.
   result<persistence::snapshot_reader> open_file(const snapshot_group& group,

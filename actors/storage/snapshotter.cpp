@@ -2,6 +2,7 @@
 
 #include "actors/storage/diverged_state.hpp"
 #include "actors/workers/thrown.hpp"
+#include "persistence/database/saved_states.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
 
 #include <algorithm>
@@ -49,6 +50,7 @@ snapshotter::snapshotter(caf::actor_config& cfg, spelling::run_queue* home,
 snapshotter_actor::behavior_type snapshotter::make_behavior() {
   return {
     [this](const snapshot_make& x) { on_make(x); },
+    [this](snapshot_sync x) { on_sync(x); },
     [this](const snapshot_send& x) { on_send(x); },
     [this](const snapshot_read& x) { on_read(x); },
     [this](const snapshot_forget& x) { on_forget(x); },
@@ -73,6 +75,7 @@ snapshotter_actor::behavior_type snapshotter::make_behavior() {
 }
 
 void snapshotter::on_exit() {
+  awaiting_sync_.clear();
   sending_.clear();
   waiting_to_send_.clear();
   waiting_to_read_.clear();
@@ -81,6 +84,41 @@ void snapshotter::on_exit() {
 }
 
 void snapshotter::on_make(const snapshot_make& x) {
+  if (!x.plan.saved_bytes)
+    return write_image(x);
+  awaiting_sync_.push_back(x);
+  on_sync({.can_wait = !x.plan.image});
+}
+
+void snapshotter::on_sync(snapshot_sync x) {
+  const auto now = clock().now();
+  if (x.can_wait) {
+    const std::chrono::milliseconds delay{node_->options.snapshot_interval_ms / 2};
+    if (!sync_due_ || *sync_due_ <= now) {
+      sync_due_ = now + delay;
+      scheduled_send(this, *sync_due_, snapshot_sync{});
+    }
+    return;
+  }
+  const auto durable = storage_->states->tables->sync();
+  if (!durable)
+    note_failure(durable.reason(), storage_->states->tables->room_needed());
+  for (const auto& waiting : std::exchange(awaiting_sync_, {})) {
+    const auto& plan = waiting.plan;
+    if (!durable)
+      send(waiting.replica, group_snapshot_made{durable.reason()});
+    else if (!durable->contains(plan.group.id.value()))
+      send(waiting.replica, group_snapshot_made{error{errc::io_failed, "the database has failed"}});
+    else if (plan.image)
+      write_image(waiting);
+    else
+      send(waiting.replica,
+           group_snapshot_made{made_snapshot{
+             {.at = plan.at, .wall_ns = plan.wall_ns, .is_in_database = true}, *plan.saved_bytes}});
+  }
+}
+
+void snapshotter::write_image(const snapshot_make& x) {
   uint64_t written = 0;
   const auto make = [&]() -> result<made_snapshot> {
     try { // The application's code writes its state.

@@ -51,6 +51,8 @@ private:
   enum class ending { sent, failed, refused };
 
   void on_make(const snapshot_make& x);
+  void on_sync(snapshot_sync x);
+  void write_image(const snapshot_make& x);
   /// Tells the node if a snapshot of about this size has found no room.
   void note_failure(const error& why, uint64_t file_bytes);
   void on_send(const snapshot_send& x);
@@ -104,6 +106,8 @@ private:
   storage_context_ptr storage_;
   peer_context_ptr peers_;
   routing_context_ptr routing_;
+  std::vector<snapshot_make> awaiting_sync_;
+  std::optional<caf::actor_clock::time_point> sync_due_; ///< When its timer comes.
   sendings sending_;
   std::map<destination, snapshot_send> waiting_to_send_; ///< To peers that get enough already.
   std::map<group_id, std::unique_ptr<incoming_snapshot>> receiving_;

@@ -23,13 +23,15 @@ public:
 
   result<void> write(std::span<const std::byte> bytes) override;
 
+  /// Makes the file now. At most once.
+  result<void> spill();
+
   /// With the bytes of a small one; else the file is durable then. Once.
   result<persistence::kept_snapshot> finish();
 
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
 
 private:
-  result<void> spill();
   result<void> write_to_file(std::span<const std::byte> bytes);
 
   persistence::directory& directory_;

@@ -11,7 +11,8 @@ class crash_file;
 }
 namespace persistence {
 class origin_file;
-}
+class saved_states;
+} // namespace persistence
 class progress_file;
 class snapshot_store;
 namespace skips {
@@ -24,6 +25,7 @@ struct storage_context {
   log_reader_actor reader;
   snapshotter_actor snapshots;
   std::shared_ptr<const snapshot_store> store;
+  std::shared_ptr<persistence::saved_states> states;
   std::shared_ptr<progress_file> progress;
   std::shared_ptr<outcomes::crash_file> crashes;    ///< Null in a simulation.
   std::shared_ptr<persistence::origin_file> origin; ///< Null in a simulation.

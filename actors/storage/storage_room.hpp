@@ -9,7 +9,7 @@
 namespace caucus {
 
 /// Whether the node's disk has room for entries: the log's writer tells, all replicas look. The log
-/// has set its room aside, so snapshots and scratch files may lack theirs before. Thread-safe.
+/// has set its room aside, so snapshots and the database may lack theirs before. Thread-safe.
 class storage_room {
 public:
   [[nodiscard]] bool is_there() const noexcept { return is_there_.load(std::memory_order_relaxed); }
@@ -23,7 +23,7 @@ public:
   [[nodiscard]] bool takes_entries() const noexcept { return is_there() && !is_memory_full_; }
   [[nodiscard]] std::string why_no_entries() const {
     return is_there() && is_memory_full_
-             ? "actor-memory-bytes is used up, and the disk has no room for scratch files"
+             ? "actor-memory-bytes is used up, and the disk has no room for the database"
              : why_not();
   }
 
@@ -58,7 +58,7 @@ public:
     return true;
   }
 
-  /// How much room a snapshot or a scratch file has lacked; 0: there is enough for all that is
+  /// How much room a snapshot or the database has lacked; 0: there is enough for all that is
   /// known.
   [[nodiscard]] uint64_t file_bytes_needed() const noexcept { return file_bytes_needed_; }
   [[nodiscard]] bool has_room_for_files() const noexcept { return file_bytes_needed_ == 0; }

@@ -131,7 +131,7 @@ int64_t workflow_module::add_to_agenda(agenda& due, const agenda_query& asked) {
 
 void workflow_module::run_functions(decision_batch& batch, uint64_t term) {
   if (const auto& services = context_.listener.services; !functions_)
-    functions_ = std::make_shared<function_thread>(services ? services->scratch->memory : nullptr,
+    functions_ = std::make_shared<function_thread>(services ? services->records->memory : nullptr,
                                                    context_.memory_waker);
   const auto thread = functions_; // A late function keeps it.
   abandoned_functions abandoned;

@@ -5,6 +5,7 @@
 #include "apps/wal/record_json.hpp"
 #include "apps/wal/snapshot_files.hpp"
 #include "persistence/disk/checked_file.hpp"
+#include "persistence/log/leading_snapshot.hpp"
 #include "persistence/log/log_rescue.hpp"
 #include "persistence/log/log_survey.hpp"
 #include "persistence/log/skipped_commands.hpp"
@@ -128,15 +129,49 @@ void show(const log_rescue& x) {
                  "docs/how-to/repair-a-group.md#a-snapshot-is-newer-than-the-log\n";
 }
 
+/// Makes a file of a group's state in the database, and has the new log begin after it. A state
+/// beyond that log's end becomes a backup at the next start.
+result<void> rescue_saved_state(const saved_states& from, group_id group, cluster_id cluster,
+                                opened_wal& repaired, directory& into) {
+  const auto& groups = repaired.recovery.groups;
+  const auto known =
+    std::ranges::find(groups, group, [](const auto& x) { return x.descriptor.group; });
+  const auto file = known != groups.end() ? copy_saved_state(from, *known, cluster, into)
+                                          : error{errc::not_found, "the log lacks its group"};
+  if (!file)
+    return file.reason();
+  if (!leads_to_log(*known, file->at.last))
+    return error{errc::wal_corrupt, "the state in the database doesn't fit the repaired log; it is "
+                                    "now in "
+                                      + file_name({group, file->at.last})};
+  repaired.log->add(group, snapshot_mark{*file, file->at});
+  const auto written = repaired.log->commit(true);
+  return written ? result<void>{} : written.reason();
+}
+
 /// Each is told: whether all of them could be copied.
-bool copy_snapshots(const log_rescue& counted, directory& from, directory& into) {
+bool copy_snapshots(const log_rescue& counted, const wal_identity& owner, directory& from,
+                    directory& into) {
+  const auto states = saved_states::open_to_read(from);
+  const auto saved = states->ends();
+  std::optional<result<opened_wal>> repaired;
+  std::set<group_id> rescued;
   bool has_all = true;
-  for (const auto& name : counted.snapshot_files())
-    if (auto done = copy_snapshot(from, into, name); !done) {
+  for (const auto& name : counted.snapshot_files()) {
+    auto done = rescued.contains(name.group) ? result<void>{} : copy_snapshot(from, into, name);
+    if (!done && saved.contains(name.group) && saved.at(name.group) >= name.last.index) {
+      auto& log = repaired ? *repaired : repaired.emplace(wal::open(into, owner));
+      done =
+        log ? rescue_saved_state(*states, name.group, owner.cluster, *log, into) : log.reason();
+      if (done)
+        rescued.insert(name.group);
+    }
+    if (!done) {
       std::cout << "DAMAGED " << file_name(name) << " was not copied: " << done.reason().what
                 << '\n';
       has_all = false;
     }
+  }
   if (!has_all)
     std::cout << "A group without a snapshot or a complete log needs another member, or a backup. "
                  "Run 'caucus log verify' on the new directory.\n";
@@ -204,7 +239,7 @@ int run_repair(const settings& x) {
   if (skipped_calls)
     if (auto done = write_checked_file(**made, skips::skip_file_name, *skipped_calls); !done)
       return refuse(done.reason().what);
-  const bool has_all = copy_snapshots(counted, *dir, **made);
+  const bool has_all = copy_snapshots(counted, self->identity, *dir, **made);
   std::cout << x.into << " has the repaired log; " << x.directory << " is unchanged\n";
   return finish_output(has_all ? 0 : 1);
 }

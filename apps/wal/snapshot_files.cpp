@@ -1,5 +1,7 @@
 #include "apps/wal/snapshot_files.hpp"
 
+#include "base/generation.hpp"
+#include "persistence/database/saved_snapshots.hpp"
 #include "persistence/log/leading_snapshot.hpp"
 #include "persistence/snapshots/snapshot_reader.hpp"
 #include "persistence/snapshots/snapshot_receiver.hpp"
@@ -19,20 +21,38 @@ result<void> verify(directory& dir, const snapshot_name& name) {
   return reader ? reader->verify() : result<void>{reader.reason()};
 }
 
+/// Returns the last entry of a sound state, or 0.
+index_t check_saved_state(const saved_states& states, const recovered_group& group,
+                          checked_snapshots& found) {
+  const auto state = states.find(group.descriptor.group);
+  if (state && (!*state || !leads_to_log(group, (*state)->last)))
+    return {};
+  if (const auto sound = state ? (*state)->verify() : state.reason(); !sound) {
+    if (is_placed(group.descriptor.generation))
+      found.problems.push_back(
+        {"db-*", 0, "state of group " + group.descriptor.name, sound.reason().what});
+    return {};
+  }
+  found.saved.emplace(group.descriptor.group, snapshot_of(**state, group));
+  return (*state)->last.index;
+}
+
 } // namespace
 
-checked_snapshots check_snapshots(directory& dir, const wal_recovery& log) {
+checked_snapshots check_snapshots(directory& dir, const saved_states& states,
+                                  const wal_recovery& log) {
   checked_snapshots found;
   for (const auto& group : log.groups) {
     if (group.damaged)
       continue;
-    bool has_begin = !group.begins_after.last.index;
+    const auto saved_end = check_saved_state(states, group, found);
+    bool has_begin = !group.begins_after.last.index || saved_end;
     for (const auto& snapshot : group.snapshots) {
       const snapshot_name name{group.descriptor.group, snapshot.at.last};
       const auto sound = snapshot.is_small ? result<void>{} : verify(dir, name);
       if (sound)
         has_begin = has_begin || leads_to_log(group, snapshot.at.last);
-      else
+      else if (sound.reason().code != errc::not_found || name.last.index > saved_end)
         found.problems.push_back(
           {file_name(name), 0, "snapshot of group " + group.descriptor.name, sound.reason().what});
     }
@@ -62,6 +82,18 @@ result<void> copy_snapshot(directory& from, directory& into, const snapshot_name
       return done;
   }
   return target->publish();
+}
+
+result<kept_snapshot> copy_saved_state(const saved_states& from, const recovered_group& log,
+                                       cluster_id cluster, directory& into) {
+  const auto state = from.find(log.descriptor.group);
+  if (!state || !*state)
+    return state ? error{errc::not_found, "the database has no state of it"} : state.reason();
+  if (auto written = write_snapshot_file(**state, log, cluster, into); !written)
+    return written.reason();
+  auto file = snapshot_of(**state, log);
+  file.is_in_database = false;
+  return file;
 }
 
 } // namespace caucus::wal_tool

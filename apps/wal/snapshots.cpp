@@ -2,6 +2,7 @@
 #include "apps/wal/commands.hpp"
 #include "apps/wal/opened_log.hpp"
 #include "apps/wal/record_json.hpp"
+#include "persistence/database/saved_states.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
 
 #include <iostream>
@@ -21,17 +22,34 @@ struct found_snapshot {
   snapshot_offer offer;
   uint64_t content_bytes = 0;
   uint64_t chunks = 0;
+  bool is_in_database = false;
 };
 
+void judge(found_snapshot& found, const result<void>& sound) {
+  found.state = sound ? "sound" : sound.reason().code == errc::malformed ? "damaged" : "unreadable";
+  found.reason = sound ? "" : sound.reason().what;
+}
+
+void look_at_database(directory& dir, std::vector<found_snapshot>& into) {
+  const auto states = saved_states::open_to_read(dir);
+  auto names = states->tables->names();
+  names.insert(0); // No group has it, so it shows whether all heads can be read.
+  for (const auto name : names) {
+    const auto state = states->find(group_id{name});
+    if (state && !*state)
+      continue;
+    auto& found = into.emplace_back(found_snapshot{.file = "db-*", .is_in_database = true});
+    judge(found, state ? (*state)->verify() : state.reason());
+    found.offer.identity.name = {group_id{name}, state ? (*state)->last : raft::entry_id{}};
+    found.content_bytes = state ? (*state)->bytes() : 0;
+  }
+}
+
 found_snapshot look_at(directory& dir, const snapshot_name& name) {
-  found_snapshot found{.file = file_name(name), .state = "sound"};
+  found_snapshot found{.file = file_name(name)};
   found.offer.identity.name = name;
   auto reader = snapshot_reader::open(dir, name);
-  auto sound = reader ? reader->verify() : result<void>{reader.reason()};
-  if (!sound) {
-    found.state = sound.reason().code == errc::malformed ? "damaged" : "unreadable";
-    found.reason = sound.reason().what;
-  }
+  judge(found, reader ? reader->verify() : reader.reason());
   if (reader) {
     found.header = reader->header();
     found.offer = reader->offer();
@@ -51,6 +69,8 @@ json describe_snapshot(const found_snapshot& x) {
   out["group"] = to_hex(name.group.value());
   out["index"] = name.last.index.value();
   out["term"] = name.last.term.value();
+  if (x.is_in_database)
+    out["content_bytes"] = x.content_bytes;
   if (!x.header)
     return out;
   out["cluster"] = to_hex(x.header->cluster.value());
@@ -76,7 +96,9 @@ std::string to_table(const std::vector<found_snapshot>& found) {
       lines.push_back({to_hex(name.group.value()), std::to_string(name.last.index.value()),
                        std::to_string(name.last.term.value()),
                        x.header ? std::to_string(x.header->at.members.id.value()) : "?",
-                       x.header ? to_size(x.offer.file_bytes) : "?",
+                       x.header           ? to_size(x.offer.file_bytes)
+                       : x.is_in_database ? "database"
+                                          : "?",
                        x.header ? std::to_string(x.chunks) : "?", x.state});
   }
   auto text = serving::aligned(lines, {.aligns_right = true});
@@ -96,12 +118,12 @@ int run_snapshots(const settings& x) {
   if (!catalog)
     return refuse(catalog.reason().what);
   std::vector<found_snapshot> found;
-  bool is_damaged = false;
   for (const auto& [group, snapshots] : catalog->groups)
-    for (const auto& name : snapshots) {
+    for (const auto& name : snapshots)
       found.push_back(look_at(**dir, name));
-      is_damaged |= found.back().state != "sound";
-    }
+  look_at_database(**dir, found);
+  const bool is_damaged =
+    std::ranges::any_of(found, [](const auto& one) { return one.state != "sound"; });
   for (const auto& file : catalog->leftovers)
     found.push_back({.file = file, .state = "unfinished"});
   if (x.as_json)

@@ -40,14 +40,15 @@ json verdict_of(const result<recovered_log>& found, const result<skipped_command
 }
 
 /// Adds a problem for each snapshot that is newer than the log. Fails if a start would.
-result<void> verify_log_end(directory& dir, const wal_recovery& log,
+result<void> verify_log_end(directory& dir, const saved_states& states, const wal_recovery& log,
                             std::vector<log_problem>& problems) {
-  const auto found = find_newer_snapshots(dir, log, identity_of(dir).node);
+  const auto found = find_newer_snapshots(dir, log, identity_of(dir).node, states.ends());
   if (!found)
     return found.reason();
   result<void> outcome;
   for (const auto& snapshot : *found) {
-    problems.push_back({snapshot.file, 0, "snapshot of group " + snapshot.group,
+    problems.push_back({snapshot.file.empty() ? "db-*" : snapshot.file, 0,
+                        "snapshot of group " + snapshot.group,
                         std::string{"it is newer than the log, which may have lost its newest part"}
                           + (snapshot.is_only_voter
                                ? ""
@@ -94,9 +95,12 @@ int run_verify(const settings& x) {
   if (auto done = log_survey{*dir, counted}.run(); !done)
     return refuse(done.reason().what);
   const auto recovered = recover(*dir, std::make_shared<log_index>());
-  auto snapshots = recovered ? check_snapshots(*dir, recovered->recovery) : checked_snapshots{};
-  const auto log_end =
-    recovered ? verify_log_end(*dir, recovered->recovery, snapshots.problems) : result<void>{};
+  const auto states = saved_states::open_to_read(*dir);
+  auto snapshots =
+    recovered ? check_snapshots(*dir, *states, recovered->recovery) : checked_snapshots{};
+  const auto log_end = recovered
+                         ? verify_log_end(*dir, *states, recovered->recovery, snapshots.problems)
+                         : result<void>{};
   verify_kept_backups(*dir, snapshots.problems);
   auto malformed = check_skipped_commands(*dir);
   auto skipped = read_skipped_commands(*dir);

@@ -1,12 +1,14 @@
 #pragma once
 
-// Where a node keeps the records that don't fit into its memory (ADR 0082).
+// Where a node keeps the records of large shards, and those that don't fit into its memory
+// (ADR 0082).
 
 #include "base/result.hpp"
 
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -46,8 +48,8 @@ public:
   [[nodiscard]] virtual std::unique_ptr<table_cursor> make_cursor(std::string_view end) const = 0;
 };
 
-/// One thread at a time. Its records go with it and its last frozen copy. A change that fails with
-/// `no_space` may be repeated. After any other failure the table is lost.
+/// One thread at a time. Unless it is saved, its records go with it and its last frozen copy. A
+/// change that fails with `no_space` may be repeated. After any other failure the table is lost.
 class database_table : public table_reader {
 public:
   /// Gives records with ascending keys, and none at the end. They are valid until the next call.
@@ -55,6 +57,10 @@ public:
 
   /// All or nothing.
   virtual result<void> write(std::span<const table_record> records) = 0;
+  /// Writes the records, and makes this the table with that name and head: all or nothing. A crash
+  /// keeps the table's changes up to any one of them, so from now on only `save` may write records.
+  virtual result<void> save(std::span<const table_record> records, uint64_t name,
+                            std::string_view head) = 0;
   /// Fills an empty table faster than `write` does.
   virtual result<void> load(const record_source& next) = 0;
   /// Frees the space of erased records and of these ranges, in the background. Until then, reading
@@ -68,13 +74,34 @@ public:
   [[nodiscard]] virtual uint64_t bytes() const noexcept = 0;
 };
 
-/// Nothing in it survives the process. Thread-safe.
+struct saved_table {
+  std::string head;
+  std::shared_ptr<database_table> table;
+  bool is_writable = true; ///< Otherwise its database has failed, and any read may fail too.
+};
+
+using table_names = std::set<uint64_t>;
+
+/// Only saved tables survive the process. Thread-safe.
 class database {
 public:
   virtual ~database() = default;
 
   /// An empty table, which may outlive this object.
   virtual result<std::shared_ptr<database_table>> make_table() = 0;
+  /// Fails with `malformed` if the table may have been in files that are damaged.
+  virtual result<std::optional<saved_table>> find(uint64_t name) = 0;
+  [[nodiscard]] virtual table_names names() = 0;
+  /// Frees the table also on a full disk. A crash may undo that, but only as a whole.
+  virtual void forget(uint64_t name) = 0;
+  /// Forgets all tables but `wanted`. Damaged files stay until each of `needed` is durable in new
+  /// ones, or is forgotten. Call this once, before the first table is made.
+  virtual void keep_only(const table_names& wanted, const table_names& needed) = 0;
+  /// Returns the tables whose earlier saves are durable now.
+  virtual result<table_names> sync() = 0;
+  /// Ends all work on the directory, and removes the files if no table is saved. Tables can still
+  /// be read.
+  virtual void close() = 0;
   /// How much free space it needs to go on after `no_space`.
   [[nodiscard]] virtual uint64_t room_needed() const noexcept = 0;
 };

@@ -1,8 +1,11 @@
 #include "persistence/database/memory_database.hpp"
 
-#include "persistence/database/scratch_files.hpp"
+#include "persistence/database/record_bytes.hpp"
+#include "persistence/disk/checked_file.hpp"
+#include "persistence/disk/scratch_files.hpp"
 
-#include <map>
+#include <mutex>
+#include <ranges>
 
 namespace caucus::persistence {
 
@@ -19,6 +22,46 @@ struct memory_content {
     const auto read = touched->read_at(0, {&unused, 1});
     return read ? result<void>{} : read.reason();
   }
+};
+
+/// The saved tables, which a flush writes into one file.
+struct memory_store {
+  struct saved {
+    std::string head;
+    std::shared_ptr<record_map> records;
+  };
+
+  explicit memory_store(std::weak_ptr<directory> in) : disk{std::move(in)} {
+    const auto bytes = read_checked_file(*disk.lock(), memory_database_file);
+    for (auto rest = bytes ? std::string_view{*bytes} : ""; !rest.empty();) {
+      const auto table = *take_record(rest);
+      const auto records = std::make_shared<record_map>();
+      for (auto left = *take_length(rest); left > 0; --left) {
+        const auto x = *take_record(rest);
+        records->emplace(x.key, *x.value);
+      }
+      tables.emplace(std::stoull(std::string{table.key}),
+                     saved{std::string{*table.value}, records});
+    }
+  }
+
+  result<void> flush() const {
+    std::string bytes;
+    for (const auto& [name, table] : tables) {
+      append_record(bytes, {std::to_string(name), table.head});
+      append_length(bytes, table.records->size());
+      for (const auto& [key, value] : *table.records)
+        append_record(bytes, {key, value});
+    }
+    const auto dir = disk.lock();
+    return dir ? write_checked_file(*dir, memory_database_file, std::move(bytes))
+               : error{errc::stopping, "the node is stopped"};
+  }
+
+  const std::weak_ptr<directory> disk;
+  std::mutex mutex;
+  std::map<uint64_t, saved> tables;
+  uint64_t saves = 0;
 };
 
 class memory_cursor final : public table_cursor {
@@ -47,7 +90,8 @@ private:
 
 class memory_table final : public database_table {
 public:
-  explicit memory_table(memory_content content) : content_{std::move(content)} {}
+  memory_table(memory_content content, std::shared_ptr<memory_store> store)
+    : content_{std::move(content)}, store_{std::move(store)}, bytes_{bytes_in({"", end_of_keys})} {}
 
   [[nodiscard]] result<std::optional<std::string>> find(std::string_view key) const override {
     if (auto read = content_.touch_to_read(); !read)
@@ -71,6 +115,17 @@ public:
     }
     return {};
   }
+  result<void> save(std::span<const table_record> records, uint64_t name,
+                    std::string_view head) override {
+    constexpr uint64_t saves_per_flush = 29; // RocksDB flushes by itself too.
+    if (auto written = write(records); !written)
+      return written;
+    const std::lock_guard guard{store_->mutex};
+    store_->tables.insert_or_assign(name, memory_store::saved{std::string{head}, content_.records});
+    if (++store_->saves % saves_per_flush == 0)
+      static_cast<void>(store_->flush());
+    return {};
+  }
   result<void> load(const record_source& next) override {
     for (;;) {
       const auto records = next();
@@ -89,7 +144,7 @@ public:
   }
 
   [[nodiscard]] std::shared_ptr<const table_reader> freeze() const override {
-    return std::make_shared<memory_table>(content_);
+    return std::make_shared<memory_table>(content_, store_);
   }
   [[nodiscard]] uint64_t bytes_in(key_range keys) const override {
     uint64_t sum = 0;
@@ -106,7 +161,7 @@ private:
     const std::byte any{};
     if (auto written = content_.touched->write_at(0, {&any, 1}); !written)
       return error{errc::no_space, written.reason().what};
-    if (content_.records.use_count() > 1) // A frozen copy has them too.
+    if (content_.records.use_count() > 1) // A copy has them too.
       content_.records = std::make_shared<record_map>(*content_.records);
     return {};
   }
@@ -117,24 +172,60 @@ private:
   }
 
   memory_content content_;
-  uint64_t bytes_ = 0;
+  const std::shared_ptr<memory_store> store_;
+  uint64_t bytes_;
 };
 
 class memory_database final : public database {
 public:
-  explicit memory_database(std::weak_ptr<directory> disk) : disk_{std::move(disk)} {}
+  explicit memory_database(std::weak_ptr<directory> disk)
+    : store_{std::make_shared<memory_store>(std::move(disk))} {}
 
   result<std::shared_ptr<database_table>> make_table() override {
-    auto touched = make_scratch_file(disk_);
-    if (!touched)
-      return error{errc::no_space, touched.reason().what};
-    return std::shared_ptr<database_table>{std::make_shared<memory_table>(
-      memory_content{std::make_shared<record_map>(), *std::move(touched)})};
+    return table_of(std::make_shared<record_map>());
   }
+  result<std::optional<saved_table>> find(uint64_t name) override {
+    const std::lock_guard guard{store_->mutex};
+    const auto found = store_->tables.find(name);
+    if (found == store_->tables.end())
+      return std::optional<saved_table>{};
+    auto table = table_of(found->second.records);
+    return table ? result{std::optional{saved_table{found->second.head, *table}}} : table.reason();
+  }
+  [[nodiscard]] table_names names() override {
+    const std::lock_guard guard{store_->mutex};
+    return std::views::keys(store_->tables) | std::ranges::to<table_names>();
+  }
+  void forget(uint64_t name) override {
+    const std::lock_guard guard{store_->mutex};
+    store_->tables.erase(name);
+  }
+  void keep_only(const table_names& wanted, const table_names& /*needed*/) override {
+    const std::lock_guard guard{store_->mutex};
+    std::erase_if(store_->tables, [&](const auto& x) { return !wanted.contains(x.first); });
+  }
+  result<table_names> sync() override {
+    const auto all = names();
+    const std::lock_guard guard{store_->mutex};
+    const auto flushed = store_->flush();
+    return flushed ? result{all} : flushed.reason();
+  }
+  void close() override {}
   [[nodiscard]] uint64_t room_needed() const noexcept override { return 0; }
 
 private:
-  const std::weak_ptr<directory> disk_;
+  result<std::shared_ptr<database_table>> table_of(std::shared_ptr<record_map> records) const {
+    const auto dir = store_->disk.lock();
+    if (!dir)
+      return error{errc::stopping, "the node is stopped"};
+    auto touched = make_scratch_file(*dir);
+    if (!touched)
+      return error{errc::no_space, touched.reason().what};
+    return std::shared_ptr<database_table>{std::make_shared<memory_table>(
+      memory_content{std::move(records), *std::move(touched)}, store_)};
+  }
+
+  const std::shared_ptr<memory_store> store_;
 };
 
 } // namespace

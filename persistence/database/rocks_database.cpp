@@ -1,275 +1,179 @@
 #include "persistence/database/rocks_database.hpp"
 
-#include "persistence/database/empty_ranges.hpp"
-#include "persistence/database/rocks_instance.hpp"
+#include "persistence/database/generation_folder.hpp"
+#include "persistence/database/rocks_table.hpp"
 
-#include <rocksdb/perf_context.h>
-#include <rocksdb/snapshot.h>
-#include <rocksdb/sst_file_writer.h>
+#include <ranges>
 
 namespace caucus::persistence {
 
 namespace {
 
-/// With erased ranges, an iterator of RocksDB 7.8 takes a read error at the beginning of a file for
-/// the end of its level. Nobody reads those ranges, so they can be ignored.
-rocksdb::ReadOptions how_to_read() {
-  rocksdb::ReadOptions how;
-  how.ignore_range_deletions = true;
-  return how;
-}
-
-/// The keys of one table, which are erased with this object.
-class table_keys {
-public:
-  explicit table_keys(std::shared_ptr<rocks_instance> in) : instance{std::move(in)} {}
-  ~table_keys() { instance->compact_later(number, nullptr); }
-  table_keys(const table_keys&) = delete;
-  table_keys& operator=(const table_keys&) = delete;
-
-  [[nodiscard]] std::string full_key(std::string_view key) const {
-    return rocks_instance::prefix_of(number).append(key);
-  }
-  [[nodiscard]] result<std::optional<std::string>> find(const rocksdb::ReadOptions& how,
-                                                        std::string_view key) const {
-    std::optional<std::string> found;
-    const auto status = instance->db().Get(how, full_key(key), &found.emplace());
-    if (status.IsNotFound())
-      found.reset();
-    else if (!status.ok())
-      return error_of(status);
-    return found;
-  }
-
-  const std::shared_ptr<rocks_instance> instance;
-  const uint64_t number = instance->new_number();
-};
-
-/// Skips the ranges in which it has passed many erased or overwritten records before.
-class rocks_cursor final : public table_cursor {
-public:
-  rocks_cursor(const table_keys& keys, rocksdb::ReadOptions how, std::string_view end,
-               empty_ranges* known)
-    : keys_{keys}, full_end_{keys.full_key(end)}, how_{std::move(how)}, known_{known} {
-    how_.iterate_upper_bound = &bound_;
-  }
-
-  result<void> seek(std::string_view from) override {
-    from_ = from;
-    return move(false);
-  }
-  result<void> advance() override {
-    from_.assign(current_->key).push_back('\0');
-    return move(true);
-  }
-  [[nodiscard]] std::optional<table_record> current() const override { return current_; }
-
-private:
-  static std::string_view without_prefix(const rocksdb::Slice& key) {
-    return view_of(key).substr(sizeof(uint64_t));
-  }
-  static uint64_t skipped_by_this_thread() {
-    const auto& counts = *rocksdb::get_perf_context();
-    return counts.internal_delete_skipped_count + counts.internal_key_skipped_count;
-  }
-
-  /// To the first key that isn't below `from_`.
-  result<void> move(bool is_next) {
-    current_.reset();
-    const auto* later = known_ != nullptr ? known_->find_end(from_) : nullptr;
-    const auto& target = later != nullptr ? *later : from_;
-    if (target >= without_prefix(bound_))
-      return {};
-    if (!iterator_)
-      iterator_.reset(keys_.instance->db().NewIterator(how_));
-    const auto skipped = skipped_by_this_thread();
-    if (is_next && later == nullptr)
-      iterator_->Next();
-    else
-      iterator_->Seek(keys_.full_key(target));
-    if (iterator_->Valid())
-      current_ = {without_prefix(iterator_->key()), view_of(iterator_->value())};
-    else if (!iterator_->status().ok())
-      return error_of(iterator_->status());
-    const auto reached = current_ ? current_->key : without_prefix(bound_);
-    if (known_ != nullptr && from_ < reached
-        && skipped_by_this_thread() - skipped >= 4 * empty_ranges::erased_keys_worth_noting)
-      known_->add(from_, std::string{reached});
-    return {};
-  }
-
-  const table_keys& keys_;
-  const std::string full_end_;
-  const rocksdb::Slice bound_{full_end_};
-  rocksdb::ReadOptions how_;
-  empty_ranges* const known_;
-  std::unique_ptr<rocksdb::Iterator> iterator_;
-  std::string from_;
-  std::optional<table_record> current_;
-};
-
-class frozen_table final : public table_reader {
-public:
-  explicit frozen_table(std::shared_ptr<const table_keys> keys) : keys_{std::move(keys)} {
-    how_.snapshot = snapshot_.snapshot();
-    how_.fill_cache = false;
-  }
-
-  [[nodiscard]] result<std::optional<std::string>> find(std::string_view key) const override {
-    return keys_->find(how_, key);
-  }
-  [[nodiscard]] std::unique_ptr<table_cursor> make_cursor(std::string_view end) const override {
-    return std::make_unique<rocks_cursor>(*keys_, how_, end, nullptr);
-  }
-
-private:
-  const std::shared_ptr<const table_keys> keys_;
-  rocksdb::ManagedSnapshot snapshot_{&keys_->instance->db()};
-  rocksdb::ReadOptions how_ = how_to_read();
-};
-
-/// Writes sorted records into whole files, which RocksDB takes as they are.
-class file_loader {
-public:
-  explicit file_loader(const table_keys& keys) : keys_{keys} {}
-  ~file_loader() { static_cast<void>(instance_.options().env->DeleteFile(name_)); }
-  file_loader(const file_loader&) = delete;
-  file_loader& operator=(const file_loader&) = delete;
-
-  result<void> add(const table_record& x) {
-    auto status = rocksdb::Status::OK();
-    if (!writer_)
-      status = writer_.emplace(rocksdb::EnvOptions{}, instance_.options()).Open(name_);
-    key_.resize(sizeof keys_.number);
-    if (status.ok())
-      status = writer_->Put(key_.append(x.key), *x.value);
-    if (!status.ok())
-      return error_of(status);
-    return writer_->FileSize() >= instance_.options().target_file_size_base ? finish_file()
-                                                                            : result<void>{};
-  }
-  result<void> finish_file() {
-    if (!writer_)
-      return {};
-    const auto status = writer_->Finish();
-    writer_.reset();
-    if (!status.ok())
-      return error_of(status);
-    rocksdb::IngestExternalFileOptions how;
-    how.move_files = true;
-    how.write_global_seqno = false;
-    return result_of(instance_.db().IngestExternalFile({name_}, how));
-  }
-
-private:
-  const table_keys& keys_;
-  rocks_instance& instance_ = *keys_.instance;
-  const std::string name_ = "/scratch/loading-" + std::to_string(keys_.number) + ".sst";
-  std::string key_ = keys_.full_key({});
-  std::optional<rocksdb::SstFileWriter> writer_;
-};
-
-class rocks_table final : public database_table {
-public:
-  explicit rocks_table(std::shared_ptr<rocks_instance> in)
-    : keys_{std::make_shared<const table_keys>(std::move(in))} {}
-
-  [[nodiscard]] result<std::optional<std::string>> find(std::string_view key) const override {
-    return keys_->find(how_, key);
-  }
-  [[nodiscard]] std::unique_ptr<table_cursor> make_cursor(std::string_view end) const override {
-    return std::make_unique<rocks_cursor>(*keys_, how_, end, &empty_ranges_);
-  }
-
-  result<void> write(std::span<const table_record> records) override {
-    rocksdb::WriteBatch batch;
-    auto full_key = keys_->full_key({});
-    for (const auto& [key, value] : records) {
-      full_key.resize(sizeof keys_->number);
-      full_key += key;
-      if (value) {
-        empty_ranges_.remove(key);
-        batch.Put(full_key, *value);
-      } else {
-        batch.Delete(full_key);
-      }
-    }
-    return measured(keys_->instance->write(batch));
-  }
-  result<void> load(const record_source& next) override {
-    file_loader loader{*keys_};
-    for (;;) {
-      const auto records = next();
-      if (!records || records->empty())
-        return measured(records ? loader.finish_file() : records.reason());
-      for (const auto& x : *records)
-        if (auto added = loader.add(x); !added)
-          return added;
-    }
-  }
-  result<void> reclaim(std::span<const key_range> erased) override {
-    rocksdb::WriteBatch batch;
-    for (const auto [from, end] : erased)
-      batch.DeleteRange(keys_->full_key(from), keys_->full_key(end));
-    auto written = keys_->instance->write(batch);
-    if (written)
-      keys_->instance->compact_later(keys_->number, bytes_);
-    return written;
-  }
-
-  [[nodiscard]] std::shared_ptr<const table_reader> freeze() const override {
-    return std::make_shared<frozen_table>(keys_);
-  }
-  [[nodiscard]] uint64_t bytes_in(key_range keys) const override {
-    return keys_->instance->bytes_in(keys_->full_key(keys.from), keys_->full_key(keys.end));
-  }
-  [[nodiscard]] uint64_t bytes() const noexcept override { return *bytes_; }
-
-private:
-  result<void> measured(result<void> change) {
-    *bytes_ =
-      keys_->instance->bytes_in(keys_->full_key({}), rocks_instance::prefix_of(keys_->number + 1));
-    return change;
-  }
-
-  const std::shared_ptr<const table_keys> keys_;
-  const rocks_instance::size_ptr bytes_ = std::make_shared<std::atomic<uint64_t>>(0);
-  const rocksdb::ReadOptions how_ = how_to_read();
-  mutable empty_ranges empty_ranges_;
-};
-
+/// A RocksDB that has failed is never written again. A new generation takes its place, and each
+/// table that can still be read is copied by its owner.
 class rocks_database final : public database {
 public:
   rocks_database(std::weak_ptr<directory> disk, uint64_t memory_bytes)
     : disk_{std::move(disk)}, memory_bytes_{memory_bytes} {}
+  explicit rocks_database(directory& to_read)
+    : read_only_disk_{&to_read, [](directory*) {}},
+      disk_{read_only_disk_},
+      memory_bytes_{uint64_t{16} << 20} {}
 
   result<std::shared_ptr<database_table>> make_table() override {
     const std::lock_guard guard{mutex_};
-    auto instance = instance_.lock();
-    if (!instance || instance->is_broken()) { // A broken one ends with its last table.
-      auto opened = rocks_instance::open(disk_, memory_bytes_);
-      if (!opened)
-        return opened.reason();
-      instance_ = instance = *std::move(opened);
+    if (auto opened = open_all(); !opened)
+      return opened.reason();
+    if (!writable()) {
+      auto made =
+        rocks_generation::create(make_generation_folder(disk_, ++last_generation_), memory_bytes_);
+      if (!made)
+        return made.reason();
+      generations_.insert(generations_.begin(), *std::move(made));
     }
-    return std::shared_ptr<database_table>{std::make_shared<rocks_table>(std::move(instance))};
+    return make_rocks_table(generations_.front(), generations_.front()->begin_table());
   }
+
+  result<std::optional<saved_table>> find(uint64_t name) override {
+    const auto all = generations();
+    if (!all)
+      return all.reason();
+    result<std::optional<saved_table>> otherwise{std::nullopt};
+    for (const auto& in : *all) {
+      auto found = in->find(name);
+      if (!found)
+        otherwise = found.reason();
+      else if (auto& x = *found)
+        return std::optional{
+          saved_table{std::move(x->head), make_rocks_table(in, x->table), in->is_writable()}};
+    }
+    return otherwise;
+  }
+  [[nodiscard]] table_names names() override {
+    table_names found;
+    if (const auto all = generations())
+      for (const auto& in : *all)
+        found.merge(in->names());
+    return found;
+  }
+
+  void forget(uint64_t name) override {
+    const std::lock_guard guard{mutex_};
+    if (unapplied_) {
+      unapplied_->wanted.erase(name);
+      unapplied_->needed.erase(name);
+    }
+    for (const auto& in : generations_)
+      in->forget(name);
+    drop_unneeded();
+  }
+  void keep_only(const table_names& wanted, const table_names& needed) override {
+    const std::lock_guard guard{mutex_};
+    unapplied_ = {wanted, needed};
+    static_cast<void>(open_all()); // Otherwise the next use tries again.
+  }
+
+  result<table_names> sync() override {
+    std::unique_lock guard{mutex_};
+    const auto current = writable();
+    guard.unlock();
+    if (!current)
+      return table_names{};
+    auto durable = current->names();
+    if (auto synced = current->instance().sync(); !synced)
+      return synced.reason();
+    guard.lock();
+    const auto place = std::ranges::find(generations_, current);
+    for (const auto& older : std::ranges::subrange{place, generations_.end()} | std::views::drop(1))
+      for (const auto name : durable)
+        older->forget(name);
+    drop_unneeded();
+    return durable;
+  }
+
+  void close() override {
+    const std::lock_guard guard{mutex_};
+    is_closed_ = true;
+    for (const auto& in : std::exchange(generations_, {}))
+      in->close();
+  }
+
   [[nodiscard]] uint64_t room_needed() const noexcept override {
     constexpr uint64_t compaction_bytes_max = uint64_t{1} << 30;
     const std::lock_guard guard{mutex_};
     uint64_t pending = 0;
-    if (const auto instance = instance_.lock())
-      instance->db().GetIntProperty(rocksdb::DB::Properties::kEstimatePendingCompactionBytes,
-                                    &pending);
+    if (const auto current = writable())
+      current->instance().db().GetIntProperty(
+        rocksdb::DB::Properties::kEstimatePendingCompactionBytes, &pending);
     return 2 * rocks_instance::buffer_bytes(memory_bytes_)
            + std::min(pending, compaction_bytes_max);
   }
 
 private:
+  using generation_ptr = std::shared_ptr<rocks_generation>;
+  struct kept_names {
+    table_names wanted;
+    table_names needed;
+  };
+
+  result<std::vector<generation_ptr>> generations() {
+    const std::lock_guard guard{mutex_};
+    const auto opened = open_all();
+    return opened ? result{generations_} : opened.reason();
+  }
+
+  // The caller of these holds the mutex.
+  [[nodiscard]] generation_ptr writable() const {
+    return !generations_.empty() && generations_.front()->is_writable() ? generations_.front()
+                                                                        : nullptr;
+  }
+  result<void> open_all() {
+    if (is_closed_)
+      return error{errc::stopping, "the node is stopped"};
+    if (!is_open_) {
+      const auto numbers = list_generations(disk_);
+      if (!numbers)
+        return numbers.reason();
+      std::vector<generation_ptr> all;
+      for (const auto number : *numbers | std::views::reverse) {
+        auto opened = rocks_generation::open(make_generation_folder(disk_, number), memory_bytes_,
+                                             all.empty() && !read_only_disk_);
+        if (!opened)
+          return opened.reason();
+        all.push_back(*std::move(opened));
+        last_generation_ = std::max(last_generation_, number);
+      }
+      generations_ = std::move(all);
+      is_open_ = true;
+    }
+    if (auto names = std::exchange(unapplied_, std::nullopt))
+      apply(*std::move(names));
+    return {};
+  }
+  void apply(kept_names names) {
+    for (const auto& in : generations_) {
+      in->keep_only(in->is_writable() ? names.wanted : names.needed);
+      if (in->is_readable())
+        for (const auto name : in->names())
+          names.needed.erase(name);
+    }
+    // Without saved tables, it is quicker to remove the files than to erase the records.
+    std::erase_if(generations_, [](const auto& x) { return x->names().empty(); });
+  }
+  void drop_unneeded() {
+    std::erase_if(generations_,
+                  [](const auto& x) { return !x->is_writable() && x->names().empty(); });
+  }
+
+  const std::shared_ptr<directory> read_only_disk_; ///< Null for a node. It owns nothing.
   const std::weak_ptr<directory> disk_;
   const uint64_t memory_bytes_;
   mutable std::mutex mutex_;
-  std::weak_ptr<rocks_instance> instance_;
+  bool is_open_ = false;
+  bool is_closed_ = false;
+  std::optional<kept_names> unapplied_;
+  uint64_t last_generation_ = 0;
+  std::vector<generation_ptr> generations_; ///< Newest first.
 };
 
 } // namespace
@@ -277,6 +181,10 @@ private:
 std::unique_ptr<database> make_rocks_database(std::weak_ptr<directory> disk,
                                               uint64_t memory_bytes) {
   return std::make_unique<rocks_database>(std::move(disk), memory_bytes);
+}
+
+std::unique_ptr<database> make_rocks_reader(directory& disk) {
+  return std::make_unique<rocks_database>(disk);
 }
 
 } // namespace caucus::persistence

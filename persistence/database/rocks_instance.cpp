@@ -10,14 +10,22 @@
 
 #include <algorithm>
 #include <bit>
+#include <format>
+#include <thread>
 
 namespace caucus::persistence {
 
 namespace {
 
-constexpr uint64_t rocks_file_bytes = uint64_t{32} << 20;
+constexpr auto folder = "/database";
+/// Opening RocksDB and deleting its files need a little room, which this file keeps free.
+constexpr auto reserve_file = "RESERVE";
+constexpr uint64_t reserve_bytes = uint64_t{1} << 20;
+constexpr std::string_view loading_prefix = "loading-";
 
 std::atomic<int> instance_count{0};
+
+error no_room() { return {errc::no_space, "the disk has no room for the database"}; }
 
 class silent_logger final : public rocksdb::Logger {
 public:
@@ -34,6 +42,7 @@ rocksdb::BlockBasedTableOptions table_options_for(uint64_t cache_bytes) {
   x.cache_index_and_filter_blocks = true;
   x.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
   x.partition_filters = true;
+  x.format_version = 5; // RocksDB 7.8 reads no newer one.
   return x;
 }
 
@@ -41,7 +50,9 @@ rocksdb::Options options_for(uint64_t memory_bytes) {
   constexpr size_t erasure_window = 4096;
   const auto buffer_bytes = rocks_instance::buffer_bytes(memory_bytes);
   rocksdb::Options x;
-  x.create_if_missing = true;
+  x.skip_stats_update_on_db_open = true;
+  x.skip_checking_sst_file_sizes_on_db_open = true;
+  x.bytes_per_sync = uint64_t{1} << 20; // The log's syncs would wait behind a whole file.
   x.avoid_flush_during_shutdown = true;
   x.info_log = std::make_shared<silent_logger>();
   x.stats_dump_period_sec = x.stats_persist_period_sec = 0;
@@ -50,10 +61,11 @@ rocksdb::Options options_for(uint64_t memory_bytes) {
   // A write goes at full speed, or waits. RocksDB's slowdown would charge for each refused attempt.
   x.level0_slowdown_writes_trigger = x.level0_stop_writes_trigger = 20;
   x.soft_pending_compaction_bytes_limit = 0;
+  x.level0_file_num_compaction_trigger = 8; // Snapshots flush small files.
   x.memtable_whole_key_filtering = true;
   x.memtable_prefix_bloom_size_ratio = 0.02;
-  x.target_file_size_base = rocks_file_bytes;
-  x.max_bytes_for_level_base = std::max(4 * buffer_bytes, rocks_file_bytes);
+  x.target_file_size_base = rocks_instance::file_bytes;
+  x.max_bytes_for_level_base = std::max(4 * buffer_bytes, rocks_instance::file_bytes);
   x.level_compaction_dynamic_level_bytes = true;
   x.max_manifest_file_size = uint64_t{4} << 20;
   x.compression = rocksdb::kNoCompression; // Each read would have to unpack a whole block.
@@ -68,25 +80,42 @@ rocksdb::Options options_for(uint64_t memory_bytes) {
 } // namespace
 
 error error_of(const rocksdb::Status& failed) {
-  return {failed.IsNoSpace() ? errc::no_space : errc::io_failed,
-          "the scratch files: " + failed.ToString()};
+  // RocksDB calls a missing file CURRENT an invalid argument.
+  const bool is_damage = failed.IsCorruption() || failed.IsPathNotFound() || failed.IsNotFound()
+                         || failed.IsInvalidArgument();
+  return {failed.IsNoSpace() ? errc::no_space
+          : is_damage        ? errc::malformed
+                             : errc::io_failed,
+          "the database: " + failed.ToString()};
 }
 
-class rocks_instance::failure_listener final : public rocksdb::EventListener {
+// With erased ranges, an iterator of RocksDB 7.8 takes a read error at the beginning of a file for
+// the end of its level. Nobody reads those ranges, so they can be ignored.
+rocksdb::ReadOptions how_to_read() {
+  rocksdb::ReadOptions how;
+  how.ignore_range_deletions = true;
+  return how;
+}
+
+class rocks_instance::event_listener final : public rocksdb::EventListener {
 public:
-  explicit failure_listener(rocks_instance& of) : of_{of} {}
+  explicit event_listener(rocks_instance& of) : of_{of} {}
 
   void OnTableFileCreationStarted(const rocksdb::TableFileCreationBriefInfo& file) override {
     const std::lock_guard guard{of_.mutex_};
     if (file.reason == rocksdb::TableFileCreationReason::kFlush)
       of_.flushed_file_ = file.file_path;
   }
+  void OnFlushCompleted(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& flush) override {
+    of_.flushed_sequence_ = flush.largest_seqno;
+    of_.restore_reserve();
+  }
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* failure) override {
     // Without the error, RocksDB repeats the compaction a second later.
     if (reason == rocksdb::BackgroundErrorReason::kCompaction && failure->IsNoSpace())
       *failure = rocksdb::Status::OK();
     else
-      of_.is_broken_ = true;
+      of_.read_failure(*failure);
   }
 
 private:
@@ -102,46 +131,97 @@ std::string rocks_instance::prefix_of(uint64_t table) {
   return {bytes.begin(), bytes.end()};
 }
 
-result<std::shared_ptr<rocks_instance>> rocks_instance::open(std::weak_ptr<directory> disk,
-                                                             uint64_t memory_bytes) {
-  auto made = std::make_shared<rocks_instance>();
-  made->environment_ = rocksdb::NewCompositeEnv(make_rocks_files(
-    std::move(disk), std::bind_front(&rocks_instance::waits_for_room, made.get())));
-  made->options_ = options_for(memory_bytes);
-  made->options_.env = made->environment_.get();
-  made->options_.listeners.push_back(std::make_shared<failure_listener>(*made));
+std::string rocks_instance::loading_file(uint64_t table) {
+  return std::format("{}/{}{}.sst", folder, loading_prefix, table);
+}
+
+result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<directory> files,
+                                                             uint64_t memory_bytes, access how) {
+  auto made = std::make_unique<rocks_instance>(files);
+  made->environment_ = rocksdb::NewCompositeEnv(
+    make_rocks_files(files, std::bind_front(&rocks_instance::waits_for_room, made.get())));
+  auto& options = made->options_ = options_for(memory_bytes);
+  options.env = made->environment_.get();
+  options.create_if_missing = how == access::create;
   rocksdb::DB* opened = nullptr;
-  if (const auto status = rocksdb::DB::Open(made->options_, "/scratch", &opened); !status.ok())
+  rocksdb::Status status;
+  if (how == access::read) {
+    // Files are opened when they are needed, so a missing one concerns only its own keys.
+    options.paranoid_checks = false;
+    options.max_open_files = 256;
+    made->is_broken_ = true;
+    status = rocksdb::DB::OpenForReadOnly(options, folder, &opened);
+  } else {
+    if (const auto names = files->list())
+      for (const auto& name : *names)
+        if (name.starts_with(loading_prefix))
+          static_cast<void>(files->remove(name));
+    options.listeners.push_back(std::make_shared<event_listener>(*made));
+    made->free_reserve();
+    status = rocksdb::DB::Open(options, folder, &opened);
+    made->restore_reserve();
+  }
+  if (!status.ok())
     return error_of(status);
   made->db_.reset(opened);
-  made->compactor_ =
-    std::jthread{[self = made.get()](const std::stop_token& stop) { self->compact_until(stop); }};
+  made->is_open_ = true;
   return made;
 }
 
-rocks_instance::rocks_instance() {
+rocks_instance::rocks_instance(std::shared_ptr<directory> files) : files_{std::move(files)} {
   // All databases of the process share these threads, and a flush may keep its own for long.
   rocksdb::Env::Default()->IncBackgroundThreadsIfNeeded(++instance_count, rocksdb::Env::HIGH);
 }
 
 rocks_instance::~rocks_instance() {
   --instance_count;
-  is_closing_ = true;
-  if (!db_)
-    return;
-  compactor_.request_stop();
-  rocksdb::CancelAllBackgroundWork(db_.get());
-  compactor_ = {};
+  close();
   db_.reset();
+}
+
+void rocks_instance::close() {
+  if (is_open_.exchange(false))
+    rocksdb::CancelAllBackgroundWork(db_.get(), true);
+}
+
+error rocks_instance::read_failure(const rocksdb::Status& why) {
+  auto failure = error_of(why);
+  const std::lock_guard guard{mutex_};
+  if (!is_broken_.exchange(true))
+    first_failure_ = failure.what;
+  return failure;
+}
+
+error rocks_instance::write_failure() const {
+  const std::lock_guard guard{mutex_};
+  return {errc::io_failed, "nothing can be written after a failure of " + first_failure_};
+}
+
+void rocks_instance::free_reserve() {
+  has_reserve_ = false;
+  static_cast<void>(files_->remove(reserve_file));
+}
+
+void rocks_instance::restore_reserve() {
+  if (has_reserve_.exchange(true))
+    return;
+  if (const auto made = files_->create(reserve_file); !made || !(*made)->allocate(reserve_bytes))
+    free_reserve();
 }
 
 // A failed flush would stop RocksDB until `Resume`, which in version 7.8 may never return on a full
 // disk. A compaction gives up instead, because that frees what it has written.
 bool rocks_instance::waits_for_room(const std::string& name, const error& why) {
   ++failed_writes_;
+  const bool is_manifest = !name.ends_with(".sst");
   if (const std::lock_guard guard{mutex_};
-      name != flushed_file_ || is_closing_ || why.code == errc::stopping)
+      (!is_manifest && name != flushed_file_) || !is_open_ || why.code == errc::stopping)
     return false;
+  if (is_manifest && has_reserve_) {
+    free_reserve();
+    return true;
+  }
+  ++waits_;
   std::this_thread::sleep_for(std::chrono::milliseconds{50});
   return true;
 }
@@ -151,15 +231,43 @@ result<void> rocks_instance::write(rocksdb::WriteBatch& batch) {
   how.disableWAL = true;
   how.no_slowdown = true; // RocksDB's own wait wouldn't end on a full disk.
   for (const uint64_t failed_before = failed_writes_;;) {
+    if (is_broken_)
+      return write_failure();
+    if (!is_open_)
+      return error{errc::stopping, "the node is stopped"};
     const auto status = db_->Write(how, &batch);
-    if (!status.ok() && is_broken_)
-      return error{errc::io_failed, error_of(status).what};
     if (!status.IsIncomplete())
-      return result_of(status);
+      return status.ok() || !is_broken_ ? result_of(status) : write_failure();
     if (failed_writes_ != failed_before)
-      return error{errc::no_space, "the disk has no room for scratch files"};
+      return no_room();
     std::this_thread::sleep_for(std::chrono::milliseconds{1});
   }
+}
+
+result<void> rocks_instance::sync() {
+  const uint64_t waits_before = waits_;
+  const auto sequence = db_->GetLatestSequenceNumber();
+  rocksdb::FlushOptions how;
+  how.wait = false;
+  how.allow_write_stall = true;
+  auto status = db_->Flush(how);
+  for (uint64_t unflushed = 1; status.ok() && !is_broken_;) {
+    db_->GetIntProperty(rocksdb::DB::Properties::kNumImmutableMemTable, &unflushed);
+    if (unflushed == 0 || flushed_sequence_ >= sequence)
+      return {};
+    if (waits_ != waits_before || !is_open_)
+      return no_room();
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  }
+  return is_broken_ ? write_failure() : error_of(status);
+}
+
+result<void> rocks_instance::compact(const std::string& from, const std::string& end) {
+  rocksdb::CompactRangeOptions how;
+  how.exclusive_manual_compaction = false;
+  how.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+  const rocksdb::Range keys{from, end};
+  return result_of(db_->CompactRange(how, &keys.start, &keys.limit));
 }
 
 uint64_t rocks_instance::bytes_in(const std::string& from, const std::string& end) const {
@@ -169,62 +277,6 @@ uint64_t rocks_instance::bytes_in(const std::string& from, const std::string& en
   uint64_t bytes = 0;
   return db_->GetApproximateSizes(how, db_->DefaultColumnFamily(), &keys, 1, &bytes).ok() ? bytes
                                                                                           : 0;
-}
-
-void rocks_instance::compact_later(uint64_t table, size_ptr size) {
-  const std::lock_guard guard{mutex_};
-  to_compact_.insert_or_assign(table, std::move(size));
-  has_work_.notify_one();
-}
-
-void rocks_instance::compact_until(const std::stop_token& stop) {
-  // Tables share files, so requests are collected for a while.
-  constexpr std::chrono::seconds pause_min{1};
-  constexpr std::chrono::seconds pause_max{60};
-  auto pause = pause_min;
-  std::unique_lock guard{mutex_};
-  while (has_work_.wait(guard, stop, [this] { return !to_compact_.empty(); })) {
-    if (has_work_.wait_for(guard, stop, pause, [&] { return stop.stop_requested() || is_broken_; }))
-      return;
-    auto tables = std::exchange(to_compact_, {});
-    guard.unlock();
-    const bool is_done = compact(tables).ok();
-    guard.lock();
-    pause = is_done ? pause_min : std::min(2 * pause, pause_max);
-    if (!is_done)
-      to_compact_.merge(tables);
-  }
-}
-
-result<void> rocks_instance::compact(const table_sizes& tables) {
-  rocksdb::WriteBatch erasures;
-  for (const auto& [table, size] : tables)
-    if (!size) {
-      const auto from = prefix_of(table);
-      const auto end = prefix_of(table + 1);
-      const rocksdb::Range keys{from, end};
-      // Whole files go at once, because that needs no room on the disk.
-      static_cast<void>(rocksdb::DeleteFilesInRange(db_.get(), db_->DefaultColumnFamily(),
-                                                    &keys.start, &keys.limit, false));
-      erasures.DeleteRange(from, end);
-    }
-  auto done = write(erasures);
-  rocksdb::CompactRangeOptions how;
-  how.exclusive_manual_compaction = false;
-  how.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
-  for (auto next = tables.begin(); done && next != tables.end();) {
-    const auto from = prefix_of(next->first);
-    std::string end;
-    do
-      end = prefix_of(next->first + 1);
-    while (++next != tables.end() && bytes_in(end, prefix_of(next->first)) < rocks_file_bytes);
-    const rocksdb::Range keys{from, end};
-    done = result_of(db_->CompactRange(how, &keys.start, &keys.limit));
-  }
-  for (const auto& [table, size] : tables)
-    if (size)
-      *size = bytes_in(prefix_of(table), prefix_of(table + 1));
-  return done;
 }
 
 } // namespace caucus::persistence

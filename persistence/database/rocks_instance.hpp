@@ -5,76 +5,85 @@
 #include <rocksdb/db.h>
 
 #include <atomic>
-#include <condition_variable>
-
-#include <map>
 #include <mutex>
-#include <thread>
 
 namespace caucus::persistence {
 
 inline std::string_view view_of(const rocksdb::Slice& x) { return {x.data(), x.size()}; }
-/// `no_space` if the database may work again, and otherwise `io_failed`.
+/// `no_space` if the database may work again, `malformed` if a file is damaged or missing, and
+/// otherwise `io_failed`.
 error error_of(const rocksdb::Status& failed);
 inline result<void> result_of(const rocksdb::Status& x) {
   return x.ok() ? result<void>{} : error_of(x);
 }
+rocksdb::ReadOptions how_to_read();
 
-/// One open RocksDB, without a log of its own. A table's keys begin with its number, which is never
-/// used again. Thread-safe.
+/// One open RocksDB, without a log of its own. Thread-safe.
 class rocks_instance {
 public:
-  using size_ptr = std::shared_ptr<std::atomic<uint64_t>>;
+  enum class access : uint8_t { create, write, read };
 
-  static result<std::shared_ptr<rocks_instance>> open(std::weak_ptr<directory> disk,
-                                                      uint64_t memory_bytes);
+  static constexpr uint64_t file_bytes = uint64_t{32} << 20;
+
+  static result<std::unique_ptr<rocks_instance>> open(std::shared_ptr<directory> files,
+                                                      uint64_t memory_bytes, access how);
   /// Of the two buffers that collect writes.
   static uint64_t buffer_bytes(uint64_t memory_bytes) noexcept;
   static std::string prefix_of(uint64_t table);
+  /// Where a file of the table is written before RocksDB adopts it.
+  static std::string loading_file(uint64_t table);
 
-  rocks_instance();
+  explicit rocks_instance(std::shared_ptr<directory> files);
   ~rocks_instance();
   rocks_instance(const rocks_instance&) = delete;
   rocks_instance& operator=(const rocks_instance&) = delete;
 
   [[nodiscard]] rocksdb::DB& db() const noexcept { return *db_; }
   [[nodiscard]] const rocksdb::Options& options() const noexcept { return options_; }
-  /// It has met a damaged or unreadable file, and takes no more writes.
+
+  /// It has met a damaged or unreadable file, or was opened to read. It takes no writes.
   [[nodiscard]] bool is_broken() const noexcept { return is_broken_; }
-  [[nodiscard]] uint64_t new_number() noexcept { return ++last_number_; }
+  /// Breaks it.
+  error read_failure(const rocksdb::Status& why);
+  [[nodiscard]] error write_failure() const;
 
-  /// Waits while the buffers are full, unless they find no room on the disk.
+  // These two wait for flushes, unless those find no room on the disk.
   result<void> write(rocksdb::WriteBatch& batch);
-  [[nodiscard]] uint64_t bytes_in(const std::string& from, const std::string& end) const;
+  /// Makes all earlier writes durable.
+  result<void> sync();
+  result<void> compact(const std::string& from, const std::string& end);
+  /// Ends these three and all background work. It can still be read.
+  void close();
 
-  /// Soon frees the space of the table's erased records, and then updates `size`. Without `size`,
-  /// it first erases all of them.
-  void compact_later(uint64_t table, size_ptr size);
+  [[nodiscard]] uint64_t bytes_in(const std::string& from, const std::string& end) const;
+  [[nodiscard]] uint64_t bytes_of(uint64_t table) const {
+    return bytes_in(prefix_of(table), prefix_of(table + 1));
+  }
 
 private:
-  class failure_listener;
-  using table_sizes = std::map<uint64_t, size_ptr>;
+  class event_listener;
 
   /// See `retry_rule`.
   bool waits_for_room(const std::string& name, const error& why);
-  void compact_until(const std::stop_token& stop);
-  result<void> compact(const table_sizes& tables);
+  void free_reserve();
+  void restore_reserve();
 
+  const std::shared_ptr<directory> files_;
   std::unique_ptr<rocksdb::Env> environment_;
   rocksdb::Options options_;
   std::unique_ptr<rocksdb::DB> db_;
 
+  std::atomic<bool> is_open_{false};
   std::atomic<bool> is_broken_{false};
+  std::atomic<bool> has_reserve_{false};
   std::atomic<uint64_t> failed_writes_{0}; ///< Of files.
-  std::atomic<bool> is_closing_{false};
-  std::atomic<uint64_t> last_number_{0};
+  std::atomic<uint64_t> waits_{0};         ///< Those of them that are repeated.
+  std::atomic<uint64_t> flushed_sequence_{0};
 
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   // Guarded by `mutex_`.
   std::string flushed_file_;
-  table_sizes to_compact_;
-  std::condition_variable_any has_work_;
-  std::jthread compactor_;
+  std::string first_failure_;
 };
 
 } // namespace caucus::persistence

@@ -31,7 +31,8 @@ result<index_t> read_backup_end(directory& dir, const std::string& name, index_t
 
 std::string newer_snapshot::describe(const std::string& path) const {
   return "the log in " + path + " may have lost its newest part: group '" + group
-         + "' has the newer snapshot " + file;
+         + (file.empty() ? "' has a newer state in the database"
+                         : "' has the newer snapshot " + file);
 }
 
 error newer_snapshot::refusal(const std::string& path) const {
@@ -42,7 +43,7 @@ error newer_snapshot::refusal(const std::string& path) const {
 }
 
 result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const wal_recovery& log,
-                                                         node_id self) {
+                                                         node_id self, const saved_ends& saved) {
   const auto files = snapshot_catalog::read(dir);
   if (!files)
     return files.reason();
@@ -64,19 +65,28 @@ result<std::vector<newer_snapshot>> find_newer_snapshots(directory& dir, const w
                               : index_t{};
     if (!backup_end)
       return backup_end.reason();
-    for (const auto& name : files->of(group.descriptor.group))
-      if (name.last.index > std::max(group.last, *backup_end)
-          && find(group.snapshots, name.last) == nullptr)
-        found.push_back({file_name(name), group.descriptor.name, backup, is_only_voter});
+    const auto id = group.descriptor.group;
+    const auto add = [&](std::string file) {
+      found.push_back({std::move(file), group.descriptor.name, backup, is_only_voter, id});
+    };
+    const auto known_end = std::max(group.last, *backup_end);
+    const auto own_files = files->of(id);
+    if (saved.contains(id) && saved.at(id) > known_end
+        && (own_files.empty() || saved.at(id) > own_files.front().last.index))
+      add("");
+    for (const auto& name : own_files)
+      if (name.last.index > known_end && find(group.snapshots, name.last) == nullptr)
+        add(file_name(name));
     if (*backup_end > group.last)
-      found.push_back({backup, group.descriptor.name, backup, is_only_voter});
+      add(backup);
   }
   std::reverse(found.begin(), found.end());
   return found;
 }
 
-result<void> check_no_missing_tail(directory& dir, const wal_recovery& log, node_id self) {
-  const auto found = find_newer_snapshots(dir, log, self);
+result<void> check_no_missing_tail(directory& dir, const wal_recovery& log, node_id self,
+                                   const saved_ends& saved) {
+  const auto found = find_newer_snapshots(dir, log, self, saved);
   if (!found)
     return found.reason();
   return found->empty() ? result<void>{} : found->back().refusal(dir.path());

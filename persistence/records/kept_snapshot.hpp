@@ -8,13 +8,18 @@
 
 namespace caucus::persistence {
 
-/// One group's snapshot that is durable: in a file of its own, or in the log if it is small.
+/// One group's snapshot that is durable: in a file, in the database, or in the log if it is small.
 struct kept_snapshot {
   raft::snapshot_boundary at;
   int64_t wall_ns = 0;   ///< Of the last entry in it: the next one's is later.
   bool is_small = false; ///< Its bytes are in the log.
-  record_place place;    ///< If it isn't small: of the newest record that names it.
-  shared_bytes bytes;    ///< Of the machine, if small; a log that is running doesn't hold them.
+  /// It has no file, because the database has a state that is at least as new. The log doesn't
+  /// record that.
+  bool is_in_database = false;
+  record_place place; ///< If it isn't small: of the newest record that names it.
+  shared_bytes bytes; ///< Of the machine, if small; a log that is running doesn't hold them.
+
+  [[nodiscard]] bool has_file() const noexcept { return !is_small && !is_in_database; }
 };
 
 /// A group's snapshot is durable, and its log needs to be kept from here on only.

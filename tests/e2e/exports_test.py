@@ -46,6 +46,21 @@ class Exports(DocumentCase):
         self.load(new, [x for x in lines if "timer" not in x], "--replace", "--partial")
         self.assertEqual([x for x in self.export(new) if "timer" in x], [])
 
+    def test_timers_are_not_imported_unasked_where_they_can_pay_again(self):
+        destinations = self.directory / "destinations.json"
+        destinations.write_text('{"payments": {"url": "http://127.0.0.1:1"}}')
+        old, new = self.start(1), self.start(1, f"--caucus.destinations-file={destinations}")
+        old.call("document/a/view", {"times": 1})
+        self.load(new, self.export(old))
+        old.call("document/b/view_later", {"milliseconds": HOUR_MS})
+        lines, before = self.export(old), self.export(new)
+        self.assertIn("may repeat calls to payments", self.load(new, lines, status=2))
+        self.assertEqual(self.export(new), before)
+        self.load(new, lines, "--yes")
+        self.assertEqual(self.export(new), lines)
+        new.tool("destinations", "payments", "--pause")
+        self.load(new, lines, "--replace")
+
     def test_the_largest_states_travel(self):
         old, new = self.start(2), self.start(1)
         old.call("document/a/measure", {"count": 100_000})

@@ -1,33 +1,19 @@
 #!/usr/bin/env python3
 """A node's memory and disk while its actors grow, shrink, or meet a limit."""
-import os
 import re
 import socket
 import unittest
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from pathlib import Path
 
-from document_case import DocumentCase
+from document_case import MIB, SMALL_MEMORY, DocumentCase, disk_bytes
 from e2e import wait_until
 from gateway_client import TIMEOUT_SECONDS, request
 from operator_case import status_of
 
-MIB = 1 << 20
-SMALL_MEMORY = f"--caucus.actor-memory-bytes={2 * MIB}"
-
 
 def peak_bytes(node):
     return 1024 * int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[1])
-
-
-def disk_bytes(node):
-    """With the scratch files, which have no names."""
-    total = 0
-    for file in [*node.data.iterdir(), *Path(f"/proc/{node.process.pid}/fd").iterdir()]:
-        with suppress(FileNotFoundError):
-            if file.parent == node.data or "scratch-" in os.readlink(file):
-                total += file.stat().st_blocks * 512
-    return total
 
 
 def make_snapshots(cluster):

@@ -83,7 +83,7 @@ node_checks::condition node_checks::describe_condition() const {
     summary.faults.push_back(std::move(checked.fault));
   }
   if (node_.room.takes_entries() && !node_.room.has_room_for_files())
-    summary.faults.emplace_back("the disk has no room for snapshots or scratch files");
+    summary.faults.emplace_back("the disk has no room for snapshots or the database");
   if (auto warning = certificate_warning(); !warning.empty())
     summary.faults.push_back(std::move(warning));
   return summary;

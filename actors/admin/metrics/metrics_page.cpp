@@ -236,7 +236,7 @@ void metrics_page::write_storage(metrics_writer& out) const {
             measured.log_file_bytes);
   out.write("caucus_disk_has_room", gauge, "0: the log can't grow, and the node takes no entries.",
             node_.room.is_there() ? 1 : 0);
-  out.write("caucus_disk_has_room_for_files", gauge, "0: snapshots or scratch files find no room.",
+  out.write("caucus_disk_has_room_for_files", gauge, "0: snapshots or the database find no room.",
             node_.room.has_room_for_files() ? 1 : 0);
   if (measured.disk_size_bytes == 0)
     return;

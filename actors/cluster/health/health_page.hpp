@@ -12,7 +12,7 @@ struct host_facts {
   uint64_t storage = 0; ///< The id of its data directory.
   bool has_replaced_disk = false;
   bool has_room_for_log = true;
-  bool has_room_for_files = true; ///< For snapshots and scratch files.
+  bool has_room_for_files = true; ///< For snapshots and the database.
   bool is_stopping = false;
   bool has_reserved_stop = false;
   bool has_expired_certificate = false;

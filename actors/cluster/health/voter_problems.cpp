@@ -62,7 +62,7 @@ std::string describe_affected(const problem_nodes& affected) {
       return with_verb("has lost its data and has", "have lost their data and have")
              + " no vote yet";
     case voter_problem::no_room:
-      return with_verb("has", "have") + " no room on the disk for snapshots or scratch files";
+      return with_verb("has", "have") + " no room on the disk for snapshots or the database";
     case voter_problem::no_room_to_catch_up:
       return with_verb("has", "have") + " no room on the disk to catch up";
     case voter_problem::repairing:

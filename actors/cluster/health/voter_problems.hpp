@@ -21,7 +21,7 @@ enum class voter_problem : uint8_t {
   inactive_at_leader,  ///< The voter responds to the local node but not to the leader.
   cut_off,             ///< The voter knows no leader, although others follow one.
   disk_full,           ///< The voter can't store entries, but still votes.
-  no_room,             ///< It stores entries, but can't write snapshots or scratch files.
+  no_room,             ///< It stores entries, but can't write snapshots or the database.
   no_room_to_catch_up, ///< Likewise, and it needs a snapshot.
   lost_data,           ///< The voter lost its data, and votes again once there is a leader.
   repairing,           ///< It lost its data, and the leader is sending it.

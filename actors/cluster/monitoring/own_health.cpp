@@ -1,23 +1,9 @@
 #include "actors/cluster/monitoring/own_health.hpp"
 
-#include "persistence/database/scratch_files.hpp"
+#include "persistence/disk/scratch_files.hpp"
 #include "raft/newcomer.hpp"
 
 namespace caucus::cluster {
-
-namespace {
-
-/// A quota doesn't show in the free space of the file system.
-bool can_write_file(persistence::directory& directory, uint64_t bytes) {
-
-  const auto name = std::string{persistence::scratch_prefix} + "room.tmp";
-  const auto file = directory.create(name);
-  const bool has_room = file && (*file)->allocate(bytes);
-  static_cast<void>(directory.remove(name)); // Otherwise the next start does.
-  return has_room;
-}
-
-} // namespace
 
 health_page read_own_health(const cluster_context& context, replica_table::position after) {
   constexpr size_t page_bytes_max = size_t{48} << 10; // A page holds up the links only briefly.
@@ -66,17 +52,17 @@ void file_room_watch::look(const cluster_context& context, int64_t now_ns) {
     node.log().error("event=memory_full action=\"make room on the disk; until then this node leads "
                      "no group and accepts no entries\"");
   if (const auto bytes = room.record_bytes_needed();
-      bytes != 0 && has_free(bytes) && can_write_file(context.directory, bytes))
+      bytes != 0 && has_free(bytes) && persistence::has_room_for(context.directory, bytes))
     room.note_room_for_records();
   const auto needed = room.file_bytes_needed();
   if (needed == 0)
     return;
   if (!std::exchange(has_warned_, true)) {
     node.log().error("event=no_room_for_files needed_bytes=" + std::to_string(needed)
-                     + " action=\"make room on the disk for snapshots and scratch files; then the "
+                     + " action=\"make room on the disk for snapshots and the database; then the "
                        "node continues by itself\"");
   } else if (room.record_bytes_needed() == 0 && has_free(needed)
-             && can_write_file(context.directory, storage_room::file_bytes_min)) {
+             && persistence::has_room_for(context.directory, storage_room::file_bytes_min)) {
     has_warned_ = false;
     room.note_room_for_files();
     node.log().info("event=room_for_files");

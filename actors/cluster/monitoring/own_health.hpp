@@ -13,7 +13,7 @@ health_page read_own_health(const cluster_context& context, replica_table::posit
 /// Reports a placed replica that is on the disk, and waits to be opened.
 void report_stored_replica(report_context& reports, const persistence::recovered_group& stored);
 
-/// Notices a disk that is too full for snapshots and scratch files, and that it has room again.
+/// Notices a disk that is too full for snapshots and the database, and that it has room again.
 class file_room_watch {
 public:
   /// Looks at most once a second. May block.

@@ -4,6 +4,7 @@
 #include "actors/storage/backup_reader.hpp"
 #include "actors/storage/forced_configuration.hpp"
 #include "actors/storage/snapshot_store.hpp"
+#include "persistence/database/saved_states.hpp"
 #include "persistence/log/recalled_entries.hpp"
 #include "raft/voter_clocks.hpp"
 
@@ -87,10 +88,13 @@ result<void> replica_storage::import(const persistence::group_descriptor& create
 }
 
 void replica_storage::complete(replica_stored& x) const {
-  if (x.fate != wal_release::fate::kept)
-    caf::anon_send(context.storage.snapshots, snapshot_forget_all{x.stored.descriptor.group});
-  else if (const auto read = read_entries_of(x.stored, context.storage.store->log()); !read)
+  const auto group = x.stored.descriptor.group;
+  if (x.fate != wal_release::fate::kept) {
+    context.storage.states->forget(group);
+    caf::anon_send(context.storage.snapshots, snapshot_forget_all{group});
+  } else if (const auto read = read_entries_of(x.stored, context.storage.store->log()); !read) {
     x.stored.damaged = read.reason();
+  }
 }
 
 membership::configuration replica_storage::alone() const {

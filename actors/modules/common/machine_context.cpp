@@ -29,7 +29,7 @@ machine_context::machine_context(handler_table handlers, machine_listener node, 
     group{std::move(name)},
     shard{find_shard(program, group)},
     kind{shard ? kind_of(group) : ""},
-    table{listener.services && committed == nullptr ? listener.services->scratch : nullptr},
+    table{listener.services && committed == nullptr ? listener.services->records : nullptr},
     draft{committed != nullptr ? std::make_unique<records::draft_table>(committed->table)
                                : nullptr},
     records{draft ? *draft : static_cast<records::record_store&>(table)},

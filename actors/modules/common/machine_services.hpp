@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/modules/common/handler_probe.hpp"
-#include "actors/records/scratch_space.hpp"
+#include "actors/records/record_space.hpp"
 #include "actors/reports/actor_board.hpp"
 #include "base/feature_level.hpp"
 
@@ -16,7 +16,7 @@ class crash_file;
 /// What a node gives to the machines of shards, and of groups that exchange messages. Machines may
 /// outlive their node, so they share it.
 struct machine_services {
-  std::shared_ptr<scratch_space> scratch;
+  std::shared_ptr<record_space> records;
   std::shared_ptr<actor_board> board;
   /// Tells the relay that a group has messages to deliver. Called on the machine's thread.
   std::function<void(const actor_board::gauge_ptr&)> on_messages;

@@ -229,8 +229,7 @@ void named_states::count(const std::optional<std::string>& before,
 }
 
 void named_states::count_large_actors(size_t bytes_before, size_t bytes_after) {
-  large_actors_ =
-    large_actors_ + (is_large(bytes_after) ? 1 : 0) - (is_large(bytes_before) ? 1 : 0);
+  large_actors = large_actors + (is_large(bytes_after) ? 1 : 0) - (is_large(bytes_before) ? 1 : 0);
 }
 
 void named_states::before_switch(const upgrades::version_terms* previous,
@@ -266,7 +265,7 @@ result<void> named_states::restore_records(
   const bool reads_states =
     !context_.layout && context_.program.undoes_refusals && !context_.undoes_refusals();
   caf::error unreadable;
-  large_actors_ = 0;
+  large_actors = 0;
   auto restored = read([&](const records::record& x) {
     if (x.key.front() != static_cast<char>(key_spaces::actor))
       return;
@@ -301,7 +300,7 @@ shared_bytes named_states::list_names(uint32_t limit, const std::string& prefix,
 
 void named_states::publish(actor_gauge& gauge) {
   gauge.actors.store(head.actors, std::memory_order_relaxed);
-  gauge.large_actors.store(large_actors_, std::memory_order_relaxed);
+  gauge.large_actors.store(large_actors, std::memory_order_relaxed);
 }
 
 void named_states::describe_actor(std::string_view actor, nlohmann::json& page) const {

@@ -70,6 +70,7 @@ public:
     const std::function<result<void>(const records::record_table::record_visitor&)>& read);
 
   counters head;
+  uint64_t large_actors = 0; ///< Those above half of the limit for a state.
 
 private:
   /// Runs a handler, or takes the result of its late run. Writes no record.
@@ -105,7 +106,7 @@ private:
   const crashes& crashes_;
   mutable data::element_reader reader_{context_.records};
   uint64_t format_ = state_format(context_);
-  uint64_t large_actors_ = 0; ///< Those above half of the limit for a state.
+
   int64_t next_large_actor_line_ns_ = 0;
   uint32_t unlogged_commands_ = 0; ///< In a draft, for the gauge.
 };

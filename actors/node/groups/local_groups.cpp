@@ -4,6 +4,7 @@
 #include "actors/group/group_handle.hpp"
 #include "actors/modules/common/machine_services.hpp"
 #include "actors/node/groups/final_snapshots.hpp"
+#include "actors/node/startup/saved_beginning.hpp"
 
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/shards/shard_names.hpp"
@@ -17,10 +18,9 @@ namespace caucus {
 
 namespace {
 
-scratch_resources resources_for_records(const node_parts& parts) {
+record_resources resources_for_records(const node_parts& parts) {
   const std::weak_ptr storage{parts.storage};
-  return {.has_threads = !parts.node->environment->is_cooperative,
-          .may_have_room =
+  return {.may_have_room =
             [storage] {
               const auto known = storage.lock();
               return known && known->room.record_bytes_needed() == 0;
@@ -52,8 +52,9 @@ local_groups::local_groups(const node_parts& parts, node_threads& threads, store
 void local_groups::start(cluster::service* cluster) {
   cluster_ = cluster;
   machine_services_ = std::make_shared<const machine_services>(machine_services{
-    std::make_shared<scratch_space>(stored_.directory, parts_.node->options.actor_memory_bytes,
-                                    resources_for_records(parts_)),
+    std::make_shared<record_space>(stored_.states->tables,
+                                   parts_.node->options.actor_memory_bytes / 2,
+                                   resources_for_records(parts_)),
     parts_.reports->actors, cluster != nullptr ? cluster->line_to_relay() : nullptr,
     parts_.node->environment->probe, cluster != nullptr ? cluster->line_to_call_runner() : nullptr,
     [peers = std::weak_ptr{parts_.peers}] {
@@ -228,9 +229,11 @@ result<void> local_groups::open_replica(persistence::recovered_group& stored, co
   auto machine = run_factory(name, replicated_factory(name, how.table, how.options, key));
   if (!machine)
     return machine.reason();
-  auto begin = how.is_new
-                 ? group_beginning{}
-                 : choose_beginning(stored, *parts_.storage->store, parts_.node->options.id);
+  auto& states = *parts_.storage->states;
+  const auto slot = states.claim(stored.descriptor.group);
+  auto begin = how.is_new ? group_beginning{}
+                          : choose_saved_beginning(stored, *parts_.storage->store,
+                                                   parts_.node->options.id, states, *slot);
   if (!begin)
     return begin.reason();
   for (const auto& damaged : begin->damaged)
@@ -250,7 +253,7 @@ result<void> local_groups::open_replica(persistence::recovered_group& stored, co
     % lives_max};
   auto* home = threads_.machine_home(how.table.has_own_thread);
   const auto opened = add_group({stored, *std::move(begin), *machine, home, how.options, life,
-                                 how.is_new, how.leads_first, how.is_founder});
+                                 how.is_new, how.leads_first, how.is_founder, false, slot});
   if (!opened)
     return opened.reason();
   (*opened)->own_thread = how.table.has_own_thread ? home : nullptr;

@@ -112,14 +112,15 @@ replica_spawner::prepare_machine(const group_parts& from,
   // Frames and the log have room for so much, however low the option is.
   const auto entry_bytes_max = std::max<size_t>(parts_.node->options.proposal_bytes_max, 512);
   return [home = from.machine_home, &system = threads_.system(), all = machines_,
-          machine = from.machine, name = name, skipped, metrics, monitoring,
-          entry_bytes_max](const replica_actor& replica, index_t replay_until) {
+          machine = from.machine, name = name, skipped, metrics, monitoring, entry_bytes_max,
+          slot = from.slot](const replica_actor& replica, index_t replay_until) {
     caf::actor_config config{home};
     auto place = all->enter(name);
     auto who = system.spawn_class<machine_host, caf::no_spawn_options>(
       config, home,
       machine_host::setup{name, std::move(*machine), replica, replay_until, skipped, place, metrics,
-                          monitoring, entry_bytes_max, [all, name] { return all->hold(name); }});
+                          monitoring, entry_bytes_max, [all, name] { return all->hold(name); },
+                          slot});
     who->attach_functor([place] { place->has_left.store(true, std::memory_order_release); });
     return who;
   };

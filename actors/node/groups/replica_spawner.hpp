@@ -27,6 +27,7 @@ struct group_parts {
   bool leads_first = false;
   bool is_founder = false;     ///< It may vote with an empty log.
   bool awaits_catalog = false; ///< It is empty, and votes only if the catalog says so.
+  std::shared_ptr<persistence::state_slot> slot{}; ///< Null for a group of the program's own.
 };
 
 struct open_group {

@@ -107,7 +107,8 @@ std::string how_to_begin_anew(const persistence::recovered_group& x, const std::
 }
 
 result<void> remove_unknown_snapshots(persistence::directory& dir,
-                                      const persistence::wal_recovery& found, size_t spare_files) {
+                                      const persistence::wal_recovery& found, size_t spare_files,
+                                      const persistence::saved_ends& saved) {
   const auto catalog = persistence::snapshot_catalog::read(dir);
   if (!catalog)
     return catalog.reason();
@@ -128,7 +129,9 @@ result<void> remove_unknown_snapshots(persistence::directory& dir,
         if (name.last.index >= oldest && persistence::find(listed, name.last) == nullptr)
           unlisted.push_back(name);
       // An unlisted file may be the last sound copy of the group's state.
-      if (!unlisted.empty() && !are_all_unreadable(dir, *known))
+      const bool is_saved =
+        saved.contains(group) && saved.at(group) >= known->begins_after.last.index;
+      if (!unlisted.empty() && (is_saved || !are_all_unreadable(dir, *known)))
         unknown.insert(unknown.end(), unlisted.begin(), unlisted.end());
     }
   }

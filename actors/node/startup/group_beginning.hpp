@@ -2,7 +2,7 @@
 
 #include "actors/group/snapshot_schedule.hpp"
 #include "actors/storage/snapshot_store.hpp"
-#include "persistence/log/wal_recovery.hpp"
+#include "persistence/log/missing_tail.hpp"
 #include "raft/recovered_state.hpp"
 
 namespace caucus {
@@ -41,8 +41,10 @@ std::string how_to_begin_anew(const persistence::recovered_group& x, const std::
 
 /// Removes what a start finds of snapshots that the log knows nothing of: unfinished, or not told
 /// it before the end came. Up to `spare_files` older snapshots of each group stay. All of a group's
-/// complete files stay while every snapshot that the log lists for it is unreadable.
+/// complete files stay while every snapshot that the log lists for it is unreadable, unless the
+/// database has its state.
 result<void> remove_unknown_snapshots(persistence::directory& dir,
-                                      const persistence::wal_recovery& found, size_t spare_files);
+                                      const persistence::wal_recovery& found, size_t spare_files,
+                                      const persistence::saved_ends& saved = {});
 
 } // namespace caucus

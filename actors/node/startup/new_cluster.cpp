@@ -238,7 +238,8 @@ result<bool> restore_backups(persistence::directory& dir, backups& from,
 }
 
 result<bool> force_new_cluster(persistence::directory& dir, const node_options& options,
-                               const persistence::wal_options& how, logger& log) {
+                               const persistence::wal_options& how, logger& log,
+                               const persistence::saved_ends& saved) {
   uint64_t done_at = 0;
   const auto accept = [&](const wal_recovery& found) -> result<void> {
     if (auto met = check_required_state(found, options, dir.path()); !met)
@@ -248,7 +249,7 @@ result<bool> force_new_cluster(persistence::directory& dir, const node_options& 
       done_at = 0;
     if (done_at != 0)
       return was_done_before();
-    if (auto whole = persistence::check_no_missing_tail(dir, found, options.id); !whole)
+    if (auto whole = persistence::check_no_missing_tail(dir, found, options.id, saved); !whole)
       return whole;
     return check_forced(found, options, dir.path());
   };

@@ -2,6 +2,7 @@
 
 #include "base/log.hpp"
 #include "caucus/options.hpp"
+#include "persistence/log/missing_tail.hpp"
 #include "persistence/log/wal.hpp"
 #include "persistence/log/wal_options.hpp"
 #include "persistence/snapshots/snapshot_reader.hpp"
@@ -59,7 +60,8 @@ result<void> restore_group(persistence::directory& dir, persistence::snapshot_re
 /// if the node has begun a cluster like that before: those who have joined since stay its members.
 /// `not_found` if there is nothing, `already_exists` if it is the only member everywhere.
 result<bool> force_new_cluster(persistence::directory& dir, const node_options& options,
-                               const persistence::wal_options& how, logger& log);
+                               const persistence::wal_options& how, logger& log,
+                               const persistence::saved_ends& saved = {});
 
 /// What a node says that is to go on with what it has and has nothing.
 error nothing_to_go_on_with(const std::string& directory);

@@ -8,10 +8,14 @@
 #include "actors/node/startup/group_founding.hpp"
 #include "actors/node/startup/member_calls.hpp"
 #include "actors/node/startup/required_state.hpp"
+#include "actors/node/startup/saved_beginning.hpp"
 #include "actors/peers/disowning.hpp"
 #include "actors/peers/founding_origin.hpp"
 #include "actors/storage/backup_reader.hpp"
-#include "persistence/database/scratch_files.hpp"
+#include "persistence/database/memory_database.hpp"
+#include "persistence/database/rocks_database.hpp"
+#include "persistence/database/saved_snapshots.hpp"
+#include "persistence/disk/scratch_files.hpp"
 #include "persistence/log/missing_tail.hpp"
 
 namespace caucus {
@@ -29,19 +33,42 @@ void report_stored(const persistence::recovered_group& x, member_news& to) {
     to.tell(x.descriptor.name, {x.descriptor.generation, committed});
 }
 
+result<void> write_backup_of_state(const persistence::saved_states& states,
+                                   const persistence::wal_recovery& log,
+                                   const persistence::newer_snapshot& newer, cluster_id cluster,
+                                   persistence::directory& dir) {
+  const auto state = states.find(newer.id);
+  if (!state || !*state)
+    return state ? result<void>{} : state.reason();
+  const auto known =
+    std::ranges::find(log.groups, newer.id, [](const auto& x) { return x.descriptor.group; });
+  return write_snapshot_file(**state, *known, cluster, dir, newer.backup_file);
+}
+
 /// Fails if no other voter can have the state in such a snapshot. Otherwise each group's newest
 /// stays as a backup, because the other voters may be lost.
 result<void> set_aside_newer_snapshots(persistence::directory& dir,
-                                       const persistence::wal_recovery& log, node_id self,
-                                       logger& lines) {
-  const auto found = persistence::find_newer_snapshots(dir, log, self);
+                                       const persistence::saved_states& states,
+                                       const persistence::wal_recovery& log,
+                                       const node_options& options, logger& lines) {
+  const auto found = persistence::find_newer_snapshots(dir, log, options.id, states.ends());
   if (!found)
     return found.reason();
+  for (const auto& snapshot : *found)
+    if (snapshot.file.empty())
+      if (const auto written =
+            write_backup_of_state(states, log, snapshot, hash_cluster_name(options.cluster), dir);
+          !written)
+        lines.warning("event=recovery_warning " + snapshot.backup_file
+                      + " can't be written: " + written.reason().what);
   for (const auto& snapshot : *found)
     if (snapshot.is_only_voter)
       return snapshot.refusal(dir.path());
   for (const auto& snapshot : *found) {
-    if (snapshot.file != snapshot.backup_file) {
+    const auto has_newer_state = [&](const auto& x) {
+      return x.id == snapshot.id && x.file.empty();
+    };
+    if (snapshot.file != snapshot.backup_file && std::ranges::none_of(*found, has_newer_state)) {
       if (auto renamed = dir.rename(snapshot.file, snapshot.backup_file); !renamed)
         return renamed;
       if (auto synced = dir.sync(); !synced) // An older one must never replace a newer one.
@@ -67,6 +94,11 @@ result<void> stored_state::open(backups& from) {
   if (!found)
     return is_missing && found.reason().code == errc::not_found ? from.missing : found.reason();
   directory = *std::move(found);
+  // The database and the cache in front of it each get half of the memory. RocksDB needs threads.
+  states = std::make_shared<persistence::saved_states>(
+    node_.environment->is_cooperative
+      ? persistence::make_memory_database(directory)
+      : persistence::make_rocks_database(directory, options.actor_memory_bytes / 2));
   persistence::wal_options wal_options;
   wal_options.segment_bytes = options.segment_bytes;
   wal_options.spare_segments_max = options.spare_segments;
@@ -78,20 +110,16 @@ result<void> stored_state::open(backups& from) {
   else if (!options.restore_file.empty())
     has_just_begun = restore_backups(*directory, from, options, wal_options, lines);
   else if (options.force_new_cluster)
-    has_just_begun = force_new_cluster(*directory, options, wal_options, lines);
+    has_just_begun = force_new_cluster(*directory, options, wal_options, lines, states->ends());
   if (!has_just_begun)
     return has_just_begun.reason();
+  if (*has_just_begun && !options.force_new_cluster) // They are of another history.
+    for (const auto name : states->tables->names())
+      states->forget(group_id{name});
   if (auto opened = open_log(wal_options, *has_just_begun); !opened)
     return opened;
-  const auto spare_files = persistence::spare_snapshot_files(node_.options.snapshots_kept);
-  if (auto tidied = remove_unknown_snapshots(*directory, recovery, spare_files); !tidied)
-    return tidied.reason();
-  if (const auto names = directory->list())
-    for (const auto& name : *names)
-      if (((name.starts_with(upload_prefix) || name.starts_with(persistence::scratch_prefix))
-           && name.ends_with(".tmp"))
-          || name == member_calls::file_name)
-        static_cast<void>(directory->remove(name)); // It only takes room.
+  if (auto tidied = tidy(); !tidied)
+    return tidied;
   has_founded = has_founded_group(recovery, options.id);
   sort_recovered();
   if (options.join_at.empty() && recovery.groups.size() == group_count)
@@ -101,6 +129,20 @@ result<void> stored_state::open(backups& from) {
     return events.reason();
   node_.events = *std::move(events);
   return {};
+}
+
+result<void> stored_state::tidy() {
+  const auto spare_files = persistence::spare_snapshot_files(node_.options.snapshots_kept);
+  if (auto tidied = remove_unknown_snapshots(*directory, recovery, spare_files, states->ends());
+      !tidied)
+    return tidied.reason();
+  if (const auto names = directory->list())
+    for (const auto& name : *names)
+      if (((name.starts_with(upload_prefix) || name.starts_with(persistence::scratch_prefix))
+           && name.ends_with(".tmp"))
+          || name == member_calls::file_name)
+        static_cast<void>(directory->remove(name)); // It only takes room.
+  return remove_unknown_states(*directory, recovery, *states);
 }
 
 result<void> stored_state::open_log(const persistence::wal_options& how, bool has_just_begun) {
@@ -116,7 +158,7 @@ result<void> stored_state::open_log(const persistence::wal_options& how, bool ha
     [&](const persistence::wal_recovery& found) {
       if (auto whole = check_not_half_restored(found, directory->path()); !whole)
         return whole;
-      if (auto kept = set_aside_newer_snapshots(*directory, found, options.id, lines); !kept)
+      if (auto kept = set_aside_newer_snapshots(*directory, *states, found, options, lines); !kept)
         return kept;
       return has_just_begun ? result<void>{}
                             : check_required_state(found, options, directory->path());

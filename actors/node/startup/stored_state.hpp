@@ -6,6 +6,7 @@
 #include "actors/node/startup/own_records.hpp"
 #include "actors/node/startup/peer_places.hpp"
 #include "actors/reports/member_news.hpp"
+#include "persistence/database/saved_states.hpp"
 #include "persistence/log/skipped_commands.hpp"
 
 #include <unordered_map>
@@ -27,7 +28,8 @@ public:
   cluster::founding_plan
     plan; ///< Of `caucus init`, if this start is its result. Set before `open`.
   std::shared_ptr<persistence::directory> directory; ///< Held by whoever opens a group, too.
-  std::unique_ptr<persistence::wal> log;             ///< Until the writer takes it.
+  std::shared_ptr<persistence::saved_states> states;
+  std::unique_ptr<persistence::wal> log; ///< Until the writer takes it.
   std::shared_ptr<persistence::log_reader> reader;
   persistence::wal_recovery recovery;                 ///< Its groups are the program's own.
   std::unordered_map<std::string, size_t> own_groups; ///< Their positions there, by name.
@@ -39,6 +41,8 @@ public:
 
 private:
   result<void> open_log(const persistence::wal_options& how, bool has_just_begun);
+  /// Removes the files and tables that no group needs.
+  result<void> tidy();
   void stage_founding(bool begins_empty, bool has_just_begun);
   void stage_initialized_cluster();
   result<void> rejoin_older_cluster(const persistence::wal_options& how);

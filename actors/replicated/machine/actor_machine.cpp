@@ -82,9 +82,19 @@ uint64_t actor_machine::digest() const {
   return parts_->context.shard ? digest_of_shard(*parts_) : digest_of_group(*parts_);
 }
 
-std::unique_ptr<snapshot_view> actor_machine::take_view() const {
+records::record_table& actor_machine::records() noexcept { return parts_->context.table; }
+
+void actor_machine::save_heads(persistence::saved_state& into) const {
+  save_shard_heads(*parts_, into);
+}
+
+void actor_machine::note_snapshot() const {
   auto& bytes = parts_->context.snapshot_bytes;
   bytes = {parts_->context.table.bytes(), bytes.front()};
+}
+
+std::unique_ptr<snapshot_view> actor_machine::take_view() const {
+  note_snapshot();
   return parts_->context.shard ? take_shard_view(*parts_) : take_group_view(*parts_);
 }
 

@@ -40,6 +40,9 @@ public:
   void release_memory() override;
   [[nodiscard]] outcomes::outcome_machine* as_shard() noexcept override;
 
+  [[nodiscard]] records::record_table& records() noexcept override;
+  void save_heads(persistence::saved_state& into) const override;
+  void note_snapshot() const override;
   [[nodiscard]] bool has_shrunk() const noexcept override;
   [[nodiscard]] bool has_copies() const noexcept override;
   void drop_unused_copies() override;

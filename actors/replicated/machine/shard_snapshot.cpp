@@ -4,6 +4,7 @@
 #include "actors/modules/feed/feed.hpp"
 #include "actors/modules/imports/imports.hpp"
 #include "actors/modules/indexes/indexes.hpp"
+#include "actors/records/saved_source.hpp"
 #include "actors/replicated/machine/snapshot_sections.hpp"
 
 namespace caucus {
@@ -45,17 +46,7 @@ result<void> restore_data_heads(machine_parts& parts, std::string_view saved) {
   return {};
 }
 
-} // namespace
-
-uint64_t digest_of_shard(const machine_parts& parts) {
-  const auto& feed = parts.feed->changes;
-  const auto& effects = parts.effects->head;
-  return (feed.was_used() ? records::digest_of("", messaging::encode(feed)) : 0)
-         + digest_of_records(parts)
-         + records::digest_of("", messaging::encode(effects.waiting, effects.owners));
-}
-
-std::unique_ptr<snapshot_view> take_shard_view(const machine_parts& parts) {
+std::string encode_shard_head(const machine_parts& parts) {
   using messaging::encode;
   const auto& context = parts.context;
   const auto& states = parts.named->head;
@@ -78,7 +69,26 @@ std::unique_ptr<snapshot_view> take_shard_view(const machine_parts& parts) {
     head += encode(data);
   if (version >= outcome_shard_version)
     head += encode(parts.chain.last, parts.chain.parts, context.salt);
-  return join_views(encode_section(head), take_records_view(parts));
+  return encode_section(head);
+}
+
+} // namespace
+
+uint64_t digest_of_shard(const machine_parts& parts) {
+  const auto& feed = parts.feed->changes;
+  const auto& effects = parts.effects->head;
+  return (feed.was_used() ? records::digest_of("", messaging::encode(feed)) : 0)
+         + digest_of_records(parts)
+         + records::digest_of("", messaging::encode(effects.waiting, effects.owners));
+}
+
+std::unique_ptr<snapshot_view> take_shard_view(const machine_parts& parts) {
+  return join_views(encode_shard_head(parts), take_records_view(parts));
+}
+
+void save_shard_heads(const machine_parts& parts, persistence::saved_state& into) {
+  into.front += encode_shard_head(parts) + encode_section(save_messages_head(parts));
+  into.large_actors = parts.named->large_actors;
 }
 
 result<void> restore_shard(machine_parts& parts, snapshot_source& from) {
@@ -120,6 +130,8 @@ result<void> restore_shard(machine_parts& parts, snapshot_source& from) {
         [&](const auto& visit) { return restore_records(parts, from, visit); });
       !done)
     return done;
+  if (const auto* saved = dynamic_cast<const records::saved_source*>(&from))
+    parts.named->large_actors = saved->state.large_actors;
   context.now = {index_t{index}, term_t{term}, wall_ns};
   return restore_data_heads(parts, data);
 }

@@ -7,6 +7,8 @@ namespace caucus {
 
 uint64_t digest_of_shard(const machine_parts& parts);
 std::unique_ptr<snapshot_view> take_shard_view(const machine_parts& parts);
+/// Adds what such a view has before the records.
+void save_shard_heads(const machine_parts& parts, persistence::saved_state& into);
 result<void> restore_shard(machine_parts& parts, snapshot_source& from);
 
 /// Gives a new draft all that the shard has beside its records.

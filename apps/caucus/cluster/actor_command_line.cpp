@@ -128,6 +128,8 @@ void add_data_commands(command_builder& builder) {
                       "overwrite the actors that exist");
   importing->add_flag("--partial", builder.options().accepts_partial,
                       "also if the export says that it couldn't carry everything");
+  importing->add_flag("--yes", builder.options().is_confirmed,
+                      "also if the file's timers can make outside calls here");
   importing->add_flag("--dry-run", builder.options().is_dry_run, "only check the file");
   builder.add_json_flag();
   auto* changes = add(

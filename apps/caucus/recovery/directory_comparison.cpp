@@ -180,7 +180,9 @@ std::vector<survivor> describe_survivors(const std::vector<stopped_node>& nodes)
                    .location = node.path,
                    .founding = founding == 0 ? 0 : founding ^ node.identity.cluster.value(),
                    .outdated = find_outdated_reason(node, nodes, announced)};
-    if (const auto whole = check_no_missing_tail(*node.files, node.log, node.identity.node); !whole)
+    if (const auto whole =
+          check_no_missing_tail(*node.files, node.log, node.identity.node, node.states->ends());
+        !whole)
       found.problem = whole.reason().what;
     add_replicas(node, nodes, found);
     survivors.push_back(std::move(found));

@@ -63,7 +63,8 @@ result<void> replica_gathering::check() const {
         completed.groups[static_cast<size_t>(group - nodes_[index].log.groups.data())].last =
           std::max(group->last, nodes_[replica.log_source].find(replica.group)->last);
     if (auto whole =
-          check_no_missing_tail(*nodes_[index].files, completed, nodes_[index].identity.node);
+          check_no_missing_tail(*nodes_[index].files, completed, nodes_[index].identity.node,
+                                nodes_[index].states->ends());
         !whole)
       return whole;
   }
@@ -169,7 +170,12 @@ result<void> replica_gathering::copy(const transfer& replica, wal& into) {
   const auto* snapshot = state_node.find_sound_snapshot(state);
   if (auto done = commit_above(into, batch_bytes_wanted); !done)
     return done;
-  if (snapshot != nullptr && !snapshot->is_small && replica.state_source != 0)
+  if (snapshot != nullptr && snapshot->is_in_database && replica.state_source != 0)
+    if (auto done = caucus::wal_tool::copy_saved_state(*state_node.states, state,
+                                                       target.identity.cluster, *target.files);
+        !done)
+      return done.reason();
+  if (snapshot != nullptr && snapshot->has_file() && replica.state_source != 0)
     if (auto done = caucus::wal_tool::copy_snapshot(*state_node.files, *target.files,
                                                     {id, snapshot->at.last});
         !done)

@@ -41,7 +41,8 @@ caucus::result<stopped_node> stopped_node::read(const std::string& path) {
   node.identity = identity_of(*node.files);
   node.log = std::move(found->recovery);
   node.reader = std::make_shared<log_reader>(*node.files, index, wal_options{}.batch_bytes_max);
-  node.snapshots = caucus::wal_tool::check_snapshots(*node.files, node.log);
+  node.states = saved_states::open_to_read(*node.files);
+  node.snapshots = caucus::wal_tool::check_snapshots(*node.files, *node.states, node.log);
   tombstone_finder tombstones;
   if (auto surveyed = log_survey{*node.files, tombstones}.run(); !surveyed)
     return std::move(surveyed).reason();
@@ -61,6 +62,10 @@ const kept_snapshot* stopped_node::find_sound_snapshot(const recovered_group& gr
     return leads_to_log(group, snapshot.at.last)
            && std::ranges::count(snapshots.problems, name, &log_problem::file) == 0;
   });
+  const auto saved = snapshots.saved.find(group.descriptor.group);
+  if (saved != snapshots.saved.end()
+      && (found == group.snapshots.end() || found->at.last.index <= saved->second.at.last.index))
+    return &saved->second;
   return found == group.snapshots.end() ? nullptr : &*found;
 }
 

@@ -10,6 +10,7 @@ namespace caucus_tool {
 struct stopped_node {
   std::string path; ///< As the operator has named it.
   std::unique_ptr<caucus::persistence::directory> files;
+  std::unique_ptr<caucus::persistence::saved_states> states;
   caucus::persistence::wal_identity identity;
   caucus::persistence::wal_recovery log;
   std::shared_ptr<caucus::persistence::log_reader> reader;
@@ -23,7 +24,8 @@ struct stopped_node {
 
   /// Null if the log has no such group.
   [[nodiscard]] const caucus::persistence::recovered_group* find(caucus::group_id group) const;
-  /// The newest snapshot that can be read and that leads to the group's log, or null.
+  /// The newest snapshot that can be read and that leads to the group's log, or null. It may be
+  /// the state in the database.
   [[nodiscard]] const caucus::persistence::kept_snapshot*
   find_sound_snapshot(const caucus::persistence::recovered_group& group) const;
   /// Passes the group's entries behind `after`, up to `last`, to `take`, a few MiB at a time.

@@ -7,6 +7,7 @@
 #include "actors/replicated/machine/actor_machine.hpp"
 #include "actors/shards/shard_names.hpp"
 #include "caucus/payload.hpp"
+#include "persistence/database/memory_database.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "tests/support/memory_snapshot.hpp"
 #include "tests/unit/named/notebook.hpp"
@@ -25,7 +26,8 @@ public:
     : group_{std::move(group)}, table_{std::move(table)}, directory_{*disk.open()} {
     table_.is_sharded = parse_shard_name(group_).has_value();
     services_ = std::make_shared<machine_services>(
-      machine_services{std::make_shared<scratch_space>(directory_, memory_bytes),
+      machine_services{std::make_shared<record_space>(persistence::make_memory_database(directory_),
+                                                      memory_bytes / 2),
                        std::make_shared<actor_board>(),
                        {}});
     begin_anew();

@@ -1,5 +1,7 @@
 #include "actors/records/record_table.hpp"
 #include "actors/workers/thrown.hpp"
+#include "persistence/database/memory_database.hpp"
+#include "persistence/database/rocks_database.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "tests/support/memory_snapshot.hpp"
 
@@ -17,8 +19,12 @@ void fill(record_table& table, size_t count) {
 }
 
 struct table_on_disk {
-  explicit table_on_disk(uint64_t memory_bytes = 4096, const scratch_resources& resources = {})
-    : space{std::make_shared<scratch_space>(directory, memory_bytes, resources)} {}
+  explicit table_on_disk(uint64_t memory_bytes = 4096, bool is_rocks = false,
+                         const record_resources& resources = {})
+    : space{std::make_shared<record_space>(
+      is_rocks ? persistence::make_rocks_database(directory, memory_bytes / 2)
+               : persistence::make_memory_database(directory),
+      memory_bytes / 2, resources)} {}
 
   void set(const std::string& key, const record_table::value& value) {
     table.replace(key, table.find(key), value);
@@ -31,7 +37,7 @@ struct table_on_disk {
 
   testing::memory_disk disk;
   std::shared_ptr<persistence::directory> directory = *disk.open();
-  std::shared_ptr<scratch_space> space;
+  std::shared_ptr<record_space> space;
   record_table table{space};
 };
 
@@ -57,7 +63,7 @@ TEST_CASE("a table is a sorted map, whatever its memory") {
     CAPTURE(seed);
     rng random{seed};
     std::map<std::string, std::string> model;
-    table_on_disk small{4096 * seed * seed, {.has_threads = seed % 2 == 0}};
+    table_on_disk small{4096 * seed * seed, seed % 2 == 0};
     table_on_disk large{1 << 30};
     const auto set = [&](const std::string& key, const record_table::value& value) {
       REQUIRE(small.table.find(key)
@@ -169,6 +175,7 @@ TEST_CASE("on a full disk a table keeps its changes in memory, says so, and writ
   bool has_room = true;
   bool is_memory_full = false;
   table_on_disk x{4096,
+                  false,
                   {.may_have_room = [&] { return has_room; },
                    .on_no_room =
                      [&](uint64_t, bool is_full) {
@@ -187,7 +194,7 @@ TEST_CASE("on a full disk a table keeps its changes in memory, says so, and writ
   CHECK(x.table.size() == 600);
 }
 
-TEST_CASE("a scratch file that can't be read is a failure, never an absent key") {
+TEST_CASE("a database that can't be read is a failure, never an absent key") {
   table_on_disk x;
   fill(x.table, 500);
   x.fail_at(testing::disk_call::kind::read, errc::io_failed);
@@ -201,8 +208,8 @@ TEST_CASE("a table restores a snapshot of many chunks, unless its disk is full")
   table_on_disk original{1 << 30};
   fill(original.table, count);
   const auto bytes = bytes_of(original.table.take_view());
-  for (const bool has_threads : {false, true}) {
-    table_on_disk x{1 << 20, {.has_threads = has_threads}};
+  for (const bool is_rocks : {false, true}) {
+    table_on_disk x{1 << 20, is_rocks};
     record_table other{x.space}; // It keeps the database open.
     fill(other, 3000);
     x.fail_at(testing::disk_call::kind::write, errc::no_space);

@@ -1,4 +1,5 @@
 #include "actors/records/draft_table.hpp"
+#include "persistence/database/memory_database.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "tests/unit/outcomes/random_bytes.hpp"
 
@@ -78,7 +79,8 @@ struct drafted_table {
 
   testing::memory_disk disk;
   std::shared_ptr<persistence::directory> directory = *disk.open();
-  records::record_table committed{std::make_shared<scratch_space>(directory, 8192)};
+  records::record_table committed{
+    std::make_shared<record_space>(persistence::make_memory_database(directory), 4096)};
   records::draft_table draft{committed};
   map_observer observer;
   std::deque<std::string> uncopied;

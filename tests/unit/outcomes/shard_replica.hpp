@@ -5,6 +5,7 @@
 #include "actors/modules/common/machine_services.hpp"
 #include "actors/replicated/machine/actor_machine.hpp"
 #include "caucus/actor.hpp"
+#include "persistence/database/memory_database.hpp"
 #include "raft/sessions.hpp"
 #include "testing/disk/memory_directory.hpp"
 #include "tests/support/memory_snapshot.hpp"
@@ -38,7 +39,8 @@ public:
     : group_{kind + "/@0-of-1"},
       program_{std::move(program)},
       services_{std::make_shared<machine_services>(
-        machine_services{.scratch = std::make_shared<scratch_space>(directory_, memory_bytes),
+        machine_services{.records = std::make_shared<record_space>(
+                           persistence::make_memory_database(directory_), memory_bytes / 2),
                          .board = std::make_shared<actor_board>(),
                          .is_simulated = true})} {
     program_.is_sharded = true;

@@ -55,7 +55,7 @@ public:
     return *told_;
   }
   const told& restore(index_t index, int64_t wall_ns, std::vector<std::byte> bytes) {
-    caf::anon_send(host_, machine_restore{index, wall_ns, [bytes = std::move(bytes)] {
+    caf::anon_send(host_, machine_restore{{index, term_t{1}}, wall_ns, [bytes = std::move(bytes)] {
                                             return result<std::unique_ptr<snapshot_source>>{
                                               std::make_unique<memory_source>(bytes)};
                                           }});

@@ -146,12 +146,14 @@ TEST_CASE("a scan fails if any one of its reads does, also at the beginning of a
   CHECK(failed_scans >= 3);
 }
 
-TEST_CASE("a database leaves no file, and outlives its directory") {
+TEST_CASE("a database without a saved table leaves no file, and can be read after its end") {
   database_on_disk x;
   REQUIRE(x.fill().ok());
+  x.all->close();
   x.dir.reset();
   CHECK_FALSE(x.fill().ok());
   CHECK(x.disk.names().empty());
+  CHECK((*read_range(*x.table) == x.model));
 }
 
 } // namespace caucus::persistence::database_test

@@ -1,0 +1,141 @@
+// Another part of group_replica: the snapshots of a shard whose state is in the database, and the
+// files that it makes of them on demand (ADR 0083).
+
+#include "actors/group/group_replica.hpp"
+
+#include <ranges>
+
+namespace caucus {
+
+namespace {
+
+/// A backup of a cluster first makes all snapshots, and then reads one after the other.
+constexpr int minutes_for_callers = 60;
+/// A transfer or reading that has begun has the file open. This is the time to resume it.
+constexpr int minutes_after_use = 2;
+constexpr size_t extra_files_max = 2;
+
+} // namespace
+
+void group_replica::on_state_saved(group_state_saved) {
+  snapshots_.is_saved = true;
+  send(storage_->snapshots, snapshot_sync{.can_wait = true});
+  review_schedule();
+  make_snapshot_if_due();
+}
+
+// Nobody else can refill the only voter. More than two snapshots are kept as backups.
+bool group_replica::keeps_files() const {
+  const auto self = node_->options.id;
+  return node_->options.snapshots_kept > persistence::snapshots_kept
+         || std::ranges::all_of(members_->voters, [self](node_id x) { return x == self; });
+}
+
+void group_replica::review_schedule() {
+  snapshots_.schedule.set_cheap(snapshots_.is_saved && !keeps_files());
+  snapshots_.schedule.set_urgent(is_newest_misplaced(keeps_files()));
+}
+
+bool group_replica::is_newest_misplaced(bool needs_file) {
+  if (snapshots_.is_newest_in_database())
+    return keeps_files()
+           || (needs_file && snapshots_.find_extra(snapshots_.newest().index) == nullptr);
+  return snapshots_.is_saved && !keeps_files() && !snapshots_.kept.empty()
+         && snapshots_.kept.front().has_file();
+}
+
+bool group_replica::has_peer_behind(index_t last) const {
+  return std::ranges::any_of(how_.core.describe().peers,
+                             [last](const auto& x) { return x.match < last; });
+}
+
+void group_replica::hurry_sync() {
+  const bool is_awaited = snapshots_.stop_ticket || snapshots_.peer_waits
+                          || !snapshots_.late_callers.empty() || !storage_->room.is_there();
+  if (is_awaited && std::exchange(snapshots_.awaits_sync, false))
+    send(storage_->snapshots, snapshot_sync{});
+}
+
+void group_replica::take_extra_file(made_snapshot& made) {
+  for (auto& x : snapshots_.extra)
+    if (x.bytes > 2 * made.bytes) // Much was erased since.
+      x.minutes_left = std::min(x.minutes_left, minutes_after_use);
+  if (!made.snapshot.has_file())
+    return;
+  std::erase_if(snapshots_.extra,
+                [&](const auto& x) { return x.snapshot.at.last == made.snapshot.at.last; });
+  if (snapshots_.is_saved && !keeps_files()) {
+    add_extra_file({made.snapshot, made.bytes, minutes_after_use});
+    made.snapshot.is_in_database = true;
+  }
+}
+
+void group_replica::add_extra_file(replica_snapshots::extra_file added) {
+  auto& extra = snapshots_.extra;
+  extra.push_back(std::move(added));
+  if (extra.size() > extra_files_max) {
+    const auto oldest = extra.front().snapshot.at.last;
+    extra.erase(extra.begin());
+    forget_file(oldest);
+  }
+  if (!std::exchange(snapshots_.looks_at_files, true))
+    delayed_send(this, std::chrono::minutes{1}, group_look_at_files{});
+}
+
+void group_replica::drop_kept_files() {
+  for (auto& x : snapshots_.kept) {
+    if (!x.has_file())
+      continue;
+    const auto last = x.at.last;
+    if (last.index == snapshots_.told_to_callers && snapshots_.find_extra(last.index) == nullptr)
+      add_extra_file({x, snapshots_.newest_bytes, minutes_for_callers});
+    x.is_in_database = true;
+    forget_file(last);
+  }
+}
+
+const persistence::kept_snapshot* group_replica::find_for_peer(index_t at_least) {
+  if (!snapshots_.is_newest_in_database())
+    return snapshots_.newest().index >= at_least && !snapshots_.kept.empty()
+             ? &snapshots_.kept.front()
+             : nullptr;
+  for (auto& x : snapshots_.extra | std::views::reverse)
+    if (x.snapshot.at.last.index >= at_least) {
+      x.minutes_left = std::max(x.minutes_left, minutes_after_use);
+      return &x.snapshot;
+    }
+  return nullptr;
+}
+
+const persistence::kept_snapshot* group_replica::find_for_reader(index_t last) {
+  if (auto* extra = snapshots_.find_extra(last)) {
+    extra->minutes_left = minutes_after_use;
+    return &extra->snapshot;
+  }
+  for (const auto& x : snapshots_.kept)
+    if (x.at.last.index == last && !x.is_in_database)
+      return &x;
+  return nullptr;
+}
+
+void group_replica::keep_for_callers() {
+  if (snapshots_.callers.empty())
+    return;
+  snapshots_.told_to_callers = snapshots_.newest().index;
+  if (auto* extra = snapshots_.find_extra(snapshots_.told_to_callers))
+    extra->minutes_left = minutes_for_callers;
+}
+
+void group_replica::on_look_at_files(group_look_at_files) {
+  snapshots_.looks_at_files = false;
+  // A snapshot that is being made may get the name of such a file.
+  const bool may_drop = !snapshots_.is_making || snapshots_.awaits_sync;
+  for (auto& x : std::exchange(snapshots_.extra, {})) {
+    if ((--x.minutes_left > 0 && storage_->room.is_there()) || !may_drop)
+      add_extra_file(std::move(x));
+    else
+      forget_file(x.snapshot.at.last);
+  }
+}
+
+} // namespace caucus

@@ -1,0 +1,200 @@
+#!/usr/bin/env python3
+"""Shards whose states are only in the nodes' databases: kills, damage, transfers, backups and the tools."""
+import json
+import random
+import shutil
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+from document_case import MIB, SMALL_MEMORY, DocumentCase, disk_bytes
+from e2e import wait_until
+from gateway_client import CONNECTION_ERRORS, TIMEOUT_SECONDS, request
+from operator_case import flip_bit, group_page, repair_log, run_offline, run_tool_offline
+
+SHARDS = ["document/@0-of-2", "document/@1-of-2"]
+COUNT, BYTES = 120, 50_000
+OPTIONS = [SMALL_MEMORY, "--caucus.snapshot-interval-ms=100", f"--caucus.snapshot-log-bytes={MIB}"]
+
+
+def states_of(node):
+    """The index and digest of each replica."""
+    try:
+        pages = [group_page(node, x, "?digest=true") for x in SHARDS]
+    except CONNECTION_ERRORS:
+        return None
+    return all("digest" in x for x in pages) and [(x["applied"], x["digest"]) for x in pages]
+
+
+def largest_table_file(node):
+    return max(node.data.glob("db-*.sst"), key=lambda x: x.stat().st_size)
+
+
+class Database(DocumentCase):
+    def fill(self, count=3, *options):
+        self.documents = self.start(2, *OPTIONS, *options, count=count)
+        self.write()
+        return self.documents.nodes
+
+    def write(self):
+        self.call_each(self.documents, COUNT, "write", {"bytes": BYTES})
+        self.texts = self.call_each(self.documents, COUNT, "read")
+
+    def await_no_files(self, nodes):
+        def have_none():
+            return all(not list(x.data.glob("snap-*")) and all(group_page(x, y)["snapshot"] for y in SHARDS)
+                       for x in nodes)
+        wait_until("snapshots without files", have_none, TIMEOUT_SECONDS, poll=0.1)
+
+    def await_equal_states(self):
+        def are_equal():
+            first, *others = map(states_of, self.documents.running())
+            return first and all(x == first for x in others)
+        wait_until("equal replicas", are_equal, TIMEOUT_SECONDS, poll=0.1)
+
+    def check_texts(self):
+        self.assertTrue(self.call_each(self.documents, COUNT, "read") == self.texts)
+
+    def check_own_records(self, node):
+        """The digest in a head says nothing about the records in the files."""
+        self.bank = self.documents
+        for shard in SHARDS:
+            self.make_leader(node, shard)
+        for number, text in enumerate(self.texts):
+            def read(number=number):
+                response = request(node, f"/v1/actors/document/{number}/read")
+                return response.status not in (503, 504) and response
+            self.assertTrue(wait_until("a text", read, TIMEOUT_SECONDS).json() == text)
+
+    def go_on_alone(self, node, *sources):
+        run_offline("recover", node.data, *sources, "--yes")
+        self.documents.nodes = [node]
+        self.await_status(node.launch(), "/livez")
+        self.check_texts()
+
+    def test_states_are_stored_once_and_a_start_copies_none(self):
+        nodes = self.fill()
+        self.await_no_files(nodes)
+        self.documents.end()
+        for node in nodes:
+            self.assertLess(disk_bytes(node, "db-*"), 1.5 * COUNT * BYTES)
+            listed = [json.loads(x) for x in run_offline("log", "snapshots", node.data, "--json").splitlines()]
+            self.assertEqual([(x["file"], x["state"]) for x in listed], [("db-*", "sound")] * 2)
+            self.assertIn("0 damaged places", run_offline("log", "verify", node.data))
+        for node in nodes:
+            node.launch()
+        self.check_texts()
+        for node in nodes:
+            self.assertNotIn("state_regained", node.log.read_text())
+        self.call_each(self.documents, COUNT, "remove", {})
+        wait_until("the disks", lambda: all(disk_bytes(x, "db-*.sst") < MIB for x in nodes), TIMEOUT_SECONDS, poll=0.2)
+
+    def test_kills_of_all_nodes_under_load_lose_nothing(self):
+        nodes, chance = self.fill(), random.Random(1)
+        for views in range(1, 5):
+            def change(number):
+                self.documents.call(f"document/{number}/note", {"count": 10, "bytes": 2000})
+                return self.documents.call(f"document/{number}/view", {"times": 1})
+            with ThreadPoolExecutor(4) as pool:
+                results = [pool.submit(change, x) for x in range(COUNT)]
+                results[chance.randrange(COUNT - 10)].result()
+                self.documents.end()
+                for node in nodes:
+                    node.launch()
+            self.assertEqual({x.result() for x in results}, {views})
+        self.await_equal_states()
+        self.check_texts()
+        for node in nodes:
+            self.assertNotRegex(node.log.read_text(), "snapshot_damaged|state_differs|recovery_warning")
+
+    def test_a_damaged_database_is_refilled_from_the_others(self):
+        node = self.fill()[0]
+        damages = {
+            "a flipped bit": lambda: flip_bit(largest_table_file(node)),
+            "a missing file": lambda: largest_table_file(node).unlink(),
+            "a flipped bit in the manifest": lambda: flip_bit(next(node.data.glob("db-*MANIFEST*")), 20),
+            "no file CURRENT": lambda: next(node.data.glob("db-*CURRENT")).unlink(),
+            "no database": lambda: [x.unlink() for x in node.data.glob("db-*")]}
+        for name, damage in damages.items():
+            with self.subTest(name):
+                self.await_no_files([node])
+                node.kill()
+                generation = next(node.data.glob("db-*CURRENT")).name.removesuffix("CURRENT")
+                damage()
+                self.assertIn("DAMAGED", run_tool_offline("log", "verify", node.data).stdout)
+                node.launch()
+                self.check_own_records(node)
+                self.write()
+                self.await_equal_states()
+                if name != "no database":
+                    wait_until("the removal of the damaged files",
+                               lambda x=generation: not list(node.data.glob(f"{x}*")), TIMEOUT_SECONDS, poll=0.1)
+
+    def test_a_lone_node_refills_its_database_from_its_snapshots(self):
+        node, = self.fill(1)
+        for damage in (lambda: flip_bit(largest_table_file(node)), lambda: [x.unlink() for x in node.data.glob("db-*")]):
+            for shard in SHARDS:
+                self.documents.tool("snapshot", shard)
+            node.kill()
+            damage()
+            node.launch()
+            self.check_texts()
+            self.write()
+
+    def test_a_node_that_was_away_or_wiped_catches_up(self):
+        away, wiped, _ = self.fill()
+        away.kill()
+        self.write()
+        self.write()
+        away.start()
+        self.await_equal_states()
+        wiped.kill()
+        wiped.wipe()
+        wiped.start()
+        self.await_equal_states()
+        self.check_own_records(wiped)
+        self.assertIn("snapshot_received", wiped.log.read_text())
+
+    def test_a_backup_restores(self):
+        self.await_no_files(self.fill())
+        self.documents.tool("backup-cluster", self.directory / "backup")
+        self.documents = self.prepare_documents(2, *OPTIONS, count=3).init("--restore", self.directory / "backup")
+        self.check_texts()
+        self.await_no_files(self.documents.nodes)
+
+    def test_a_survivor_goes_on_with_the_database_of_another_directory(self):
+        behind, *others = self.fill()
+        behind.kill()
+        self.write()
+        self.await_no_files(others)
+        self.documents.end()
+        self.go_on_alone(behind, others[0].data)
+        wait_until("its own snapshot files", lambda: len(list(behind.data.glob("snap-*"))) >= 2, TIMEOUT_SECONDS)
+
+    def test_a_repaired_directory_has_the_states(self):
+        nodes = self.fill()
+        self.await_no_files(nodes)
+        self.documents.end()
+        flip_bit(min(nodes[0].data.glob("wal-*.log")), 20)
+        nodes[0].data = repair_log(nodes[0].data)
+        self.go_on_alone(nodes[0])
+
+    def test_an_old_log_beside_a_newer_database_is_noticed(self):
+        node = self.fill()[0]
+        node.kill()
+        old = shutil.copytree(node.data, self.directory / "old", ignore=shutil.ignore_patterns("db-*"))
+        node.start()
+        self.write()
+        self.write()
+        self.await_equal_states()
+        self.await_no_files([node])
+        node.kill()
+        for file in node.data.glob("db-*"):
+            shutil.copy(file, old)
+        self.assertIn("a newer state in the database", run_tool_offline("recover", old, "--yes").stderr)
+        node.data = old
+        node.launch()
+        wait_until("the backups", lambda: len(list(old.glob("newer-*.backup"))) == 2, TIMEOUT_SECONDS)
+
+
+if __name__ == "__main__":
+    unittest.main()
