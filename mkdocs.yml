@@ -126,6 +126,7 @@ nav:
       - Formats:
           - internals/log-format.md
           - internals/snapshot-format.md
+          - internals/database.md
           - internals/typed-values.md
           - internals/wire-format.md
           - internals/election-history.md

@@ -25,6 +25,7 @@ void group_replica::on_compared(const group_compared& x) {
     difference_ = x.difference;
   // A snapshot that is being made would get mixed up with the copy.
   heals_after_snapshot_ = x.must_replace_state && snapshots_.is_making;
+  hurry_sync();
   if (x.must_replace_state && !snapshots_.is_making && !how_.core.lacks_state()) {
     healing_ = healing::setting_aside;
     gauge_->lacks_state = true;

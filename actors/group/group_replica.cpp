@@ -148,6 +148,7 @@ void group_replica::on_fault(const group_fault& x) {
 }
 
 void group_replica::on_exit() {
+  drop_extra_files();
   how_.outbox->flush_log(); // Whoever hears of the end may ask the log what it has of the group.
   pending_.answer_all(failed_outcome(errc::node_stopped));
   queries_.answer_all(failed_outcome(errc::stopping));

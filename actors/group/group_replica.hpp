@@ -254,6 +254,7 @@ private:
   void add_extra_file(replica_snapshots::extra_file added);
   /// The database has made the files of the kept snapshots needless.
   void drop_kept_files();
+  void drop_extra_files(raft::entry_id but = {});
   /// The newest snapshot with its bytes that ends at `at_least` or later, or null.
   const persistence::kept_snapshot* find_for_peer(index_t at_least);
   const persistence::kept_snapshot* find_for_reader(index_t last);

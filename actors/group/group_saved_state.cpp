@@ -40,18 +40,22 @@ bool group_replica::is_newest_misplaced(bool needs_file) {
   if (snapshots_.is_newest_in_database())
     return keeps_files()
            || (needs_file && snapshots_.find_extra(snapshots_.newest().index) == nullptr);
-  return snapshots_.is_saved && !keeps_files() && !snapshots_.kept.empty()
-         && snapshots_.kept.front().has_file();
+  return snapshots_.is_saved && !keeps_files()
+         && (handed_out_ > snapshots_.newest().index
+             || (!snapshots_.kept.empty() && snapshots_.kept.front().has_file()));
 }
 
+// A peer that has lost its state still acknowledges entries.
 bool group_replica::has_peer_behind(index_t last) const {
-  return std::ranges::any_of(how_.core.describe().peers,
-                             [last](const auto& x) { return x.match < last; });
+  return std::ranges::any_of(snapshots_.extra, &replica_snapshots::extra_file::is_for_peer)
+         || std::ranges::any_of(how_.core.describe().peers,
+                                [last](const auto& x) { return x.match < last; });
 }
 
 void group_replica::hurry_sync() {
   const bool is_awaited = snapshots_.stop_ticket || snapshots_.peer_waits
-                          || !snapshots_.late_callers.empty() || !storage_->room.is_there();
+                          || !snapshots_.late_callers.empty() || heals_after_snapshot_
+                          || !storage_->room.is_there();
   if (is_awaited && std::exchange(snapshots_.awaits_sync, false))
     send(storage_->snapshots, snapshot_sync{});
 }
@@ -64,8 +68,10 @@ void group_replica::take_extra_file(made_snapshot& made) {
     return;
   std::erase_if(snapshots_.extra,
                 [&](const auto& x) { return x.snapshot.at.last == made.snapshot.at.last; });
-  if (snapshots_.is_saved && !keeps_files()) {
-    add_extra_file({made.snapshot, made.bytes, minutes_after_use});
+  const bool has_waited = std::exchange(snapshots_.peer_waits, false);
+  if (snapshots_.is_view_saved && !keeps_files()) {
+    add_extra_file(
+      {made.snapshot, made.bytes, minutes_after_use, snapshots_.is_view_for_peer || has_waited});
     made.snapshot.is_in_database = true;
   }
 }
@@ -94,6 +100,12 @@ void group_replica::drop_kept_files() {
   }
 }
 
+void group_replica::drop_extra_files(raft::entry_id but) {
+  for (const auto& x : std::exchange(snapshots_.extra, {}))
+    if (x.snapshot.at.last != but)
+      forget_file(x.snapshot.at.last);
+}
+
 const persistence::kept_snapshot* group_replica::find_for_peer(index_t at_least) {
   if (!snapshots_.is_newest_in_database())
     return snapshots_.newest().index >= at_least && !snapshots_.kept.empty()
@@ -102,6 +114,7 @@ const persistence::kept_snapshot* group_replica::find_for_peer(index_t at_least)
   for (auto& x : snapshots_.extra | std::views::reverse)
     if (x.snapshot.at.last.index >= at_least) {
       x.minutes_left = std::max(x.minutes_left, minutes_after_use);
+      x.is_for_peer = true;
       return &x.snapshot;
     }
   return nullptr;
@@ -130,8 +143,9 @@ void group_replica::on_look_at_files(group_look_at_files) {
   snapshots_.looks_at_files = false;
   // A snapshot that is being made may get the name of such a file.
   const bool may_drop = !snapshots_.is_making || snapshots_.awaits_sync;
+  const bool has_room = storage_->room.is_there() && storage_->room.record_bytes_needed() == 0;
   for (auto& x : std::exchange(snapshots_.extra, {})) {
-    if ((--x.minutes_left > 0 && storage_->room.is_there()) || !may_drop)
+    if ((--x.minutes_left > 0 && has_room) || !may_drop)
       add_extra_file(std::move(x));
     else
       forget_file(x.snapshot.at.last);

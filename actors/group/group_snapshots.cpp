@@ -72,8 +72,9 @@ void group_replica::make_snapshot() {
     return;
   if (snapshots_.is_making)
     return hurry_sync();
+  snapshots_.is_view_for_peer = std::exchange(snapshots_.peer_waits, false);
   const bool needs_file =
-    std::exchange(snapshots_.peer_waits, false) || !snapshots_.callers.empty() || keeps_files();
+    snapshots_.is_view_for_peer || !snapshots_.callers.empty() || keeps_files();
   if (how_.core.lacks_state()) {
     end_snapshot(failed_outcome(errc::snapshot_failed,
                                 "this node has lost the group's state and is waiting for the "
@@ -110,7 +111,7 @@ void group_replica::on_view(const group_view& x) {
     end_snapshot(failed_outcome(errc::snapshot_failed, "this replica's state is being replaced"));
     return;
   }
-  snapshots_.is_saved = x.saved_bytes.has_value();
+  snapshots_.is_saved = snapshots_.is_view_saved = x.saved_bytes.has_value();
   if (!*x.image && !x.saved_bytes) {
     snapshots_.schedule.turn_off();
     end_snapshot(failed_outcome(errc::snapshot_failed, "the state machine has no snapshots"));
@@ -157,7 +158,7 @@ void group_replica::on_snapshot_made(const group_snapshot_made& x) {
   auto made = *x.made;
   const auto last = made.snapshot.at.last;
   const bool is_remade =
-    last == snapshots_.newest() && (snapshots_.is_saved || snapshots_.is_newest_in_database());
+    last == snapshots_.newest() && (snapshots_.is_view_saved || snapshots_.is_newest_in_database());
   // A newer one was installed meanwhile: it stays (N-09, S-52).
   if (fault_ || (last.index <= snapshots_.newest().index && !is_remade)) {
     if (last != snapshots_.newest())
@@ -279,7 +280,8 @@ void group_replica::send_snapshot(const raft::snapshot_wanted& wanted) {
   const auto* found = find_for_peer(wanted.at_least);
   if (found == nullptr) {
     snapshots_.peer_waits = snapshots_.is_saved || snapshots_.is_newest_in_database();
-    make_snapshot();
+    if (!snapshots_.peer_waits || storage_->room.has_room_for_files())
+      make_snapshot();
     return;
   }
   send(storage_->snapshots, snapshot_send{named_group(), wanted.to, *found, replica_actor{this}});
@@ -375,9 +377,7 @@ kept_snapshot group_replica::load_received(raft::entry_id last) {
   load_snapshot(got);
   snapshots_.is_saved = false; // Until the machine says so again.
   review_schedule();
-  for (const auto& x : std::exchange(snapshots_.extra, {})) // They may have a wrong state.
-    if (x.snapshot.at.last != last)
-      forget_file(x.snapshot.at.last);
+  drop_extra_files(last); // They may have a wrong state.
   gauge_->lacks_state = false;
   end_healing(last.index);
   reported_.replay_end = std::max(reported_.replay_end, last.index);

@@ -12,8 +12,9 @@ bool machine_host::belongs_in_database() const {
          && (records_->is_large() || how_.slot->was_used);
 }
 
+// Saving would make the wrong outcome of a replay final.
 void machine_host::begin_saving() {
-  if (belongs_in_database() && !records_->is_saved() && save_state())
+  if (belongs_in_database() && !records_->is_saved() && !monitor_.awaits_check() && save_state())
     send(how_.replica, group_state_saved{});
 }
 

@@ -27,6 +27,7 @@ struct replica_snapshots {
     persistence::kept_snapshot snapshot;
     uint64_t bytes = 0;
     int minutes_left = 0;
+    bool is_for_peer = false;
   };
 
   // What each ready looks at comes before `kept`.
@@ -52,7 +53,9 @@ struct replica_snapshots {
   bool is_stop_late = false;         ///< The stop came during a snapshot, so another is due.
   int64_t withholds_until_ns = 0;    ///< For a skipped entry that isn't known to be committed.
 
-  bool is_saved = false;         ///< The machine saves its state in the database.
+  bool is_saved = false;      ///< The machine saves its state in the database.
+  bool is_view_saved = false; ///< The database has the state of the one being made.
+  bool is_view_for_peer = false;
   bool peer_waits = false;       ///< For a file.
   bool looks_at_files = false;   ///< A `group_look_at_files` is under way.
   std::vector<extra_file> extra; ///< Oldest first.

@@ -48,9 +48,7 @@ public:
 
   /// One is due, or will be with time alone.
   [[nodiscard]] bool is_wanted() const noexcept {
-    // The shards of a node then have about as much log as one other group.
-    constexpr uint64_t cheap_divisor = 64;
-    return is_overdue() || (is_cheap_ && bytes_ > limits_.log_bytes / cheap_divisor);
+    return is_overdue() || (is_cheap_ && bytes_ >= limits_.log_bytes);
   }
   [[nodiscard]] bool is_due(int64_t now_ns) const noexcept {
     return is_wanted() && now_ns >= not_before_ns_;

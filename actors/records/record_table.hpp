@@ -11,7 +11,7 @@ namespace caucus::records {
 
 /// A replica's records, which may be larger than memory. It collects changes, and moves them to the
 /// node's database when memory is short. Once it was saved there, changes move only with the next
-/// `save`, so that a crash leaves a state between two entries (ADR 0082). Writing throws
+/// `save`, so that a crash leaves a state between two entries (ADRs 0082, 0083). Writing throws
 /// `disk_failure` too.
 class record_table final : public record_store {
 public:

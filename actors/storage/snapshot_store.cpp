@@ -14,6 +14,14 @@ using persistence::snapshot_writer;
 
 namespace {
 
+/// Otherwise a large write would fill the disk before it fails.
+result<void> check_room(persistence::directory& dir, uint64_t bytes) {
+  constexpr uint64_t checked_bytes_min = uint64_t{16} << 20;
+  if (bytes < checked_bytes_min || persistence::has_room_for(dir, bytes))
+    return {};
+  return error{errc::no_space, "it needs " + std::to_string(bytes >> 20) + " MiB of free space"};
+}
+
 class file_source final : public snapshot_source {
 public:
   file_source(snapshot_reader from, snapshot_store::progress_listener tell)
@@ -66,6 +74,8 @@ persistence::snapshot_header snapshot_store::header_of(const snapshot_group& gro
 
 result<made_snapshot> snapshot_store::make(const snapshot_plan& plan, persistence::snapshot_uid uid,
                                            spilling_sink::pacer keep_pace) const {
+  if (auto room = check_room(directory_, plan.saved_bytes.value_or(0)); !room)
+    return room.reason();
   spilling_sink sink{directory_, header_of(plan.group, plan.at, plan.wall_ns, uid),
                      std::move(keep_pace)};
   if (auto done = plan.must_be_file ? sink.spill() : result<void>{}; !done)
@@ -96,15 +106,10 @@ snapshot_store::open(group_id group, const kept_snapshot& from, progress_listene
 }
 
 result<void> snapshot_store::check_room_for_copy(group_id group, const kept_snapshot& of) const {
-  constexpr uint64_t checked_bytes_min = uint64_t{16} << 20;
   if (!of.has_file())
     return {};
   const auto file = snapshot_reader::open(directory_, {group, of.at.last});
-  if (!file || file->content_bytes() < checked_bytes_min
-      || persistence::has_room_for(directory_, file->content_bytes()))
-    return {};
-  return error{errc::no_space, "the database needs " + std::to_string(file->content_bytes() >> 20)
-                                 + " MiB of free space for it"};
+  return check_room(directory_, file ? file->content_bytes() : 0);
 }
 
 result<snapshot_reader> snapshot_store::open_file(const snapshot_group& group,

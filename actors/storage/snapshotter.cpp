@@ -140,7 +140,7 @@ void snapshotter::write_image(const snapshot_make& x) {
   };
   auto made = make();
   if (!made)
-    note_failure(made.reason(), written + written / 4);
+    note_failure(made.reason(), std::max(written + written / 4, x.plan.saved_bytes.value_or(0)));
   else if (made->snapshot.is_small
            && !storage_->room.reserve_for_snapshot(made->snapshot.bytes.size()))
     made = error{errc::no_space, "the disk is full, and the log has no room for a snapshot"};

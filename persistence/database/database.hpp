@@ -91,7 +91,7 @@ public:
   virtual result<std::shared_ptr<database_table>> make_table() = 0;
   /// Fails with `malformed` if the table may have been in files that are damaged.
   virtual result<std::optional<saved_table>> find(uint64_t name) = 0;
-  [[nodiscard]] virtual table_names names() = 0;
+  virtual result<table_names> names() = 0;
   /// Frees the table also on a full disk. A crash may undo that, but only as a whole.
   virtual void forget(uint64_t name) = 0;
   /// Forgets all tables but `wanted`. Damaged files stay until each of `needed` is durable in new

@@ -192,7 +192,7 @@ public:
     auto table = table_of(found->second.records);
     return table ? result{std::optional{saved_table{found->second.head, *table}}} : table.reason();
   }
-  [[nodiscard]] table_names names() override {
+  result<table_names> names() override {
     const std::lock_guard guard{store_->mutex};
     return std::views::keys(store_->tables) | std::ranges::to<table_names>();
   }
@@ -208,7 +208,7 @@ public:
     const auto all = names();
     const std::lock_guard guard{store_->mutex};
     const auto flushed = store_->flush();
-    return flushed ? result{all} : flushed.reason();
+    return flushed ? all : flushed.reason();
   }
   void close() override {}
   [[nodiscard]] uint64_t room_needed() const noexcept override { return 0; }

@@ -49,11 +49,13 @@ public:
     }
     return otherwise;
   }
-  [[nodiscard]] table_names names() override {
+  result<table_names> names() override {
+    const auto all = generations();
+    if (!all)
+      return all.reason();
     table_names found;
-    if (const auto all = generations())
-      for (const auto& in : *all)
-        found.merge(in->names());
+    for (const auto& in : *all)
+      found.merge(in->names());
     return found;
   }
 
@@ -80,7 +82,7 @@ public:
     if (!current)
       return table_names{};
     auto durable = current->names();
-    if (auto synced = current->instance().sync(); !synced)
+    if (auto synced = current->sync(); !synced)
       return synced.reason();
     guard.lock();
     const auto place = std::ranges::find(generations_, current);

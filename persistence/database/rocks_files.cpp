@@ -1,5 +1,7 @@
 #include "persistence/database/rocks_files.hpp"
 
+#include "persistence/disk/checked_file.hpp"
+
 namespace caucus::persistence {
 
 namespace {
@@ -14,6 +16,7 @@ io_status status_of(const result<void>& x) {
   const auto& [code, what] = x.reason();
   return code == errc::no_space    ? io_status::NoSpace(what)
          : code == errc::not_found ? io_status::PathNotFound(what)
+ : code == errc::malformed ? io_status::Corruption(what)
                                    : io_status::IOError(what);
 }
 
@@ -26,30 +29,56 @@ io_status write_with(const retry_rule& retries, const std::string& name,
   return done ? io_status::OK() : io_status::NoSpace(done.reason().what);
 }
 
-io_status read_file(file& from, uint64_t offset, size_t bytes, rocksdb::Slice* to, char* buffer) {
-  const auto count = from.read_at(offset, std::as_writable_bytes(std::span{buffer, bytes}));
-  *to = {buffer, count ? *count : 0};
-  return count ? io_status::OK() : io_status::IOError(count.reason().what);
-}
 
-class sequential_reader final : public rocksdb::FSSequentialFile {
+
+std::string without_folder(const std::string& name) { return name.substr(name.rfind('/') + 1); }
+
+/// For the small files.
+class text_reader final : public rocksdb::FSSequentialFile {
 public:
-  explicit sequential_reader(std::unique_ptr<file> from) : from_{std::move(from)} {}
+  explicit text_reader(std::string text) : text_{std::move(text)} {}
 
   io_status Read(size_t bytes, const io_options&, rocksdb::Slice* to, char* buffer,
                  io_debug*) override {
-    auto status = read_file(*from_, offset_, bytes, to, buffer);
-    offset_ += to->size();
-    return status;
+    *to = {buffer, rest_.copy(buffer, bytes)};
+    return Skip(to->size());
   }
   io_status Skip(uint64_t bytes) override {
-    offset_ += bytes;
+    rest_.remove_prefix(std::min(bytes, rest_.size()));
     return io_status::OK();
   }
 
 private:
-  const std::unique_ptr<file> from_;
-  uint64_t offset_ = 0;
+  const std::string text_;
+  std::string_view rest_{text_};
+};
+
+/// Replaces the whole file at each sync. RocksDB would take a torn record for damage, and a cut
+/// file for an earlier state, whose newer files it would then delete.
+class manifest_writer final : public rocksdb::FSWritableFile {
+public:
+  manifest_writer(std::shared_ptr<directory> files, std::string name, retry_rule retries)
+    : files_{std::move(files)}, name_{std::move(name)}, retries_{std::move(retries)} {}
+
+  using FSWritableFile::Append;
+  io_status Append(const rocksdb::Slice& bytes, const io_options&, io_debug*) override {
+    content_.append(bytes.data(), bytes.size());
+    return io_status::OK();
+  }
+  io_status Close(const io_options&, io_debug*) override { return io_status::OK(); }
+  io_status Flush(const io_options&, io_debug*) override { return io_status::OK(); }
+  io_status Sync(const io_options&, io_debug*) override {
+    return write_with(retries_, name_, [this] {
+      return write_checked_file(*files_, without_folder(name_), content_);
+    });
+  }
+  uint64_t GetFileSize(const io_options&, io_debug*) override { return content_.size(); }
+
+private:
+  const std::shared_ptr<directory> files_;
+  const std::string name_;
+  const retry_rule retries_;
+  std::string content_;
 };
 
 class random_reader final : public rocksdb::FSRandomAccessFile {
@@ -58,7 +87,9 @@ public:
 
   io_status Read(uint64_t offset, size_t bytes, const io_options&, rocksdb::Slice* to, char* buffer,
                  io_debug*) const override {
-    return read_file(*from_, offset, bytes, to, buffer);
+    const auto count = from_->read_at(offset, std::as_writable_bytes(std::span{buffer, bytes}));
+    *to = {buffer, count ? *count : 0};
+    return count ? io_status::OK() : io_status::IOError(count.reason().what);
   }
   io_status Prefetch(uint64_t offset, size_t bytes, const io_options&, io_debug*) override {
     from_->begin_reading(offset, bytes);
@@ -114,24 +145,38 @@ public:
   using path = const std::string&;
   using file_options = rocksdb::FileOptions;
 
-  rocks_files(std::shared_ptr<directory> files, retry_rule retries)
-    : files_{std::move(files)}, retries_{std::move(retries)} {}
+  rocks_files(std::shared_ptr<directory> files, retry_rule retries, std::function<void(const error&)> on_failed_open)
+ : files_{std::move(files)}, retries_{std::move(retries)}, on_failed_open_{std::move(on_failed_open)} {}
 
   [[nodiscard]] const char* Name() const override { return "caucus"; }
 
   io_status NewSequentialFile(path name, const file_options&,
                               std::unique_ptr<rocksdb::FSSequentialFile>* to, io_debug*) override {
-    return open_as<sequential_reader>(name, *to);
+    auto text = is_manifest(name) ? read_checked_file(*files_, without_folder(name)) : read_text(name);
+    if (!text)
+      return failed_open(text.reason());
+    *to = std::make_unique<text_reader>(*std::move(text));
+    return io_status::OK();
   }
   io_status NewRandomAccessFile(path name, const file_options&,
                                 std::unique_ptr<rocksdb::FSRandomAccessFile>* to,
                                 io_debug*) override {
-    return open_as<random_reader>(name, *to);
+    auto opened = files_->open(without_folder(name));
+    while (!opened && opened.reason().code == errc::no_space && retries_(name, opened.reason()))
+      opened = files_->open(without_folder(name)); // A flush reads its file again.
+    if (!opened)
+      return failed_open(opened.reason());
+    *to = std::make_unique<random_reader>(*std::move(opened));
+    return io_status::OK();
   }
   io_status NewWritableFile(path name, const file_options&,
                             std::unique_ptr<rocksdb::FSWritableFile>* to, io_debug*) override {
-    return write_with(retries_, name, [&]() -> result<void> {
-      auto made = files_->create(without_folder(name));
+    if (is_manifest(name)) {
+ *to = std::make_unique<manifest_writer>(files_, name, retries_);
+ return io_status::OK();
+ }
+ return write_with(retries_, name, [&]() -> result<void> {
+ auto made = files_->create(without_folder(name));
       if (!made)
         return made.reason();
       *to = std::make_unique<appender>(*std::move(made), name, retries_);
@@ -147,13 +192,13 @@ public:
     const auto opened = files_->open(without_folder(name));
     const auto size = opened ? (*opened)->size() : opened.reason();
     *to = size ? *size : 0;
-    return size ? io_status::OK() : status_of(size.reason());
+    return size ? io_status::OK() : failed_open(size.reason());
   }
   io_status GetChildren(path /*folder*/, const io_options&, std::vector<std::string>* to,
                         io_debug*) override {
     auto names = files_->list();
     if (!names)
-      return io_status::IOError(names.reason().what);
+      return failed_open(names.reason());
     *to = *std::move(names);
     return io_status::OK();
   }
@@ -203,27 +248,33 @@ public:
   }
 
 private:
-  static std::string without_folder(path name) { return name.substr(name.rfind('/') + 1); }
+  static bool is_manifest(path name) { return without_folder(name).starts_with("MANIFEST-"); }
 
-  template <class Reader>
-  io_status open_as(path name, auto& to) {
-    auto opened = files_->open(without_folder(name));
-    if (!opened)
-      return status_of(opened.reason());
-    to = std::make_unique<Reader>(*std::move(opened));
-    return io_status::OK();
+  result<std::string> read_text(path name) {
+    constexpr size_t text_bytes_max = size_t{64} << 10;
+    std::string text(text_bytes_max, '\0');
+    const auto opened = files_->open(without_folder(name));
+    const auto count =
+      opened ? (*opened)->read_at(0, std::as_writable_bytes(std::span{text})) : opened.reason();
+    return count ? result{text.substr(0, *count)} : count.reason();
+  }
+  io_status failed_open(const error& why) {
+    if (why.code != errc::not_found && why.code != errc::malformed)
+      on_failed_open_(why);
+    return status_of(why);
   }
 
   const std::shared_ptr<directory> files_;
   const retry_rule retries_;
-  rocksdb::FileLock lock_;
+ const std::function<void(const error&)> on_failed_open_;
+ rocksdb::FileLock lock_;
 };
 
 } // namespace
 
 std::shared_ptr<rocksdb::FileSystem> make_rocks_files(std::shared_ptr<directory> files,
-                                                      retry_rule retries) {
-  return std::make_shared<rocks_files>(std::move(files), std::move(retries));
+                                                      retry_rule retries, std::function<void(const error&)> on_failed_open) {
+ return std::make_shared<rocks_files>(std::move(files), std::move(retries), std::move(on_failed_open));
 }
 
 } // namespace caucus::persistence

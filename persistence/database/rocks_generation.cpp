@@ -41,7 +41,7 @@ result<std::shared_ptr<rocks_generation>> rocks_generation::create(std::shared_p
   if (!opened)
     return opened.reason();
   made->instance_ = *std::move(opened);
-  made->start_compactor();
+  made->start_threads();
   return made;
 }
 
@@ -113,10 +113,12 @@ result<void> rocks_generation::read_tables(const std::vector<std::string>& files
 }
 
 void rocks_generation::close() {
-  compactor_.request_stop();
+  eraser_.request_stop();
+ compactor_.request_stop();
   if (instance_)
     instance_->close();
-  compactor_ = {};
+  eraser_ = {};
+ compactor_ = {};
   if (const std::lock_guard guard{mutex_};
       !std::exchange(may_be_removed_, false) || !tables_by_name_.empty())
     return;
@@ -160,8 +162,8 @@ void rocks_generation::erase_if_unused(uint64_t table) {
   if (uses_[table] != 0)
     return;
   uses_.erase(table);
-  to_compact_.insert_or_assign(table, nullptr);
-  has_work_.notify_one();
+  to_erase_.emplace(table, nullptr);
+  has_work_.notify_all();
 }
 
 void rocks_generation::remove_name(uint64_t name) {
@@ -180,14 +182,28 @@ result<void> rocks_generation::save(rocksdb::WriteBatch& batch, uint64_t table, 
   if (auto written = instance_->write(batch); !written)
     return written;
   const std::lock_guard guard{mutex_};
-  if (const auto known = tables_by_name_.find(name);
-      known == tables_by_name_.end() || known->second != table) {
-    remove_name(name);
-    tables_by_name_.emplace(name, table);
+  if (auto& named = tables_by_name_[name]; named != table) {
+    if (named != table_of_heads)
+      replaced_.insert(named);
+    named = table;
     ++uses_[table];
     stale_heads_.erase(name);
   }
   return {};
+}
+
+result<void> rocks_generation::sync() {
+  std::unique_lock guard{mutex_};
+  const auto replaced = replaced_;
+  guard.unlock();
+  auto synced = instance_->sync();
+  guard.lock();
+  for (const auto table : replaced)
+    if (synced && replaced_.erase(table) != 0) {
+      --uses_[table];
+      erase_if_unused(table);
+    }
+  return synced;
 }
 
 table_names rocks_generation::names() const {
@@ -210,7 +226,7 @@ void rocks_generation::keep_only(const table_names& wanted) {
     for (const auto name : wanted)
       tables_by_name_.emplace(name, table_of_heads);
   else if (is_writable())
-    start_compactor();
+    start_threads();
 }
 
 // -- freeing space --------------------------------------------------------------
@@ -218,38 +234,41 @@ void rocks_generation::keep_only(const table_names& wanted) {
 void rocks_generation::compact_later(uint64_t table, size_ptr size) {
   const std::lock_guard guard{mutex_};
   to_compact_.insert_or_assign(table, std::move(size));
-  has_work_.notify_one();
+  has_work_.notify_all();
 }
 
-void rocks_generation::start_compactor() {
-  compactor_ = std::jthread{[this](const std::stop_token& stop) { compact_until(stop); }};
+void rocks_generation::start_threads() {
+  eraser_ = std::jthread{[this](const std::stop_token& stop) {
+    work_until(stop, to_erase_, &rocks_generation::erase_tables);
+  }};
+  compactor_ = std::jthread{[this](const std::stop_token& stop) {
+    work_until(stop, to_compact_, &rocks_generation::compact);
+  }};
 }
 
-void rocks_generation::compact_until(const std::stop_token& stop) {
+void rocks_generation::work_until(const std::stop_token& stop, table_sizes& waiting, table_job job) {
   // Tables share files, so requests are collected for a while.
   constexpr std::chrono::seconds pause_min{1};
   constexpr std::chrono::seconds pause_max{60};
   auto pause = pause_min;
   std::unique_lock guard{mutex_};
-  while (has_work_.wait(guard, stop, [this] { return !to_compact_.empty(); })) {
+  while (has_work_.wait(guard, stop, [&] { return !waiting.empty(); })) {
     if (has_work_.wait_for(guard, stop, pause,
                            [&] { return stop.stop_requested() || !is_writable(); }))
       return;
-    auto tables = std::exchange(to_compact_, {});
+    auto tables = std::exchange(waiting, {});
     guard.unlock();
-    const bool is_done = compact(tables).ok();
+    const bool is_done = (this->*job)(tables).ok();
     guard.lock();
     pause = is_done ? pause_min : std::min(2 * pause, pause_max);
     if (!is_done)
-      to_compact_.merge(tables);
+      waiting.merge(tables);
   }
 }
 
 result<void> rocks_generation::erase_tables(const table_sizes& tables) {
   rocksdb::WriteBatch erasures;
-  for (const auto& [table, size] : tables) {
-    if (size)
-      continue;
+  for (const auto table : std::views::keys(tables)) {
     if (std::unique_lock guard{mutex_}; once_named_.contains(table)) {
       guard.unlock();
       const auto marker = files_->create(drop_marker(table));
@@ -265,8 +284,21 @@ result<void> rocks_generation::erase_tables(const table_sizes& tables) {
       rocksdb::DeleteFilesInRange(&db, db.DefaultColumnFamily(), &keys.start, &keys.limit, false));
     erasures.DeleteRange(from, end);
   }
-  const auto done = erase_heads();
-  return done ? instance_->write(erasures) : done;
+  auto done = erase_heads();
+  if (done)
+    done = instance_->write(erasures);
+  if (done)
+    done = sync();
+  if (!done)
+    return done;
+  for (const auto table : std::views::keys(tables)) {
+    compact_later(table, nullptr);
+    if (std::unique_lock guard{mutex_}; once_named_.erase(table) != 0) {
+      guard.unlock();
+      static_cast<void>(files_->remove(drop_marker(table)));
+    }
+  }
+  return {};
 }
 
 result<void> rocks_generation::erase_heads() {
@@ -285,15 +317,8 @@ result<void> rocks_generation::erase_heads() {
 }
 
 result<void> rocks_generation::compact(const table_sizes& tables) {
-  auto done = erase_tables(tables);
-  if (done)
-    done = instance_->sync();
-  for (const auto& [table, size] : tables)
-    if (std::unique_lock guard{mutex_}; done && !size && once_named_.erase(table) != 0) {
-      guard.unlock();
-      static_cast<void>(files_->remove(drop_marker(table)));
-    }
-  for (auto next = tables.begin(); done && next != tables.end();) {
+  result<void> done;
+ for (auto next = tables.begin(); done && next != tables.end();) {
     const auto from = rocks_instance::prefix_of(next->first);
     std::string end;
     do

@@ -46,6 +46,8 @@ public:
   /// Adds the head to the batch, and writes it.
   result<void> save(rocksdb::WriteBatch& batch, uint64_t table, uint64_t name,
                     std::string_view head);
+  /// Makes all earlier saves durable.
+  result<void> sync();
   /// If it isn't readable, these are the names that it may have.
   [[nodiscard]] table_names names() const;
   void forget(uint64_t name);
@@ -55,13 +57,14 @@ public:
   void compact_later(uint64_t table, size_ptr size);
 
 private:
-  /// Without a size, all records of the table are erased.
+  /// The size may be null.
   using table_sizes = std::map<uint64_t, size_ptr>;
+  using table_job = result<void> (rocks_generation::*)(const table_sizes&);
 
   result<void> load(std::unique_ptr<rocks_instance> opened);
   result<void> read_tables(const std::vector<std::string>& files);
-  void start_compactor();
-  void compact_until(const std::stop_token& stop);
+  void start_threads();
+  void work_until(const std::stop_token& stop, table_sizes& waiting, table_job job);
   result<void> compact(const table_sizes& tables);
   result<void> erase_tables(const table_sizes& tables);
   result<void> erase_heads();
@@ -82,8 +85,12 @@ private:
   std::map<uint64_t, uint64_t> uses_; ///< Of each table: its name, and its users.
   table_names stale_heads_;           ///< Forgotten, but not yet erased.
   std::set<uint64_t> once_named_;     ///< Dropped tables to which the disk may still have a head.
+  std::set<uint64_t> replaced_;       ///< Each is in use until its successor's head is durable.
+  table_sizes to_erase_;
   table_sizes to_compact_;
   std::condition_variable_any has_work_;
+  // A compaction may wait for the room that an erasure would make.
+  std::jthread eraser_;
   std::jthread compactor_;
 };
 

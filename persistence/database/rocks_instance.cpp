@@ -67,7 +67,8 @@ rocksdb::Options options_for(uint64_t memory_bytes) {
   x.target_file_size_base = rocks_instance::file_bytes;
   x.max_bytes_for_level_base = std::max(4 * buffer_bytes, rocks_instance::file_bytes);
   x.level_compaction_dynamic_level_bytes = true;
-  x.max_manifest_file_size = uint64_t{4} << 20;
+  x.max_manifest_file_size = uint64_t{128} << 10; // Each change rewrites it.
+  x.fail_if_options_file_error = false;
   x.compression = rocksdb::kNoCompression; // Each read would have to unpack a whole block.
   x.table_factory.reset(rocksdb::NewBlockBasedTableFactory(
     table_options_for(std::max(memory_bytes, 4 * buffer_bytes) - 2 * buffer_bytes)));
@@ -139,7 +140,11 @@ result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<dir
                                                              uint64_t memory_bytes, access how) {
   auto made = std::make_unique<rocks_instance>(files);
   made->environment_ = rocksdb::NewCompositeEnv(
-    make_rocks_files(files, std::bind_front(&rocks_instance::waits_for_room, made.get())));
+    make_rocks_files(files, std::bind_front(&rocks_instance::waits_for_room, made.get()),
+      [self = made.get()](const error& why) {
+        const std::lock_guard guard{self->mutex_};
+        self->failed_open_ = why;
+      }));
   auto& options = made->options_ = options_for(memory_bytes);
   options.env = made->environment_.get();
   options.create_if_missing = how == access::create;
@@ -154,7 +159,7 @@ result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<dir
   } else {
     if (const auto names = files->list())
       for (const auto& name : *names)
-        if (name.starts_with(loading_prefix))
+        if (name.starts_with(loading_prefix) || name.ends_with(".tmp"))
           static_cast<void>(files->remove(name));
     options.listeners.push_back(std::make_shared<event_listener>(*made));
     made->free_reserve();
@@ -162,15 +167,17 @@ result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<dir
     made->restore_reserve();
   }
   if (!status.ok())
-    return error_of(status);
-  made->db_.reset(opened);
+ return made->failed_open_ ? *made->failed_open_ : error_of(status);
+ made->db_.reset(opened);
   made->is_open_ = true;
   return made;
 }
 
 rocks_instance::rocks_instance(std::shared_ptr<directory> files) : files_{std::move(files)} {
-  // All databases of the process share these threads, and a flush may keep its own for long.
-  rocksdb::Env::Default()->IncBackgroundThreadsIfNeeded(++instance_count, rocksdb::Env::HIGH);
+  // All databases of the process share these threads, and a job may wait long for room.
+  const auto count = ++instance_count;
+ for (const auto pool : {rocksdb::Env::HIGH, rocksdb::Env::LOW})
+ rocksdb::Env::Default()->IncBackgroundThreadsIfNeeded(count, pool);
 }
 
 rocks_instance::~rocks_instance() {
@@ -195,6 +202,12 @@ error rocks_instance::read_failure(const rocksdb::Status& why) {
 error rocks_instance::write_failure() const {
   const std::lock_guard guard{mutex_};
   return {errc::io_failed, "nothing can be written after a failure of " + first_failure_};
+}
+
+result<void> rocks_instance::check_writable() const {
+  if (is_broken_)
+    return write_failure();
+  return is_open_ ? result<void>{} : error{errc::stopping, "the node is stopped"};
 }
 
 void rocks_instance::free_reserve() {
@@ -231,10 +244,8 @@ result<void> rocks_instance::write(rocksdb::WriteBatch& batch) {
   how.disableWAL = true;
   how.no_slowdown = true; // RocksDB's own wait wouldn't end on a full disk.
   for (const uint64_t failed_before = failed_writes_;;) {
-    if (is_broken_)
-      return write_failure();
-    if (!is_open_)
-      return error{errc::stopping, "the node is stopped"};
+    if (auto may = check_writable(); !may)
+ return may;
     const auto status = db_->Write(how, &batch);
     if (!status.IsIncomplete())
       return status.ok() || !is_broken_ ? result_of(status) : write_failure();
@@ -250,7 +261,13 @@ result<void> rocks_instance::sync() {
   rocksdb::FlushOptions how;
   how.wait = false;
   how.allow_write_stall = true;
+  const uint64_t failed_before = failed_writes_;
   auto status = db_->Flush(how);
+  for (; status.IsTryAgain() && !is_broken_; status = db_->Flush(how)) { // Writes are stopped.
+    if (failed_writes_ != failed_before || !is_open_)
+      return no_room();
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  }
   for (uint64_t unflushed = 1; status.ok() && !is_broken_;) {
     db_->GetIntProperty(rocksdb::DB::Properties::kNumImmutableMemTable, &unflushed);
     if (unflushed == 0 || flushed_sequence_ >= sequence)

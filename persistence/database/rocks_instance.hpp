@@ -45,7 +45,7 @@ public:
   [[nodiscard]] bool is_broken() const noexcept { return is_broken_; }
   /// Breaks it.
   error read_failure(const rocksdb::Status& why);
-  [[nodiscard]] error write_failure() const;
+  [[nodiscard]] result<void> check_writable() const;
 
   // These two wait for flushes, unless those find no room on the disk.
   result<void> write(rocksdb::WriteBatch& batch);
@@ -65,6 +65,7 @@ private:
 
   /// See `retry_rule`.
   bool waits_for_room(const std::string& name, const error& why);
+  [[nodiscard]] error write_failure() const;
   void free_reserve();
   void restore_reserve();
 
@@ -84,6 +85,7 @@ private:
   // Guarded by `mutex_`.
   std::string flushed_file_;
   std::string first_failure_;
+  std::optional<error> failed_open_;
 };
 
 } // namespace caucus::persistence

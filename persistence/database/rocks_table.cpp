@@ -130,7 +130,9 @@ public:
   file_loader& operator=(const file_loader&) = delete;
 
   result<void> add(const table_record& x) {
-    auto status = rocksdb::Status::OK();
+    if (auto may = instance_.check_writable(); !may)
+ return may;
+ auto status = rocksdb::Status::OK();
     if (!writer_)
       status = writer_.emplace(rocksdb::EnvOptions{}, instance_.options()).Open(name_);
     key_.resize(sizeof keys_.number);
@@ -148,8 +150,8 @@ public:
     writer_.reset();
     if (!status.ok())
       return error_of(status);
-    if (instance_.is_broken())
-      return instance_.write_failure();
+    if (auto may = instance_.check_writable(); !may)
+ return may;
     rocksdb::IngestExternalFileOptions how;
     how.move_files = true;
     how.write_global_seqno = false;

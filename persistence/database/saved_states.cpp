@@ -34,11 +34,18 @@ result<std::optional<saved_state>> saved_states::find(group_id group) const {
   return state ? result{std::optional{*std::move(state)}} : state.reason();
 }
 
-std::map<group_id, index_t> saved_states::ends() const {
+result<std::map<group_id, index_t>> saved_states::ends() const {
+  const auto names = tables->names();
+  if (!names)
+    return names.reason();
   std::map<group_id, index_t> all;
-  for (const auto name : tables->names())
-    if (const auto found = find(group_id{name}); found && *found)
+  for (const auto name : *names) {
+    const auto found = find(group_id{name});
+    if (!found && found.reason().code != errc::malformed)
+      return found.reason();
+    if (found && *found)
       all.emplace(name, (*found)->last.index);
+  }
   return all;
 }
 

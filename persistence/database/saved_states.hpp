@@ -43,8 +43,8 @@ public:
   static std::unique_ptr<saved_states> open_to_read(directory& dir);
 
   [[nodiscard]] result<std::optional<saved_state>> find(group_id group) const;
-  /// The last entry of each state whose head can be read.
-  [[nodiscard]] std::map<group_id, index_t> ends() const;
+  /// The last entry of each state whose head isn't damaged.
+  [[nodiscard]] result<std::map<group_id, index_t>> ends() const;
 
   /// Revokes the group's earlier slot.
   [[nodiscard]] std::shared_ptr<state_slot> claim(group_id group);

@@ -150,7 +150,8 @@ size_t machines::damage_snapshots(uint64_t key) {
   tell(key, "has damaged snapshots");
   size_t damaged = 0;
   for (const auto& name : disk(key).names()) {
-    auto content = name.starts_with("snap-") || name.starts_with("db-") ? disk(key).content(name) : std::vector<std::byte>{};
+    auto content = name.starts_with("snap-") || name.starts_with("db-") ? disk(key).content(name)
+                                                                        : std::vector<std::byte>{};
     if (content.empty())
       continue;
     content[content.size() / 2] ^= std::byte{4};

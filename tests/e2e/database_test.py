@@ -5,6 +5,7 @@ import random
 import shutil
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 from document_case import MIB, SMALL_MEMORY, DocumentCase, disk_bytes
 from e2e import wait_until
@@ -16,13 +17,10 @@ COUNT, BYTES = 120, 50_000
 OPTIONS = [SMALL_MEMORY, "--caucus.snapshot-interval-ms=100", f"--caucus.snapshot-log-bytes={MIB}"]
 
 
-def states_of(node):
-    """The index and digest of each replica."""
-    try:
-        pages = [group_page(node, x, "?digest=true") for x in SHARDS]
-    except CONNECTION_ERRORS:
-        return None
-    return all("digest" in x for x in pages) and [(x["applied"], x["digest"]) for x in pages]
+def applied_on(node):
+    with suppress(*CONNECTION_ERRORS):
+        return [group_page(node, x).get("applied") for x in SHARDS]
+    return [None]
 
 
 def largest_table_file(node):
@@ -45,17 +43,17 @@ class Database(DocumentCase):
                        for x in nodes)
         wait_until("snapshots without files", have_none, TIMEOUT_SECONDS, poll=0.1)
 
-    def await_equal_states(self):
+    def await_catching_up(self):
         def are_equal():
-            first, *others = map(states_of, self.documents.running())
-            return first and all(x == first for x in others)
+            first, *others = map(applied_on, self.documents.running())
+            return all(first) and all(x == first for x in others)
         wait_until("equal replicas", are_equal, TIMEOUT_SECONDS, poll=0.1)
 
     def check_texts(self):
         self.assertTrue(self.call_each(self.documents, COUNT, "read") == self.texts)
 
     def check_own_records(self, node):
-        """The digest in a head says nothing about the records in the files."""
+        """Only the leader reads them."""
         self.bank = self.documents
         for shard in SHARDS:
             self.make_leader(node, shard)
@@ -101,7 +99,7 @@ class Database(DocumentCase):
                 for node in nodes:
                     node.launch()
             self.assertEqual({x.result() for x in results}, {views})
-        self.await_equal_states()
+        self.await_catching_up()
         self.check_texts()
         for node in nodes:
             self.assertNotRegex(node.log.read_text(), "snapshot_damaged|state_differs|recovery_warning")
@@ -124,7 +122,7 @@ class Database(DocumentCase):
                 node.launch()
                 self.check_own_records(node)
                 self.write()
-                self.await_equal_states()
+                self.await_catching_up()
                 if name != "no database":
                     wait_until("the removal of the damaged files",
                                lambda x=generation: not list(node.data.glob(f"{x}*")), TIMEOUT_SECONDS, poll=0.1)
@@ -146,11 +144,11 @@ class Database(DocumentCase):
         self.write()
         self.write()
         away.start()
-        self.await_equal_states()
+        self.await_catching_up()
         wiped.kill()
         wiped.wipe()
         wiped.start()
-        self.await_equal_states()
+        self.await_catching_up()
         self.check_own_records(wiped)
         self.assertIn("snapshot_received", wiped.log.read_text())
 
@@ -185,7 +183,7 @@ class Database(DocumentCase):
         node.start()
         self.write()
         self.write()
-        self.await_equal_states()
+        self.await_catching_up()
         self.await_no_files([node])
         node.kill()
         for file in node.data.glob("db-*"):

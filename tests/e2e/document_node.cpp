@@ -16,8 +16,11 @@ struct reading {
 /// It doesn't compress.
 std::string random_text(caucus::call& call, int32_t bytes) {
   std::string text;
-  while (std::cmp_less(text.size(), bytes))
-    text += static_cast<char>('0' + call.random() % 64);
+  for (uint64_t bits = 0; std::cmp_less(text.size(), bytes); bits /= 64) {
+    if (text.size() % 10 == 0)
+      bits = call.random();
+    text += static_cast<char>('0' + bits % 64);
+  }
   return text;
 }
 

@@ -1,5 +1,6 @@
 #include "actors/node/startup/saved_beginning.hpp"
 
+#include "base/generation.hpp"
 #include "persistence/database/saved_snapshots.hpp"
 #include "persistence/log/leading_snapshot.hpp"
 #include "persistence/snapshots/snapshot_catalog.hpp"
@@ -102,9 +103,10 @@ result<void> remove_unknown_states(persistence::directory& dir,
     const auto group = x.descriptor.group;
     if (x.damaged || x.last)
       wanted.insert(group.value());
-    if (!x.snapshots.empty() && !x.snapshots.front().is_small
-        && !std::ranges::contains(files->of(group), x.snapshots.front().at.last,
-                                  &persistence::snapshot_name::last))
+    const bool lacks_file = !x.snapshots.empty() && !x.snapshots.front().is_small
+                            && !std::ranges::contains(files->of(group), x.snapshots.front().at.last,
+                                                      &persistence::snapshot_name::last);
+    if (lacks_file || (x.damaged && is_managed(x.descriptor.generation)))
       needed.insert(group.value());
   }
   states.tables->keep_only(wanted, needed);

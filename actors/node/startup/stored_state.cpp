@@ -49,9 +49,10 @@ result<void> write_backup_of_state(const persistence::saved_states& states,
 /// stays as a backup, because the other voters may be lost.
 result<void> set_aside_newer_snapshots(persistence::directory& dir,
                                        const persistence::saved_states& states,
+                                       const persistence::saved_ends& ends,
                                        const persistence::wal_recovery& log,
                                        const node_options& options, logger& lines) {
-  const auto found = persistence::find_newer_snapshots(dir, log, options.id, states.ends());
+  const auto found = persistence::find_newer_snapshots(dir, log, options.id, ends);
   if (!found)
     return found.reason();
   for (const auto& snapshot : *found)
@@ -94,11 +95,8 @@ result<void> stored_state::open(backups& from) {
   if (!found)
     return is_missing && found.reason().code == errc::not_found ? from.missing : found.reason();
   directory = *std::move(found);
-  // The database and the cache in front of it each get half of the memory. RocksDB needs threads.
-  states = std::make_shared<persistence::saved_states>(
-    node_.environment->is_cooperative
-      ? persistence::make_memory_database(directory)
-      : persistence::make_rocks_database(directory, options.actor_memory_bytes / 2));
+  if (auto opened = open_database(); !opened)
+    return opened;
   persistence::wal_options wal_options;
   wal_options.segment_bytes = options.segment_bytes;
   wal_options.spare_segments_max = options.spare_segments;
@@ -110,12 +108,12 @@ result<void> stored_state::open(backups& from) {
   else if (!options.restore_file.empty())
     has_just_begun = restore_backups(*directory, from, options, wal_options, lines);
   else if (options.force_new_cluster)
-    has_just_begun = force_new_cluster(*directory, options, wal_options, lines, states->ends());
+    has_just_begun = force_new_cluster(*directory, options, wal_options, lines, saved_ends_);
   if (!has_just_begun)
     return has_just_begun.reason();
   if (*has_just_begun && !options.force_new_cluster) // They are of another history.
-    for (const auto name : states->tables->names())
-      states->forget(group_id{name});
+    for (const auto& [group, end] : std::exchange(saved_ends_, {}))
+      states->forget(group);
   if (auto opened = open_log(wal_options, *has_just_begun); !opened)
     return opened;
   if (auto tidied = tidy(); !tidied)
@@ -131,9 +129,24 @@ result<void> stored_state::open(backups& from) {
   return {};
 }
 
+result<void> stored_state::open_database() {
+  // The database and the cache in front of it each get half of the memory. RocksDB needs threads.
+  states = std::make_shared<persistence::saved_states>(
+    node_.environment->is_cooperative
+      ? persistence::make_memory_database(directory)
+      : persistence::make_rocks_database(directory, node_.options.actor_memory_bytes / 2));
+  auto ends = states->ends();
+  if (!ends && ends.reason().code == errc::no_space) // It is opened for writing once there is room.
+    ends = persistence::saved_states::open_to_read(*directory)->ends();
+  if (!ends)
+    return ends.reason();
+  saved_ends_ = *std::move(ends);
+  return {};
+}
+
 result<void> stored_state::tidy() {
   const auto spare_files = persistence::spare_snapshot_files(node_.options.snapshots_kept);
-  if (auto tidied = remove_unknown_snapshots(*directory, recovery, spare_files, states->ends());
+  if (auto tidied = remove_unknown_snapshots(*directory, recovery, spare_files, saved_ends_);
       !tidied)
     return tidied.reason();
   if (const auto names = directory->list())
@@ -158,7 +171,9 @@ result<void> stored_state::open_log(const persistence::wal_options& how, bool ha
     [&](const persistence::wal_recovery& found) {
       if (auto whole = check_not_half_restored(found, directory->path()); !whole)
         return whole;
-      if (auto kept = set_aside_newer_snapshots(*directory, *states, found, options, lines); !kept)
+      if (auto kept =
+            set_aside_newer_snapshots(*directory, *states, saved_ends_, found, options, lines);
+          !kept)
         return kept;
       return has_just_begun ? result<void>{}
                             : check_required_state(found, options, directory->path());

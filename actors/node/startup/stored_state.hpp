@@ -41,6 +41,7 @@ public:
 
 private:
   result<void> open_log(const persistence::wal_options& how, bool has_just_begun);
+  result<void> open_database();
   /// Removes the files and tables that no group needs.
   result<void> tidy();
   void stage_founding(bool begins_empty, bool has_just_begun);
@@ -52,6 +53,7 @@ private:
 
   node_context& node_;
   member_news& news_;
+  std::map<group_id, index_t> saved_ends_;
   bool is_rejoining_ = false; ///< The directory is empty, but the node's cluster exists.
 };
 

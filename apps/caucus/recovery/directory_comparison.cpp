@@ -181,7 +181,7 @@ std::vector<survivor> describe_survivors(const std::vector<stopped_node>& nodes)
                    .founding = founding == 0 ? 0 : founding ^ node.identity.cluster.value(),
                    .outdated = find_outdated_reason(node, nodes, announced)};
     if (const auto whole =
-          check_no_missing_tail(*node.files, node.log, node.identity.node, node.states->ends());
+          check_no_missing_tail(*node.files, node.log, node.identity.node, node.saved_ends);
         !whole)
       found.problem = whole.reason().what;
     add_replicas(node, nodes, found);

@@ -62,9 +62,8 @@ result<void> replica_gathering::check() const {
       if (const auto* group = nodes_[index].find(replica.group))
         completed.groups[static_cast<size_t>(group - nodes_[index].log.groups.data())].last =
           std::max(group->last, nodes_[replica.log_source].find(replica.group)->last);
-    if (auto whole =
-          check_no_missing_tail(*nodes_[index].files, completed, nodes_[index].identity.node,
-                                nodes_[index].states->ends());
+    if (auto whole = check_no_missing_tail(*nodes_[index].files, completed,
+                                           nodes_[index].identity.node, nodes_[index].saved_ends);
         !whole)
       return whole;
   }

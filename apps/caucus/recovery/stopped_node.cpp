@@ -42,6 +42,10 @@ caucus::result<stopped_node> stopped_node::read(const std::string& path) {
   node.log = std::move(found->recovery);
   node.reader = std::make_shared<log_reader>(*node.files, index, wal_options{}.batch_bytes_max);
   node.states = saved_states::open_to_read(*node.files);
+  auto ends = node.states->ends();
+  if (!ends)
+    return ends.reason();
+  node.saved_ends = *std::move(ends);
   node.snapshots = caucus::wal_tool::check_snapshots(*node.files, *node.states, node.log);
   tombstone_finder tombstones;
   if (auto surveyed = log_survey{*node.files, tombstones}.run(); !surveyed)

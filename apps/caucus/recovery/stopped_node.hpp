@@ -11,6 +11,7 @@ struct stopped_node {
   std::string path; ///< As the operator has named it.
   std::unique_ptr<caucus::persistence::directory> files;
   std::unique_ptr<caucus::persistence::saved_states> states;
+  std::map<caucus::group_id, caucus::index_t> saved_ends;
   caucus::persistence::wal_identity identity;
   caucus::persistence::wal_recovery log;
   std::shared_ptr<caucus::persistence::log_reader> reader;

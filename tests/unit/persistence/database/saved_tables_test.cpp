@@ -66,9 +66,8 @@ struct saving_node {
     for (const auto& [key, value] : content)
       records.push_back({key, value});
     auto left = records.size();
-    return tables[name]->load([&] {
-      return result{std::span<const table_record>{records}.first(std::exchange(left, 0))};
-    });
+    return tables[name]->load(
+      [&] { return result{std::span<const table_record>{records}.first(std::exchange(left, 0))}; });
   }
   result<void> sync() {
     const auto names = all->sync();
@@ -139,7 +138,7 @@ TEST_CASE("a power failure at any write leaves each saved table in a whole state
   }
 }
 
-TEST_CASE("a damaged or missing file of the database gives an error or an earlier whole state") {
+TEST_CASE("a damaged or missing file of the database gives an error, or changes nothing") {
   saving_node x{1};
   REQUIRE(x.work(150).ok());
   REQUIRE(x.sync().ok());
@@ -158,9 +157,11 @@ TEST_CASE("a damaged or missing file of the database gives an error or an earlie
       x.start();
       for (const uint64_t name : {1U, 2U}) {
         const auto found = x.all->find(name);
-        const auto read = !found ? found.reason() : *found ? read_all(*(*found)->table) : record_map{};
+        const auto read = !found   ? found.reason()
+                          : *found ? read_all(*(*found)->table)
+                                   : record_map{};
         REQUIRE_MESSAGE((read || read.reason().code == errc::malformed), read.reason().what);
-        REQUIRE((!read || !*found || *read == x.states[name].at(std::stoul((*found)->head))));
+        REQUIRE((!read || *read == x.states[name].back()));
         errors += read ? 0 : 1;
       }
       x.stop();
@@ -184,6 +185,48 @@ TEST_CASE("a damaged database stays until all its tables are durable in the next
   CHECK_FALSE(x.files("db-1-").empty());
   REQUIRE(x.sync().ok());
   CHECK(x.files("db-1-").empty());
+}
+
+TEST_CASE("a replaced table stays until its successor is durable") {
+  saving_node x{6};
+  REQUIRE(x.work(100).ok());
+  REQUIRE(x.sync().ok());
+  x.tables[1].reset();
+  REQUIRE(x.save(1).ok());
+  std::atomic<bool> is_marked{false};
+  x.disk.on_call([&](const testing::disk_call& call) -> std::optional<error> {
+    if (call.kind == testing::disk_call::kind::create && call.name.ends_with(".sst")) {
+      is_marked = true; // The erasure of table 2 has come to its flush.
+      is_marked.notify_one();
+      return error{errc::no_space, "the disk is full"};
+    }
+    return std::nullopt;
+  });
+  x.all->forget(2);
+  x.tables[2].reset();
+  is_marked.wait(false);
+  x.stop();
+  x.disk.on_call({});
+  x.disk.crash(6);
+  x.start();
+  x.require_durable_state(1);
+}
+
+TEST_CASE("a database that can't be opened for now isn't taken for a damaged one") {
+  saving_node x{7};
+  REQUIRE(x.work(100).ok());
+  REQUIRE(x.sync().ok());
+  for (int failing = 1; failing <= 12; ++failing) {
+    x.stop();
+    x.disk.on_call([left = failing](const testing::disk_call& call) mutable {
+      return call.kind == testing::disk_call::kind::open && --left == 0
+               ? std::optional{error{errc::io_failed, "the disk fails"}}
+               : std::nullopt;
+    });
+    x.start({});
+    x.disk.on_call({});
+    x.require_durable_state(1);
+  }
 }
 
 TEST_CASE("no sync vouches for a table whose database has failed") {
@@ -249,7 +292,7 @@ TEST_CASE("a closed replica can't save over the state of the next one") {
   CHECK((*states.find(group))->encode_head() == state.encode_head());
   state.last.index = index_t{8};
   CHECK(closed->save(state, {}).reason().code == errc::stopping);
-  CHECK(states.ends().at(group) == index_t{7});
+  CHECK(states.ends()->at(group) == index_t{7});
 }
 
 } // namespace caucus::persistence::saved_tables_test

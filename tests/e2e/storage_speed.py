@@ -1,0 +1,102 @@
+#!/usr/bin/env python3
+"""Measures restarts, disk space and written bytes of three nodes at two sizes. Needs wrk and a release build."""
+import argparse
+import os
+import re
+import statistics
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from data_speed import ROUNDS, MeasuredCluster
+from document_case import disk_bytes
+from e2e import BUILD, wait_until
+from operator_case import status_of
+
+STATE_BYTES = 100_000
+SMALL_ACTORS = 100_000
+
+
+def bytes_besides_log(node):
+    return disk_bytes(node) - disk_bytes(node, "wal-*")
+
+
+def written_bytes(cluster):
+    return sum(int(re.search(r"\bwrite_bytes: (\d+)", Path(f"/proc/{x.process.pid}/io").read_text())[1])
+               for x in cluster.nodes)
+
+
+def await_rest(cluster):
+    """Routine snapshots come ten seconds apart."""
+    while True:
+        before = written_bytes(cluster)
+        time.sleep(20)
+        if written_bytes(cluster) - before < 10_000_000:
+            return
+
+
+def call_each(cluster, numbers, message, body):
+    with ThreadPoolExecutor(16) as pool:
+        for _ in pool.map(lambda x: cluster.call(f"document/{x}/{message}", body), numbers):
+            pass
+
+
+def restart_seconds(node):
+    node.kill()
+    began = time.monotonic()
+    node.launch()
+    wait_until("the node", lambda: status_of(node, "/readyz") == 200, 600, poll=0.01)
+    seconds = time.monotonic() - began
+    time.sleep(2)
+    return seconds
+
+
+def bytes_per_command(cluster, count, seconds=40):
+    """The small actors lie among the large ones."""
+    def load(duration):
+        path = f'"/v1/actors/document/" .. n % {count} .. "-" .. n .. "/view"'
+        return cluster.measure(f'"POST", {path}, nil, [[{{"times":1}}]]', SMALL_ACTORS, 64, duration)[0] * duration
+    load(seconds // 2)
+    await_rest(cluster)
+    before = written_bytes(cluster)
+    commands = load(seconds)
+    await_rest(cluster)
+    return (written_bytes(cluster) - before) / commands / len(cluster.nodes)
+
+
+def measure(cluster, state_bytes):
+    count = state_bytes // STATE_BYTES
+    began = time.monotonic()
+    call_each(cluster, range(count), "write", {"bytes": STATE_BYTES})
+    figures = {"seconds to fill": time.monotonic() - began}
+    await_rest(cluster)
+    figures["disk / states"] = max(map(bytes_besides_log, cluster.nodes)) / state_bytes
+    figures["MB of log"] = max(disk_bytes(x, "wal-*") for x in cluster.nodes) / 1e6
+    figures["peak MiB"] = cluster.peak_mib()
+    figures["seconds to restart"] = statistics.median(restart_seconds(cluster.nodes[0]) for _ in range(ROUNDS))
+    figures["bytes for a command"] = bytes_per_command(cluster, count)
+    began = time.monotonic()
+    call_each(cluster, (x for x in range(count) if x % 10 != 0), "remove", {})
+    await_rest(cluster)
+    figures["seconds to erase and come to rest"] = time.monotonic() - began
+    figures["disk / states after that"] = max(map(bytes_besides_log, cluster.nodes)) / (state_bytes / 10)
+    return figures
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("megabytes", type=int, nargs="*", default=[1000, 10_000], help="of states on each node")
+    os.environ["SHARDS"] = "32"
+    first = None
+    for megabytes in parser.parse_args().megabytes:
+        with (tempfile.TemporaryDirectory(prefix="caucus-storage-") as folder,
+              MeasuredCluster(Path(folder), program=BUILD / "bin/document_node") as cluster):
+            figures = measure(cluster.prepare(3).init(), megabytes * 1_000_000)
+        first = first or figures
+        for name, value in figures.items():
+            print(f"{megabytes} MB: {name}: {value:.2f} ({value / first[name]:.2f} of the first)", flush=True)
+
+
+if __name__ == "__main__":
+    main()
